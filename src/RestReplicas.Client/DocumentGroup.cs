@@ -1,9 +1,9 @@
 namespace RestReplicas.Client;
 
-/// <summary>A group of documents with the same values: their number, and the sum, minimum and maximum of their numbers.</summary>
+/// <summary>A group of documents with the same values: their count, and the sum, minimum and maximum of their numeric members.</summary>
 public sealed record DocumentGroup
 {
-    // If an answer leaves out a member, the source-generated deserializer sets it to null. The property then returns one of these.
+    // If an answer leaves out a member, the source-generated deserializer sets it to null. The property then returns an empty dictionary.
     private static readonly Dictionary<string, decimal> NoNumbers = [];
     private static readonly Dictionary<string, long> NoCounts = [];
 
@@ -22,7 +22,7 @@ public sealed record DocumentGroup
     /// <summary>The greatest numbers, by path. Paths without any number are left out.</summary>
     public IReadOnlyDictionary<string, decimal> Max { get; init => field = value ?? NoNumbers; } = NoNumbers;
 
-    /// <summary>The number of documents with no number at the path, or one of more than 28 digits, by path. Other paths are left out.</summary>
+    /// <summary>By path, the count of documents whose value is not a number or has more than 28 digits. Paths with a count of 0 are left out.</summary>
     public IReadOnlyDictionary<string, long> Skipped { get; init => field = value ?? NoCounts; } = NoCounts;
 
     /// <summary>Merges the groups of two pages, each in the order of their values.</summary>

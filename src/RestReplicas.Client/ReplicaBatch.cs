@@ -4,7 +4,7 @@ using RestReplicas.Client.Sending;
 
 namespace RestReplicas.Client;
 
-/// <summary>Changes of up to 1,000 documents that are applied together or not at all. Each document may occur once.</summary>
+/// <summary>Changes of up to 1,000 documents that are applied atomically. Each document may occur once.</summary>
 public sealed class ReplicaBatch
 {
     private readonly ReplicaStore _store;
@@ -16,7 +16,7 @@ public sealed class ReplicaBatch
     /// <param name="collection">The document's collection.</param>
     /// <param name="id">The document's id.</param>
     /// <param name="document">A JSON object.</param>
-    /// <param name="ifVersion">The version to replace; null for any, or none.</param>
+    /// <param name="ifVersion">The version to replace; null to write unconditionally.</param>
     public ReplicaBatch Put<T>(ReplicaCollection<T> collection, string id, T document, string? ifVersion = null)
         where T : notnull => Write("put", collection.Name, id, collection.Format.Write(document).Span, ifVersion);
 

@@ -11,7 +11,7 @@ namespace RestReplicas.Client;
 /// <see cref="ReplicaStoreException"/> of <see cref="HttpStatusCode.PreconditionFailed"/>. With the same <c>idempotencyKey</c>, the same call
 /// is applied only once within 24 hours, even after a restart of this program; without a key, this holds only for the call and its own retries.
 /// </remarks>
-[SuppressMessage("Naming", "CA1711", Justification = "It is one, of the store.")]
+[SuppressMessage("Naming", "CA1711", Justification = "Collection is the store's own term.")]
 public sealed class ReplicaCollection<T>
     where T : notnull
 {
@@ -37,9 +37,9 @@ public sealed class ReplicaCollection<T>
         Get(id, consistency, unknown: null, _store.Deadline(), cancellationToken);
 
     /// <summary>Stores the document, or replaces the existing one.</summary>
-    /// <param name="id">1 to 128 letters, digits, <c>-</c>, <c>.</c>, <c>_</c> or <c>~</c>; not with <c>_</c> first.</param>
+    /// <param name="id">1 to 128 letters, digits, <c>-</c>, <c>.</c>, <c>_</c> or <c>~</c>; it must not begin with <c>_</c>.</param>
     /// <param name="document">A JSON object.</param>
-    /// <param name="ifVersion">The version to replace; null for any, or none.</param>
+    /// <param name="ifVersion">The version to replace; null to write unconditionally.</param>
     /// <param name="idempotencyKey">Null to generate one.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     public Task<Document<T>> PutAsync(string id, T document, string? ifVersion = null, string? idempotencyKey = null, CancellationToken cancellationToken = default) =>
@@ -120,7 +120,7 @@ public sealed class ReplicaCollection<T>
         var request = new Request(HttpMethod.Delete, PathOf(id)) { IdempotencyKey = idempotencyKey ?? Names.Create(), IfVersion = ifVersion, MayFindNothing = true };
         var answer = await _store.Send(request, cancellationToken).ConfigureAwait(false);
         return answer.IsSuccess || (!answer.SaysNotFound() && await GetAsync(id, cancellationToken: cancellationToken).ConfigureAwait(false) is not null
-            ? throw new ReplicaStoreException($"DELETE {request.Path} was answered 404, but not by a node of RestReplicas: the document is there.", WriteOutcome.NotApplied) { StatusCode = answer.Status }
+            ? throw new ReplicaStoreException($"DELETE {request.Path} was answered 404, but not by a node of RestReplicas: the document still exists.", WriteOutcome.NotApplied) { StatusCode = answer.Status }
             : false);
     }
 

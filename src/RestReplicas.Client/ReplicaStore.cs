@@ -16,8 +16,8 @@ public sealed class ReplicaStore : IDisposable
     private readonly HttpClient? _ownHttp;
     private readonly RequestSender _sender;
 
-    /// <param name="nodes">The addresses of some nodes, with commas between them: <c>http://n1:8081,http://n2:8081,http://n3:8081</c>.</param>
-    /// <param name="apiKey">Null where the cluster has no keys.</param>
+    /// <param name="nodes">The addresses of one or more nodes, separated by commas: <c>http://n1:8081,http://n2:8081,http://n3:8081</c>.</param>
+    /// <param name="apiKey">The API key; null if the cluster has no keys.</param>
     public ReplicaStore(string nodes, string? apiKey = null)
         : this(new ReplicaStoreOptions { Nodes = nodes, ApiKey = apiKey })
     {
@@ -28,7 +28,7 @@ public sealed class ReplicaStore : IDisposable
     /// Sends the requests; the store does not dispose it. Null to create one. It must not follow redirects
     /// (<see cref="HttpClientHandler.AllowAutoRedirect"/>) or repeat requests, and its <see cref="HttpClient.Timeout"/> should be infinite.
     /// </param>
-    /// <param name="logger">Logs each repetition.</param>
+    /// <param name="logger">Logs each retry.</param>
     public ReplicaStore(ReplicaStoreOptions options, HttpClient? http = null, ILogger<ReplicaStore>? logger = null)
     {
         ArgumentNullException.ThrowIfNull(options);
@@ -49,7 +49,7 @@ public sealed class ReplicaStore : IDisposable
     public ReplicaCollection<T> Collection<T>(string name, JsonTypeInfo<T> type)
         where T : notnull => new(this, name, new DocumentFormat<T>(type.Options, type));
 
-    /// <summary>Returns an empty batch: changes of several documents that are applied together or not at all.</summary>
+    /// <summary>Returns an empty batch: changes of several documents that are applied atomically.</summary>
     public ReplicaBatch CreateBatch() => new(this);
 
     /// <summary>

@@ -7,11 +7,11 @@ namespace RestReplicas.Client;
 public sealed class ReplicaStoreOptions
 {
     /// <summary>
-    /// The addresses of one or more nodes, preferably all, separated by commas: <c>http://n1:8081,http://n2:8081</c>. The client asks them for the others.
+    /// The addresses of one or more nodes, preferably all, separated by commas: <c>http://n1:8081,http://n2:8081</c>. The client discovers the other nodes.
     /// </summary>
     public string Nodes { get; set; } = "";
 
-    /// <summary>The key that is sent as <c>X-Api-Key</c>; a line end from its file is removed. Null if the cluster has no keys.</summary>
+    /// <summary>The key that is sent as <c>X-Api-Key</c>, without surrounding white space. Null if the cluster has no keys.</summary>
     public string? ApiKey { get; set; }
 
     /// <summary>

@@ -2,7 +2,7 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace RestReplicas.Client.Json;
 
-/// <summary>Writes and reads documents of one type. Raw bytes and <see cref="JsonElement"/> stay as they are, to the byte.</summary>
+/// <summary>Writes and reads documents of one type. Raw bytes and <see cref="JsonElement"/> are kept byte for byte.</summary>
 /// <param name="type">How to write and read other types; not used for raw bytes and <see cref="JsonElement"/>.</param>
 internal sealed class DocumentFormat<T>(JsonSerializerOptions options, JsonTypeInfo<T>? type)
     where T : notnull

@@ -1,6 +1,6 @@
 namespace RestReplicas.Client.Json;
 
-/// <summary>The position of a document in the body of an answer, so that each one is parsed only once, or never if it is returned as bytes.</summary>
+/// <summary>The position of a document in the body of an answer, so that the document is parsed only once, or never if returned as bytes.</summary>
 [JsonConverter(typeof(Converter))]
 internal readonly record struct JsonRange(int Start, int End)
 {

@@ -42,7 +42,7 @@ internal sealed record ChangeEvent(string Position, IReadOnlyList<DocumentChange
 
 internal sealed record DocumentChange(string Collection, string Id, string Kind, string Version, DateTimeOffset UpdatedAt, DateTimeOffset? ExpiresAt, JsonRange? Document);
 
-/// <summary>The maximum depth is that of the deepest documents that a cluster can be configured to accept.</summary>
+/// <summary>MaxDepth allows the deepest documents that a cluster can be configured to accept.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, MaxDepth = 1024)]
 [JsonSerializable(typeof(Problem))]
 [JsonSerializable(typeof(BatchAnswer))]

@@ -9,7 +9,7 @@ internal sealed class Answer
     /// <summary>Names the cluster that answered. Set by a load balancer that distributes collections over several clusters.</summary>
     public const string ClusterHeader = "Replica-Cluster";
 
-    /// <summary>The longest <c>Retry-After</c> that is respected. Proxies may ask for an hour, but the same node may answer other requests.</summary>
+    /// <summary>The upper limit for <c>Retry-After</c>. A proxy may ask for an hour, although the node could answer other requests.</summary>
     private static readonly TimeSpan LongestRetryAfter = TimeSpan.FromSeconds(10);
 
     private readonly bool _isPage;

@@ -34,7 +34,7 @@ internal sealed class Failures(Request request)
         _count++;
         _error = error;
         _mayHaveHappened |= wasSent;
-        Reason = wasSilent ? $"{node} did not answer in time" : $"{node} broke off or is not there ({(error.InnerException ?? error).Message})";
+        Reason = wasSilent ? $"{node} did not answer in time" : $"{node} closed the connection or cannot be reached ({(error.InnerException ?? error).Message})";
     }
 
     /// <summary>Adds a response after which another attempt may succeed.</summary>
@@ -56,7 +56,7 @@ internal sealed class Failures(Request request)
             _position = problem.Position ?? _position;
         }
 
-        Reason = $"{node} answers {(int)answer.Status}: {problem.Detail ?? "it is no node of RestReplicas, or a proxy in front of one"}";
+        Reason = $"{node} answers {(int)answer.Status}: {problem.Detail ?? "the response is not from a node of RestReplicas, but perhaps from a proxy in front of one"}";
     }
 
     /// <summary>Waits before the next attempt: longer after each failure, hardly at all after the first if another node is available.</summary>
@@ -90,7 +90,7 @@ internal sealed class Failures(Request request)
     /// <summary>Returns the exception for a request that has no time left, or is not repeated.</summary>
     public Exception GiveUp(CancellationToken cancelled)
     {
-        var outcome = !request.IsWrite ? "" : _mayHaveHappened ? " It may have happened: repeat it with the same idempotency key to learn that." : " It did not happen.";
+        var outcome = !request.IsWrite ? "" : _mayHaveHappened ? " It may have happened: repeat it with the same idempotency key to find out." : " It did not happen.";
         var failure = new ReplicaStoreException(
             $"{request.Method} {request.Path} failed: {Reason.TrimEnd('.')}.{outcome}", _mayHaveHappened ? WriteOutcome.Unknown : WriteOutcome.NotApplied, _error)
         {

@@ -11,7 +11,7 @@ internal static class Names
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         return name is "." or ".." || (name[0] == '_' && !name.AsSpan(1).ContainsAnyExceptInRange('a', 'z'))
-            ? throw new ArgumentException($"'{name}' is no name for a document or a collection: these are not '.' or '..', or '_' with nothing but lower-case letters after it.", nameof(name))
+            ? throw new ArgumentException($"'{name}' cannot name a document or a collection: '.', '..', and '_' followed only by lower-case letters are reserved.", nameof(name))
             : Uri.EscapeDataString(name);
     }
 

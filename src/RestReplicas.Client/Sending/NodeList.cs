@@ -16,7 +16,7 @@ internal sealed class NodeList
         _configured =
         [
             .. addresses.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).Select(text => new Node(
-                Normalize(text) ?? throw new ArgumentException($"'{text}' is no address of a node. One looks like http://n1:8081; several have commas between them.", nameof(addresses)))),
+                Normalize(text) ?? throw new ArgumentException($"'{text}' is not a node's address, such as http://n1:8081. Separate several addresses by commas.", nameof(addresses)))),
         ];
         _nodes = _configured.Length > 0 ? _configured : throw new ArgumentException("Name at least one node of the cluster: http://n1:8081.", nameof(addresses));
         _leader = _reader = _nodes[Random.Shared.Next(_nodes.Length)]; // spreads the reads of many clients

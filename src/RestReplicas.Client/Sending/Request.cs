@@ -37,12 +37,12 @@ internal sealed record Request(HttpMethod Method, string Path)
 
     public bool IsWrite => IdempotencyKey is not null;
 
-    /// <summary>Set for a read that a write follows: the leader has the newest state.</summary>
+    /// <summary>True for writes, and for a read that precedes a write: the leader has the newest state.</summary>
     public bool PrefersLeader { get => IsWrite || field; init; }
 
     public bool ReadsOwnWrites => !IsWrite && !IsPlain && Consistency.IsSession;
 
-    /// <summary>The path without the document's id, for the names of trace spans, of which there should be few.</summary>
+    /// <summary>The path without the document's id, for span names, which should have a low cardinality.</summary>
     public string Route => Path.IndexOf('/', 4) is > 0 and var end ? Path[..end] : Path;
 
     /// <summary>Returns the same request for the next page or step; null if there is none.</summary>

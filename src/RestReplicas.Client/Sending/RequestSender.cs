@@ -34,7 +34,7 @@ internal sealed class RequestSender(HttpClient http, NodeList nodes, ReplicaStor
         Failures? failures = null;
         while (true)
         {
-            // Send the position only if the node has not reached it yet, as far as is known: checking it costs the node as much as the read.
+            // Send the position only if the node is not known to have reached it: checking it costs the node as much as the read.
             var minPosition = Position.IsBefore(node.Position, needed) ? needed!.Text : null;
             var (answer, error, wasSent) = await Ask(node, request, minPosition, deadline.AtMost(timeout), cancelled).ConfigureAwait(false);
             if (answer is { IsRedirect: true } && nodes.Find(node, answer.Location, request.Path) is { Backoff.Ticks: 0 } leader && redirects++ < MaxRedirects)
