@@ -9,7 +9,7 @@ internal static partial class CodePages
     private const int Around = 40;
     private const int MaxShown = 4;
 
-    /// <summary>The number of faults that are counted for a character that no text contains.</summary>
+    /// <summary>The number of faults counted for a character that never occurs in real text.</summary>
     private const int Impossible = 1000;
 
     private static readonly string[] Common = ["windows-1252", "windows-1250", "windows-1251", "ibm850", "macintosh", "shift_jis", "gb18030", "euc-kr", "big5"];
@@ -35,7 +35,7 @@ internal static partial class CodePages
             }
         }
 
-        throw new UserErrorException("it is in an old code page, and does not say in which. Which of these is right?\n"
+        throw new UserErrorException("it is in an old code page that cannot be detected with certainty. Which of these is right?\n"
             + string.Concat(likely.Select(r => $"  --encoding {r.Encoding.WebName,-14} {Show(r.Texts, shown)}\n"))
             + "  --encoding NAME           another, such as windows-1254 or iso-8859-2");
     }

@@ -7,7 +7,7 @@ internal static class DocumentId
 {
     /// <param name="document">The document, still with the text of the input as its id.</param>
     /// <param name="isExport">Whether that text is an id already.</param>
-    /// <param name="member">The member that has the ids, as the user says; null if documents need no id.</param>
+    /// <param name="member">The member that has the ids, as named by the user; null if documents need no id.</param>
     /// <param name="raw">The text of the input.</param>
     public static InputEntry Assign(InputEntry.Document document, bool isExport, string? member, ReadOnlySpan<byte> raw)
     {

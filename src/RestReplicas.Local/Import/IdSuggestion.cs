@@ -8,10 +8,10 @@ internal sealed partial class IdSuggestion
     private const int MaxCompared = 10_000;
     private const int MaxLength = 100;
 
-    /// <summary>If more than this many records all have different words in a member, these are codes, such as <c>EUR</c>.</summary>
+    /// <summary>If a member has more than this many words as values, all different, they count as codes, such as <c>EUR</c>.</summary>
     private const int Many = 100;
 
-    /// <summary>The values of each member that is in all documents so far and has a different value in each.</summary>
+    /// <summary>The candidates for the id, with their values: members that all documents so far have, each with a different value.</summary>
     private Dictionary<string, HashSet<string>>? _values;
 
     private string? _first;
@@ -45,7 +45,7 @@ internal sealed partial class IdSuggestion
         _warning is not null ? $"\n{_warning}"
         : _values?.Where(IsId).OrderBy(m => !Names().IsMatch(m.Key)).FirstOrDefault() is not { Key: { } name, Value.Count: > 1 } ? ""
         : $"\n{Printable.Of(name)} is different in each record. With --id {ColumnPlanner.Quoted(Printable.Of(name))}, a corrected file can be imported later with --replace, and replaces records instead of adding them."
-            + (toDelete is null ? "" : $"\nFor that, delete all documents of the collection, and import the file again with --id:\n  {toDelete}");
+            + (toDelete is null ? "" : $"\nTo use it, delete all documents of the collection, and import the file again with --id:\n  {toDelete}");
 
     /// <summary>Whether the value is a code or a whole number, not a sentence, a date or an amount.</summary>
     private static bool CanBeId(JsonElement value) =>

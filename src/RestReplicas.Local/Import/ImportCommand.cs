@@ -15,26 +15,26 @@ internal static class ImportCommand
           restreplicas import backup.ndjson --to http://127.0.0.1:8081                 what 'export' wrote, with ids and indexes
           zcat log.ndjson.gz | restreplicas import - --to http://127.0.0.1:8081 --collection log
 
-        It reads CSV, TSV, Excel workbooks (.xlsx), JSON and NDJSON. The same command again changes nothing, and goes on where it was interrupted.
+        It reads CSV, TSV, Excel workbooks (.xlsx), JSON and NDJSON. Repeating a command stores nothing twice, and resumes an interrupted import.
         Exit code: 0 if everything is stored, 2 if lines were put aside or documents exist with other content, else 1.
         """;
 
     private static readonly Argument<string[]> Files = new("FILE") { Description = "Files to import; - is standard input", Arity = ArgumentArity.OneOrMore };
     private static readonly Option<Uri> Node = CommandLine.UrlOption("--to", "A node of the cluster");
-    private static readonly Option<string?> Collection = Text("--collection", "NAME", "Where the documents go; of an export of several collections, which to take");
-    private static readonly Option<string?> Id = Text("--id", "COLUMN", "The column or member with the ids; without it, they are made from the content");
+    private static readonly Option<string?> Collection = Text("--collection", "NAME", "The target collection; for an export of several collections, the one to import");
+    private static readonly Option<string?> Id = Text("--id", "COLUMN", "The column or member with the ids; by default, ids are made from the content");
     private static readonly Option<bool> DryRun = new("--dry-run") { Description = "Show how the input is read, and the first documents; write nothing" };
     private static readonly Option<bool> Replace = new("--replace") { Description = "Replace documents that exist with other content" };
     private static readonly Option<bool> Strict = new("--strict") { Description = "Stop at the first broken line" };
     private static readonly Option<string?> Encoding = Text("--encoding", "NAME", "The encoding, such as utf-8 or windows-1252");
-    private static readonly Option<string?> Separator = Text("--separator", "CHAR", "What separates cells; 'tab' for tabs");
-    private static readonly Option<string?> Sheet = Text("--sheet", "NAME", "The sheet of a workbook, if several have something");
+    private static readonly Option<string?> Separator = Text("--separator", "CHAR", "The character that separates cells; 'tab' for tabs");
+    private static readonly Option<string?> Sheet = Text("--sheet", "NAME", "The sheet of a workbook, if several have data");
     private static readonly Option<long?> Header = new("--header") { Description = "The line with the names of the columns", HelpName = "LINE" };
-    private static readonly Option<string?> Columns = Text("--columns", "A,B,C", "Names the columns, if no line does");
-    private static readonly Option<string[]> Skip = new("--skip") { Description = "A line that is no record, or 'none'; may be repeated", HelpName = "LINE" };
-    private static readonly Option<string[]> Missing = new("--missing") { Description = "A text that means that there is no value, such as n/a; may be repeated", HelpName = "TEXT" };
-    private static readonly Option<string[]> Types = new("--type") { Description = "What a column has: text, number, boolean or date; may be repeated", HelpName = "COLUMN=KIND" };
-    private static readonly Option<string?> Dates = Choice("--dates", "What comes first in 01/02/2024", "day-first", "month-first");
+    private static readonly Option<string?> Columns = Text("--columns", "A,B,C", "The names of the columns, if the file has no header");
+    private static readonly Option<string[]> Skip = new("--skip") { Description = "The number of a line to skip, or 'none'; may be repeated", HelpName = "LINE" };
+    private static readonly Option<string[]> Missing = new("--missing") { Description = "A text that stands for a missing value, such as n/a; may be repeated", HelpName = "TEXT" };
+    private static readonly Option<string[]> Types = new("--type") { Description = "A column's type: text, number, boolean or date; may be repeated", HelpName = "COLUMN=KIND" };
+    private static readonly Option<string?> Dates = Choice("--dates", "The order of day and month in dates like 01/02/2024", "day-first", "month-first");
     private static readonly Option<string?> Decimal = Choice("--decimal", "The decimal separator: with point, 1.234 is a little more than 1; with comma, it is 1234", "point", "comma");
     private static readonly Option<bool> ShortLines = new("--short-lines") { Description = "Lines may end before the last columns" };
     private static readonly Option<string?> Records = Text("--records", "MEMBER", "The member of a JSON object that has the records");
@@ -60,7 +60,7 @@ internal static class ImportCommand
         var dryRun = parsed.GetValue(DryRun);
         if (parsed.GetValue(Node) is null && !dryRun)
         {
-            throw new UserErrorException("Say with --to which cluster, or look first with --dry-run.");
+            throw new UserErrorException("Name the cluster with --to, or preview the import with --dry-run.");
         }
 
         var skip = parsed.GetValue(Skip) ?? [];
@@ -105,7 +105,7 @@ internal static class ImportCommand
         var equals = text.LastIndexOf('=');
         return equals > 0 && Enum.TryParse<ColumnKind>(text[(equals + 1)..], ignoreCase: true, out var kind) && !char.IsAsciiDigit(text[equals + 1])
             ? new(text[..equals], kind)
-            : throw new UserErrorException($"--type takes COLUMN=KIND, and a kind is text, number, boolean or date. '{text}' is not like that.");
+            : throw new UserErrorException($"--type takes COLUMN=KIND, not '{text}'. A kind is text, number, boolean or date.");
     }
 
     private static Option<string?> Text(string name, string unit, string description) => new(name) { Description = description, HelpName = unit };

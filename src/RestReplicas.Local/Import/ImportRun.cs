@@ -10,8 +10,8 @@ namespace RestReplicas.Local.Import;
 internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile File, IRecordSource Records)> inputs)
 {
     /// <summary>
-    /// The maximum number of batches in progress. The cluster answers several of them at the same time. Without others in progress, it would then be
-    /// idle while the next ones are read from the file.
+    /// The maximum number of batches in progress. The cluster answers several batches at the same time. Unless more are in progress, it is then
+    /// idle while the next batches are read from the file.
     /// </summary>
     private const int MaxBatches = 12;
 
@@ -22,7 +22,7 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile 
     private const int ShownDocuments = 10;
     private const int NotAllStored = 2;
 
-    /// <summary>How long requests under way may take after Ctrl-C.</summary>
+    /// <summary>How long requests in progress may take after Ctrl-C.</summary>
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(5);
 
     private readonly ContentIds _ids = new();
@@ -32,7 +32,7 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile 
     private long _expired;
     private volatile bool _isInterrupted;
 
-    private string Expired => _expired > 0 ? $"\n{_expired:N0} of the documents expired before this import: they are gone at once." : "";
+    private string Expired => _expired > 0 ? $"\n{_expired:N0} of the documents expired before this import: they disappear immediately." : "";
 
     private string Deletion => $"curl -L -X DELETE '{options.Node!.AbsoluteUri.TrimEnd('/')}/v1/{options.Collection}?all=true&keep=indexes'";
 
@@ -105,7 +105,7 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile 
         ProgressBar.Say(report.Summary + Expired + (report.HasStored ? _suggestion.Show(Deletion) : ""));
         return report.Faults > 0 ? NotAllStored : 0;
 
-        // The first signal ends the import in good order, the second immediately.
+        // The first signal ends the import gracefully, the second immediately.
         PosixSignalRegistration StopOn(PosixSignal signal) => PosixSignalRegistration.Create(signal, context =>
         {
             context.Cancel = !_isInterrupted;
@@ -170,12 +170,12 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile 
                     report.PutAside(file.Name, broken.Line, broken.Reason, keptIn, records.Heading, broken.Raw);
                     break;
                 case InputEntry.Document read:
-                    var collection = read.Collection ?? options.Collection ?? throw new UserErrorException("Say with --collection where the documents go.");
+                    var collection = read.Collection ?? options.Collection ?? throw new UserErrorException("Name the target collection with --collection.");
                     // Step 7: every document has an id, the same one when the import is repeated.
                     var document = new Outgoing(file.Name, read.Line, collection, IdOf(read), read.Body, read.ExpiresAt);
                     if (document.Body.IsEmpty && !options.Replace)
                     {
-                        throw new UserErrorException($"{file.Name}: line {read.Line} deletes a document. --replace does that.");
+                        throw new UserErrorException($"{file.Name}: line {read.Line} deletes a document, which needs --replace.");
                     }
 
                     while (batch.Count >= MaxDocuments || bytes >= MaxBytes || !_underWay.TryAdd(document.Key, true))

@@ -1,6 +1,6 @@
 namespace RestReplicas.Local.Import;
 
-/// <summary>Something that the input contains.</summary>
+/// <summary>An entry of the input: a document, an index definition or a broken line.</summary>
 /// <param name="Line">The line in which the entry begins, from 1.</param>
 /// <param name="Collection">Null if the input does not name it.</param>
 internal abstract record InputEntry(long Line, string? Collection)

@@ -18,7 +18,7 @@ internal sealed class InputFile(string path) : IDisposable
     /// <summary>The name that the user knows.</summary>
     public string Name { get; private set; } = path == "-" ? "stdin" : Path.GetFileName(path);
 
-    /// <summary>The file's encoding, in the words of --encoding; null for a workbook.</summary>
+    /// <summary>The file's encoding, by the name that --encoding takes; null for a workbook.</summary>
     public string? Encoding { get; set; }
 
     public long Length => new FileInfo(_copy ?? path).Length;
@@ -66,7 +66,7 @@ internal sealed class InputFile(string path) : IDisposable
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException && error.Message.Contains(name, StringComparison.Ordinal))
         {
-            throw new UserErrorException($"it has to be copied first, which fails: {error.Message.TrimEnd('.')}. TMPDIR can name another folder.");
+            throw new UserErrorException($"it cannot be copied to a temporary file: {error.Message.TrimEnd('.')}. Set TMPDIR to another folder.");
         }
         finally
         {

@@ -15,7 +15,7 @@ internal sealed record InputOptions
 
     public IReadOnlyList<string>? Columns { get; init; }
 
-    /// <summary>Lines that are no records; null if the user did not say which.</summary>
+    /// <summary>The numbers of the lines to skip; null without --skip.</summary>
     public IReadOnlySet<long>? Skip { get; init; }
 
     public IReadOnlySet<string> Missing { get; init; } = new HashSet<string>();
@@ -23,7 +23,7 @@ internal sealed record InputOptions
     /// <summary>Reads ambiguous dates, such as 01/02/2024.</summary>
     public CellReader? Dates { get; init; }
 
-    /// <summary>The reader of numbers that can be read in two ways.</summary>
+    /// <summary>Reads ambiguous numbers, such as 1.234.</summary>
     public CellReader? Decimal { get; init; }
 
     public IReadOnlyDictionary<string, ColumnKind> Types { get; init; } = new Dictionary<string, ColumnKind>();

@@ -11,7 +11,7 @@ internal static class TextEncoding
     static TextEncoding() => Encoding.RegisterProvider(CodePagesEncodingProvider.Instance);
 
     /// <param name="stated">The encoding that the user has named; null to detect it.</param>
-    /// <exception cref="UserErrorException">The file is no text, or its code page cannot be detected.</exception>
+    /// <exception cref="UserErrorException">The file is not text, or its code page cannot be detected.</exception>
     public static void Convert(InputFile file, string? stated)
     {
         var sample = file.Start(SampleBytes);

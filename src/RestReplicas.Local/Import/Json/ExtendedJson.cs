@@ -2,7 +2,7 @@ namespace RestReplicas.Local.Import.Json;
 
 /// <summary>
 /// Converts values that MongoDB writes as objects to plain ones: <c>{"$oid":"64b1…"}</c> becomes <c>"64b1…"</c>. Quotes within strings are escaped,
-/// so text that looks like such an object always is one.
+/// so the patterns cannot match inside a string.
 /// </summary>
 internal static partial class ExtendedJson
 {

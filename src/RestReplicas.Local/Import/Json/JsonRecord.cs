@@ -36,7 +36,7 @@ internal sealed class JsonRecord(string? idMember, Envelope? envelope)
     }
 
     public static string Reason(JsonException error) =>
-        error.Message is ['\'', 'N' or 'I', '\'', ..] ? "NaN, Infinity and the like are no values in JSON; write null, or text in quotes"
+        error.Message is ['\'', 'N' or 'I', '\'', ..] ? "NaN, Infinity and the like are not JSON values; write null, or text in quotes"
         : error.Message.Contains("any JSON tokens", StringComparison.Ordinal) ? "there is a comment and no value"
         : error.Message.Split(" LineNumber:")[0].TrimEnd('.');
 
@@ -55,7 +55,7 @@ internal sealed class JsonRecord(string? idMember, Envelope? envelope)
         var isDeleted = envelope == Envelope.Export && Member(root, "deleted").ValueKind == JsonValueKind.True;
         if (document.ValueKind != JsonValueKind.Object && !isDeleted)
         {
-            return new InputEntry.Broken(line, envelope is null ? "it is no JSON object" : $"it has no {envelope.Document}", record);
+            return new InputEntry.Broken(line, envelope is null ? "it is not a JSON object" : $"it has no {envelope.Document}", record);
         }
 
         var isBeside = envelope is not null && (idMember is null || idMember == envelope.Id);

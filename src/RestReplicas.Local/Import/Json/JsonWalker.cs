@@ -8,7 +8,7 @@ internal readonly record struct WalkedValue(long Line, string? Member, string? N
 {
     public bool IsObject => Bytes.Span[0] == '{';
 
-    /// <summary>Whether a member is an empty array or object, which has no bytes here, or the <c>null</c> that some programs write instead.</summary>
+    /// <summary>Whether the member is an empty array or object (<see cref="Bytes"/> is empty then), or <c>null</c>, which some programs write instead.</summary>
     public bool IsEmpty => Bytes.IsEmpty || (Depth < 2 && Bytes.Span.SequenceEqual("null"u8));
 }
 

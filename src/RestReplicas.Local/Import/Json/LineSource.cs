@@ -1,6 +1,6 @@
 namespace RestReplicas.Local.Import.Json;
 
-/// <summary>Reads documents from a file with one JSON object a line (NDJSON, JSON Lines).</summary>
+/// <summary>Reads documents from a file with one JSON object per line (NDJSON, JSON Lines).</summary>
 internal sealed class LineSource : IRecordSource
 {
     private const int BufferBytes = 256 * 1024;
@@ -30,7 +30,7 @@ internal sealed class LineSource : IRecordSource
 
     private IEnumerable<(long Number, ReadOnlyMemory<byte> Bytes)> Lines()
     {
-        // Latin-1 has a character for each byte, so that lines keep bytes that are no UTF-8.
+        // Latin-1 has a character for each byte, so that lines keep bytes that are not valid UTF-8.
         using var text = new StreamReader(_file.Open(), Encoding.Latin1, detectEncodingFromByteOrderMarks: false, BufferBytes);
         for (var number = 1L; text.ReadLine() is { } line; number++)
         {

@@ -1,6 +1,6 @@
 namespace RestReplicas.Local.Import.Json;
 
-/// <summary>One JSON text: an array, objects in a row, or an object with a member that has the records, in an array or by id.</summary>
+/// <summary>Reads records from one JSON text: an array, a sequence of objects, or an object whose member holds the records, as an array or by id.</summary>
 internal sealed class WholeSource : IRecordSource
 {
     /// <summary>The value of <c>--records</c> for an object whose own members are the records.</summary>

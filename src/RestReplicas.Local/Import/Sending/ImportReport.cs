@@ -63,7 +63,7 @@ internal sealed class ImportReport : IDisposable
 
     public void Dispose() => _kept.Values.ToList().ForEach(file => file.Dispose());
 
-    /// <summary>Tells the user of a fault, unless there were many before it.</summary>
+    /// <summary>Reports a fault to the user, unless too many were reported already.</summary>
     public static void Show(long number, string line)
     {
         if (number <= MaxShown + 1)

@@ -20,10 +20,10 @@ internal sealed class Candidate(ColumnKind kind)
     /// <summary>The first cell of this kind.</summary>
     public (string Text, long Line) Example { get; private set; } = ("", 0);
 
-    /// <summary>The first cell that each reader reads as a different value.</summary>
+    /// <summary>The first cell for which the readers return different values.</summary>
     public (string Text, long Line)? Ambiguous { get; private set; }
 
-    /// <summary>The first cell that may mean something else than the value read from it.</summary>
+    /// <summary>The first cell that may mean something other than the value read from it.</summary>
     public (string Text, long Line) Doubtful { get; private set; } = ("", 0);
 
     /// <summary>Whether a workbook marks some cells as this kind.</summary>

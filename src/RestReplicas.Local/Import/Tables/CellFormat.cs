@@ -5,13 +5,13 @@ internal enum NumberMeaning
 {
     Number,
 
-    /// <summary>The cell is for text: what stands in it is a name, even if it has only digits.</summary>
+    /// <summary>The cell is formatted as text: its content is text, even if it has only digits.</summary>
     Text,
 
     /// <summary>Days since the beginning of 1900 or 1904.</summary>
     Moment,
 
-    /// <summary>Days of which the cell shows only the time: a time of day, or a duration of less than a day.</summary>
+    /// <summary>A number of days that is shown only as a time: a time of day, or a duration of less than a day.</summary>
     Time,
 
     /// <summary>A duration in hours, which may be longer than a day: <c>255:10</c>.</summary>
@@ -30,11 +30,14 @@ internal static partial class CellFormat
     public static NumberMeaning Of(int id, string? code) => (id, code) switch
     {
         (49, _) or (_, "@") => NumberMeaning.Text,
-        (_, not null) => Elapsed().IsMatch(code) ? NumberMeaning.Duration
-            : Literals().Replace(code, "").Split(';')[0] is var shown && shown.AsSpan().ContainsAny("yYdD") ? NumberMeaning.Moment
-            : shown.AsSpan().ContainsAny("hHsS") ? NumberMeaning.Time
-            : shown.Contains('m', StringComparison.OrdinalIgnoreCase) ? NumberMeaning.Moment
-            : NumberMeaning.Number,
+        (_, not null) when Elapsed().IsMatch(code) => NumberMeaning.Duration,
+        (_, not null) => Literals().Replace(code, "").Split(';')[0] switch
+        {
+            var shown when shown.AsSpan().ContainsAny("yYdD") => NumberMeaning.Moment,
+            var shown when shown.AsSpan().ContainsAny("hHsS") => NumberMeaning.Time,
+            var shown when shown.Contains('m', StringComparison.OrdinalIgnoreCase) => NumberMeaning.Moment,
+            _ => NumberMeaning.Number,
+        },
         (46 or 79, _) => NumberMeaning.Duration,
         ((>= 18 and <= 21) or 45 or 47, _) => NumberMeaning.Time,
         ((>= 14 and <= 17) or 22 or (>= 27 and <= 36) or (>= 50 and <= 58) or (>= 71 and <= 81), _) => NumberMeaning.Moment, // from 27 on in East Asia and Thailand

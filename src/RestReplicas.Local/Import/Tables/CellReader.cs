@@ -10,7 +10,7 @@ internal abstract class CellReader
     private static readonly CellReader[] Booleans = [BooleanReader.Values];
     private static readonly CellReader[] Dates = [DateReader.DayFirst, DateReader.MonthFirst];
 
-    /// <summary>Two readers if some cells can be read in two ways, such as <c>1.234</c> and <c>01/02/2024</c>. Text needs none.</summary>
+    /// <summary>Returns the readers of a kind: two if cells can be ambiguous, such as <c>1.234</c> and <c>01/02/2024</c>; none for text.</summary>
     public static IReadOnlyList<CellReader> Of(ColumnKind kind) => kind switch
     {
         ColumnKind.Number => Numbers,
@@ -44,7 +44,7 @@ internal abstract class CellReader
 /// <param name="Unit">The text beside the digits, such as <c>kg</c> or <c>$</c>.</param>
 internal readonly record struct Reading(int Length, Doubts Doubts = Doubts.None, int Decimals = 0, string? Unit = null);
 
-/// <summary>The reasons why a cell may mean something else than the value read from it.</summary>
+/// <summary>The reasons why a cell may mean something other than the value read from it.</summary>
 [Flags]
 internal enum Doubts
 {
@@ -53,7 +53,7 @@ internal enum Doubts
     /// <summary>The value loses information: <c>007</c>, <c>+49301234</c>, <c>3400-1-2</c>, or digits that programs do not keep.</summary>
     Loses = 1,
 
-    /// <summary>The value loses a last zero: <c>1.10</c>. Amounts do not need it, but beside a <c>1.9</c> it is a version number.</summary>
+    /// <summary>The value loses a trailing zero: <c>1.10</c>. Amounts do not need it, but beside a <c>1.9</c> it is a version number.</summary>
     EndsWithZero = 2,
 
     /// <summary>Groups of digits with ordinary spaces between them, as in phone numbers: <c>123 456</c>.</summary>

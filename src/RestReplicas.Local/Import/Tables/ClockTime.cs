@@ -10,7 +10,7 @@ internal readonly partial record struct ClockTime(TimeSpan Time, string Suffix)
     private static readonly string[] Afternoons = ["PM", "下午", "午後", "오후", "ΜΜ"];
     private static readonly string[] Others = ["", "H", "UHR", "Z", "UTC", "GMT"];
 
-    /// <summary>Returns null if the text is no time.</summary>
+    /// <summary>Returns null if the text is not a time.</summary>
     public static ClockTime? Read(string text)
     {
         var match = Pattern().Match(text);

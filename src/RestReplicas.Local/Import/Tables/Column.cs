@@ -10,7 +10,7 @@ internal enum ColumnKind
 }
 
 /// <summary>A column, and how its cells are read.</summary>
-/// <param name="Name">The member of documents.</param>
+/// <param name="Name">The name of the column's member in documents.</param>
 /// <param name="Kind">Null if each cell has a kind of its own, as in exports.</param>
 /// <param name="Readers">The readers to try, in this order, until one can read the cell.</param>
 /// <param name="Note">A decision that the user may want to change, and the option for that.</param>

@@ -18,10 +18,10 @@ internal sealed class ColumnPlanner(IReadOnlyList<ColumnSurvey> surveys, InputOp
             : Plan(survey, stated.TryGetValue(i, out var kind) ? kind : null))];
         foreach (var line in _strays.GroupBy(s => s.Line).Where(g => g.Count() > 1 || _strays.Count == 1))
         {
-            _questions.Add($"Line {line.Key} ({string.Join(", ", line.Take(3).Select(s => $"'{s.Text}'"))}) does not fit the others. If it is no record: --skip {line.Key}, or if it has the names of the columns: --header {line.Key}");
+            _questions.Add($"Line {line.Key} ({string.Join(", ", line.Take(3).Select(s => $"'{s.Text}'"))}) does not fit the others. If it is not a record: --skip {line.Key}, or if it has the names of the columns: --header {line.Key}");
         }
 
-        return _questions.Count == 0 ? columns : throw new UserErrorException(string.Join("\n", ["it can be read in several ways. Add to the command what is right:", .. _questions]));
+        return _questions.Count == 0 ? columns : throw new UserErrorException(string.Join("\n", ["it can be read in several ways. Add the right options to the command:", .. _questions]));
     }
 
     /// <summary>Returns the index of the column that the user names in an option.</summary>
@@ -63,7 +63,7 @@ internal sealed class ColumnPlanner(IReadOnlyList<ColumnSurvey> surveys, InputOp
         {
             var stray = survey.Candidates.Where(c => c != best && c.Count > 0).Select(c => c.Example).MinBy(e => e.Line);
             _strays.AddRange(count - best.Count == 1 ? [stray] : []);
-            return Ask(name, $"'{stray.Text}' (line {stray.Line}) is no {Word(kind)}, but {best.Count} of {count} are.", (kind, Convert(stray.Text, kind) is { } read ? $"reads {read}" : "puts such lines aside"), (ColumnKind.Text, "keeps all as text"))
+            return Ask(name, $"'{stray.Text}' (line {stray.Line}) is not a {Word(kind)}, but {best.Count} of {count} are.", (kind, Convert(stray.Text, kind) is { } read ? $"reads {read}" : "puts such lines aside"), (ColumnKind.Text, "keeps all as text"))
                 + $"{Indent}--missing '{stray.Text}'  means that there is no value";
         }
 
@@ -73,11 +73,18 @@ internal sealed class ColumnPlanner(IReadOnlyList<ColumnSurvey> surveys, InputOp
             return Ask(name, $"'{text}' (line {line}) is text, and others are {Word(kind)}s.", (kind, $"reads {Convert(text, kind)}"), (ColumnKind.Text, "keeps all as text"));
         }
 
-        return best.Unit is { } unit && !NumberSurroundings.IsAmount(unit) ? Ask(name, $"there is '{Printable.Of(unit)}' beside every number.", (kind, "leaves it out"), (ColumnKind.Text, $"keeps '{example}'"))
-            : best.Doubts.HasFlag(Doubts.Shortened) ? Ask(name, $"a spreadsheet has shortened long numbers, such as '{example}'. Save them again from there as text, or:", (kind, "takes what is left of them"))
-            : kind == ColumnKind.Number && best.Survivors.Count == 0 ? Ask(name, "some numbers have a decimal point, others a decimal comma.", (kind, "reads each as it is written"), (ColumnKind.Text, "keeps all as text"))
-            : best.Doubts.HasFlag(Doubts.ShortYear) ? Ask(name, $"'{example}' has no century.", (kind, $"reads {Convert(example, kind)}"), (ColumnKind.Text, "keeps it as text"))
-            : null;
+        return best switch
+        {
+            { Unit: { } unit } when !NumberSurroundings.IsAmount(unit) =>
+                Ask(name, $"there is '{Printable.Of(unit)}' beside every number.", (kind, "leaves it out"), (ColumnKind.Text, $"keeps '{example}'")),
+            _ when best.Doubts.HasFlag(Doubts.Shortened) =>
+                Ask(name, $"a spreadsheet has shortened long numbers, such as '{example}'. Save them as text in the spreadsheet, or:", (kind, "reads the shortened numbers")),
+            { Kind: ColumnKind.Number, Survivors.Count: 0 } =>
+                Ask(name, "some numbers have a decimal point, others a decimal comma.", (kind, "reads each as it is written"), (ColumnKind.Text, "keeps all as text")),
+            _ when best.Doubts.HasFlag(Doubts.ShortYear) =>
+                Ask(name, $"'{example}' has no century.", (kind, $"reads {Convert(example, kind)}"), (ColumnKind.Text, "keeps it as text")),
+            _ => null,
+        };
     }
 
     /// <summary>Returns the readers of a kind. If they read a cell as different values, the first one decides.</summary>
@@ -102,7 +109,7 @@ internal sealed class ColumnPlanner(IReadOnlyList<ColumnSurvey> surveys, InputOp
     }
 
     /// <summary>
-    /// Returns the reader that fits all columns with an unambiguous format, because one program wrote the file; null if there is none. A decimal
+    /// Returns the reader that fits all unambiguous columns, or null. One program wrote the file, so that reader should fit the others too. A decimal
     /// comma does not count: in a file with prices like 1,50, a device may still have written 48.137.
     /// </summary>
     private CellReader? Convention(ColumnKind kind) =>

@@ -1,6 +1,6 @@
 namespace RestReplicas.Local.Import.Tables;
 
-/// <summary>Collects the properties of all cells of a column, so that all of them decide its kind, not the first one.</summary>
+/// <summary>Collects the properties of all cells of a column, so that its kind does not depend on the first cell alone.</summary>
 internal sealed class ColumnSurvey(string name)
 {
     private const int MaxLastText = 24;
@@ -27,7 +27,7 @@ internal sealed class ColumnSurvey(string name)
     /// <summary>The beginning of the last cell that is not empty.</summary>
     public string LastText => Encoding.UTF8.GetString(_lastText);
 
-    /// <summary>Whether every number could stand for a date of our time.</summary>
+    /// <summary>Whether every number could stand for a date from 1921 to 2059.</summary>
     public bool AreDays { get; private set; } = true;
 
     /// <summary>Whether the last number is the sum of those before it, except for rounding. 1, 2, 3 does not count: these are line numbers.</summary>

@@ -13,7 +13,7 @@ internal readonly record struct NumberSurroundings(bool IsNegative, bool HasPlus
             + "AED ARS AUD BGN BRL CAD CHF CLP CNY COP CZK DKK EGP EUR GBP HKD HUF IDR ILS INR JPY KES KRW MAD MXN MYR NGN NOK NZD PEN PHP PLN RON RSD RUB SAR SEK SGD THB TRY TWD UAH USD VND ZAR").Split(' '),
     ];
 
-    /// <returns>False if the cell is no number.</returns>
+    /// <returns>False if the cell is not a number.</returns>
     public static bool TryRead(ReadOnlySpan<byte> before, ReadOnlySpan<byte> after, out NumberSurroundings result)
     {
         result = default;
@@ -33,7 +33,7 @@ internal readonly record struct NumberSurroundings(bool IsNegative, bool HasPlus
             || (text[0] == '#' ? unit.Length <= 5 && unit.All(c => char.IsLetter(c) || char.IsSymbol(c) || c is '/' or '²' or '³') : text.EndsWith(" #", StringComparison.Ordinal) && unit.Length == 3 && unit.All(char.IsAsciiLetterUpper));
     }
 
-    /// <summary>Whether everybody knows a unit, so that it can be left out without a question: <c>%</c>, <c>€</c>, <c>R$</c>, <c>EUR</c>.</summary>
+    /// <summary>Whether a unit is a percent sign or a currency, which is dropped without asking the user: <c>%</c>, <c>€</c>, <c>R$</c>, <c>EUR</c>.</summary>
     public static bool IsAmount(string unit) =>
         unit == "%" || Currencies.Contains(unit)
         || (unit.Length <= 3 && unit.Count(c => char.GetUnicodeCategory(c) == UnicodeCategory.CurrencySymbol) == 1 && unit.All(c => char.IsAsciiLetterUpper(c) || !char.IsAscii(c) || c == '$'));

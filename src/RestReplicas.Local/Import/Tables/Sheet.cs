@@ -23,7 +23,7 @@ internal sealed class Sheet(WorkbookParts workbook, string part)
 
     private bool _hasPlaceholders;
 
-    /// <summary>Whether a formula has a value that is no placeholder. Then a program has calculated the formulas, so zeros are results.</summary>
+    /// <summary>Whether a formula has a value that is not a placeholder. Then a program has calculated the formulas, so zeros are results.</summary>
     private bool _isCalculated;
 
     public bool HasMergedRows => _merged.Count > 0;
@@ -57,7 +57,7 @@ internal sealed class Sheet(WorkbookParts workbook, string part)
                     break;
                 case (XmlNodeType.Element, "c"):
                     var next = xml.GetAttribute("r") is { } place ? Place(place).Column : column + 1;
-                    column = next > column && next <= MaxColumns ? next : throw new InvalidDataException($"the cells of row {row} are in disorder");
+                    column = next > column && next <= MaxColumns ? next : throw new InvalidDataException($"the cells of row {row} are out of order");
                     var (kind, text) = ReadCell(xml);
                     if (!string.IsNullOrWhiteSpace(text))
                     {

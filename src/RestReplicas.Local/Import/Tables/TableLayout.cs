@@ -29,14 +29,14 @@ internal sealed record TableLayout(char Separator, IReadOnlyList<string> Names, 
             throw new UserErrorException(
                 $"line {header.Line} should have the names of the columns, but '{Printable.Of(value)}' is a value.\n"
                 + $"  --columns {string.Join(',', header.Cells.Select((_, i) => (char)('a' + Math.Min(i, 25))))}  names the columns of a file without a header\n"
-                + $"  --header {header.Line}  takes that line for the names");
+                + $"  --header {header.Line}  uses that line as the header");
         }
 
         var above = rows.SkipWhile(r => r.Line <= header.Line).TakeWhile(r => IsAbove(r, header, options)).LastOrDefault();
         return new(separator, header.Cells, header.Line, (above ?? header).Line);
     }
 
-    /// <summary>True for dashes, as databases draw them under the names, and for far fewer cells than the user has named columns.</summary>
+    /// <summary>Whether a row precedes the records: a line of dashes, as databases draw under the header, or a title with far fewer cells than --columns names.</summary>
     private static bool IsAbove(Row row, Row header, InputOptions options) =>
         (header.Cells is not [ExportedCell.IdColumn, ..] && row.Cells.All(c => c.Length == 0 || (c.TrimStart(':').StartsWith('-') && c.AsSpan().IndexOfAnyExcept("-+:") < 0)))
         || (options.Columns is { Count: > 1 } names && !options.AllowShortLines && (row.IsTorn || row.Cells.Count * 2 < names.Count) && !row.Cells.Any(IsValue));
@@ -60,7 +60,7 @@ internal sealed record TableLayout(char Separator, IReadOnlyList<string> Names, 
             : throw new UserErrorException($"a column has no name in line {header.Line}. Does line {next.Line} ({string.Join(", ", next.Cells.Take(3).Select(Printable.Of))}) have the names?\n  --header {next.Line}  it does\n  --header {header.Line}  it is a record");
     }
 
-    /// <summary>Whether a text is a value, and so hardly the name of a column. Years may be names.</summary>
+    /// <summary>Whether a text is a value, and so unlikely to be a column name. Years may be names.</summary>
     private static bool IsValue(string text)
     {
         Span<byte> json = stackalloc byte[CellReader.MaxLength];

@@ -31,7 +31,7 @@ internal sealed class TableSource : IRecordSource
         _isExport = _layout.Names is [ExportedCell.IdColumn, ..];
         var names = _isExport ? [.. _layout.Names.Select(ExportedCell.ReadText)] : _layout.Names;
 
-        // Step 4: every cell is tried with every reader.
+        // Step 4: every reader tries every cell.
         var surveys = Survey(names);
 
         // Step 5: the readers that fit all cells of a column decide its kind. If they disagree about a value, the user must decide.
@@ -99,7 +99,7 @@ internal sealed class TableSource : IRecordSource
             }
             else if (!column.TryWrite(cell, json))
             {
-                return new InputEntry.Broken(rows.Line, $"{Printable.Of(column.Name)}: '{Printable.Of(rows.Text(i))}' is no {column.KindName}", rows.Raw.ToArray());
+                return new InputEntry.Broken(rows.Line, $"{Printable.Of(column.Name)}: '{Printable.Of(rows.Text(i))}' is not a {column.KindName}", rows.Raw.ToArray());
             }
         }
 
@@ -118,12 +118,15 @@ internal sealed class TableSource : IRecordSource
     /// Returns why a row cannot be read; null if it can. Cells may be missing at the end, where spreadsheets leave out empty ones. But a line with a
     /// single cell instead of several is only a part of a record.
     /// </summary>
-    private string? FaultOf(TableRows rows) =>
-        rows.Fault is { } fault ? fault
-        : _sheet is null && !Utf8.IsValid(rows.Raw) ? "it has bytes that are not UTF-8"
-        : rows.Filled > _layout.Names.Count ? $"it has {rows.Filled} cells, but there are {_layout.Names.Count} columns"
-        : _sheet is null && rows.Count == 1 && _layout.Names.Count > 1 && !_options.AllowShortLines ? $"it has one cell, but there are {_layout.Names.Count} columns (--short-lines allows that)"
-        : null;
+    private string? FaultOf(TableRows rows) => rows switch
+    {
+        { Fault: { } fault } => fault,
+        _ when _sheet is null && !Utf8.IsValid(rows.Raw) => "it has bytes that are not UTF-8",
+        _ when rows.Filled > _layout.Names.Count => $"it has {rows.Filled} cells, but there are {_layout.Names.Count} columns",
+        { Count: 1 } when _sheet is null && _layout.Names.Count > 1 && !_options.AllowShortLines =>
+            $"it has one cell, but there are {_layout.Names.Count} columns (--short-lines allows that)",
+        _ => null,
+    };
 
     private List<ColumnSurvey> Survey(IReadOnlyList<string> names)
     {
@@ -160,7 +163,7 @@ internal sealed class TableSource : IRecordSource
 
         if (!_isExport && _options.Skip is null && IsTotal(surveys, last))
         {
-            throw new UserErrorException($"line {last} ({string.Join(", ", surveys.Where(s => s.LastLine == last).Take(3).Select(s => s.Name))}) looks like a total of the lines above it.\n  --skip {last}  leaves it out\n  --skip none  takes it for a record");
+            throw new UserErrorException($"line {last} ({string.Join(", ", surveys.Where(s => s.LastLine == last).Take(3).Select(s => s.Name))}) looks like a total of the lines above it.\n  --skip {last}  leaves it out\n  --skip none  imports it as a record");
         }
 
         for (var i = 0; i < surveys.Count; i++)
@@ -174,7 +177,7 @@ internal sealed class TableSource : IRecordSource
     }
 
     private static UserErrorException NotCalculated(string column, long line) => new(
-        $"no program has calculated its formulas yet, such as that of '{Printable.Of(column)}' in line {line}. Open it in a spreadsheet and save it there, in LibreOffice after Ctrl+Shift+F9.\n  --missing =  goes without their values");
+        $"no program has calculated its formulas yet, such as that of '{Printable.Of(column)}' in line {line}. Open it in a spreadsheet and save it there, in LibreOffice after Ctrl+Shift+F9.\n  --missing =  imports the file without their values");
 
     /// <summary>
     /// Whether the last line is a total: one of its numbers is the sum of those above it, and the line has a word like "total", or lacks a value that
@@ -187,7 +190,7 @@ internal sealed class TableSource : IRecordSource
     private IEnumerable<string> Describe(List<ColumnSurvey> surveys)
     {
         var separator = _layout.Separator == '\t' ? "tabs" : $"'{_layout.Separator}'";
-        yield return (_sheet is not null ? "a sheet, " : surveys.Count == 1 ? "a table with one column (if it has more, --separator says what is between them), " : $"a table, separated by {separator}, ")
+        yield return (_sheet is not null ? "a sheet, " : surveys.Count == 1 ? "a table with one column (if it has more, name their separator with --separator), " : $"a table, separated by {separator}, ")
             + (_isExport ? "written by 'export'" : _layout.HeaderLine == 0 ? "names from --columns" + (_layout.LastAbove > 0 ? $", without the lines up to {_layout.LastAbove}" : "") : $"names in line {_layout.HeaderLine}")
             + $", {Count} lines of data" + (_shortLines > 0 && _sheet is null ? $", {_shortLines} of them without the last cells" : "");
         var width = Math.Min(surveys.Max(s => s.Name.Length), 30);
@@ -214,7 +217,7 @@ internal sealed class TableSource : IRecordSource
             .Concat(_sheet?.HiddenRows switch { null or 0 => [], 1 => ["1 row"], var rows => [$"{rows:N0} rows"] }).ToList();
         if (hidden.Count > 0)
         {
-            yield return $"Hidden in the workbook, but read like the rest: {string.Join(", ", hidden)}. Delete there what should not be stored.";
+            yield return $"Hidden in the workbook, but read like the rest: {string.Join(", ", hidden)}. If they should not be stored, delete them in the workbook.";
         }
     }
 }

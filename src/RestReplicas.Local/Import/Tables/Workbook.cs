@@ -41,7 +41,7 @@ internal static class Workbook
             empty += row - line + cells[^1].Column - cells.Count;
             if (empty > MaxEmptyCells)
             {
-                throw new UserErrorException($"it has more than {MaxEmptyCells:N0} empty cells. Delete what stands far from the table, or save it as CSV.");
+                throw new UserErrorException($"it has more than {MaxEmptyCells:N0} empty cells. Delete the values that are far from the table, or save it as CSV.");
             }
 
             for (; line < row; line++)

@@ -9,7 +9,7 @@ internal sealed partial class WorkbookParts : IDisposable
 {
     private const long MaxBytes = 4L << 30;
 
-    /// <summary>The size limit of the shared texts. For other parts that are read into memory, it is an eighth of that.</summary>
+    /// <summary>The size limit of the shared texts. Other parts that are read into memory may have an eighth of this size.</summary>
     private const int MaxBytesInMemory = 512 << 20;
 
     /// <summary>The maximum ratio of a workbook's unpacked size to its packed size. Small workbooks may exceed it.</summary>
@@ -34,7 +34,7 @@ internal sealed partial class WorkbookParts : IDisposable
         var main = Related("").FirstOrDefault(r => r.Type == "officeDocument").Part ?? "xl/workbook.xml";
         if (!_parts.ContainsKey(main) || !main.EndsWith(".xml", StringComparison.OrdinalIgnoreCase) || Load(main) is not { Name.LocalName: "workbook" } workbook)
         {
-            throw new UserErrorException("it is a ZIP archive, but no Excel workbook. Unpack it, or save the table as .xlsx or CSV.");
+            throw new UserErrorException("it is a ZIP archive, but contains no Excel workbook. Unpack it, or save the table as .xlsx or CSV.");
         }
 
         var related = Related(main).ToList();
