@@ -3,7 +3,7 @@ using Microsoft.Data.Sqlite;
 namespace RestReplicas.Local.Export;
 
 /// <summary>
-/// Combines pages that were read one after the other with all changes since before the first page, into one consistent state. For a changed document,
+/// Builds one consistent state from pages that were read one after the other, and all changes since before the first page. For a changed document,
 /// the last change counts, because its page may be older or newer. The documents are in a temporary SQLite file without a name, so a killed run
 /// leaves no file behind.
 /// </summary>

@@ -12,10 +12,10 @@ internal static class ExportCommand
           restreplicas export --from http://127.0.0.1:8081 --collection books --output books.xlsx            for spreadsheets
           restreplicas export --from http://127.0.0.1:8081 --collection books | gzip > books.ndjson.gz
           restreplicas export --from http://127.0.0.1:8081 --since 7.48213 --output changes.ndjson           what changed since an export
-          restreplicas export --from http://127.0.0.1:8081 --at 2026-12-22T18:27 --output then.ndjson        as it was (UTC, or with an offset)
+          restreplicas export --from http://127.0.0.1:8081 --at 2026-12-22T18:27 --output then.ndjson        an earlier state (UTC, or with an offset)
           restreplicas export --from http://127.0.0.1:8081 --format postgresql | psql shop                   a table for each collection
 
-        It writes one state of the cluster, whatever is written meanwhile, with the definitions of indexes. 'import' takes it back.
+        The export is one consistent state, even while clients write, and includes index definitions. 'import' reads it.
         A key needs the scope 'read'.
         """;
 
@@ -24,7 +24,7 @@ internal static class ExportCommand
 
     private static readonly Option<ExportFormat?> Format = new("--format")
     {
-        Description = "A JSON object a line (ndjson), a JSON array (json), a table (csv), a workbook (xlsx) or what psql takes (postgresql); without it, a file's ending .csv or .xlsx decides, else ndjson",
+        Description = "One JSON object per line (ndjson), a JSON array (json), a table (csv), a workbook (xlsx) or a psql script (postgresql); by default ndjson, unless the file ends in .csv or .xlsx",
         HelpName = "ndjson|csv|xlsx|json|postgresql",
         CustomParser = result =>
         {
@@ -37,9 +37,9 @@ internal static class ExportCommand
         },
     };
 
-    private static readonly Option<string?> Since = new("--since") { Description = "Only what changed or was deleted after this position, which an earlier export has named", HelpName = "POSITION" };
-    private static readonly Option<string?> At = new("--at") { Description = "The documents as they were then, as far back as the cluster keeps that", HelpName = "TIME" };
-    private static readonly Option<string?> Output = new("--output") { Description = "Where it goes; without it, to standard output", HelpName = "FILE" };
+    private static readonly Option<string?> Since = new("--since") { Description = "Only the changes and deletions after this position, which an earlier export printed", HelpName = "POSITION" };
+    private static readonly Option<string?> At = new("--at") { Description = "The documents as they were at this time, if the cluster still has that state", HelpName = "TIME" };
+    private static readonly Option<string?> Output = new("--output") { Description = "The file to write; by default, standard output", HelpName = "FILE" };
 
     public static Command Create()
     {

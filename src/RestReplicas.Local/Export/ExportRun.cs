@@ -22,7 +22,7 @@ internal sealed class ExportRun(Uri node, string? collection, ExportFormat forma
 
         if (at is not null && since is not null)
         {
-            throw new UserErrorException("--at writes what was there at a time, and --since what has changed up to now. Use one of them.");
+            throw new UserErrorException("--at exports an earlier state, and --since the changes up to now. Use one of them.");
         }
 
         try
@@ -36,7 +36,7 @@ internal sealed class ExportRun(Uri node, string? collection, ExportFormat forma
             var collections = await reader.CountDocuments();
             if (format is ExportFormat.Csv or ExportFormat.Xlsx && collections.Count > 1)
             {
-                throw new UserErrorException($"A table has one collection. Say which with --collection: {string.Join(", ", collections.Keys)}.");
+                throw new UserErrorException($"A table holds one collection. Choose it with --collection: {string.Join(", ", collections.Keys)}.");
             }
 
             var indexes = await reader.ReadIndexes(collections.Keys);
@@ -49,7 +49,7 @@ internal sealed class ExportRun(Uri node, string? collection, ExportFormat forma
         }
         catch (SqliteException error)
         {
-            throw new UserErrorException($"The documents cannot be kept until all are read: {error.Message} TMPDIR can name a folder with more room.");
+            throw new UserErrorException($"The documents cannot be stored in a temporary file: {error.Message} Set TMPDIR to a folder with more space.");
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

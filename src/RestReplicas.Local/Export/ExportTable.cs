@@ -47,7 +47,7 @@ internal sealed class ExportTable(Func<IEnumerable<ExportedDocument>> documents,
 
         if (_rows * (_columns.Count + 1) is > MaxCells and var most)
         {
-            throw new UserErrorException($"The workbook would have {most:N0} cells, for the documents have {_columns.Count:N0} different members. Use --format ndjson.");
+            throw new UserErrorException($"The workbook would have {most:N0} cells, because the documents have {_columns.Count:N0} different members. Use --format ndjson.");
         }
 
         WorkbookWriter.Write(output, Rows(ExportedCell.OfWorkbookText, ExportedCell.OfWorkbookValue));

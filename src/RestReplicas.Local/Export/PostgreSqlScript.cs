@@ -2,7 +2,7 @@ using RestReplicas.Queries;
 
 namespace RestReplicas.Local.Export;
 
-/// <summary>Writes a <c>psql</c> script: one transaction that creates and fills the tables. Changes need only the missing tables.</summary>
+/// <summary>Writes a <c>psql</c> script: one transaction that creates and fills the tables. For changes, it creates only missing tables.</summary>
 /// <param name="areChanges">Whether the documents are changes, which replace or delete documents of an earlier export.</param>
 /// <param name="warn">Called with each warning about data that PostgreSQL cannot store unchanged.</param>
 internal sealed class PostgreSqlScript(TextWriter script, bool areChanges, Action<string> warn)
@@ -52,7 +52,7 @@ internal sealed class PostgreSqlScript(TextWriter script, bool areChanges, Actio
 
         foreach (var (table, documentsAsText) in _asText)
         {
-            warn($"{documentsAsText:N0} documents of {table} have what jsonb refuses: \\u0000, half a surrogate pair or an endless number. They are there as a string: SELECT id, document #>> '{{}}' FROM \"{NameOf(table)}\" WHERE jsonb_typeof(document) = 'string';");
+            warn($"{documentsAsText:N0} documents of {table} contain values that jsonb refuses: \\u0000, half a surrogate pair or a huge number. They are stored as strings: SELECT id, document #>> '{{}}' FROM \"{NameOf(table)}\" WHERE jsonb_typeof(document) = 'string';");
         }
 
         return count;
@@ -138,7 +138,7 @@ internal sealed class PostgreSqlScript(TextWriter script, bool areChanges, Actio
         }
     }
 
-    /// <summary>Returns the statement for an index, which conditions with the same expression use; null if the path cannot be indexed.</summary>
+    /// <summary>Returns the statement that creates an index, for queries with the same expression; null if the path cannot be indexed.</summary>
     private string? Index(string collection, string path)
     {
         var table = NameOf(collection);

@@ -74,7 +74,7 @@ internal sealed class StateReader(ReplicaStore store, string? collection, Consis
                 state.DeleteExpired();
                 if (_isUnsure || now.Emptied is null)
                 {
-                    ProgressBar.Say("A node of an earlier release has answered. If a collection was emptied (?all=true) in the last minutes, documents of it may be left: export again then.");
+                    ProgressBar.Say("A node of an earlier release has answered. If a collection was emptied (?all=true) in the last minutes, the export may still have its documents: export again.");
                 }
 
                 return position;
@@ -82,7 +82,7 @@ internal sealed class StateReader(ReplicaStore store, string? collection, Consis
 
             if (round == 40)
             {
-                ProgressBar.Say($"Waiting until the cluster has named all documents of {string.Join(", ", now.Emptied ?? [])} that are gone.");
+                ProgressBar.Say($"Waiting until the cluster has reported all deleted documents of {string.Join(", ", now.Emptied ?? [])}.");
             }
         }
     }
@@ -144,7 +144,7 @@ internal sealed class StateReader(ReplicaStore store, string? collection, Consis
         }
         catch (ReplicaStoreException error) when (error.StatusCode == HttpStatusCode.Gone)
         {
-            throw new UserErrorException("More was written since than the cluster keeps of its changes. Export everything again when less is written, or raise Storage:LogWindowBytes.");
+            throw new UserErrorException("The cluster no longer has all changes that this export needs. Export everything again when less is written, or raise Storage:LogWindowBytes.");
         }
     }
 
