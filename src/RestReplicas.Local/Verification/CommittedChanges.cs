@@ -44,15 +44,17 @@ internal sealed class CommittedChanges(IReadOnlyList<Change> changes, IReadOnlyL
         .Where(o => o.At == at || (o is { Outcome: OperationOutcome.Unknown, At: null } && o.Fits(previous)))
         .MaxBy(o => (o.At == at, o.IfValue is not null));
 
-    private static string? Violation(Change change, Operation? write, string? previous, bool isDuplicate) =>
-        write is null ? "a change that no client made, or whose client was told that it certainly did not happen"
-        : write.Outcome is OperationOutcome.Never or OperationOutcome.Declined ? "a write happened of which it was said that it certainly did not"
-        : isDuplicate ? "a write happened twice"
-        : write.At is { } at && at != change.At ? "a write is committed at another position than the one its client was given"
-        : change.IsNew != (change.Value is not null && previous is null) ? "the feed gives the wrong kind of change"
-        : !write.Fits(previous) ? $"a write happened though its condition did not hold ({previous ?? "no document"} was there)"
-        : write.Existed is { } existed && existed != previous is not null ? $"the response to a write says the opposite of what was there ({previous ?? "no document"})"
-        : null;
+    private static string? Violation(Change change, Operation? write, string? previous, bool isDuplicate) => write switch
+    {
+        null => "a change that no client made, or whose client was told that it certainly did not happen",
+        { Outcome: OperationOutcome.Never or OperationOutcome.Declined } => "a write happened although its client was told that it certainly did not",
+        _ when isDuplicate => "a write happened twice",
+        { At: { } at } when at != change.At => "a write is committed at another position than the one its client was given",
+        _ when change.IsNew != (change.Value is not null && previous is null) => "the feed gives the wrong kind of change",
+        _ when !write.Fits(previous) => $"a write happened though its condition did not hold ({previous ?? "no document"} was there)",
+        { Existed: { } existed } when existed != previous is not null => $"the response to a write says the opposite of what was there ({previous ?? "no document"})",
+        _ => null,
+    };
 
     /// <summary>Checks the state of the document in the responses to reads, and to writes that changed nothing.</summary>
     private IEnumerable<string> CheckStates(IGrouping<string, Operation> key)
@@ -67,7 +69,7 @@ internal sealed class CommittedChanges(IReadOnlyList<Change> changes, IReadOnlyL
             }
             else if (!operation.Writes && (operation.Value, operation.Version) != (value, version))
             {
-                yield return $"not the state at its position, where {value ?? "no document"} was: {operation}";
+                yield return $"not the state at its position, which is {value ?? "no document"}: {operation}";
             }
         }
     }

@@ -22,18 +22,18 @@ internal sealed class FeedReader(IReadOnlyList<Uri> nodes, string collection, Ht
     /// <summary>The violations of the feed's own guarantees.</summary>
     public List<string> Faults { get; } = [];
 
-    /// <summary>False if all nodes trimmed changes before they were read (<c>Storage:LogWindowBytes</c>). Then none are checked.</summary>
+    /// <summary>False if all nodes trimmed changes before they were read (<c>Storage:LogWindowBytes</c>). Then no change is checked.</summary>
     public bool IsWhole => _goneResponses < nodes.Count;
 
     /// <summary>Gets the current position. The feed then contains everything that is written later.</summary>
-    public Task Begin() => ReadUntil(() => _next != "now", Limit, "says where its changes begin");
+    public Task Begin() => ReadUntil(() => _next != "now", Limit, "returns the start position of the change feed");
 
     /// <summary>Reads changes until it is cancelled.</summary>
     public Task Follow(CancellationToken stop) => ReadUntil(() => stop.IsCancellationRequested, TimeSpan.MaxValue, "");
 
     /// <summary>Reads all changes up to a position. Do not call it while <see cref="Follow"/> runs.</summary>
     /// <exception cref="TimeoutException">No node returns the changes in time.</exception>
-    public Task ReadThrough(Position end) => ReadUntil(() => Position.Parse(_next).Index >= end.Index, Limit, $"tells the changes up to {end}");
+    public Task ReadThrough(Position end) => ReadUntil(() => Position.Parse(_next).Index >= end.Index, Limit, $"returns the changes up to {end}");
 
     private async Task ReadUntil(Func<bool> isDone, TimeSpan limit, string expectation)
     {
@@ -77,7 +77,7 @@ internal sealed class FeedReader(IReadOnlyList<Uri> nodes, string collection, Ht
             var at = Position.Parse(committed.Position);
             if (Changes is [.., var last] && last.At.Index >= at.Index)
             {
-                Faults.Add($"{node.Authority} tells the change at {at} after that at {last.At}: repeated, or out of order");
+                Faults.Add($"{node.Authority} returns the change at {at} after the one at {last.At}: repeated, or out of order");
             }
 
             Changes.AddRange(committed.Changes.Select(change => new Change(at, change.Id, change.Kind == "created", change.Document is { } range ? ValueOf(Encoding.UTF8.GetString(range.Of(body))) : null)));

@@ -91,7 +91,7 @@ internal sealed record Operation
 
     public string? Node { get; init; }
 
-    /// <summary>A response that the API does not specify; null if it is a valid one.</summary>
+    /// <summary>Describes a response that the API does not specify; null if the response is valid.</summary>
     public string? Wrong { get; init; }
 
     public bool Writes => Kind is OperationKind.Put or OperationKind.Delete;

@@ -8,7 +8,7 @@ namespace RestReplicas.Local.Verification;
 /// <param name="lost">The positions of writes that all nodes finally reported as lost.</param>
 internal sealed class ReadGuaranteeChecker(IReadOnlyList<Operation> operations, IReadOnlySet<Position> lost)
 {
-    /// <summary>Acknowledged writes in the order in which they ended, each with the write that had the highest index until then.</summary>
+    /// <summary>Acknowledged writes in the order in which they ended, each with the write of the highest index so far.</summary>
     private readonly (TimeSpan Ended, Operation RunningMaximum)[] _acknowledged = RunningMaximum(operations.Where(o => o is { Writes: true, Acknowledged: true, At: not null }));
 
     /// <summary>For each read, in the order in which they ended: when it ended, and the read with the highest index until then.</summary>

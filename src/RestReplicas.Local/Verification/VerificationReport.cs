@@ -17,11 +17,11 @@ internal sealed class VerificationReport(IReadOnlyList<Operation> history, Check
             result is null ? incomplete.TrimEnd('.') : null,
             TooFew(history.Count(o => o.Acknowledged), "acknowledged writes"),
             TooFew(history.Count(o => o is { SawState: true, Level: ReadConsistency.Linearizable }), "linearizable reads"),
-            result is { Changes: null } ? "the feed no longer held all changes, with which responses are compared (Storage:LogWindowBytes)" : null,
+            result is { Changes: null } ? "the feed no longer held all changes, so responses could not be compared with them (Storage:LogWindowBytes)" : null,
         }.OfType<string>(),
         .. history.GroupBy(OperationCounts.What)
             .Where(kind => kind.Count() >= MinCount && kind.All(o => o is { Outcome: OperationOutcome.Never, ToldLost: false }))
-            .Select(kind => $"none was answered of {kind.Count()} times '{kind.Key}'"),
+            .Select(kind => $"none of {kind.Count()} operations '{kind.Key}' was answered"),
         .. nodes.Where(n => !history.Any(o => o.SawState && o.Node == n.Name)).Select(n => $"{n.Name} answered no read"),
     ];
 
@@ -56,7 +56,7 @@ internal sealed class VerificationReport(IReadOnlyList<Operation> history, Check
 
     private string Conclusion() =>
         _violations.Count > 0 ? "VIOLATED: the cluster did not keep what it promises."
-        : _missingEvidence.Count > 0 ? $"NOT VERIFIED: nothing wrong was seen, but too little: {string.Join("; ", _missingEvidence)}."
+        : _missingEvidence.Count > 0 ? $"NOT VERIFIED: no violation was found, but there is too little evidence: {string.Join("; ", _missingEvidence)}."
         : "VERIFIED: every history is linearizable, every read kept its promise, and all nodes hold the same.";
 
     private static string? TooFew(int count, string what) => count < MinCount ? $"only {count} {what}" : null;

@@ -11,9 +11,9 @@ internal static class VerifyCommand
           restreplicas verify --nodes https://n1.example.org,https://n2.example.org --seconds 300 --concurrency 12
 
         It writes to one new collection, restreplicas-verify-…, and empties it at the end. Restart nodes or cut cables while it
-        runs, if you like: what it checks must hold all the same. Ctrl-C ends the load early; what was seen is still checked.
+        runs, if you like: the guarantees must still hold. Ctrl-C ends the load early; what was seen is still checked.
         Credentials, sent with every request: RESTREPLICAS_API_KEY (as X-Api-Key), RESTREPLICAS_AUTHORIZATION (as Authorization).
-        Exit code: 0 if every promise was kept and enough was seen to say so, else 1.
+        Exit code: 0 if no guarantee was violated and there is enough evidence, else 1.
         """;
 
     private static readonly Option<Uri[]> Nodes = new("--nodes")
@@ -32,9 +32,9 @@ internal static class VerifyCommand
     private static readonly Option<int> Seconds = CommandLine.IntegerOption("--seconds", "How long clients write and read", "N", 1, 86_400, 30);
 
     private static readonly Option<int> Seed =
-        CommandLine.IntegerOption("--seed", "Repeats the draws of an earlier run; what the cluster does with them may differ", "S", 0, int.MaxValue, null);
+        CommandLine.IntegerOption("--seed", "Repeats the random choices of an earlier run; the cluster's responses may differ", "S", 0, int.MaxValue, null);
 
-    private static readonly Option<int> Concurrency = CommandLine.IntegerOption("--concurrency", "Clients at once", "N", 1, 256, 6);
+    private static readonly Option<int> Concurrency = CommandLine.IntegerOption("--concurrency", "The number of concurrent clients", "N", 1, 256, 6);
 
     private static readonly Option<int> Keys =
         CommandLine.IntegerOption("--keys", "Documents in use at a time", "N", 1, 10_000, null);
@@ -42,7 +42,7 @@ internal static class VerifyCommand
     public static Command Create()
     {
         var command = new CommandWithExamples(
-            "verify", "Writes to and reads from a running cluster, and checks every promise over all that its clients saw.", Examples)
+            "verify", "Writes to and reads from a running cluster, and checks all responses against the cluster's guarantees.", Examples)
         {
             Nodes, Seconds, Seed, Concurrency, Keys,
         };

@@ -65,7 +65,7 @@ internal sealed class VerifyRun(IReadOnlyList<Uri> urls, TimeSpan length, int se
         {
             var address = url.AbsoluteUri.TrimEnd('/');
             var (name, id) = await connection.Identify(url, RequestTimeout, CancellationToken.None)
-                ?? throw new UserErrorException($"{address} does not say who it is: it is no address of a node, or the key needs the scope 'monitor'.");
+                ?? throw new UserErrorException($"{address} does not identify itself: it is not a node's address, or the key needs the scope 'monitor'.");
             var cluster = id ?? throw new UserErrorException($"{name} at {address} belongs to no cluster yet: to create one, all voters must run at the same time.");
             if (found.Find(f => f.Cluster != cluster) is { Target: not null } other)
             {
