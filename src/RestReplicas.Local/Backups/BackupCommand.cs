@@ -9,19 +9,19 @@ internal static class BackupCommand
         Examples:
           restreplicas backup --from http://127.0.0.1:8081                            names the file after the node and its last write
           restreplicas backup --from https://n2.example.org --output /var/backups     the same, in this folder
-          restreplicas backup --from https://n2.example.org --output today.db         replaces the file once the new one is whole
+          restreplicas backup --from https://n2.example.org --output today.db         replaces the file once the new one is complete
 
         To restore it, into an empty directory:
           restreplicas recover --from today.db --data /var/lib/restreplicas --name n1
 
-        Writes go on meanwhile. The node needs room on its disk for a copy of the data.
+        Writes continue during the backup. The node needs disk space for a copy of the data.
         """;
 
     private static readonly Option<Uri> From = CommandLine.UrlOption("--from", "The address of any node");
 
     private static readonly Option<string> Output = new("--output")
     {
-        Description = "The file to write, or the folder for it",
+        Description = "The file to write, or the folder to write it to",
         HelpName = "FILE",
         DefaultValueFactory = _ => ".",
     };

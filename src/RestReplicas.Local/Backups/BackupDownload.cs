@@ -26,7 +26,7 @@ internal sealed class BackupDownload(HttpClient http, Uri node, string output)
         }
         catch (OperationCanceledException)
         {
-            throw new UserErrorException(stop.IsCancellationRequested ? "Stopped. No file was written." : $"{node} sends nothing any more. No file was written; try another node.");
+            throw new UserErrorException(stop.IsCancellationRequested ? "Stopped. No file was written." : $"{node} has stopped sending. No file was written; try another node.");
         }
         catch (HttpRequestException error)
         {
@@ -100,7 +100,7 @@ internal sealed class BackupDownload(HttpClient http, Uri node, string output)
         }
         catch (Exception error) when (error is JsonException or KeyNotFoundException or InvalidOperationException)
         {
-            return "it is no node of RestReplicas, or a proxy in front of one does not let backups through.";
+            return "it is not a node of RestReplicas, or a proxy in front of one does not let backups through.";
         }
     }
 
