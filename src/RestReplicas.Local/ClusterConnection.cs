@@ -17,20 +17,20 @@ internal sealed record ClusterConnection(string? Key, X509Certificate2Collection
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>The time limit of a call, with its retries: longer than any failover.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromMinutes(2);
 
     /// <summary>Longer than the default, because commands send large requests and can wait.</summary>
     private static readonly TimeSpan NodeTimeout = TimeSpan.FromSeconds(10);
 
     private static readonly Option<string?> KeyFile = new("--key-file")
     {
-        Description = "A file with the API key; without it, RESTREPLICAS_API_KEY in the environment",
+        Description = "A file with the API key; by default, RESTREPLICAS_API_KEY in the environment",
         HelpName = "FILE",
     };
 
     private static readonly Option<string?> AuthorityFile = new("--authority")
     {
-        Description = $"A PEM file with the certificate authority of a cluster with private certificates; without it, {AuthorityVariable}",
+        Description = $"A PEM file with the certificate authority of a cluster with private certificates; by default, {AuthorityVariable}",
         HelpName = "FILE",
     };
 
@@ -74,7 +74,7 @@ internal sealed record ClusterConnection(string? Key, X509Certificate2Collection
     public async Task<ReplicaStore> Open(Uri node, CancellationToken stop)
     {
         await Identify(node, ConnectTimeout, stop);
-        return new(new ReplicaStoreOptions { Nodes = node.AbsoluteUri.TrimEnd('/'), Timeout = Patience, NodeTimeout = NodeTimeout }, CreateClient(Timeout.InfiniteTimeSpan));
+        return new(new ReplicaStoreOptions { Nodes = node.AbsoluteUri.TrimEnd('/'), Timeout = CallTimeout, NodeTimeout = NodeTimeout }, CreateClient(Timeout.InfiniteTimeSpan));
     }
 
     /// <summary>Returns the name of a node and the id of its cluster, if it has one yet. Null if the key has no permission to read them.</summary>
@@ -89,7 +89,7 @@ internal sealed record ClusterConnection(string? Key, X509Certificate2Collection
             switch (response.StatusCode)
             {
                 case HttpStatusCode.Unauthorized:
-                    throw new UserErrorException($"{address} refuses this: the key is missing or not valid. It comes from --key-file or RESTREPLICAS_API_KEY or RESTREPLICAS_AUTHORIZATION.");
+                    throw new UserErrorException($"{address} refuses the request: the key is missing or not valid. Set it with --key-file, RESTREPLICAS_API_KEY or RESTREPLICAS_AUTHORIZATION.");
                 case HttpStatusCode.BadRequest:
                     throw new HttpRequestException(HttpRequestError.InvalidResponse);
                 case HttpStatusCode.OK:
@@ -123,12 +123,12 @@ internal sealed record ClusterConnection(string? Key, X509Certificate2Collection
             { InnerException: SocketException { SocketErrorCode: SocketError.ConnectionRefused } } => $"Nobody listens at {address}: is the node running?",
             OperationCanceledException => $"{address} does not answer{(limit is { TotalSeconds: var seconds } ? $" within {seconds:0} s" : "")}.",
             HttpRequestException { HttpRequestError: HttpRequestError.ResponseEnded or HttpRequestError.InvalidResponse } when node.Scheme == Uri.UriSchemeHttp =>
-                $"{address} breaks off the connection. It may speak TLS: try https:// instead of http://.",
+                $"{address} closes the connection. It may expect TLS: try https:// instead of http://.",
             HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } => error.InnerException switch
             {
                 AuthenticationException when reason.Contains("certificate chain", StringComparison.Ordinal) =>
                     $"{address} has a certificate from an authority that is not trusted here. Name the file with that authority's certificate: --authority FILE, or {AuthorityVariable}.",
-                AuthenticationException when reason.Contains("NameMismatch", StringComparison.Ordinal) => $"{address} has a certificate for another name. Use the name that stands in it.",
+                AuthenticationException when reason.Contains("NameMismatch", StringComparison.Ordinal) => $"{address} has a certificate for another name. Use the name in the certificate.",
                 _ => $"{address} does not speak TLS: try http:// instead of https://. ({reason}.)",
             },
             _ => $"{address} cannot be reached: {reason}.",
@@ -140,7 +140,7 @@ internal sealed record ClusterConnection(string? Key, X509Certificate2Collection
 
     private static string CheckKey(string key, string source) => key.Length > 0 && !key.AsSpan().ContainsAnyExceptInRange('!', '~')
         ? key
-        : throw new UserErrorException($"{source} has no API key: that is one word, alone in its file. For a certificate authority, use --authority.");
+        : throw new UserErrorException($"{source} has no API key: a key is one word, alone in its file. For a certificate authority, use --authority.");
 
     private static X509Certificate2Collection ReadCertificates(string file)
     {

@@ -74,7 +74,7 @@ internal static class ClusterRunner
         {
             foreach (var replica in cluster.Replicas.Where(r => r.Ended && reported.Add(r.ProcessId)))
             {
-                Console.WriteLine($"{replica.Member.Title} {replica.Ending}; {StateOfOthers(cluster)}. Its log: {replica.Member.Log}. To start it again, in another terminal and this folder:");
+                Console.WriteLine($"{replica.Member.Title} {replica.Ending}; {StateOfOthers(cluster)}. Its log: {replica.Member.Log}. To start it again, run this in another terminal, in this folder:");
                 Console.WriteLine($"  {StartCommand.LineFor(replica.Member)}");
             }
 

@@ -28,28 +28,28 @@ internal static class CommandLine
     private const string Examples = """
         Examples:
           restreplicas                                    three replicas, their own Redis, data kept under ./data
-          restreplicas --fresh                            the same, beginning with nothing
-          restreplicas --replicas 5 --data /tmp/five      five replicas beside the others' data
+          restreplicas --fresh                            the same, but removes existing data first
+          restreplicas --replicas 5 --data /tmp/five      five replicas, with their data in another folder
           restreplicas --clusters 3                       three clusters, each with a leader of its own, for more writes
           restreplicas --port 7001 --redis none           other ports, elections without a lease
-          restreplicas --redis 127.0.0.1:6379             a Redis that is already there
-          restreplicas start n2                           starts a replica again that was killed
+          restreplicas --redis 127.0.0.1:6379             uses a Redis that is already running
+          restreplicas start n2                           restarts a replica that was killed
           restreplicas import products.csv --dry-run      shows how a file would be stored
           restreplicas backup --from http://127.0.0.1:8081
-          restreplicas verify --nodes URL,URL,URL         checks a cluster that runs anywhere
+          restreplicas verify --nodes URL,URL,URL         checks any running cluster
 
-        Each command has a help of its own. The settings of the replicas can be changed in the environment: Documents__MaxBytes=4194304.
+        Each command has its own --help. The settings of the replicas can be changed in the environment: Documents__MaxBytes=4194304.
         """;
 
     private static readonly Option<int> Replicas =
-        IntegerOption("--replicas", $"How many replicas, 1 to {MaxReplicas}; an odd number makes sense", "N", 1, MaxReplicas, 3);
+        IntegerOption("--replicas", $"How many replicas, 1 to {MaxReplicas}; an odd number is best", "N", 1, MaxReplicas, 3);
 
     private static readonly Option<int> Clusters =
-        IntegerOption("--clusters", $"How many clusters, 1 to {MaxClusters}; the ports of each are 100 higher than those of the one before", "N", 1, MaxClusters, 1);
+        IntegerOption("--clusters", $"How many clusters, 1 to {MaxClusters}; each cluster's ports are 100 higher than the previous cluster's", "N", 1, MaxClusters, 1);
 
     private static readonly Option<int> Port = IntegerOption(
         "--port",
-        "Public port of the first replica; the others follow it, and the ports between replicas are 1000 higher",
+        "Public port of the first replica; the other replicas use the next ports, and peer ports are 1000 higher",
         "P",
         1,
         ushort.MaxValue - 1000 - MaxReplicas,
@@ -57,7 +57,7 @@ internal static class CommandLine
 
     private static readonly Option<string> Redis = new("--redis")
     {
-        Description = "The Redis for the lease: a server of its own (auto), a running one, or none",
+        Description = "The Redis for the lease: a running server, a built-in one (auto), or none",
         HelpName = "host:port|auto|none",
         CustomParser = ParseRedis,
         DefaultValueFactory = _ => StartOptions.OwnRedis,
@@ -70,7 +70,7 @@ internal static class CommandLine
         DefaultValueFactory = _ => DefaultData,
     };
 
-    private static readonly Option<bool> Fresh = new("--fresh") { Description = "Remove what earlier runs left in the data directory first" };
+    private static readonly Option<bool> Fresh = new("--fresh") { Description = "Remove the data of earlier runs before starting" };
 
     public static int Run(string[] args)
     {
@@ -83,7 +83,7 @@ internal static class CommandLine
             return code;
         }
 
-        Console.Error.WriteLine($"Not all that this command says could be written to standard output: {fault.Message}");
+        Console.Error.WriteLine($"Some messages could not be written to standard output: {fault.Message}");
         return Math.Max(code, 1);
     }
 
@@ -118,7 +118,7 @@ internal static class CommandLine
         }
         catch (Exception failure) when (failure is UserErrorException or ReplicaStoreException or TimeoutException or UnauthorizedAccessException or IOException)
         {
-            Console.Error.WriteLine(Printable.Lines(failure is IOException ? $"A file or standard output fails: {failure.Message}" : failure.Message));
+            Console.Error.WriteLine(Printable.Lines(failure is IOException ? $"An I/O error occurred in a file or on standard output: {failure.Message}" : failure.Message));
             return 1;
         }
     }

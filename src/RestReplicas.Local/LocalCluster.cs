@@ -4,7 +4,7 @@ namespace RestReplicas.Local;
 /// <param name="all">This cluster and its neighbours.</param>
 internal sealed class LocalCluster(ClusterPlan plan, IReadOnlyList<ClusterPlan> all, string? redis) : IDisposable
 {
-    /// <summary>A shorter time without a leader is not reported; only the next leader is.</summary>
+    /// <summary>A time without a leader is reported only if it lasts this long.</summary>
     private static readonly TimeSpan IgnoredGap = TimeSpan.FromSeconds(2);
 
     private readonly HttpClient _http = new() { Timeout = TimeSpan.FromSeconds(1) };

@@ -47,7 +47,7 @@ internal sealed record LocalRedis(string? Address, string Description, GarnetSer
             QuietMode = true,
         });
         server.Start();
-        return new(address.ToString(), $"Garnet, which stands in for it, in this process, on port {address.Port}", server);
+        return new(address.ToString(), $"Garnet, a compatible server, in this process, on port {address.Port}", server);
     }
 
     private static bool IsReachable(string address)

@@ -5,7 +5,7 @@ namespace RestReplicas.Local;
 
 /// <summary>
 /// The output of a command. A file gets its name when it is complete; until then, it has a name that no other run uses. Symbolic links are followed.
-/// If the target is no plain file but, for example, a pipe, the command writes into it and does not replace it.
+/// If the target is not a regular file, such as a pipe, the command writes into it and does not replace it.
 /// </summary>
 internal sealed class OutputFile : IDisposable
 {
@@ -51,7 +51,7 @@ internal sealed class OutputFile : IDisposable
 
     public Stream Content { get; }
 
-    /// <summary>The file's name until it is complete; null if the output is no plain file.</summary>
+    /// <summary>The file's name until it is complete; null if the output is not a regular file.</summary>
     public string? Unfinished { get; }
 
     public void Complete()

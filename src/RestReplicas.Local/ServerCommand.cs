@@ -11,9 +11,9 @@ internal static class ServerCommand
     public static IReadOnlyList<Command> All { get; } =
     [
         new(Serve, "Runs one node of a cluster, with settings from the command line, the environment and ./appsettings.json"),
-        new("recover", "Restores a backup, or what one disk holds, as a new cluster"),
+        new("recover", "Creates a new cluster from a backup, or from one disk"),
         new("open", "Shows an earlier state from the backups, as a private replica on this machine"),
-        new("key", "Makes keys for clients: key create"),
+        new("key", "Creates API keys for clients: key create"),
     ];
 
     public static bool Has(string[] args) => args is [var first, ..] && All.Any(command => command.Name == first);

@@ -5,14 +5,14 @@ namespace RestReplicas.Local;
 /// <summary>Creates a file beside a replica's folder, which tells the process that runs the cluster to start the replica.</summary>
 internal static class StartCommand
 {
-    /// <summary>The time limit for that process to react: several times the interval at which it looks for the file.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    /// <summary>How long the cluster's process may take to react: several times the interval at which it looks for the file.</summary>
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(5);
 
-    private static readonly Argument<string> Replica = new("replica") { Description = "Its name, such as n2" };
+    private static readonly Argument<string> Replica = new("replica") { Description = "The replica's name, such as n2" };
 
     public static Command Create(Option<string> data)
     {
-        var command = new Command("start", "Starts a replica again that has ended, of a cluster that runs on this machine") { Replica, data };
+        var command = new Command("start", "Restarts a stopped replica of a cluster that runs on this machine") { Replica, data };
         command.SetAction(parsed => Ask(parsed.GetRequiredValue(Replica), Path.GetFullPath(parsed.GetRequiredValue(data))));
         return command;
     }
@@ -43,12 +43,12 @@ internal static class StartCommand
         var directory = Path.Combine(data, replica);
         if (!Directory.Exists(directory))
         {
-            throw new UserErrorException($"There is no {directory}: --data names the folder of the cluster, if it is another one.");
+            throw new UserErrorException($"There is no {directory}: if the cluster is in another folder, name it with --data.");
         }
 
         var request = RequestFor(directory);
         File.WriteAllText(request, "");
-        if (!SpinWait.SpinUntil(() => !File.Exists(request), Patience))
+        if (!SpinWait.SpinUntil(() => !File.Exists(request), StartTimeout))
         {
             File.Delete(request);
             throw new UserErrorException($"No cluster runs in {data}: '{ProgramPaths.Command.TrimEnd('-', ' ')}' starts it, with all its replicas.");

@@ -65,7 +65,7 @@ internal static class StartupSummary
               # customers in one, orders in another
               curl -L -X PUT {{first}}/v1/customers/egill -H 'Content-Type: application/json' -d '{"name":"Egill"}'
               curl -L -X PUT {{second}}/v1/orders/1 -H 'Content-Type: application/json' -d '{"customer":"egill"}'
-              # who leads them: within minutes nodes of different names, which stand for machines
+              # their leaders: within minutes, they move to nodes with different names, which stand for different machines
               curl {{first}}/cluster
 
             One address for all, from HAProxy: docs/balancers.md, "Several clusters".
