@@ -1,7 +1,7 @@
 # One image for every replica. Build it from the repository's root: docker build -f compose/Dockerfile .
 FROM mcr.microsoft.com/dotnet/sdk:10.0 AS build
 WORKDIR /source
-# What restore needs comes first, so that its layer survives changes of the code.
+# The files for dotnet restore come first, so that its layer stays cached when the code changes.
 COPY global.json Directory.Build.props Directory.Build.targets Directory.Packages.props ./
 COPY src/RestReplicas.Protocol/RestReplicas.Protocol.csproj src/RestReplicas.Protocol/
 COPY src/RestReplicas/RestReplicas.csproj src/RestReplicas/
@@ -18,7 +18,7 @@ RUN dotnet publish src/RestReplicas --no-restore --configuration Release --outpu
 FROM mcr.microsoft.com/dotnet/aspnet:10.0
 WORKDIR /app
 COPY --from=build /app .
-# The image's own user, who owns the data and nothing else. By number, so that Kubernetes knows that it is not root.
+# The image's own user, who owns the data and nothing else. Given by number, so that Kubernetes knows that it is not root.
 RUN mkdir -m 700 /data /secured && chown $APP_UID /data /secured
 USER $APP_UID
 VOLUME /data

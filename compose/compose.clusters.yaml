@@ -1,10 +1,10 @@
-# Two more clusters beside that of compose.yaml, for more writes than one leader takes: each has a leader and collections of its own.
+# Two more clusters in addition to the one in compose.yaml, for more writes than one leader can handle. Each has its own leader and collections.
 #
 #   docker compose -f compose/compose.yaml -f compose/compose.clusters.yaml up --build
 #
 # HAProxy, on port 8080 as before, sends each collection to the cluster that clusters.map names. Ports 8181 to 8183 are the replicas of
-# restreplicas-2, and 8281 to 8283 those of restreplicas-3. Port 8070 takes HAProxy's commands. n1, n2 and n3 stand for machines here. On real
-# ones, each machine has one replica of every cluster: docs/clusters.md.
+# restreplicas-2, and 8281 to 8283 those of restreplicas-3. Port 8070 takes HAProxy's commands. n1, n2 and n3 stand for machines here. In
+# production, each machine has one replica of every cluster: docs/clusters.md.
 
 x-replica: &replica
   image: restreplicas

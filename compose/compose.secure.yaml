@@ -1,15 +1,15 @@
-# As compose.yaml, for where others can reach the machine: clients need a key, and TLS is spoken with clients, between the
-# replicas, and between HAProxy and them.
+# Like compose.yaml, but for a machine that others can reach: clients need a key, and TLS is used with clients, between the
+# replicas, and between HAProxy and the replicas.
 #
-#   compose/secure.sh                                               # certificates, the cluster's secret, keys: prints one
+#   compose/secure.sh                                               # certificates, the cluster's secret, keys; prints the operator key
 #   docker compose -f compose/compose.secure.yaml up --build
 #   curl --cacert compose/secure/shared/authority.pem https://localhost:8443/v1/books/edda \
 #       -X PUT -H "X-Api-Key: rr_operator_…" -H 'Content-Type: application/json' -d '{"title":"Edda"}'
 #
-# Port 8443 is HAProxy: writes to the leader, reads to all. The rest is for this machine only: port 9090 is Prometheus, which
+# Port 8443 is HAProxy: writes to the leader, reads to all. The other ports are for this machine only: port 9090 is Prometheus, which
 # asks for no key, and 8081 to 8083 are the replicas.
 
-# For all services, or their logs would grow without end.
+# Limits the logs of all services, which would otherwise grow without bound.
 x-logging: &logging
   driver: json-file
   options: { max-size: 20m, max-file: "5" }
@@ -21,7 +21,7 @@ x-replica: &replica
   init: true
   # Longer than a replica needs to hand over its leadership and close its file.
   stop_grace_period: 20s
-  # Not where compose.yaml has its volumes: docker-compose 1 would go on with those of the containers that it replaces.
+  # The data is not in /data, where compose.yaml mounts its volumes: docker-compose 1 would reuse the volumes of the containers that it replaces.
   tmpfs: /data
 
 x-settings: &settings
@@ -40,10 +40,10 @@ x-settings: &settings
   Writes__OnFollower: Forward
 
 services:
-  # Folders are mounted, not files: a file that is replaced would stay the old one in a container.
+  # Folders are mounted, not files: if a mounted file is replaced, the container still sees the old one.
   n1:
     <<: *replica
-    # For all three: where several services build the same image, Docker refuses the second one as "already exists".
+    # Builds the image for all three replicas: if several services build the same image, Docker refuses the second one as "already exists".
     build:
       context: ..
       dockerfile: compose/Dockerfile
@@ -83,7 +83,7 @@ services:
     ports: ["127.0.0.1:8083:8083"]
     volumes: ["n3:/secured", "./secure/n3:/run/own:ro", "./secure/shared:/run/shared:ro"]
 
-  # Holds the lease only: no data, and nothing that decides about data.
+  # Holds the lease only: no data, and nothing that the data's safety depends on.
   redis:
     image: redis:7-alpine
     command: ["redis-server", "--save", "", "--appendonly", "no"]
@@ -97,7 +97,7 @@ services:
     depends_on: [n1, n2, n3]
     environment:
       RESTREPLICAS_BIND: 0.0.0.0:8443 ssl crt /run/own/tls.pem alpn h2,http/1.1
-      # A container made anew has another address, so HAProxy goes on asking for it.
+      # A recreated container has a new address, so HAProxy keeps resolving the names.
       RESTREPLICAS_N1: n1:8081 ssl verify required ca-file /run/own/authority.pem verifyhost n1 resolvers system resolve-opts allow-dup-ip init-addr last,libc,none
       RESTREPLICAS_N2: n2:8082 ssl verify required ca-file /run/own/authority.pem verifyhost n2 resolvers system resolve-opts allow-dup-ip init-addr last,libc,none
       RESTREPLICAS_N3: n3:8083 ssl verify required ca-file /run/own/authority.pem verifyhost n3 resolvers system resolve-opts allow-dup-ip init-addr last,libc,none
@@ -112,8 +112,8 @@ services:
     ports: ["127.0.0.1:9090:9090"]
     volumes: ["./prometheus:/etc/prometheus:ro", "./secure/prometheus:/run/own:ro"]
 
-# Apart from those of compose.yaml, which would open these documents to everybody. What secure.sh makes has volumes of its own, and .env says so.
-# Without that line they have the names that both files had in earlier releases; "compose/secure.sh apart" separates them.
+# Separate from the volumes of compose.yaml, which would open these documents to everybody. secure.sh writes a prefix for their names to .env.
+# Without the prefix, both files use the same volumes, as in earlier releases; "compose/secure.sh apart" separates them.
 volumes:
   n1:
     name: ${COMPOSE_PROJECT_NAME:-compose}_${RESTREPLICAS_SECURE_VOLUMES-}n1

@@ -1,16 +1,16 @@
-# Three replicas, the Redis for their lease, HAProxy before them, and Prometheus beside them:
+# Three replicas, the Redis for their lease, HAProxy in front of them, and Prometheus:
 #
 #   (umask 022 && openssl rand -hex 32 > compose/secret)   # the containers' user has to read it
 #   docker compose -f compose/compose.yaml up --build
 #   curl -X PUT http://127.0.0.1:8080/v1/books/edda -H 'Content-Type: application/json' -d '{"title":"Edda"}'
 #
 # Port 8080 is HAProxy: writes to the leader, reads to all. Port 9090 is Prometheus. Ports 8081 to 8083 are the replicas
-# themselves; they know each other, and redirect clients, as n1, n2 and n3: to follow that from outside, name those hosts in
-# /etc/hosts as 127.0.0.1. Whoever reaches one of these ports can read and change everything: compose.secure.yaml has keys and TLS.
+# themselves; they use the host names n1, n2 and n3, also in redirects. To follow those from outside, map the names to
+# 127.0.0.1 in /etc/hosts. Anybody who reaches one of these ports can read and change everything: compose.secure.yaml has keys and TLS.
 
-# Folders are mounted, not files: a file that is replaced would stay the old one in a container.
+# Folders are mounted, not files: if a mounted file is replaced, the container still sees the old one.
 
-# For all services, or their logs would grow without end.
+# Limits the logs of all services, which would otherwise grow without bound.
 x-logging: &logging
   driver: json-file
   options: { max-size: 20m, max-file: "5" }
@@ -39,7 +39,7 @@ x-settings: &settings
 services:
   n1:
     <<: *replica
-    # For all three: where several services build the same image, Docker refuses the second one as "already exists".
+    # Builds the image for all three replicas: if several services build the same image, Docker refuses the second one as "already exists".
     build:
       context: ..
       dockerfile: compose/Dockerfile
@@ -79,7 +79,7 @@ services:
     ports: ["127.0.0.1:8083:8083"]
     volumes: ["n3:/data"]
 
-  # Keeps nothing: the lease is worth nothing after a restart, and no data is in it.
+  # No persistence: Redis holds only the lease, which is useless after a restart.
   redis:
     image: redis:7-alpine
     command: ["redis-server", "--save", "", "--appendonly", "no"]
@@ -93,7 +93,7 @@ services:
     depends_on: [n1, n2, n3]
     environment:
       RESTREPLICAS_BIND: 0.0.0.0:8080
-      # A container made anew has another address, so HAProxy goes on asking for it.
+      # A recreated container has a new address, so HAProxy keeps resolving the names.
       RESTREPLICAS_N1: n1:8081 resolvers system resolve-opts allow-dup-ip init-addr last,libc,none
       RESTREPLICAS_N2: n2:8082 resolvers system resolve-opts allow-dup-ip init-addr last,libc,none
       RESTREPLICAS_N3: n3:8083 resolvers system resolve-opts allow-dup-ip init-addr last,libc,none

@@ -5,7 +5,7 @@ kind: Service
 metadata:
   name: restreplicas
 spec:
-  # One DNS name for each replica. They find each other by it before they are ready: until they have, none is.
+  # One DNS name for each replica. The names must resolve before the pods are ready, because replicas become ready only after they find each other.
   clusterIP: None
   publishNotReadyAddresses: true
   selector: { app: restreplicas }
@@ -39,7 +39,7 @@ metadata:
 spec:
   serviceName: restreplicas
   replicas: 3
-  # The first start needs all of them. Upgrades go one by one all the same.
+  # The first start needs all replicas at the same time. Upgrades still replace them one by one.
   podManagementPolicy: Parallel
   selector:
     matchLabels: { app: restreplicas }
@@ -47,15 +47,15 @@ spec:
     metadata:
       labels: { app: restreplicas }
     spec:
-      # More than preStop takes, and then a replica to hand over its leadership and close its file.
+      # Long enough for preStop, and then for the replica to hand over its leadership and close its file.
       terminationGracePeriodSeconds: 20
       enableServiceLinks: false
-      # Names with two dots are asked for as they are, not first with each search domain.
+      # Names with two dots are resolved as they are, without trying each search domain first.
       dnsConfig: { options: [{ name: ndots, value: "2" }] }
       securityContext:
         runAsNonRoot: true
         fsGroup: 1654
-        # Else each start would open all files to the group, the replica's own folder too.
+        # Otherwise each start would give the group access to all files, including the replica's own folder.
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: { type: RuntimeDefault }
       affinity:
@@ -84,7 +84,7 @@ spec:
             - { name: Node__PublicListen, value: "http://0.0.0.0:8081" }
             - { name: Node__PeerUrl, value: "http://$(Node__Name).restreplicas.$(NAMESPACE).svc.cluster.local:9081" }
             - { name: Node__PeerListen, value: "http://0.0.0.0:9081" }
-            # The volume's own folder is its group's, too; this one is the replica's alone.
+            # The group has access to the volume's root folder; this subfolder is private to the replica.
             - { name: Node__DataDirectory, value: /data/replica }
             - { name: Cluster__Name, value: restreplicas }
             - { name: Cluster__SecretFile, value: /run/restreplicas/secret }
@@ -94,10 +94,10 @@ spec:
             - { name: Access__KeysFile, value: /run/restreplicas/keys.json }
             - { name: Lease__Redis__0, value: "restreplicas-redis.$(NAMESPACE).svc.cluster.local:6379" }
             - { name: Writes__OnFollower, value: Forward }
-          # A pod leaves its Service at the moment at which it is told to stop, and other machines learn of that later. Until then it takes requests.
+          # A pod leaves its Service when it is told to stop, but other machines learn that later. Until then it must accept requests.
           lifecycle:
             preStop: { exec: { command: [sleep, "5"] } }
-          # Not /health/leader: two of three would never be ready, and no upgrade would go on.
+          # Not /health/leader: two of three would never be ready, and upgrades would stall.
           readinessProbe:
             httpGet: { path: /health/ready, port: clients }
             periodSeconds: 2
@@ -105,7 +105,7 @@ spec:
             failureThreshold: 2
           volumeMounts:
             - { name: data, mountPath: /data }
-            # A folder: a file that is mounted alone would stay the old one when the secret changes.
+            # Mounted as a folder: a single mounted file would not be updated when the secret changes.
             - { name: secrets, mountPath: /run/restreplicas, readOnly: true }
       volumes:
         - name: secrets
@@ -127,7 +127,7 @@ spec:
   ports:
     - { port: 6379 }
 ---
-# Keeps nothing: the lease is worth nothing after a restart, and no data is in it.
+# No persistence: Redis holds only the lease, which is useless after a restart.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

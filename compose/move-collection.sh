@@ -3,8 +3,8 @@
 #
 #   compose/move-collection.sh orders restreplicas-2
 #
-# It takes the variables of haproxy.cfg, and keys and certificates as "restreplicas export" does. Interrupted, it leaves the collection where it
-# was, and the same command goes on. So it does when writes would be held for more than 20 s. It needs curl and socat.
+# It takes the variables of haproxy.cfg, and keys and certificates as "restreplicas export" does. If it is interrupted, or writes would be held
+# for more than 20 s, the collection stays where it was, and the same command resumes the move. It needs curl and socat.
 set -euo pipefail
 
 (($# == 2)) || { echo "Say which collection, and to which cluster: $0 orders restreplicas-2" >&2 && exit 1; }
@@ -16,7 +16,7 @@ RESTREPLICAS_MAP=$(realpath "$RESTREPLICAS_MAP") # the file itself is replaced, 
 fail() { echo "$*" >&2 && exit 1; }
 count() { [[ $1 == 1 ]] && echo "1 document" || echo "$1 documents"; }
 
-# admin COMMAND: has HAProxy do it, and prints what it says.
+# admin COMMAND: sends the command to HAProxy, and prints the response.
 admin() { socat -t 10 - "$socket" <<<"$1" | grep . || true; }
 
 # line KEY: the value of that key in the map.
@@ -30,13 +30,13 @@ place() {
         END { print exact ? exact : begun ? begun : "restreplicas" }' "$RESTREPLICAS_MAP"
 }
 
-# keep KEY [VALUE]: writes the line into the file of the map, for the next start of HAProxy; without a value, there is none.
+# keep KEY [VALUE]: writes the line into the map file, for the next start of HAProxy; without a value, removes the line.
 keep() {
     awk -v key="$1" -v value="${2-}" '$1 != key; END { if (value) print key, value }' "$RESTREPLICAS_MAP" >"$RESTREPLICAS_MAP.new"
     mv "$RESTREPLICAS_MAP.new" "$RESTREPLICAS_MAP"
 }
 
-# set_line KEY VALUE, remove_line KEY: in the file, and in the HAProxy that runs.
+# set_line KEY VALUE, remove_line KEY: change both the map file and the running HAProxy.
 set_line() {
     keep "$1" "$2"
     [[ -z $(admin "set map $map $1 $2") ]] || admin "add map $map $1 $2"
@@ -58,7 +58,7 @@ node() {
     fail "No node of $1 is ready. Its addresses are in RESTREPLICAS_${number:+${number#-}_}N1 to _N3."
 }
 
-# exports NODE NAME [OPTION...], imports NAME: a file of that name, from a node or into the copy. What the command says is kept beside it.
+# exports NODE NAME [OPTION...], imports NAME: export NAME.ndjson from a node, or import it into the copy. The messages go to NAME.said.
 tool() { restreplicas "${@:2}" --collection "$collection" >"$work/$1.said" 2>&1 || fail "$(<"$work/$1.said")"; }
 exports() {
     tool "$2" export --from "$1" --output "$work/$2.ndjson" "${@:3}"
@@ -69,7 +69,7 @@ position() { sed -n 's/.* position \([0-9]*\.[0-9]*\)\..*/\1/p' "$work/$1.said";
 documents() { sed -n 's/.*There are \([0-9,]*\) documents now.*/\1/p' "$work/$1.said"; }
 ids() { sed -n 's/^{"id":"\([^"]*\)".*/\1/p' "$work/$1.ndjson"; }
 
-# run COMMAND...: in a group of processes that ends with this script. An import must not go on beside the next attempt.
+# run COMMAND...: runs it in a process group that ends with this script, so that no import is still running during the next attempt.
 start() {
     set -m
     "$@" &
@@ -77,8 +77,8 @@ start() {
 }
 run() { start "$@" && wait "$!"; }
 
-# fetch: what has changed since the last time, into a file of its own. The source keeps only its latest changes, so they are fetched beside all that
-# takes long: meanwhile COMMAND...
+# fetch: exports the changes since the last fetch into a new file. The source keeps only its latest changes, so long commands run
+# as "meanwhile COMMAND...", which keeps fetching while the command runs.
 fetched=0
 fetch() {
     printf -v last 'changes-%04d' $((++fetched))
@@ -95,13 +95,13 @@ meanwhile() {
     wait "$running"
 }
 
-# lasting FILE...: of these exports, one after the other, the last state of each document. What expires is left out: it may do so between two exports.
+# lasting FILE...: prints each document's last state in these consecutive exports. Expiring documents are left out: they may expire between two exports.
 lasting() {
     { grep -h '^{"id":"' "$@" || true; } | LC_ALL=C sort -s -t '"' -k 4,4 | awk -F '"' '$4 != id && NR > 1 { print last } { id = $4; last = $0 } END { print last }' |
         { grep -v '"expiresAt":\|"deleted":true}$' || true; } | LC_ALL=C sort
 }
 
-# take_over: all that has changed, into the copy. What has changed there must be just that.
+# take_over: imports all changes into the copy, and checks that nothing else has changed there.
 take_over() {
     fetch
     local file changes=("$work"/changes-*.ndjson)
@@ -112,7 +112,7 @@ take_over() {
     rm "${changes[@]}"
 }
 
-# is_copied: whether the copy is the exported file, to the byte.
+# is_copied: whether the copy equals the exported file byte for byte.
 is_copied() { { cmp -s <(grep -v '"expiresAt":' "$work/all.ndjson") <(grep -v '"expiresAt":' "$work/copy.ndjson"); } 2>/dev/null; }
 written="The copy in $target is not the same. Does anybody write to it?"
 
@@ -127,7 +127,7 @@ map=$(admin "show map" | sed -n 's/^\([0-9]*\) (.*'"$(basename "$RESTREPLICAS_MA
 [[ -n $map ]] || fail "HAProxy at $RESTREPLICAS_ADMIN does not use $RESTREPLICAS_MAP. Nothing was changed."
 source=$(place)
 if [[ $source == "$target" ]]; then
-    # Killed at the last moment, it could not say so to HAProxy, nor let the writes go.
+    # A run that was killed at the last moment may not have updated HAProxy or released the writes.
     [[ -z $(line "held:$collection") ]] || { set_line "$collection" "$target" && release; }
     fail "$collection is in $target already."
 fi
@@ -160,7 +160,7 @@ since=$(position all)
 meanwhile imports all
 meanwhile exports "$to" copy
 if ! is_copied; then
-    # An earlier attempt has copied what was deleted since.
+    # An earlier attempt copied documents that have been deleted since.
     LC_ALL=C comm -13 <(ids all) <(ids copy) | sed 's/.*/{"id":"&","document":null,"deleted":true}/' >"$work/deleted.ndjson"
     meanwhile imports deleted
     meanwhile exports "$to" copy

@@ -1,14 +1,14 @@
 #!/bin/sh
 # Makes what compose.secure.yaml needs, in the folder secure/ beside this file: a certificate authority, certificates, the
-# cluster's secret and API keys. Needs openssl. What is there stays.
+# cluster's secret and API keys. Needs openssl. Existing files are kept.
 #
 #   compose/secure.sh         prints the operators' key, once
-#   compose/secure.sh renew   makes new certificates; nodes take them while they run, HAProxy when it is restarted
-#   compose/secure.sh apart   for what an earlier release has made: copies the documents into volumes that compose.yaml does not open
+#   compose/secure.sh renew   makes new certificates; nodes load them while they run, HAProxy when it is restarted
+#   compose/secure.sh apart   for a setup from an earlier release: copies the documents into volumes that compose.yaml does not open
 set -eu
 cd "$(dirname "$0")"
 
-own=secure- # what .env puts before the names of the volumes
+own=secure- # the prefix of the volume names, stored in .env
 if [ "${1-}" = apart ]; then
     project=${COMPOSE_PROJECT_NAME:-compose}
     ! grep -qs '^RESTREPLICAS_SECURE_VOLUMES=.' .env || { echo "They are apart already. Nothing was changed." >&2 && exit 1; }
@@ -26,7 +26,7 @@ if [ "${1-}" = apart ]; then
     exit
 fi
 
-# Only this user enters the folder. The files in it can be read by containers, whose users are others.
+# Only this user can enter the folder. The files in it are world-readable, because the containers run as other users.
 mkdir -p secure && chmod 700 secure && cd secure
 umask 022
 mkdir -p n1 n2 n3 haproxy shared prometheus
@@ -37,7 +37,7 @@ if [ ! -e authority.key ]; then
     cp shared/authority.pem haproxy/ && cp shared/authority.pem prometheus/
 fi
 
-# certificate NAME: for that host name, and for clients on this machine.
+# certificate NAME: creates a certificate for that host name, also valid for clients on this machine.
 certificate() {
     [ -e "$1/tls.pem" ] && [ "${renew-}" != renew ] && return
     openssl req -new -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj "/CN=$1" -keyout "$1/new.key" -out "$1/new.csr" 2>/dev/null
@@ -53,7 +53,7 @@ for name in n1 n2 n3 haproxy; do certificate "$name"; done
 
 [ -e shared/secret ] || openssl rand -hex 32 >shared/secret
 
-# key NAME SCOPES: an API key, and in "entry" what nodes know of it, as 'RestReplicas key create' makes them.
+# key NAME SCOPES: sets "key" to a new API key and "entry" to its entry in the keys file, as 'RestReplicas key create' does.
 key() {
     key=rr_$1_$(openssl rand -base64 32 | tr '+/' '-_' | tr -d '=\n')
     entry=$(printf '"%s": { "Hash": "%s", "Scopes": "%s" }' "$1" "$(printf %s "$key" | openssl dgst -sha256 -r | cut -d' ' -f1)" "$2")

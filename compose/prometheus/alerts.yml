@@ -2,7 +2,7 @@ groups:
   - name: restreplicas
     rules:
       - alert: NoWrites
-        # In each cluster; a replica that does not answer counts as one that does not lead.
+        # Checked for each cluster. A replica that does not answer counts as not leading.
         expr: sum by (job) (restreplicas_serving or 0 * up{job=~"restreplicas.*"}) == 0
         for: 15s
         annotations:
@@ -20,7 +20,7 @@ groups:
           summary: "{{ $labels.instance }}: {{ $labels.trouble }}. GET /cluster says more."
 
       - alert: ReplicaSlow
-        # Leadership goes to another replica where one is much quicker, and the slow one stays a follower.
+        # If another replica is much faster, it takes over the leadership, and the slow one stays a follower.
         expr: restreplicas_delay_seconds > 0.04
         for: 2m
         annotations:
@@ -50,14 +50,14 @@ groups:
           summary: "{{ $labels.instance }} knows of no backup from the last two periods. GET /cluster says why."
 
       - alert: LogOverdue
-        # The leader writes the log every ten seconds (Backups:LogEvery), and another replica if the leader cannot.
+        # The leader backs up the log every ten seconds (Backups:LogEvery). If it cannot, another replica does.
         expr: time() - max by (job) (restreplicas_backup_restorable_timestamp_seconds) > 60
         for: 1m
         annotations:
           summary: "A disaster would cost {{ $labels.job }} what was written in the last {{ $value | humanizeDuration }}. GET /cluster says why."
 
       - alert: RestoreUntried
-        # The node that makes the backups tries it; the others say 0. With Backups:CheckEvery at its default, a week.
+        # Only the node that makes the backups tests a restore; the others report 0. The limit assumes the default of Backups:CheckEvery, a week.
         expr: time() - max by (job) (restreplicas_backup_check_timestamp_seconds) > 21 * 86400 + 2 * max by (job) (restreplicas_backup_interval_seconds)
         for: 1d
         annotations:

@@ -1,4 +1,4 @@
-# As prometheus.yml, for replicas that speak TLS and ask for a key (compose.secure.yaml).
+# Like prometheus.yml, for replicas that use TLS and require a key (compose.secure.yaml).
 
 global:
   scrape_interval: 5s

@@ -1,4 +1,4 @@
-# What Prometheus asks the replicas, and when it calls for somebody: http://127.0.0.1:9090 in the composed cluster.
+# Scrape targets and alert rules. With Docker Compose, Prometheus is at http://127.0.0.1:9090.
 
 global:
   scrape_interval: 5s
@@ -8,7 +8,7 @@ rule_files: [alerts.yml]
 
 scrape_configs:
   - job_name: restreplicas
-    # Where the cluster has keys: a file with one that has the scope monitor.
+    # If the cluster has API keys: a file with a key that has the scope monitor.
     # authorization: { credentials_file: /run/secrets/prometheus-key }
     static_configs:
       - targets: ["n1:8081", "n2:8082", "n3:8083"]
