@@ -119,7 +119,7 @@ internal sealed class Progress(NodeName name, long next, TimeSpan since, long di
         return true;
     }
 
-    /// <summary>Handles replies in the leader's term, whether logs match or not. False if the message is from another term.</summary>
+    /// <summary>Handles a reply in the leader's term, whether or not the logs match. False if the message is from another term.</summary>
     public bool HandleResponse(long sequence, AppendResponse response, LogTerms log, Moment now)
     {
         if (!_outstanding.Remove(sequence, out var sent))

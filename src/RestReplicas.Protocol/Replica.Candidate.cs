@@ -8,9 +8,7 @@ public sealed partial class Replica
 
     private Campaign? _campaign;
 
-    /// <summary>
-    /// The length of the next campaign, as a multiple of the same limit. It doubles while replies come too late, because the machines are overloaded.
-    /// </summary>
+    /// <summary>The length of the next campaign, as a multiple of <c>CampaignLimit</c>. It doubles while replies come too late, as on overloaded machines.</summary>
     private int _campaignFactor = 1;
     private TimeSpan _campaignAt;
     private TimeSpan? _campaignWithoutLeaseAt;
@@ -34,10 +32,10 @@ public sealed partial class Replica
             ? IsEmpty && _options.Voters.Contains(_options.Name)
             : _configurations.MayVote(_options.Name, _disk, _commit));
 
-    /// <summary>True if this node's state is damaged or its machine was slow (PROTOCOL.md, Damage and Slow machines).</summary>
+    /// <summary>Whether others campaign first, because this node's state is damaged or its machine was slow (PROTOCOL.md, Damage and Slow machines).</summary>
     private bool DefersToOthers => (_damaged is not null || Machine.StandsBack) && _now.Clock - (_leaderHeardAt ?? _startedAt) < _options.ElectionSilence * 3;
 
-    /// <summary>First requests the lease if one is needed. Does nothing while there is a leader, or soon after a failed campaign.</summary>
+    /// <summary>Starts a campaign, or first requests the lease if one is needed. Does nothing while there is a leader, or soon after a failed campaign.</summary>
     private void TryStartCampaign()
     {
         if (_saveFailed && _saves.LastTicket == _saves.CompletedTicket)

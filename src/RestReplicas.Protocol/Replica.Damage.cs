@@ -2,7 +2,7 @@ namespace RestReplicas.Protocol;
 
 /// <summary>
 /// Damaged state (PROTOCOL.md, Damage). The leader compares the digests of all nodes. The digest of a majority is correct, and
-/// snapshots repair the other nodes. Their log, term, vote and disk id stay, because other nodes rely on them. This file also
+/// snapshots repair the other nodes. A repaired node keeps its log, term, vote and disk id, because its peers rely on them. This file also
 /// tracks disks that are low on space (PROTOCOL.md, Disks that fail).
 /// </summary>
 public sealed partial class Replica

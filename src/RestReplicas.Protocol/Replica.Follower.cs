@@ -21,7 +21,7 @@ public sealed partial class Replica
     private bool _leaderGone;
     private TimeSpan _probeAt;
 
-    /// <summary>This node leads, or refuses candidates because of another leader. Its own past leadership does not count.</summary>
+    /// <summary>Whether this node leads, or has recently heard another leader. Then it refuses candidates. Its own past leadership does not count.</summary>
     private bool HasRecentLeader => _role == Role.Leader || Silence < _options.ElectionSilence;
 
     /// <summary>
@@ -171,8 +171,8 @@ public sealed partial class Replica
             Header, _now.Wall, request.PreVote, refusal, silence, IsEmpty, omits)));
         if (refusal == VoteRefusal.LogBehind && _refusal is not null)
         {
-            // The candidate's log is behind, so it cannot win. It has lost its leader, so it no longer refuses this node because of that leader.
-            // Campaign immediately.
+            // Campaign immediately. The candidate cannot win, because its log is behind. And it has lost its leader, so it will no longer refuse this
+            // node's request for a vote with HeardLeader.
             _campaignAt = _now.Clock;
             RetryLeaseNow();
         }

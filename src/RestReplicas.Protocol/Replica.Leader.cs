@@ -6,10 +6,7 @@ public sealed partial class Replica
     private readonly Dictionary<NodeName, Progress> _followers = [];
     private TimeSpan _leaderSince;
 
-    /// <summary>
-    /// The previous leader ordered this leader's campaign, so it started without a lease. It has
-    /// <see cref="ReplicaOptions.CampaignLimit"/> to acquire one.
-    /// </summary>
+    /// <summary>The previous leader ordered the campaign, so this leader started without a lease. It must acquire one within <c>CampaignLimit</c>.</summary>
     private bool _campaignOrdered;
     private TimeSpan _heartbeatAt;
     private TimeSpan _lastActivity;
@@ -22,12 +19,12 @@ public sealed partial class Replica
     private ClusterTime _nextTime;
     private TimeSpan _ahead;
 
-    /// <summary>Accepts writes and reads. Before its noop is applied, a leader does not know what is committed.</summary>
+    /// <summary>Whether this node accepts writes and reads. Before its noop is applied, a leader does not know what is committed.</summary>
     private bool Serving => _role == Role.Leader && _applied >= _noopIndex && _damaged is null && IsVoter;
 
     /// <summary>
-    /// Whether the configuration in force contains this disk. A leader can be without a vote if the change that removed it was not
-    /// committed when it campaigned.
+    /// Whether the configuration in force contains this disk. A leader can be a non-voter: it may have campaigned before the change that removed it
+    /// was committed.
     /// </summary>
     private bool IsVoter => _configurations.InForce?.Names(_options.Name, _disk) ?? false;
 
@@ -260,7 +257,7 @@ public sealed partial class Replica
         follower.SentCommit = Math.Max(follower.SentCommit, Math.Min(_commit, batch ? through : previous.Index));
     }
 
-    /// <summary>The latest time from which on a majority has answered messages; null if there is none in this term.</summary>
+    /// <summary>When this leader sent the newest messages that a majority has answered; null if no majority has answered in this term.</summary>
     private Moment? QuorumMoment
     {
         get

@@ -14,7 +14,7 @@ public sealed partial class Replica
     private string? _releasedToken;
     private string? _predecessorsToken;
 
-    /// <summary>Whether voters campaign without a lease: Redis is not configured, or has not answered for too long.</summary>
+    /// <summary>Whether voters campaign without a lease: Redis is not configured, or has been silent for too long.</summary>
     private bool CampaignsWithoutLease =>
         _options.Lease is not { } rules
         || (!rules.StepDownOnLoss && _redisSilentSince is { } since && _now.Clock - since >= rules.GiveUpAfter);

@@ -97,12 +97,15 @@ public sealed partial class Replica
     {
         var configuration = _configurations.InForce;
         var late = _followers.Values.FirstOrDefault(f => !HasConfirmedLevel(f, _options.Reads));
-        var why = ChangeRefusal
-            ?? (configuration!.Level >= _options.Reads ? $"The cluster is at level {configuration.Level}, the newest that this node knows."
-            : _now.Clock - _leaderSince < _options.LearnerTimeout ? $"This node has led for less than {_options.LearnerTimeout.TotalSeconds:0} s, so it may not know all nodes yet. Ask again then."
-            : late is null ? null
-            : late.Reads < _options.Reads && late.AnsweredAt is not null ? $"{late.Name} runs a release that reads levels up to {late.Reads}. Upgrade it first."
-            : $"{late.Name} does not answer, so it is not known what it reads.");
+        var why = ChangeRefusal ?? late switch
+        {
+            _ when configuration!.Level >= _options.Reads => $"The cluster is at level {configuration.Level}, the newest that this node knows.",
+            _ when _now.Clock - _leaderSince < _options.LearnerTimeout =>
+                $"This node has led for less than {_options.LearnerTimeout.TotalSeconds:0} s, so it may not know all nodes yet. Try again after that.",
+            { AnsweredAt: not null } old when old.Reads < _options.Reads => $"{old.Name} runs a release that reads levels up to {old.Reads}. Upgrade it first.",
+            { } silent => $"{silent.Name} does not answer, so it is not known which levels it can read.",
+            null => null,
+        };
         Emit(why is null ? new ConfigurationChanged(Change(configuration! with { Level = _options.Reads })) : new ConfigurationRefused(why));
     }
 
@@ -110,13 +113,13 @@ public sealed partial class Replica
 
     /// <summary>Why no change of the configuration is possible now; null if a change is possible.</summary>
     private string? ChangeRefusal =>
-        !Serving || _transfer is not null ? "This node does not lead, or hands leadership over."
+        !Serving || _transfer is not null ? "This node does not lead, or is handing leadership over."
         : _configurations.LastIndex > _commit ? "Another change of voters or of the level is under way."
         : null;
 
     /// <summary>
-    /// Whether the follower's reply to a recent message says that it can read the level. Since then, it cannot have been rolled back to an older
-    /// release: that takes longer.
+    /// Whether the follower's reply to a recent message says that it can read the level. The reply still holds, because a rollback to an older
+    /// release takes longer than <c>QuorumTimeout</c>.
     /// </summary>
     private bool HasConfirmedLevel(Progress follower, int level) =>
         follower.Reads >= level && _now.Clock - follower.AnsweredSentAt?.Clock < _options.QuorumTimeout;
@@ -137,7 +140,7 @@ public sealed partial class Replica
         if (!change.Votes)
         {
             return change.Name == _options.Name ? $"{change.Name} leads; hand leadership over first (POST /cluster/transfer)."
-                : configuration.Find(change.Name) is null && !configuration.Replacing.Contains(change.Name) ? $"{change.Name} is no voter."
+                : configuration.Find(change.Name) is null && !configuration.Replacing.Contains(change.Name) ? $"{change.Name} is not a voter."
                 : !HasLiveMajority(configuration.Without(change.Name)) ? "Too few of the remaining voters are alive."
                 : null;
         }
@@ -204,14 +207,15 @@ public sealed partial class Replica
     /// <summary>The next configuration for replacing a follower's disk; null if there is nothing to do.</summary>
     private ClusterConfiguration? NextReplacementStep(Progress follower, ClusterConfiguration configuration, TimeSpan timeout)
     {
-        var voter = configuration.Find(follower.Name);
-        return follower.LostEntries && voter?.Disk == follower.Disk ? configuration.Without(follower.Name, replacing: true)
-            : !IsCaughtUp(follower) ? null
-            : configuration.Replacing.Contains(follower.Name) && !_configurations.HasNamed(follower.Name, follower.Disk!.Value)
-                ? configuration.With(new(follower.Name, follower.Disk!.Value))
-            : voter is not null && voter.Disk != follower.Disk && _now.Clock - follower.DiskSince > timeout
-                ? configuration.Without(follower.Name, replacing: true)
-            : null;
+        return configuration.Find(follower.Name) switch
+        {
+            var voter when follower.LostEntries && voter?.Disk == follower.Disk => configuration.Without(follower.Name, replacing: true),
+            _ when !IsCaughtUp(follower) => null,
+            _ when configuration.Replacing.Contains(follower.Name) && !_configurations.HasNamed(follower.Name, follower.Disk!.Value) =>
+                configuration.With(new(follower.Name, follower.Disk!.Value)),
+            { } voter when voter.Disk != follower.Disk && _now.Clock - follower.DiskSince > timeout => configuration.Without(follower.Name, replacing: true),
+            _ => null,
+        };
     }
 
     /// <summary>

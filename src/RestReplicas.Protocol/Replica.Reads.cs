@@ -64,7 +64,7 @@ public sealed partial class Replica
     }
 
     /// <summary>
-    /// Sends heartbeats to as many voters as a majority needs, and chooses those that replied last. If one of them is silent now, the
+    /// Sends heartbeats to as many voters as a majority needs: those that replied most recently. If one of them is silent now, the
     /// next regular heartbeat, which goes to all followers, confirms the reads.
     /// </summary>
     private void HeartbeatMajority()

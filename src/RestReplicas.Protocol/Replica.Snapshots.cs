@@ -68,7 +68,7 @@ public sealed partial class Replica
         }
     }
 
-    /// <summary>The log after the snapshot still exists, and a damaged follower would not be set back to an older state.</summary>
+    /// <summary>Whether the log after the snapshot still exists, and the snapshot would not set a damaged follower back to an older state.</summary>
     private bool IsUsableFor(Snapshot? snapshot, Progress follower) =>
         snapshot is not null
         && snapshot.At.Index >= _log.Base
@@ -83,10 +83,10 @@ public sealed partial class Replica
             ? new(_snapshot!, Repairs: follower.Damaged, IsVerified(_snapshot!))
             : null;
 
-    /// <summary>A majority had this leader's digest at or after the snapshot: this keeps damage from spreading to others.</summary>
+    /// <summary>Whether a majority had this leader's digest at or after the snapshot's index. The check keeps damage from spreading.</summary>
     private bool IsVerified(Snapshot snapshot) => _verifiedIndex >= snapshot.At.Index;
 
-    /// <summary>If too few voters can verify a snapshot, nothing can be committed without it, so it is offered unverified.</summary>
+    /// <summary>Whether enough voters are healthy to verify a snapshot. If not, it is offered unverified, because nothing can be committed without it.</summary>
     private bool CanMajorityVerify => _configurations.InForce is { } configuration
         && configuration.Voters.Count(v => IsSelf(v)
             || (_followers.TryGetValue(v.Name, out var follower) && follower.Disk == v.Disk && IsHealthy(follower) && !NeedsSnapshot(follower)))

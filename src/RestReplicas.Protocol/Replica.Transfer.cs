@@ -9,11 +9,14 @@ public sealed partial class Replica
     private void OnTransfer(NodeName? to)
     {
         var successor = _followers.Values.Where(f => (to is null || f.Name == to) && IsHealthy(f)).MaxBy(f => (IsWell(f), f.Match));
-        var why = !Serving ? "This node does not lead."
-            : to == _options.Name ? $"{to} leads already."
-            : _transfer is { } under ? $"Leadership is being handed to {under.To} already."
-            : successor is not null ? null
-            : to is null ? "No voter answers." : $"{to} is no voter that answers.";
+        var why = successor switch
+        {
+            _ when !Serving => "This node does not lead.",
+            _ when to == _options.Name => $"{to} leads already.",
+            _ when _transfer is { } under => $"Leadership is being handed to {under.To} already.",
+            null => to is null ? "No voter answers." : $"{to} is not a voter, or does not answer.",
+            _ => null,
+        };
         if (why is not null)
         {
             Emit(new TransferRefused(why));

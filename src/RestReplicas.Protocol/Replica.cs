@@ -65,7 +65,7 @@ public sealed partial class Replica
         Ensure.That(_applied <= _log.LastIndex && _applied >= _log.Base, "the applied index is within the log");
     }
 
-    /// <summary>Whether this disk is empty, but for a vote, and may help to bootstrap a cluster (PROTOCOL.md, Becoming leader).</summary>
+    /// <summary>Whether this disk contains nothing except perhaps a vote, so that it may help to bootstrap a cluster (PROTOCOL.md, Becoming leader).</summary>
     private bool IsEmpty => _log.LastIndex == 0 && _applied == 0 && _cluster is null && !_replacement;
 
     private Header Header => new(_options.Name, _disk, _cluster, _term)
@@ -160,7 +160,7 @@ public sealed partial class Replica
             }
 
             // The terms may differ: it is enough that this node is confirmed as leader after the request arrived. If the terms are equal,
-            // the request itself is the sender's confirmation, because it was sent after its reads arrived.
+            // the request itself is the sender's confirmation, because the sender sent it after its reads had arrived.
             OnRead(new(correlation, Remote: true), confirmed: sender.Term == _term && IsMajorityWith(sender));
             return;
         }

@@ -1,13 +1,13 @@
 namespace RestReplicas.Protocol;
 
 /// <summary>
-/// Computes how stale a follower's state can be (PROTOCOL.md, Reading). Every message from the leader has a commit index, an echoed stamp and a
-/// quorum age. Once that commit index is applied, the state contains all writes that were acknowledged before stamp − quorum age. Until then, this
-/// bound waits in a queue.
+/// Computes how stale a follower's state can be (PROTOCOL.md, Reading). A message from the leader has a commit index and an <see cref="Echo"/>. The
+/// time of the echo's stamp minus its quorum age is a bound: once the commit index is applied, the state contains all writes that were acknowledged
+/// before that time. Until the index is applied, the bound waits in a queue.
 /// </summary>
 internal sealed class StalenessTracker(ulong nonce)
 {
-    /// <summary>With this many waiting bounds, the state is far behind. New ones are dropped: they would be usable even later.</summary>
+    /// <summary>The maximum number of waiting bounds. Further ones are dropped: the state is far behind, and they would wait even longer.</summary>
     private const int Capacity = 64;
 
     private readonly Queue<(long Commit, StalenessBound Bound)> _waiting = new();

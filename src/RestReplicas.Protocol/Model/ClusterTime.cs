@@ -5,7 +5,7 @@ namespace RestReplicas.Protocol;
 /// <param name="Clock">The node's monotonic clock at that moment.</param>
 public readonly record struct ClusterTime(long Milliseconds, TimeSpan Clock)
 {
-    /// <summary>The speed of the cluster's time: slower than real time, so that clocks that are behind catch up, by an hour in 50.</summary>
+    /// <summary>The cluster's time runs slower than real time, so that clocks that are behind catch up: one hour in 50 hours.</summary>
     private const double Pace = 0.98;
 
     /// <summary>The cluster's time at a later moment, unless the median of the voters' clocks is ahead of it.</summary>

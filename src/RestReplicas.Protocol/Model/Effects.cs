@@ -101,7 +101,7 @@ public abstract record LeaseCall : Effect
     /// <summary>Extend our lease. On a server that lacks the key, set it again.</summary>
     public sealed record Renew(string Token) : LeaseCall;
 
-    /// <summary>Replace another node's lease by ours, if that still has this token (compare-and-set) or no longer exists.</summary>
+    /// <summary>Replace another node's lease with ours, if the lease still has this token (compare-and-set) or no longer exists.</summary>
     public sealed record Replace(string Token) : LeaseCall;
 
     /// <summary>Release our lease, and publish that it is free.</summary>

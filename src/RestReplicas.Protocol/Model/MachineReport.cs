@@ -1,6 +1,6 @@
 namespace RestReplicas.Protocol;
 
-/// <summary>The delays of a node's machine: medians of the last seconds.</summary>
+/// <summary>The delays of a node's machine: medians over the last few seconds.</summary>
 /// <param name="Disk">How long it takes to sync entries to the disk.</param>
 /// <param name="Processor">How much later than planned the node's loop runs.</param>
 /// <param name="StandsBack">

@@ -7,7 +7,7 @@ namespace RestReplicas.Protocol;
 /// <param name="Cluster">Null while the sender belongs to no cluster yet.</param>
 public sealed record Header(NodeName From, DiskId Disk, ClusterId? Cluster, Term Term)
 {
-    /// <summary>The newest level that the sender can read. Sent beside the message, because messages of the first release contain no level.</summary>
+    /// <summary>The newest level that the sender can read. Sent in an HTTP header, because messages of the first release contain no level.</summary>
     public int Reads { get; init; } = ClusterLevel.First;
 
     /// <summary>The level of the sender's log. Sent like <see cref="Reads"/>.</summary>
@@ -23,7 +23,7 @@ public readonly record struct Stamp(ulong Nonce, Moment At);
 
 /// <summary>The receiver's newest stamp, as the leader returns it.</summary>
 /// <param name="QuorumAge">
-/// How long ago the leader sent the newest messages that a majority has answered, read in the same step as the commit index.
+/// How long ago the leader sent the newest messages that a majority has answered. Measured in the same step as the commit index.
 /// </param>
 public readonly record struct Echo(Stamp Stamp, TimeSpan QuorumAge);
 
@@ -110,7 +110,7 @@ public sealed record AppendResponse(
 /// <param name="Silence">With <see cref="VoteRefusal.HeardLeader"/>: how long the voter may still refuse for that reason.</param>
 /// <param name="EmptyDisk">Whether the voter's disk is empty now. To bootstrap a cluster, all voters need an empty disk.</param>
 /// <param name="OmitsCandidate">
-/// The candidate is no longer a voter, by a committed configuration that its log does not have yet.
+/// A committed configuration has removed the candidate from the voters, and the candidate's log does not have it yet.
 /// </param>
 public sealed record VoteResponse(
     Header Header,
@@ -136,7 +136,7 @@ public enum VoteRefusal : byte
     /// <summary>The candidate wants to bootstrap a cluster, but the voter's disk is not empty.</summary>
     NotEmpty = 3,
 
-    /// <summary>The candidate wants to bootstrap a cluster with other voters than the voter is configured with.</summary>
+    /// <summary>The candidate wants to bootstrap a cluster with a list of voters that differs from this voter's settings.</summary>
     OtherVoters = 4,
 }
 

@@ -45,7 +45,7 @@ public sealed record ReplicaOptions
     /// <summary>The leader drops a learner after this long without a reply. If it is alive, it announces itself again.</summary>
     public TimeSpan LearnerTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>Whether the cluster's time stands still, to look at an earlier state.</summary>
+    /// <summary>Whether the cluster's time is frozen, so that an earlier state can be inspected.</summary>
     public bool StopsTime { get; init; }
 
     public TimeSpan SnapshotPin { get; init; } = TimeSpan.FromMinutes(5);

@@ -18,8 +18,8 @@ public enum Role
 /// <param name="Freshness">How stale this node's state can be; null if unknown.</param>
 /// <param name="Followers">On the leader: all nodes that it replicates to. Otherwise empty.</param>
 /// <param name="Refusal">
-/// Why this replica does not lead: why it must not (<see cref="Yield"/>), why its last campaign failed, or why it stepped down. Null if there is no
-/// reason; the last two are cleared when a leader is heard.
+/// Why this replica does not lead: it yields (<see cref="Yield"/>), its last campaign failed, or it stepped down. Null if there is no reason. A
+/// failed campaign and a step-down are forgotten when a leader is heard.
 /// </param>
 /// <param name="TransferTo">
 /// On the leader: the node that leadership is being transferred to. Meanwhile proposals are refused, so keep them queued.

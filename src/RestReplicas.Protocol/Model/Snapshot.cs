@@ -24,7 +24,7 @@ public sealed record Snapshot(Guid Id, Position At, long Bytes, string Checksum,
 /// </param>
 /// <param name="MajorityAgrees">
 /// Whether a majority of the voters has the same digest as the leader. False if too few are available to compare: the snapshot is
-/// offered all the same, because without it the cluster might never commit again.
+/// still offered, because without it the cluster might never commit again.
 /// </param>
 public sealed record SnapshotOffer(Snapshot Snapshot, bool Repairs, bool MajorityAgrees);
 
