@@ -1,7 +1,7 @@
 namespace RestReplicas.Backups;
 
-/// <summary>The log files of one cluster id, from which a restore takes what was written after a backup. Its methods block.</summary>
-/// <param name="files">In the order of their names, and at least one.</param>
+/// <summary>The log files of one cluster id. A restore reads the writes after a backup from them. Its methods block.</summary>
+/// <param name="files">At least one file, sorted by name.</param>
 /// <param name="key">The key of encrypted files; null if it is unknown.</param>
 internal sealed class ArchivedLog(IBackupStore store, IReadOnlyList<LogFile> files, string? key)
 {
@@ -16,10 +16,10 @@ internal sealed class ArchivedLog(IBackupStore store, IReadOnlyList<LogFile> fil
     /// <summary>When the last entry was written.</summary>
     public DateTime LastAt { get; } = files.Max(file => file.At);
 
-    /// <summary>The missing entries or the damaged file that ended the last <see cref="ReadAfter"/> too early, as a sentence; null if it read everything.</summary>
+    /// <summary>Why the last <see cref="ReadAfter"/> ended early, as a sentence: entries are missing, or a file is damaged. Null if it read everything.</summary>
     public string? Gap { get; private set; }
 
-    /// <returns>The logs of a cluster and of those that it was restored from. The one that was written last comes first.</returns>
+    /// <returns>The logs of a cluster and of the clusters that it was restored from, the most recently written first.</returns>
     public static async Task<IReadOnlyList<ArchivedLog>> List(IBackupStore store, string cluster, string? key, CancellationToken cancellation)
     {
         var (folder, files) = (LogFile.FolderOf(cluster), new List<LogFile>());
@@ -34,8 +34,8 @@ internal sealed class ArchivedLog(IBackupStore store, IReadOnlyList<LogFile> fil
         return [.. files.GroupBy(file => file.Line).Select(line => new ArchivedLog(store, [.. line], key)).OrderByDescending(log => log.LastAt).ThenByDescending(log => log.Last)];
     }
 
-    /// <summary>Whether this is the log of the cluster that made the backup, or of one that was restored from it.</summary>
-    /// <param name="until">The backup must have no later entry.</param>
+    /// <summary>Whether this is the log of the cluster that made the backup, or of a cluster that was restored from the backup.</summary>
+    /// <param name="until">The backup's last entry must not be later than this time.</param>
     public bool Continues(Position backup, DateTimeOffset until)
     {
         if (files.FirstOrDefault(file => file.Last.Index >= backup.Index) is not { } next)
@@ -45,7 +45,7 @@ internal sealed class ArchivedLog(IBackupStore store, IReadOnlyList<LogFile> fil
 
         if (next.First > backup.Index)
         {
-            return backup < next.Last && !files.Any(file => file.Last.Index < backup.Index && file.Last > backup); // it is in a gap
+            return backup < next.Last && !files.Any(file => file.Last.Index < backup.Index && file.Last > backup); // the backup's position is in a gap of the log
         }
 
         try

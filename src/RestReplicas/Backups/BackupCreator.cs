@@ -28,7 +28,7 @@ public sealed class BackupCreator(Node node, DataDirectory directory, StorageOpt
     /// <summary>When this node last read a whole backup back; null if it never did with this disk.</summary>
     public DateTime? LastCheck => File.Exists(_checked) ? File.GetLastWriteTimeUtc(_checked) : null;
 
-    /// <param name="files">The number of files of the database's size that the disk must have room for.</param>
+    /// <param name="files">The disk must have room for this many copies of the database.</param>
     public async Task<BackupCopy> Create(int files, CancellationToken cancellation)
     {
         if (node.Status.Damage is not null)
@@ -54,7 +54,7 @@ public sealed class BackupCreator(Node node, DataDirectory directory, StorageOpt
     {
         if (!HasRoom(files: 1))
         {
-            throw new IOException("Its disk has no room for that. Free as much as its database takes.");
+            throw new IOException("Its disk has no room for the check. Free as much space as its database takes.");
         }
 
         var file = Path.Combine(directory.Snapshots, $"check-{Guid.NewGuid():N}.db");

@@ -25,7 +25,7 @@ internal static class BackupEncryption
         return stream.ReadByte() >= 0x80;
     }
 
-    /// <summary>Replaces a file by an encrypted one, after a check that this can be decrypted.</summary>
+    /// <summary>Replaces a file with an encrypted copy, after checking that the copy can be decrypted.</summary>
     /// <returns>The encrypted file.</returns>
     public static string Replace(string file, string key, CancellationToken cancellation)
     {

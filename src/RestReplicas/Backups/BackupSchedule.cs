@@ -5,18 +5,18 @@ using RestReplicas.Storage.Disk;
 namespace RestReplicas.Backups;
 
 /// <summary>
-/// Makes a backup in every period that has none yet. The backups in <see cref="BackupOptions.To"/> alone show that, so no node needs to know what it
-/// or another one did before. Followers take turns, and the leader comes last.
+/// Makes a backup in every period that has none yet. The files in <see cref="BackupOptions.To"/> alone show whether a backup is due, so nodes need
+/// not remember or coordinate their backups. Followers take turns, and the leader comes last.
 /// </summary>
 public sealed partial class BackupSchedule(
     BackupOptions options, ClusterOptions cluster, Node node, BackupCreator creator, TimeProvider time, ILogger<BackupSchedule> log) : BackgroundService
 {
     private const string Topic = "backup", RestoreTopic = "restore", RemovalTopic = "old backups", KeyTopic = "backup key";
 
-    /// <summary>No file takes longer to write. Older unfinished files were left by nodes that ended.</summary>
+    /// <summary>The longest time that writing a file can take. Older unfinished files were left by nodes that stopped.</summary>
     private static readonly TimeSpan MaxDuration = TimeSpan.FromDays(2);
 
-    /// <summary>The minimum time between two backups that a gap in the log makes due.</summary>
+    /// <summary>The minimum time after a backup before a gap in the archived log causes another backup.</summary>
     private static readonly TimeSpan MinPause = TimeSpan.FromHours(1);
 
     private readonly BackupOptions _options = CheckSecrets(options);
@@ -35,7 +35,7 @@ public sealed partial class BackupSchedule(
     /// <summary>How often this node failed to make a backup, or to list the existing ones.</summary>
     public long Failures => Interlocked.Read(ref _failures);
 
-    /// <summary>The maximum staleness of the state of a node that makes a backup.</summary>
+    /// <summary>A node makes a backup only if its staleness is below this limit.</summary>
     internal TimeSpan MaxStaleness { get; init; } = TimeSpan.FromMinutes(1);
 
     private DateTime Now => time.GetUtcNow().UtcDateTime;
@@ -57,14 +57,14 @@ public sealed partial class BackupSchedule(
     {
         node.Backup = _options.To is null ? null : new(null, null);
         using var timer = new PeriodicTimer(_options.Every / 10 < TimeSpan.FromMinutes(1) ? _options.Every / 10 : TimeSpan.FromMinutes(1));
-        using var stop = stoppingToken.Register(timer.Dispose); // ends the loop without an exception, which the host may take for a failure
+        using var stop = stoppingToken.Register(timer.Dispose); // ends the loop without an exception, which the host might treat as a failure
         while (_options.To is not null && !stoppingToken.IsCancellationRequested)
         {
             try
             {
                 await WarnWhileWaiting(Poll(stoppingToken));
             }
-            catch (Exception e) // whatever it is, the node goes on
+            catch (Exception e) // no failure of a backup may stop the node
             {
                 if (!stoppingToken.IsCancellationRequested)
                 {
@@ -77,7 +77,7 @@ public sealed partial class BackupSchedule(
         }
     }
 
-    /// <summary>A network disk may never respond, and a call to it cannot be cancelled. So the node keeps waiting, and warns of it.</summary>
+    /// <summary>Waits for a poll, and sets a warning if it takes too long. A network disk may never respond, and a call to it cannot be cancelled.</summary>
     private async Task WarnWhileWaiting(Task poll)
     {
         var limit = _options.Every < TimeSpan.FromDays(1) ? _options.Every : TimeSpan.FromDays(1);
@@ -87,7 +87,7 @@ public sealed partial class BackupSchedule(
         }
         catch (TimeoutException) when (!poll.IsCompleted)
         {
-            node.Warnings.Set(Topic, $"This node has been at one backup in {_options.To} for longer than {limit}, and makes no other before that has ended. Look whether it is reached from this machine.");
+            node.Warnings.Set(Topic, $"This node has been working on one backup in {_options.To} for longer than {limit}, and starts no other until that one has ended. Check that this machine can reach the storage.");
             await poll;
         }
     }
@@ -96,7 +96,7 @@ public sealed partial class BackupSchedule(
     internal async Task Poll(CancellationToken stop)
     {
         node.Warnings.Set(KeyTopic, _options.KeyFile is not { } key || SecretFile.IsSameForGpg(key) ? null
-            : $"gpg cannot decrypt backups with '{key}' as it is: it takes the file's Windows line end, or the mark of its encoding, for a part of the passphrase. Save the file without. To nodes, the passphrase stays the same.");
+            : $"gpg cannot decrypt backups with '{key}' as it is: it treats the file's Windows line end, or its byte order mark, as part of the passphrase. Save the file without them. For nodes, the passphrase stays the same.");
         using var store = BackupStores.Open(_options.To!, _options);
         if (!IsDue(await Find(store, stop)))
         {
@@ -124,8 +124,8 @@ public sealed partial class BackupSchedule(
     }
 
     /// <summary>
-    /// Whether the period has no backup, or none can be restored together with the log that is written now. The latter makes one due at most once an
-    /// hour. A restored cluster makes its first one immediately.
+    /// Whether a backup is due: the period has none, or the archived log has a gap after the newest backup. A gap causes at most one backup per
+    /// <see cref="MinPause"/>. A restored cluster makes its first backup immediately.
     /// </summary>
     private bool IsDue(IReadOnlyList<StoredBackup> backups)
     {
@@ -155,8 +155,8 @@ public sealed partial class BackupSchedule(
         if (copy is not BackupCopy.Made { File: var file, At: var position })
         {
             throw new IOException(copy is BackupCopy.Damaged
-                ? "Its state is damaged. It is repaired by itself, and another node makes the backup."
-                : "Its disk has no room for a copy. Free as much as its database takes.");
+                ? "Its state is damaged. It is repaired automatically, and another node makes the backup."
+                : "Its disk has no room for a copy. Free as much space as its database takes.");
         }
 
         try
@@ -236,7 +236,7 @@ public sealed partial class BackupSchedule(
         }
     }
 
-    /// <summary>Removes log files that continue none of the backups. If the storage itself removes old files, all are left to it.</summary>
+    /// <summary>Removes log files that no backup needs. Removes none if the storage itself is expected to remove old files.</summary>
     private async Task RemoveOldLogs(IBackupStore store, IReadOnlyList<StoredBackup> backups, CancellationToken stop)
     {
         var (oldest, line, folder) = (backups.Min(backup => backup.Name.Position), $"{node.Status.View.Configuration?.Cluster}", LogFile.FolderOf(cluster.Name));

@@ -5,8 +5,8 @@ using RestReplicas.Storage.Snapshots;
 namespace RestReplicas.Backups;
 
 /// <summary>
-/// Stores backups in a directory. Does not create the directory: if its disk is not mounted, backups would fill another one. A file gets its final
-/// name only after it was synced, and a backup was read back.
+/// Stores backups in a directory. Does not create the directory: if its disk is not mounted, backups would fill another disk. A file gets its final
+/// name only after it was synced and, if it is a backup, read back.
 /// </summary>
 internal sealed class DirectoryStore(string directory) : IBackupStore
 {
@@ -82,7 +82,7 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
         {
             if (SnapshotFile.Checksum(unfinished, cancellation) != SnapshotFile.Checksum(file, cancellation))
             {
-                throw new IOException($"'{unfinished}' does not read as it was written. Check that disk.");
+                throw new IOException($"'{unfinished}' differs from what was written. Check that disk.");
             }
         });
     }

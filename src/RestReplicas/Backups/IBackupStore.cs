@@ -16,8 +16,8 @@ internal interface IBackupStore : IDisposable
     /// <summary>Stores a small file, whose name can begin with folders.</summary>
     Task AddSmall(string name, byte[] content, CancellationToken cancellation);
 
-    /// <summary>Lists the files in a folder and below it that come after a name, in ordinal order.</summary>
-    /// <param name="folder">With a slash at its end. It need not exist.</param>
+    /// <summary>Lists the files in a folder and its subfolders, in ordinal order, beginning after the given name.</summary>
+    /// <param name="folder">The folder's name, with a trailing slash. The folder need not exist.</param>
     IAsyncEnumerable<string> ListFolder(string folder, string after, CancellationToken cancellation);
 
     Task<Stream> Open(string name, CancellationToken cancellation);

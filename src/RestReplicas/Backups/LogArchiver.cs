@@ -7,8 +7,8 @@ using RestReplicas.Timing;
 namespace RestReplicas.Backups;
 
 /// <summary>
-/// Writes the committed log beside the backups (<see cref="LogFile"/>), so that a disaster costs seconds and not a day. The leader writes without
-/// asking what is there. The other nodes look now and then, and write what has been missing since their last look.
+/// Writes the committed log beside the backups (<see cref="LogFile"/>), so that a disaster loses seconds of writes, not a day. The leader writes without
+/// listing the existing files. The other nodes list them periodically, and write the entries that have been missing since their previous listing.
 /// </summary>
 public sealed class LogArchiver(BackupOptions options, ClusterOptions cluster, Node node, TimeProvider time)
     : PollingService(options.LogEvery > TimeSpan.Zero ? options.LogEvery : Timeout.InfiniteTimeSpan)
@@ -21,8 +21,8 @@ public sealed class LogArchiver(BackupOptions options, ClusterOptions cluster, N
     /// <summary>The maximum size of a file's payloads, unless it has a single entry.</summary>
     private const int FileBytes = 8 << 20;
 
-    /// <summary>The duration after which a node warns that the storage may not respond. A call to a network disk cannot be cancelled.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+    /// <summary>The time after which a node warns that the storage may not respond. A call to a network disk cannot be cancelled.</summary>
+    private static readonly TimeSpan WarnAfter = TimeSpan.FromMinutes(5);
 
     /// <summary>The last file that this node knows of, and the last index that is in a file.</summary>
     private (string? File, long Index) _last;
@@ -44,7 +44,7 @@ public sealed class LogArchiver(BackupOptions options, ClusterOptions cluster, N
             return;
         }
 
-        using var late = new Timer(_ => Warn($"it has taken longer than {Patience}. Look whether this machine reaches it."), null, Patience, Timeout.InfiniteTimeSpan);
+        using var late = new Timer(_ => Warn($"it has taken longer than {WarnAfter}. Check that this machine can reach the storage."), null, WarnAfter, Timeout.InfiniteTimeSpan);
         try
         {
             using var store = BackupStores.Open(options.To, options);
@@ -71,7 +71,7 @@ public sealed class LogArchiver(BackupOptions options, ClusterOptions cluster, N
             _lastLook = (now, status.Applied.Index);
             node.Warnings.Set(Topic, null);
         }
-        catch (Exception e) when (!stopping.IsCancellationRequested) // whatever it is, the node goes on
+        catch (Exception e) when (!stopping.IsCancellationRequested) // no failure here may stop the node
         {
             if (e is DamagedEntryException damaged)
             {
@@ -95,7 +95,7 @@ public sealed class LogArchiver(BackupOptions options, ClusterOptions cluster, N
         {
             var (entries, content) = await LowPriorityThread.Run("log", () =>
             {
-                // The next entry may have been trimmed: before the first file, or while the storage was away for too long.
+                // The next entry may have been trimmed: before the first file, or while the storage was unavailable for too long.
                 var read = node.Store?.ReadEntries(_last.Index + 1, status.Applied.Index, FileBytes) is { Count: > 0 } next ? next
                     : node.Store?.ReadEntries(node.Status.View.Base + 1, status.Applied.Index, FileBytes) ?? [];
                 return (read, LogFile.Encode(read, key, stopping));

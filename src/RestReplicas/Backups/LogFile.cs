@@ -4,20 +4,20 @@ namespace RestReplicas.Backups;
 
 /// <summary>
 /// The name of a file with committed log entries: <c>log/restreplicas/{cluster id}/0000000000000000102-7.252-20261222T182610123Z.log</c>, with
-/// <c>.gpg</c> after it if it is encrypted. Files of one cluster id can overlap, and never disagree. They are not among the backups, because every
-/// node lists those each minute.
+/// <c>.gpg</c> after it if it is encrypted. Files of one cluster id can overlap, and never disagree. They are in a folder of their own, because every
+/// node lists the folder of the backups each minute.
 /// </summary>
-/// <param name="Line">The cluster id. A restored cluster has another one than the cluster that it was restored from.</param>
+/// <param name="Line">The cluster id. A restored cluster gets a new id.</param>
 /// <param name="First">The index of the first entry.</param>
 /// <param name="At">When the last entry was written, in UTC.</param>
 internal sealed partial record LogFile(string Cluster, string Line, long First, Position Last, DateTime At, bool IsEncrypted)
 {
     private const string TimeFormat = "yyyyMMdd'T'HHmmssfff'Z'";
 
-    /// <summary>The folder with all lines of a cluster, in <c>Backups:To</c>.</summary>
+    /// <summary>The folder in <c>Backups:To</c> with the log files of all cluster ids that have this cluster name.</summary>
     public static string FolderOf(string cluster) => $"log/{cluster}/";
 
-    /// <summary>Returns null if a file with this name has no log entries.</summary>
+    /// <summary>Returns null if the name is not that of a log file.</summary>
     public static LogFile? Parse(string name) =>
         Parts().Match(name) is { Success: true } parts
         && long.TryParse(parts.Groups["first"].Value, NumberStyles.None, CultureInfo.InvariantCulture, out var first)
@@ -44,7 +44,7 @@ internal sealed partial record LogFile(string Cluster, string Line, long First, 
         }
 
         using MemoryStream packed = new(), encrypted = new();
-        using (var brotli = new BrotliStream(packed, new BrotliCompressionOptions { Quality = 0 }, leaveOpen: true)) // takes half the time of encrypting as much
+        using (var brotli = new BrotliStream(packed, new BrotliCompressionOptions { Quality = 0 }, leaveOpen: true)) // takes half as long as encrypting
         {
             brotli.Write(writer.Written.Span);
         }

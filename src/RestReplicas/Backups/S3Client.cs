@@ -57,7 +57,7 @@ internal static class S3Client
         return config;
     }
 
-    /// <summary>Throws if the response is a web page, which the library would take for a response without any content.</summary>
+    /// <summary>Throws if the response is a web page, which the library would treat as an empty response.</summary>
     private static void RefusePage(WebServiceResponseEventArgs answer)
     {
         if (answer.ResponseHeaders.TryGetValue("Content-Type", out var type) && type.Contains("html", StringComparison.OrdinalIgnoreCase)

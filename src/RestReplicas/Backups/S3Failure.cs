@@ -9,7 +9,7 @@ namespace RestReplicas.Backups;
 /// </summary>
 internal static partial class S3Failure
 {
-    public const string Page = "answers with a web page. Look at it from this machine: it may have to sign in to its network, or a proxy answers.";
+    public const string Page = "answers with a web page. Open its URL on this machine: the network may require a sign-in, or a proxy may be answering.";
 
     public static string Describe(Exception error, string accessKey)
     {
@@ -17,14 +17,14 @@ internal static partial class S3Failure
         {
             if (cause is SocketException or AuthenticationException or TimeoutException)
             {
-                return $"does not answer: {cause.Message.TrimEnd('.')}. Check Backups:S3Endpoint, and the way there from this machine.";
+                return $"does not answer: {cause.Message.TrimEnd('.')}. Check Backups:S3Endpoint, and the network route from this machine.";
             }
         }
 
         return error is InvalidDataException { Message: Page } ? Page
             : error is AmazonServiceException { StatusCode: > 0 } answer ? $"answers {(int)answer.StatusCode} {Explain(answer.ErrorCode ?? "", accessKey)}"
             : error is AmazonClientException { InnerException: null } ? "cannot be asked: Backups:S3Region and the AWS_ variables of this machine do not fit together. Set Backups:S3Endpoint."
-            : "does not answer: the connection broke off. Check the way there from this machine.";
+            : "does not answer: the connection broke off. Check the network route from this machine.";
     }
 
     private static string Explain(string code, string accessKey) => code switch
@@ -36,7 +36,7 @@ internal static partial class S3Failure
         "RequestTimeTooSkewed" => $"{code}. Set this machine's clock.",
         "AuthorizationHeaderMalformed" or "PermanentRedirect" or "IllegalLocationConstraintException" => $"{code}. Set Backups:S3Region to the region of the bucket.",
         "SecondLevelDomainForbidden" or "PathStyleDomainForbidden" or "VirtualHostDomainRequired" => $"{code}. Set Backups:S3PathStyle to false.",
-        "InvalidObjectState" => $"{code}. The backup was moved to an archive: have the storage bring it back first.",
+        "InvalidObjectState" => $"{code}. The backup was moved to an archive: restore it from the archive first.",
         _ when Word().IsMatch(code) && !code.Contains(accessKey, StringComparison.OrdinalIgnoreCase) && !accessKey.Contains(code, StringComparison.OrdinalIgnoreCase) =>
             $"{code}. Its documentation and its log say what that means.",
         _ => "and no code of S3's protocol. Check Backups:S3Endpoint, and whether a proxy answers in its place.",

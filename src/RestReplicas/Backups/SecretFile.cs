@@ -17,7 +17,7 @@ internal static class SecretFile
         }
     }
 
-    /// <summary>Whether gpg reads the same secret: it takes all bytes before the first line feed, also a Windows line end and a mark of the encoding.</summary>
+    /// <summary>Whether gpg reads the same secret: it takes all bytes before the first line feed, including a carriage return and a byte order mark.</summary>
     public static bool IsSameForGpg(string file)
     {
         var secret = Encoding.UTF8.GetBytes(Read(file));

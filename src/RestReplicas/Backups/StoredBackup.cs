@@ -4,12 +4,12 @@ namespace RestReplicas.Backups;
 /// <param name="Stored">When the backup was stored, by the storage's clock.</param>
 internal sealed record StoredBackup(BackupName Name, DateTime Stored)
 {
-    /// <summary>A time that is further in the future comes from a clock that was wrong.</summary>
+    /// <summary>How far in the future a backup's time may be. A later time comes from a wrong clock.</summary>
     private static readonly TimeSpan MaxAhead = TimeSpan.FromHours(1);
 
     /// <summary>
     /// Sorts backups, the newest first. Each has three ranks: by the time in its name, by the storage's time, and by the position of its last write.
-    /// The median counts, so one misleading rank does no harm: a clock may have been wrong, files copied, or a cluster founded again under its old
+    /// The median counts, so one misleading rank does no harm: a clock may have been wrong, files copied, or a cluster created again under its old
     /// name.
     /// </summary>
     public static IReadOnlyList<StoredBackup> NewestFirst(IEnumerable<StoredBackup> backups, DateTime now)
@@ -34,7 +34,7 @@ internal sealed record StoredBackup(BackupName Name, DateTime Stored)
         }
     }
 
-    /// <summary>When the backup was made: the time in its name, or the storage's if that cannot be right; null if neither can.</summary>
+    /// <summary>When the backup was made: the time in its name, or the storage's time if the name's is implausible; null if both are.</summary>
     public DateTime? Made(DateTime now) => Past(Name.At, now) ?? Past(Stored, now);
 
     private static DateTime? Past(DateTime time, DateTime now) => time < now + MaxAhead ? time : null;
