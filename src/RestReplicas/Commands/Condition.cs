@@ -19,7 +19,7 @@ public abstract record Condition
     /// <param name="Version">Null if there was no document.</param>
     public sealed record Unchanged(Position? Version) : Condition;
 
-    /// <param name="condition">Null holds for every document.</param>
+    /// <param name="condition">The condition; null always holds.</param>
     /// <param name="version">The document's version; null if there is none.</param>
     public static bool Holds(Condition? condition, Position? version) => condition switch
     {

@@ -3,11 +3,11 @@ using System.IO.Hashing;
 
 namespace RestReplicas.Commands;
 
-/// <summary>Names a request, so that it is applied once however often it is sent.</summary>
+/// <summary>Identifies a request, so that it is applied once however often it is sent.</summary>
 public sealed class IdempotencyKey
 {
     /// <summary>
-    /// The prefix of keys that are made by relays: load balancers, and nodes that forward requests. After it come the time, in milliseconds or in
+    /// The prefix of keys that are made by relays: load balancers, and nodes that forward requests. It is followed by the time, in milliseconds or in
     /// nginx's format, and a unique text: <c>relay:1766300000000-0198…</c>, <c>relay:1766300000.000-5d0e…</c>.
     /// </summary>
     public const string RelayPrefix = "relay:";
@@ -61,7 +61,7 @@ public sealed class IdempotencyKey
     }
 }
 
-/// <summary>The part of a key that entries contain from <see cref="Protocol.ClusterLevel.KeysInMemory"/> on.</summary>
+/// <summary>The hashed form of a key. From <see cref="Protocol.ClusterLevel.KeysInMemory"/> on, log entries contain only this form.</summary>
 /// <param name="Name">A hash of owner and value.</param>
 /// <param name="Request">The first bytes of the fingerprint, which distinguish different requests with the same key; 0 for a relay's key.</param>
 /// <param name="MadeAt">The time when a relay made the key, in Unix milliseconds; 0 for a client's own key.</param>

@@ -33,7 +33,7 @@ public abstract record Outcome
     /// <summary>Nothing was changed: the idempotency key was used for another request.</summary>
     public sealed record KeyMismatch : Outcome;
 
-    /// <summary>Nothing was changed now, but perhaps by an earlier attempt: a relay's key is older than all that are remembered.</summary>
+    /// <summary>This attempt changed nothing, but an earlier one may have: the relay's key is older than all remembered keys.</summary>
     public sealed record KeyForgotten : Outcome;
 
     /// <summary>Nothing changed now: the idempotency key was used before, at <paramref name="At"/>, with this outcome.</summary>
