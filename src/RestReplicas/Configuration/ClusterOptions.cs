@@ -40,7 +40,7 @@ public sealed record ClusterOptions
     public bool Found { get; set; }
 }
 
-/// <summary>A leader's way to handle a voter that returns with another disk.</summary>
+/// <summary>How a leader handles a voter that returns with another disk.</summary>
 public enum DiskReplacement
 {
     /// <summary>
@@ -53,7 +53,7 @@ public enum DiskReplacement
     Manual,
 }
 
-/// <summary>A node's way to handle a related cluster: a restored copy of its own cluster, or the original if its own is the copy.</summary>
+/// <summary>How a node handles a related cluster: a restored copy of the node's cluster, or the original that the node's cluster was restored from.</summary>
 public enum YieldToRelated
 {
     /// <summary>One of the two clusters accepts no writes, and its warnings say what to do.</summary>

@@ -3,7 +3,7 @@ using System.ComponentModel.DataAnnotations;
 namespace RestReplicas.Configuration;
 
 /// <summary>
-/// An entry of <c>Access:Keys</c> or of the file <c>Access:KeysFile</c>, under the key's name. A list is one value with commas, so that a later
+/// An entry of <c>Access:Keys</c> or of the file <c>Access:KeysFile</c>, under the key's name. A list is one comma-separated value, so that a later
 /// configuration source replaces the whole list.
 /// </summary>
 public sealed record KeyOptions
@@ -37,18 +37,18 @@ public sealed record KeyOptions
     [RegularExpression($"^{Collection}(, ?{Collection})*$")]
     public string? Collections { get; init => field = Split(value).Length == 0 ? null : value; } = AllCollections;
 
-    /// <summary>The errors that no attribute finds. An administrator's key must be for all collections, because a backup contains them.</summary>
+    /// <summary>Finds the errors that validation attributes cannot express. An administrator's key must be for all collections, because a backup contains them.</summary>
     public static IEnumerable<string> FindErrors(IReadOnlyDictionary<string, KeyOptions> keys) =>
     [
         .. keys.Keys.Where(name => !IsName(name)).Select(name => $"{name} is not a key's name: {NameRule}."),
         .. keys.Where(key => !Split(key.Value.Collections).Contains(AllCollections) && Split(key.Value.Scopes).Contains("admin"))
-            .Select(key => $"{key.Key}:Collections does not go with the scope admin, whose backups contain all collections."),
+            .Select(key => $"{key.Key}:Collections cannot be combined with the scope admin, whose backups contain all collections."),
     ];
 
     /// <summary>A sentence for each key with an empty list of collections. That is probably a mistake, such as a variable that is not set.</summary>
     public static IEnumerable<string> FindWithoutCollections(IReadOnlyDictionary<string, KeyOptions> keys) =>
         keys.Where(key => key.Value.Collections is null)
-            .Select(key => $"{key.Key}:Collections names no collection: name those that the key may reach, or write '*' for all.");
+            .Select(key => $"{key.Key}:Collections names no collection: name those that the key may use, or write '*' for all.");
 
     public static bool IsName(string text) =>
         text.Length is >= 1 and <= MaxNameLength

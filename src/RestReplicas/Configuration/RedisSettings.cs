@@ -68,7 +68,7 @@ internal static partial class RedisSettings
     public static string Address(ConfigurationOptions options) =>
         string.Join(',', options.EndPoints).Replace("Unspecified/", "", StringComparison.Ordinal);
 
-    /// <summary>Parses a URL, which the client library would take for a host name, or a configuration string.</summary>
+    /// <summary>Parses a URL, which the client library would treat as a host name, or a configuration string.</summary>
     private static ConfigurationOptions Parse(string configuration)
     {
         if (Url().Match(configuration) is not { Success: true, Groups: var parts })
@@ -77,7 +77,7 @@ internal static partial class RedisSettings
         }
 
         var options = ConfigurationOptions.Parse(parts["server"].Value + parts["options"]);
-        options.SetDefaultPorts(); // before TLS is on, for which the library has another default port
+        options.SetDefaultPorts(); // before TLS is turned on, because the library has another default port for TLS
         options.Ssl |= parts["tls"].Length > 0;
         options.User = parts["user"].Length > 0 ? Uri.UnescapeDataString(parts["user"].Value) : options.User;
         options.Password = parts["password"].Success ? Uri.UnescapeDataString(parts["password"].Value) : options.Password;

@@ -2,7 +2,7 @@ using System.ComponentModel.DataAnnotations;
 
 namespace RestReplicas.Configuration;
 
-/// <summary>A follower's way to handle a request that only the leader can execute.</summary>
+/// <summary>How a follower handles a request that only the leader can execute.</summary>
 public enum OnFollower
 {
     /// <summary>Responds with 307 and the leader's public URL.</summary>

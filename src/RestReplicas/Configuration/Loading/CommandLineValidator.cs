@@ -27,7 +27,7 @@ public static class CommandLineValidator
             }
             else if (end < 0 && (++i == arguments.Length || arguments[i].StartsWith("--", StringComparison.Ordinal)))
             {
-                yield return $"{key} needs a value, after a blank or '='.";
+                yield return $"{key} needs a value, after a space or '='.";
                 i--;
             }
         }

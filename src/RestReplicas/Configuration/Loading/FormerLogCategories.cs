@@ -20,7 +20,7 @@ internal static class FormerLogCategories
         ("RestReplicas.Storage.SnapshotFiles", "RestReplicas.Storage.Snapshots.SnapshotCreator"),
     ];
 
-    /// <summary>Copies the rule for a former name to the current name, unless that has a rule of its own.</summary>
+    /// <summary>Copies the rule for a former name to the current name, unless the current name has a rule of its own.</summary>
     public static void Apply(LoggerFilterOptions options)
     {
         foreach (var rules in options.Rules.ToLookup(rule => rule.ProviderName))

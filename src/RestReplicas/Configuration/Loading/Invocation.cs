@@ -29,7 +29,7 @@ public sealed record Invocation(string Program, string Start, string? SettingsFi
           environment variables: Node__Name=n1
           the command line: --Node:Name=n1
 
-        A node needs a name, its addresses, a directory and the first voters. One node alone:
+        A node needs a name, its addresses, a directory and the first voters. A cluster of one node:
 
           {Start} --Node:Name=n1 --Node:PublicUrl=http://127.0.0.1:8081 --Node:PeerUrl=http://127.0.0.1:9081 \
             --Node:DataDirectory=data/n1 --Cluster:Voters:n1=http://127.0.0.1:9081

@@ -17,7 +17,7 @@ public sealed class SettingsReader(IConfiguration configuration)
 
     public IReadOnlyList<string> Errors => _errors;
 
-    /// <summary>Removes line ends that Windows files leave in environment variables, but not in secrets, which must be equal on all nodes.</summary>
+    /// <summary>Removes the carriage returns that Windows files leave in environment variables. Secrets stay unchanged: they must be equal on all nodes.</summary>
     public static IConfiguration WithoutLineEnds(IConfiguration configuration)
     {
         configuration.AsEnumerable().Where(s => s.Value?.EndsWith('\r') == true && !s.Key.EndsWith("Secret", StringComparison.OrdinalIgnoreCase)).ToList()
@@ -140,7 +140,7 @@ public sealed class SettingsReader(IConfiguration configuration)
         if (broken is not null || value is "")
         {
             Refuse(key, broken is null ? Empty : Sentence(broken, value));
-            property.SetValue(options, property.GetValue(Activator.CreateInstance(options.GetType()))); // the default breaks no rule between settings
+            property.SetValue(options, property.GetValue(Activator.CreateInstance(options.GetType()))); // reset to the default, which breaks no rule between settings
         }
     }
 

@@ -40,18 +40,18 @@ public static class SettingsValidator
                 !IsAddress(voter.Value, "http", "https"), $"Cluster:Voters:{voter.Key} must be the URL of that node's peer listener, without path.")),
             .. voters.GroupBy(voter => voter.Value.TrimEnd('/'), StringComparer.OrdinalIgnoreCase).Select(same => (
                 same.Count() > 1, $"Cluster:Voters names {string.Join(" and ", same.Select(voter => voter.Key))} at the same URL.")),
-            (forClients.Count == 0, $"{publicKey} must be an http or https address to listen on, or several with ';' between them: http://127.0.0.1:8081."),
-            (forPeers.Count == 0, $"{peerKey} must be an http or https address to listen on, or several with ';' between them: http://127.0.0.1:9081."),
+            (forClients.Count == 0, $"{publicKey} must be an http or https address to listen on, or several separated by ';': http://127.0.0.1:8081."),
+            (forPeers.Count == 0, $"{peerKey} must be an http or https address to listen on, or several separated by ';': http://127.0.0.1:9081."),
             (forPeers.Any(peers => forClients.Any(clients => ListenAddress.Overlap(clients, peers))),
                 $"{peerKey} must not be the address for clients ({publicKey})."),
             .. FindTwice(publicKey, forClients),
             .. FindTwice(peerKey, forPeers),
             (!settings.Cluster.HasSecret && !forPeers.All(address => address.IsLoopback),
-                "Cluster:Secret is required when the peer listener is not on loopback: without it anybody there could replicate. Cluster:SecretFile reads it from a file."),
+                "Cluster:Secret is required when the peer listener is not on loopback: without it, anybody who can reach the listener could act as a node. Cluster:SecretFile reads it from a file."),
         ];
 
         static IEnumerable<(bool, string)> FindTwice(string key, IReadOnlyList<Uri> addresses) => addresses.Select((one, i) => (
-            addresses.Skip(i + 1).Any(other => ListenAddress.Overlap(one, other)), $"{key} names port {one.Port} twice. One port speaks either http or https."));
+            addresses.Skip(i + 1).Any(other => ListenAddress.Overlap(one, other)), $"{key} names port {one.Port} twice. A port serves either http or https."));
     }
 
     private static IEnumerable<(bool IsBroken, string Sentence)> NeighbourRules(Settings settings)
@@ -80,18 +80,18 @@ public static class SettingsValidator
         return
         [
             (tls.Certificate is null && forClients.Any(ListenAddress.IsTls),
-                $"Tls:Certificate is required, for {publicKey} is https: name the PEM file of the certificate, and that of its key in Tls:Key."
-                + (node.PublicListen is null ? " Where something in front speaks https, set Node:PublicListen to the http address behind it." : "")),
+                $"Tls:Certificate is required, because {publicKey} is https: name the PEM file of the certificate, and that of its key in Tls:Key."
+                + (node.PublicListen is null ? " If a proxy in front of the node terminates TLS, set Node:PublicListen to the http address behind it." : "")),
             (secure is not null && tls.Authority is null,
-                $"Tls:Authority is required, for {secure} is https: name the PEM file of the authority that the certificates of all nodes come from."),
+                $"Tls:Authority is required, because {secure} is https: name the PEM file of the authority that the certificates of all nodes come from."),
             (tls.Authority is not null && tls.PeerCertificate is null && tls.Certificate is null,
-                "Tls:Certificate is required beside Tls:Authority: nodes show each other their certificates."),
+                "Tls:Certificate is required with Tls:Authority: nodes present their certificates to each other."),
             (forPeers.Count > 0 && node.PeerListen is not null && !forPeers.Any(address => IsAddress(node.PeerUrl, address.Scheme)),
-                "Node:PeerUrl and Node:PeerListen must both name an http address, or both an https address: peers use what the first says, and the second listens."),
+                "Node:PeerUrl and Node:PeerListen must both name an http address, or both an https address: peers connect to Node:PeerUrl, and this node listens on Node:PeerListen."),
             (!string.IsNullOrEmpty(cluster.Secret) && cluster.SecretFile is not null,
-                "Cluster:Secret and Cluster:SecretFile are both set: which one counts? Remove the other."),
+                "Cluster:Secret and Cluster:SecretFile are both set. Remove one of them."),
             (!string.IsNullOrEmpty(cluster.PreviousSecret) && cluster.PreviousSecretFile is not null,
-                "Cluster:PreviousSecret and Cluster:PreviousSecretFile are both set: which one counts? Remove the other."),
+                "Cluster:PreviousSecret and Cluster:PreviousSecretFile are both set. Remove one of them."),
         ];
     }
 
@@ -103,8 +103,8 @@ public static class SettingsValidator
             (replication.Heartbeat * 3 >= replication.QuorumTimeout,
                 "Replication:QuorumTimeout must be longer than three times Replication:Heartbeat, or a leader steps down for one lost message."),
             (replication.QuorumTimeout >= replication.ElectionSilence,
-                "Replication:ElectionSilence must be longer than Replication:QuorumTimeout, or a new leader may come before the old one steps down."),
-            (replication.ElectionSilence >= lease.Ttl, "Lease:Ttl must be longer than Replication:ElectionSilence, or leases end under healthy leaders."),
+                "Replication:ElectionSilence must be longer than Replication:QuorumTimeout, or a new leader may be elected before the old one steps down."),
+            (replication.ElectionSilence >= lease.Ttl, "Lease:Ttl must be longer than Replication:ElectionSilence, or the leases of healthy leaders expire."),
             (lease.RenewEvery * 3 > lease.Ttl, "Lease:RenewEvery must be at most a third of Lease:Ttl."),
             (lease.CallLimit > lease.RenewEvery, "Lease:CallLimit must not be longer than Lease:RenewEvery."),
             (lease.GiveUpAfter <= lease.CallLimit, "Lease:GiveUpAfter must be longer than Lease:CallLimit."),
@@ -125,7 +125,7 @@ public static class SettingsValidator
             (documents.PageSize > documents.MaxPageSize, "Documents:PageSize must not be larger than Documents:MaxPageSize."),
             (settings.Changes.PageSize > settings.Changes.MaxPageSize, "Changes:PageSize must not be larger than Changes:MaxPageSize."),
             (largest >= replication.WriteQueueBytes, $"Replication:WriteQueueBytes must be larger than {key}, or the largest writes are always refused."),
-            (largest * 2L > settings.Writes.BodyBytes, $"Writes:BodyBytes must be at least twice {key}: a compressed body is in memory beside what it stands for."),
+            (largest * 2L > settings.Writes.BodyBytes, $"Writes:BodyBytes must be at least twice {key}: a compressed body is kept in memory together with its decompressed content."),
             ((long)largest + replication.BatchBytes >= replication.MessageBytes,
                 $"Replication:MessageBytes must be larger than Replication:BatchBytes and {key} together, or large writes never reach a follower."),
             (storage.MaxWalBytes <= storage.CheckpointBytes, "Storage:MaxWalBytes must be above Storage:CheckpointBytes."),
@@ -140,8 +140,8 @@ public static class SettingsValidator
         return
         [
             (isS3 && backups.To!.Length == BackupOptions.S3Scheme.Length, "Backups:To must name a bucket: s3://bucket/prefix."),
-            (isS3 && backups.S3AccessKey is null, "Backups:S3AccessKey is required, for Backups:To is s3://."),
-            (isS3 && backups.S3SecretFile is null, "Backups:S3SecretFile is required, for Backups:To is s3://."),
+            (isS3 && backups.S3AccessKey is null, "Backups:S3AccessKey is required, because Backups:To is s3://."),
+            (isS3 && backups.S3SecretFile is null, "Backups:S3SecretFile is required, because Backups:To is s3://."),
             (backups.S3Endpoint is { } endpoint && !IsAddress(endpoint, "http", "https"), "Backups:S3Endpoint must be a URL without path: https://s3.example.org."),
         ];
     }
@@ -149,7 +149,7 @@ public static class SettingsValidator
     private static IEnumerable<(bool IsBroken, string Sentence)> TraceRules(TracingOptions traces) =>
     [
         (traces.To is { } to && !(Uri.TryCreate(to, UriKind.Absolute, out var url) && url.Scheme is "http" or "https" && url is { UserInfo: "", Query: "", Fragment: "" }),
-            "Traces:To must be the URL of a collector, as OTLP over HTTP has it: http://127.0.0.1:4318."),
+            "Traces:To must be the URL of a collector for OTLP over HTTP: http://127.0.0.1:4318."),
     ];
 
     private static bool IsAddress(string text, params string[] schemes) =>
