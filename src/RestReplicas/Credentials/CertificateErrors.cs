@@ -15,18 +15,21 @@ internal static class CertificateErrors
     {
         if (certificate is not X509Certificate2 shown || errors.HasFlag(SslPolicyErrors.RemoteCertificateNotAvailable))
         {
-            return "shows no certificate: set Tls:Certificate and Tls:Key there";
+            return "presents no certificate: set Tls:Certificate and Tls:Key there";
         }
 
         var status = chain?.ChainStatus.Aggregate(X509ChainStatusFlags.NoError, (all, one) => all | one.Status) ?? X509ChainStatusFlags.NoError;
-        return errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)
-                ? $"shows a certificate for {Names(shown)}, and not for {host}: issue one for {host} too, or change the node's URL"
-            : status.HasFlag(X509ChainStatusFlags.NotTimeValid) ? ExplainTime(chain!)
-            : status.HasFlag(X509ChainStatusFlags.NotValidForUsage)
-                ? $"shows a certificate that does not allow this use ({shown.Subject}): peers need the extended key usages serverAuth and clientAuth, or none"
-            : status.HasFlag(X509ChainStatusFlags.PartialChain) || status.HasFlag(X509ChainStatusFlags.UntrustedRoot)
-                ? $"shows a certificate of an authority that {authority} does not contain ({shown.Issuer}), or without the certificates between the two"
-            : $"shows a certificate that is not valid ({shown.Subject}): {status}";
+        return status switch
+        {
+            _ when errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch) =>
+                $"presents a certificate for {Names(shown)}, and not for {host}: issue one for {host} too, or change the node's URL",
+            _ when status.HasFlag(X509ChainStatusFlags.NotTimeValid) => ExplainTime(chain!),
+            _ when status.HasFlag(X509ChainStatusFlags.NotValidForUsage) =>
+                $"presents a certificate that does not allow this use ({shown.Subject}): peers need the extended key usages serverAuth and clientAuth, or none",
+            _ when status.HasFlag(X509ChainStatusFlags.PartialChain) || status.HasFlag(X509ChainStatusFlags.UntrustedRoot) =>
+                $"presents a certificate of an authority that {authority} does not contain ({shown.Issuer}), or without its intermediate certificates",
+            _ => $"presents a certificate that is not valid ({shown.Subject}): {status}",
+        };
     }
 
     public static string At(DateTime time) => time.ToUniversalTime().ToString(Format, CultureInfo.InvariantCulture);
@@ -35,8 +38,8 @@ internal static class CertificateErrors
     {
         var now = DateTime.Now;
         var expired = chain.ChainElements.Select(e => e.Certificate).FirstOrDefault(c => c.NotAfter < now);
-        return expired is not null ? $"shows a certificate that expired at {At(expired.NotAfter)} ({expired.Subject}): replace it"
-            : $"shows a certificate that is valid only from {At(chain.ChainElements[0].Certificate.NotBefore)}: check the clocks";
+        return expired is not null ? $"presents a certificate that expired at {At(expired.NotAfter)} ({expired.Subject}): replace it"
+            : $"presents a certificate that is valid only from {At(chain.ChainElements[0].Certificate.NotBefore)}: check the clocks";
     }
 
     private static string Names(X509Certificate2 certificate)

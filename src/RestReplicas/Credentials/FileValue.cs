@@ -15,7 +15,7 @@ internal sealed class FileValue<T>
     private string _judged;
     private volatile T _value;
 
-    /// <param name="read">Converts the files' texts. Throws <see cref="StartupException"/> with a sentence for the operator.</param>
+    /// <param name="read">Creates the value from the files' contents. Throws <see cref="StartupException"/> with a sentence for the operator.</param>
     /// <exception cref="StartupException">The files cannot be used.</exception>
     public FileValue(Func<string[], T> read, params string[] paths)
     {

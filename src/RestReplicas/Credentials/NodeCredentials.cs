@@ -107,7 +107,7 @@ public sealed class NodeCredentials
         return accepted;
     }
 
-    /// <summary>Like <see cref="AcceptsPublic"/>, for neighbouring clusters. Sets no <see cref="ForwardingProblem"/>: they get no requests.</summary>
+    /// <summary>Like <see cref="AcceptsPublic"/>, for neighbouring clusters. Sets no <see cref="ForwardingProblem"/>, because nothing is forwarded to them.</summary>
     internal bool AcceptsNeighbour(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors) =>
         _authority?.Value.AcceptsAlso(certificate, chain, errors) ?? errors == SslPolicyErrors.None;
 
@@ -140,7 +140,7 @@ public sealed class NodeCredentials
         {
             if (file is not null && certificate?.NotSent is { } left)
             {
-                yield return $"'{file}' contains a certificate that is not sent ({left.Subject}, from {left.Issuer}), because this machine trusts a root without it. Clients and nodes that trust only {left.Issuer} refuse this node. Let SSL_CERT_FILE and SSL_CERT_DIR name roots without {left.Subject} for this process.";
+                yield return $"'{file}' contains a certificate that is not sent ({left.Subject}, from {left.Issuer}), because this machine trusts a root without it. Clients and nodes that trust only {left.Issuer} refuse this node. For this process, set SSL_CERT_FILE and SSL_CERT_DIR to root certificates without {left.Subject}.";
             }
         }
     }
