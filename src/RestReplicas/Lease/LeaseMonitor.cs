@@ -1,6 +1,6 @@
 namespace RestReplicas.Lease;
 
-/// <summary>Checks all Redis servers, so that operators learn before a leader fails that a server would refuse the lease.</summary>
+/// <summary>Checks all Redis servers, so that operators learn of a server that would refuse the lease before a leader fails.</summary>
 internal sealed class LeaseMonitor : IAsyncDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
@@ -69,7 +69,7 @@ internal sealed class LeaseMonitor : IAsyncDisposable
 
     private string? OtherClusterWarning() => _otherCluster is null ? null
         : $"{_otherCluster.Node} of another cluster ({_otherCluster.Cluster}) holds the lease '{_lease}', for which this cluster ({_cluster()}) contends too: "
-        + "they take it from each other. On all nodes of one of them, set another Cluster:Name; or, where that one holds data already, "
+        + "they take it from each other. On all nodes of one of them, set another Cluster:Name; or, if that cluster already holds data, "
         + "another database of that Redis (Lease:Redis=…,defaultDatabase=1).";
 
     private string? CertificateWarning() =>

@@ -5,7 +5,7 @@ namespace RestReplicas.Lease;
 /// <summary>Errors of a Redis server that responds but refuses: its message, and how to fix the problem.</summary>
 internal static class RedisError
 {
-    /// <summary>The client library may put this before the server's message, above all if the server closed the connection.</summary>
+    /// <summary>The client library may put this before the server's message, especially if the server closed the connection.</summary>
     private const string ErrorPrefix = "SimpleError: ";
 
     /// <summary>The message of a server that loads its data. The client library may report only the type of this error.</summary>
@@ -42,9 +42,9 @@ internal static class RedisError
         "MISCONF" => "Its log says why it cannot save; the lease needs no saving ('CONFIG SET stop-writes-on-bgsave-error no').",
         "NOPERM" => $"Allow its user the keys and the channels '{lease}*' ('ACL SETUSER … ~{lease}* &{lease}*').",
         "NOAUTH" or "WRONGPASS" => "Put its password (and user=…) into Lease:Redis.",
-        "DENIED" => "Give it a password ('requirepass', and password=… in Lease:Redis), or turn 'protected-mode' off in a network of your own.",
+        "DENIED" => "Give it a password ('requirepass', and password=… in Lease:Redis), or turn 'protected-mode' off in a private network.",
         "LOADING" => "It is still reading its data, and will serve when it has.",
-        "MOVED" or "CLUSTERDOWN" or "Key" => "It belongs to a Redis Cluster: name a server of its own in Lease:Redis.",
-        _ => "See to that server, or name another one in Lease:Redis.",
+        "MOVED" or "CLUSTERDOWN" or "Key" => "It belongs to a Redis Cluster: name a standalone server in Lease:Redis.",
+        _ => "Fix that server, or name another one in Lease:Redis.",
     };
 }

@@ -206,7 +206,7 @@ public sealed partial class RedisLease : IAsyncDisposable
         return leases;
     }
 
-    /// <summary>True if the token certainly has no majority, whatever is stored on the servers that did not answer.</summary>
+    /// <summary>True if the token is certainly not on a majority of the servers, whatever is stored on the servers that did not answer.</summary>
     private bool IsLost(string token, IReadOnlyList<StoredLease> leases) =>
         leases.Count(l => l.Token != token) > _servers.Length - Majority;
 

@@ -12,8 +12,8 @@ namespace RestReplicas.Lease;
 internal sealed partial class RedisServer : IAsyncDisposable
 {
     /// <summary>
-    /// Returns the token that the key has, and its time to live in milliseconds. It also writes, so that a server that allows only reads reports this
-    /// before the lease is needed. 'keepttl' would keep the time to live more simply, but Redis 5 does not know it.
+    /// Returns the token that the key has, and its time to live in milliseconds. It also writes, so that a read-only server is detected before the
+    /// lease is needed. 'keepttl' would keep the time to live more simply, but Redis 5 does not know it.
     /// </summary>
     private const string ReadScript = """
         local held = redis.call('get', KEYS[1])
@@ -57,7 +57,7 @@ internal sealed partial class RedisServer : IAsyncDisposable
         return 0
         """;
 
-    /// <summary>Warns of a missing connection only after this time: the first connection is slow, because its code must be compiled.</summary>
+    /// <summary>How long after the start a missing connection is not logged: the first connection is slow, because its code must be compiled.</summary>
     private static readonly TimeSpan StartupPeriod = TimeSpan.FromSeconds(5);
 
     private readonly RedisKey _key;
@@ -198,7 +198,7 @@ internal sealed partial class RedisServer : IAsyncDisposable
 
     /// <summary>
     /// Reads the error with which a member of a Redis Cluster redirects clients to the member that has the key. The client library follows the
-    /// redirection, and if the second member cannot be reached, reports only that.
+    /// redirection, and reports only a connection failure if the second member cannot be reached.
     /// </summary>
     private async Task<string?> Redirection()
     {
@@ -256,7 +256,7 @@ internal sealed partial class RedisServer : IAsyncDisposable
     private Task<RedisResult> Run(string script, RedisKey key, params RedisValue[] arguments) =>
         Call(database => database.ScriptEvaluateAsync(script, [key], arguments, CommandFlags.NoScriptCache));
 
-    /// <summary>Applies the timeout exactly. The client library checks its own timeouts only now and then.</summary>
+    /// <summary>Applies the timeout exactly. The client library checks its own timeouts only periodically.</summary>
     private async Task<T> Call<T>(Func<IDatabase, Task<T>> call)
     {
         var connection = await Connecting.WaitAsync(_limit);
