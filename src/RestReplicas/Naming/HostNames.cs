@@ -1,14 +1,14 @@
 namespace RestReplicas.Naming;
 
 /// <summary>
-/// Connects to hosts by name. While a DNS server does not respond, as Docker's does not for a container that has ended, <c>getaddrinfo</c> blocks for
-/// 20 s and more, and .NET would block threads of the pool, which requests need. Here each lookup has a thread of its own, and the last known
-/// addresses are used meanwhile.
+/// Connects to hosts by name. If a DNS server does not respond, <c>getaddrinfo</c> blocks for 20 s and more. Docker's server does this for a
+/// container that has ended. .NET would then block thread-pool threads, which requests need. Here each lookup has a thread of its own, and the last
+/// known addresses are used meanwhile.
 /// </summary>
 public static class HostNames
 {
     /// <summary>How long to wait for a lookup if earlier addresses are known.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan LookupTimeout = TimeSpan.FromMilliseconds(100);
 
     private static readonly ConcurrentDictionary<string, Host> Hosts = new(StringComparer.OrdinalIgnoreCase);
 
@@ -56,7 +56,7 @@ public static class HostNames
             var search = Search();
             try
             {
-                return await search.WaitAsync(_last is null ? Timeout.InfiniteTimeSpan : Patience, cancellationToken);
+                return await search.WaitAsync(_last is null ? Timeout.InfiniteTimeSpan : LookupTimeout, cancellationToken);
             }
             catch (Exception e) when (_last is not null && e is TimeoutException or SocketException { SocketErrorCode: SocketError.TryAgain })
             {
