@@ -37,7 +37,7 @@ public abstract record NodeReport([property: JsonPropertyOrder(-1)] string Name)
     /// <summary>The index of the first entry that its log still has. A follower that needs an older entry gets a snapshot.</summary>
     public long? LogFrom { get; init; }
 
-    /// <summary>Why its state is damaged, and so not read; null if it is not.</summary>
+    /// <summary>Why its state is damaged; null if it is intact. A damaged state is not read.</summary>
     public string? Damage { get; init; }
 
     /// <summary>Whether its disk has less free space than its <c>Storage:Reserve</c>.</summary>
@@ -60,27 +60,25 @@ public abstract record NodeReport([property: JsonPropertyOrder(-1)] string Name)
     /// <summary>The newest backup in its <c>Backups:To</c>; null if that is not set, or if the node has an earlier release.</summary>
     public BackupStatus? Backup { get; init; }
 
-    /// <summary>When an operator last transferred leadership away from it; null if not since its start.</summary>
+    /// <summary>When an operator last transferred leadership away from it; null if that has not happened since its start.</summary>
     public DateTime? HandedOver { get; init; }
 
     /// <param name="Name">The name of the backup's file; null if there is none yet, or if the node could not list the backups.</param>
     /// <param name="At">When the backup was started.</param>
     public sealed record BackupStatus(string? Name, DateTime? At)
     {
-        /// <summary>
-        /// When this node last read a backup from there and found that it can be restored; null if not yet, or if the node has an earlier release.
-        /// </summary>
+        /// <summary>When this node last read a backup back and verified that it can be restored; null if not yet, or if the node has an earlier release.</summary>
         public DateTime? CheckedAt { get; init; }
 
         /// <summary>
-        /// All writes until this time could be restored from the backups and the log beside them, as far as this node knows; null if it does not know
-        /// yet, or if it has an earlier release.
+        /// The time up to which all writes can be restored from the backups and the archived log, as far as this node knows. Null if it does not know
+        /// yet, or runs an earlier release.
         /// </summary>
         public DateTime? RestorableUntil { get; init; }
     }
 
-    /// <param name="Index">The last entry that it includes.</param>
-    /// <param name="Version">Digests of different versions cannot be compared.</param>
-    /// <param name="Sum">Hexadecimal.</param>
+    /// <param name="Index">The index of the last entry that the digest includes.</param>
+    /// <param name="Version">The version of the hash. Digests of different versions cannot be compared.</param>
+    /// <param name="Sum">The digest, in hexadecimal.</param>
     public sealed record DigestStatus(long Index, int Version, string Sum);
 }

@@ -68,7 +68,7 @@ public sealed partial class PeerClient : IDisposable
     /// <summary>Called whenever a peer replies that it belongs to another cluster.</summary>
     public Action<NodeName>? OtherClusterReported { get; set; }
 
-    /// <summary>The clusters that this node's own was restored from, sent with every request. Null if there are none.</summary>
+    /// <summary>The clusters that this node's cluster was restored from, sent with every request. Null if there are none.</summary>
     public string? RestoredFrom { get; set; }
 
     /// <summary>The traced writes. Followers add their own spans to these traces.</summary>

@@ -4,7 +4,7 @@ using RestReplicas.Naming;
 
 namespace RestReplicas.Peers;
 
-/// <summary>Creates a new <see cref="SocketsHttpHandler"/> when certificates change, because a handler keeps those it began with.</summary>
+/// <summary>Creates a new <see cref="SocketsHttpHandler"/> when certificates change, because a handler keeps the certificates that it was created with.</summary>
 internal sealed class PeerHttpHandler(ReplicationOptions options, NodeCredentials credentials) : HttpMessageHandler
 {
     private volatile Connections _current = new(options, credentials.ToPeers);

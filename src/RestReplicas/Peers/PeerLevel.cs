@@ -1,6 +1,6 @@
 namespace RestReplicas.Peers;
 
-/// <summary>The newest level that the sender can read, and the cluster's as the sender knows it. The first release sends neither.</summary>
+/// <summary>The newest level that the sender can read, and the cluster's level as the sender knows it. The first release sends neither.</summary>
 internal static class PeerLevel
 {
     public const string ReadsHeader = "Replica-Level";

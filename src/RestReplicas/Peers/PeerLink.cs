@@ -86,7 +86,7 @@ internal sealed class PeerLink
     /// <summary>The latest URL that the peer has reported and this node cannot use.</summary>
     public string? UnusableUrl { get; set; }
 
-    /// <summary>Cancels the previous batch: the replica no longer waits for it when it sends another one.</summary>
+    /// <summary>Starts a batch and cancels the previous one, for which the replica no longer waits.</summary>
     public CancellationToken BeginBatch()
     {
         var mine = new CancellationTokenSource();

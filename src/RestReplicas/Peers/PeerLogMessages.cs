@@ -41,6 +41,6 @@ internal static partial class PeerLogMessages
     [LoggerMessage(113, LogLevel.Error, "Refused a connection to the peer listener: {Remote} {Reason}")]
     public static partial void CertificateRefused(this ILogger log, string remote, string reason);
 
-    [LoggerMessage(114, LogLevel.Warning, "{Peer} says that it is reached at {Url}, and this node has no Tls:Authority: it goes on using {Known}")]
+    [LoggerMessage(114, LogLevel.Warning, "{Peer} reports the URL {Url}, but this node has no Tls:Authority, so it continues to use {Known}")]
     public static partial void PeerNeedsTls(this ILogger log, NodeName peer, string url, Uri? known);
 }

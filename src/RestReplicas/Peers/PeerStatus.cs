@@ -43,13 +43,13 @@ public sealed record PeerStatus(string Name) : NodeReport(Name)
     public IReadOnlyList<ClusterId> RestoredFrom { get; init; } = [];
 
     /// <summary>
-    /// Time since the node last knew a leader of its cluster; null if it has known none since its start. In a restored cluster: zero if that has ever
-    /// had a leader, otherwise null.
+    /// Time since the node last knew a leader of its cluster; null if it has known none since its start. In a restored cluster: zero if the cluster
+    /// has ever had a leader, otherwise null.
     /// </summary>
     [JsonIgnore]
     public TimeSpan? LeaderAgo { get; init; }
 
-    /// <summary>A restored cluster that it found at the address of a voter of its own cluster.</summary>
+    /// <summary>A restored cluster that the node found at the address of one of its own cluster's voters.</summary>
     [JsonIgnore]
     public ClusterId? ReplacedBy { get; init; }
 

@@ -5,7 +5,7 @@ namespace RestReplicas.Peers;
 /// <summary>The members of <see cref="PeerStatus"/> that are sent in headers.</summary>
 public static class PeerStatusHeaders
 {
-    /// <summary>Also sent by the leader of a restored cluster with every request, so that its followers record it.</summary>
+    /// <summary>The leader of a restored cluster also sends this header with every request, so that its followers record the cluster's origin.</summary>
     public const string RestoredFromHeader = "Replica-Restored-From";
 
     private const string NameHeader = "Replica-Cluster-Name";

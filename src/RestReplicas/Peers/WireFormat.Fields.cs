@@ -115,7 +115,7 @@ internal static partial class WireFormat
         writer.Blob(entry.Payload.Span);
     }
 
-    /// <summary>Accepts unknown kinds: the node must stop when it applies one. Refused here, it would be requested again forever.</summary>
+    /// <summary>Accepts entries of unknown kinds: the node must stop when it applies one. If they were refused here, they would be sent again forever.</summary>
     private static Entry ReadEntry(ByteReader reader)
     {
         var (position, kind, timestamp, checksum) = (reader.Position(), (EntryKind)reader.Byte(), reader.Long(), (uint)reader.Int());
