@@ -91,7 +91,7 @@ public sealed partial record Filter
 
     private static bool HasText(MemberPath path, out string error)
     {
-        error = path.Equals(MemberPath.UpdatedAt) ? TimePeriod.Rule : "'.version' is no text: compare it with eq, in, gt, gte, lt or lte.";
+        error = path.Equals(MemberPath.UpdatedAt) ? TimePeriod.Rule : "'.version' is not a text: compare it with eq, in, gt, gte, lt or lte.";
         return !path.Equals(MemberPath.UpdatedAt) && !path.Equals(MemberPath.Version);
     }
 

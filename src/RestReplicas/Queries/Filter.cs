@@ -15,7 +15,7 @@ public sealed partial record Filter(MemberPath Path, IReadOnlyList<KeyRange> Ran
     /// <summary>An alternative: a document matches if it meets either condition.</summary>
     public Filter? Or { get; init; }
 
-    /// <summary>Whether times are compared as moments (<see cref="MomentKey"/>), because a bound is a moment, and not as texts.</summary>
+    /// <summary>Whether times are compared as moments (<see cref="MomentKey"/>) instead of as texts. True if a bound is a moment.</summary>
     public bool ComparesMoments { get; init; }
 
     /// <summary>Whether the value must be one of those in <see cref="Ranges"/>.</summary>

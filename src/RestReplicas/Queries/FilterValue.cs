@@ -21,7 +21,7 @@ internal static partial class FilterValue
 
         if (path.Equals(MemberPath.Version))
         {
-            error = "'.version' is compared with a version as answers give it: 7.48213.";
+            error = "'.version' is compared with a version as it appears in responses: 7.48213.";
             return Position.TryParse(value.Trim('"').ToString(), out var version) ? [KeyRange.Of(ValueKey.OfVersion(version))] : null;
         }
 
@@ -43,7 +43,7 @@ internal static partial class FilterValue
         return value[0] == '"' ? ParseScalar(utf8) : ValueKey.OfString(utf8);
     }
 
-    /// <summary>Reads values with commas between them.</summary>
+    /// <summary>Reads values separated by commas.</summary>
     public static List<KeyRange>? ReadList(MemberPath path, string list, out string error)
     {
         var items = Items().Match(list).Groups["item"].Captures;

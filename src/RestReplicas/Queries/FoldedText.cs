@@ -1,6 +1,6 @@
 namespace RestReplicas.Queries;
 
-/// <summary>Removes case and accents, also separate ones: <c>Müller</c>, <c>MÜLLER</c> and <c>Muller</c> become equal.</summary>
+/// <summary>Removes case and accents, including combining accents: <c>Müller</c>, <c>MÜLLER</c> and <c>Muller</c> become equal.</summary>
 public static class FoldedText
 {
     /// <summary>Groups of letters: the first one replaces the others. .NET can remove accents only with ICU, which a node does not use.</summary>

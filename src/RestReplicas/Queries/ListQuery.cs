@@ -61,7 +61,7 @@ public sealed record ListOrder(IReadOnlyList<SortPath> Paths) : IComparer<ListPo
         return new(keys, document.Id);
     }
 
-    /// <summary>Whether the position belongs to this order. It does not if the cluster's level changed the order of times after the previous page.</summary>
+    /// <summary>Whether the position belongs to this order. False if the cluster's level was raised since the previous page, and times now sort differently.</summary>
     public bool Includes(ListPosition position) =>
         position.Keys.Zip(Paths).All(by => by.Second.Path.Names.Count == 0 || (HasMoments ? MomentKey.Of(by.First) == by.First : ValueKey.TextOf(by.First) is not [_, _, _, _, (byte)'-', .., 0]));
 

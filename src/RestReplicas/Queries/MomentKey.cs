@@ -14,7 +14,7 @@ internal static class MomentKey
     /// <summary>The maximum length of a text that can be a moment. An index stores such a text completely.</summary>
     private const int MaxLength = 64;
 
-    /// <summary>Returns the key of the value's moment, also for a member of an array; the same key if the value is not a moment.</summary>
+    /// <summary>Converts the key of a value, or of an array's member, to the key of its moment. Returns the key unchanged if the value is not a time.</summary>
     public static byte[] Of(byte[] key)
     {
         var start = key is [(byte)ValueKey.Kind.Array, ..] ? 2 : 1;
@@ -38,7 +38,7 @@ internal static class MomentKey
     }
 
     /// <summary>
-    /// Like <see cref="Of"/>, for the bound of a range, which may be the key that follows a value's key. Reads a blank before an offset as a <c>+</c>
+    /// Like <see cref="Of"/>, for the bound of a range, which may be the key that follows a value's key. Reads a space before an offset as a <c>+</c>
     /// that was not encoded in the URL.
     /// </summary>
     public static byte[] OfBound(byte[] key)
@@ -54,10 +54,7 @@ internal static class MomentKey
         return moment == text ? key : isNext ? ValueKey.Next(moment) : moment;
     }
 
-    /// <summary>
-    /// Returns the range extended by a day at each end. The text of a time can be in the range while its moment is up to a day outside, and the other way
-    /// round.
-    /// </summary>
+    /// <summary>Returns the range extended by a day at each end, because the text of a time and its moment in UTC can sort up to a day apart.</summary>
     public static IEnumerable<KeyRange> WithDays(KeyRange range) => [range, .. DaysAt(range.From, 10), .. DaysAt(range.To, int.MaxValue)];
 
     /// <summary>Returns a key that is below the keys of all later times, whatever their offset.</summary>
@@ -72,7 +69,7 @@ internal static class MomentKey
         where text is not null
         select new KeyRange(text, [.. text, byte.MaxValue]);
 
-    /// <summary>Returns the number of the first day whose text is not below the key's text; negative if that does not begin with a digit.</summary>
+    /// <summary>Returns the number of the first day whose text is not below the key's text; negative if the key's text does not begin with a digit.</summary>
     /// <param name="length">The length of the text to compare.</param>
     private static int FirstDay(byte[] key, int length)
     {
@@ -109,16 +106,18 @@ internal static class MomentKey
         return time < 0 || time > DateTime.MaxValue.Ticks ? null : new(time);
     }
 
-    /// <summary>Parses the seconds and their fraction, and removes trailing zeros; null if the text has another format.</summary>
+    /// <summary>Returns the seconds in canonical form: <c>:07.5</c> for <c>:07.500</c>, and <c>:00</c> for an empty text. Null if the format is invalid.</summary>
     /// <param name="separator">
-    /// The character before the hour. After a blank, seconds are required: <c>2026-12-22 10:00-11:00</c> means an hour, not an offset.
+    /// The character between date and time. If it is a space, seconds are required: <c>2026-12-22 10:00-11:00</c> is a range, not a time with an offset.
     /// </param>
-    private static byte[]? ReadSeconds(ReadOnlySpan<byte> text, byte separator) =>
-        text.IsEmpty ? separator == ' ' ? null : ":00"u8.ToArray()
-        : text.Length < 3 || text[0] != ':' || Digits(text[1..]) > 60 ? null // a leap second is the 60th
-        : text.Length == 3 ? text.ToArray()
-        : text[3] == '.' && text.Length > 4 && !text[4..].ContainsAnyExceptInRange((byte)'0', (byte)'9') ? text.TrimEnd((byte)'0').TrimEnd((byte)'.').ToArray()
-        : null;
+    private static byte[]? ReadSeconds(ReadOnlySpan<byte> text, byte separator) => text.Length switch
+    {
+        0 => separator == ' ' ? null : ":00"u8.ToArray(),
+        _ when text.Length < 3 || text[0] != ':' || Digits(text[1..]) > 60 => null, // 60 is a leap second
+        3 => text.ToArray(),
+        > 4 when text[3] == '.' && !text[4..].ContainsAnyExceptInRange((byte)'0', (byte)'9') => text.TrimEnd((byte)'0').TrimEnd((byte)'.').ToArray(),
+        _ => null,
+    };
 
     /// <summary>Parses two digits. Returns a number above 99 if they are not digits.</summary>
     private static int Digits(ReadOnlySpan<byte> text) => char.IsAsciiDigit((char)text[0]) && char.IsAsciiDigit((char)text[1]) ? ((text[0] - '0') * 10) + text[1] - '0' : 10_000;

@@ -5,7 +5,7 @@ namespace RestReplicas.Queries;
 /// <param name="Time">The time in Unix milliseconds; 0 if <paramref name="Position"/> is given.</param>
 public sealed record PastBound(string Text, long Time, Position? Position)
 {
-    public const string Rule = "It is a time, 2026-11-21T20:00 (UTC unless an offset follows; a + in a URL is written %2B), or a position: what Replica-At was in an answer.";
+    public const string Rule = "It is a time, 2026-11-21T20:00 (UTC unless an offset follows; a + in a URL is written %2B), or a position: the Replica-At header of a response.";
 
     public static PastBound? Parse(string text) =>
         Protocol.Position.TryParse(text, out var position) ? new(text, 0, position)

@@ -7,7 +7,7 @@ namespace RestReplicas.Queries;
 internal static class TimePeriod
 {
     public const string Rule =
-        "'.updatedAt' is compared with a time, or with its beginning: 2026-11-21T20:00:00.000Z, 2026-11-21, 2026-11. A + in a URL is written %2B.";
+        "'.updatedAt' is compared with a time, or with the first part of one: 2026-11-21T20:00:00.000Z, 2026-11-21, 2026-11. A + in a URL is written %2B.";
 
     private static readonly (string Format, Func<DateTimeOffset, DateTimeOffset> End)[] Formats =
     [
