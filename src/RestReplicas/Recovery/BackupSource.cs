@@ -5,8 +5,8 @@ using RestReplicas.Storage.Disk;
 namespace RestReplicas.Recovery;
 
 /// <summary>
-/// The backup that <c>--from</c> names, as a file that can be recovered: that file, or the newest backup in that directory or bucket, with the log
-/// after it. A backup that is encrypted or in a bucket is first unpacked to the disk of the new data.
+/// Provides the backup that <c>--from</c> names as a file that can be recovered. For a directory or bucket, this is the newest backup there, with the
+/// log after it. A backup that is encrypted or in a bucket is first unpacked to the disk of the new data.
 /// </summary>
 internal sealed class BackupSource : IDisposable
 {
@@ -81,14 +81,14 @@ internal sealed class BackupSource : IDisposable
             var backups = StoredBackup.NewestFirst(await _store.List(_arguments.Cluster.Name, CancellationToken.None), DateTime.UtcNow).Select(backup => backup.Name).ToList();
             if (backups.Count == 0)
             {
-                throw new StartupException($"'{from}' has no backup of the cluster '{_arguments.Cluster.Name}'. Set --Cluster:Name if it is called otherwise. Nothing was changed.");
+                throw new StartupException($"'{from}' has no backup of the cluster '{_arguments.Cluster.Name}'. Set --Cluster:Name if the cluster has another name. Nothing was changed.");
             }
 
             var logs = await ArchivedLog.List(_store, _arguments.Cluster.Name, BackupEncryption.ReadKey(_arguments.Backups), CancellationToken.None);
             named = await Task.Run(() => ChooseLog(named is null ? backups : [named], logs));
             foreach (var other in logs.Where(other => other != _log))
             {
-                Console.WriteLine($"There is also the log of the cluster {other.Line}, until {other.LastAt:yyyy-MM-dd HH:mm:ss} UTC. To take that one: --line {other.Line}");
+                Console.WriteLine($"There is also the log of the cluster {other.Line}, until {other.LastAt:yyyy-MM-dd HH:mm:ss} UTC. To use that one: --line {other.Line}");
             }
 
             Otherwise = backups.SkipWhile(backup => backup != named).Skip(1).FirstOrDefault() is not { } before ? ""
@@ -133,7 +133,7 @@ internal sealed class BackupSource : IDisposable
     {
         var key = !isEncrypted ? null
             : _arguments.Backups.KeyFile is { } file ? SecretFile.Read(file)
-            : throw new StartupException($"'{name}' is encrypted: say where its key is, with --Backups:KeyFile=FILE. Nothing was changed.");
+            : throw new StartupException($"'{name}' is encrypted: name its key file with --Backups:KeyFile=FILE. Nothing was changed.");
         _scratch = DataDirectory.CreateScratch(_arguments.Data);
         File = Path.Combine(_scratch, name);
         await using var source = await open();

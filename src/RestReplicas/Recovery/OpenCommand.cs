@@ -4,8 +4,8 @@ using RestReplicas.Replication;
 namespace RestReplicas.Recovery;
 
 /// <summary>
-/// <c>RestReplicas open</c>: shows an earlier state as a replica of its own, so that nobody has to restore a cluster to look at it. Its clock stands
-/// still, so what has expired since is there, too.
+/// <c>RestReplicas open</c>: shows an earlier state as a replica of its own, so that nobody has to restore a cluster to look at it. The replica's
+/// time is frozen, so documents that have expired since then are still visible.
 /// </summary>
 internal static class OpenCommand
 {
@@ -15,7 +15,7 @@ internal static class OpenCommand
     private const string Help = """
         open: shows the state at a time, from a backup and the log after it, as a private replica on 127.0.0.1 until Ctrl-C.
 
-        No cluster is asked or changed. The state is in the folder for temporary files (TMPDIR), and every user of this machine can read it.
+        No cluster is contacted or changed. The state is in the folder for temporary files (TMPDIR), and every user of this machine can read it.
 
           dotnet RestReplicas.dll open --from /mnt/backups --at 2026-12-22T18:26 --Backups:KeyFile=backup.key
 
@@ -59,7 +59,7 @@ internal static class OpenCommand
     {
         var (url, peerUrl) = (FreeUrl(), FreeUrl());
         var builder = WebApplication.CreateBuilder(new WebApplicationOptions { Args = [SettingsRegistration.ReadOnce], ContentRootPath = AppContext.BaseDirectory });
-        builder.Configuration.Sources.Clear(); // they are those of a node of the cluster
+        builder.Configuration.Sources.Clear(); // these sources configure a node of the real cluster
         builder.Configuration.AddInMemoryCollection(new Dictionary<string, string?>
         {
             ["Cluster:Name"] = Name,

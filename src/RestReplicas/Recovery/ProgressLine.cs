@@ -8,7 +8,7 @@ internal static class ProgressLine
     private static readonly TimeSpan Silence = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(0.5);
 
-    /// <param name="bytes">The amount done; null if unknown.</param>
+    /// <param name="bytes">Returns the number of bytes processed so far; null if that is unknown.</param>
     public static async Task Show(string what, Task running, Func<long>? bytes = null)
     {
         var watch = Stopwatch.StartNew();

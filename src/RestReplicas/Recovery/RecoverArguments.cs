@@ -11,28 +11,28 @@ internal sealed record RecoverArguments(string Data, string? From, NodeName Name
     /// <summary>The time whose state is restored; null for the newest.</summary>
     public DateTimeOffset? At { get; init; }
 
-    /// <summary>The cluster id whose log is taken; null for the one that was written last.</summary>
+    /// <summary>The cluster id whose log is restored; null for the most recently written log.</summary>
     public string? Line { get; init; }
 
     public DateTimeOffset Until => At ?? DateTimeOffset.MaxValue;
 
     public const string Help = """
-        recover: founds a new cluster on what one disk holds, for when no majority of the disks is left, or to restore a backup.
+        recover: creates a new cluster from one disk, when no majority of the disks is left, or from a backup.
 
-        The node becomes the only voter. What only the other disks had is lost. Stop all nodes first; afterwards start this one, then
+        The node becomes the only voter. Writes that only the other disks had are lost. Stop all nodes first; afterwards start this one, then
         the others with empty data directories: they catch up as learners, and PUT /cluster/voters/{name} makes them voters again.
 
           --data DIR    the stopped node's data directory, or an empty one for --from; default: Node:DataDirectory
-          --from FILE   a backup, instead of what is in the directory; of a directory or s3://bucket/prefix with backups, the newest,
+          --from FILE   a backup to restore instead of the directory's data; for a directory or s3://bucket/prefix, its newest backup
                         and the log after it
           --at TIME     with --from: the state at that time, 2026-12-22T18:26 (UTC) or 2026-12-22T18:26:30+01:00
           --line ID     with --from: the log of that cluster, if several were restored from the same data
-          --name NAME   what the node is called; default: Node:Name
-          --force       also where another voter answers, or nobody knows where it is
-          --help        this
+          --name NAME   the node's name; default: Node:Name
+          --force       recover even if another voter responds, or its address is unknown
+          --help        shows this help
 
         Settings are read as a node reads them (appsettings.json, environment, --Section:Key=value): Cluster:Name and Cluster:Voters,
-        Backups:KeyFile for backups that are encrypted, and what else section Backups says of s3://.
+        Backups:KeyFile for backups that are encrypted, and the S3 settings of section Backups for s3://.
 
           dotnet RestReplicas.dll recover --data /var/lib/restreplicas --name n1
           dotnet RestReplicas.dll recover --from backup.db --data /var/lib/restreplicas --name n1
@@ -79,12 +79,20 @@ internal sealed record RecoverArguments(string Data, string? From, NodeName Name
         var at = own.GetValueOrDefault("--at");
         var reader = new SettingsReader(settings);
         var backups = (BackupOptions)reader.Section(typeof(BackupOptions), nameof(Settings.Backups));
-        return string.IsNullOrEmpty(data) || string.IsNullOrEmpty(name)
-            ? throw new StartupException("--data and --name are required: the data directory of the node, and what the node is called.")
-            : !NodeName.IsValid(name) ? throw new StartupException($"'{name}' is not a node's name: a letter or digit, then letters, digits, '_', '-' or '.'.")
-            : at is not null && TimePeriod.Read(at) is null ? throw new StartupException($"'{at}' is not a time: 2026-12-22T18:26 (UTC), or 2026-12-22T18:26:30+01:00.")
-            : (at ?? own.GetValueOrDefault("--line")) is not null && !own.ContainsKey("--from") ? throw new StartupException("--at and --line need --from: the directory or bucket with the backups.")
-            : reader.Errors is [var error, ..] ? throw new StartupException(error)
+        if (string.IsNullOrEmpty(data) || string.IsNullOrEmpty(name))
+        {
+            throw new StartupException("--data and --name are required: the node's data directory, and its name.");
+        }
+
+        var error = at switch
+        {
+            _ when !NodeName.IsValid(name) => $"'{name}' is not a node's name: a letter or digit, then letters, digits, '_', '-' or '.'.",
+            { } time when TimePeriod.Read(time) is null => $"'{time}' is not a time: 2026-12-22T18:26 (UTC), or 2026-12-22T18:26:30+01:00.",
+            _ when (at ?? own.GetValueOrDefault("--line")) is not null && !own.ContainsKey("--from") =>
+                "--at and --line need --from: the directory or bucket with the backups.",
+            _ => reader.Errors is [var first, ..] ? first : null,
+        };
+        return error is not null ? throw new StartupException(error)
             : new(
                 data,
                 own.GetValueOrDefault("--from"),

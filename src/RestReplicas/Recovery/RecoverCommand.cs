@@ -28,7 +28,7 @@ internal static class RecoverCommand
         if (responding.Count > 0)
         {
             throw new StartupException(
-                $"{string.Join(" and ", responding)} still {(responding.Count == 1 ? "answers" : "answer")}: stop all nodes first. Nothing was changed. (--force recovers all the same.)");
+                $"{string.Join(" and ", responding)} still {(responding.Count == 1 ? "answers" : "answer")}: stop all nodes first. Nothing was changed. (--force recovers anyway.)");
         }
 
         foreach (var line in Report(arguments, await Restore(arguments, arguments.Cluster.Name, voters => RefuseUnknown(arguments, voters, invocation))))
@@ -80,7 +80,7 @@ internal static class RecoverCommand
         if (unknown.Count > 0 && !arguments.Force)
         {
             throw new StartupException(
-                $"The voters in force include {string.Join(" and ", unknown)}, and Cluster:Voters does not say where: "
+                $"The voters in force include {string.Join(" and ", unknown)}, and Cluster:Voters does not say where they are: "
                 + (invocation.SettingsFile is { } file ? $"run this where the node's appsettings.json is (not in {Path.GetDirectoryName(file)}), or add " : "add ")
                 + $"{string.Join(' ', unknown.Select(name => $"--Cluster:Voters:{name}=URL"))}, or --force if {(unknown.Count == 1 ? "it is" : "they are")} gone. Nothing was changed.");
         }
@@ -93,7 +93,7 @@ internal static class RecoverCommand
         var unapplied = recovered.Last.Index - recovered.Applied.Index;
         yield return $"Recovered into '{arguments.Data}': {arguments.Name} is the only voter of a new cluster ({recovered.Cluster}), at term {recovered.Term}.";
         yield return $"Its log goes through {recovered.Last}; applied is {recovered.Applied}."
-            + (unapplied == 0 ? "" : $" The {unapplied} entries between were not known here to be committed; they are kept, and will be.");
+            + (unapplied == 0 ? "" : $" The {unapplied} entries in between were not known here to be committed; they are kept, and will be committed.");
         yield return recovered.Last.Index == 0 ? "It holds nothing."
             : string.Create(CultureInfo.InvariantCulture, $"Its last entry is of {time:yyyy-MM-dd HH:mm:ss} UTC, {age.TotalHours:F1} hours ago. Whatever was acknowledged after it, by other disks, is lost.");
         if (recovered.Expired > 0)
