@@ -2,17 +2,17 @@ using RestReplicas.Storage;
 
 namespace RestReplicas.Replication;
 
-/// <summary>The log for <c>Backups/LogArchiver</c>, and what this node knows of the archived one.</summary>
+/// <summary>Gives <c>Backups/LogArchiver</c> access to the log, and holds what this node knows about the archived log.</summary>
 public sealed partial class Node
 {
     private long _keepLogAfter;
 
-    /// <summary>All writes until this time could be restored, as far as this node knows; null if it knows of none.</summary>
+    /// <summary>The time up to which all writes can be restored, as far as this node knows; null if unknown.</summary>
     internal DateTime? RestorableUntil { get; set; }
 
     /// <summary>
-    /// The index of the last entry that is missing in the archived log, or of the one that created this cluster from a backup. Writes after it can only
-    /// be restored with a newer backup. Null if there is one.
+    /// The index of the last entry that is missing in the archived log, or of the entry that created this cluster from a backup. Later writes can be
+    /// restored only with a newer backup. Null if there is no gap, or if such a backup exists.
     /// </summary>
     internal long? LogGap { get; set; }
 

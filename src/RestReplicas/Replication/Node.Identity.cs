@@ -80,7 +80,7 @@ public sealed partial class Node
     /// </summary>
     private string? YieldReasonAtStart(ClusterId? cluster) => cluster is not null && _related.Enabled && _cluster.Voters.Count > 1 ? ChecksFirst : null;
 
-    /// <summary>Changes to the lease of a restored cluster after this node has joined that cluster.</summary>
+    /// <summary>Switches to the lease of a restored cluster after this node has joined that cluster.</summary>
     private void ApplyLineage()
     {
         var lineage = _related.LineageOf(View.Configuration?.Cluster);
@@ -97,7 +97,7 @@ public sealed partial class Node
         _peers.RestoredFrom = lineage is { RestoredFrom.Count: > 0 } ? PeerStatusHeaders.Join(lineage.RestoredFrom) : null;
     }
 
-    /// <summary>Before the node has started this is not needed: its first status contains the warnings.</summary>
+    /// <summary>Runs an iteration, which publishes the warnings. Not needed before the node has started, because its first status contains them.</summary>
     private void PublishWarnings()
     {
         if (_status is not null)

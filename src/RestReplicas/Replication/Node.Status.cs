@@ -9,7 +9,7 @@ public sealed partial class Node
     private static readonly TimeSpan MaxAhead = TimeSpan.FromSeconds(10);
 
     /// <summary>The warning about a slow machine. It contains no measured values, because every change of its text is logged.</summary>
-    private const string SlowMachine = "This machine is slow: writes wait for its disk, or for a processor; the metric restreplicas_delay_seconds says for which. Cloud volumes "
+    private const string SlowMachine = "This machine is slow: writes wait for its disk, or for a processor; the metric restreplicas_delay_seconds shows which. Cloud volumes "
         + "are slow when their burst credits are used up, and containers when they are over their limit. Leadership goes to another voter if one is much quicker.";
 
     private TimeSpan _campaignLoggedAt;
@@ -100,9 +100,9 @@ public sealed partial class Node
 
     private string WarnOfStorage() =>
         $"'{_directory.Root}' has less free space than Storage:Reserve, which is {_storage.Reserve >> 20} MiB"
-        + (_storage.MaxDatabaseBytes > 0 ? $", or the database less than that below Storage:MaxDatabaseBytes, {_storage.MaxDatabaseBytes >> 20} MiB. " : ". ")
-        + "Where most voters are short of space, only deletes are taken, and all else gets 507. "
-        + "Make room, or set Storage:Reserve lower if this volume is small: beside the data, it needs twice the reserve.";
+        + (_storage.MaxDatabaseBytes > 0 ? $", or the database is closer than that to Storage:MaxDatabaseBytes, {_storage.MaxDatabaseBytes >> 20} MiB. " : ". ")
+        + "If most voters are short of space, only deletes are accepted, and all other writes get 507. "
+        + "Make room, or set Storage:Reserve lower if this volume is small: in addition to the data, it needs twice the reserve.";
 
     /// <summary>Warns if the cluster's time is ahead. The difference is rounded, because every change of the text is logged.</summary>
     private static string? WarnOfClocks(TimeSpan ahead) => ahead < MaxAhead ? null

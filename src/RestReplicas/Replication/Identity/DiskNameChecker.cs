@@ -2,7 +2,7 @@ using RestReplicas.Peers;
 
 namespace RestReplicas.Replication.Identity;
 
-/// <summary>A disk votes only under its first name as a voter: a copied directory could otherwise vote twice in one term.</summary>
+/// <summary>Checks the node's name against its disk. A disk votes under one name only: otherwise a copied directory could vote twice in one term.</summary>
 internal sealed class DiskNameChecker(PeerClient peers, ClusterOptions options, NodeOptions node)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
@@ -55,5 +55,5 @@ internal sealed class DiskNameChecker(PeerClient peers, ClusterOptions options, 
 
     private string CopyOf(PeerStatus original) =>
         $"'{node.DataDirectory}' is a copy of the data directory of {original.Name}, which runs at {original.PeerUrl}: a disk votes once. "
-        + "Start this node with an empty directory; the leader feeds it.";
+        + "Start this node with an empty directory; it then gets the data from the leader.";
 }

@@ -137,7 +137,7 @@ internal sealed class RelatedClusters(DataDirectory directory, PeerClient peers,
         }
 
         return $"{(inPlace is null ? "Another node" : $"{inPlace.Name} ({inPlace.Status.PublicUrl})")} runs a cluster that was restored from this one's data and has taken its place. "
-            + $"To join it, stop this node, empty '{directory.Root}', and start it again. (Cluster:Yield=Never lets this node go on with its old data.)";
+            + $"To join it, stop this node, empty '{directory.Root}', and start it again. (Cluster:Yield=Never lets this node continue with its old data.)";
     }
 
     private string? YieldsToOriginal(NodeStatus status, ClusterConfiguration configuration, IReadOnlyList<RelatedNode> related)

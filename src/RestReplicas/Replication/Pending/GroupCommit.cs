@@ -44,7 +44,7 @@ internal sealed class GroupCommit(TimeSpan longest)
     /// <summary>The end of the wait for more writes. Null if there is no wait, or if a proposal is in progress.</summary>
     public TimeSpan? WaitsUntil(TimeSpan now) => !_hasMore && _last is null && _expected > 1 && now < _waitsUntil ? _waitsUntil : null;
 
-    /// <summary>With fewer pending writes, no iteration is needed before <see cref="WaitsUntil"/>.</summary>
+    /// <summary>The number of pending writes at which an iteration is needed before <see cref="WaitsUntil"/>.</summary>
     /// <param name="open">The number of writes that are in the log and not completed. They count as pending.</param>
     public int MinPendingToWake(int open, TimeSpan now) =>
         !_hasMore && _last is not null ? int.MaxValue

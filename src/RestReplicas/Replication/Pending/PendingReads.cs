@@ -21,7 +21,7 @@ internal sealed class PendingReads(TimeSpan retryAfter, int most)
 
     public bool IsEmpty => !_requestInProgress && _confirmed.Count == 0 && _waiting.Count == 0;
 
-    /// <summary>False during a request: the iteration that ends it dequeues new reads. For any thread that has posted a read.</summary>
+    /// <summary>Whether new reads need an iteration. False during a request to the leader: the iteration that ends it dequeues them. Safe for any thread.</summary>
     public bool AreDue => !_requestInProgress && !_inbox.IsEmpty;
 
     /// <summary>Queues a read. Returns false if too many reads wait, or the node is stopping. Can be called from any thread.</summary>

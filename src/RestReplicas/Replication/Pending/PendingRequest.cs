@@ -3,7 +3,7 @@ namespace RestReplicas.Replication.Pending;
 /// <summary>A client's request that waits for its result. Only the loop accesses it; the client awaits <see cref="Answer"/>.</summary>
 internal abstract class PendingRequest<TResult>(TimeSpan deadline)
 {
-    /// <summary>Waking a thread for each client costs more than notifying several in a row.</summary>
+    /// <summary>The number of clients that one thread notifies in a row. Waking a thread for each client would cost more.</summary>
     private const int ClientsPerThread = 8;
 
     private readonly TaskCompletionSource<TResult> _answer = new();
@@ -18,7 +18,7 @@ internal abstract class PendingRequest<TResult>(TimeSpan deadline)
 
     public TResult? Result { get; set; }
 
-    /// <summary>Uses threads of the pool, so that the clients' continuations do not delay the caller.</summary>
+    /// <summary>Notifies the clients on thread-pool threads, so that the clients' continuations do not delay the caller.</summary>
     public static void Notify(List<PendingRequest<TResult>> completed)
     {
         if (completed.Count == 0)

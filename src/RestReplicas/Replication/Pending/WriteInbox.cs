@@ -21,7 +21,7 @@ internal sealed class WriteInbox
         set => _turnFrom = value;
     }
 
-    /// <summary>Must be checked when an iteration ends, because writes that arrived during it did not start another one.</summary>
+    /// <summary>Whether the waiting writes need an iteration. Check this after each iteration, because writes that arrived during it started none.</summary>
     public bool AreDue => (PendingCount >= _turnFrom || _hasLeaderAckWrites) && !_waiting.IsEmpty;
 
     /// <summary>Adds a write. Returns false if the inbox is closed.</summary>

@@ -62,6 +62,6 @@ public abstract record WriteResult
     /// <summary>The write had no effect: another leader's entries replaced it in the log.</summary>
     public sealed record Lost(Position Position) : WriteResult;
 
-    /// <summary>The outcome is not known, usually after a timeout. The write's position, if known, serves to look it up.</summary>
+    /// <summary>The outcome is not known, usually after a timeout. If the write's position is known, the outcome can be looked up with it.</summary>
     public sealed record Unknown(Position? Position) : WriteResult;
 }

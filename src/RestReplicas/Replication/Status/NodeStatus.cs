@@ -40,7 +40,7 @@ public sealed record NodeStatus(
     /// <summary>This node leads and serves.</summary>
     public bool Leads => View is { Role: Role.Leader, Serving: true };
 
-    /// <summary>Null if this node leads, if no leader is known, or if the leader's heartbeats are overdue.</summary>
+    /// <summary>The leader's address. Null if this node leads, if no leader is known, or if the leader's heartbeats are overdue.</summary>
     public NodeAddress? LeaderElsewhere =>
         View is { Role: not Role.Leader, LeaderHeard: true, LeaderOverdue: false } ? View.LeaderAddress : null;
 }
