@@ -69,8 +69,8 @@ public sealed partial class DataDirectory
     }
 
     /// <summary>
-    /// Creates a generation, and replaces one of the same name that was never current. The new one is marked as unfinished before it gets its name.
-    /// Returns the path of a pointer file: renaming it to <c>current</c> makes the generation current. The file and the generation are durable.
+    /// Creates a generation. If one with this name exists, it was never current, and is replaced. The new generation is marked as unfinished before it gets its
+    /// name. Returns the path of a pointer file: renaming it to <c>current</c> makes the generation current. The file and the generation are durable.
     /// </summary>
     /// <param name="fill">Puts a database into the directory.</param>
     private static string CreateGeneration(string path, string name, Action<string> fill)

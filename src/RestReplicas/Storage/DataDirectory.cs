@@ -124,7 +124,7 @@ public sealed partial class DataDirectory : IDisposable
         }
     }
 
-    /// <summary>Only this user may read a new directory, because it contains all documents. An existing one keeps its permissions.</summary>
+    /// <summary>Creates the directory so that only this user can read it, because it contains all documents. An existing one keeps its permissions.</summary>
     private static void CreateRoot(string path)
     {
         if (OperatingSystem.IsWindows() || Directory.Exists(path))

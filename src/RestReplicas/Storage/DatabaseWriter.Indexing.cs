@@ -30,7 +30,7 @@ public sealed partial class DatabaseWriter
         WithIndexes(() => RunTransactionOnce(syncs: false, () => _stateMachine.Indexes.Continue(() => _time.GetElapsedTime(started) >= BuildLimit)));
     }
 
-    /// <summary>A failure here must not stop the log or the documents: the transaction is rolled back, and tried again later.</summary>
+    /// <summary>Runs work whose failure must not stop the log or the documents. A failed transaction is rolled back, and tried again later.</summary>
     private void WithIndexes(Action work)
     {
         try

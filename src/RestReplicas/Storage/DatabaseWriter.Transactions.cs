@@ -9,7 +9,7 @@ public sealed partial class DatabaseWriter
     private bool _syncs = true;
     private long _maxDatabaseBytes;
 
-    /// <param name="write">Run again if the disk is full the first time and the reserve can be released.</param>
+    /// <param name="write">The work of the transaction. If the disk is full and the reserve can be released, it runs a second time.</param>
     private void RunTransaction(bool syncs, Action write)
     {
         try

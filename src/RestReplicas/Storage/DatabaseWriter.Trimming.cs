@@ -12,7 +12,7 @@ public sealed partial class DatabaseWriter
     private long _trimThrough;
     private long _keepAfter = long.MaxValue;
 
-    /// <summary>Entries that are not applied stay, because an entry and its outcome are trimmed together.</summary>
+    /// <summary>The last index that may be trimmed. Unapplied entries stay, because an entry and its outcome are trimmed together.</summary>
     private long Trimmable => Math.Min(_trimThrough, _stateMachine.LastIndex) is var through && (through <= _keepAfter || _storageLow)
         ? through
         : Math.Max(_keepAfter, Math.Min(through, _logSizes.Bounds.Full));
@@ -23,7 +23,7 @@ public sealed partial class DatabaseWriter
     /// <summary>Requests, without waiting, to remove entries up to this index and their outcomes, once they are applied. Their terms stay.</summary>
     public void Trim(long through) => Wake(() => _trimThrough = Math.Max(_trimThrough, through));
 
-    /// <summary>Needs no sync: the WAL keeps transactions in order, so if a trim survives a crash, the saves before it do too.</summary>
+    /// <summary>Trims without a sync: the WAL keeps transactions in order, so if a trim survives a crash, the saves before it do too.</summary>
     private void TrimEntries(long through)
     {
         var started = _time.GetTimestamp();

@@ -4,7 +4,7 @@ using RestReplicas.Storage.Hashes;
 
 namespace RestReplicas.Storage;
 
-/// <summary>The data that belongs to this disk alone. The row has a hash from <see cref="ClusterLevel.HashedVotes"/> on.</summary>
+/// <summary>The row of the table "node": this disk's id, cluster, term and vote. From <see cref="ClusterLevel.HashedVotes"/> on, it has a hash.</summary>
 internal sealed record NodeRow(string ClusterName, byte[] Disk, byte[]? Cluster, long Term, byte[]? VotedFor, long Replacement)
 {
     /// <exception cref="InvalidDataException">The row does not match its hash. So it is unknown whether and for whom this disk has voted.</exception>

@@ -107,12 +107,12 @@ internal static class Schema
     /// <summary>The tables with former versions of documents. They are empty in backups.</summary>
     public static readonly IReadOnlyList<string> History = ["versions", "histories", "forgotten"];
 
-    /// <summary>Begins all histories at the applied position, in empty tables. The table "moments" stays, because all nodes have the same.</summary>
+    /// <summary>Begins all histories at the applied position, in empty tables. The table "moments" stays, because it is the same on all nodes.</summary>
     public const string BeginHistory = "INSERT INTO histories SELECT '', 0, idx + 1 FROM applied;";
 
     /// <summary>
-    /// The SQL that changes the format from each level to the next. The table "release" names the release that made the last change, so it can read
-    /// the file.
+    /// The SQL that changes the format from each level to the next. The table "release" names the release that made the last change, which can
+    /// therefore read the file.
     /// </summary>
     private static readonly string[] Steps =
     [
@@ -223,7 +223,7 @@ internal static class Schema
         }
     }
 
-    /// <summary>Throws <see cref="StartupException"/> if the file is no database of RestReplicas, or has another format version.</summary>
+    /// <summary>Throws <see cref="StartupException"/> if the file is not a database of RestReplicas, or has another format version.</summary>
     public static void CheckFormat(SqliteConnection connection, string file)
     {
         if (connection.QuerySingle<int>("PRAGMA application_id") != ApplicationId)

@@ -24,7 +24,7 @@ internal static class DiskErrors
         _ => false,
     };
 
-    /// <summary>True if a copy could not be written, because the disk is full or for another reason: VACUUM INTO does not say which (SQLITE_IOERR).</summary>
+    /// <summary>True if a copy could not be written. VACUUM INTO may report a full disk like any other write error (SQLITE_IOERR), so both count.</summary>
     public static bool IsRefusedCopy(Exception e) => e is SqliteException { SqliteErrorCode: SQLITE_FULL or SQLITE_IOERR };
 
     /// <summary>Creates the exception for the last failure of a connection that was using its WAL.</summary>

@@ -18,7 +18,7 @@ public readonly struct FileStatus
     [FieldOffset(28)]
     private readonly ushort _mode;
 
-    /// <summary>False for directories, pipes, devices and sockets. On systems other than Linux, only for names in /dev/.</summary>
+    /// <summary>False for directories, pipes, devices and sockets. On systems other than Linux, false only for paths in /dev/.</summary>
     public static bool IsPlainFile(string path) =>
         OperatingSystem.IsLinux() ? (Of(path)._mode & KindBits) == PlainFile : !path.StartsWith("/dev/", StringComparison.Ordinal);
 

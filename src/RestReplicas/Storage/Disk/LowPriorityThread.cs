@@ -1,6 +1,6 @@
 namespace RestReplicas.Storage.Disk;
 
-/// <summary>For work that can wait. On Linux, such a thread gets a tenth of a normal share of busy processors; elsewhere, a normal one.</summary>
+/// <summary>Runs work that can wait. On Linux, the thread gets a tenth of the normal share of a busy processor; elsewhere, its priority is normal.</summary>
 internal static class LowPriorityThread
 {
     private const int Niceness = 10;

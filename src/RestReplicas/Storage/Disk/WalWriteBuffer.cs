@@ -5,11 +5,10 @@ using static SQLitePCL.raw;
 namespace RestReplicas.Storage.Disk;
 
 /// <summary>
-/// Combines the writes of a transaction to the WAL. SQLite writes the header and the page of each frame separately: some eighty writes for thirty
-/// documents, which take longer than the sync. This class replaces methods of the writer's WAL file (https://sqlite.org/c3ref/io_methods.html), and
-/// buffers appended data until the frame that commits. Other connections do not read these frames before the commit. When the writer itself reads
-/// from the WAL, the buffer is written first. On Linux it also syncs with fdatasync instead of fsync, which saves journaling file systems a commit
-/// for the timestamps of the file.
+/// Combines the writes of a transaction to the WAL. SQLite writes the header and the page of each frame separately: some eighty writes for thirty documents,
+/// which take longer than the sync. This class replaces methods of the writer's WAL file (https://sqlite.org/c3ref/io_methods.html), and buffers appended data
+/// until the frame that commits. Other connections do not read these frames before the commit. When the writer itself reads from the WAL, the buffer is written
+/// first. On Linux it also syncs with fdatasync instead of fsync, so that journaling file systems need not commit the file's timestamps.
 /// </summary>
 internal sealed unsafe class WalWriteBuffer : IDisposable
 {
@@ -85,7 +84,7 @@ internal sealed unsafe class WalWriteBuffer : IDisposable
         _end = offset + length;
         if (!appends)
         {
-            // The WAL restarts, or the transaction overwrites a frame. Write directly: the buffer is written with the commit frame, and perhaps none follows.
+            // The WAL restarts, or the transaction overwrites a frame. Write directly, because only a commit frame flushes the buffer, and none may follow.
             return _sqliteMethods->Write(_file, bytes, length, offset);
         }
 

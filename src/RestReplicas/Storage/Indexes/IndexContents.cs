@@ -13,8 +13,8 @@ internal enum IndexState
     Complete = 2,
 
     /// <summary>
-    /// The index has an entry for every value, but was filled before <see cref="Protocol.ClusterLevel.Moments"/>. Times are still sorted by their texts, and
-    /// are moved to their moments one by one. Meanwhile, lists look for them in both places.
+    /// The index has an entry for every value, but was filled before <see cref="Protocol.ClusterLevel.Moments"/>. Its times still have the keys of
+    /// their texts, and get the keys of their moments one by one. Meanwhile, lists look for both kinds of keys.
     /// </summary>
     Moving = 3,
 }

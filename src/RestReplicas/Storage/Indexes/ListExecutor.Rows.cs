@@ -28,7 +28,7 @@ internal sealed partial class ListExecutor
     private ListPosition? ADayBefore(ListPosition? after) =>
         after is null ? null : after with { Keys = [query.Order.IsDescending ? MomentKey.DayAfter(after.Keys[0]) : MomentKey.DayBefore(after.Keys[0])] };
 
-    /// <summary>Whether a key of such an index is so far on that all further documents belong after a position in the list.</summary>
+    /// <summary>Whether an index key is more than a day past a position in the list, so that all further documents belong after that position.</summary>
     private bool IsADayAfter(ReadOnlySpan<byte> key, ListPosition last) => query.Order.IsDescending
         ? key.SequenceCompareTo(MomentKey.DayBefore(last.Keys[0])) < 0
         : key.SequenceCompareTo(MomentKey.DayAfter(last.Keys[0])) > 0;

@@ -125,8 +125,10 @@ internal sealed class ListPlanner(SqliteConnection connection, ListQuery query, 
         return ranges is null ? null : KeyRange.Cut(ranges);
     }
 
-    /// <summary>Returns the key ranges of an index that contain the matching values. A time is sorted by its moment, or still by its text if the index is being
-    /// rewritten.</summary>
+    /// <summary>
+    /// Returns the key ranges to read in an index for a filter. An index stores a time as its moment, or as its text until the index is rewritten. If
+    /// the filter may compare the other form, the ranges are extended by a day (<see cref="MomentKey.WithDays"/>).
+    /// </summary>
     private IReadOnlyList<KeyRange> RangesIn(IndexState state, Filter filter) =>
         !query.Order.HasMoments || filter.Path.Names.Count == 0 || (filter.ComparesMoments && state == IndexState.Complete) ? filter.Ranges
             : KeyRange.Cut(filter.Ranges.SelectMany(range => range.IsPoint && state == IndexState.Complete ? [range] : MomentKey.WithDays(range)));

@@ -53,7 +53,7 @@ internal sealed class ChangeHistoryReader(SqliteConnection connection, EntryRead
         {
             if (!outcomes.TryGetValue(entry.Index, out var outcome))
             {
-                throw new DamagedStateException($"It is not known what came of the entry at {entry.Position}.");
+                throw new DamagedStateException($"The outcome of the entry at {entry.Position} is missing.");
             }
 
             if (outcome is Outcome.Done done && Changes(entry, done) is { Count: > 0 } made)

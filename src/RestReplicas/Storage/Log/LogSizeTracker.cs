@@ -3,9 +3,8 @@ using RestReplicas.Storage.Disk;
 namespace RestReplicas.Storage.Log;
 
 /// <summary>
-/// Tracks the size of the applied log, to decide what can be trimmed. It records a mark (an index and the total size) after
-/// every step of some bytes. Entries that are not applied do not count, because they cannot be trimmed. Used only by the
-/// writer thread.
+/// Tracks the size of the applied log, to decide what can be trimmed. It records a mark (an index and the total size) whenever the size has grown by
+/// a fixed step. Entries that are not applied do not count, because they cannot be trimmed. Used only by the writer thread.
 /// </summary>
 internal sealed class LogSizeTracker(StorageOptions options, long start)
 {

@@ -3,14 +3,14 @@ using System.Buffers.Binary;
 namespace RestReplicas.Storage.Past;
 
 /// <summary>
-/// Links a version of a document to the earlier ones, like a skip list: their count, the number of the last one, then that of the last one whose
-/// place is a multiple of 16, of 256, and so on. So one of a million versions is found in a few dozen steps, and writes update no index.
+/// Links a version of a document to the earlier ones, like a skip list. A trail contains their count, and the numbers of the latest version, of the
+/// latest 16th, of the latest 256th, and so on. So one of a million versions is found in a few dozen steps, and writes update no index.
 /// </summary>
 internal static class VersionTrail
 {
     private const int Width = 16;
 
-    /// <summary>Bits after an entry's index in a version's number: they count the versions that the entry ended, fewer than 2^16.</summary>
+    /// <summary>A version's number is the index of the entry that ended it, followed by this many bits that count the versions ended by that entry.</summary>
     private const int NumberBits = 16;
 
     public static long FirstNumber(long index) => index << NumberBits;

@@ -6,7 +6,7 @@ using RestReplicas.Storage.State;
 
 namespace RestReplicas.Storage.Snapshots;
 
-/// <summary>Accepts the rows of a damaged state by computing their hashes again. Only if an operator forces a recovery.</summary>
+/// <summary>Accepts the rows of a damaged state by computing their hashes again. Used only when an operator forces a recovery.</summary>
 internal static class HashRebuilder
 {
     /// <summary>

@@ -15,7 +15,7 @@ internal sealed partial class HistoryTable
 
     /// <summary>
     /// For each collection, the size of its history in bytes, how much of that was added since the last moment, and the index from which the history is
-    /// complete. The table "histories" gets what was added with the next moment, so that most writes change one row fewer.
+    /// complete. The added size is written to the table "histories" only at the next moment, which saves most writes a row update.
     /// </summary>
     private readonly Dictionary<string, (long Bytes, long Recent, long First)> _sizes = [];
     private readonly HashSet<string> _changed = [];
@@ -71,7 +71,7 @@ internal sealed partial class HistoryTable
         WriteSizes();
     }
 
-    /// <summary>Lets the history of a collection begin after a damaged version.</summary>
+    /// <summary>Drops the history of a collection up to and including a damaged version.</summary>
     public void Drop(string collection, long through)
     {
         AddSize(collection, 0, 0, through + 1);
@@ -153,7 +153,7 @@ internal sealed partial class HistoryTable
         Volatile.Write(ref _bytes, _bytes + bytes);
     }
 
-    /// <summary>Counts what was added before a new moment among the sizes that are written.</summary>
+    /// <summary>At a new moment, includes the recently added bytes in the sizes that are written to the table.</summary>
     private void SettleSizes()
     {
         foreach (var (collection, (bytes, recent, first)) in _sizes)

@@ -6,7 +6,7 @@ using RestReplicas.Storage.Past;
 namespace RestReplicas.Storage.State;
 
 /// <summary>
-/// Decides which past states can be read, which are called moments, and stores the versions of documents that existed then (PROTOCOL.md, The past).
+/// Chooses the moments (the past states that can be read), and stores the versions of documents that existed at them (PROTOCOL.md, The past).
 /// Used inside transactions of the writer thread, from <see cref="ClusterLevel.History"/> on. All nodes have the same moments, but each trims its own history.
 /// </summary>
 internal sealed partial class HistoryTable(SqliteConnection connection, HistoryOptions options, RemovalTable removals)

@@ -22,8 +22,8 @@ internal sealed class IdempotencyKeys(SqliteConnection connection, RunningDigest
     public static readonly TimeSpan RelayLifetime = TimeSpan.FromMinutes(10);
 
     /// <summary>
-    /// How far a relay's clock may be ahead, in milliseconds. Keys from further ahead are stored with those of clients: when a relay's key is
-    /// forgotten, all unknown keys with an earlier time count as forgotten, too.
+    /// How far a relay's clock may be ahead, in milliseconds. Keys with a later time are stored with the keys of clients, because forgetting a
+    /// relay's key makes all unknown keys with an earlier time count as forgotten, too.
     /// </summary>
     private const long MaxAhead = 10_000;
 
@@ -36,7 +36,7 @@ internal sealed class IdempotencyKeys(SqliteConnection connection, RunningDigest
     private long _applied;
     private bool _isLoaded;
 
-    /// <summary>If so, entries need only a key's hash. Once true, it stays true. Can be read from any thread.</summary>
+    /// <summary>Whether all keys are in memory, so that entries need only a key's hash. Once true, it stays true. Can be read from any thread.</summary>
     public bool AreInMemory { get; private set; }
 
     /// <summary>Discards the cached keys. The tables are read only when needed, because damage to them must not prevent reading the log.</summary>
@@ -96,8 +96,8 @@ internal sealed class IdempotencyKeys(SqliteConnection connection, RunningDigest
     }
 
     /// <summary>
-    /// If clocks were ahead for a while, newer keys of relays count as forgotten until real time has caught up. Returns whether that is why this key,
-    /// which a relay has just made, counts as forgotten. Can be called from any thread.
+    /// If clocks were ahead for a while, newer keys of relays count as forgotten until real time has caught up. Returns whether this key, which a
+    /// relay has just made, counts as forgotten for that reason. Can be called from any thread.
     /// </summary>
     public bool OnlySeemsForgotten(IdempotencyKey key)
     {

@@ -13,7 +13,7 @@ internal sealed class IdempotencyTable(SqliteConnection connection, RunningDiges
     /// <summary>The columns that <see cref="HashOf"/> needs, in its order.</summary>
     public const string AllColumns = "SELECT idx, owner, key, term, timestamp, hash, fingerprint, outcome FROM idempotency";
 
-    /// <summary>Measured by the timestamps of entries. It must be the same on every node, so it is not a setting.</summary>
+    /// <summary>How long a key is stored, by the timestamps of entries. It must be the same on every node, so it is not a setting.</summary>
     public static readonly TimeSpan Lifetime = TimeSpan.FromHours(24);
 
     /// <summary>Limits the disk space for keys: the oldest is removed first. Must be equal on all nodes, so it is not a setting.</summary>
@@ -43,7 +43,7 @@ internal sealed class IdempotencyTable(SqliteConnection connection, RunningDiges
         }
     }
 
-    /// <summary>The table is read only when it is needed, because damage to it must not prevent reading the log.</summary>
+    /// <summary>Discards the cached values. The table is read only when needed, because damage to it must not prevent reading the log.</summary>
     public void Forget() => _isLoaded = false;
 
     /// <summary>Removes some expired records. The one with the lowest index is the oldest, because timestamps never decrease along the log.</summary>

@@ -67,11 +67,13 @@ internal sealed class KeyHistory
     public Outcome? Find(KeyHash key, long now)
     {
         Forget(now);
-        return _index.Find(key) is { } index && Read(index) is var found && found.Key.Name == key.Name
-            ? found.Key.Request == key.Request
-                ? new Outcome.Replayed(found.At, OutcomeCodec.Decode(found.Outcome))
-                : new Outcome.KeyMismatch()
-            : null;
+        Record? stored = _index.Find(key) is { } index ? Read(index) : null;
+        if (stored is not { } found || found.Key.Name != key.Name)
+        {
+            return null;
+        }
+
+        return found.Key.Request == key.Request ? new Outcome.Replayed(found.At, OutcomeCodec.Decode(found.Outcome)) : new Outcome.KeyMismatch();
     }
 
     /// <summary>

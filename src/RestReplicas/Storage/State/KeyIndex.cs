@@ -12,7 +12,7 @@ internal sealed class KeyIndex(int most)
 {
     private const int BlockSize = 2048;
 
-    /// <summary>Each key of a chain sets one of these bits. A chain without the bit of a key need not be read, and most keys are new.</summary>
+    /// <summary>The size of each chain's Bloom filter, in which every key sets one bit. Most keys are new, so most lookups need not read the chain.</summary>
     private const int MarkBits = 16;
 
     /// <summary>For each chain, the number of its last key (from 1) in the upper bits, and its marks in the lower ones.</summary>

@@ -27,7 +27,7 @@ internal sealed class ReadConnection(string file) : IDisposable
 
     public ChangeHistoryReader History => _history ??= new(Connection, Entries);
 
-    /// <summary>Whether the cluster has reached <see cref="ClusterLevel.Moments"/>. It never goes back, so the file is not asked again.</summary>
+    /// <summary>Whether the cluster has reached <see cref="ClusterLevel.Moments"/>. The level never falls, so a true result is cached.</summary>
     public bool HasMoments => _hasMoments = _hasMoments || Schema.LevelOf(Connection) >= ClusterLevel.Moments;
 
     public void Dispose() => Connection.Dispose();

@@ -11,7 +11,7 @@ internal sealed class RowNumberCache
     /// <summary>A power of two. Slots take 8 bytes: 16 MiB in total, of which the system allocates only the used pages.</summary>
     private const int Slots = 1 << 21;
 
-    /// <summary>The number of slots in which a name can be. A new entry takes the first of them, and pushes the oldest out of the last.</summary>
+    /// <summary>The number of slots that can hold a given name. A new entry takes the first of them, and evicts the oldest entry from the last.</summary>
     private const int Ways = 4;
 
     /// <summary>The lower bits of a slot contain the row number, the upper ones a part of the name's hash.</summary>
