@@ -19,7 +19,7 @@ internal static class NodeMetrics
         var meter = meters.Create(Name);
 
         Set("role", "The role of the node: 1 for the current one.", status => Roles.Select(role => (role, role == status.RoleName())));
-        Set("lease", "1 for the lease's state here; failsafe: the node leads although it is unknown or lost.", status => Enum.GetValues<LeaseState>().Select(state => (state.Word(), state == status.View.Lease.State)));
+        Set("lease", "The state of the lease on this node: 1 for the current one. failsafe: the node leads although its lease is unknown or lost.", status => Enum.GetValues<LeaseState>().Select(state => (state.Word(), state == status.View.Lease.State)));
         Set("trouble", "Problems of the node: 1 for each that it has.", status =>
         [
             ("damaged", status.Damage is not null), ("disputed", status.View.Disputed is not null),
@@ -29,11 +29,11 @@ internal static class NodeMetrics
         Gauge("serving", "1 if the node leads and accepts writes.", status => status.Leads ? 1 : 0);
         Gauge("term", "The current term, which rises with every election.", status => status.View.Term.Value);
         Gauge("voters", "The number of voters in the configuration in force.", status => status.View.Configuration?.Voters.Count);
-        Gauge("committed.index", "The last index that the node knows to be committed. Its rate is that of writes.", status => status.View.Commit);
+        Gauge("committed.index", "The last index that the node knows to be committed. Its rate is the rate of writes.", status => status.View.Commit);
         Gauge("applied.index", "The last index that readers see on this node.", status => status.Applied.Index);
         Gauge("staleness", "The maximum staleness of reads on this node; missing while it is unknown.", status => status.View.Freshness?.Staleness(node.Now)?.TotalSeconds, "s");
         Gauge("writes.waiting", "Writes that wait for their outcome; Replication:WriteQueue limits them.", _ => node.PendingWriteCount);
-        Observe("delay", "How long writes wait for this node's disk, and for a processor: medians of two seconds.", "s", "resource", status =>
+        Observe("delay", "How long writes wait for this node's disk, and for a processor: medians over two seconds.", "s", "resource", status =>
             [("disk", status.View.Machine.Disk.TotalSeconds), ("processor", status.View.Machine.Processor.TotalSeconds)]);
         Observe(
             "certificate.remaining", "The time until a certificate expires: the one for clients, the one for peers if it differs, and their authority's.", "s", "certificate",
@@ -45,11 +45,11 @@ internal static class NodeMetrics
 
         if (backups.Period is { } period)
         {
-            Gauge("backup.interval", "Backups:Every.", _ => period.TotalSeconds, "s");
+            Gauge("backup.interval", "The interval between backups (Backups:Every).", _ => period.TotalSeconds, "s");
             Gauge("backup.success.timestamp", "When the newest backup in Backups:To was begun, in seconds since 1970; 0: none is known.", _ => node.Backup?.At is { } at ? (at - DateTime.UnixEpoch).TotalSeconds : 0, "s");
-            Gauge("backup.check.timestamp", "When this node last read a backup back and could have restored it, in seconds since 1970; 0: not yet.", _ => !backups.Checks ? null : node.Backup?.CheckedAt is { } at ? (at - DateTime.UnixEpoch).TotalSeconds : 0, "s");
-            Gauge("backup.restorable.timestamp", "All writes until then could be restored, as far as this node knows, in seconds since 1970; 0: not known. None if no log is written beside the backups.", _ => !backups.WritesLog ? null : node.RestorableUntil is { } until ? (until - DateTime.UnixEpoch).TotalSeconds : 0, "s");
-            meter.CreateObservableCounter("restreplicas.backup.failures", () => backups.Failures, null, "Backups that this node failed to make, and times that it could not look at Backups:To.");
+            Gauge("backup.check.timestamp", "When this node last read a backup back and verified that it can be restored, in seconds since 1970; 0: not yet.", _ => !backups.Checks ? null : node.Backup?.CheckedAt is { } at ? (at - DateTime.UnixEpoch).TotalSeconds : 0, "s");
+            Gauge("backup.restorable.timestamp", "The time up to which all writes can be restored, as far as this node knows, in seconds since 1970; 0: unknown. Missing if the log is not archived.", _ => !backups.WritesLog ? null : node.RestorableUntil is { } until ? (until - DateTime.UnixEpoch).TotalSeconds : 0, "s");
+            meter.CreateObservableCounter("restreplicas.backup.failures", () => backups.Failures, null, "Backups that this node failed to make, and times that it could not list the backups in Backups:To.");
         }
 
         Followers("lag.entries", "On the leader: entries that a follower is not known to have on disk.", (status, f) => Math.Max(0, status.View.Last.Index - f.Match));

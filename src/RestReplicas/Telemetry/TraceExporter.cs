@@ -48,7 +48,7 @@ internal sealed class TraceExporter : IDisposable
         }
         catch (ArgumentException)
         {
-            throw new StartupException("OTEL_EXPORTER_OTLP_HEADERS must be names with values, and ',' between them: authorization=Bearer x,tenant=y.");
+            throw new StartupException("OTEL_EXPORTER_OTLP_HEADERS must be name=value pairs, separated by commas: authorization=Bearer x,tenant=y.");
         }
     }
 
