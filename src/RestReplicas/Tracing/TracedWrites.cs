@@ -3,7 +3,7 @@ namespace RestReplicas.Tracing;
 /// <summary>The traced writes in a leader's log whose requests are in progress. Only the node's loop changes this list.</summary>
 public sealed class TracedWrites
 {
-    /// <summary>Further writes have no spans after step 2. This also limits the length of <see cref="BatchSpans.Header"/>.</summary>
+    /// <summary>The maximum number of traced writes; further ones have no spans after step 2. This also limits the length of <see cref="BatchSpans.Header"/>.</summary>
     public const int Max = 16;
 
     private volatile WriteTrace[] _writes = [];

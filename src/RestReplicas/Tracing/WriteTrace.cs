@@ -52,7 +52,7 @@ public sealed class WriteTrace
         }
     }
 
-    /// <summary>Creates the spans of all steps but 5, which <see cref="BatchSpans"/> creates.</summary>
+    /// <summary>Creates the spans of all steps except step 5, whose spans <see cref="BatchSpans"/> creates.</summary>
     /// <param name="node">The name of this node.</param>
     public void End(string node)
     {
