@@ -7,9 +7,9 @@ using RestReplicas.Replication;
 namespace RestReplicas.Warmup;
 
 /// <summary>
-/// Runs one failover on a <see cref="WarmupCluster"/> once the node has time for it, because .NET compiles a method at its first call, and a follower
-/// has called few of a leader's methods. Nearly every failover in production is the first one of a process. A failover takes 0.02 s after a warmup,
-/// and 0.18 to 0.21 s without one, even with code that was compiled ahead (medians of six).
+/// Runs one failover on a <see cref="WarmupCluster"/> once the node is idle, so that the leader's code is compiled before it is needed: .NET compiles
+/// a method at its first call. Nearly every failover in production is the first one of a process. A failover takes 0.02 s after a warmup, and 0.18 to
+/// 0.21 s without one, even with code that was compiled ahead (medians of six).
 /// </summary>
 internal static partial class FailoverWarmup
 {
@@ -100,6 +100,6 @@ internal static partial class FailoverWarmup
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "The rehearsal of a failover failed ({Reason}): this process's first failover will take longer")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "The failover warmup failed ({Reason}): this process's first failover will take longer")]
     private static partial void WarmupFailed(ILogger log, string reason);
 }

@@ -20,8 +20,8 @@ internal sealed class WarmupCluster : IAsyncDisposable
 
     /// <param name="directory">The directory for all files. It is deleted first, because an earlier process may have ended during its warmup.</param>
     /// <param name="clusterName">
-    /// The name of this node's cluster. The name of the warmup's lease begins with that of this cluster's lease, because Redis can be configured to
-    /// refuse other names to this node.
+    /// The name of this node's cluster. The warmup's lease has the name of this cluster's lease as its prefix, because a Redis ACL may deny this node
+    /// all other keys.
     /// </param>
     /// <param name="compose">Builds a replica from its settings.</param>
     public WarmupCluster(string directory, string clusterName, LeaseOptions lease, Func<WebApplicationBuilder, WebApplication> compose)
