@@ -15,6 +15,6 @@ public sealed class WarmupTests : ClusterTest
         await starting;
         var saying = node.Process.Output.Where(line => line.Contains("serves as leader", StringComparison.Ordinal));
         Assert.Contains("n1 serves", Assert.Single(saying), StringComparison.Ordinal);
-        Assert.DoesNotContain(node.Process.Output, line => line.Contains("rehearsal", StringComparison.Ordinal)); // that the warmup failed
+        Assert.DoesNotContain(node.Process.Output, line => line.Contains("warmup failed", StringComparison.Ordinal)); // that the warmup failed
     }
 }

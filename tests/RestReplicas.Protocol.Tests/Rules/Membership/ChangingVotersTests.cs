@@ -103,8 +103,8 @@ public sealed class ChangingVotersTests
     {
         var bench = Serving();
         bench.Join(4);
-        AssertRefused(bench, 4, votes: false, "no voter");
-        AssertRefused(bench, 9, votes: false, "no voter");
+        AssertRefused(bench, 4, votes: false, "not a voter");
+        AssertRefused(bench, 9, votes: false, "not a voter");
     }
 
     [Fact]
