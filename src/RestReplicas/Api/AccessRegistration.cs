@@ -60,9 +60,9 @@ public static class AccessRegistration
     {
         var gate = app.Services.GetRequiredService<AccessGate>();
         app.UseWhen(
-            context => context.Request.Headers.Origin.Count > 0 && !(PageRequests.IsPreflight(context.Request) && gate.Refuse(context.Request) is not null),
+            context => context.Request.Headers.Origin.Count > 0 && !(PageRequests.IsPreflight(context.Request) && gate.Check(context.Request) is not null),
             pages => pages.UseCors());
-        app.Use((context, next) => gate.Refuse(context.Request) is { } problem ? problem.ExecuteAsync(context) : next(context));
+        app.Use((context, next) => gate.Check(context.Request) is { } problem ? problem.ExecuteAsync(context) : next(context));
         Warn(app.Services.GetRequiredService<Node>(), app.Services.GetRequiredService<NodeOptions>(), app.Services.GetRequiredService<AccessOptions>());
         return app;
     }
@@ -85,7 +85,7 @@ public static class AccessRegistration
         {
             node.Warnings.Set(
                 "access",
-                $"Whoever reaches {options.PublicListen ?? options.PublicUrl} can read and change everything: no key is asked for. "
+                $"Anyone who reaches {options.PublicListen ?? options.PublicUrl} can read and change everything: no key is required. "
                 + "Set Access:KeysFile or Access:Keys ('key create' makes a key), keep others away from that port, or listen on loopback only (Node:PublicListen).");
         }
 
@@ -93,7 +93,7 @@ public static class AccessRegistration
         {
             node.Warnings.Set(
                 "public-url",
-                $"Clients are sent to {options.PublicUrl} when this node leads, and {address} is no address of a machine: it only means to listen on all of them. "
+                $"Clients are sent to {options.PublicUrl} when this node leads, but {address} is not a machine's address: it only means to listen on all addresses. "
                 + "Set Node:PublicUrl to an address that clients reach, and Node:PublicListen to this one.");
         }
     }

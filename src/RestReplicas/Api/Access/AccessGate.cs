@@ -13,7 +13,7 @@ public sealed class AccessGate(AccessOptions access, NodeOptions options, Node n
 {
     private readonly List<OriginPattern> _origins = [.. access.Origins.Select(OriginPattern.Parse).OfType<OriginPattern>()];
 
-    /// <summary>The allowed hosts, in Punycode as in requests. That of the public URL is always allowed, because redirects use it.</summary>
+    /// <summary>The allowed hosts, in Punycode as in requests. The host of the public URL is always allowed, because redirects use it.</summary>
     private readonly List<StringSegment> _hosts =
         [.. access.Hosts.Append(new Uri(options.PublicUrl).Host).Select(host => new StringSegment(new HostString(host).ToUriComponent()))];
 
@@ -21,7 +21,7 @@ public sealed class AccessGate(AccessOptions access, NodeOptions options, Node n
     private readonly ConcurrentDictionary<string, WebOrigin?> _nodes = new();
 
     /// <summary>Returns the reason to refuse the request; null if it is allowed.</summary>
-    public Problem? Refuse(HttpRequest request) =>
+    public Problem? Check(HttpRequest request) =>
         request.Path.StartsWithSegments("/health") ? null // load balancers use their own host names
         : !IsAllowedHost(request.Headers.Host.ToString()) ? Problems.ForeignHost(request.Headers.Host.ToString(), options.PublicUrl)
         : PageRequests.NeedsOriginCheck(request, access) && IsForeign(request) ? Problems.ForeignPage(request.Headers.Origin, options.PublicUrl)

@@ -33,7 +33,7 @@ public sealed class ApiKey : IDisposable
     public bool Includes(string collection) => Array.Exists(_collections, pattern => Matches(pattern, collection));
 
     /// <summary>Returns a problem if the key has none of the scopes, or is not for the collection. Otherwise returns null.</summary>
-    public Problem? Refuse(KeyScopes scopes, string? collection) =>
+    public Problem? Check(KeyScopes scopes, string? collection) =>
         !Has(scopes) ? Problems.MissingScope(Name, scopes.ToWords())
         : collection is not null && !Includes(collection) ? Problems.MissingCollection(Name, collection)
         : null;
@@ -66,7 +66,7 @@ public static class KeyScopesExtensions
     public static string ToWords(this KeyScopes scopes) => scopes.ToString().ToLowerInvariant().Replace(", ", " or ", StringComparison.Ordinal);
 }
 
-/// <summary>Metadata of a route: requests need a key that has one of the scopes and, if the route has a collection, includes that.</summary>
+/// <summary>Metadata of a route: requests need a key with one of the scopes, and with access to the route's collection if it has one.</summary>
 public sealed record KeyRequirement(KeyScopes Scopes)
 {
     public static readonly KeyRequirement Read = new(KeyScopes.Read);

@@ -8,15 +8,15 @@ namespace RestReplicas.Api.Access;
 internal static class KeyCommand
 {
     private const string Help = """
-        key create NAME: makes an API key, and prints it once.
+        key create NAME: creates an API key, and prints it once.
 
         The key goes to standard output, and the entry for the configuration of every node to standard error.
 
-          --scopes LIST        what the key may do, of read, write, monitor and admin, with commas between
+          --scopes LIST        the key's scopes, separated by commas: read, write, monitor, admin
           --collections LIST   the collections that it may read and write: orders,shop-*; default: all
-          --file FILE          adds the entry to this file, which Access:KeysFile names; nodes read it within a second. If the key is
-                               there already, it is replaced, and its clients can use the old one too until you remove PreviousHash
-          --help               this
+          --file FILE          adds the entry to this file, which Access:KeysFile names; nodes read it within a second. An entry with
+                               the same name is replaced; its old key also stays valid until you remove PreviousHash
+          --help               shows this help
 
           dotnet RestReplicas.dll key create shop --scopes read,write --collections orders,shop-*
           dotnet RestReplicas.dll key create prometheus --scopes monitor --file /etc/restreplicas/keys.json
@@ -38,7 +38,7 @@ internal static class KeyCommand
 
         if (arguments is not ["create", var name, .. var options] || !KeyOptions.IsName(name))
         {
-            throw new StartupException($"Write: key create NAME --scopes read,write. A name is {KeyOptions.NameRule}. key --help shows more.");
+            throw new StartupException($"Usage: key create NAME --scopes read,write. A name is {KeyOptions.NameRule}. key --help shows more.");
         }
 
         var own = Read(options);
@@ -64,7 +64,7 @@ internal static class KeyCommand
 
         error.WriteLine(file is null
             ? $"Add this to Access:Keys in appsettings.json, or to the file that Access:KeysFile names, on every node:\n\n{keys.ToJsonString(Readable)[1..^1].Trim('\n')}\n"
-            : $"{file} has the entry '{name}' now. Nodes whose Access:KeysFile it is take the key within a second.");
+            : $"{file} has the entry '{name}' now. Nodes that use this file as Access:KeysFile accept the key within a second.");
         error.WriteLine("The key, which is not shown again:\n");
         output.WriteLine(key);
     }
@@ -108,9 +108,9 @@ internal static class KeyCommand
         Add("Scopes", "Scopes", "--scopes");
         Add("Collections", "Collections", "--collections");
         return entry.ContainsKey("Scopes") ? entry
-            : throw new StartupException("--scopes is required: what the key may do, of read, write, monitor and admin: --scopes read,write.");
+            : throw new StartupException("--scopes is required. Choose from read, write, monitor and admin: --scopes read,write.");
 
-        // Without the option, the member keeps its value from the entry before, even an invalid one: errors are reported later.
+        // Without the option, the member keeps its value from the previous entry, even an invalid one: errors are reported later.
         void Add(string member, string former, string option = "")
         {
             if (options.TryGetValue(option, out var value))

@@ -27,7 +27,7 @@ public sealed class KeyMiddleware(KeyRing keys, AccessLog log)
         var refusal = IsOpen(context.Request, metadata) ? null
             : key is null ? Problems.KeyRequired(wasSent: text is not null)
             : requirement is null ? null // any key will do, also for paths without a route
-            : key.Refuse(requirement.Scopes, context.GetRouteValue("collection") as string);
+            : key.Check(requirement.Scopes, context.GetRouteValue("collection") as string);
         if (refusal is not null)
         {
             log.Refused(key?.Name ?? (text is null ? AccessLog.NoKey : AccessLog.WrongKey));

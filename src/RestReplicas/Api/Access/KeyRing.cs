@@ -14,7 +14,7 @@ public sealed class KeyRing
 
     private FrozenDictionary<string, Entry> _entries = FrozenDictionary<string, Entry>.Empty;
 
-    /// <summary>Returns null if the key is not valid, in a time that does not depend on how much of it is right.</summary>
+    /// <summary>Returns null if the key is not valid. Hashes are compared in constant time.</summary>
     public ApiKey? Find(string key)
     {
         Span<byte> text = stackalloc byte[MaxLength];
@@ -43,7 +43,7 @@ public sealed class KeyRing
 
         return
         [
-            .. before.Keys.Except(now.Keys).Select(name => $"The key '{name}' was taken away."),
+            .. before.Keys.Except(now.Keys).Select(name => $"The key '{name}' was revoked."),
             .. now.Keys.Except(before.Keys).Select(name => $"The key '{name}' was added."),
             .. now.Where(key => before.TryGetValue(key.Key, out var old) && old.Options != key.Value.Options).Select(key => $"The key '{key.Key}' was changed."),
         ];

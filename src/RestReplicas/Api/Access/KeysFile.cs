@@ -35,8 +35,8 @@ public sealed class KeysFile(AccessOptions access, KeyRing ring, AccessLog log)
             log.Changed(changes);
         }
 
-        return _file.Problem is { } problem ? $"{problem.Split(Environment.NewLine)[0]} The keys from before are still valid."
-            : KeyOptions.FindWithoutCollections(_file.Value).FirstOrDefault() is { } error ? $"{_source}: {error} Until then it reaches none."
+        return _file.Problem is { } problem ? $"{problem.Split(Environment.NewLine)[0]} The previous keys are still valid."
+            : KeyOptions.FindWithoutCollections(_file.Value).FirstOrDefault() is { } error ? $"{_source}: {error} Until then, the key can use no collection."
             : null;
     }
 

@@ -77,7 +77,7 @@ public sealed class BatchHandler(
         for (var i = 0; key is not null && i < operations.Count; i++)
         {
             var scopes = operations[i].Change is Change.Check ? KeyScopes.Read | KeyScopes.Write : KeyScopes.Write;
-            if (key.Refuse(scopes, operations[i].Change.Collection) is { } problem)
+            if (key.Check(scopes, operations[i].Change.Collection) is { } problem)
             {
                 context.RequestServices.GetRequiredService<AccessLog>().Refused(key.Name!);
                 return problem with { Operation = i, Path = $"/operations/{i}" };

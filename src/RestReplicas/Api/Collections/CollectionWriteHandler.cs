@@ -44,7 +44,7 @@ public sealed class CollectionWriteHandler(
         var list = ListRequest.Read(query, collection, limits);
         IdempotencyKey? key = null;
         if ((query.Finish() ?? Check(context, conditions.Acks) ?? CheckSelection(list!, patch)
-            ?? ApiKey.Of(context)?.Refuse(KeyScopes.Read, collection) // the number of matches reveals what the documents contain
+            ?? ApiKey.Of(context)?.Check(KeyScopes.Read, collection) // the number of matches reveals what the documents contain
             ?? IdempotencyKeyHeader.Read(context.Request, $"/v1/{collection}?{Convert.ToHexString(list!.QueryKey.Span)}", body, out key)) is { } problem)
         {
             return problem;

@@ -55,7 +55,7 @@ public sealed class PastHandler(
         IdempotencyKey? key = null;
         if ((query.Finish() ?? CollectionWriteHandler.Check(context, conditions.Acks)
             ?? (list!.Query.Order.Paths.Count > 0 || list.Fields is not null ? Problems.InvalidRequest("sort", "Documents are restored in the order of their ids, and whole.") : null)
-            ?? ApiKey.Of(context)?.Refuse(KeyScopes.Read, collection)
+            ?? ApiKey.Of(context)?.Check(KeyScopes.Read, collection)
             ?? IdempotencyKeyHeader.Read(context.Request, $"/v1/{collection}/_restore?{Convert.ToHexString(list!.QueryKey.Span)}", default, out key)) is { } problem)
         {
             return problem;
