@@ -13,17 +13,17 @@ public static class BatchDocs
 
     public static readonly RouteDocs Post = new(
         "runBatch",
-        "Change several documents, all or none",
-        "Operations over any collections: put, post, patch (an object merges, an array is a JSON Patch), delete, and check, which changes nothing. "
-        + "'ifMatch' is a version, or * for any; put and check also take 'ifNoneMatch': *. A document is named at most once. "
-        + "Where one operation cannot be done none is, and the problem names it: 'operation' is its number, from 0, and 'path' leads to it in the body.")
+        "Change several documents atomically",
+        "Runs operations on any collections: put, post, patch (an object is a merge patch, an array a JSON Patch), delete, and check, which changes nothing. "
+        + "'ifMatch' is a version, or * for any; put and check also take 'ifNoneMatch': *. Each document may occur only once. "
+        + "If one operation fails, nothing is changed. In the problem, 'operation' is its index, from 0, and 'path' points to it in the body.")
     {
         Parameters = [.. SharedDocs.WriteParameters, SharedDocs.BodyCoding],
         Bodies =
         [
             new(
                 RequestBodyReader.MediaType,
-                "The operations. A document is stored as the bytes between its braces.",
+                "The operations. Each document is stored byte for byte.",
                 """
                 {"operations":[
                   {"op":"put","collection":"books","id":"edda","document":{"title":"Edda"},"ifNoneMatch":"*"},
@@ -39,7 +39,7 @@ public static class BatchDocs
         [
             new(
                 200,
-                "Done: a result for each operation, in their order.",
+                "The batch was applied. The results are in the order of the operations.",
                 """
                 {"position":"7.48213","results":[
                   {"status":201,"collection":"books","id":"edda","version":"7.48213"},
@@ -57,7 +57,7 @@ public static class BatchDocs
         [
             .. SharedDocs.WriteProblems,
             .. SharedDocs.BodyProblems[1..],
-            Problems.InvalidBatch(new("'put' takes no such member, but: op, collection, id, document, ifMatch, ifNoneMatch.", 92, "/operations/0/ifmatch")),
+            Problems.InvalidBatch(new("'put' takes only these members: op, collection, id, document, ifMatch, ifNoneMatch, expires.", 92, "/operations/0/ifmatch")),
             SharedDocs.Missing with { Operation = 3, Path = "/operations/3" },
             Problems.PatchFailed(Seen, new(PatchErrorKind.TestFailed, 0, "/loans")) with { Operation = 2, Path = "/operations/2/patch/0", Target = "/loans" },
             Problems.PatchFailed(Seen, new(PatchErrorKind.TooLarge, 0, "")) with { Operation = 2, Path = "/operations/2", Target = "" },
@@ -67,12 +67,12 @@ public static class BatchDocs
 }
 
 /// <summary>A batch, as a client sends it.</summary>
-/// <param name="Operations">The operations; either all are done or none. They name each document at most once.</param>
+/// <param name="Operations">The operations, which are applied atomically. Each document may occur only once.</param>
 public sealed record BatchToRun(IReadOnlyList<BatchToRunOperation> Operations);
 
 /// <param name="Op">put, post, patch, delete or check.</param>
 /// <param name="Id">The document's id. Not for post, which generates one.</param>
-/// <param name="Document">For put and post: a JSON object, stored byte by byte.</param>
+/// <param name="Document">For put and post: a JSON object, stored byte for byte.</param>
 /// <param name="Patch">For patch: an object is merged (RFC 7396), an array is a JSON Patch (RFC 6902).</param>
 /// <param name="IfMatch">The version that the document must have, or * for any.</param>
 /// <param name="IfNoneMatch">For put and check: *, if the document must not exist.</param>

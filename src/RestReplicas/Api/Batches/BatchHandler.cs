@@ -9,7 +9,7 @@ using RestReplicas.Storage.State;
 
 namespace RestReplicas.Api.Batches;
 
-/// <summary>Handles POST <c>/v1/_batch</c>: changes several documents, all or none.</summary>
+/// <summary>Handles POST <c>/v1/_batch</c>: changes several documents atomically.</summary>
 public sealed class BatchHandler(
     WriteCoordinator coordinator,
     ReadCoordinator reads,
@@ -54,7 +54,7 @@ public sealed class BatchHandler(
         return ApiKey.Of(context) is { } key && !key.Has(KeyScopes.Write) ? await Check(context, write) : await coordinator.Execute(context, write);
     }
 
-    /// <summary>Answers checks for a key that may only read. Nothing is written, not even to the log: a leader confirms the state instead.</summary>
+    /// <summary>Answers a batch of checks for a read-only key. Nothing is written, not even to the log: a leader confirms the state instead.</summary>
     private Task<IResult> Check(HttpContext context, BatchWriteRequest write)
     {
         var requirements = new ReadRequirements(ReadConsistency.Linearizable, MaxStaleness: null, MinPosition: null, write.Conditions.Timeout, OnlyIfCached: false);
@@ -88,10 +88,11 @@ public sealed class BatchHandler(
     }
 
     private static Problem? CheckConditions(HttpRequest request, WriteConditions conditions, IReadOnlyList<BatchOperation> operations) =>
-        EntityTags.HeaderOfCondition(request) is { } condition
-            ? Problems.InvalidRequest(condition, "Conditions stand in the operations: \"ifMatch\" and \"ifNoneMatch\".")
-        : conditions.Acks == Acks.Leader && !operations.All(o => o is { Patch: null, Change.Condition: null })
-            ? Problems.InvalidRequest(
-                "acks", "acks=leader answers before the outcome is known, so it goes with neither conditions nor patches.")
-        : null;
+        EntityTags.HeaderOfCondition(request) switch
+        {
+            { } header => Problems.InvalidRequest(header, "Put conditions into the operations, as \"ifMatch\" and \"ifNoneMatch\"."),
+            null when conditions.Acks == Acks.Leader && !operations.All(o => o is { Patch: null, Change.Condition: null }) =>
+                Problems.InvalidRequest("acks", "acks=leader responds before the outcome is known, so it cannot be used with conditions or patches."),
+            _ => null,
+        };
 }

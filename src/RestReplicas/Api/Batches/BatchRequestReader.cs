@@ -75,7 +75,7 @@ public sealed class BatchRequestReader(ReadOnlyMemory<byte> body, DocumentOption
             if (!named.Add(operation!.Name))
             {
                 return Refuse<bool>(
-                    "The batch names this document twice. It is judged as a whole, so there is no order between two changes of one document.",
+                    "The batch names this document twice. A batch is applied as a whole, so two changes of one document would have no order.",
                     member.Value,
                     $"{at}/id");
             }
@@ -101,7 +101,7 @@ public sealed class BatchRequestReader(ReadOnlyMemory<byte> body, DocumentOption
         if (operation.Members.FirstOrDefault(member => !known.Contains(member.Name)) is { Name: { } unknown, Value: var value })
         {
             var path = $"{at}/{JsonPointer.Escape(unknown)}";
-            return Refuse<BatchOperation>($"'{op}' takes no such member, but: {string.Join(", ", known)}.", value, path);
+            return Refuse<BatchOperation>($"'{op}' takes only these members: {string.Join(", ", known)}.", value, path);
         }
 
         // The id of a post is generated once, so that every retry of the command uses the same id.
@@ -117,7 +117,7 @@ public sealed class BatchRequestReader(ReadOnlyMemory<byte> body, DocumentOption
             "patch" => new(new Change.Put(collection, id, condition, default, expiry), ReadPatch(operation, at)),
             "delete" => new(new Change.Delete(collection, id, condition)),
             "check" => new(new Change.Check(
-                collection, id, condition ?? Refuse<Condition>("'check' needs 'ifMatch' or 'ifNoneMatch': what is to hold of the document.", operation, at)!)),
+                collection, id, condition ?? Refuse<Condition>("'check' needs a condition: 'ifMatch' or 'ifNoneMatch'.", operation, at)!)),
             _ => new(new Change.Put(collection, id, condition, ReadDocument(operation, at), expiry)),
         };
     }
@@ -127,7 +127,7 @@ public sealed class BatchRequestReader(ReadOnlyMemory<byte> body, DocumentOption
         if (operation["patch"] is not { IsContainer: true } value)
         {
             return Refuse<Patch>(
-                "'patch' needs a 'patch': an object merges (RFC 7396), an array is a JSON Patch (RFC 6902).", operation["patch"] ?? operation, $"{at}/patch");
+                "'patch' needs a 'patch': an object is a merge patch (RFC 7396), an array is a JSON Patch (RFC 6902).", operation["patch"] ?? operation, $"{at}/patch");
         }
 
         var (patch, fault) = Patch.Read(value, $"{at}/patch", limits);
@@ -154,10 +154,10 @@ public sealed class BatchRequestReader(ReadOnlyMemory<byte> body, DocumentOption
             (null, null) => null,
             (not null, { } other) => Refuse<Condition>("Send 'ifMatch' or 'ifNoneMatch', not both.", other, $"{at}/ifNoneMatch"),
             (null, { } none) => Text(operation, "ifNoneMatch") == "*" ? new Condition.Absent()
-                : Refuse<Condition>("'ifNoneMatch' is \"*\": only if there is no document yet.", none, $"{at}/ifNoneMatch"),
+                : Refuse<Condition>("'ifNoneMatch' must be \"*\", which requires that the document does not exist.", none, $"{at}/ifNoneMatch"),
             ({ } match, null) => EntityTags.ReadMatch([text == "*" || text.Contains('"', StringComparison.Ordinal) ? text : $"\"{text}\""])
                 is { } condition and not Condition.AtVersion { Versions: [] } ? condition
-                : Refuse<Condition>("'ifMatch' is a version as answers give it, \"7.48213\", or \"*\": any.", match, $"{at}/ifMatch"),
+                : Refuse<Condition>("'ifMatch' must be a version, such as \"7.48213\", or \"*\" for any.", match, $"{at}/ifMatch"),
         };
     }
 

@@ -94,7 +94,7 @@ public sealed record BatchWriteRequest(
     }
 }
 
-/// <summary>The answer to a batch, as a client reads it.</summary>
+/// <summary>The response to a batch.</summary>
 /// <param name="Position">The batch's position, which is also the version of every document that it wrote.</param>
 /// <param name="Results">A result for each operation, in their order.</param>
 public sealed record BatchBody(string Position, IReadOnlyList<BatchResultBody> Results);
