@@ -12,11 +12,12 @@ public static class ChangeDocs
         """{"position":"7.48213","changes":[{"collection":"books","id":"edda","kind":"replaced","version":"7.48213","updatedAt":"2026-11-21T20:00:00.000Z"}]}""";
 
     private const string Description =
-        "What was committed and applied, in that order, one event for each position; no event for what changed nothing. Any node can be asked, "
-        + "and a reader goes on at any other with the position that it came to: nothing is missed, repeated or reordered, across failovers too. "
-        + "With Accept: text/event-stream as server-sent events whose id is the position (a browser's EventSource reconnects by itself); a `bookmark` "
-        + "event moves the position on where there was nothing to tell, `emptied` says that all documents of a collection are gone, `reset` says that the position is too old, or of before the cluster was restored, and the documents are to be read anew, "
-        + "`dropped` why the stream ends. Otherwise as JSON, which can wait for the first event.";
+        "Returns the committed and applied changes in order, one event for each position. A write that changed nothing has no event. Any node serves the feed, "
+        + "and a client can continue on another node from its last position: no change is missed, repeated or reordered, even after a failover. "
+        + "The response is JSON, which can wait for the first event, or with Accept: text/event-stream a stream of server-sent events. "
+        + "An event's id is its position, so a browser's EventSource reconnects automatically. `bookmark` advances the position when no change matched. "
+        + "`emptied` means that all documents of a collection were deleted. `dropped` says why the stream ends. "
+        + "`reset` means that the position is too old, or from before the cluster was restored: read the documents again.";
 
     private const string PositionPattern = @"^(0\.0|[1-9][0-9]*\.[1-9][0-9]*)$";
 
@@ -25,30 +26,31 @@ public static class ChangeDocs
 
     private static readonly ParameterDocs[] Parameters =
     [
-        new("since", "query", "Only what came after this position; now (the default): from now on; 0: from the beginning.", "7.48213")
+        new("since", "query", "Returns the changes after this position. now (the default) starts at the current position, 0 at the beginning.", "7.48213")
         {
             Pattern = @"^(now|0|0\.0|[1-9][0-9]*\.[1-9][0-9]*)$",
         },
-        new(ChangeFeedRequest.LastEventId, "header", "The same, by the id of the last event that was received; it wins over since.", "7.48213")
+        new(ChangeFeedRequest.LastEventId, "header", "The id of the last event that was received. It takes precedence over since.", "7.48213")
         {
             Pattern = PositionPattern,
         },
-        new(ChangeFeedRequest.LastEventIdParameter, "query", "The same as that header, for clients that cannot send it, such as event-source-polyfill.", "7.48213")
+        new(ChangeFeedRequest.LastEventIdParameter, "query", "Replaces the header Last-Event-ID for clients that cannot send it, such as event-source-polyfill.", "7.48213")
         {
             Pattern = PositionPattern,
         },
-        new("limit", "query", "How many events at most; a stream ends after them.", "100") { Range = limits => (1, limits.Changes.MaxPageSize) },
-        new("include", "query", "document: the changes carry the documents that they left.", "document", "document"),
-        new("wait", "query", "Milliseconds that a JSON answer may wait for a first event; 0 is the default. Not for streams, which always do.", "30000") { Range = limits => (0, (long)limits.Changes.LongestWait.TotalMilliseconds) },
-        new("Accept", "header", $"{RequestBodyReader.MediaType} (the default) or {ServerSentEventWriter.MediaType}; of several, what is liked most.", ServerSentEventWriter.MediaType),
+        new("limit", "query", "The maximum number of events. A stream ends when it has sent that many.", "100") { Range = limits => (1, limits.Changes.MaxPageSize) },
+        new("include", "query", "document: each change includes the new content of its document.", "document", "document"),
+        new("wait", "query", "How long a JSON response may wait for the first event, in milliseconds; 0 by default. Not for streams, which always wait.", "30000")
+        { Range = limits => (0, (long)limits.Changes.LongestWait.TotalMilliseconds) },
+        new("Accept", "header", $"{RequestBodyReader.MediaType} (the default) or {ServerSentEventWriter.MediaType}. The higher quality value wins.", ServerSentEventWriter.MediaType),
     ];
 
-    public static readonly RouteDocs All = new("followChanges", "What changes, in any collection", Description)
+    public static readonly RouteDocs All = new("followChanges", "Follow the changes of all collections", Description)
     {
         Parameters = Parameters,
         Answers =
         [
-            new(200, "The changes; next is the since to go on with.", $$"""{"events":[{{Change}}],"next":"7.48213","more":false,"emptied":[]}""", typeof(ChangesBody))
+            new(200, "The changes. To continue, send 'next' as since.", $$"""{"events":[{{Change}}],"next":"7.48213","more":false,"emptied":[]}""", typeof(ChangesBody))
             {
                 Text = (ServerSentEventWriter.MediaType, $"retry: 1000\n\nid: 7.48213\ndata: {Change}\n\nid: 7.48300\nevent: bookmark\ndata: {{\"position\":\"7.48300\"}}\n\n"),
             },
@@ -60,21 +62,21 @@ public static class ChangeDocs
         ],
         Problems =
         [
-            Problems.InvalidRequest("since", "'since' is a position as the feed gives it (7.48213), 'now', or 0: from the beginning."),
-            Problems.NotAcceptable("Changes come as text/event-stream or application/json: send Accept with one of them."),
+            Problems.InvalidRequest("since", "'since' must be a position from the feed (7.48213), 'now', or 0 for the beginning."),
+            Problems.NotAcceptable("Changes are available as text/event-stream or application/json: send Accept with one of them."),
             Problems.NotInHistory(new(new(7), 48213)),
             Problems.HistoryGone(new(new(7), 41000)),
             PerClientLimit.Full("readers of the changes", "Changes:Readers"),
             Problems.DamagedState(),
-            Problems.NoLeader("The leader broke off while it answered."),
-            Problems.TooStale("It has applied 7.48100 and is fresh within 2100 ms; 7.48213 was asked for. Ask again a little later, with a wider bound or more time, or ask another node."),
+            Problems.NoLeader("The leader failed while it was responding."),
+            Problems.TooStale("This node has applied 7.48100 and is fresh within 2100 ms; 7.48213 is required. Retry later, allow more staleness or time, or ask another node."),
         ],
     };
 
     public static readonly RouteDocs OfCollection = All with
     {
         Id = "followCollectionChanges",
-        Summary = "What changes in a collection",
+        Summary = "Follow the changes of a collection",
         Parameters = [SharedDocs.Collection, .. Parameters],
     };
 }

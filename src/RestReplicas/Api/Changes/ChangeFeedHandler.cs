@@ -49,7 +49,7 @@ public sealed class ChangeFeedHandler(
         {
             ChangePageHttpResult page when request.Streams => await Stream(request, page.Next, context),
             ChangePageHttpResult page => budget.Hold(context, page.Events.Sum(committed => committed.Bytes)) is { } refusal ? refusal : page,
-            // A browser's EventSource never reconnects after an error response. So start the stream anyway: it resets the client, or waits for a
+            // A browser's EventSource never reconnects after an error response. So start the stream anyway: it sends a reset event, or waits for a
             // leader.
             Problem { Type: Problems.WriteLostType or Problems.HistoryGoneType } when request.Streams => await Stream(request, null, context),
             Problem { Type: Problems.WriteLostType } => Problems.NotInHistory(request.Since!.Value),

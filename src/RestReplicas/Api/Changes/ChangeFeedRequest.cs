@@ -55,9 +55,9 @@ public sealed record ChangeFeedRequest(string? Collection, Position? Since, int?
         {
             null or "now" => null,
             "0" => Position.Zero,
-            var text => Read("since", text, "'since' is a position as the feed gives it (7.48213), 'now', or 0: from the beginning."),
+            var text => Read("since", text, "'since' must be a position from the feed (7.48213), 'now', or 0 for the beginning."),
         };
-        const string Last = "It is the id of the last event that was received: 7.48213.";
+        const string Last = "The value must be the id of the last event that was received, such as 7.48213.";
         since = query.Text(LastEventIdParameter) is { } last ? Read(LastEventIdParameter, last, Last) : since;
         return request.Headers.TryGetValue(LastEventId, out var ids) ? Read(LastEventId, ids is [{ } id] ? id : "", Last) : since;
 
@@ -81,6 +81,6 @@ public sealed record ChangeFeedRequest(string? Collection, Position? Since, int?
             .FirstOrDefault(type => type is "application/json" or "application/*" or "*/*" or ServerSentEventWriter.MediaType or "text/*");
         streams = liked is ServerSentEventWriter.MediaType or "text/*";
         return liked is not null || request.Headers.Accept.All(string.IsNullOrWhiteSpace) ? null
-            : Problems.NotAcceptable($"Changes come as {ServerSentEventWriter.MediaType} or {RequestBodyReader.MediaType}: send Accept with one of them.");
+            : Problems.NotAcceptable($"Changes are available as {ServerSentEventWriter.MediaType} or {RequestBodyReader.MediaType}: send Accept with one of them.");
     }
 }

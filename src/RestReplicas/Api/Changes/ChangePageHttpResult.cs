@@ -45,7 +45,7 @@ public sealed record ChangePageHttpResult(IReadOnlyList<ChangeSet> Events, Posit
     }
 }
 
-/// <summary>A page of changes, as a client reads it.</summary>
+/// <summary>A page of the change feed.</summary>
 /// <param name="Events">The events in commit order, one for each position.</param>
 /// <param name="Next">The <c>since</c> of the next request.</param>
 /// <param name="More">Whether more changes are available: then send the next request immediately.</param>

@@ -64,8 +64,8 @@ internal sealed partial class ChangeStream(
     public static void WriteReset(ServerSentEventWriter events, Position now) => events.Write("reset", now.ToString(), new
     {
         Position = now.ToString(),
-        Reason = "What came after your position is not held here: it was too long ago, or the cluster was restored from an older "
-            + "state. Read the documents anew (minPosition), then go on from here.",
+        Reason = "The changes after your position are not available here: they are too old, or the cluster was restored from an older "
+            + "state. Read the documents again with this position as minPosition, then continue from it.",
     });
 
     /// <summary>Writes events until the buffer is full, the page is finished, or the stream ends.</summary>
