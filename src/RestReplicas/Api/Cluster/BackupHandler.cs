@@ -59,7 +59,7 @@ public sealed partial class BackupHandler(
         return TypedResults.Stream(response => Send(stream, response, context), MediaType, $"{node.Status.Name}-{copy.At}.db");
     }
 
-    /// <summary>Limits the time for each piece itself: over HTTP/2, Kestrel's limits apply to the whole connection.</summary>
+    /// <summary>Sends the file with a time limit for each piece, because over HTTP/2 Kestrel's limits apply to the whole connection.</summary>
     private async Task Send(FileStream backup, Stream response, HttpContext context)
     {
         var piece = new byte[PieceBytes];

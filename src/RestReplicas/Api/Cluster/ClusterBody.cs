@@ -49,7 +49,7 @@ public sealed record ClusterNode : NodeReport
         (Reachable, LagMs, Warnings, Version) = (true, status.StalenessMs, status.Warnings, status.Version);
     }
 
-    /// <summary>Whether the node answered the one that was asked.</summary>
+    /// <summary>Whether the node answered the status request of the node that serves this response.</summary>
     public bool Reachable { get; init; }
 
     /// <summary>Whether the node is a voter in the configuration in force. A node that has come back with another disk is not.</summary>

@@ -17,7 +17,7 @@ public static class ClusterDocs
     };
 
     public static readonly RouteDocs Cluster = new(
-        "getCluster", "Every node", "Asks all nodes what they say of themselves; one that does not answer within a second is listed as unreachable.")
+        "getCluster", "The status of every node", "Asks each node for its status. A node that does not answer within a second is listed as unreachable.")
     {
         Answers =
         [
@@ -35,10 +35,10 @@ public static class ClusterDocs
 
     public static readonly RouteDocs Events = new(
         "followClusterEvents",
-        "What happens in the cluster",
-        "Server-sent events: who leads, in which term, who votes, the lease, damage, full disks, as the node that was asked sees it. Each event is "
-        + "the whole picture, and 'changed' names what in it is new; the first comes at once. Events with a name ('followers', 'process', 'access', 'transfer') "
-        + "tell what else getClusterHistory records.")
+        "Follow the events of the cluster",
+        "Server-sent events with the cluster's status as this node sees it: leader, term, voters, lease, damage and full disks. Each event contains "
+        + "the whole status, and 'changed' lists the members that changed. The first event is sent immediately. "
+        + "Named events ('followers', 'process', 'access', 'transfer') are the other events that getClusterHistory returns.")
     {
         Answers =
         [
@@ -56,14 +56,15 @@ public static class ClusterDocs
 
     public static readonly RouteDocs History = new(
         "getClusterHistory",
-        "What happened in the cluster",
-        "The latest events that the node has on its disk, the latest first, a thousand of each name. 'status': what it saw of the cluster, as in /cluster/events; "
-        + "'followers': which nodes did not answer it while it led; 'process': its own starts and stops; 'access': who did what, and who was refused; 'transfer': why it handed leadership over by itself. Ask every node: each tells its own.")
+        "Past events of the cluster",
+        "This node's latest events, newest first, up to a thousand of each name. Each node stores only its own events, so ask all nodes. "
+        + "'status': the cluster as the node saw it, as in /cluster/events; 'followers': the nodes that did not answer it while it was the leader; "
+        + "'process': its starts and stops; 'access': administrative requests, changed keys and refusals; 'transfer': why it transferred leadership automatically.")
     {
         Parameters =
         [
             new("event", "query", "Only events of this name.", "status", [.. EventHistory.Names]),
-            new("limit", "query", "How many of each name at most.", "100") { Range = _ => (1, EventFile.MaxEvents) },
+            new("limit", "query", "The maximum number of events of each name.", "100") { Range = _ => (1, EventFile.MaxEvents) },
         ],
         Answers =
         [
@@ -78,39 +79,40 @@ public static class ClusterDocs
     };
 
     public static readonly RouteDocs Transfer = OfLeader(
-        new("transferLeadership", "Hand leadership over", "To the voter named, or to the most caught-up one. Writes wait meanwhile, some milliseconds; none fails."),
-        new(200, "Who leads now.", """{"leader":"n2"}""", typeof(TransferBody)),
+        new("transferLeadership", "Hand leadership over", "Transfers leadership to the given voter, or the most up-to-date one. Writes wait a few milliseconds; none fails."),
+        new(200, "The new leader.", """{"leader":"n2"}""", typeof(TransferBody)),
         "/cluster/transfer",
         "n9 is no voter that answers.",
-        Problems.OutcomeUnknown(null, "The request was passed on to the leader, which broke off before it answered."))
+        Problems.OutcomeUnknown(null, "The request was forwarded to the leader, but no response arrived."))
         with
     {
-        Parameters = [Node with { Name = "to", In = "query", Description = "The voter that is to lead." }],
+        Parameters = [Node with { Name = "to", In = "query", Description = "The voter that should become the leader." }],
     };
 
     public static readonly RouteDocs AddVoter = ChangeVoters(
-        "addVoter", "Make a learner a voter", "Start the node first, with the settings of the others and a name of its own; it catches up as a learner.");
+        "addVoter", "Make a learner a voter", "Start the node first, with the settings of the other nodes and a new name. It catches up as a learner.");
 
     public static readonly RouteDocs RemoveVoter = ChangeVoters(
-        "removeVoter", "Make a voter a learner", "It keeps receiving the log, but does not vote. A leader hands leadership over first.");
+        "removeVoter", "Make a voter a learner", "The node keeps receiving the log, but does not vote. If it is the leader, it hands leadership over first.");
 
     public static readonly RouteDocs Level = OfLeader(
         new(
             "raiseLevel",
             "End an upgrade",
-            "Raises the cluster's level, once all nodes have the new release: from then on they write what earlier releases cannot read, and there is no way back to those. "
+            "Raises the cluster's level once all nodes run the new release. They then write data that earlier releases cannot read, so a downgrade is impossible. "
             + "Refused, with the reason, while a node has an earlier release or does not answer."),
-        new(200, "Committed: the level from now on.", """{"position":"7.48214","level":2}""", typeof(LevelBody)),
+        new(200, "The change is committed. The body has the new level.", """{"position":"7.48214","level":2}""", typeof(LevelBody)),
         "/cluster/level",
         "n3 runs a release that reads levels up to 1. Upgrade it first.",
         NotInTime);
 
     public static readonly RouteDocs Backup = new(
-        "getBackup", "A backup", "Committed state as a SQLite file, consistent, made while writes go on, without the node's identity. 'recover --from FILE' founds a cluster from it. Several may be sent at once (`Reads:Backups`).")
+        "getBackup", "Download a backup", "A consistent copy of the committed state as a SQLite file, without the node's identity. Writes continue meanwhile. "
+        + "'recover --from FILE' creates a cluster from it. `Reads:Backups` limits concurrent downloads.")
     {
         Answers =
         [
-            new(200, "The file, whose name says up to which position: n2-7.48213.db.", null, null, new HeaderDocs("Content-Disposition", "Its name.", "attachment; filename=n2-7.48213.db"))
+            new(200, "The file. Its name has its last position: n2-7.48213.db.", null, null, new HeaderDocs("Content-Disposition", "The file name.", "attachment; filename=n2-7.48213.db"))
             {
                 Text = (BackupHandler.MediaType, null),
             },
@@ -119,9 +121,10 @@ public static class ClusterDocs
     };
 
     public static readonly RouteDocs RolledBack = new(
-        "getRolledBack", "Writes that were rolled back here", "They were in this node's log and not in a later leader's; none was ever acknowledged at majority. The latest first.")
+        "getRolledBack", "Writes that were rolled back here",
+        "Writes that were in this node's log but not in a later leader's, newest first. None was acknowledged with acks=majority.")
     {
-        Parameters = [new("limit", "query", "How many at most.", "100") { Range = limits => (1, limits.Documents.MaxPageSize) }],
+        Parameters = [new("limit", "query", "The maximum number of writes.", "100") { Range = limits => (1, limits.Documents.MaxPageSize) }],
         Answers =
         [
             new(
@@ -135,8 +138,8 @@ public static class ClusterDocs
     private static Problem NotInTime => Problems.OutcomeUnknown(new(new(7), 48214), "The change was not committed in time.");
 
     private static RouteDocs ChangeVoters(string id, string summary, string description) => OfLeader(
-        new(id, summary, $"{description} One change at a time; refused if too few of the voters would be alive."),
-        new(200, "Committed: who votes from now on.", """{"position":"7.48214","voters":["n1","n2","n3","n4"]}""", typeof(VotersBody)),
+        new(id, summary, $"{description} Only one change runs at a time. It is refused if too few voters would be available."),
+        new(200, "The change is committed. The body has the new voters.", """{"position":"7.48214","voters":["n1","n2","n3","n4"]}""", typeof(VotersBody)),
         "/cluster/voters/n4",
         "n4 has not caught up as a learner.",
         NotInTime)

@@ -55,7 +55,7 @@ public sealed class ClusterEventRecorder(Node node, EventHistory history, Replic
     }
 }
 
-/// <summary>Lists the nodes that do not answer the leader, until they do. The leader itself forgets learners that stop answering.</summary>
+/// <summary>Tracks the nodes that do not answer the leader. It remembers silent learners too, which the leader itself forgets.</summary>
 /// <param name="limit">After this time without an answer, a node is in the list.</param>
 internal sealed class FollowerSilence(TimeSpan limit)
 {

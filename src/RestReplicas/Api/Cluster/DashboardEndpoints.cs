@@ -31,7 +31,7 @@ public static class DashboardEndpoints
         return TypedResults.Stream(file, type, entityTag: tag);
     }
 
-    /// <summary>Lets the page connect to any address, to reach every node, but load only from this node, and be embedded nowhere.</summary>
+    /// <summary>Sets the content security policy: the page may connect to any node, but loads files only from this one, and cannot be embedded.</summary>
     internal static void Protect(IHeaderDictionary headers, string styles)
     {
         headers.ContentSecurityPolicy = $"default-src 'none'; script-src 'self'; style-src {styles}; img-src 'self' data:; connect-src *; "

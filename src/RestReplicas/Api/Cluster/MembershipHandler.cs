@@ -45,27 +45,24 @@ public sealed class MembershipHandler(Node node, WriteOptions options, LeaderRou
         {
             TransferResult.Done done => TypedResults.Ok(new TransferBody(done.Leader.Value)),
             TransferResult.Refused refused => Problems.Refused(refused.Why),
-            _ when !node.Status.Leads => Problems.OutcomeUnknown(null, "") with { Detail = "This node no longer leads, and no successor is known yet. Look at GET /cluster before you repeat it." },
-            _ => Problems.NoLeader("The successor did not win in time. Nothing is lost; look at GET /cluster, and ask again."),
+            _ when !node.Status.Leads => Problems.OutcomeUnknown(null, "") with { Detail = "This node no longer leads, and no successor is known yet. Check GET /cluster before you retry." },
+            _ => Problems.NoLeader("The successor did not win the election in time. Nothing is lost. Check GET /cluster, and retry."),
         };
     }
 
-    public async Task<IResult> Change(string name, bool votes, HttpContext context) =>
-        (CheckBody(context)
-            ?? (NodeName.IsValid(name) ? null : Problems.InvalidRequest("name", $"'{name}' is not a node's name."))
-            ?? await AskLeader(context)) is { } fault
-            ? fault
-            : Answer(
-                await node.ChangeVoters(new(name), votes, options.TimeLimit, context.RequestAborted),
-                done => new VotersBody(done.Position.ToString(), [.. done.Configuration.Voters.Select(v => v.Name.Value).Order(StringComparer.Ordinal)]));
+    public async Task<IResult> Change(string name, bool votes, HttpContext context)
+    {
+        var invalid = CheckBody(context) ?? (NodeName.IsValid(name) ? null : Problems.InvalidRequest("name", $"'{name}' is not a node's name."));
+        return invalid ?? await AskLeader(context) ?? Answer(
+            await node.ChangeVoters(new(name), votes, options.TimeLimit, context.RequestAborted),
+            done => new VotersBody(done.Position.ToString(), [.. done.Configuration.Voters.Select(v => v.Name.Value).Order(StringComparer.Ordinal)]));
+    }
 
-    /// <summary>Raises the cluster's level to the newest one that all its nodes read.</summary>
+    /// <summary>Raises the cluster's level to the newest one that all its nodes support.</summary>
     public async Task<IResult> RaiseLevel(HttpContext context) =>
-        (CheckBody(context) ?? await AskLeader(context)) is { } fault
-            ? fault
-            : Answer(
-                await node.RaiseLevel(options.TimeLimit, context.RequestAborted),
-                done => new LevelBody(done.Position.ToString(), done.Configuration.Level));
+        CheckBody(context) ?? await AskLeader(context) ?? Answer(
+            await node.RaiseLevel(options.TimeLimit, context.RequestAborted),
+            done => new LevelBody(done.Position.ToString(), done.Configuration.Level));
 
     private static IResult Answer<T>(ConfigurationResult result, Func<ConfigurationResult.Done, T> body) => result switch
     {
@@ -78,7 +75,7 @@ public sealed class MembershipHandler(Node node, WriteOptions options, LeaderRou
     /// <summary>Refuses requests with a body, because it would be ignored.</summary>
     private static Problem? CheckBody(HttpContext context) =>
         context.Features.Get<IHttpRequestBodyDetectionFeature>() is { CanHaveBody: true }
-            ? Problems.InvalidRequest(StatusCodes.Status400BadRequest, "This route takes no body: the URL says everything. Send it without one.")
+            ? Problems.InvalidRequest(StatusCodes.Status400BadRequest, "This route takes no body: all its parameters are in the URL. Send the request without a body.")
             : null;
 
     /// <summary>Routes the request to the leader and returns its response, or returns null once this node leads.</summary>
@@ -94,7 +91,7 @@ public sealed class MembershipHandler(Node node, WriteOptions options, LeaderRou
 
             if (attempts.AreOver)
             {
-                return Problems.NoLeader("Only a leader can do this, and none is known. Repeat it a little later.");
+                return Problems.NoLeader("Only a leader can do this, and none is known. Retry later.");
             }
         }
 

@@ -32,7 +32,7 @@ public static class RolledBackHandler
         Position.TryParse(Path.GetFileNameWithoutExtension(file.Name), out var position) ? position : Position.Zero;
 }
 
-/// <summary>Writes that were rolled back, as a client reads them.</summary>
+/// <summary>The writes that were rolled back on a node.</summary>
 /// <param name="More">Whether there are older writes.</param>
 public sealed record RolledBackBody(IReadOnlyList<RolledBackItem> Items, bool More);
 
