@@ -59,17 +59,19 @@ public sealed class CollectionWriteHandler(
         request.Query.Any(given => given.Key.EndsWith("[ne]", StringComparison.Ordinal) || (given.Key.EndsWith("[exists]", StringComparison.Ordinal) && given.Value == "false"));
 
     internal static Problem? Check(HttpContext context, Acks acks) =>
-        EntityTags.HeaderOfCondition(context.Request) is { } condition ? Problems.InvalidRequest(condition, "Many documents have no common version. A batch takes a condition for each.")
-        : acks == Acks.Leader ? Problems.InvalidRequest("acks", "acks=leader answers before the outcome is known, and with it how many documents there were.")
+        EntityTags.HeaderOfCondition(context.Request) is { } condition ? Problems.InvalidRequest(condition, "Several documents have no common version. Use a batch, with a condition for each.")
+        : acks == Acks.Leader ? Problems.InvalidRequest("acks", "acks=leader responds before the outcome is known, so it cannot report the number of documents.")
         : null;
 
     /// <summary>Refuses a request without filters: a URL whose id got lost (<c>/v1/books/</c>) must not delete all books.</summary>
-    private static Problem? CheckSelection(ListRequest list, Patch? patch) =>
-        list.Query.Order.Paths.Count > 0 || list.Fields is not null ? Problems.InvalidRequest("sort", "Documents are changed in the order of their ids, and are not returned.")
-        : list.Filters.Count > 0 ? null
-        : Problems.InvalidRequest("query", patch is null
-            ? "Say which documents: by filters, as lists take them (author=Snorri), or all=true for the whole collection."
-            : "Say which documents, by filters, as lists take them: author=Snorri.");
+    private static Problem? CheckSelection(ListRequest list, Patch? patch) => list switch
+    {
+        { Query.Order.Paths.Count: > 0 } or { Fields: not null } =>
+            Problems.InvalidRequest("sort", "Documents are changed in the order of their ids, and are not returned."),
+        { Filters.Count: > 0 } => null,
+        _ when patch is null => Problems.InvalidRequest("query", "Select documents with filters, as in a list (author=Snorri), or the whole collection with all=true."),
+        _ => Problems.InvalidRequest("query", "Select documents with filters, as in a list: author=Snorri."),
+    };
 }
 
 /// <summary>Deletes all documents of a collection in one change, whose result is their number.</summary>

@@ -134,7 +134,7 @@ public sealed class SelectionReader(DocumentReader reader, ListThreadPool lists,
     }
 }
 
-/// <summary>Documents of a selection that are changed together, all or none.</summary>
+/// <summary>The documents of a selection that are changed in one atomic step.</summary>
 /// <param name="Unfit">The number of other documents that were read and stay as they are.</param>
 /// <param name="Next">The position after which the next step begins; null if this is the last one.</param>
 public sealed record SelectionStep(IReadOnlyList<Change> Changes, int Unfit, ListPosition? Next)

@@ -50,7 +50,7 @@ public sealed record SelectionWriteRequest(
 
     private string Collection => List.Query.Collection;
 
-    /// <summary>Whether the end of the request is stored: a client, unlike a relay, may repeat it a day later, when other documents match.</summary>
+    /// <summary>Whether the client made the key. The request's end is then stored: a client may retry a day later, when other documents match.</summary>
     private bool IsKeyOfClient => _key is { Hash.IsRelays: false };
 
     public override async ValueTask<WriteResult> Propose(Node node, WriteBudget.Claim claim, Deadline deadline, CancellationToken cancelled)
@@ -63,7 +63,7 @@ public sealed record SelectionWriteRequest(
 
         WriteResult? done = null;
 
-        // Finds out whether the key is known, without using it up: this check always fails as stale, and such an outcome is not stored.
+        // A probe for the key: a known key replays its outcome. With a new key, this check fails as stale, which is not stored, so the key stays unused.
         var ask = new Change.Check(Collection, End, new Condition.Unchanged(new(new(1), 1)));
         if (IsKeyOfClient)
         {
@@ -198,7 +198,7 @@ public sealed record SelectionWriteRequest(
 
     /// <summary>
     /// Returns the key of a step. The first step has the request's own key, which tells other nodes whether anything was written. The keys of later
-    /// steps contain a blank, so no client can use the same ones.
+    /// steps contain a space, so no client can use the same ones.
     /// </summary>
     private IdempotencyKey? KeyOf(int step) =>
         _key is not { } key || step == 0 ? _key : new(key.Owner, $"{key.Value} {step}", () => key.Fingerprint);
@@ -224,6 +224,6 @@ public sealed record SelectionBody
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Changed { get; init; }
 
-    /// <summary>Null if all are done. Otherwise the time or the limit was used up: send the same request with this <c>cursor</c>.</summary>
+    /// <summary>Null if all are done. Otherwise the timeout or the limit was reached: send the same request with this <c>cursor</c>.</summary>
     public string? Next { get; init; }
 }

@@ -27,18 +27,20 @@ internal static class SharedDocs
     };
 
     public static readonly ParameterDocs AcceptEncoding = new(
-        "Accept-Encoding", "header", "How the answer may be compressed: br, gzip, or identity for not at all. Small ones are not, where identity will do.", "br, gzip");
+        "Accept-Encoding", "header", "The accepted encodings: br, gzip or identity. Small responses are not compressed if identity is accepted.", "br, gzip");
 
-    public static readonly HeaderDocs ContentEncodingHeader = new("Content-Encoding", "How it is compressed, where Accept-Encoding asks for it and it is worth it.", "br");
+    public static readonly HeaderDocs ContentEncodingHeader = new("Content-Encoding", "The compression, if Accept-Encoding allows one and the body is large enough.", "br");
     public static readonly HeaderDocs Vary = new("Vary", "The response depends on Accept-Encoding, if it is large enough to be compressed.", "Accept-Encoding");
 
     public static readonly ParameterDocs[] ReadParameters =
     [
-        new("consistency", "query", "Who may answer: any node (the default), the node that leads, or any node once a leader has confirmed that it is current.", "local", "local", "leader", "linearizable"),
-        new("maxStaleness", "query", "Milliseconds: no older than that. A node that is behind asks the leader, which takes a moment, and redirects if it hears nothing.", "500") { Range = _ => (0, (long)ReadRequirements.LargestStaleness.TotalMilliseconds) },
-        new("minPosition", "query", "Nothing older than this position: send what Replica-Position said, and you read your own writes.", "7.48213") { Pattern = PositionPattern },
-        new("timeout", "query", "Milliseconds that the read may take.", "5000") { Range = limits => (1, (long)limits.Reads.LongestTimeLimit.TotalMilliseconds) },
-        new("Cache-Control", "header", "max-age=N is maxStaleness in seconds; with only-if-cached the answer is 504 instead of a redirect.", "max-age=1"),
+        new("consistency", "query", "local (the default): any node answers. leader: only the leader answers. "
+            + "linearizable: any node answers, once the leader has confirmed that the node is up to date.", "local", "local", "leader", "linearizable"),
+        new("maxStaleness", "query", "The maximum staleness in milliseconds. A node that is behind first asks the leader, and redirects if it gets no reply.", "500")
+        { Range = _ => (0, (long)ReadRequirements.LargestStaleness.TotalMilliseconds) },
+        new("minPosition", "query", "The state must include this position. Send a write's Replica-Position to read that write.", "7.48213") { Pattern = PositionPattern },
+        new("timeout", "query", "The time limit in milliseconds.", "5000") { Range = limits => (1, (long)limits.Reads.LongestTimeLimit.TotalMilliseconds) },
+        new("Cache-Control", "header", "max-age=N sets maxStaleness in seconds. With only-if-cached, the response is 504 instead of a redirect.", "max-age=1"),
     ];
 
     public static readonly ParameterDocs IfMatch = new(
@@ -46,32 +48,37 @@ internal static class SharedDocs
 
     public static readonly ParameterDocs[] WriteParameters =
     [
-        new("acks", "query", "Answered when a majority has it on disk (the default), every voter, or the leader alone: 202, and it may be lost.", "majority", "leader", "majority", "all") { Default = "majority" },
-        new("timeout", "query", "Milliseconds until the answer is 504: outcome unknown.", "5000") { Range = limits => (1, (long)limits.Writes.LongestTimeLimit.TotalMilliseconds) },
-        new(IdempotencyKeyHeader.Name, "header", "Makes repeating safe for 24 hours: the first outcome is returned again. 1 to 255 visible ASCII characters, in quotes or bare.", "8e03978e-40d5-43dd-bc93-6894a57f9324")
+        new("acks", "query", "Who must have the write on disk before the response: a majority (the default), all voters, or only the leader. "
+            + "With leader, the response is 202, and the write may be lost.", "majority", "leader", "majority", "all") { Default = "majority" },
+        new("timeout", "query", "The time limit in milliseconds, before a 504 (outcome unknown).", "5000") { Range = limits => (1, (long)limits.Writes.LongestTimeLimit.TotalMilliseconds) },
+        new(IdempotencyKeyHeader.Name, "header", "Makes retries safe for 24 hours: they return the first outcome. 1 to 255 visible ASCII characters, optionally in quotes.",
+            "8e03978e-40d5-43dd-bc93-6894a57f9324")
         {
             Pattern = "^(\"[!#-~]{1,255}\"|[!#-~][!-~]{0,254})$",
             Length = (1, 257),
         },
-        new("Prefer", "header", "return=representation answers with the document.", "return=minimal"),
+        new("Prefer", "header", "With return=representation, the response contains the document.", "return=minimal"),
     ];
+
+    public static readonly ParameterDocs CommittedAcks =
+        WriteParameters[0] with { Description = "Who must have the write on disk before the response: a majority (the default) or all voters.", Values = ["majority", "all"] };
 
     public static readonly ParameterDocs Expires = new(
         ExpiryText.Name, "query", "When the document expires: after a duration (90s, 15m, 12h, 30d), or at a time (2026-12-31T12:00:00Z). A later PUT without it removes the expiry; a PATCH keeps it.", "12h");
 
     public static readonly HeaderDocs[] ExpiresHeaders =
     [
-        new(ReplicaHeaders.Expires, "When the document is gone by itself, as `expiresAt` in lists; `never` if it is not.", "2026-12-31T12:00:00.000Z"),
-        new("Expires", "The same in whole seconds; missing if it never expires. A proxy may change it, so do not copy it into a write.", "Thu, 31 Dec 2026 12:00:00 GMT"),
+        new(ReplicaHeaders.Expires, "When the document expires, like `expiresAt` in lists; `never` if it does not.", "2026-12-31T12:00:00.000Z"),
+        new("Expires", "Replica-Expires in whole seconds; missing if never. A proxy may change it, so do not copy it into a write.", "Thu, 31 Dec 2026 12:00:00 GMT"),
     ];
 
     public static readonly ParameterDocs BodyCoding = new(
-        "Content-Encoding", "header", "How the body is compressed, if it is; what it stands for is stored.", "gzip", "gzip", "br", "identity");
+        "Content-Encoding", "header", "The compression of the body, if any. The body is decompressed before it is stored.", "gzip", "gzip", "br", "identity");
 
     public static readonly HeaderDocs ETag = new("ETag", "The version that was written, in quotes.", "\"7.48213\"");
-    public static readonly HeaderDocs Location = new("Location", "Where it is.", "/v1/books/edda");
-    private static readonly HeaderDocs OutcomeLocation = new("Location", "Where to ask what becomes of it.", "/v1/_positions/7.48213");
-    public static readonly HeaderDocs Preference = new("Preference-Applied", "The return that Prefer asked for, where it was heeded: with representation the body is the document.", "return=representation");
+    public static readonly HeaderDocs Location = new("Location", "The path of the created resource.", "/v1/books/edda");
+    private static readonly HeaderDocs OutcomeLocation = new("Location", "The path that reports the write's outcome.", "/v1/_positions/7.48213");
+    public static readonly HeaderDocs Preference = new("Preference-Applied", "The preference that was applied. With representation, the body is the document.", "return=representation");
 
     public static readonly ResponseDocs Redirect = RedirectTo("/v1/books/edda");
 
@@ -79,17 +86,17 @@ internal static class SharedDocs
     [
         Problems.InvalidRequest("consistency", "'consistency' is one of: local, leader, linearizable."),
         Problems.WriteLost(Sample),
-        Problems.NoLeader("No leader was found in the time given. Repeat it a little later, or read with consistency=local."),
+        Problems.NoLeader("No leader was found in time. Retry later, or read with consistency=local."),
         Problems.DamagedState(),
-        Problems.NoQuorum("The leader could not confirm with a majority in the time given that it still leads. Repeat it a little later."),
-        Problems.TooStale("It has applied 7.48100 and is fresh within 2100 ms. Ask with a wider bound or a longer timeout, or another node."),
+        Problems.NoQuorum("No majority confirmed in time that the leader still leads. Retry later."),
+        Problems.TooStale("This node has applied 7.48100 and is fresh within 2100 ms. Retry later, allow more staleness or time, or ask another node."),
     ];
 
     public static readonly ParameterDocs At = new(
         ".at", "query", "Reads the past: the last stored moment before a time (UTC, or with an offset), or the moment of a Replica-At header. A moment is stored every ten seconds, and before each change of many documents.", "2026-12-22T18:27");
 
     public static readonly HeaderDocs AtHeader = new(
-        ReplicaHeaders.At, "With .at, the moment whose state is shown; after a change of many documents, the moment before the change. Sent as .at, it shows the same state again, on every node.", "7.48213");
+        ReplicaHeaders.At, "With .at, the moment that was read. After a change of many documents, the moment before it. Send it as .at to read that state on any node.", "7.48213");
 
     public static readonly Problem[] PastProblems =
     [
@@ -103,9 +110,9 @@ internal static class SharedDocs
         Problems.PreconditionFailed(new(new(7), 48100)),
         Problems.IdempotencyMismatch(),
         Problems.Overloaded(),
-        Problems.NoLeader("No leader was found in the time given, so nothing was written. Repeat it a little later."),
+        Problems.NoLeader("No leader was found in time, so nothing was written. Retry later."),
         Problems.AskAgain(),
-        Problems.OutcomeUnknown(Sample, "The time given was over before a majority had it."),
+        Problems.OutcomeUnknown(Sample, "The timeout expired before a majority had the write."),
         Problems.AcksIncomplete(Sample, 2, 3),
     ];
 
@@ -114,23 +121,23 @@ internal static class SharedDocs
 
     public static readonly Problem[] BodyProblems =
     [
-        Problems.InvalidDocument(new("The object has this key twice. Send it once: readers disagree about which one counts.", 17, "/lines/0/price")),
+        Problems.InvalidDocument(new("The object has this key twice. Send it once: parsers disagree about which value counts.", 17, "/lines/0/price")),
         Problems.TooLarge(1024 * 1024),
         Problems.StorageFull(),
         Problems.UnsupportedCoding(ContentEncodings.Taken),
         Problems.UnsupportedMediaType($"Send the document with Content-Type: {RequestBodyReader.MediaType}."),
     ];
 
-    public static readonly Problem Missing = Problems.NotFound("There is no document of that id in the collection.");
+    public static readonly Problem Missing = Problems.NotFound("The collection has no document with that id.");
 
     public static ResponseDocs Written(int status, string description, string example, params HeaderDocs[] headers) => new(status, description, example, typeof(WrittenBody), headers);
 
     public static ResponseDocs Accepted(string example, params HeaderDocs[] headers) =>
-        Written(202, "acks=leader: accepted, not yet decided. Location tells what becomes of it.", example, [OutcomeLocation, .. headers]);
+        Written(202, "acks=leader: the write was accepted, but is not committed yet. Location reports its outcome.", example, [OutcomeLocation, .. headers]);
 
     public static ResponseDocs RedirectTo(string target) => new(
         307,
-        "Only the leader can answer, and this is the way to it. Nothing happened here.",
+        "Only the leader can answer: repeat the request at Location. Nothing happened on this node.",
         null,
         null,
         new HeaderDocs("Location", "The same request at the leader's public URL.", $"http://127.0.0.1:8082{target}"))
