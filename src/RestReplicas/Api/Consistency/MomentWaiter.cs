@@ -30,7 +30,7 @@ internal static class MomentWaiter
             var ahead = TimeSpan.FromMilliseconds(Math.Max(0, at.Time - node.Status.View.Time.At(node.Now.Clock)));
             if (ahead >= deadline.Remaining)
             {
-                return new WriteResult.Unclear(".at", $"It is not {Rfc3339.Of(at.Time)} yet, by the clocks of the cluster.");
+                return new WriteResult.Unclear(".at", $"{Rfc3339.Of(at.Time)} is in the future, by the cluster's clock.");
             }
 
             await Task.Delay(ahead);

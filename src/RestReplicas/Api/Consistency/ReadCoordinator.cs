@@ -159,8 +159,8 @@ public sealed class ReadCoordinator(Node node, DocumentReader reader, SessionCoo
             return new(TooStale(requirements));
         }
 
-        // A later term would have another leader, and no majority would confirm this one. So the position is of a history that was left when the
-        // cluster was restored from a backup, and waiting for it would be in vain.
+        // If a majority confirms this leader, no later term exists. A position with a later term is then from before the cluster was restored
+        // from a backup, so waiting for it is useless.
         if (requirements.MinPosition is { } asked && asked.Term > node.Status.View.Term
             && (await Confirm(requirements, deadline, cancelled)).Confirmed && asked.Term > node.Status.View.Term)
         {
@@ -203,15 +203,16 @@ public sealed class ReadCoordinator(Node node, DocumentReader reader, SessionCoo
             : new(null, requirements.Confirmed ? TimeSpan.Zero : status.View.Freshness?.Staleness(now));
     }
 
-    private Problem WhyNot(ReadRequirements requirements) =>
-        node.Status.Damage is not null ? Problems.DamagedState()
-        : requirements is { Consistency: ReadConsistency.Leader, OnlyIfCached: false }
-            ? Problems.NoLeader("No leader was found in the time given. Repeat it a little later, or read with consistency=local.")
-        : TooStale(requirements);
+    private Problem WhyNot(ReadRequirements requirements) => requirements switch
+    {
+        _ when node.Status.Damage is not null => Problems.DamagedState(),
+        { Consistency: ReadConsistency.Leader, OnlyIfCached: false } => Problems.NoLeader("No leader was found in time. Retry later, or read with consistency=local."),
+        _ => TooStale(requirements),
+    };
 
     private Problem NotConfirmed() => node.Status.LeaderUrl() is null
-        ? Problems.NoLeader("No leader was found in the time given to confirm that this state is current. Repeat it a little later.")
-        : Problems.NoQuorum("The leader could not confirm with a majority in the time given that it still leads. Repeat it a little later.");
+        ? Problems.NoLeader("No leader was found in time to confirm that this state is current. Retry later.")
+        : Problems.NoQuorum("No majority confirmed in time that the leader still leads. Retry later.");
 
     private Problem TooStale(ReadRequirements requirements)
     {
@@ -220,9 +221,9 @@ public sealed class ReadCoordinator(Node node, DocumentReader reader, SessionCoo
             ? $"within {Math.Ceiling(staleness.TotalMilliseconds):F0} ms"
             : "without a bound";
         return Problems.TooStale(
-            $"It has applied {status.Applied} and is fresh {bound}"
-            + (requirements.MinPosition is { } position ? $"; {position} was asked for" : "")
-            + ". Ask again a little later, with a wider bound or more time, or ask another node.");
+            $"This node has applied {status.Applied} and is fresh {bound}"
+            + (requirements.MinPosition is { } position ? $"; {position} is required" : "")
+            + ". Retry later, allow more staleness or time, or ask another node.");
     }
 
     /// <param name="Refusal">Null if the read may be served.</param>

@@ -60,21 +60,21 @@ public sealed record WriteAnswer(Position At, int Status) : IResult
                 return Problems.Overloaded();
 
             case WriteResult.TooSlow:
-                return Problems.Busy("The time given was over while the write waited for others, so nothing was written. Send less at once, or allow more time (timeout).");
+                return Problems.Busy("The timeout expired while the write waited for other writes, so nothing was written. Send fewer at a time, or raise timeout.");
 
             case WriteResult.TooMuchWork:
                 return new Problem(
                     "too-large",
                     StatusCodes.Status413PayloadTooLarge,
                     "The patch takes too much work.",
-                    "Its operations read, copy and search more of the document than Documents:MaxPatchWork allows, so nothing was written. Send fewer at once, or PUT the document.");
+                    "Its operations read, copy and search more of the document than Documents:MaxPatchWork allows, so nothing was written. Send fewer, or PUT the document.");
 
             case WriteResult.TooLarge(var bytes, var most):
                 return new Problem(
                     "too-large",
                     StatusCodes.Status413PayloadTooLarge,
                     "The change is too large.",
-                    $"It takes {bytes} bytes in the log, and the other nodes can be sent {most} (Replication:MessageBytes less Replication:BatchBytes), so nothing was written. Change less at once.");
+                    $"Its log entry has {bytes} bytes, but the limit is {most} (Replication:MessageBytes minus Replication:BatchBytes). Nothing was written. Split the change.");
 
             case WriteResult.Unclear(var filter, var why):
                 return Problems.InvalidRequest(filter, why);
@@ -90,17 +90,13 @@ public sealed record WriteAnswer(Position At, int Status) : IResult
 
             case WriteResult.Lost(var position):
                 return Problems.NoLeader(
-                    "The leader that had the write was replaced before a majority had it: it certainly did not happen. Repeat it.")
-                    with
-                {
-                    Position = position,
-                };
+                    "The leader was replaced before a majority had the write, so the write certainly did not happen. Repeat it.") with { Position = position };
 
             case WriteResult.NotLeader:
-                return Problems.NoLeader("No leader was found in the time given, so nothing was written. Repeat it a little later.");
+                return Problems.NoLeader("No leader was found in time, so nothing was written. Retry later.");
 
             case WriteResult.Unknown(var position):
-                return Problems.OutcomeUnknown(position, "The time given was over before a majority had it.");
+                return Problems.OutcomeUnknown(position, "The timeout expired before a majority had the write.");
 
             default:
                 throw new InvalidOperationException($"no answer for {result.GetType().Name}");
@@ -108,17 +104,17 @@ public sealed record WriteAnswer(Position At, int Status) : IResult
     }
 
     public static Problem NeedsLevel(int level) =>
-        Problems.Refused($"Nodes of an earlier release could not read it. Once all have this one, end the upgrade: POST /cluster/level raises the cluster to level {level}.");
+        Problems.Refused($"Nodes of an earlier release do not support this. When all are upgraded, end the upgrade: POST /cluster/level raises the cluster to level {level}.");
 
-    /// <summary>The answer is the same for the first request, a repeated one, and <c>/v1/_positions</c>.</summary>
+    /// <summary>Converts an outcome to its response, which is the same for the first request, a retry, and <c>/v1/_positions</c>.</summary>
     public static WriteAnswer Of(Position at, Outcome outcome) => outcome switch
     {
         Outcome.Done done => new(at, done.Results is [var only] ? StatusOf(only) : StatusCodes.Status200OK) { Done = done },
         Outcome.PreconditionFailed(var change, var current) => Refusal(at, Problems.PreconditionFailed(current), change),
-        Outcome.NotFound(var change) => Refusal(at, Problems.NotFound("There is no document of that id in the collection, so nothing was changed. PUT creates one."), change),
+        Outcome.NotFound(var change) => Refusal(at, Problems.NotFound("The collection has no document with that id, so nothing was changed. PUT creates one."), change),
         Outcome.PatchFailed(var change, var current, var fault) => Refusal(at, Problems.PatchFailed(current, fault), change),
         Outcome.Stale => Refusal(at, Problems.Contended(at)),
-        Outcome.TooManyIndexes => Refusal(at, Problems.Refused($"The collection has {IndexTable.MaxIndexes} indexes, as many as it may: delete one first.")),
+        Outcome.TooManyIndexes => Refusal(at, Problems.Refused($"The collection has {IndexTable.MaxIndexes} indexes, which is the limit. Delete one first.")),
         Outcome.KeyForgotten => Refusal(at, Problems.KeyForgotten()),
         Outcome.KeyMismatch => Refusal(at, Problems.IdempotencyMismatch()),
         Outcome.Replayed(var first, var original) => Of(first, original) with { Replayed = true },

@@ -43,7 +43,7 @@ public readonly record struct WriteConditions(
             ?? EntityTags.ReadCondition(request, out condition)
             ?? IdempotencyKeyHeader.Read(request, path, body, out key)
             ?? (conditions.Acks == Acks.Leader && (condition is not null || key is not null)
-                ? Problems.InvalidRequest("acks", "acks=leader answers before the outcome is known, so it goes with neither a condition nor an Idempotency-Key.")
+                ? Problems.InvalidRequest("acks", "acks=leader responds before the outcome is known, so it cannot be used with a condition or an Idempotency-Key.")
                 : null);
         conditions = conditions with { Condition = condition, Key = key, Return = PreferHeader.Read(request), Expiry = expiry };
         return fault;

@@ -73,7 +73,7 @@ public sealed class WriteCoordinator(Node node, WriteBudget budget, RepeatedWrit
     {
         if (result.IsRefused && (write.MayHaveWritten || attempts.MayHaveWritten))
         {
-            return Problems.OutcomeUnknown(null, "The leader that had the write broke off before it answered. No other could say in the time given what became of it.");
+            return Problems.OutcomeUnknown(null, "The leader that had the write did not respond, and no other leader could report its outcome in time.");
         }
 
         if (result is WriteResult.NotLeader && node.Status is { LeaderElsewhere: null, Yields: { } why })
