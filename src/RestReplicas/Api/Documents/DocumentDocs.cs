@@ -13,13 +13,13 @@ public static class DocumentDocs
     private const string WrittenExample = """{"id":"0199f3c2-6f1b-7d40-9a53-3b7d5a1c2e4f","version":"7.48213"}""";
     private const string Document = """{"title":"Edda","pages":300}""";
 
-    private static readonly BodyDocs DocumentToSend = new(RequestBodyReader.MediaType, "The document: a JSON object, stored byte by byte.", Document);
+    private static readonly BodyDocs DocumentToSend = new(RequestBodyReader.MediaType, "The document: a JSON object, stored byte for byte.", Document);
 
-    private static readonly HeaderDocs ReadETag = new("ETag", "The document's version in quotes; compressed, with -gzip or -br after it.", "\"7.48213\"");
+    private static readonly HeaderDocs ReadETag = new("ETag", "The document's version in quotes, with the suffix -gzip or -br if it is compressed.", "\"7.48213\"");
     private static readonly HeaderDocs LastModified = new("Last-Modified", "The time when the version was written, by the cluster's clock.", "Sat, 21 Nov 2026 20:00:00 GMT");
 
     public static readonly RouteDocs Collections = new(
-        "listCollections", "The collections", "Those that hold a document or have an index, with how many documents.")
+        "listCollections", "The collections", "Lists the collections that have a document or an index, each with its number of documents.")
     {
         Parameters = [.. ReadParameters, At],
         Answers = [new(200, "The collections.", """{"collections":[{"name":"books","count":2}]}""", typeof(CollectionsBody))],
@@ -29,15 +29,15 @@ public static class DocumentDocs
 
     public static readonly RouteDocs Position = new(
         "getPosition",
-        "What became of a write",
-        "committed (with what its client was told, or would have been), pending, lost, or unknown. For writes whose answer was lost, or came early (acks=leader).")
+        "The outcome of a write",
+        "Says whether a write is committed (with its response), pending, lost or unknown. Use it if the response was lost, or sent early (acks=leader).")
     {
-        Parameters = [new("position", "path", "As answers give it: term.index.", "7.48213") { Pattern = @"^[1-9][0-9]*\.[1-9][0-9]*$", Length = (3, 39) }, .. ReadParameters],
+        Parameters = [new("position", "path", "The write's position: term.index.", "7.48213") { Pattern = @"^[1-9][0-9]*\.[1-9][0-9]*$", Length = (3, 39) }, .. ReadParameters],
         Answers =
         [
             new(
                 200,
-                "What is known of it.",
+                "The state of the write.",
                 """{"position":"7.48213","state":"committed","outcome":{"status":201,"id":"edda","version":"7.48213","type":null,"current":null},"outcomeKept":true}""",
                 typeof(PositionBody)),
         ],
@@ -46,7 +46,7 @@ public static class DocumentDocs
     };
 
     public static readonly RouteDocs Post = new(
-        "createDocument", "Store a document under a new id", "The id is a UUIDv7: it begins with the time in milliseconds, so ids sort by when they were made.")
+        "createDocument", "Store a document under a new id", "The id is a UUIDv7: it begins with the time in milliseconds, so ids sort by creation time.")
     {
         Parameters = [Collection, .. WriteParameters, Expires, BodyCoding],
         Bodies = [DocumentToSend],
@@ -55,18 +55,18 @@ public static class DocumentDocs
     };
 
     public static readonly RouteDocs Get = new(
-        "getDocument", "Read a document", "The bytes that were stored, unchanged. Answered here from committed data, with its staleness, unless more is asked for.")
+        "getDocument", "Read a document", "Returns the stored bytes unchanged. By default, this node answers from its own committed data, and reports its staleness.")
     {
         Parameters =
         [
             Collection, Id, .. ReadParameters, IfMatch,
-            new("If-None-Match", "header", "The ETag that you have: 304 if it still is the document's.", "\"7.48213\""),
+            new("If-None-Match", "header", "The ETag of your copy. The response is 304 if the document has not changed.", "\"7.48213\""),
             AcceptEncoding, At,
         ],
         Answers =
         [
             new(200, "The document.", Document, null, [ReadETag, LastModified, .. ExpiresHeaders, ContentEncodingHeader]),
-            new(304, "You have it already.", null, null, [ReadETag, LastModified, .. ExpiresHeaders]),
+            new(304, "The document has not changed.", null, null, [ReadETag, LastModified, .. ExpiresHeaders]),
         ],
         Headers = [Vary with { On = [200, 304, 400, 406, 412] }, AtHeader with { On = [200, 304, 404, 406, 412] }],
         Problems =
@@ -77,7 +77,7 @@ public static class DocumentDocs
     };
 
     public static readonly RouteDocs Put = new(
-        "putDocument", "Store a document under an id of yours", "Creates it or replaces it whole.")
+        "putDocument", "Store a document under a given id", "Creates the document, or replaces it completely.")
     {
         Parameters = [Collection, Id, .. WriteParameters, Expires, IfMatch, new("If-None-Match", "header", "`*`: only if there is no document yet.", "*"), BodyCoding],
         Bodies = [DocumentToSend],
@@ -93,22 +93,22 @@ public static class DocumentDocs
     public static readonly RouteDocs Patch = new(
         "patchDocument",
         "Change parts of a document",
-        "By a merge patch (RFC 7396): members are set, or with null removed. Or by a JSON Patch (RFC 6902): operations, all or none. "
-        + "What is not touched stays as it was written, numbers digit by digit.")
+        "A merge patch (RFC 7396) sets members, and removes those that it sets to null. A JSON Patch (RFC 6902) applies its operations atomically. "
+        + "All other values stay exactly as they were written, including the digits of numbers.")
     {
-        Parameters = [Collection, Id, WriteParameters[0] with { Description = "Answered when a majority has it on disk (the default), or every voter.", Values = ["majority", "all"] }, .. WriteParameters[1..], Expires, IfMatch, BodyCoding],
+        Parameters = [Collection, Id, CommittedAcks, .. WriteParameters[1..], Expires, IfMatch, BodyCoding],
         Bodies =
         [
-            new(MergePatch.MediaType, "What is to change: some members, or operations.", """{"pages":301,"draft":null}"""),
+            new(MergePatch.MediaType, "The patch: the members to change, or a list of operations.", """{"pages":301,"draft":null}"""),
             new(
                 JsonPatch.MediaType,
-                "Operations, all or none.",
+                "The operations, which are applied atomically.",
                 """[{"op":"test","path":"/pages","value":300},{"op":"replace","path":"/pages","value":301}]""",
                 typeof(IReadOnlyList<object>),
                 limits => limits.Documents.MaxPatchOperations),
         ],
         Answers = [Written(200, "Changed.", WrittenExample, ETag, Preference)],
-        Headers = [new("Accept-Patch", "What would be taken, where a body could not be read.", $"{MergePatch.MediaType}, {JsonPatch.MediaType}, application/json", 400, 413, 415)],
+        Headers = [new("Accept-Patch", "The supported media types, if the body could not be read.", $"{MergePatch.MediaType}, {JsonPatch.MediaType}, application/json", 400, 413, 415)],
         Problems =
         [
             .. WriteProblems, Missing, Problems.InvalidPatch(new("'op' is one of: add, remove, replace, move, copy, test.", 8, "/0/op")),
@@ -120,7 +120,7 @@ public static class DocumentDocs
         ],
     };
 
-    public static readonly RouteDocs Delete = new("deleteDocument", "Delete a document", "404 if there is none.")
+    public static readonly RouteDocs Delete = new("deleteDocument", "Delete a document", "Returns 404 if the document does not exist.")
     {
         Parameters = [Collection, Id, .. WriteParameters[..^1], IfMatch],
         Answers = [Accepted(WrittenExample), new(204, "Deleted.")],

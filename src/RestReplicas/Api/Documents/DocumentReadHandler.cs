@@ -43,7 +43,7 @@ public sealed class DocumentReadHandler(
 
             var (seen, moment, then) = reader.Get(collection, id, at, context.RequestAborted);
             context.Response.Headers[ReplicaHeaders.At] = moment.Before.ToString();
-            return (seen, then is null ? Problems.NotFound("There was no document of that id in the collection then.") : Answer(then, context));
+            return (seen, then is null ? Problems.NotFound("The collection had no document with that id at that time.") : Answer(then, context));
         }
     }
 
@@ -71,7 +71,7 @@ public sealed class DocumentReadHandler(
     {
         if (document is null)
         {
-            return Problems.NotFound("There is no document of that id in the collection. PUT creates one."); // also with If-Match (RFC 9110 §13.2.1)
+            return Problems.NotFound("The collection has no document with that id. PUT creates one."); // also with If-Match (RFC 9110 §13.2.1)
         }
 
         if (ContentEncodings.Choose(context, document.Body.Length >= options.CompressFrom) is not { } encoding)

@@ -9,7 +9,7 @@ using RestReplicas.Replication.Pending;
 
 namespace RestReplicas.Api.Documents;
 
-/// <summary>Step 1 of "The life of a write" (PROTOCOL.md): a request becomes a command, a patch only when it is proposed.</summary>
+/// <summary>Step 1 of "The life of a write" (PROTOCOL.md): converts a request to a command. A patch is converted when it is proposed.</summary>
 public sealed class DocumentWriteHandler(
     WriteCoordinator coordinator, RequestBodyReader bodies, PatchBodyReader patches, PatchProposer proposer, WorkThreads threads, DocumentOptions limits, WriteOptions options)
 {
@@ -35,10 +35,13 @@ public sealed class DocumentWriteHandler(
         }
 
         var (problem, conditions) = await WriteConditions.Read(context.Request, $"/v1/{collection}/{id}", body, options, threads);
+        problem ??= conditions switch
+        {
+            { Condition: Condition.Absent } => Problems.InvalidRequest(HeaderNames.IfNoneMatch, "A PATCH changes an existing document. PUT creates one."),
+            { Acks: Acks.Leader } => Problems.InvalidRequest("acks", "acks=leader responds before the outcome is known, so it cannot be used with a patch."),
+            _ => null,
+        };
         return problem is not null ? problem
-            : conditions.Condition is Condition.Absent ? Problems.InvalidRequest(HeaderNames.IfNoneMatch, "A PATCH changes a document that is there. PUT creates one.")
-            : conditions.Acks == Acks.Leader
-                ? Problems.InvalidRequest("acks", "acks=leader answers before the outcome is known, and a patch has none before it is applied.")
             : await coordinator.Execute(context, new PatchWriteRequest(new(collection, id, conditions.Condition, default, conditions.Expiry), patch!, proposer, conditions));
     }
 

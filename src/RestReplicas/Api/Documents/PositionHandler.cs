@@ -7,7 +7,7 @@ using RestReplicas.Storage.State;
 
 namespace RestReplicas.Api.Documents;
 
-/// <summary>GET <c>/v1/_positions/{position}</c>: a write whose response was lost, or sent before the write was committed.</summary>
+/// <summary>Handles GET <c>/v1/_positions/{position}</c>: reports a write's outcome to clients that got no response, or got one before the commit.</summary>
 public sealed class PositionHandler(
     Node node, ReadCoordinator coordinator, DocumentReader reader, ReadOptions options)
 {
@@ -17,7 +17,7 @@ public sealed class PositionHandler(
         var requirements = ReadRequirements.Read(context.Request, query, options);
         if (!Position.TryParse(position, out var at) || at == Position.Zero)
         {
-            query.Refuse("position", "A position is term.index as answers give it: 7.48213.");
+            query.Refuse("position", "A position has the form term.index, such as 7.48213.");
         }
 
         if (query.Finish() is { } problem)
