@@ -86,7 +86,7 @@ public sealed record Problem(string Type, int Status, string Title, string Detai
 /// <param name="Version">The document's version; null if there is no document.</param>
 public sealed record CurrentVersion(Position? Version);
 
-/// <summary>A problem (RFC 9457), as a client reads it.</summary>
+/// <summary>The body of an error response (RFC 9457).</summary>
 /// <param name="Outcome"><c>none</c>: the request certainly had no effect; <c>committed</c>: it had one; <c>unknown</c>: it may have had one.</param>
 /// <param name="Position">The write's position, if it has one.</param>
 /// <param name="Oldest">With <c>history-gone</c>: the position after which all changes are still available.</param>

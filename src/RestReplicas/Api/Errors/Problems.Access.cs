@@ -10,7 +10,7 @@ public static partial class Problems
             "key-required",
             401,
             "This cluster answers only those who have a key.",
-            (wasSent ? "The key that was sent is not valid: it is misspelt, was taken away, or is another cluster's." : $"No key was sent. {HowToSendKeys}") + " Nothing happened.")
+            (wasSent ? "The key that was sent is not valid: it is misspelt, was revoked, or belongs to another cluster." : $"No key was sent. {HowToSendKeys}") + " Nothing happened.")
         {
             Header = ("WWW-Authenticate", wasSent ? "Bearer error=\"invalid_token\"" : "Bearer"),
         };
@@ -18,19 +18,19 @@ public static partial class Problems
     /// <summary>For a key that was valid when the request came, but was revoked or changed while the request waited.</summary>
     public static Problem KeyEnded() => KeyRequired(wasSent: true) with
     {
-        Detail = "The key was taken away or changed while the request waited. Nothing happened.",
+        Detail = "The key was revoked or changed while the request waited. Nothing happened.",
     };
 
     /// <param name="scopes">The scopes, one of which the key needs.</param>
     public static Problem MissingScope(string key, string scopes) =>
-        KeyRefused($"The key '{key}' lacks the scope {scopes}, which this needs.") with
+        KeyRefused($"The key '{key}' lacks the scope {scopes}, which this request needs.") with
         {
             Header = ("WWW-Authenticate", $"Bearer error=\"insufficient_scope\", scope=\"{scopes.Replace(" or ", " ", StringComparison.Ordinal)}\""),
         };
 
     public static Problem MissingCollection(string key, string collection) =>
-        KeyRefused($"The key '{key}' is not for the collection '{collection}'.") with { Parameter = "collection" };
+        KeyRefused($"The key '{key}' has no access to the collection '{collection}'.") with { Parameter = "collection" };
 
     private static Problem KeyRefused(string why) =>
-        new("key-refused", 403, "That key may not do this.", $"{why} Nothing happened. Use another key, or extend this one where the cluster's keys are configured.");
+        new("key-refused", 403, "That key may not do this.", $"{why} Nothing happened. Use another key, or give this key more rights in the cluster's configuration.");
 }

@@ -28,7 +28,7 @@ public static partial class Problems
     public const string AlreadyThere = "There is already a document with this id.";
 
     /// <summary>The steps to follow the changes again. In another order, clients would miss documents written between them.</summary>
-    private const string StartAgain = "Ask for the present position first ('next' of GET /v1/_changes). Then read all documents, with that as minPosition, and go on with it as since.";
+    private const string StartAgain = "First get the current position ('next' of GET /v1/_changes). Then read all documents with it as minPosition, and continue with it as since.";
 
     /// <param name="parameter">The query parameter, path segment or header that caused the error.</param>
     public static Problem InvalidRequest(string parameter, string detail) =>
@@ -40,22 +40,18 @@ public static partial class Problems
     /// <summary>Returns the problem for a request that Kestrel refused. Nothing was done.</summary>
     public static Problem Of(BadHttpRequestException e) => e.StatusCode switch
     {
-        StatusCodes.Status413PayloadTooLarge => InvalidRequest(e.StatusCode, "The body is larger than any that is accepted here.")
-            with
-        {
-            Type = "too-large",
-        },
-        StatusCodes.Status408RequestTimeout => InvalidRequest(e.StatusCode, "The body came too slowly (Writes:MinBodyRate), or stopped coming."),
+        StatusCodes.Status413PayloadTooLarge => InvalidRequest(e.StatusCode, "The body is larger than this node accepts.") with { Type = "too-large" },
+        StatusCodes.Status408RequestTimeout => InvalidRequest(e.StatusCode, "The body arrived too slowly (Writes:MinBodyRate), or stalled."),
         StatusCodes.Status414UriTooLong => InvalidRequest(e.StatusCode, "The URL is too long: method, URL and version have at most 8,192 bytes together."),
         StatusCodes.Status431RequestHeaderFieldsTooLarge => InvalidRequest(e.StatusCode, "There are more than 64 headers, or more than 32,768 bytes of them."),
         StatusCodes.Status505HttpVersionNotsupported => InvalidRequest(e.StatusCode, "This port takes HTTP/1.1 and HTTP/1.0."),
         var status => InvalidRequest(status, e.Message.Split(':')[0] switch
         {
             // Kestrel does not say what is wrong there, so these texts name the usual causes.
-            "Invalid request target" or "Invalid request line" => "The first line of the request cannot be read. Letters such as ö, and blanks, are percent-encoded in a URL (%C3%B6, %20). "
+            "Invalid request target" or "Invalid request line" => "The first line of the request cannot be read. Spaces and letters such as ö must be percent-encoded (%C3%B6, %20). "
                 + "curl does that with -G: curl -G URL --data-urlencode 'city=Malmö'.",
-            "Invalid request header" => "A header cannot be read. It has no colon, or a character that HTTP does not allow there, such as a line end that was read from a file with a key.",
-            _ => $"The request breaks HTTP: {e.Message}",
+            "Invalid request header" => "A header cannot be read. It lacks a colon, or contains an invalid character, such as a line end read from a key file.",
+            _ => $"The request is not valid HTTP: {e.Message}",
         }),
     };
 
@@ -76,7 +72,7 @@ public static partial class Problems
             "foreign-host",
             403,
             "This node does not answer under that name.",
-            $"Access:Hosts does not name '{host}'. Nothing happened. Ask at {publicUrl}, or add that name to the setting.")
+            $"Access:Hosts does not name '{host}'. Nothing happened. Use {publicUrl}, or add that name to the setting.")
         {
             Parameter = "Host",
         };
@@ -88,7 +84,7 @@ public static partial class Problems
             "foreign-page",
             403,
             "Pages from elsewhere may not do this here.",
-            (origin is null or "null" ? "It was asked by a page of another site, which does not say where it is from." : $"It was asked by a page of {origin}, which Access:Origins does not name.")
+            (origin is null or "null" ? "The request came from a page of another site, with an unknown origin." : $"The request came from a page of {origin}, which Access:Origins does not name.")
             + $" Nothing happened. Use the page at {publicUrl}, or add the page's origin to Access:Origins of every node.")
         {
             Parameter = "Origin",
@@ -102,19 +98,19 @@ public static partial class Problems
             WriteLostType,
             409,
             "The write at that position is not in this history.",
-            "Nothing was ever committed there, or nothing that is left: one node alone acknowledged it and its successor never had it, or the cluster was "
-            + "restored from an older state, or the position is another cluster's. Look whether the write is missing, repeat it then, and use a position of a new answer.")
+            "The log has no committed write at that position. Either only one node acknowledged the write and the next leader never had it, or the cluster was restored "
+            + "from an older state, or the position belongs to another cluster. If the write is missing, repeat it. Then use the position from a new response.")
         {
             Position = position,
         };
 
-    /// <summary>Like <see cref="WriteLost"/>, but for a position of the change feed. That was committed, so a failover cannot be the cause.</summary>
+    /// <summary>Like <see cref="WriteLost"/>, but for a position of the change feed. Such a position was committed, so a failover cannot be the cause.</summary>
     public static Problem NotInHistory(Position position) =>
         new(
             WriteLostType,
             409,
             "That position is not in this history.",
-            $"The cluster was restored from an older state, or the position is another cluster's. {StartAgain}")
+            $"The cluster was restored from an older state, or the position belongs to another cluster. {StartAgain}")
         {
             Position = position,
         };
@@ -125,7 +121,7 @@ public static partial class Problems
             HistoryGoneType,
             410,
             "The changes after that position are no longer held.",
-            $"The oldest position that can be asked for is {oldest}; Storage:LogWindowBytes says how much is kept. {StartAgain}")
+            $"The oldest available position is {oldest}; Storage:LogWindowBytes sets how much of the log is kept. {StartAgain}")
         {
             Oldest = oldest,
         };
@@ -156,7 +152,7 @@ public static partial class Problems
             "The document is not as the condition requires.",
             current is null
                 ? "There is no document, so no version to compare. PUT creates one, with If-None-Match: * or no condition."
-                : $"It has changed, and is at version {current}. Read it again, make your change to that, and send If-Match: \"{current}\".")
+                : $"The document has changed, and is at version {current}. Read it again, apply your change to that version, and send If-Match: \"{current}\".")
         {
             Current = new(current),
         };
@@ -172,17 +168,17 @@ public static partial class Problems
             : ("patch-unprocessable", 422, "The patched document would not be valid.");
         var why = error.Kind switch
         {
-            PatchErrorKind.TestFailed => "The value there is another one.",
+            PatchErrorKind.TestFailed => "The value at the path differs from the tested one.",
             PatchErrorKind.NoSuchMember => "There is no such member.",
-            PatchErrorKind.NotAnIndex => "It leads into an array, whose elements are numbered 0, 1, 2, without zeros before.",
+            PatchErrorKind.NotAnIndex => "The path leads into an array, so it needs an index: 0, 1, 2, without leading zeros.",
             PatchErrorKind.OutOfBounds => "The array has no such element.",
-            PatchErrorKind.NotAContainer => "It leads into a value that is neither an object nor an array.",
+            PatchErrorKind.NotAContainer => "The path leads into a value that is neither an object nor an array.",
             PatchErrorKind.WholeDocument => "A patch cannot remove the document. DELETE does.",
             PatchErrorKind.NotAnObject => "A document is a JSON object.",
-            PatchErrorKind.TooLarge => "It would have more bytes than Documents:MaxBytes allows, or the batch more than Documents:MaxBatchBytes.",
-            _ => "It would have more levels than Documents:MaxDepth allows.",
+            PatchErrorKind.TooLarge => "The document would exceed Documents:MaxBytes, or the batch Documents:MaxBatchBytes.",
+            _ => "The document would have more levels than Documents:MaxDepth allows.",
         };
-        return new(type, status, title, $"{why} Nothing was changed. The patch was applied to version {current}: read that, and send a patch that fits.")
+        return new(type, status, title, $"{why} Nothing was changed. The patch was applied to version {current}: read that version, and send a patch that fits.")
         {
             Operation = error.Operation,
             Target = error.Target,
@@ -192,7 +188,7 @@ public static partial class Problems
 
     /// <summary>The patch was retried until the time was over, because the document changed each time before the write.</summary>
     public static Problem Contended(Position position) =>
-        Busy("The document was changed by others each time before the patch could be written, so nothing was.") with { Position = position };
+        Busy("Other writes changed the document before each attempt to apply the patch, so nothing was written.") with { Position = position };
 
     public static Problem TooLarge(long limit) =>
         new("too-large", 413, "The body is too large.", $"A document has at most {limit} bytes here (Documents:MaxBytes).");
@@ -201,40 +197,35 @@ public static partial class Problems
         new("unsupported-media-type", 415, "This media type is not accepted here.", detail);
 
     public static Problem UnsupportedCoding(string taken) =>
-        UnsupportedMediaType($"This Content-Encoding is not accepted here, but: {taken}. Send the body in one of those, or uncompressed.")
-            with
-        {
-            Header = ("Accept-Encoding", taken),
-        };
+        UnsupportedMediaType($"This Content-Encoding is not supported. Send the body uncompressed, or in one of: {taken}.") with { Header = ("Accept-Encoding", taken) };
 
     public static Problem IdempotencyMismatch() =>
         new(
             "idempotency-mismatch",
             422,
             "That Idempotency-Key was used for another request.",
-            "A key names one request: method, path, conditions and body. Nothing was changed; use a fresh key.");
+            "A key identifies one request: method, path, conditions and body. Nothing was changed; use a fresh key.");
 
     /// <param name="filling">The index that will serve the sort once it is built; null if there is none.</param>
-    public static Problem NeedsIndex(ListQuery query, string? filling) =>
-        new(
-            "needs-index",
-            422,
-            "Too many documents would have to be read to sort them.",
-            $"A page may read {query.Limits.Rows} of them (Documents:MaxScan), or as many as have Documents:MaxScanBytes. " + (filling is not null
-                ? $"The index '{filling}' will serve this sort when it is filled here: GET /v1/{query.Collection}/_indexes/{filling} says how far it is."
-                : query.Order.Paths is [var only]
-                ? $"PUT /v1/{query.Collection}/_indexes/{only.Path.SuggestIndexName()} with Content-Type: application/json and the body "
-                    + $"{JsonSerializer.Serialize(new { path = only.Path.Text }, ReadableJson)} makes an index that serves this sort."
-                : "An index serves a sort by one path: sort by one, or add a filter that an index serves and that leaves few."))
+    public static Problem NeedsIndex(ListQuery query, string? filling)
+    {
+        var advice = query.Order.Paths switch
         {
-            Parameter = "sort",
+            _ when filling is not null =>
+                $"The index '{filling}' will serve this sort once it is filled on this node: GET /v1/{query.Collection}/_indexes/{filling} shows its progress.",
+            [var only] => $"PUT /v1/{query.Collection}/_indexes/{only.Path.SuggestIndexName()} with Content-Type: application/json and the body "
+                + $"{JsonSerializer.Serialize(new { path = only.Path.Text }, ReadableJson)} makes an index that serves this sort.",
+            _ => "An index serves a sort by one path. Sort by one path, or add a filter that uses an index and matches few documents.",
         };
+        var detail = $"A page may read at most {query.Limits.Rows} documents (Documents:MaxScan), and no more bytes than Documents:MaxScanBytes. {advice}";
+        return new("needs-index", 422, "Too many documents would have to be read to sort them.", detail) { Parameter = "sort" };
+    }
 
     public static Problem Overloaded() =>
-        new("overloaded", 429, "Too many writes are waiting.", "Nothing was queued. Repeat it a little later.") { RetryAfter = 1 };
+        new("overloaded", 429, "Too many writes are waiting.", "Nothing was queued. Retry later.") { RetryAfter = 1 };
 
     public static Problem Busy(string why) =>
-        new("overloaded", 429, "Too much is asked at once.", $"{why} Repeat it a little later.") { RetryAfter = 5 };
+        new("overloaded", 429, "Too much is asked at once.", $"{why} Retry later.") { RetryAfter = 5 };
 
     public static Problem NoLeader(string detail) =>
         new("no-leader", 503, "No node is known to lead.", detail) { RetryAfter = 1 };
@@ -244,7 +235,7 @@ public static partial class Problems
             "damaged-state",
             503,
             "This node's state is damaged.",
-            "It is not read until it has been replaced by another node's. Ask another node, or repeat it a little later.")
+            "This node serves no reads until its state is replaced by a copy from another node. Ask another node, or retry later.")
         {
             RetryAfter = 1,
         };
@@ -253,11 +244,7 @@ public static partial class Problems
         new("no-quorum", 503, "No majority of the voters answered in time.", detail) { RetryAfter = 1 };
 
     public static Problem NoCoding() =>
-        NotAcceptable("The response can be uncompressed, or in br or gzip; Accept-Encoding refuses all of these. Allow one.")
-            with
-        {
-            Parameter = "Accept-Encoding",
-        };
+        NotAcceptable("The response can be uncompressed, or in br or gzip; Accept-Encoding refuses all of these. Allow one.") with { Parameter = "Accept-Encoding" };
 
     /// <param name="position">The position of the write; null if unknown.</param>
     public static Problem OutcomeUnknown(Position? position, string reason) =>
@@ -266,8 +253,8 @@ public static partial class Problems
             504,
             "It is not known whether the write happens.",
             position is null
-                ? $"{reason} Read the document, or, if it had an Idempotency-Key, repeat it with the same one."
-                : $"{reason} Look it up at /v1/_positions/{position}, or, if it had an Idempotency-Key, repeat it with the same one.")
+                ? $"{reason} Read the document, or, if the request had an Idempotency-Key, repeat it with the same key."
+                : $"{reason} Look the write up at /v1/_positions/{position}, or, if it had an Idempotency-Key, repeat it with the same key.")
         {
             Outcome = Outcomes.Unknown,
             Position = position,
@@ -277,14 +264,14 @@ public static partial class Problems
     public static Problem AskAgain() => OutcomeUnknown(null, "") with
     {
         Status = 502,
-        Detail = "This attempt did nothing, but an earlier one that a balancer has sent may have. Read the document, or repeat the request with the same Idempotency-Key.",
+        Detail = "This attempt did nothing, but a load balancer's earlier attempt may have written. Read the document, or repeat the request with the same Idempotency-Key.",
     };
 
     /// <summary>For a relay's key that is older than all stored ones, so that it is unknown whether the request was executed before.</summary>
     public static Problem KeyForgotten() => OutcomeUnknown(null, "") with
     {
-        Detail = "A balancer or another node has held the request for so long that the cluster no longer knows whether it was done before, so it was not done now. "
-            + "Or the balancer's clock is wrong. Read the document before you repeat it.",
+        Detail = "The cluster no longer knows whether this request was done before, so it was not done now. A load balancer or another node held it for too long, "
+            + "or the load balancer's clock is wrong. Read the document before you repeat the request.",
     };
 
     public static Problem AcksIncomplete(Position position, int acks, int voters) =>
@@ -292,7 +279,7 @@ public static partial class Problems
             "acks-incomplete",
             504,
             "It is committed, but not on every voter's disk yet.",
-            $"{acks} of {voters} voters are known to have it. A majority holds it, so it stays; do not repeat it. What it did is at /v1/_positions/{position}.")
+            $"{acks} of {voters} voters are known to have the write. That is a majority, so it is durable; do not repeat it. Its outcome is at /v1/_positions/{position}.")
         {
             Outcome = Outcomes.Committed,
             Position = position,
@@ -306,7 +293,7 @@ public static partial class Problems
             "storage-full",
             507,
             "The disks are full.",
-            "Too few of the voters have room for more, so nothing was written. Reads and deletes still work, and writes again once there is room.");
+            "Too few voters have free disk space, so nothing was written. Reads and deletes still work. Other writes work again once there is space.");
 
     /// <summary>An unhandled exception. It is logged, and not sent to the client.</summary>
     public static Problem InternalError(bool mayHaveWritten) =>
@@ -314,7 +301,7 @@ public static partial class Problems
             "internal-error",
             500,
             "Something is wrong with this node.",
-            mayHaveWritten ? "Its log says what. The write may have happened." : "Its log says what. Ask another node.")
+            mayHaveWritten ? "The node's log has the details. The write may have happened." : "The node's log has the details. Ask another node.")
         {
             Outcome = mayHaveWritten ? Outcomes.Unknown : Outcomes.None,
         };
