@@ -7,31 +7,31 @@ namespace RestReplicas.Api.Health;
 /// <summary>OpenAPI documentation of the routes of <see cref="HealthEndpoints"/>.</summary>
 public static class HealthDocs
 {
-    private static readonly ResponseDocs[] Ok = [new(200, "It is.", """{"status":"ok"}""", typeof(HealthBody))];
+    private static readonly ResponseDocs[] Ok = [new(200, "The check passed.", """{"status":"ok"}""", typeof(HealthBody))];
 
-    private static readonly Problem[] Unfit = [new("not-ready", 503, "Not this node, now.", "It does not lead, or does not serve yet.") { RetryAfter = 1 }];
+    private static readonly Problem[] Unfit = [new("not-ready", 503, "Not this node, now.", "This node does not lead, or does not serve yet.") { RetryAfter = 1 }];
 
-    public static readonly RouteDocs Live = new("checkLive", "The process answers", "Never fails for lack of a leader, of Redis or of disk.")
+    public static readonly RouteDocs Live = new("checkLive", "The process responds", "Passes even without a leader, Redis or free disk space.")
     {
         Answers = Ok,
     };
 
-    public static readonly RouteDocs Ready = new("checkReady", "It can serve reads", "It has caught up with a leader since it started, and is not stopping.")
+    public static readonly RouteDocs Ready = new("checkReady", "The node can serve reads", "Passes if it has caught up with a leader since its start, and is not stopping.")
     {
         Answers = Ok,
         Problems = Unfit,
     };
 
     public static readonly RouteDocs Leader = new(
-        "checkLeader", "It leads", "It leads and serves, and a majority confirmed that within QuorumTimeout: where writes go.")
+        "checkLeader", "The node is the leader", "Passes on a serving leader that a majority confirmed within QuorumTimeout. Use it to route writes.")
     {
         Answers = Ok,
         Problems = Unfit,
     };
 
-    public static readonly RouteDocs Follower = new("checkFollower", "It follows, and is fresh enough", "For reads that should not load the leader.")
+    public static readonly RouteDocs Follower = new("checkFollower", "The node is a follower, and fresh enough", "Use it to route reads away from the leader.")
     {
-        Parameters = [new("maxStaleness", "query", "Milliseconds: 503 if its state may be older.", "1000") { Range = _ => (0, (long)ReadRequirements.LargestStaleness.TotalMilliseconds) }],
+        Parameters = [new("maxStaleness", "query", "The check fails if the state may be staler, in milliseconds.", "1000") { Range = _ => (0, (long)ReadRequirements.LargestStaleness.TotalMilliseconds) }],
         Answers = Ok,
         Problems = Unfit,
     };

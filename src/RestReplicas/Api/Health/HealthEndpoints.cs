@@ -46,26 +46,26 @@ public static class HealthEndpoints
     /// that a leader had committed at some point.
     /// </summary>
     private static string? Unready(NodeStatus status) =>
-        status.Draining ? "It is stopping."
-        : status.Damage is not null ? "Its state is damaged, and waits to be replaced by another node's."
-        : status.View.Freshness is null ? "It has not caught up with a leader yet."
+        status.Draining ? "This node is stopping."
+        : status.Damage is not null ? "This node's state is damaged, and must be replaced by a copy from another node."
+        : status.View.Freshness is null ? "This node has not caught up with a leader yet."
         : null;
 
     private static string? NotLeading(Node node, ReplicationOptions options)
     {
         var status = node.Status;
-        return !status.Leads ? "It does not lead, or does not serve yet."
-            : status.Draining ? "It is stopping."
-            : !(status.View.Freshness?.Staleness(node.Now) < options.QuorumTimeout) ? "No majority has confirmed lately that it leads."
+        return !status.Leads ? "This node does not lead, or does not serve yet."
+            : status.Draining ? "This node is stopping."
+            : !(status.View.Freshness?.Staleness(node.Now) < options.QuorumTimeout) ? "No majority has recently confirmed this leader."
             : null;
     }
 
     private static string? NotFollowing(Node node, TimeSpan? bound)
     {
         var status = node.Status;
-        return status.View.Role == Protocol.Role.Leader ? "It leads."
+        return status.View.Role == Protocol.Role.Leader ? "This node leads."
             : Unready(status) is { } unready ? unready
-            : bound is not null && !(status.View.Freshness?.Staleness(node.Now) <= bound) ? "It is staler than that."
+            : bound is not null && !(status.View.Freshness?.Staleness(node.Now) <= bound) ? "This node is staler than maxStaleness allows."
             : null;
     }
 }

@@ -14,7 +14,7 @@ public static class MetricsEndpoints
     private static readonly string[] Read = [HttpMethods.Get, HttpMethods.Head];
 
     private static readonly RouteDocs Notes = new(
-        "getMetrics", "What Prometheus scrapes", "Role, lag, staleness, followers, saves, requests and the process, as this node sees them. Requests and saves count from the first time that it is asked.")
+        "getMetrics", "Metrics for Prometheus", "This node's role, lag, staleness, followers, saves, requests and process. Requests and saves are counted from the first scrape.")
     {
         Answers = [new(200, "Prometheus' text format 0.0.4.") { Text = ("text/plain", null) }],
     };
