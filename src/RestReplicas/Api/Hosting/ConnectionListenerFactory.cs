@@ -29,7 +29,7 @@ public sealed class ConnectionListenerFactory(IOptions<SocketTransportOptions> o
     public async ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default) =>
         new Listener(this, Peers.HasListener(endpoint) ? Peers : Clients, await _sockets.BindAsync(endpoint, cancellationToken));
 
-    /// <summary>Closes connections after their response, once no new ones are accepted: before that, clients would reconnect to this node.</summary>
+    /// <summary>Adds <c>Connection: close</c> once the node accepts no new connections. If it did so earlier, clients would reconnect to this node.</summary>
     public void AddCloseHeader(HttpContext context)
     {
         if (_isDraining)

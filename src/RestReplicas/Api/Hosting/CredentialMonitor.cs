@@ -13,10 +13,10 @@ internal sealed class CredentialMonitor(NodeCredentials credentials, Node node, 
     /// <summary>The time between two reads of the files. New content is used when it is found twice in a row, so within a second.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(0.5);
 
-    /// <summary>Certificates are normally renewed earlier: one of 90 days when 30 are left.</summary>
+    /// <summary>How long before its expiry a certificate causes a warning. One of 90 days is normally renewed earlier, when 30 are left.</summary>
     private static readonly TimeSpan WarnBefore = TimeSpan.FromDays(14);
 
-    /// <summary>The limit for certificates of less than 70 days, as a part of their lifetime. They are renewed when a third is left.</summary>
+    /// <summary>Certificates of less than 70 days cause the warning when this part of their lifetime is left. They are normally renewed at a third.</summary>
     private const double WarnBeforePart = 0.2;
 
     private void Poll()
@@ -24,7 +24,7 @@ internal sealed class CredentialMonitor(NodeCredentials credentials, Node node, 
         credentials.Refresh();
         node.Warnings.Set("keys", keys.Refresh());
         node.Warnings.Set("credential-files", credentials.Problems.ToList() is { Count: > 0 } problems
-            ? $"{string.Join(' ', problems)} The content before stays in use." : null);
+            ? $"{string.Join(' ', problems)} The previous content stays in use." : null);
         node.Warnings.Set("credentials", string.Join(' ', credentials.FindAdvice()) is { Length: > 0 } advice ? advice : null);
         node.Warnings.Set("forwarding", credentials.ForwardingProblem);
         foreach (var (name, expires, lifetime) in credentials.Certificates)
@@ -55,7 +55,7 @@ internal sealed class CredentialMonitor(NodeCredentials credentials, Node node, 
             _ => ("The peers' certificate authority", "Tls:Authority"),
         };
         return left <= TimeSpan.Zero ? $"{whose} expired at {CertificateErrors.At(expires)}. Replace the file of {setting}: no restart is needed."
-            : left < WarnBefore && left < lifetime * WarnBeforePart ? $"{whose} expires at {CertificateErrors.At(expires)}. Replace the file of {setting} before: no restart is needed."
+            : left < WarnBefore && left < lifetime * WarnBeforePart ? $"{whose} expires at {CertificateErrors.At(expires)}. Replace the file of {setting} by then: no restart is needed."
             : null;
     }
 }

@@ -37,7 +37,7 @@ internal sealed class ClientPipeReader(PipeReader input) : PipeReader
     /// <summary>The number of bytes in a full read: what Kestrel reads in one turn if more has arrived.</summary>
     private const int FullRead = 4096;
 
-    /// <summary>After these reads, other connections have a turn: reads are inline, and Kestrel reads even a refused body to its end.</summary>
+    /// <summary>After this many full reads, other connections get a turn, because reads run inline and Kestrel reads even a refused body to its end.</summary>
     private const int FullReadsPerTurn = 16;
 
     private SequencePosition _examined;

@@ -36,7 +36,7 @@ public static partial class ProblemMiddleware
         catch (OperationCanceledException) when (!context.Response.HasStarted && ApiKey.Of(context) is { Revoked.IsCancellationRequested: true })
         {
             await (context.Features.Get<Attempts>() is { MayHaveWritten: true }
-                ? Problems.OutcomeUnknown(null, "The key was taken away or changed while the leader had the write.")
+                ? Problems.OutcomeUnknown(null, "The key was revoked or changed while the leader had the write.")
                 : Problems.KeyEnded()).ExecuteAsync(context);
         }
         catch (Exception e) when (context.RequestAborted.IsCancellationRequested && e is OperationCanceledException or IOException)
@@ -71,7 +71,7 @@ public static partial class ProblemMiddleware
     {
         StatusCodes.Status404NotFound => Problems.NotFound($"There is no such route. /swagger lists them all.{RouteHints.OfPath(request.Path)}"),
         StatusCodes.Status405MethodNotAllowed => Problems.MethodNotAllowed(
-            $"{request.Method} is not taken here{(response.Headers.Allow is [{ } allowed] ? $", but {allowed}" : "")}. /swagger lists all routes.{RouteHints.OfMethod(request.Method, request.Path)}"),
+            $"{request.Method} is not allowed here{(response.Headers.Allow is [{ } allowed] ? $", only {allowed}" : "")}. /swagger lists all routes.{RouteHints.OfMethod(request.Method, request.Path)}"),
         var status => Problems.InvalidRequest(status, "The request cannot be answered as it is."),
     };
 

@@ -14,7 +14,7 @@ internal static class RouteHints
     {
         ["v1", [not '_', ..] collection] => $" Name the document: /v1/{collection}/{{id}}.",
         ["v1", [not '_', ..] collection, _] when HttpMethods.IsPost(method) =>
-            $" PUT stores a document under the id in the URL, and POST /v1/{collection} makes one. Documents are found with GET /v1/{collection}.",
+            $" PUT stores a document under the id in the URL, and POST /v1/{collection} generates an id. Search for documents with GET /v1/{collection}.",
         _ => "",
     };
 
