@@ -6,7 +6,7 @@ namespace RestReplicas.Api.Http;
 /// <summary>Preconditions of RFC 9110 §13.1. A document's entity tag is its version in quotes; any other tag matches nothing.</summary>
 /// <remarks>
 /// A compressed document has different bytes, and therefore another tag (§8.8.3.3): <c>"7.48213-gzip"</c>. Conditions of writes are about the
-/// document, so there all its tags mean the same version. Weak tags match too, although If-Match requires a strong comparison (§13.1.1), because proxies
+/// document, so for them all its tags mean the same version. Weak tags match too, although If-Match requires a strong comparison (§13.1.1), because proxies
 /// that compress make our tags weak. That is safe, because a version is never used twice. Last-Modified is only informative: it cannot
 /// distinguish two versions within a second, so reads ignore If-Modified-Since, as writes must (§13.1.3).
 /// </remarks>
@@ -26,7 +26,7 @@ public static class EntityTags
         if (headers.IfUnmodifiedSince.Count > 0 && headers.IfMatch.Count == 0) // with If-Match, it is only for old caches (RFC 9110 §13.1.4)
         {
             return Problems.InvalidRequest(
-                HeaderNames.IfUnmodifiedSince, "A second is too coarse to tell versions apart. Send the ETag of the version in If-Match.");
+                HeaderNames.IfUnmodifiedSince, "Times in whole seconds cannot distinguish versions. Send the ETag of the version in If-Match.");
         }
 
         if (headers.IfMatch.Count > 0 && headers.IfNoneMatch.Count > 0)
@@ -39,7 +39,7 @@ public static class EntityTags
             condition = new Condition.Absent();
             return TryRead(headers.IfNoneMatch, out var none) && none is null
                 ? null
-                : Problems.InvalidRequest(HeaderNames.IfNoneMatch, "On a write it is *: only if there is no document yet.");
+                : Problems.InvalidRequest(HeaderNames.IfNoneMatch, "On a write, If-None-Match must be *, which requires that the document does not exist.");
         }
 
         condition = headers.IfMatch.Count > 0 ? ReadMatch(headers.IfMatch) : null;
@@ -131,5 +131,5 @@ public static class EntityTags
     }
 
     private static Problem NotTags(string header) =>
-        Problems.InvalidRequest(header, "It is * or a list of entity tags, in double quotes: \"7.48213\".");
+        Problems.InvalidRequest(header, "The value must be * or a list of entity tags in double quotes: \"7.48213\".");
 }

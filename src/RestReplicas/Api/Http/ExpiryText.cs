@@ -1,13 +1,13 @@
 namespace RestReplicas.Api.Http;
 
-/// <summary>Parses when a document expires: after a length of time (<c>12h</c>), or at a moment (<c>2026-12-31T12:00:00Z</c>).</summary>
+/// <summary>Parses when a document expires: after a duration (<c>12h</c>), or at a time (<c>2026-12-31T12:00:00Z</c>).</summary>
 public static class ExpiryText
 {
     public const string Name = "expires";
 
-    private const string Rule = "'expires' is a length of time, such as 90s, 15m, 12h or 30d, or a moment: 2026-12-31T12:00:00Z.";
+    private const string Rule = "'expires' must be a duration, such as 90s, 15m, 12h or 30d, or a time: 2026-12-31T12:00:00Z.";
 
-    /// <summary>The maximum length of time: longer than anybody needs, and far below what a timestamp can hold.</summary>
+    /// <summary>The maximum duration: longer than anybody needs, and far below what a timestamp can hold.</summary>
     private const long MaxMilliseconds = 100L * 366 * 24 * 3600 * 1000;
 
     private static readonly string[] Moments = ["yyyy-MM-dd'T'HH:mm:ssK", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK"];
@@ -22,8 +22,8 @@ public static class ExpiryText
         {
             var isInReach = long.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var count) && count <= MaxMilliseconds / milliseconds;
             expiry = new(isInReach ? count * milliseconds : 0, IsRelative: true);
-            return !isInReach ? "'expires' is more than a hundred years away: leave it out, and the document stays."
-                : count == 0 ? "'expires' is zero: the document would expire at once." : null;
+            return !isInReach ? "'expires' is more than a hundred years away: omit it, and the document never expires."
+                : count == 0 ? "'expires' is zero: the document would expire immediately." : null;
         }
 
         var isMoment = DateTimeOffset.TryParseExact(text, Moments, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var moment);
@@ -34,11 +34,11 @@ public static class ExpiryText
     private static string Fault(string number, string unit) => unit switch
     {
         _ when number.Length == 0 => "",
-        "" => $"'expires' has no unit, as {number[..Math.Min(number.Length, 10)]}s for seconds has.",
-        _ when unit.Contains(' ', StringComparison.Ordinal) => "'expires' has a blank in it: a day and its time have a T between them, and a + in a URL is written %2B.",
+        "" => $"'expires' has no unit: for seconds, write {number[..Math.Min(number.Length, 10)]}s.",
+        _ when unit.Contains(' ', StringComparison.Ordinal) => "'expires' contains a space. Separate date and time with a T, and write a + in a URL as %2B.",
         ['-', _, _, '-', _, _] => "'expires' is a day without a time.",
         ['-', ..] => "'expires' is not a valid time.",
-        _ when unit.AsSpan().IndexOfAnyInRange('0', '9') < 0 => "'expires' has another unit than s, m, h and d.",
+        _ when unit.AsSpan().IndexOfAnyInRange('0', '9') < 0 => "'expires' has a unit other than s, m, h and d.",
         _ => "'expires' is not a whole number with a unit.",
     };
 }

@@ -22,7 +22,7 @@ public static class IdempotencyKeyHeader
 
         if (values is not [{ } text] || Unquote(text) is not { Length: >= 1 and <= MaxLength } value || value.AsSpan().ContainsAnyExceptInRange('!', '~'))
         {
-            return Problems.InvalidRequest(Name, $"It is one value of 1 to {MaxLength} visible ASCII characters, best a fresh UUID.");
+            return Problems.InvalidRequest(Name, $"The key must be one value of 1 to {MaxLength} visible ASCII characters, preferably a new UUID.");
         }
 
         key = KeyOf(request, value, path, body);

@@ -90,7 +90,7 @@ public sealed partial class QueryStringReader(HttpRequest request)
     public Position? Position(string name) =>
         Text(name) is not { } text ? null
         : Protocol.Position.TryParse(text, out var position) ? position
-        : Refuse<Position?>(name, $"'{name}' is a position as answers give it, term.index: 7.48213.");
+        : Refuse<Position?>(name, $"'{name}' must be a position of the form term.index, such as 7.48213.");
 
     /// <summary>Parses a moment of the past: a time or a position.</summary>
     public PastBound? Moment(string name) => Text(name) is not { } text ? null : PastBound.Parse(text) ?? Refuse<PastBound>(name, PastBound.Rule);
@@ -114,8 +114,8 @@ public sealed partial class QueryStringReader(HttpRequest request)
                     name,
                     _known.Count == 0
                         ? "This route takes no parameters."
-                        : $"This route takes no such parameter, but: {string.Join(", ", _known.Order(StringComparer.Ordinal))}."
-                            + (name is "rev" or "version" or "etag" ? " A version is named in the header If-Match." : ""));
+                        : $"This route takes only these parameters: {string.Join(", ", _known.Order(StringComparer.Ordinal))}."
+                            + (name is "rev" or "version" or "etag" ? " Send a version in the header If-Match." : ""));
             }
         }
 
@@ -126,7 +126,7 @@ public sealed partial class QueryStringReader(HttpRequest request)
     private static Problem? CheckEncoding(string? query) =>
         query is not null && query.Contains('%', StringComparison.Ordinal)
         && (BrokenEscape().IsMatch(query) || !Utf8.IsValid(WebUtility.UrlDecodeToBytes(Encoding.UTF8.GetBytes(query), 0, Encoding.UTF8.GetByteCount(query))))
-            ? Problems.InvalidRequest("query", "It is not percent-encoded UTF-8 (RFC 3986 §2.5): after each % come two hexadecimal digits, and % itself is %25.")
+            ? Problems.InvalidRequest("query", "The query is not percent-encoded UTF-8 (RFC 3986 §2.5): each % needs two hexadecimal digits, and % itself is %25.")
             : null;
 
     [GeneratedRegex("%(?![0-9A-Fa-f]{2})")]

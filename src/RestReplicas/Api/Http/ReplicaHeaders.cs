@@ -4,7 +4,7 @@ using RestReplicas.Replication.Status;
 
 namespace RestReplicas.Api.Http;
 
-/// <summary>Sets the <c>Replica-*</c> headers when a response starts, so that errors have them, too, even after it was cleared.</summary>
+/// <summary>Sets the <c>Replica-*</c> headers when a response starts, so that errors have them too, even if the response was cleared.</summary>
 public sealed class ReplicaHeaders(Node node, SessionCookie? session, HttpContext context)
 {
     public const string NodeName = "Replica-Node";
@@ -123,7 +123,7 @@ public sealed class ReplicaHeaders(Node node, SessionCookie? session, HttpContex
         }
     }
 
-    /// <summary>Adds a prefix to the paths in the response, even in one of another node: the path under which a proxy publishes this node.</summary>
+    /// <summary>Prefixes the paths in the response, even a forwarded one, with the path under which a proxy publishes this node.</summary>
     private static void AddPrefix(IHeaderDictionary headers, string prefix)
     {
         if (headers.Location is [['/', ..] location])

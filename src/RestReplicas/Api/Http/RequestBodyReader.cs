@@ -115,7 +115,7 @@ public sealed class RequestBodyReader(WriteBudget budget, RepeatedWrites repeate
         return null;
     }
 
-    /// <summary>Reserves at most four times the memory of the part that has arrived, so that slow bodies block no other requests.</summary>
+    /// <summary>Reads the body. Reserves at most four times as much memory as has arrived, so that slow bodies block no other requests.</summary>
     private async ValueTask<RequestBody> ReadAtMost(HttpRequest request, WriteBudget.Claim claim, int limit)
     {
         using var timer = BodyTimer.Start(request, server.Value.Limits.MinRequestBodyDataRate);

@@ -16,7 +16,7 @@ public sealed class ServerSentEventWriter(PipeWriter body, TimeSpan limit)
     /// <summary>The time that a browser waits before it reconnects.</summary>
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
-    /// <summary>The time after which a client counts as stalled: longer than a working one needs to read the written part.</summary>
+    /// <summary>The time after which a client counts as stalled: longer than an active client needs to read what was written.</summary>
     private static readonly TimeSpan Stall = TimeSpan.FromMilliseconds(50);
 
     private int _unflushed;
@@ -24,7 +24,7 @@ public sealed class ServerSentEventWriter(PipeWriter body, TimeSpan limit)
 
     /// <summary>Sends events until <c>write</c> returns, the client leaves or is too slow, its key is revoked, or the node stops.</summary>
     /// <param name="limit">How long the client may read nothing before it is disconnected.</param>
-    /// <param name="stopping">Cancelled when the node stops. The response then ends immediately, and properly.</param>
+    /// <param name="stopping">Cancelled when the node stops. The response then ends immediately and cleanly.</param>
     public static async Task Answer(
         HttpContext context, TimeSpan limit, ILogger log, Func<ServerSentEventWriter, CancellationToken, Task> write, CancellationToken stopping)
     {
@@ -93,7 +93,7 @@ public sealed class ServerSentEventWriter(PipeWriter body, TimeSpan limit)
     }
 
     /// <summary>Waits until the client has read what was written. A disconnected client can continue from its last position.</summary>
-    /// <param name="stalled">Is called if the client does not read at the moment, to release what the node holds for it.</param>
+    /// <param name="stalled">Called if the client has stopped reading, to release the memory that the node holds for it.</param>
     /// <exception cref="TimeoutException">The client has read nothing for too long.</exception>
     public async ValueTask Flush(CancellationToken cancelled, Action? stalled = null)
     {
