@@ -16,20 +16,20 @@ public static class IndexDocs
         Length = SharedDocs.Collection.Length,
     };
 
-    private static readonly Problem Missing = Problems.NotFound("There is no index of that name on the collection.");
+    private static readonly Problem Missing = Problems.NotFound("The collection has no index with that name.");
 
     public static readonly RouteDocs List = new(
         "listIndexes",
         "The indexes of a collection",
-        "An index serves filters on its path but 'ne', and a sort by its path alone, once it is ready: each node fills its own, beside all else. It holds what sorting compares: "
-        + "of a string, the first 255 bytes.")
+        "Once an index is ready, it serves all filters on its path except 'ne', and a sort by that path alone. Each node builds its own copy in the background. "
+        + "An index contains the values as sorting compares them: of a string, only the first 255 bytes.")
     {
         Parameters = [SharedDocs.Collection, .. SharedDocs.ReadParameters],
-        Answers = [new(200, "The indexes, and how far they are on this node.", $$"""{"indexes":[{{Index}}]}""", typeof(IndexesBody))],
+        Answers = [new(200, "The indexes, with their progress on this node.", $$"""{"indexes":[{{Index}}]}""", typeof(IndexesBody))],
         Problems = SharedDocs.ReadProblems,
     };
 
-    public static readonly RouteDocs Get = new("getIndex", "An index", "Its path, and how far it is on this node.")
+    public static readonly RouteDocs Get = new("getIndex", "An index", "Returns the index's path, and its progress on this node.")
     {
         Parameters = [SharedDocs.Collection, Name, .. SharedDocs.ReadParameters],
         Answers = [new(200, "The index.", Index, typeof(IndexBody))],
@@ -39,20 +39,21 @@ public static class IndexDocs
     public static readonly RouteDocs Put = new(
         "putIndex",
         "Index a path",
-        "Every node fills the index beside all else, without holding up writes. With another path it is filled anew; with the same one nothing changes. A collection has at most 16.")
+        "Every node builds the index in the background, without blocking writes. If the index exists with another path, it is rebuilt; "
+        + "with the same path, nothing changes. A collection can have at most 16 indexes.")
     {
         Parameters = [SharedDocs.Collection, Name, .. SharedDocs.WriteParameters[..^1], SharedDocs.BodyCoding],
         Bodies = [new(RequestBodyReader.MediaType, "The path, and nothing else.", """{"path":"author.name"}""", typeof(IndexPath))],
         Answers =
         [
-            SharedDocs.Written(200, "There was an index of that name.", Written, SharedDocs.ETag),
-            SharedDocs.Written(201, "Defined. It is used as soon as it is filled.", Written, SharedDocs.Location with { Example = "/v1/books/_indexes/by-author" }, SharedDocs.ETag),
+            SharedDocs.Written(200, "An index with that name already existed.", Written, SharedDocs.ETag),
+            SharedDocs.Written(201, "Created. The index is used once it is built.", Written, SharedDocs.Location with { Example = "/v1/books/_indexes/by-author" }, SharedDocs.ETag),
             SharedDocs.Accepted(Written),
         ],
-        Problems = [.. SharedDocs.UnconditionalProblems, .. SharedDocs.BodyProblems, Problems.Refused("The collection has 16 indexes, as many as it may: delete one first.")],
+        Problems = [.. SharedDocs.UnconditionalProblems, .. SharedDocs.BodyProblems, Problems.Refused("The collection has 16 indexes, which is the limit. Delete one first.")],
     };
 
-    public static readonly RouteDocs Delete = new("deleteIndex", "Remove an index", "Lists work without it, but read more. 404 if there is none.")
+    public static readonly RouteDocs Delete = new("deleteIndex", "Remove an index", "Lists work without it, but read more documents. Returns 404 if the index does not exist.")
     {
         Parameters = [SharedDocs.Collection, Name, .. SharedDocs.WriteParameters[..^1]],
         Answers = [SharedDocs.Accepted(Written), new(204, "Removed.")],

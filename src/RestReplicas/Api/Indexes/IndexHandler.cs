@@ -17,7 +17,7 @@ public sealed class IndexHandler(
     DocumentOptions limits,
     WriteOptions options)
 {
-    private const string Missing = "There is no index of that name on the collection.";
+    private const string Missing = "The collection has no index with that name.";
 
     public async Task<IResult> Put(string collection, string name, HttpContext context)
     {
@@ -50,7 +50,7 @@ public sealed class IndexHandler(
 
         if (EntityTags.HeaderOfCondition(context.Request) is { } condition)
         {
-            return Problems.InvalidRequest(condition, "An index has no version to compare: what is put replaces what is there.");
+            return Problems.InvalidRequest(condition, "An index has no version to compare: PUT replaces any existing definition.");
         }
 
         var answer = await writes.Execute(context, new DocumentWriteRequest(change, conditions with { Return = ReturnPreference.Unstated }));
@@ -61,7 +61,7 @@ public sealed class IndexHandler(
     private static ValidationError? ReadPath(byte[] body, out MemberPath? path)
     {
         path = null;
-        var detail = """An index is on one path, and nothing else: {"path": "customer.country"}.""";
+        var detail = """The body must contain one path, and nothing else: {"path": "customer.country"}.""";
         using var json = JsonDocument.Parse(body, new JsonDocumentOptions { MaxDepth = 1024 });
         if (json.RootElement.EnumerateObject().ToList() is not [{ Name: "path", Value.ValueKind: JsonValueKind.String } only])
         {
@@ -74,7 +74,7 @@ public sealed class IndexHandler(
 }
 
 /// <summary>The definition of an index, for the OpenAPI document.</summary>
-/// <param name="Path">The path of the indexed values in a document: names with dots between them.</param>
+/// <param name="Path">The path of the indexed values in a document: names separated by dots.</param>
 public sealed record IndexPath(string Path);
 
 /// <summary>The answer to <c>GET /v1/{collection}/_indexes</c>.</summary>
