@@ -92,7 +92,7 @@ public ref struct DocumentValidator
             case JsonTokenType.PropertyName:
                 return !TryRead(out var name) ? HalfSurrogatePair
                     : _keys[depth].Add(name) ? null
-                    : "The object has this key twice. Send it once: readers disagree about which one counts.";
+                    : "The object has this key twice. Send it once: parsers disagree about which value counts.";
             case JsonTokenType.EndObject:
                 _keys[depth + 1] = Emptied(_keys[depth + 1]);
                 return null;
@@ -102,7 +102,7 @@ public ref struct DocumentValidator
                 return "A document is a JSON object, in braces.";
             case JsonTokenType.StartObject or JsonTokenType.StartArray when depth == _maxDepth:
                 return _anyRoot
-                    ? $"The body has more than {_maxDepth} levels; Documents:MaxDepth bounds the documents in it."
+                    ? $"The body has more than {_maxDepth} levels; Documents:MaxDepth limits the documents in it."
                     : $"The document has more than {_maxDepth} levels (Documents:MaxDepth).";
             case JsonTokenType.StartObject:
                 while (_keys.Count <= depth + 1)

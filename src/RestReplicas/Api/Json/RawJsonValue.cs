@@ -55,7 +55,7 @@ public sealed class RawJsonValue
         return Take(ref reader, text);
     }
 
-    /// <summary>The first members, or all that are parsed. Parses no others: a member can take a hundred times the memory of its text.</summary>
+    /// <summary>Parses only the first members, because a member can take a hundred times the memory of its text. Returns all if they are already parsed.</summary>
     public IReadOnlyList<RawJsonMember> FirstMembers(int most)
     {
         var first = _members ?? ReadMembers(most);
