@@ -94,7 +94,7 @@ public sealed class HttpForwarder(Node node, WriteOptions options, NodeCredentia
         }
     }
 
-    /// <summary>Takes as long as the client needs. Closes the client's connection if the leader stops sending midway.</summary>
+    /// <summary>Copies the leader's response to the client, however slowly the client reads. Closes the client's connection if the leader stops sending midway.</summary>
     public async Task CopyResponse(HttpResponseMessage answer, HttpContext context)
     {
         using (answer)
@@ -116,7 +116,7 @@ public sealed class HttpForwarder(Node node, WriteOptions options, NodeCredentia
         }
     }
 
-    /// <summary>Does not write an empty body: where none is allowed, this would close the connection and lose the next request.</summary>
+    /// <summary>Copies the body, but never writes an empty one: if the status allows no body, that would close the connection and lose the next request.</summary>
     private async Task CopyBody(Stream body, HttpContext context)
     {
         var buffer = new byte[MaxBufferedRead];

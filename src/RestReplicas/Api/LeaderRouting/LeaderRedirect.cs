@@ -30,16 +30,15 @@ public sealed class LeaderRedirect(Node node, WriteOptions options, AccessOption
     /// <summary>A text for people whose client does not follow the redirect: without it, they would take it for success.</summary>
     public static string Explain(string url) =>
         $"Nothing happened yet: this node does not lead. Repeat the request at {url}\n"
-        + "Clients that follow redirects do so by themselves: curl -L. For others, set Writes:OnFollower to Forward on all nodes.\n";
+        + "Clients that follow redirects do this automatically: curl -L. For other clients, set Writes:OnFollower to Forward on all nodes.\n";
 
     /// <summary>Whether the leader is a voter in this node's current configuration, or in its settings.</summary>
     internal static bool IsMember(ReplicaView view, IReadOnlyList<NodeName> configuredVoters) =>
         view.Leader is { } leader && (view.Configuration?.Find(leader) is not null || configuredVoters.Contains(leader));
 
     /// <summary>
-    /// Whether the leader might refuse the request because of the web page that sends it. The leader accepts this node's own pages, but perhaps not
-    /// the others that this node accepts. When the request of such a page is redirected, the browser also replaces its origin by 'null' (Fetch
-    /// §4.4), which the leader refuses.
+    /// Whether the leader might refuse a redirected request because of its origin. The leader accepts this node's own pages. For a page of any other
+    /// origin, the browser sends the origin 'null' after a redirect (Fetch §4.4), which the leader refuses. The leader may also allow fewer origins.
     /// </summary>
     private bool IsForeignToLeader(HttpRequest request) =>
         request.Headers.Origin.Count > 0

@@ -102,8 +102,8 @@ public sealed class LeaderRouter(Node node, LeaderRedirect redirect, HttpForward
         }
         else if (!isRepeatable)
         {
-            var unknown = Problems.OutcomeUnknown(null, "The write was passed on to the leader, which broke off before it answered.");
-            await (isWrite ? unknown : unknown with { Detail = "The leader had the request, and broke off before it answered. Look at GET /cluster before you repeat it." }).ExecuteAsync(context);
+            var unknown = Problems.OutcomeUnknown(null, "The write was forwarded to the leader, but no response arrived.");
+            await (isWrite ? unknown : unknown with { Detail = "The leader had the request, but no response arrived. Check GET /cluster before you retry." }).ExecuteAsync(context);
             return true;
         }
 
@@ -132,15 +132,14 @@ public sealed class LeaderRouter(Node node, LeaderRedirect redirect, HttpForward
         && (response.StatusCode == HttpStatusCode.BadGateway || !response.Headers.Contains(ReplicaHeaders.NodeName));
 
     /// <summary>
-    /// Whether a response holds for all attempts. A 503 does not: it comes from a node that no longer leads. If an earlier attempt may have written,
-    /// a refusal does not either, because it is only about its own attempt. A response with a position does: that write is in the log, with the
-    /// outcome of its first attempt.
+    /// Whether a response is final for all attempts. A 503 is not: it comes from a node that no longer leads. If an earlier attempt may have written,
+    /// only a response with a position is final: that write is in the log, with the outcome of its first attempt. A refusal covers only its own attempt.
     /// </summary>
     private static bool IsFinal(HttpResponseMessage response, bool mayHaveWritten) =>
         response.StatusCode != HttpStatusCode.ServiceUnavailable && (!mayHaveWritten || response.Headers.Contains(ReplicaHeaders.Position));
 }
 
-/// <summary>The attempts to answer one request, here and at the leaders that were asked: the time for all of them, and what they may have done.</summary>
+/// <summary>Tracks the attempts to answer one request, on this node and on leaders: their common deadline, and whether one may have written.</summary>
 /// <param name="IsEndless">Whether the response is an endless stream. Clients can be redirected to the leader for it, but no node forwards
 /// it.</param>
 public sealed record Attempts(Deadline Deadline, bool IsEndless = false)
