@@ -20,7 +20,7 @@ public sealed class ConnectionLimit(int most)
     private readonly HashSet<OpenConnection> _open = [];
     private int _accepted;
 
-    /// <summary>Accepting then pauses: a busy node closes connections more slowly, and a process without file descriptors ends.</summary>
+    /// <summary>Whether to pause accepting. A busy node closes connections slowly, and the process would crash if it ran out of file descriptors.</summary>
     public bool IsExhausted => Volatile.Read(ref _accepted) >= most + Spare;
 
     public void Accept() => Interlocked.Increment(ref _accepted);

@@ -46,7 +46,7 @@ public sealed class OpenConnection(ConnectionContext connection)
             await (Problems.Overloaded() with
             {
                 Title = "Too many connections are open.",
-                Detail = "All of them are in use (Limits:Connections). Nothing happened. Repeat it a little later.",
+                Detail = "All of them are in use (Limits:Connections). Nothing happened. Retry later.",
             }).ExecuteAsync(context);
             return;
         }

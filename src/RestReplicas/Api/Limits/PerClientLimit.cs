@@ -53,7 +53,7 @@ public sealed class PerClientLimit(long most, int clientPercent, string taken, s
 
                 if (ofClient > from && ofClient - from + to > most * clientPercent / 100)
                 {
-                    return Problems.Busy($"This client has reached its part of the limit for {taken} (Limits:ClientPercent of {setting}).");
+                    return Problems.Busy($"This client has reached its share of the limit for {taken} (Limits:ClientPercent of {setting}).");
                 }
             }
 

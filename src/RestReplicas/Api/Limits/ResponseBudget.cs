@@ -27,7 +27,7 @@ public sealed class ResponseBudget
         (_sendLimit, _clients, _log) = (options.SendLimit, clients, log);
     }
 
-    /// <summary>Whether half of the memory is taken: many clients ask for much, or read slowly.</summary>
+    /// <summary>Whether half of the memory is taken: many clients request large responses, or read slowly.</summary>
     public bool IsBusy => _limit.Taken > _most / 2;
 
     /// <summary>Sets how many bytes of memory a response uses until it has ended. Returns a problem if there is not enough memory.</summary>

@@ -3,7 +3,7 @@ namespace RestReplicas.Api.Limits;
 /// <summary>Disconnects clients that read their response too slowly.</summary>
 internal static partial class SlowReader
 {
-    /// <param name="limit">The limit that the client did not keep: the name of a setting, or a rate.</param>
+    /// <param name="limit">The limit that the client violated: the name of a setting, or a rate.</param>
     public static void Disconnect(HttpContext context, ILogger log, string limit)
     {
         LogDisconnected(log, context.Connection.RemoteIpAddress, context.Request.Path, limit);
