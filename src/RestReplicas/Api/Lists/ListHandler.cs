@@ -80,7 +80,7 @@ public sealed class ListHandler(
         context.Response.Headers[ReplicaHeaders.At] = result.At?.Before.ToString();
         if (result is ListResult.OtherOrder)
         {
-            return Problems.InvalidRequest("cursor", "The cluster was upgraded since the page before, and sorts times by their moments now. Begin again without it.");
+            return Problems.InvalidRequest("cursor", "The cluster was upgraded after the previous page, and now sorts times chronologically. Start again without a cursor.");
         }
 
         if (result is not ListResult.Page page)

@@ -6,7 +6,7 @@ using RestReplicas.Storage.Indexes;
 
 namespace RestReplicas.Api.Lists;
 
-/// <summary>Documents may come and go between pages; one that does not change is returned exactly once.</summary>
+/// <summary>Writes a page of documents. A document that does not change between pages is returned exactly once.</summary>
 /// <param name="Next">The cursor of the next page; null on the last page.</param>
 /// <param name="Fields">The members to return of each document; null for whole documents.</param>
 /// <param name="Hint">A hint at a possible mistake in the request; null if there is none.</param>
@@ -17,7 +17,7 @@ public sealed record ListHttpResult(ListResult.Page Page, string? Next, Projecti
 
     private const int FlushAt = 64 * 1024;
 
-    /// <summary>Without validation, because large documents bypass the writer, which would then miss the value of a member.</summary>
+    /// <summary>Skips validation: large documents bypass the writer, so it would see a member without a value.</summary>
     private static readonly JsonWriterOptions Unchecked = new() { SkipValidation = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     public async Task ExecuteAsync(HttpContext httpContext)
@@ -114,7 +114,7 @@ public sealed record ListHttpResult(ListResult.Page Page, string? Next, Projecti
     }
 }
 
-/// <summary>A page of documents, as a client reads it.</summary>
+/// <summary>A page of documents.</summary>
 /// <param name="Next">The <c>cursor</c> of the next page; null after the last.</param>
 /// <param name="Count">With <c>Prefer: count=exact</c>: how many documents match, on all pages.</param>
 /// <param name="CountIsExact">False if there may be more, because only a limited number of documents is read for the count.</param>

@@ -33,7 +33,7 @@ public sealed record ListRequest(ListQuery Query, IReadOnlyList<GivenFilter> Fil
         {
             query.Refuse(
                 "cursor",
-                "It is what the page before gave as 'next', with the same filters and sort, in the same collection. Begin again without it.");
+                "The cursor must be 'next' of the previous page, with the same collection, filters and sort. Start again without a cursor.");
         }
 
         return query.Fault is not null ? null : new(
@@ -56,7 +56,7 @@ public sealed record ListRequest(ListQuery Query, IReadOnlyList<GivenFilter> Fil
             if (Reserved.FirstOrDefault(known => IsReserved(known, name)) is { } meant)
             {
                 query.Refuse(
-                    name, $"Lists take '{meant}' as it is written here, if at all. For a member of that name, write {name}[eq]={value}.");
+                    name, $"The parameter '{meant}' is misspelt, or lists do not take it. To filter by a member of that name, write {name}[eq]={value}.");
             }
             else if (Filter.Parse(name, value, out var error) is not { } filter)
             {
@@ -98,7 +98,7 @@ public sealed record ListRequest(ListQuery Query, IReadOnlyList<GivenFilter> Fil
             }
             else if (path.IsEach)
             {
-                query.Refuse("sort", "A list is sorted by single values, not by the members of an array.");
+                query.Refuse("sort", "A list is sorted by single values, not by the elements of an array.");
             }
             else if (!paths.Exists(by => by.Path.Equals(MemberPath.Id))) // no two documents have the same id, so what follows has no effect
             {

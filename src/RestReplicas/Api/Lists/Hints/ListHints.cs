@@ -57,7 +57,7 @@ internal static partial class ListHints
                 if (reader.List(having, CancellationToken.None).Result is ListResult.Page { Items: [] } none)
                 {
                     var advice = Advice(path.Text, path, Sample(list, none, reader, CancellationToken.None));
-                    return (given.Name, $"{NoMember(path, none.Cost.Rows)}{advice} So this selects them all, and nothing was changed. If that is meant, add all=true.");
+                    return (given.Name, $"{NoMember(path, none.Cost.Rows)}{advice} The filter would select all documents, so nothing was changed. If you mean all, add all=true.");
                 }
             }
         }
@@ -68,7 +68,7 @@ internal static partial class ListHints
     private static string? OfFilters(ListRequest list, ListResult.Page page, DocumentSample sample) =>
         sample.Count == 0 ? null
             : list.Filters.Where(given => !sample.Matches(given.Filter)).Select(given => Of(given, sample)).FirstOrDefault(hint => hint is not null)
-                ?? (page.Next is null ? null : $"None of the {page.Cost.Rows} documents read for this page matches, and there are more: go on with 'next'. An index would find them at once.");
+                ?? (page.Next is null ? null : $"None of the {page.Cost.Rows} documents read for this page matches, and there are more: continue with 'next'. An index would find matches directly.");
 
     /// <summary>Suggests a collection with a similar name if the requested one has no documents.</summary>
     private static string? OfCollection(ListRequest list, ListResult.Page page, DocumentReader reader, HttpContext context)
@@ -97,7 +97,7 @@ internal static partial class ListHints
         missing.Where(path => !sample.Has(path)).Select(path => (Path: path, Advice: Advice(path.Text, path, sample)))
             .OrderBy(word => word.Advice.Length == 0).Select(word => NoMember(word.Path, sample.Count) + word.Advice).FirstOrDefault();
 
-    private static string NoMember(MemberPath path, long documents) => $"None of the {documents} documents that were looked at has a member '{path}'.";
+    private static string NoMember(MemberPath path, long documents) => $"None of the {documents} documents examined has a member '{path}'.";
 
     private static string? Of(GivenFilter given, DocumentSample sample) =>
         sample.Has(given.Filter.Path)
@@ -123,7 +123,7 @@ internal static partial class ListHints
             var above = MemberPath.Of([.. path.Names.Take(length)]);
             if (sample.HasArray(above))
             {
-                return $" '{above}' is an array, whose members are numbered from 0: {MemberPath.Of([.. above.Names, "0", .. path.Names.Skip(length)])}.";
+                return $" '{above}' is an array, whose elements are numbered from 0: {MemberPath.Of([.. above.Names, "0", .. path.Names.Skip(length)])}.";
             }
         }
 

@@ -15,25 +15,31 @@ internal static partial class ValueHints
         }
 
         var texts = sample.Texts(path).ToList();
-        return !given.Filter.Path.IsEach && sample.HasArray(path) ? $"'{path}' is an array: {path}[contains]={value} finds it by one of its members."
-            : value.Contains(' ', StringComparison.Ordinal) && texts.Contains(value.Replace(' ', '+'))
-                ? $"A + in a URL is a blank. Documents have '{value.Replace(' ', '+')}': write %2B for the plus."
-            : texts.Find(text => IsAlike(text, given)) is { } alike ? $"Values are compared exactly, and documents have '{alike}' in '{path}': {path}[like]={value.Trim('"')} finds it."
-            : OfForm(given) ?? OfType(given, sample, texts);
+        var withPlus = value.Replace(' ', '+');
+        return texts.Find(text => IsAlike(text, given)) switch
+        {
+            _ when !given.Filter.Path.IsEach && sample.HasArray(path) => $"'{path}' is an array: {path}[contains]={value} finds it by one of its elements.",
+            _ when withPlus != value && texts.Contains(withPlus) => $"A + in a URL means a space. Documents have '{withPlus}': write %2B for the plus.",
+            { } alike => $"Values are compared exactly, and documents have '{alike}' in '{path}': {path}[like]={value.Trim('"')} finds it.",
+            null => OfForm(given) ?? OfType(given, sample, texts),
+        };
     }
 
-    /// <summary>Returns a hint for a value that is written as other APIs take it.</summary>
+    /// <summary>Returns a hint for a value that is written in the syntax of another API.</summary>
     private static string? OfForm(GivenFilter given)
     {
         var (path, value) = (given.Path, given.Value);
-        return value is [' ', ..] ? "The value begins with a blank. A + in a URL is one: write %2B for a plus."
-            : value is ['=', ..] ? $"One = is enough: {path}={value.TrimStart('=')}."
-            : Prefixed().Match(value) is { Success: true } prefixed ? $"The operator belongs to the name: {path}[{prefixed.Groups[1].Value}]={prefixed.Groups[2].Value}."
-            : Quoted().Match(value) is { Success: true } quoted ? $"Single quotes belong to the value: write {path}={quoted.Groups[1].Value}."
-            : Range().Match(value) is { Success: true } range ? $"A range is written {path}[gte]={range.Groups[1].Value}&{path}[lte]={range.Groups[2].Value}."
-            : value.Trim('%', '*') is { Length: > 0 } part && part.Length < value.Length ? $"There are no patterns: a part of a text is found with {path}[like]={part}."
-            : value == "null" ? $"Documents without the member are found with {path}[exists]=false."
-            : null;
+        return value switch
+        {
+            [' ', ..] => "The value begins with a space. A + in a URL means a space: write %2B for a plus.",
+            ['=', ..] => $"One = is enough: {path}={value.TrimStart('=')}.",
+            _ when Prefixed().Match(value) is { Success: true } prefixed => $"The operator belongs to the name: {path}[{prefixed.Groups[1].Value}]={prefixed.Groups[2].Value}.",
+            _ when Quoted().Match(value) is { Success: true } quoted => $"Single quotes count as part of the value: write {path}={quoted.Groups[1].Value}.",
+            _ when Range().Match(value) is { Success: true } range => $"A range is written {path}[gte]={range.Groups[1].Value}&{path}[lte]={range.Groups[2].Value}.",
+            _ when value.Trim('%', '*') is { Length: > 0 } part && part.Length < value.Length => $"There are no wildcards: find a part of a text with {path}[like]={part}.",
+            "null" => $"Find documents without the member with {path}[exists]=false.",
+            _ => null,
+        };
     }
 
     /// <summary>Returns a hint for a value of another type than those in the documents, or one that is not compared as its writer expects.</summary>
@@ -41,13 +47,15 @@ internal static partial class ValueHints
     {
         var (path, value) = (given.Path, given.Value);
         var isText = given.Filter.Ranges.All(range => range.From is [(byte)ValueKey.Kind.String, ..]);
-        return given.Operator == "eq" && value.Split(',') is [_, _, ..] list && list.Any(item => texts.Contains(item.Trim())) ? $"One of several values is found with {path}[in]={value}."
-            : given.Operator is "lt" or "lte" && texts.Find(text => text.StartsWith(value, StringComparison.Ordinal)) is { } longer
-                ? $"'{longer}' comes after '{value}', because it is longer: compare with the next value, {path}[lt]=…."
-            : !isText && texts.Count > 0 && given.Operator is "gt" or "gte" or "lt" or "lte"
-                ? $"Numbers are compared with numbers, and documents have texts in '{path}', such as '{texts[0]}'."
-            : (isText || value is "0" or "1") && texts.Count == 0 && sample.Example(path) is { } example ? $"Documents have no texts in '{path}', but values such as {example}."
-            : null;
+        return given.Operator switch
+        {
+            "eq" when value.Split(',') is [_, _, ..] list && list.Any(item => texts.Contains(item.Trim())) => $"To match one of several values, use {path}[in]={value}.",
+            "lt" or "lte" when texts.Find(text => text.StartsWith(value, StringComparison.Ordinal)) is { } longer =>
+                $"'{longer}' comes after '{value}', because it is longer: compare with the next value, {path}[lt]=….",
+            "gt" or "gte" or "lt" or "lte" when !isText && texts.Count > 0 => $"A number is compared only with numbers, but documents have texts in '{path}', such as '{texts[0]}'.",
+            _ when (isText || value is "0" or "1") && texts.Count == 0 && sample.Example(path) is { } example => $"Documents have no texts in '{path}', but values such as {example}.",
+            _ => null,
+        };
     }
 
     /// <summary>Whether the text matches the filter if their spelling is normalized.</summary>
