@@ -24,7 +24,7 @@ public static class PastDocs
         [
             new(
                 200,
-                "The versions; none if no version of such a document is stored.",
+                "The versions; an empty list if none is stored for this id.",
                 """{"items":[{"version":"7.48213","updatedAt":"2026-12-22T18:20:00.000Z","until":null,"document":{"title":"Edda","pages":300}}],"next":null}""",
                 typeof(VersionsBody),
                 new HeaderDocs("Link", "The next page, if there is one.", "</v1/books/edda/_versions?cursor=MS9ib29rcy9lZGRh>; rel=\"next\""),
@@ -35,7 +35,8 @@ public static class PastDocs
     };
 
     public static readonly RouteDocs Forget = new(
-        "forgetVersions", "Remove the former versions of a document", "On every node, for people who have the right to be forgotten. The document itself stays. Backups and the log contain the versions until they are deleted themselves.")
+        "forgetVersions", "Remove the former versions of a document", "Removes them from every node, for the right to be forgotten. The document itself stays. "
+        + "The versions remain in backups and in the log until those are deleted.")
     {
         Parameters = [Collection, Id, .. WriteParameters[..^1]],
         Answers = [Accepted("""{"id":"edda","version":"7.48213"}"""), new(204, "The versions were removed.")],
@@ -52,7 +53,7 @@ public static class PastDocs
         [
             .. CollectionDocs.Delete.Parameters.Where(parameter => parameter.Name is not ("all" or "keep")),
             At with { Required = () => Rfc3339.Of(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()) },
-            new(".until", "query", "A time after the mistake, to undo changes too: documents that were deleted before it are restored, and documents that were last written before it get their earlier content back.", "2026-12-22T18:29"),
+            new(".until", "query", "A time after the mistake, to undo changes too. Documents that were deleted or last written before this time get their content of .at back.", "2026-12-22T18:29"),
             new("preview", "query", "Only lists the documents that would be restored.", "true", "true"),
         ],
         Answers =

@@ -23,7 +23,7 @@ public sealed class PastHandler(
         var after = cursor is null ? null : Cursor.Read(cursor, key);
         if (cursor is not null && after is null)
         {
-            query.Refuse("cursor", "It is what the page before gave as 'next', for the same document. Begin again without it.");
+            query.Refuse("cursor", "The cursor must be 'next' of the previous page, for the same document. Start again without a cursor.");
         }
 
         var list = new ListQuery(collection, [], new([new(MemberPath.Version, Descending: true)]), after) { VersionsOf = id, Limits = new(limit, limits.MaxScan, limits.MaxScanBytes) };
@@ -32,7 +32,7 @@ public sealed class PastHandler(
 
     public async Task<IResult> Forget(string collection, string id, HttpContext context) =>
         WriteConditions.Read(context.Request, $"/v1/{collection}/{id}/_versions", default, options, out var conditions) is { } problem ? problem
-            : EntityTags.HeaderOfCondition(context.Request) is { } condition ? Problems.InvalidRequest(condition, "All former versions are forgotten, whichever the document has.")
+            : EntityTags.HeaderOfCondition(context.Request) is { } condition ? Problems.InvalidRequest(condition, "This request takes no condition: it removes all former versions.")
             : await writes.Execute(context, new ForgetRequest(new(collection, id), conditions));
 
     public async Task<IResult> Restore(string collection, HttpContext context)
@@ -48,13 +48,13 @@ public sealed class PastHandler(
 
         if (until?.Position is null && until?.Time <= at?.Time)
         {
-            query.Refuse(".until", "It ends what is brought back, so it is later than .at.");
+            query.Refuse(".until", ".until ends the period to undo, so it must be later than .at.");
         }
 
         var list = ListRequest.Read(query, collection, limits, at, until?.Text ?? "");
         IdempotencyKey? key = null;
         if ((query.Finish() ?? CollectionWriteHandler.Check(context, conditions.Acks)
-            ?? (list!.Query.Order.Paths.Count > 0 || list.Fields is not null ? Problems.InvalidRequest("sort", "Documents are restored in the order of their ids, and whole.") : null)
+            ?? (list!.Query.Order.Paths.Count > 0 || list.Fields is not null ? Problems.InvalidRequest("sort", "Whole documents are restored, in the order of their ids.") : null)
             ?? ApiKey.Of(context)?.Check(KeyScopes.Read, collection)
             ?? IdempotencyKeyHeader.Read(context.Request, $"/v1/{collection}/_restore?{Convert.ToHexString(list!.QueryKey.Span)}", default, out key)) is { } problem)
         {
