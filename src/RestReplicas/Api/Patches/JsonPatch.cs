@@ -91,7 +91,7 @@ public static class JsonPatch
 
         var value = verb is PatchVerb.Add or PatchVerb.Replace or PatchVerb.Test ? operation["value"] : null;
         return value is null && verb is PatchVerb.Add or PatchVerb.Replace or PatchVerb.Test
-            ? Fault($"'{op.GetString()}' needs a 'value'; null is one.", operation, at)
+            ? Fault($"'{op.GetString()}' needs a 'value', which may be null.", operation, at)
             : (new(verb, path, from, value), null);
     }
 

@@ -2,7 +2,7 @@ using RestReplicas.Api.Json;
 
 namespace RestReplicas.Api.Patches;
 
-/// <summary>The limits are checked after every operation, so that repeated copies cannot exceed them in between.</summary>
+/// <summary>Applies a JSON Patch. Checks the limits after every operation, so that repeated copies cannot exceed them even temporarily.</summary>
 /// <param name="maxDepth">The maximum number of levels. It must be small enough for recursion.</param>
 public sealed class JsonPatchApplier(long maxBytes, int maxDepth, PatchBudget work)
 {
@@ -106,7 +106,7 @@ public sealed class JsonPatchApplier(long maxBytes, int maxDepth, PatchBudget wo
         return found;
     }
 
-    /// <summary>The index of an existing or new member or element. Null, and sets <see cref="_fault"/>, if there is none.</summary>
+    /// <summary>Returns the index of an existing or new member or element. If there is none, sets <see cref="_fault"/> and returns null.</summary>
     private int? Locate(RawJsonValue container, string token, bool adding)
     {
         if (container.IsContainer)
