@@ -15,13 +15,13 @@ public static class OpenApiEndpoints
     internal static readonly string[] SecuritySchemes = ["ApiKey", "Bearer"];
 
     private const string NotChecked =
-        "Optional, and not checked: nobody is kept out. An `Idempotency-Key` belongs to whoever sends the same credentials again.";
+        "Optional, and not checked: every client has access. An `Idempotency-Key` applies only to requests with the same credentials.";
 
     private static readonly (string Name, string Description)[] Tags =
     [
         ("Documents", "JSON objects in collections. A collection exists once it holds a document."),
-        ("Cluster", "For operators: how every node is, who leads, who votes."),
-        ("Health", "For load balancers: 200 or 503, from memory, several times a second."),
+        ("Cluster", "For operators: the status of every node, the leader and the voters."),
+        ("Health", "For load balancers: 200 or 503, answered from memory, so they can be polled several times a second."),
     ];
 
     private static OpenApiSchema AnyObject => new() { Type = JsonSchemaType.Object, AdditionalProperties = new OpenApiSchema() };
@@ -39,13 +39,13 @@ public static class OpenApiEndpoints
                 Title = "RestReplicas",
                 Version = ProductVersion.Version,
                 Description =
-                    "JSON documents, replicated. Any node takes any request: what it cannot answer itself it redirects to the leader (307). "
+                    "JSON documents, replicated. Any node accepts any request. If it cannot answer, it redirects to the leader (307). "
                     + "Every error is a problem (RFC 9457), whose `outcome` says whether a write happened: "
                     + "503, 429 and 507 mean that it certainly did not; 502 and 504 that it may have. "
-                    + "A method that a path does not take is answered 405 with `Allow`, which OPTIONS asks for (204). "
-                    + "Pages of any origin, or of those that `Access:Origins` names, may send all this, without cookies, and read every header (CORS); "
-                    + "but only the nodes' own pages, and those named, may change or copy the cluster. "
-                    + $"Generators of clients in C# and Java take `/swagger/{Version}/generators.json`: the same routes, with one type for all problems.",
+                    + "An unsupported method gets 405 with `Allow`; OPTIONS returns 204 with the same header. "
+                    + "Web pages of any origin (if `Access:Origins` is set, only of those) may send requests without cookies, and read every header (CORS). "
+                    + "Only the nodes' own pages and those in `Access:Origins` may change or copy the cluster. "
+                    + $"To generate a client in C# or Java, use `/swagger/{Version}/generators.json`: the same routes, with one type for all problems.",
             });
             swagger.OperationFilter<RouteOperationFilter>();
             var key = access.NeedsKey ? "An API key: `rr_…`." : NotChecked;

@@ -22,17 +22,17 @@ public sealed class ResponseBuilder(RouteDocs docs, OperationFilterContext conte
     ];
 
     private static readonly HeaderDocs
-        NodeName = new(ReplicaHeaders.NodeName, "Who answered.", "n2"),
-        Role = new(ReplicaHeaders.Role, "As what: leader, follower or learner.", "follower"),
-        Position = new(ReplicaHeaders.Position, "Of the write, or of the state that was read.", "7.48213"),
-        Staleness = new(ReplicaHeaders.Staleness, "Seconds: every write acknowledged earlier than that is in the answer; or unknown.", "0.042"),
+        NodeName = new(ReplicaHeaders.NodeName, "The node that answered.", "n2"),
+        Role = new(ReplicaHeaders.Role, "The node's role: leader, follower or learner.", "follower"),
+        Position = new(ReplicaHeaders.Position, "The position of the write, or of the state that was read.", "7.48213"),
+        Staleness = new(ReplicaHeaders.Staleness, "The staleness in seconds, or unknown. The response includes every write that was acknowledged longer ago.", "0.042"),
         Age = new("Age", "Replica-Staleness, rounded up to whole seconds.", "1"),
         Leader = new(ReplicaHeaders.Leader, "The leader's public URL, if one is known.", "http://127.0.0.1:8081"),
-        Acks = new(ReplicaHeaders.Acks, "Voters known to have the write on disk, of all.", "2/3"),
-        Replayed = new("Idempotency-Replayed", "true: the first request with this key did it, and this was its outcome.", "true"),
+        Acks = new(ReplicaHeaders.Acks, "The number of voters known to have the write on disk, and the number of all voters.", "2/3"),
+        Replayed = new("Idempotency-Replayed", "true if this is the stored outcome of an earlier request with the same key.", "true"),
         SetCookie = new("Set-Cookie", "The newest position that the client has seen; Secure where X-Forwarded-Proto says https.", "replica-position=7.48213.5f0c2f4e9a7b4f0e8d1c6b5a49382716; path=/v1; samesite=lax; httponly"),
-        CacheControl = new("Cache-Control", "no-cache for what was read, with private where it sets a cookie; no-store for everything else.", "no-cache"),
-        Via = new("Via", "The node that forwarded the request to the leader, whose answer this is.", "1.1 n2");
+        CacheControl = new("Cache-Control", "no-cache for reads, with private if the response sets a cookie; no-store for everything else.", "no-cache"),
+        Via = new("Via", "The node that forwarded the request to the leader. The response is the leader's.", "1.1 n2");
 
     private readonly bool _isHead = context.ApiDescription.HttpMethod == "HEAD";
 
@@ -89,7 +89,7 @@ public sealed class ResponseBuilder(RouteDocs docs, OperationFilterContext conte
         return responses;
     }
 
-    /// <summary>A request timeout occurs while a route reads the body, so it has the headers of that route.</summary>
+    /// <summary>A request timeout occurs while a route reads the body, so its response has the headers of that route.</summary>
     private IOpenApiResponse Unreadable(Problem problem, string name)
     {
         var isRouted = problem.Status == StatusCodes.Status408RequestTimeout && docs.Bodies.Count > 0;
@@ -110,8 +110,8 @@ public sealed class ResponseBuilder(RouteDocs docs, OperationFilterContext conte
 
     private OpenApiResponse Problem(IReadOnlyList<Problem> problems)
     {
-        var retry = problems.Any(p => p.RetryAfter is not null) ? [new HeaderDocs("Retry-After", "Seconds.", "1")] : Array.Empty<HeaderDocs>();
-        var own = problems.Select(p => p.Header).OfType<(string Name, string Value)>().Select(h => new HeaderDocs(h.Name, "What would be taken.", h.Value));
+        var retry = problems.Any(p => p.RetryAfter is not null) ? [new HeaderDocs("Retry-After", "The seconds to wait before a retry.", "1")] : Array.Empty<HeaderDocs>();
+        var own = problems.Select(p => p.Header).OfType<(string Name, string Value)>().Select(h => new HeaderDocs(h.Name, "The values that the node accepts.", h.Value));
         return new()
         {
             Description = string.Join(" ", problems.Select(p => $"`{p.Type}`: {p.Title}").Distinct()),

@@ -12,7 +12,7 @@ namespace RestReplicas.Api.Swagger;
 public sealed class RouteOperationFilter(DocumentedLimits limits, AccessOptions access) : IOperationFilter
 {
     private static readonly ParameterDocs Session = new(
-        SessionCookie.Name, "cookie", "What earlier answers set: nothing older than what they told of.", "7.48213.5f0c2f4e9a7b4f0e8d1c6b5a49382716");
+        SessionCookie.Name, "cookie", "The cookie that earlier responses set. The read returns no state older than theirs.", "7.48213.5f0c2f4e9a7b4f0e8d1c6b5a49382716");
 
     private static OpenApiSchema Open => new()
     {
