@@ -43,7 +43,7 @@ async function show() {
 
   const names = page === 'new' ? [] : namesIn(rest);
   if (!names) {
-    await explain('This link leads nowhere.', 'No collection or document can have such a name. Nothing was asked for.');
+    await explain('This link leads nowhere.', 'No collection or document can have such a name. No request was sent.');
     return;
   }
 

@@ -1,5 +1,5 @@
 // Loads the scripts of the page, and tries again after an error. When a node fails,
-// a load balancer breaks connections off, and a browser asks for a script only once.
+// a load balancer closes connections, and a browser does not retry a script by itself.
 
 const PAUSE = 1_000;
 

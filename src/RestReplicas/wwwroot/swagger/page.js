@@ -7,6 +7,6 @@ addEventListener("load", () => {
 
   const way = document.createElement("nav");
   const back = Object.assign(document.createElement("a"), { href: "../", textContent: "← Documents and cluster" });
-  way.append(back, " Where there is GET there is HEAD, which answers without the body, and everywhere OPTIONS.");
+  way.append(back, " Routes with GET also take HEAD, which returns no body. All routes take OPTIONS.");
   document.body.prepend(way);
 });

@@ -82,7 +82,7 @@ function showVerdict([state, point, rest], asked, summary = point) {
   write($('summary'), summary);
   $('summary').hidden = !summary;
   $('summary').dataset.state = state;
-  $('summary').dataset.trouble = state === 'bad' ? `${point} This page goes on trying for half a minute.` : '';
+  $('summary').dataset.trouble = state === 'bad' ? `${point} This page keeps trying for half a minute.` : '';
   document.querySelectorAll('.trouble').forEach(element => write(element, $('summary').dataset.trouble));
   document.title = `${$('summary').textContent} RestReplicas`;
 }
@@ -157,7 +157,7 @@ async function change(element, method, path) {
     const body = await response.json();
     write(answer, response.ok ? '' : `${body.title} ${body.detail}`);
   } catch {
-    write(answer, 'No answer came, so it may have happened. See how things are before you ask again.');
+    write(answer, 'No response arrived, so the change may have happened. Check the status before you try again.');
   }
 
   await pause(POLL);
@@ -178,7 +178,7 @@ export async function watchCluster() {
         location.replace('#/data'); // most keys have the right to read documents
       }
     } else {
-      showVerdict(['bad', 'No node answers.', last ? `What you see below was so at ${last.clock}.` : 'They are asked again every second.'], knownOrigins().join(', '));
+      showVerdict(['bad', 'No node answers.', last ? `The status below is from ${last.clock}.` : 'They are asked again every second.'], knownOrigins().join(', '));
     }
 
     isOpening &&= !found;

@@ -12,7 +12,7 @@ const SHOWN = 30;
 const events = new Map(); // JSON → event, so that no event is listed twice
 const known = new Set(); // nodes whose whole history was read
 let readAt = -Infinity;
-let seen; // the part of the last status whose changes are events
+let seen; // the parts of the last status that cause an event when they change
 let isReading = false;
 
 /** Reads the histories if there may be something new. */
@@ -26,7 +26,7 @@ export async function update(status) {
   const answers = await Promise.all(knownOrigins().map(readHistory));
   const told = new Set(answers.filter(Boolean));
   const missing = status.nodes.map(node => node.name).filter(name => !told.has(name));
-  write($('untold'), missing.length ? `Without what ${new Intl.ListFormat('en-GB').format(missing)} saw: this browser does not reach ${missing.length === 1 ? 'it' : 'them'}, or may not ask.` : '');
+  write($('untold'), missing.length ? `Events of ${new Intl.ListFormat('en-GB').format(missing)} are missing: this browser cannot reach ${missing.length === 1 ? 'that node' : 'those nodes'}, or has no permission.` : '');
   const ordered = [...events.values()].sort((a, b) => a.at < b.at ? -1 : a.at > b.at ? 1 : 0);
   show($('events'), story(ordered));
   show($('accesses'), accesses(ordered)); // in a list of their own, because many refused requests would displace the other events

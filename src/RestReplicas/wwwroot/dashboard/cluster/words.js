@@ -8,11 +8,11 @@ const BRIEF = 2_000; // milliseconds; shorter troubles are part of a change of t
 /** The problems of a node: a test, the text when it begins, and the text when it ends. */
 const troubles = [
   [node => !node.reachable, 'does not answer', 'answers again'],
-  [node => node.damage, 'has a damaged state, which nobody reads', 'has a sound state again'],
+  [node => node.damage, 'has a damaged state, and serves no reads', 'has a sound state again'],
   [node => node.storageLow, 'has too little room on its disk', 'has room on its disk again'],
   [node => node.lease === 'failsafe', 'leads without the lease', 'no longer leads without the lease'],
   [node => node.draining, 'is stopping', 'is not stopping any more'],
-  [differs, 'has another state than others at the same entry', 'has the same state as others again'],
+  [differs, 'has a different state from other nodes at the same entry', 'has the same state as others again'],
 ];
 
 /** Nodes with different digests for the same entry have different states, so one of them is damaged. */
@@ -46,7 +46,7 @@ export function verdict({ cluster, leader, quorum, voters, tolerates, nodes }) {
     !cluster ? ['bad', 'The cluster does not exist yet.', 'It begins when all its voters answer each other.']
     : !quorum ? ['bad', 'No majority answers: nothing can be written.', `${answers}.`]
     : !leader ? ['bad', 'No leader: writes wait.', `${answers}. The next one is being elected.`]
-    : full ? ['bad', `${leader} leads, but disks are full: only deletes are taken.`, `${answers}.`]
+    : full ? ['bad', `${leader} leads, but disks are full: only deletes are accepted.`, `${answers}.`]
     : [more || others.length ? 'fair' : 'good', `${leader} leads.`, `${answers}; ${spare}.`];
   return [state, point, rest + others.join('')];
 }
@@ -62,7 +62,7 @@ export function story(events) {
   for (const event of events) {
     const { node, at } = event;
     const say = text => sentences.push({ at, node, text });
-    const takeBack = isIt => { // a sentence, if it is recent. Returns whether it was
+    const takeBack = isIt => { // removes the last matching sentence if it is recent; truthy if it did
       const last = sentences.findLastIndex(({ text }) => isIt(text));
       return new Date(at) - new Date(sentences[last]?.at) < BRIEF && sentences.splice(last, 1);
     };
@@ -98,7 +98,7 @@ export function story(events) {
       }
 
       if (event.leader === node && !event.storageFull !== !cluster.storageFull) {
-        say(event.storageFull ? 'Disks are full: only deletes are taken.' : 'All writes are taken again.');
+        say(event.storageFull ? 'Disks are full: only deletes are accepted.' : 'All writes are accepted again.');
         cluster.storageFull = event.storageFull;
       }
 

@@ -26,7 +26,7 @@ export async function follow(path, since, signal, tell) {
         changes.push(...events.flatMap(event => event.changes));
         isMore ||= more;
         since = more ? 'now' : next;
-        if (!more && (changes.length || isMore) && !signal.aborted) { // tell reads the documents. The position was read before that, so no change is missed meanwhile
+        if (!more && (changes.length || isMore) && !signal.aborted) { // tell() reloads the documents. The position is older than that reload, so no change is missed
           await tell(changes, isMore);
           [changes, isMore] = [[], false];
         }
@@ -52,7 +52,7 @@ export function changeLog() {
       const items = changes.slice(-MAX_SHOWN).reverse().map(({ collection, id, kind, updatedAt }) => make('li', {},
         make('time', { datetime: updatedAt }, clock(new Date(updatedAt))),
         kind === 'deleted' ? `${collection}/${id}` : make('a', { href: encoded`#/data/${collection}/${id}` }, `${collection}/${id}`), ` ${kind}`));
-      list.prepend(...isMore ? [make('li', { class: 'quiet' }, 'More changed than can be shown.')] : [], ...items);
+      list.prepend(...isMore ? [make('li', { class: 'quiet' }, 'There are more changes than can be shown.')] : [], ...items);
       [...list.children].slice(MAX_SHOWN).forEach(item => item.remove());
     },
   };

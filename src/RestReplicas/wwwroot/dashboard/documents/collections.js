@@ -31,7 +31,7 @@ export async function showCollections(root, { signal }) {
   const table = make('table', {}, make('thead', {}, make('tr', {}, make('th', {}, 'Collection'), make('th', { class: 'number' }, 'Documents'))), body);
   const empty = make('div', { class: 'empty' },
     make('h2', {}, 'There are no documents yet.'),
-    make('p', {}, 'Create one here, or import a file. From a clone, which has a small one:'),
+    make('p', {}, 'Create one here, or import a file. In a clone of the repository, which has a small example:'),
     make('pre', {}, `dotnet run --project src/RestReplicas.Local -- import http/books.csv --to ${here} --collection books --id id`),
     make('p', {}, 'With restreplicas installed:'),
     make('pre', {}, `restreplicas import FILE --to ${here} --collection NAME`));

@@ -40,7 +40,7 @@ export function columnChooser(collection, changed) {
       if (!list.contains(document.activeElement)) { // otherwise the box that was just used would vanish
         list.replaceChildren(
           ...members.map(path => make('label', {}, make('input', { type: 'checkbox', value: path, checked: columns.includes(path) }), path)),
-          button('The usual ones', () => { document.activeElement.blur(); choose(); }));
+          button('Default columns', () => { document.activeElement.blur(); choose(); }));
       }
     },
   };

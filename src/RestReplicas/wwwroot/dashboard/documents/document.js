@@ -54,7 +54,7 @@ export async function showDocument(root, { collection, id, signal }) {
     body.replaceChildren(make('pre', { class: 'json', tabindex: 0, 'aria-label': 'Document' }, coloured(text.includes('\n') ? text : indent(text))));
     const time = new Date(response.headers.get('Last-Modified'));
     write(facts, `Version ${shown.version}, written on ${date(time)} at ${clock(time)}. `
-      + `${expires ? `Gone by itself on ${date(new Date(expires))} at ${clock(new Date(expires))}. ` : ''}${count.format(new Blob([text]).size)} bytes. ${sourceOf(response)}`);
+      + `${expires ? `Expires on ${date(new Date(expires))} at ${clock(new Date(expires))}. ` : ''}${count.format(new Blob([text]).size)} bytes. ${sourceOf(response)}`);
     edit.hidden = remove.hidden = false;
     await showVersions();
   }
@@ -63,7 +63,7 @@ export async function showDocument(root, { collection, id, signal }) {
     const response = isPast() ? {} : await request(`${path}/_versions?limit=${VERSIONS}`, { signal });
     const former = response.ok ? parse(await response.text()).items.filter(({ until }) => until) : [];
     versions.hidden = !former.length;
-    versions.replaceChildren(make('h2', {}, 'What it was'), ...former.map(({ until, expiresAt, document }) => {
+    versions.replaceChildren(make('h2', {}, 'Earlier versions'), ...former.map(({ until, expiresAt, document }) => {
       const [text, end] = [JSON.stringify(document), new Date(until)];
       return make('details', {}, make('summary', {}, `Until ${date(end)} at ${clock(end)}`),
         side('', ...[text, shown ? JSON.stringify(parse(shown.text)) : text].map(one => indent(one).split('\n'))),

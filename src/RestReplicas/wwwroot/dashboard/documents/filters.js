@@ -59,7 +59,7 @@ export function filterBar(collection, query, change) {
     const example = knownMembers(collection).get(path.value.trim());
     const text = isDay(example) ? toIso(value.value) : value.value;
     const isOdd = isDay(example) && COMPARING.includes(operator.value) && text && !/^"?\d{4}(-|$)/.test(text);
-    value.setCustomValidity(isOdd ? `${path.value.trim()} has days like ${example.slice(0, 10)}. Write yours in the same way.` : '');
+    value.setCustomValidity(isOdd ? `${path.value.trim()} has dates like ${example.slice(0, 10)}. Write yours in the same way.` : '');
     if (!form.reportValidity()) {
       return undefined;
     }
@@ -75,7 +75,7 @@ export function filterBar(collection, query, change) {
   return { element: make('div', { class: 'filters' }, form, make('ul', { 'aria-label': 'Filters', hidden: !chips.length }, chips)), typed, suggest };
 }
 
-/** Removes the blanks between the values of a list, but not those in quotes. */
+/** Removes the spaces between the values of a list, but not those in quotes. */
 const withoutBlanks = list => list.trim().replace(/("(?:\\.|[^"\\])*")|\s*,\s*/g, (_, quoted) => quoted ?? ',');
 
 function without(query, name) {
@@ -95,5 +95,5 @@ export function sortHeader(path, text, query, change, kind) {
   }
 
   return make('th', { class: kind, 'aria-sort': isUp ? 'ascending' : isDown ? 'descending' : false },
-    button(text, () => change(changed), { title: isUp ? 'Sort downwards' : isDown ? 'Do not sort' : 'Sort' }));
+    button(text, () => change(changed), { title: isUp ? 'Sort in descending order' : isDown ? 'Do not sort' : 'Sort' }));
 }

@@ -21,14 +21,14 @@ export function missingDocuments(collection, query, signal) {
       return;
     }
 
-    const which = `${read.page.next ? 'More than ' : ''}${count.format(length)} ${length === 1 ? 'document' : 'documents'} of then ${length === 1 ? 'is' : 'are'} missing today`;
+    const which = `${read.page.next ? 'More than ' : ''}${count.format(length)} ${length === 1 ? 'document' : 'documents'} from that time ${length === 1 ? 'is' : 'are'} missing today`;
     element.replaceChildren(...length ? [make('strong', {}, `${which}. `), button(length === 1 ? 'Put it back' : 'Put them back', putBack, { class: 'main' })]
       : ['None of these documents is missing today.']);
   }
 
   async function putBack() {
     const { number, refusal } = await changeAll('POST', path, selected, 'restored', 'Putting back', element, signal);
-    element.replaceChildren(refusal ?? make('strong', {}, `${count.format(number)} ${number === 1 ? 'document is' : 'documents are'} back. What has come since is still there.`));
+    element.replaceChildren(refusal ?? make('strong', {}, `${count.format(number)} ${number === 1 ? 'document is' : 'documents are'} back. Newer documents were kept.`));
   }
 
   compare();

@@ -62,7 +62,7 @@ export async function deleteAll(collection, query, signal, status) {
   const number = `${countIsExact ? '' : 'more than '}${count.format(found)}`;
   const question = filters.length ? `Delete these ${number}?` : `Delete all ${number} documents of ${collection}?`;
   const which = filters.length ? `They are the documents of ${collection} with ${filters.map(({ text }) => text).join(', and ')}. ` : '';
-  if (!found || !await ask('deleting', question, which + (past.ok ? `${KEPT} Later, “As it was …” does.` : 'Only a backup brings them back.'))) {
+  if (!found || !await ask('deleting', question, which + (past.ok ? `${KEPT} After that, use “As it was …”.` : 'Only a backup brings them back.'))) {
     return undefined;
   }
 

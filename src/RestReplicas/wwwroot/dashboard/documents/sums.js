@@ -8,8 +8,8 @@ import { isNumber, knownMembers } from './members.js';
 import { busy, costOf, count, documents, failure, readPages, refresh } from './parts.js';
 import { nameOf } from './table.js';
 
-const MAX_GROUPS = 100; // that are shown
-const MAX_TEXT = 100; // characters of their values
+const MAX_GROUPS = 100; // the maximum number of groups to show
+const MAX_TEXT = 100; // the maximum number of characters to show of a group's value
 
 const chosen = new Map(); // collection → [the path to group by, the path to add up], while its sums are open
 
@@ -60,7 +60,7 @@ export function sumsOf(collection, query, signal) {
       make('table', {}, make('thead', {}, row('th', names[0], 'documents', names[1])), make('tbody', {}, values.slice(0, MAX_GROUPS)
         .map(([value, parts]) => sums(value === 'null' ? 'none' : value[0] === '"' ? JSON.parse(value).slice(0, MAX_TEXT) : value, parts))), make('tfoot', {}, sums('all', groups))),
       values.length > MAX_GROUPS && make('p', {}, `These are the first ${MAX_GROUPS} of ${count.format(values.length)} groups.`),
-      found.page.next && make('p', {}, `Only ${documents(found.rows)} were read. Filter for fewer to have all in the sums.`),
+      found.page.next && make('p', {}, `Only ${documents(found.rows)} were read. Narrow the filters to get complete sums.`),
       skipped !== '0' && make('p', {}, `Documents without a number in ${names[1]}: ${skipped}.`),
       costOf(found, groups.reduce((all, group) => all + group.count, 0)),
     ].filter(Boolean);

@@ -15,7 +15,7 @@ export function askForKey(refused, explanation) {
     return true; // the user gave a key after the request was sent
   }
 
-  const reason = refused === null ? explanation : 'That key is not valid: it is misspelt, was taken away, or is another cluster\'s.';
+  const reason = refused === null ? explanation : 'That key is not valid: it is misspelt, was revoked, or belongs to another cluster.';
   return sessionStorage.getItem(DECLINED) ? false : asking ??= showDialog(reason).finally(() => asking = undefined);
 }
 
