@@ -32,7 +32,7 @@ public sealed class DashboardDataTests(ServedCluster served) : BrowserTest
         await Open("data/stays");
         await Expect(Page.Locator("tbody a")).ToHaveCountAsync(2);
         await Filter("arrival", "gte", "1/12/2026"); // in January, or in December
-        await Expect(Page.Locator(".filter input:invalid")).ToHaveJSPropertyAsync("validationMessage", "arrival has days like 2026-12-24. Write yours in the same way.");
+        await Expect(Page.Locator(".filter input:invalid")).ToHaveJSPropertyAsync("validationMessage", "arrival has dates like 2026-12-24. Write yours in the same way.");
 
         await Filter("arrival", "gte", day);
         await Expect(Page.Locator("tbody a")).ToHaveTextAsync(["2"]);

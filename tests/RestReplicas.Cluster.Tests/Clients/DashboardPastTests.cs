@@ -43,7 +43,7 @@ public sealed class DashboardPastTests(ServedCluster served) : BrowserTest
             "(input, time) => { input.step = 0.001; input.value = time; }", $"{before.AddHours(9):yyyy-MM-ddTHH:mm:ss.fff}"); // people have minutes
         await Button("Show").ClickAsync();
         await Expect(Page.GetByText(before.AddHours(9).ToString("'As it was on 'd MMMM yyyy' at 'HH:mm", CultureInfo.InvariantCulture))).ToBeVisibleAsync();
-        await Expect(Page.GetByText("157 documents of then are missing today.")).ToBeVisibleAsync();
+        await Expect(Page.GetByText("157 documents from that time are missing today.")).ToBeVisibleAsync();
         await Expect(Button("Delete all …")).ToHaveCountAsync(0);
         await Page.GetByText("Sums", new() { Exact = true }).ClickAsync();
         await Expect(Page.Locator(".sums td")).ToHaveTextAsync(["2027-07", "245", "1,715", "2027-08", "158", "1,264", "all", "403", "2,979"]);

@@ -66,7 +66,7 @@ public sealed class DashboardRemovalTests(ServedCluster served) : BrowserTest
             await served.Put(path + (end == "never" ? "" : $"?expires={end}"), """{"n":1}""");
             await served.Cluster.AllHave(path);
             await Page.GotoAsync($"{proxy.Url}/#/data/{collection}/{id}");
-            await Expect(Page.GetByText("Gone by itself on 31 Dec 2099")).ToHaveCountAsync(end == "never" ? 0 : 1);
+            await Expect(Page.GetByText("Expires on 31 Dec 2099")).ToHaveCountAsync(end == "never" ? 0 : 1);
             await Button("Edit").ClickAsync();
             await Page.GetByRole(AriaRole.Textbox).FillAsync("""{"n":2}""");
             await Button("Save").ClickAsync();

@@ -21,7 +21,7 @@ public sealed class DashboardTests(ServedCluster served) : BrowserTest
         await Expect(Verdict()).ToHaveTextAsync($"{follower.Name} leads.");
         await Expect(Page.GetByRole(AriaRole.Log)).ToContainTextAsync($"{follower.Name} leads, in term");
         Assert.Equal(1, asked);
-        await Expect(Page.GetByText("The buttons for that are at")).ToBeHiddenAsync();
+        await Expect(Page.GetByText("You cannot change the leader or the voters")).ToBeHiddenAsync();
         await Browser.Picture(Page, "dashboard");
         Assert.Empty(Browser.Complaints);
     }
@@ -40,7 +40,7 @@ public sealed class DashboardTests(ServedCluster served) : BrowserTest
         await Expect(Verdict()).ToHaveTextAsync(new Regex($"^({others}) leads\\.$"));
         await Expect(Page.GetByRole(AriaRole.Status).First).ToContainTextAsync($"{leader.Name} does not answer; if one more fails, writes stop.");
         await Expect(Page.GetByRole(AriaRole.Log)).ToContainTextAsync(new Regex($"({others}) leads, in term"));
-        await Expect(Page.GetByText($"Without what {leader.Name} saw")).ToBeVisibleAsync();
+        await Expect(Page.GetByText($"Events of {leader.Name} are missing")).ToBeVisibleAsync();
         await Browser.Picture(Page, "dashboard-after-a-failover");
         Assert.All(Browser.Complaints, complaint => Assert.StartsWith("Failed to load resource: net::ERR_", complaint, StringComparison.Ordinal));
     }
@@ -53,7 +53,7 @@ public sealed class DashboardTests(ServedCluster served) : BrowserTest
 
         await Page.GotoAsync(proxy.Url);
 
-        var homes = Page.GetByText("The buttons for that are at the nodes' own:");
+        var homes = Page.GetByText("Use a node's own address:");
         await Expect(homes.GetByRole(AriaRole.Link)).ToHaveTextAsync(cluster.Nodes.Select(node => node.Url));
         await Expect(Page.Locator(".actions button:visible")).ToHaveCountAsync(0);
         await Browser.Picture(Page, "dashboard-behind-haproxy");
