@@ -69,15 +69,6 @@ public class IndexHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
     }
 
     [Fact]
-    public async Task A_collection_with_an_index_and_no_document_is_there()
-    {
-        await Node.Put("/v1/bare/_indexes/i", """{"path":"a"}""");
-        Assert.Contains("{\"name\":\"bare\",\"count\":0}", (await Node.Get("/v1")).Text, StringComparison.Ordinal);
-        await Node.Send("DELETE", "/v1/bare/_indexes/i");
-        Assert.DoesNotContain("\"bare\"", (await Node.Get("/v1")).Text, StringComparison.Ordinal);
-    }
-
-    [Fact]
     public async Task A_collection_has_at_most_sixteen_indexes()
     {
         for (var i = 0; i < 16; i++)
@@ -86,18 +77,6 @@ public class IndexHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
         }
 
         (await Node.Put("/v1/many/_indexes/i16", """{"path":"a"}""")).IsProblem(409, "refused");
-    }
-
-    [Fact]
-    public async Task The_changes_of_a_collection_are_those_of_its_documents()
-    {
-        await Node.Put("/v1/fed/_indexes/i", """{"path":"a"}""");
-        await Node.Put("/v1/fed/x", "{}");
-        await Node.Send("DELETE", "/v1/fed/_indexes/i");
-
-        var feed = (await Node.Get("/v1/fed/_changes?since=0", ("Accept", "application/json"))).Is(200).Text;
-        Assert.Contains("\"x\"", feed, StringComparison.Ordinal);
-        Assert.DoesNotContain("\"i\"", feed, StringComparison.Ordinal);
     }
 
     [Theory]

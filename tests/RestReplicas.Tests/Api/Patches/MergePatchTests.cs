@@ -26,6 +26,7 @@ public class MergePatchTests
     [InlineData("""{"a":1}""", """{"\u0061":2}""", """{"a":2}""")]
     [InlineData("""{"a":{"b":1,"c":{"d":1e400}}}""", """{"a":{"b":null}}""", """{"a":{"c":{"d":1e400}}}""")]
     [InlineData("""{"a":1.10,"b":-0}""", """{"c":1.0}""", """{"a":1.10,"b":-0,"c":1.0}""")]
+    [InlineData("""{"a":[ 1 , 2 ],"b":1.10}""", """{"b":1.20}""", """{"a":[ 1 , 2 ],"b":1.20}""")]
     [InlineData("""{"a":1}""", """{"b":null}""", """{"a":1}""")]
     [InlineData("""{"a":1,"b":2,"c":3,"d":4}""", """{"d":null,"a":null,"e":null}""", """{"b":2,"c":3}""")]
     public void Nulls_in_arrays_stay_and_so_does_what_is_not_named(string document, string patch, string result) =>

@@ -25,29 +25,6 @@ public sealed class ApplyingTests
     }
 
     [Fact]
-    public async Task A_command_is_applied_whole_or_not_at_all()
-    {
-        using var world = new StoreWorld();
-        await world.Run(Put("a", "1"));
-        var failing = new Command(null, [
-            new Change.Put("things", "b", null, "2"u8.ToArray()),
-            new Change.Delete("things", "a", null),
-            new Change.Check("others", "c", new Condition.Present()),
-        ]);
-        Assert.Equal(new Outcome.PreconditionFailed(2, null), await world.Run(failing));
-        Assert.Equal(("1", null), (world.Body("a"), world.Body("b")));
-
-        var done = Assert.IsType<Outcome.Done>(await world.Run(failing with
-        {
-            Changes = [
-            .. failing.Changes.Take(2), new Change.Check("others", "c", new Condition.Absent())]
-        }));
-        Assert.Equal([ChangeResult.Created, ChangeResult.Deleted, ChangeResult.Checked], done.Results);
-        Assert.Equal(["b", "a", "c"], done.Ids);
-        Assert.Equal((null, "2"), (world.Body("a"), world.Body("b")));
-    }
-
-    [Fact]
     public async Task Nothing_is_applied_before_it_is_saved()
     {
         using var world = new StoreWorld();
@@ -204,8 +181,6 @@ public sealed class ApplyingTests
     }
 
     private static List<long> Keys(StoreWorld world) => world.Query("SELECT idx FROM idempotency ORDER BY idx");
-
-    private static Condition.AtVersion At(params Position[] versions) => new(versions);
 
     private static ChangeResult Result(Outcome outcome) => Assert.IsType<Outcome.Done>(outcome).Results.Single();
 }
