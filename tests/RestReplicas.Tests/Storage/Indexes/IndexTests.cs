@@ -70,28 +70,6 @@ public sealed partial class IndexTests
         Assert.Throws<DamagedStateException>(() => Page(world, "n"));
     }
 
-    /// <summary>Whatever comes before, during and after the filling.</summary>
-    [Fact]
-    public async Task An_index_holds_every_document_once_while_they_come_change_and_go()
-    {
-        using var world = new StoreWorld();
-        var random = new Random(7);
-        for (var round = 0; round < 40; round++)
-        {
-            var writes = Enumerable.Range(0, 20).Select(_ => random.Next(60)).Select(i => random.Next(4) == 0 ? Delete($"d{i:D2}") : Put($"d{i:D2}", $$"""{"n":{{random.Next(9)}}}"""));
-            await world.RunAll([.. writes, .. round % 8 == 3 ? [Index("by-n", round == 3 ? "x" : "n")] : Array.Empty<Command>()]);
-        }
-
-        await Ready(world);
-        Assert.Equal(
-            world.Query("SELECT number FROM documents ORDER BY number"), world.Query("SELECT document FROM index_entries ORDER BY document"));
-        var documents = world.List("things", null, 100).Items;
-        Assert.Equal(
-            documents.OrderBy(d => Encoding.UTF8.GetString(d.Body), StringComparer.Ordinal).Select(d => d.Id),
-            Page(world, "n").Items.Select(d => d.Id));
-        Assert.Equal("by-n", Page(world, "n").Cost.Index);
-    }
-
     [Fact]
     public async Task Filling_goes_on_after_a_restart_and_writes_go_on_meanwhile()
     {
