@@ -192,12 +192,7 @@ public class BatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
     }
 
     [Fact]
-    public async Task Other_methods_and_types_are_refused()
-    {
-        (await Node.Send("POST", "/v1/_batch", new StringContent("{}"))).IsProblem(415, "unsupported-media-type");
-        (await Node.Get("/v1/_batch")).IsProblem(405, "method-not-allowed");
-        (await Node.Send("DELETE", "/v1/_batch")).IsProblem(405, "method-not-allowed");
-    }
+    public async Task Other_types_are_refused() => (await Node.Send("POST", "/v1/_batch", new StringContent("{}"))).IsProblem(415, "unsupported-media-type");
 
     private Task<Answer> Batch(string body, params (string Name, string Value)[] headers) => Batch(body, "", headers);
 

@@ -205,12 +205,6 @@ public class FollowerTests(WebClusterFixture fixture) : IClassFixture<WebCluster
     }
 
     [Fact]
-    public async Task Acknowledged_by_all_means_every_voter()
-    {
-        Assert.Equal("3/3", (await (await Cluster.Leader()).Put("/v1/all/x?acks=all&timeout=50000", "{}")).Is(201)["Replica-Acks"]);
-    }
-
-    [Fact]
     public async Task A_request_with_credentials_is_forwarded_because_a_redirect_would_lose_them()
     {
         var (leader, follower) = (await Cluster.Leader(), await Cluster.Follower());

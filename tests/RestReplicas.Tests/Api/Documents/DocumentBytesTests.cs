@@ -32,7 +32,9 @@ public class DocumentBytesTests
             // As it is, with the document in the answer; compressed.
             var put = await leader.Send("PUT", $"/v1/{name}/x", WebNode.Json(document), ("Prefer", "return=representation"));
             Same(document, put.Is(201).Bytes, $"{name}, returned");
-            Same(document, (await leader.Get($"/v1/{name}/x")).Bytes, name);
+            var read = await leader.Get($"/v1/{name}/x");
+            Same(document, read.Bytes, name);
+            Assert.Equal("application/json", read["Content-Type"]);
             foreach (var coding in new[] { ContentEncoding.Gzip, ContentEncoding.Brotli })
             {
                 var body = WebNode.Json(ContentEncodings.Encode(coding, document).ToArray());

@@ -6,22 +6,6 @@ public class DocumentHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFi
 {
     private WebNode Node => fixture.Node;
 
-    [Theory]
-    [InlineData("""{"a":1e400,"b":1.10,"c":-0,"d":-0.0e-0,"e":123456789012345678901234567890}""")]
-    [InlineData("{\r\n\t\"z\" : 1 ,\"a\":[ ]\n}  \n")]
-    [InlineData("""{"u":"\u00e9\ud83d\ude00\u0000\/","é":"😀"}""")]
-    [InlineData("{}")]
-    public async Task A_document_is_read_as_it_was_sent_byte_by_byte(string json)
-    {
-        (await Node.Put("/v1/bytes/x", json)).Is(201);
-
-        var answer = (await Node.Get("/v1/bytes/x")).Is(200);
-
-        Assert.Equal(Encoding.UTF8.GetBytes(json), answer.Bytes);
-        Assert.Equal("application/json", answer["Content-Type"]);
-        (await Node.Send("DELETE", "/v1/bytes/x")).Is(204);
-    }
-
     [Fact]
     public async Task A_document_may_have_a_mebibyte_and_no_more()
     {
@@ -61,6 +45,7 @@ public class DocumentHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFi
     [InlineData("/v1")]
     [InlineData("/v1/heads")]
     [InlineData("/v1/heads?limit=1")]
+    [InlineData("/v1/heads?limit=1&sort=n")]
     [InlineData("/v1/heads/x")]
     [InlineData("/v1/heads/none")]
     [InlineData("/v1/heads?limit=0")]

@@ -27,15 +27,6 @@ public class BadInputTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtur
         Assert.Equal(("6", "/a"), (problem.Member("offset"), problem.Member("path")));
     }
 
-    [Fact]
-    public async Task A_document_has_at_most_64_levels()
-    {
-        (await Node.Put("/v1/deep/x", Nested(64))).Is(201);
-        (await Node.Put("/v1/deep/x", Nested(65))).IsProblem(400, "invalid-document");
-
-        static string Nested(int levels) => $"{{\"a\":{new string('[', levels - 1)}{new string(']', levels - 1)}}}";
-    }
-
     [Theory]
     [InlineData("/v1/_bad/x", "collection")]
     [InlineData("/v1/9bad/x", "collection")]

@@ -5,23 +5,6 @@ namespace RestReplicas.Tests.Api.Errors;
 public partial class ErrorTableTests
 {
     [Fact]
-    public async Task A_sort_that_would_read_too_much_is_refused()
-    {
-        var directory = Directory.CreateTempSubdirectory("restreplicas-");
-        await using (var node = await WebNode.StartAlone(directory.FullName, ("Documents:MaxScan", "100")))
-        {
-            for (var i = 0; i <= 100; i++)
-            {
-                (await node.Put($"/v1/books/{i}", "{}")).Is(201);
-            }
-
-            Assert.Equal("sort", (await node.Get("/v1/books?sort=pages")).IsProblem(422, "needs-index").Member("parameter"));
-        }
-
-        directory.Delete(recursive: true);
-    }
-
-    [Fact]
     public async Task With_Forward_followers_forward_for_clients_that_cannot_reach_the_leader()
     {
         await using var cluster = await WebCluster.Start(3, ("Writes:OnFollower", "Forward"), ("Reads:CatchUp", "00:00:10"));

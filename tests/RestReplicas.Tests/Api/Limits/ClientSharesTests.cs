@@ -7,7 +7,6 @@ using RestReplicas.Api.Access;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Limits;
-using RestReplicas.Api.Lists;
 
 namespace RestReplicas.Tests.Api.Limits;
 
@@ -114,21 +113,6 @@ public class ClientSharesTests
             Assert.Null(places.Take(request.Context));
             await request.End();
         }
-    }
-
-    [Fact]
-    public async Task One_client_leaves_room_for_the_lists_of_others()
-    {
-        using var threads = new ListThreadPool(new ReadOptions { ListQueue = 4 }, Limits);
-        using var go = new ManualResetEventSlim();
-        var reads = Enumerable.Range(0, 2).Select(_ => threads.Run("one", () => go.Wait(TimeSpan.FromMinutes(1))).AsTask()).ToList();
-
-        Assert.Contains("Limits:ClientPercent", (await threads.Run("one", () => true)).Problem?.Detail, StringComparison.Ordinal);
-        reads.Add(threads.Run("other", () => true).AsTask());
-        go.Set();
-
-        Assert.All(await Task.WhenAll(reads), read => Assert.True(read is (true, null)));
-        Assert.True((await threads.Run("one", () => true)).Value);
     }
 
     [Fact]

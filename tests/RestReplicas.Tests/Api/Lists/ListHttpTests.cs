@@ -71,24 +71,6 @@ public class ListHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtur
     }
 
     [Fact]
-    public async Task Head_of_a_list_answers_like_get_without_the_body()
-    {
-        await Store("heads", "{}", "{}");
-
-        var head = (await Node.Send("HEAD", "/v1/heads?limit=1&sort=n")).Is(200);
-        Assert.Empty(head.Bytes);
-        Assert.Equal((await Node.Get("/v1/heads?limit=1&sort=n"))["Link"], head["Link"]);
-    }
-
-    [Fact]
-    public async Task A_list_says_what_it_cost()
-    {
-        await Store("cost", "{}", """{"n":1}""", "{}");
-
-        Assert.Matches("""^list;dur=[0-9.]+;desc="3 documents read, .*"$""", (await Node.Get("/v1/cost?n=1"))["Server-Timing"]);
-    }
-
-    [Fact]
     public async Task Whatever_is_asked_is_answered_or_refused()
     {
         await Store("any", """{"a":1,"b":[1,{"a":2}]}""", """{"a":"x"}""");

@@ -21,11 +21,11 @@ public class LongReadsTests
 
         var ofOne = Enumerable.Range(0, 2).Select(_ => reads.Run("one", Wait).AsTask()).ToList();
         Assert.Contains("Limits:ClientPercent", (await reads.Run("one", Wait)).Problem?.Detail, StringComparison.Ordinal);
-        var ofOthers = Enumerable.Range(0, 2).Select(_ => reads.Run(null, Wait).AsTask()).ToList();
+        var ofOthers = new[] { "another", null }.Select(client => reads.Run(client, Wait).AsTask()).ToList();
         Assert.Contains("(Reads:ListQueue)", (await reads.Run("other", Wait)).Problem?.Detail, StringComparison.Ordinal);
 
         end.Set();
-        await Task.WhenAll(ofOne.Concat(ofOthers));
+        Assert.All(await Task.WhenAll(ofOne.Concat(ofOthers)), read => Assert.True(read is (true, null)));
         Assert.True(await reads.Run("one", Wait) is (true, null));
 
         bool Wait() => end.Wait(TimeSpan.FromSeconds(60));

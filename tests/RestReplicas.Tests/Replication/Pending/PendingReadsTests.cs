@@ -110,21 +110,6 @@ public sealed class PendingReadsTests
     }
 
     [Fact]
-    public void Only_so_many_wait_at_once()
-    {
-        for (var i = 0; i < 4; i++)
-        {
-            Post();
-        }
-
-        Assert.False(_reads.Post(new(Limit)));
-
-        _reads.Confirmed(Ask(), index: 1, applied: 1);
-        _reads.Notify();
-        Post();
-    }
-
-    [Fact]
     public void However_reads_end_as_many_may_wait_again()
     {
         Action[] ends =

@@ -1,5 +1,4 @@
 using Microsoft.Data.Sqlite;
-using Microsoft.Extensions.Logging.Abstractions;
 using RestReplicas.Storage;
 using static RestReplicas.Tests.Storage.StoreWorld;
 
@@ -199,23 +198,6 @@ public sealed class SavingTests
         Assert.Empty(world.Store.ReadEntries(11, 99, 1 << 20));
         var read = world.Store.ReadEntries(1, 1, 1)[0];
         Assert.True(read.IsIntact && read.Payload.Span.SequenceEqual(entries[0].Payload.Span));
-    }
-
-    [Fact]
-    public async Task A_damaged_entry_is_never_read_as_a_good_one()
-    {
-        using var world = new StoreWorld();
-        await world.Save(Written(1, 1, Put("a")), Written(1, 2, Put("b")));
-        await world.ApplyThrough(1);
-        world.Close();
-        world.Tamper("UPDATE log SET payload = x'00' WHERE idx = 2");
-        using var directory = DataDirectory.Open(world.Path, "test");
-        using (var store = DatabaseWriter.Open(directory, new(), TimeProvider.System, NullLogger<DatabaseWriter>.Instance))
-        {
-            Assert.Throws<DamagedEntryException>(() => store.ReadEntries(1, 2, 1 << 20));
-            Assert.Single(store.ReadEntries(1, 1, 1 << 20));
-            Assert.Contains("1.2", Assert.Throws<DamagedDiskException>(() => store.Load()).Message, StringComparison.Ordinal);
-        }
     }
 
     [Fact]
