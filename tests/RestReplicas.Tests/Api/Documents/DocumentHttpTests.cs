@@ -18,17 +18,6 @@ public class DocumentHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFi
     }
 
     [Fact]
-    public async Task A_body_of_unknown_length_is_taken_too()
-    {
-        var content = new StreamContent(new UnknownLength("{\"a\":1}"u8.ToArray()));
-        content.Headers.ContentType = new("application/json");
-
-        (await Node.Send("PUT", "/v1/chunked/x", content)).Is(201);
-
-        Assert.Equal("{\"a\":1}", (await Node.Get("/v1/chunked/x")).Text);
-    }
-
-    [Fact]
     public async Task Post_mints_ids_that_sort_by_time()
     {
         var first = (await Node.Post("/v1/posts", """{"n":1}""")).Is(201);
@@ -105,11 +94,5 @@ public class DocumentHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFi
         Assert.Null(Assert.Single(own, answer => answer.Member("state") == "committed").Member("outcome"));
         Assert.Equal("unknown", (await Node.Get($"/v1/_positions/{terms.Last()}.999999")).Member("state"));
         Assert.Equal("lost", (await Node.Get("/v1/_positions/9999.1")).Member("state"));
-    }
-
-    /// <summary>Makes the client send chunks: it cannot say how many bytes there are.</summary>
-    private sealed class UnknownLength(byte[] bytes) : MemoryStream(bytes)
-    {
-        public override bool CanSeek => false;
     }
 }

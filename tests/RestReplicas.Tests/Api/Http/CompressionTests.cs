@@ -192,11 +192,8 @@ public class CompressionTests(WebNodeFixture fixture) : IClassFixture<WebNodeFix
     public async Task A_body_that_never_becomes_a_document_is_not_read_forever()
     {
         byte[] blocks = [.. new byte[] { 0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 0 }, .. Enumerable.Repeat<byte[]>([0, 0, 0, 0xff, 0xff], 260_000).SelectMany(b => b)];
-        var body = new StreamContent(new UnknownLength(blocks));
-        body.Headers.ContentType = new("application/json");
-        body.Headers.ContentEncoding.Add("gzip");
 
-        (await Node.Send("PUT", "/v1/bombs/x", body)).IsProblem(413, "too-large");
+        (await Node.Send("PUT", "/v1/bombs/x", Named("gzip", blocks), ("Transfer-Encoding", "chunked"))).IsProblem(413, "too-large");
     }
 
     internal static HttpContent Coded(ContentEncoding coding, string json, string? name = null) =>
@@ -220,10 +217,5 @@ public class CompressionTests(WebNodeFixture fixture) : IClassFixture<WebNodeFix
         var content = WebNode.Json(body);
         Assert.True(content.Headers.TryAddWithoutValidation("Content-Encoding", coding));
         return content;
-    }
-
-    private sealed class UnknownLength(byte[] bytes) : MemoryStream(bytes)
-    {
-        public override bool CanSeek => false;
     }
 }

@@ -2,7 +2,7 @@ using RestReplicas.Api.Http;
 
 namespace RestReplicas.Tests.Api.Http;
 
-/// <summary>Patches, batches, pages and answers keep their limits exactly; what a document may be, <see cref="LimitsTests"/> try.</summary>
+/// <summary>What is exactly as large as it may be is taken, and one more of anything is refused.</summary>
 public sealed class ExactLimitsTests(ExactLimitsTests.Small fixture) : IClassFixture<ExactLimitsTests.Small>
 {
     private const int MaxBytes = 1024;
@@ -29,6 +29,26 @@ public sealed class ExactLimitsTests(ExactLimitsTests.Small fixture) : IClassFix
             await Node.DisposeAsync();
             _directory.Delete(recursive: true);
         }
+    }
+
+    [Theory]
+    [InlineData(ContentEncoding.Identity, false)]
+    [InlineData(ContentEncoding.Identity, true)]
+    [InlineData(ContentEncoding.Gzip, false)]
+    [InlineData(ContentEncoding.Brotli, false)]
+    public async Task A_documents_bytes_are_counted_however_they_travel(ContentEncoding coding, bool withoutLength)
+    {
+        var url = $"/v1/sizes/{Guid.NewGuid():N}";
+
+        (await Put(MaxBytes)).Is(201);
+        (await Put(MaxBytes + 1)).IsProblem(413, "too-large");
+        Assert.Equal(Document(MaxBytes), (await _node.Get(url)).Text);
+
+        Task<Answer> Put(int bytes) => _node.Send(
+            "PUT",
+            url,
+            coding == ContentEncoding.Identity ? WebNode.Json(Encoding.UTF8.GetBytes(Document(bytes))) : CompressionTests.Coded(coding, Document(bytes)),
+            withoutLength ? [("Transfer-Encoding", "chunked")] : []);
     }
 
     [Fact]
@@ -134,6 +154,7 @@ public sealed class ExactLimitsTests(ExactLimitsTests.Small fixture) : IClassFix
             (16, many => string.Join('&', Enumerable.Range(0, many).Select(i => $"a{i}[ne]=1"))),
             (4, many => $"sort={Names(many)}"),
             (32, many => $"fields={Names(many)}"),
+            (256, many => $"{new string('p', many)}=1"),
             (100, many => $"a[in]={Names(many)}"),
         })
         {
