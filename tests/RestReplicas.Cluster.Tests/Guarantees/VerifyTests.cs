@@ -93,17 +93,6 @@ public sealed partial class VerifyTests(ServedCluster served) : ClusterTest
         await Refuses([one, one], "same node", "n1");
     }
 
-    [Theory]
-    [InlineData("verify", "'--nodes'")]
-    [InlineData("verify --nodes n1:8081", "--nodes .*http://127.0.0.1:8081.*'n1:8081'")]
-    [InlineData("verify --nodes http://n1 --seconds 0", "--seconds .*1 to 86400.*'0'")]
-    public async Task A_bad_option_is_one_sentence(string words, string facts)
-    {
-        await using var local = new ChildProcess(Programs.DotNet, [Programs.Local, .. words.Split(' ')]);
-        Assert.Equal(1, await local.WaitForExit());
-        Assert.Matches($"{facts}.* --help ", Assert.Single(local.Output));
-    }
-
     private static async Task Refuses(string[] urls, params string[] facts)
     {
         var (code, output) = await Verify(urls);

@@ -126,16 +126,19 @@ public sealed class LocalTests : FolderTest
     }
 
     [Theory]
-    [InlineData("--replicas", "ten", "--replicas .*1 to 9.*'ten'")]
-    [InlineData("--clusters", "0", "--clusters .*1 to 9.*'0'")]
-    [InlineData("--port", "70000", "--port .*1 to 64526.*'70000'")]
-    [InlineData("--redis", "nowhere", "--redis .*host:port, auto or none.*'nowhere'")]
-    [InlineData("--colour", "red", "'--colour'")]
-    [InlineData("--replica", "5", "'--replica'.* --replicas")]
-    [InlineData("bakcup", "--from", "'bakcup'.* backup")]
-    public async Task A_bad_option_is_one_sentence(string option, string value, string facts)
+    [InlineData("--replicas ten", "--replicas .*1 to 9.*'ten'")]
+    [InlineData("--clusters 0", "--clusters .*1 to 9.*'0'")]
+    [InlineData("--port 70000", "--port .*1 to 64526.*'70000'")]
+    [InlineData("--redis nowhere", "--redis .*host:port, auto or none.*'nowhere'")]
+    [InlineData("--colour red", "'--colour'")]
+    [InlineData("--replica 5", "'--replica'.* --replicas")]
+    [InlineData("bakcup --from", "'bakcup'.* backup")]
+    [InlineData("verify", "'--nodes'")]
+    [InlineData("verify --nodes n1:8081", "--nodes .*http://127.0.0.1:8081.*'n1:8081'")]
+    [InlineData("verify --nodes http://n1 --seconds 0", "--seconds .*1 to 86400.*'0'")]
+    public async Task A_bad_option_is_one_sentence(string words, string facts)
     {
-        await using var local = new ChildProcess(Programs.DotNet, [Programs.Local, option, value]);
+        await using var local = new ChildProcess(Programs.DotNet, [Programs.Local, .. words.Split(' ')]);
         Assert.Equal(1, await local.WaitForExit(Limit));
         Assert.Matches($"{facts}.* --help ", Assert.Single(local.Output));
     }

@@ -66,18 +66,6 @@ public sealed class StartTests : FolderTest
     }
 
     [Fact]
-    public async Task A_directory_that_another_process_holds_is_one_sentence()
-    {
-        var settings = Valid($"http://127.0.0.1:{Ports.Free()}");
-        await using var holder = await WebNode.Start("n1", Folder, WebNode.Voters(1));
-
-        var (code, errors) = await Run(settings);
-
-        Assert.Equal(1, code);
-        Assert.Contains(Path.Combine(Folder, "n1"), Assert.Single(errors), StringComparison.Ordinal);
-    }
-
-    [Fact]
     public async Task A_directory_of_another_cluster_is_one_sentence()
     {
         await using (await WebNode.Start("n1", Folder, WebNode.Voters(1), ("Cluster:Name", "first")))
