@@ -56,42 +56,24 @@ public sealed class MembersTests
     }
 
     [Fact]
-    public async Task A_voter_that_is_taken_out_is_fed_on_and_counts_no_more()
+    public async Task A_voter_that_is_taken_out_is_fed_on_counts_no_more_and_is_an_error_until_it_is_back()
     {
         await using var cluster = await WebCluster.Start(3);
         var leader = await cluster.Leader();
         var gone = cluster.Nodes.First(n => n != leader);
 
-        Assert.IsType<ConfigurationResult.Done>(await leader.Node.ChangeVoters(gone.Status.Name, votes: false, Limit, Cancelled));
-
-        Assert.Equal(2, (await Put(leader, "after")).Voters);
-        await gone.Until(s => s.View.Role == Role.Learner && gone.Body("after") is not null);
-    }
-
-    [Fact]
-    public async Task Voters_other_than_the_configured_ones_are_an_error_for_as_long_as_they_differ()
-    {
-        await using var cluster = await WebCluster.Start(3);
-        var leader = await cluster.Leader();
-        var other = cluster.Nodes.First(n => n != leader).Status.Name;
-
-        Assert.IsType<ConfigurationResult.Done>(await leader.Node.ChangeVoters(other, votes: false, Limit, Cancelled));
-        await leader.Until(s => s.LastError.Names("Cluster:Voters", "n1, n2, n3"));
-
-        Assert.IsType<ConfigurationResult.Done>(await leader.Node.ChangeVoters(other, votes: true, Limit, Cancelled));
-        await leader.Until(s => s.LastError is null);
-    }
-
-    [Fact]
-    public async Task A_leader_does_not_take_itself_out_nor_a_stranger_in()
-    {
-        await using var cluster = await WebCluster.Start(3);
-        var leader = await cluster.Leader();
-
+        // A leader does not take itself out, nor a stranger in.
         Assert.IsType<ConfigurationResult.Refused>(await leader.Node.ChangeVoters(leader.Status.Name, votes: false, Limit, Cancelled));
         Assert.IsType<ConfigurationResult.Refused>(await leader.Node.ChangeVoters(new("n9"), votes: true, Limit, Cancelled));
+        Assert.Equal(3, (await Put(leader, "before")).Voters);
 
-        Assert.Equal(3, (await Put(leader, "after")).Voters);
+        Assert.IsType<ConfigurationResult.Done>(await leader.Node.ChangeVoters(gone.Status.Name, votes: false, Limit, Cancelled));
+        Assert.Equal(2, (await Put(leader, "after")).Voters);
+        await gone.Until(s => s.View.Role == Role.Learner && gone.Body("after") is not null);
+        await leader.Until(s => s.LastError.Names("Cluster:Voters", "n1, n2, n3"));
+
+        Assert.IsType<ConfigurationResult.Done>(await leader.Node.ChangeVoters(gone.Status.Name, votes: true, Limit, Cancelled));
+        await leader.Until(s => s.LastError is null);
     }
 
     [Fact]

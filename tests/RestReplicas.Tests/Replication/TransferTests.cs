@@ -6,12 +6,13 @@ namespace RestReplicas.Tests.Replication;
 public sealed class TransferTests : FolderTest
 {
     [Fact]
-    public async Task A_leader_hands_over_to_the_voter_it_is_told()
+    public async Task Only_a_leader_hands_over_and_to_the_voter_it_is_told()
     {
         await using var cluster = await WebCluster.Start(3);
         var leader = await cluster.Leader();
         var term = leader.Status.View.Term;
         var successor = cluster.Nodes.Last(node => node != leader);
+        Assert.IsType<TransferResult.Refused>(await successor.Node.Transfer(null, Cancelled));
 
         var result = await leader.Node.Transfer(successor.Status.Name, Cancelled);
 
@@ -49,15 +50,5 @@ public sealed class TransferTests : FolderTest
         Assert.IsType<TransferResult.Refused>(await node.Node.Transfer(new NodeName("n9"), Cancelled));
 
         Assert.IsType<WriteResult.Applied>(await node.Write("a"));
-    }
-
-    [Fact]
-    public async Task A_follower_cannot_hand_over_what_it_does_not_have()
-    {
-        await using var cluster = await WebCluster.Start(3);
-        var leader = await cluster.Leader();
-        var follower = cluster.Nodes.First(node => node != leader);
-
-        Assert.IsType<TransferResult.Refused>(await follower.Node.Transfer(null, Cancelled));
     }
 }
