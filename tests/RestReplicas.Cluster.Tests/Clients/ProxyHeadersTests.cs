@@ -11,20 +11,17 @@ public sealed class ProxyHeadersTests : BrowserTest
     public async Task Clients_write_read_update_and_delete_through_an_nginx_that_sets_Expires()
     {
         var cluster = await StartCluster(new() { Patient = true, Settings = { ["Writes__OnFollower"] = "Forward" } });
-        var folder = Directory.CreateTempSubdirectory("restreplicas-proxies-").FullName;
-        Directory.CreateSymbolicLink(Path.Combine(folder, "node_modules"), NodeTool.Modules);
-        File.Copy(Path.Combine(Programs.Repository, "tests", "RestReplicas.Cluster.Tests", "Clients", "typescript", "bookshop.mts"), Path.Combine(folder, "bookshop.mts"));
-        await NodeTool.Run("tsc", folder, "--noCheck", "--module", "nodenext", "--target", "es2022", "bookshop.mts");
+        Directory.CreateSymbolicLink(Path.Combine(Folder, "node_modules"), NodeTool.Modules);
+        File.Copy(Path.Combine(Programs.Repository, "tests", "RestReplicas.Cluster.Tests", "Clients", "typescript", "bookshop.mts"), Path.Combine(Folder, "bookshop.mts"));
+        await NodeTool.Run("tsc", Folder, "--noCheck", "--module", "nodenext", "--target", "es2022", "bookshop.mts");
         foreach (var setting in (string[])["expires 1s;", "expires -1;"])
         {
             await using var nginx = await NginxProcess.Start(cluster, setting);
             await UseStore(nginx.Url);
             await JavaScript.InNode("programs.mjs", "use", nginx.Url, "node");
             await JavaScript.InPage(Page, Site.As("127.0.0.1"), nginx.Url, "programs.mjs", "use", nginx.Url, "page");
-            Assert.Equal((0, "The bookshop is in order."), await NodeTool.Node(folder, "bookshop.mjs", nginx.Url));
+            Assert.Equal((0, "The bookshop is in order."), await NodeTool.Node(Folder, "bookshop.mjs", nginx.Url));
         }
-
-        Directory.Delete(folder, recursive: true);
     }
 
     private static async Task UseStore(string url)

@@ -111,38 +111,25 @@ public sealed class StrangerTests(StrangerTests.LocalCluster local) : BrowserTes
         return $"{await local.Http.GetStringAsync(_nodes[0] + "/v1/books?consistency=linearizable", Cancelled)} {leader} {term} {voters}";
     }
 
-    public sealed class LocalCluster : IAsyncLifetime
+    public sealed class LocalCluster : FolderTest, IAsyncLifetime
     {
-        private readonly string _data = Directory.CreateTempSubdirectory("restreplicas-strangers-").FullName;
-        private ChildProcess? _local;
-
         internal IReadOnlyList<string> Nodes { get; private set; } = [];
 
         internal HttpClient Http { get; } = new();
 
         public async ValueTask InitializeAsync()
         {
+            Own(Http);
             var port = Ports.FreeForLocal();
             Nodes = [.. Enumerable.Range(port, 3).Select(p => string.Create(CultureInfo.InvariantCulture, $"http://127.0.0.1:{p}"))];
-            _local = new ChildProcess(
+            var command = Own(new ChildProcess(
                 Programs.DotNet,
-                [Programs.Local, "--port", port.ToString(CultureInfo.InvariantCulture), "--data", _data],
-                TestCluster.Patience.Append(new("Node__Rehearse", "false")).ToDictionary(s => s.Key, s => (string?)s.Value));
-            await _local.WaitForLine("Ctrl-C");
+                [Programs.Local, "--port", port.ToString(CultureInfo.InvariantCulture), "--data", Folder],
+                TestCluster.Patience.Append(new("Node__Rehearse", "false")).ToDictionary(s => s.Key, s => (string?)s.Value)));
+            await command.WaitForLine("Ctrl-C");
             using var body = new StringContent("""{"title":"Edda"}""", new MediaTypeHeaderValue("application/json"));
             using var written = await Http.PutAsync(Nodes[0] + "/v1/books/edda?acks=all&timeout=60000", body, Cancelled);
             Assert.True(written.IsSuccessStatusCode);
-        }
-
-        public async ValueTask DisposeAsync()
-        {
-            if (_local is not null)
-            {
-                await _local.DisposeAsync();
-            }
-
-            Http.Dispose();
-            Directory.Delete(_data, recursive: true);
         }
     }
 }

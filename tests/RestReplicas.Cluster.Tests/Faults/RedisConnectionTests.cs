@@ -16,13 +16,12 @@ public sealed class RedisConnectionTests : ClusterTest
     public async Task A_leader_holds_the_lease_of_a_server_that_is_reached_by(string setting)
     {
         var ports = Ports.Free(2);
-        var folder = Directory.CreateTempSubdirectory("certificates-");
-        var (certificate, key) = Certificate(folder.FullName);
+        var (certificate, key) = Certificate(Folder);
         await using var redis = new ChildProcess(
             Programs.Installed("redis-server", "redis-server"),
             [
                 "--bind", "127.0.0.1", "::1", "--port", Text(ports[0]), "--tls-port", Text(ports[1]), "--tls-auth-clients", "no",
-                "--tls-cert-file", certificate, "--tls-key-file", key, "--tls-ca-cert-file", certificate, "--save", "", "--dir", folder.FullName,
+                "--tls-cert-file", certificate, "--tls-key-file", key, "--tls-ca-cert-file", certificate, "--save", "", "--dir", Folder,
                 "--user", "replica", "on", ">s3cret", "~restreplicas:lease*", "&restreplicas:lease-events", "+@all",
             ]);
         await redis.WaitForLine("Ready to accept connections");
@@ -35,7 +34,6 @@ public sealed class RedisConnectionTests : ClusterTest
             async () => (await node.Http.GetStringAsync(new Uri("/cluster", UriKind.Relative))).Contains("\"lease\":\"held\"", StringComparison.Ordinal) && IsConnected(node),
             () => $"the lease is held:\n{string.Join('\n', node.Process.Output.Concat(redis.Output))}");
         Assert.DoesNotContain(node.Process.Output, line => line.Contains("3cret", StringComparison.Ordinal));
-        folder.Delete(recursive: true);
     }
 
     /// <summary>As it said last: where connecting takes it seconds, it says before that it is not.</summary>

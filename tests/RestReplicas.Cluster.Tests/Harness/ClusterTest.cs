@@ -1,13 +1,13 @@
 namespace RestReplicas.Cluster.Tests.Harness;
 
 /// <summary>A test with clusters of its own, which end with it; if it failed, with the ends of their logs.</summary>
-public abstract class ClusterTest : IAsyncLifetime
+public abstract class ClusterTest : FolderTest, IAsyncLifetime
 {
     private readonly List<TestCluster> _clusters = [];
 
     public virtual ValueTask InitializeAsync() => default;
 
-    public virtual async ValueTask DisposeAsync()
+    public override async ValueTask DisposeAsync()
     {
         GC.SuppressFinalize(this);
         var show = TestContext.Current.TestState?.Result == TestResult.Failed;
@@ -15,6 +15,8 @@ public abstract class ClusterTest : IAsyncLifetime
         {
             await cluster.End(show);
         }
+
+        await base.DisposeAsync();
     }
 
     /// <summary>Ready for changes of its nodes' settings; nothing runs yet.</summary>

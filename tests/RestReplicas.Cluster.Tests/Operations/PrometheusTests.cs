@@ -24,74 +24,66 @@ public sealed class PrometheusTests : ClusterTest
         cluster.Nodes[0].Settings["Backups__To"] = "/there/is/no/such/directory";
         await cluster.Start();
         var leader = await cluster.Leader();
-        var folder = Directory.CreateTempSubdirectory("restreplicas-");
         var port = Ports.Free(1)[0];
-        try
+        var compose = Path.Combine(Programs.Repository, "compose");
+        File.Copy(Path.Combine(compose, "alerts.yml"), Path.Combine(Folder, "alerts.yml"));
+        var configuration = Path.Combine(Folder, "prometheus.yml");
+        var text = (await File.ReadAllTextAsync(Path.Combine(compose, "prometheus.yml"), Cancelled)).Replace("5s", "500ms", StringComparison.Ordinal)
+            .Replace("# authorization", "authorization", StringComparison.Ordinal).Replace("/run/secrets", Folder, StringComparison.Ordinal);
+        await File.WriteAllTextAsync(Path.Combine(Folder, "prometheus-key"), ApiKeys.Of("prometheus"), Cancelled);
+        for (var i = 0; i < cluster.Nodes.Count; i++)
         {
-            var compose = Path.Combine(Programs.Repository, "compose");
-            File.Copy(Path.Combine(compose, "alerts.yml"), Path.Combine(folder.FullName, "alerts.yml"));
-            var configuration = Path.Combine(folder.FullName, "prometheus.yml");
-            var text = (await File.ReadAllTextAsync(Path.Combine(compose, "prometheus.yml"), Cancelled)).Replace("5s", "500ms", StringComparison.Ordinal)
-                .Replace("# authorization", "authorization", StringComparison.Ordinal).Replace("/run/secrets", folder.FullName, StringComparison.Ordinal);
-            await File.WriteAllTextAsync(Path.Combine(folder.FullName, "prometheus-key"), ApiKeys.Of("prometheus"), Cancelled);
-            for (var i = 0; i < cluster.Nodes.Count; i++)
-            {
-                text = text.Replace($"n{i + 1}:808{i + 1}", new Uri(cluster.Nodes[i].Url).Authority, StringComparison.Ordinal);
-            }
+            text = text.Replace($"n{i + 1}:808{i + 1}", new Uri(cluster.Nodes[i].Url).Authority, StringComparison.Ordinal);
+        }
 
-            await File.WriteAllTextAsync(configuration, text, Cancelled);
-            await using var prometheus = new ChildProcess(
-                Programs.Installed("prometheus", "prometheus"),
-                [$"--config.file={configuration}", $"--storage.tsdb.path={Path.Combine(folder.FullName, "data")}", string.Create(CultureInfo.InvariantCulture, $"--web.listen-address=127.0.0.1:{port}")]);
-            using var http = new HttpClient { BaseAddress = new($"http://127.0.0.1:{port}") };
+        await File.WriteAllTextAsync(configuration, text, Cancelled);
+        await using var prometheus = new ChildProcess(
+            Programs.Installed("prometheus", "prometheus"),
+            [$"--config.file={configuration}", $"--storage.tsdb.path={Path.Combine(Folder, "data")}", string.Create(CultureInfo.InvariantCulture, $"--web.listen-address=127.0.0.1:{port}")]);
+        using var http = new HttpClient { BaseAddress = new($"http://127.0.0.1:{port}") };
 
-            await Finds("restreplicas_serving == 1", new Uri(leader.Url).Authority);
-            await Finds("""ALERTS{alertname="ReplicaDown"}""", null);
-            await Finds("""ALERTS{alertname="BackupOverdue"}""", new Uri(cluster.Nodes[0].Url).Authority);
-            foreach (var (panel, query) in Panels())
-            {
-                await Eventually.Holds(
-                    async () =>
-                    {
-                        await UseAll(cluster);
-                        var numbers = (await Ask(query)).Select(series => series.GetProperty("value")[1].GetString());
-                        return numbers.Any(number => number != "NaN") != Empty.ContainsKey(panel);
-                    },
-                    () => $"'{panel}' has data, if {nameof(Empty)} names no reason against it: {query}");
-            }
-
-            var follower = cluster.Nodes.First(node => node != leader);
-            await follower.Kill();
-            await Finds("""ALERTS{alertname="ReplicaDown"}""", new Uri(follower.Url).Authority);
-            await Finds("""ALERTS{alertname="NoWrites"}""", null);
-            await Task.WhenAll(cluster.Nodes.Select(node => node.Kill()));
+        await Finds("restreplicas_serving == 1", new Uri(leader.Url).Authority);
+        await Finds("""ALERTS{alertname="ReplicaDown"}""", null);
+        await Finds("""ALERTS{alertname="BackupOverdue"}""", new Uri(cluster.Nodes[0].Url).Authority);
+        foreach (var (panel, query) in Panels())
+        {
             await Eventually.Holds(
-                async () => (await Ask("""ALERTS{alertname="NoWrites", job="restreplicas"}""")).Count == 1, () => "an alert says that nobody leads");
-
-            // One series, of that replica; null: none.
-            Task Finds(string query, string? instance) => Eventually.Holds(
                 async () =>
                 {
-                    try
-                    {
-                        return (await Ask(query)).Select(series => series.GetProperty("metric").GetProperty("instance").GetString()).SequenceEqual(instance is null ? [] : [instance]);
-                    }
-                    catch (HttpRequestException)
-                    {
-                        return false;
-                    }
+                    await UseAll(cluster);
+                    var numbers = (await Ask(query)).Select(series => series.GetProperty("value")[1].GetString());
+                    return numbers.Any(number => number != "NaN") != Empty.ContainsKey(panel);
                 },
-                () => $"{query} finds {instance ?? "nothing"}\n{string.Join('\n', prometheus.Output)}");
-
-            async Task<List<JsonElement>> Ask(string query)
-            {
-                var answer = JsonDocument.Parse(await http.GetStringAsync($"/api/v1/query?query={Uri.EscapeDataString(query)}", Cancelled));
-                return [.. answer.RootElement.GetProperty("data").GetProperty("result").EnumerateArray()];
-            }
+                () => $"'{panel}' has data, if {nameof(Empty)} names no reason against it: {query}");
         }
-        finally
+
+        var follower = cluster.Nodes.First(node => node != leader);
+        await follower.Kill();
+        await Finds("""ALERTS{alertname="ReplicaDown"}""", new Uri(follower.Url).Authority);
+        await Finds("""ALERTS{alertname="NoWrites"}""", null);
+        await Task.WhenAll(cluster.Nodes.Select(node => node.Kill()));
+        await Eventually.Holds(
+            async () => (await Ask("""ALERTS{alertname="NoWrites", job="restreplicas"}""")).Count == 1, () => "an alert says that nobody leads");
+
+        // One series, of that replica; null: none.
+        Task Finds(string query, string? instance) => Eventually.Holds(
+            async () =>
+            {
+                try
+                {
+                    return (await Ask(query)).Select(series => series.GetProperty("metric").GetProperty("instance").GetString()).SequenceEqual(instance is null ? [] : [instance]);
+                }
+                catch (HttpRequestException)
+                {
+                    return false;
+                }
+            },
+            () => $"{query} finds {instance ?? "nothing"}\n{string.Join('\n', prometheus.Output)}");
+
+        async Task<List<JsonElement>> Ask(string query)
         {
-            folder.Delete(recursive: true);
+            var answer = JsonDocument.Parse(await http.GetStringAsync($"/api/v1/query?query={Uri.EscapeDataString(query)}", Cancelled));
+            return [.. answer.RootElement.GetProperty("data").GetProperty("result").EnumerateArray()];
         }
     }
 

@@ -8,18 +8,11 @@ using RestReplicas.Credentials;
 namespace RestReplicas.Tests.Credentials;
 
 /// <summary>Files of certificates, keys and secrets, as they are written and as they are replaced.</summary>
-public sealed class CredentialFileTests : IDisposable
+public sealed class CredentialFileTests : FolderTest
 {
-    private readonly string _directory = Directory.CreateTempSubdirectory("credentials-").FullName;
     private readonly TestAuthority _authority;
 
-    public CredentialFileTests() => _authority = new(_directory);
-
-    public void Dispose()
-    {
-        _authority.Dispose();
-        Directory.Delete(_directory, recursive: true);
-    }
+    public CredentialFileTests() => _authority = Own(new TestAuthority(Folder));
 
     [Fact]
     public void A_certificate_is_shown_with_those_above_it_in_whichever_order_the_file_has_them()
@@ -53,10 +46,10 @@ public sealed class CredentialFileTests : IDisposable
     public void A_file_that_cannot_be_used_is_named_at_the_start(string file, string? content, string fault)
     {
         _authority.Issue("n1");
-        File.Delete(Path.Combine(_directory, file));
+        File.Delete(Path.Combine(Folder, file));
         if (content is not null)
         {
-            File.WriteAllText(Path.Combine(_directory, file), content);
+            File.WriteAllText(Path.Combine(Folder, file), content);
         }
 
         Assert.Matches($"{file}'.*{fault}", Assert.Throws<StartupException>(() => Read()).Message);
@@ -123,7 +116,7 @@ public sealed class CredentialFileTests : IDisposable
     [Fact]
     public void A_secret_comes_from_its_file_without_the_end_of_the_line()
     {
-        var (file, previous) = (Path.Combine(_directory, "secret"), Path.Combine(_directory, "previous"));
+        var (file, previous) = (Path.Combine(Folder, "secret"), Path.Combine(Folder, "previous"));
         File.WriteAllText(file, "0123456789abcdef\n");
         File.WriteAllText(previous, "");
         var credentials = new NodeCredentials(new(), new() { SecretFile = file, PreviousSecretFile = previous });
@@ -141,7 +134,7 @@ public sealed class CredentialFileTests : IDisposable
     public void A_secret_that_other_users_can_read_is_named_with_the_command_that_mends_it()
     {
         _authority.Issue("n1");
-        var secret = Path.Combine(_directory, "secret");
+        var secret = Path.Combine(Folder, "secret");
         File.WriteAllText(secret, "0123456789abcdef\n");
         string[] files = [secret, _authority.Key("n1")];
         Array.ForEach(files, file => File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.GroupRead | UnixFileMode.OtherRead));
@@ -155,7 +148,7 @@ public sealed class CredentialFileTests : IDisposable
     [Fact, UnsupportedOSPlatform("windows")]
     public void A_certificate_of_the_file_that_clients_do_not_get_is_named()
     {
-        using var other = new TestAuthority(_directory, "other");
+        using var other = new TestAuthority(Folder, "other");
         _authority.Issue("n1");
         other.Issue("n2");
         File.SetUnixFileMode(_authority.Key("n1"), UnixFileMode.UserRead);
@@ -172,13 +165,13 @@ public sealed class CredentialFileTests : IDisposable
     [Fact]
     public async Task While_authorities_are_replaced_peers_accept_the_certificates_of_both()
     {
-        using var next = new TestAuthority(_directory, "next");
+        using var next = new TestAuthority(Folder, "next");
         _authority.Issue("n1");
         next.Issue("n2");
-        var (trustedByFirst, both) = (Path.Combine(_directory, "trusted"), File.ReadAllText(_authority.File) + "\n" + File.ReadAllText(next.File));
+        var (trustedByFirst, both) = (Path.Combine(Folder, "trusted"), File.ReadAllText(_authority.File) + "\n" + File.ReadAllText(next.File));
         File.WriteAllText(trustedByFirst, File.ReadAllText(_authority.File));
         var first = Peer(_authority, "n1", trustedByFirst);
-        var trustedBySecond = Path.Combine(_directory, "both");
+        var trustedBySecond = Path.Combine(Folder, "both");
         File.WriteAllText(trustedBySecond, both);
         var second = Peer(next, "n2", trustedBySecond);
         Assert.False(await Meet(first, second));

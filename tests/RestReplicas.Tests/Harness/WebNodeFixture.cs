@@ -1,7 +1,7 @@
 namespace RestReplicas.Tests.Harness;
 
 /// <summary>One node that is a cluster of its own, for all tests of a class: each uses collections of its own.</summary>
-public sealed class WebNodeFixture : IAsyncLifetime
+public class WebNodeFixture : IAsyncLifetime
 {
     /// <summary>However slow the machine is, it leads, and answers what became of a write.</summary>
     public static readonly IReadOnlyList<(string Key, string Value)> Patient =
@@ -11,10 +11,13 @@ public sealed class WebNodeFixture : IAsyncLifetime
 
     internal WebNode Node { get; private set; } = null!;
 
-    public async ValueTask InitializeAsync() => Node = await WebNode.StartAlone(_directory.FullName, [.. Patient]);
+    protected virtual (string Key, string Value)[] Settings => [.. Patient];
+
+    public async ValueTask InitializeAsync() => Node = await WebNode.StartAlone(_directory.FullName, Settings);
 
     public async ValueTask DisposeAsync()
     {
+        GC.SuppressFinalize(this);
         await Node.DisposeAsync();
         _directory.Delete(recursive: true);
     }

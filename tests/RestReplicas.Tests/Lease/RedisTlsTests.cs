@@ -3,18 +3,11 @@ using RestReplicas.Lease;
 namespace RestReplicas.Tests.Lease;
 
 /// <summary>A real server with TLS, whose certificate comes from a private authority.</summary>
-public sealed class RedisTlsTests : IDisposable
+public sealed class RedisTlsTests : FolderTest
 {
-    private readonly string _directory = Directory.CreateTempSubdirectory("redis-tls-").FullName;
     private readonly TestAuthority _authority;
 
-    public RedisTlsTests() => _authority = new(_directory);
-
-    public void Dispose()
-    {
-        _authority.Dispose();
-        Directory.Delete(_directory, recursive: true);
-    }
+    public RedisTlsTests() => _authority = Own(new TestAuthority(Folder));
 
     [Theory]
     [InlineData("127.0.0.1", true)]

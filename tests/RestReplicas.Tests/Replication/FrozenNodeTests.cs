@@ -15,13 +15,7 @@ public sealed class FrozenNodeTests : FolderTest, IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        _node = await WebNode.StartAlone(Folder);
-    }
-
-    public override async ValueTask DisposeAsync()
-    {
-        await _node.DisposeAsync();
-        await base.DisposeAsync();
+        _node = Own(await WebNode.StartAlone(Folder));
     }
 
     [Fact]

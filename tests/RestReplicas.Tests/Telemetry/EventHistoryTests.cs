@@ -4,15 +4,14 @@ using RestReplicas.Telemetry;
 
 namespace RestReplicas.Tests.Telemetry;
 
-public sealed class EventHistoryTests : IDisposable
+public sealed class EventHistoryTests : FolderTest
 {
     private readonly RecordingLogger _log = new();
-    private readonly string _path = Directory.CreateTempSubdirectory("restreplicas-events-").FullName;
     private readonly DataDirectory _data;
 
-    public EventHistoryTests() => _data = DataDirectory.Open(_path, "test");
+    public EventHistoryTests() => _data = Own(DataDirectory.Open(Folder, "test"));
 
-    private string StatusFile => Path.Combine(_path, "events", "status.jsonl");
+    private string StatusFile => Path.Combine(Folder, "events", "status.jsonl");
 
     [Fact]
     public void A_thousand_of_each_name_are_kept_so_wrong_keys_displace_no_failover()
@@ -93,12 +92,6 @@ public sealed class EventHistoryTests : IDisposable
 
         using var later = Open();
         Assert.Equal([2, 1, 0], Numbers(later, EventHistory.Status));
-    }
-
-    public void Dispose()
-    {
-        _data.Dispose();
-        Directory.Delete(_path, recursive: true);
     }
 
     private EventHistory Open() => new(_data, new NodeOptions { Name = "n1" }, TimeProvider.System, new Logger<EventHistory>(new LoggerFactory([_log]))) { CloseTimeout = TimeSpan.FromMinutes(1) };

@@ -120,10 +120,8 @@ public sealed class AccessGateTests(AccessGateTests.Nodes nodes) : IClassFixture
     private static (string, string)[] Headers(string text) =>
         [.. text.Split("; ", StringSplitOptions.RemoveEmptyEntries).Select(header => header.Split(": ")).Select(parts => (parts[0], parts[1]))];
 
-    public sealed class Nodes : IAsyncLifetime
+    public sealed class Nodes : FolderTest, IAsyncLifetime
     {
-        private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("restreplicas-");
-
         /// <summary>Without settings: any name, and documents for all pages.</summary>
         internal WebNode Open { get; private set; } = null!;
 
@@ -132,18 +130,11 @@ public sealed class AccessGateTests(AccessGateTests.Nodes nodes) : IClassFixture
 
         public async ValueTask InitializeAsync()
         {
-            Open = await WebNode.StartAlone(Path.Combine(_directory.FullName, "open"));
-            Local = await WebNode.StartAlone(
-                Path.Combine(_directory.FullName, "local"),
+            Open = Own(await WebNode.StartAlone(Path.Combine(Folder, "open")));
+            Local = Own(await WebNode.StartAlone(
+                Path.Combine(Folder, "local"),
                 ("Access:Hosts:0", "localhost"), ("Access:Hosts:1", "127.0.0.1"), ("Access:Hosts:2", "[::1]"),
-                ("Access:Origins:0", "http://localhost:*"), ("Access:Origins:1", "http://127.0.0.1:*"));
-        }
-
-        public async ValueTask DisposeAsync()
-        {
-            await Open.DisposeAsync();
-            await Local.DisposeAsync();
-            _directory.Delete(recursive: true);
+                ("Access:Origins:0", "http://localhost:*"), ("Access:Origins:1", "http://127.0.0.1:*")));
         }
     }
 }

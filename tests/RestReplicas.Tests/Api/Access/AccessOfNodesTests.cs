@@ -4,7 +4,7 @@ namespace RestReplicas.Tests.Api.Access;
 
 /// <summary>Pages of the nodes themselves, and what becomes of a page's request that only the leader can answer.</summary>
 [Collection(WebClusters.Name)]
-public sealed class AccessOfNodesTests
+public sealed class AccessOfNodesTests : FolderTest
 {
     private const string Transfer = "/cluster/transfer?to=n9"; // refused by whoever leads
     private const string Shop = "https://shop.example";
@@ -70,14 +70,9 @@ public sealed class AccessOfNodesTests
     [InlineData("http://127.0.0.1:{0};http://0.0.0.0:{1}", true)]
     public async Task A_node_that_other_machines_reach_warns_that_everybody_may_do_everything(string listen, bool warns)
     {
-        var directory = Directory.CreateTempSubdirectory("restreplicas-");
-        await using (var node = await WebNode.StartAlone(
-            directory.FullName,
-            ("Node:PublicListen", string.Format(CultureInfo.InvariantCulture, listen, Ports.Free(), Ports.Free()))))
-        {
-            Assert.Equal(warns, node.Node.Warnings.Messages.Any(message => message.Names("Access:KeysFile", "Node:PublicListen")));
-        }
-
-        directory.Delete(recursive: true);
+        await using var node = await WebNode.StartAlone(
+            Folder,
+            ("Node:PublicListen", string.Format(CultureInfo.InvariantCulture, listen, Ports.Free(), Ports.Free())));
+        Assert.Equal(warns, node.Node.Warnings.Messages.Any(message => message.Names("Access:KeysFile", "Node:PublicListen")));
     }
 }

@@ -5,20 +5,16 @@ namespace RestReplicas.Tests.Api.Access;
 
 /// <summary>What a request waits for or sends ends with its key. (Feeds: KeysFileTests.)</summary>
 [Collection(WebClusters.Name)]
-public sealed class KeyLifetimeTests : IDisposable
+public sealed class KeyLifetimeTests : FolderTest
 {
     private const string Long = "timeout=60000";
 
     private static readonly TimeSpan Soon = TimeSpan.FromSeconds(60);
 
-    private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("restreplicas-");
-
-    public void Dispose() => _directory.Delete(recursive: true);
-
     [Fact]
     public async Task Whoever_waits_for_a_leader_writes_and_reads_nothing_once_the_key_is_gone()
     {
-        await using var node = await WebNode.Start("n1", _directory.FullName, WebNode.Voters(3), Keys.Setting("shop", "read,write")); // no majority, so no leader
+        await using var node = await WebNode.Start("n1", Folder, WebNode.Voters(3), Keys.Setting("shop", "read,write")); // no majority, so no leader
         await EndWithTheKey(node, () =>
         [
             node.Put($"/v1/orders/x?{Long}", "{}", Keys.Header("shop")),
@@ -45,7 +41,7 @@ public sealed class KeyLifetimeTests : IDisposable
     [Fact]
     public async Task Nothing_written_later_is_read_with_a_key_that_is_gone()
     {
-        await using var node = await WebNode.StartAlone(_directory.FullName, [.. Keys.Setting("shop", "read"), .. Keys.Setting("all", "read,write")]);
+        await using var node = await WebNode.StartAlone(Folder, [.. Keys.Setting("shop", "read"), .. Keys.Setting("all", "read,write")]);
         var next = node.Node.Status.Applied;
         await EndWithTheKey(node, () => [node.Get($"/v1/orders/x?minPosition={next.Term}.{next.Index + 2}&{Long}", Keys.Header("shop"))]);
     }
@@ -55,7 +51,7 @@ public sealed class KeyLifetimeTests : IDisposable
     [InlineData("/v1/orders?limit=1000")]
     public async Task A_download_does_not_outlive_its_key(string target)
     {
-        await using var node = await WebNode.StartAlone(_directory.FullName, Keys.Setting("ops", "read,write,admin"));
+        await using var node = await WebNode.StartAlone(Folder, Keys.Setting("ops", "read,write,admin"));
         var large = $$"""{"text":"{{new string('x', 1_000_000)}}"}""";
         for (var i = 0; i < 30; i++)
         {

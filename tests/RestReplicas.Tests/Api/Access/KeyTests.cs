@@ -252,24 +252,13 @@ public sealed class KeyTests(KeyTests.KeyNode fixture) : IClassFixture<KeyTests.
         Assert.Contains("scope read or write", description.Operations["POST /v1/_batch"].GetProperty("description").GetString(), StringComparison.Ordinal);
     }
 
-    public sealed class KeyNode : IAsyncLifetime
+    public sealed class KeyNode : WebNodeFixture
     {
-        private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("restreplicas-");
-
-        internal WebNode Node { get; private set; } = null!;
-
-        public async ValueTask InitializeAsync() => Node = await WebNode.StartAlone(
-            _directory.FullName,
-            [
-                .. Keys.Setting("all", "read,write,monitor"), .. Keys.Setting("shop", "read,write", "orders,shop-*"),
-                ("Access:Keys:shop:PreviousHash", Keys.Hash(Keys.Of("shop", "p"))),
-                .. Keys.Setting("reader", "read"), .. Keys.Setting("writer", "write"), .. Keys.Setting("ops", "admin"),
-            ]);
-
-        public async ValueTask DisposeAsync()
-        {
-            await Node.DisposeAsync();
-            _directory.Delete(recursive: true);
-        }
+        protected override (string Key, string Value)[] Settings =>
+        [
+            .. Keys.Setting("all", "read,write,monitor"), .. Keys.Setting("shop", "read,write", "orders,shop-*"),
+            ("Access:Keys:shop:PreviousHash", Keys.Hash(Keys.Of("shop", "p"))),
+            .. Keys.Setting("reader", "read"), .. Keys.Setting("writer", "write"), .. Keys.Setting("ops", "admin"),
+        ];
     }
 }

@@ -20,13 +20,7 @@ public sealed class KeysFileTests : FolderTest, IAsyncLifetime
     {
         Mount("1", Keys.Entry("shop", "read,write"));
         System.IO.File.CreateSymbolicLink(File, "current");
-        _node = await WebNode.StartAlone(Folder, ("Access:KeysFile", File), ("Changes:LongestWait", "00:10:00"));
-    }
-
-    public override async ValueTask DisposeAsync()
-    {
-        await _node.DisposeAsync();
-        await base.DisposeAsync();
+        _node = Own(await WebNode.StartAlone(Folder, ("Access:KeysFile", File), ("Changes:LongestWait", "00:10:00")));
     }
 
     [Fact]

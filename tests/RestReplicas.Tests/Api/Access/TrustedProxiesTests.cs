@@ -7,7 +7,7 @@ using RestReplicas.Api.Limits;
 namespace RestReplicas.Tests.Api.Access;
 
 /// <summary>Whose <c>X-Forwarded-*</c> count, and what a client is called then.</summary>
-public sealed class TrustedProxiesTests
+public sealed class TrustedProxiesTests : FolderTest
 {
     private const string Proxies = "10.0.0.0/8 fd00::1";
 
@@ -48,19 +48,14 @@ public sealed class TrustedProxiesTests
     [Fact]
     public async Task The_checks_of_hosts_and_pages_go_by_what_the_client_asked()
     {
-        var directory = Directory.CreateTempSubdirectory("restreplicas-");
-        await using (var node = await WebNode.StartAlone(directory.FullName, ("Access:Proxies:0", "127.0.0.1"), ("Access:Hosts:0", "db.example")))
-        {
-            (string, string) inner = ("Host", "restreplicas"), asked = ("X-Forwarded-Host", "db.example"), page = ("Origin", "https://db.example");
+        await using var node = await WebNode.StartAlone(Folder, ("Access:Proxies:0", "127.0.0.1"), ("Access:Hosts:0", "db.example"));
+        (string, string) inner = ("Host", "restreplicas"), asked = ("X-Forwarded-Host", "db.example"), page = ("Origin", "https://db.example");
 
-            (await node.Get("/v1/books", inner)).IsProblem(403, "foreign-host");
-            (await node.Get("/v1/books", inner, asked)).Is(200);
-            (await node.Get("/v1/books", ("Host", "db.example"), ("X-Forwarded-Host", "evil.example"))).IsProblem(403, "foreign-host");
-            (await node.Send("POST", "/cluster/transfer?to=n9", inner, asked, page)).IsProblem(409, "refused");
-            (await node.Send("POST", "/cluster/transfer?to=n9", inner, asked, ("Origin", "https://evil.example"))).IsProblem(403, "foreign-page");
-        }
-
-        directory.Delete(recursive: true);
+        (await node.Get("/v1/books", inner)).IsProblem(403, "foreign-host");
+        (await node.Get("/v1/books", inner, asked)).Is(200);
+        (await node.Get("/v1/books", ("Host", "db.example"), ("X-Forwarded-Host", "evil.example"))).IsProblem(403, "foreign-host");
+        (await node.Send("POST", "/cluster/transfer?to=n9", inner, asked, page)).IsProblem(409, "refused");
+        (await node.Send("POST", "/cluster/transfer?to=n9", inner, asked, ("Origin", "https://evil.example"))).IsProblem(403, "foreign-page");
     }
 
     private static AccessOptions Access(string proxies) => new() { Proxies = proxies.Split(' ', StringSplitOptions.RemoveEmptyEntries) };

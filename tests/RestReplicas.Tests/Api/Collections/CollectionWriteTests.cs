@@ -19,16 +19,10 @@ public sealed class CollectionWriteTests : FolderTest, IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        _node = await PatientNode.Start(Folder, ("Documents:MaxPatchWork", "1048576"));
+        _node = Own(await PatientNode.Start(Folder, ("Documents:MaxPatchWork", "1048576")));
         var operations = Enumerable.Range(0, Books).Select(i =>
             $$$"""{"op":"put","collection":"books","id":"b{{{i:000}}}","document":{"n":{{{i}}},"even":{{{(i % 2 == 0 ? "true" : "false")}}}}}""");
         (await _node.Post("/v1/_batch", $$"""{"operations":[{{string.Join(',', operations)}}]}""")).Is(200);
-    }
-
-    public override async ValueTask DisposeAsync()
-    {
-        await _node.DisposeAsync();
-        await base.DisposeAsync();
     }
 
     /// <summary>As after a client's time limit. Both find that nothing is done yet, and wait for their turn.</summary>

@@ -6,13 +6,7 @@ public sealed class ExpiryTests : FolderTest, IAsyncLifetime
 {
     private WebNode _node = null!;
 
-    public async ValueTask InitializeAsync() => _node = await PatientNode.Start(Folder);
-
-    public override async ValueTask DisposeAsync()
-    {
-        await _node.DisposeAsync();
-        await base.DisposeAsync();
-    }
+    public async ValueTask InitializeAsync() => _node = Own(await PatientNode.Start(Folder));
 
     [Fact]
     public async Task A_document_is_gone_by_itself_though_nobody_writes()

@@ -1,6 +1,6 @@
 namespace RestReplicas.Tests.Api.Documents;
 
-public class IdTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
+public class IdTests(WebNodeFixture fixture) : FolderTest, IClassFixture<WebNodeFixture>
 {
     private WebNode Node => fixture.Node;
 
@@ -51,13 +51,8 @@ public class IdTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
     [Fact]
     public async Task A_document_as_deep_as_the_settings_allow_is_stored_by_post()
     {
-        var directory = Directory.CreateTempSubdirectory("restreplicas-");
-        await using (var node = await WebNode.StartAlone(directory.FullName, ("Documents:MaxDepth", "200")))
-        {
-            (await node.Post("/v1/deep", $$"""{"a":{{new string('[', 150)}}{{new string(']', 150)}}}""")).Is(201);
-        }
-
-        directory.Delete(recursive: true);
+        await using var node = await WebNode.StartAlone(Folder, ("Documents:MaxDepth", "200"));
+        (await node.Post("/v1/deep", $$"""{"a":{{new string('[', 150)}}{{new string(']', 150)}}}""")).Is(201);
     }
 
     [Fact]

@@ -3,7 +3,7 @@ using RestReplicas.Tests.Api.Http;
 namespace RestReplicas.Tests.Api.Errors;
 
 /// <summary>Writes that no majority had, and that the next leader did not keep.</summary>
-public sealed class LostWriteTests
+public sealed class LostWriteTests : FolderTest
 {
     [Fact]
     public async Task A_lost_write_is_told_to_whoever_holds_its_position()
@@ -45,21 +45,16 @@ public sealed class LostWriteTests
     [Fact]
     public async Task What_an_earlier_leader_cannot_have_committed_any_more_is_lost_and_not_waited_for()
     {
-        var directory = Directory.CreateTempSubdirectory("restreplicas-");
         Term before;
-        await using (var node = await WebNode.StartAlone(directory.FullName))
+        await using (var earlier = await WebNode.StartAlone(Folder))
         {
-            before = node.Node.Status.View.Term;
+            before = earlier.Node.Status.View.Term;
         }
 
-        await using (var node = await WebNode.StartAlone(directory.FullName))
-        {
-            (await node.Put("/v1/books/x", "{}")).Is(201);
-            Assert.True(node.Node.Status.Applied.Term > before);
+        await using var node = await WebNode.StartAlone(Folder);
+        (await node.Put("/v1/books/x", "{}")).Is(201);
+        Assert.True(node.Node.Status.Applied.Term > before);
 
-            (await node.Get($"/v1/books/x?minPosition={new Position(before, 1_000_000)}&timeout=1000")).IsProblem(409, "write-lost");
-        }
-
-        directory.Delete(recursive: true);
+        (await node.Get($"/v1/books/x?minPosition={new Position(before, 1_000_000)}&timeout=1000")).IsProblem(409, "write-lost");
     }
 }

@@ -12,23 +12,14 @@ public sealed class ExactLimitsTests(ExactLimitsTests.Small fixture) : IClassFix
     private readonly WebNode _node = fixture.Node;
 
     /// <summary>A node with small limits, for all tests of the class: each uses collections of its own.</summary>
-    public sealed class Small : IAsyncLifetime
+    public sealed class Small : WebNodeFixture
     {
-        private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("restreplicas-");
-
-        internal WebNode Node { get; private set; } = null!;
-
-        public async ValueTask InitializeAsync() => Node = await WebNode.StartAlone(
-            _directory.FullName,
+        protected override (string Key, string Value)[] Settings =>
+        [
             ("Documents:MaxBytes", $"{MaxBytes}"), ("Documents:MaxDepth", $"{MaxDepth}"), ("Documents:MaxBatchBytes", $"{MaxBatchBytes}"), ("Documents:MaxBatchOperations", "4"),
             ("Documents:MaxPatchOperations", "4"), ("Documents:PageSize", "3"), ("Documents:MaxPageSize", "5"), ("Documents:MaxScan", "100"), ("Changes:PageSize", "3"),
-            ("Changes:MaxPageSize", "5"), ("Reads:CompressFrom", "100"));
-
-        public async ValueTask DisposeAsync()
-        {
-            await Node.DisposeAsync();
-            _directory.Delete(recursive: true);
-        }
+            ("Changes:MaxPageSize", "5"), ("Reads:CompressFrom", "100"),
+        ];
     }
 
     [Theory]

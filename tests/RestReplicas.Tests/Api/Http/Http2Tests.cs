@@ -13,7 +13,7 @@ public sealed class Http2Tests : FolderTest, IAsyncLifetime
 
     public Http2Tests()
     {
-        _authority = new(Folder);
+        _authority = Own(new TestAuthority(Folder));
         _http = new(new SocketsHttpHandler
         {
             UseProxy = false,
@@ -33,17 +33,10 @@ public sealed class Http2Tests : FolderTest, IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         _authority.Issue("n1");
-        _node = await WebNode.StartAlone(
-            Folder, ("Logging:LogLevel:RestReplicas.Api.Cluster", "Warning"), ("Node:PublicListen", $"https://127.0.0.1:{Ports.Free()}"), ("Tls:Certificate", _authority.Certificate("n1")), ("Tls:Key", _authority.Key("n1")));
+        _node = Own(await WebNode.StartAlone(
+            Folder, ("Logging:LogLevel:RestReplicas.Api.Cluster", "Warning"), ("Node:PublicListen", $"https://127.0.0.1:{Ports.Free()}"), ("Tls:Certificate", _authority.Certificate("n1")), ("Tls:Key", _authority.Key("n1"))));
+        Own(_http);
         _http.BaseAddress = new(_node.Url);
-    }
-
-    public override async ValueTask DisposeAsync()
-    {
-        _http.Dispose();
-        await _node.DisposeAsync();
-        _authority.Dispose();
-        await base.DisposeAsync();
     }
 
     [Fact]

@@ -55,19 +55,11 @@ public sealed class RequestReleaseTests(RequestReleaseTests.OneOfEach node) : IC
         }
     }
 
-    public sealed class OneOfEach : IAsyncLifetime
+    public sealed class OneOfEach : WebNodeFixture
     {
-        private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("restreplicas-");
-
-        internal WebNode Node { get; private set; } = null!;
-
-        public async ValueTask InitializeAsync() => Node = await WebNode.StartAlone(
-            _directory.FullName, ("Writes:BodyBytes", "2097152"), ("Documents:MaxBatchBytes", "1048576"), ("Reads:ListQueue", "1"), ("Changes:Readers", "1"), ("Changes:Heartbeat", "00:00:00.050"));
-
-        public async ValueTask DisposeAsync()
-        {
-            await Node.DisposeAsync();
-            _directory.Delete(recursive: true);
-        }
+        protected override (string Key, string Value)[] Settings =>
+        [
+            ("Writes:BodyBytes", "2097152"), ("Documents:MaxBatchBytes", "1048576"), ("Reads:ListQueue", "1"), ("Changes:Readers", "1"), ("Changes:Heartbeat", "00:00:00.050"),
+        ];
     }
 }

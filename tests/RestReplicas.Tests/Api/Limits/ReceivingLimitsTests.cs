@@ -122,20 +122,11 @@ public sealed class ReceivingLimitsTests(ReceivingLimitsTests.SmallNode small) :
     }
 
     /// <summary>With room for one large body, and patches of little work.</summary>
-    public sealed class SmallNode : IAsyncLifetime
+    public sealed class SmallNode : WebNodeFixture
     {
-        private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("restreplicas-");
-
-        internal WebNode Node { get; private set; } = null!;
-
-        public async ValueTask InitializeAsync() => Node = await WebNode.StartAlone(
-            _directory.FullName,
-            [.. WebNodeFixture.Patient, ("Writes:BodyBytes", "2097152"), ("Documents:MaxBatchBytes", "1048576"), ("Documents:MaxPatchWork", (1 << 20).ToString(CultureInfo.InvariantCulture))]);
-
-        public async ValueTask DisposeAsync()
-        {
-            await Node.DisposeAsync();
-            _directory.Delete(recursive: true);
-        }
+        protected override (string Key, string Value)[] Settings =>
+        [
+            .. Patient, ("Writes:BodyBytes", "2097152"), ("Documents:MaxBatchBytes", "1048576"), ("Documents:MaxPatchWork", (1 << 20).ToString(CultureInfo.InvariantCulture)),
+        ];
     }
 }

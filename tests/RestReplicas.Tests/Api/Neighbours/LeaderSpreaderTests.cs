@@ -19,15 +19,8 @@ public sealed class LeaderSpreaderTests : FolderTest, IAsyncLifetime
         using var authority = new TestAuthority(Folder);
         authority.Issue("tls");
         (string, string)[] tls = [("Tls:Certificate", authority.Certificate("tls")), ("Tls:Key", authority.Key("tls")), ("Tls:Authority", authority.File)];
-        _neighbour = await WebNode.StartAlone(Folder, [("Cluster:Name", "neighbour"), ("Node:PublicListen", $"https://127.0.0.1:{Ports.Free()}"), .. tls]);
-        _cluster = await WebCluster.Start(3, [("Cluster:Neighbours:neighbour", _neighbour.Url), .. WebCluster.Patient, .. tls]);
-    }
-
-    public override async ValueTask DisposeAsync()
-    {
-        await _cluster.DisposeAsync();
-        await _neighbour.DisposeAsync();
-        await base.DisposeAsync();
+        _neighbour = Own(await WebNode.StartAlone(Folder, [("Cluster:Name", "neighbour"), ("Node:PublicListen", $"https://127.0.0.1:{Ports.Free()}"), .. tls]));
+        _cluster = Own(await WebCluster.Start(3, [("Cluster:Neighbours:neighbour", _neighbour.Url), .. WebCluster.Patient, .. tls]));
     }
 
     [Fact]

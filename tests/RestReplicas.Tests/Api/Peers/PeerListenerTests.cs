@@ -15,15 +15,9 @@ public sealed class PeerListenerTests : FolderTest, IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        _node = await WebNode.Start("n1", Folder, WebNode.Voters(3), ("Cluster:Secret", Secret));
+        _node = Own(await WebNode.Start("n1", Folder, WebNode.Voters(3), ("Cluster:Secret", Secret)));
+        Own(_http);
         _http.BaseAddress = new(_node.Status.Address.PeerUrl);
-    }
-
-    public override async ValueTask DisposeAsync()
-    {
-        _http.Dispose();
-        await _node.DisposeAsync();
-        await base.DisposeAsync();
     }
 
     [Fact]

@@ -3,7 +3,7 @@ using static SQLitePCL.raw;
 
 namespace RestReplicas.Tests.Storage.Disk;
 
-public sealed class LibraryTests
+public sealed class LibraryTests : FolderTest
 {
     [Fact]
     public void The_SQLite_that_is_loaded_is_3_51_3_or_newer()
@@ -28,15 +28,10 @@ public sealed class LibraryTests
     [InlineData("checkpoint_fullfsync")]
     public void A_writer_empties_the_cache_of_the_drive_also_on_macOS(string pragma)
     {
-        var directory = Directory.CreateTempSubdirectory("restreplicas-");
-        using (var writer = SqliteConnections.OpenWriter(Path.Combine(directory.FullName, "db"), create: true))
-        using (var command = writer.CreateCommand())
-        {
-            command.CommandText = $"PRAGMA {pragma}";
-            Assert.Equal(1L, command.ExecuteScalar());
-        }
-
-        directory.Delete(recursive: true);
+        using var writer = SqliteConnections.OpenWriter(Path.Combine(Folder, "db"), create: true);
+        using var command = writer.CreateCommand();
+        command.CommandText = $"PRAGMA {pragma}";
+        Assert.Equal(1L, command.ExecuteScalar());
     }
 
     [Theory]

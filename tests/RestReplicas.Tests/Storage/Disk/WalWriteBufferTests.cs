@@ -5,26 +5,18 @@ using static SQLitePCL.raw;
 
 namespace RestReplicas.Tests.Storage.Disk;
 
-public sealed class WalWriteBufferTests : IDisposable
+public sealed class WalWriteBufferTests : FolderTest
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("restreplicas-wal-").FullName;
     private readonly string _file;
     private readonly SqliteConnection _writer;
     private readonly WalWriteBuffer _buffer;
 
     public WalWriteBufferTests()
     {
-        _file = Path.Combine(_folder, "a.db");
-        _writer = SqliteConnections.OpenWriter(_file, create: true);
+        _file = Path.Combine(Folder, "a.db");
+        _writer = Own(SqliteConnections.OpenWriter(_file, create: true));
         _writer.Execute("CREATE TABLE t (id INTEGER PRIMARY KEY, body BLOB NOT NULL)");
-        _buffer = new(_writer);
-    }
-
-    public void Dispose()
-    {
-        _buffer.Dispose();
-        _writer.Dispose();
-        Directory.Delete(_folder, recursive: true);
+        _buffer = Own(new WalWriteBuffer(_writer));
     }
 
     [Fact]
@@ -88,7 +80,7 @@ public sealed class WalWriteBufferTests : IDisposable
     /// <summary>What is in the files now, in another process's place: what one would find that starts after a crash of this one.</summary>
     private SqliteConnection Crashed(int round)
     {
-        var copy = Path.Combine(_folder, $"{round}.db");
+        var copy = Path.Combine(Folder, $"{round}.db");
         File.Copy(_file, copy);
         File.Copy(_file + "-wal", copy + "-wal");
         return SqliteConnections.OpenReader(copy);
