@@ -256,24 +256,13 @@ public sealed class SnapshotTransferTests : FolderTest, IAsyncLifetime
         }
     }
 
-    private sealed class Body(Line line, Stream inner) : Stream
+    /// <summary>Reads from the inner stream. Its base class is only there for the members that a stream must have.</summary>
+    private sealed class Body(Line line, Stream inner) : MemoryStream
     {
         private long _read;
         private long _paused;
 
-        public override bool CanRead => true;
-
         public override bool CanSeek => false;
-
-        public override bool CanWrite => false;
-
-        public override long Length => throw new NotSupportedException();
-
-        public override long Position
-        {
-            get => throw new NotSupportedException();
-            set => throw new NotSupportedException();
-        }
 
         public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
         {
@@ -297,18 +286,6 @@ public sealed class SnapshotTransferTests : FolderTest, IAsyncLifetime
             line.Came(read);
             _read += read;
             return read;
-        }
-
-        public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-        public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-        public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-        public override void SetLength(long value) => throw new NotSupportedException();
-
-        public override void Flush()
-        {
         }
 
         protected override void Dispose(bool disposing)

@@ -1,5 +1,5 @@
-using Microsoft.Data.Sqlite;
 using RestReplicas.Replication.Pending;
+using RestReplicas.Tests.Storage;
 
 namespace RestReplicas.Tests.Replication;
 
@@ -37,10 +37,10 @@ public sealed class EntryRepairTests
         await other.Until(s => s.Applied.Index >= spoilt[^1].Index);
         Assert.All(spoilt, position => Spoil(other, position.Index));
 
-        Assert.Null(await Take(other));
+        Assert.Null(await StoreWorld.Take(other.Snapshots));
 
         // Whoever needs a snapshot asks for it again, and with it for the entry, should no peer have answered in time.
-        await Eventually.Holds(async () => await Take(other) is not null);
+        await Eventually.Holds(async () => await StoreWorld.Take(other.Snapshots) is not null);
         Assert.All(spoilt, position => Assert.NotNull(other.Reader.AppliedEntry(position)));
     }
 
@@ -50,23 +50,6 @@ public sealed class EntryRepairTests
         return Assert.IsType<WriteResult.Applied>(result).Position;
     }
 
-    private static async Task<Snapshot?> Take(WebNode node)
-    {
-        var taken = new TaskCompletionSource<Snapshot?>(TaskCreationOptions.RunContinuationsAsynchronously);
-        node.Snapshots.Take(answer => taken.TrySetResult((answer as SnapshotTaken)?.Snapshot));
-        return await taken.Task.WaitAsync(Eventually.Limit, Cancelled);
-    }
-
     /// <summary>As a disk does it: the payload is another than was saved.</summary>
-    private static void Spoil(WebNode node, long index)
-    {
-        var file = Directory.GetFiles(node.Data.Root, "*.db", SearchOption.AllDirectories)
-            .Single(f => f.Contains("gen-", StringComparison.Ordinal));
-        using var connection = new SqliteConnection($"Data Source={file};Pooling=False");
-        connection.Open();
-        using var command = connection.CreateCommand();
-        command.CommandText = "PRAGMA busy_timeout = 10000; UPDATE log SET payload = x'00' WHERE idx = $index";
-        command.Parameters.AddWithValue("$index", index);
-        Assert.Equal(1, command.ExecuteNonQuery());
-    }
+    private static void Spoil(WebNode node, long index) => Assert.Equal(1, StoreWorld.Execute(node.Data.Database, $"UPDATE log SET payload = x'00' WHERE idx = {index}"));
 }

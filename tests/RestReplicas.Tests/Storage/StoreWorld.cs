@@ -210,7 +210,7 @@ internal sealed class StoreWorld : IDisposable
     {
         var answer = new TaskCompletionSource<Input>(TaskCreationOptions.RunContinuationsAsynchronously);
         files.Take(answer.SetResult);
-        return (await answer.Task.WaitAsync(TimeSpan.FromSeconds(60), Cancelled) as SnapshotTaken)?.Snapshot;
+        return (await answer.Task.WaitAsync(Eventually.Limit, Cancelled) as SnapshotTaken)?.Snapshot;
     }
 
     public SnapshotCreator Files() => new(Data, _options, NullLogger<SnapshotCreator>.Instance);
