@@ -3,17 +3,72 @@ using System.CommandLine;
 namespace RestReplicas.Benchmarks;
 
 /// <summary>A command that ends in order, however it ends.</summary>
-internal sealed class BenchmarkCommand : Command
+internal sealed class BenchmarkCommand(string name, string description, string examples) : Command(name, description)
 {
-    public BenchmarkCommand(string name, string description, string examples, Func<ParseResult, CancellationToken, Task> run)
-        : base(name, description)
+    public string Examples => examples;
+
+    public Option<T> Takes<T>(Option<T> option)
     {
-        Examples = examples;
+        Add(option);
+        return option;
+    }
+
+    public Option<int> Number(string name, string description, int least, int most, int usual)
+    {
+        var option = new Option<int>(name)
+        {
+            Description = $"{description}, {least} to {most}",
+            HelpName = "N",
+            DefaultValueFactory = _ => usual,
+        };
+        option.Validators.Add(r =>
+        {
+            if (r.Tokens is [var token]
+                && (!int.TryParse(token.Value, NumberStyles.None, CultureInfo.InvariantCulture, out var n) || n < least || n > most))
+            {
+                r.AddError($"{name} takes a whole number from {least} to {most}, not '{token.Value}'.");
+            }
+        });
+        return Takes(option);
+    }
+
+    /// <summary>Some of what there is, by their words. Null: none is named, which stands for all.</summary>
+    public Option<IReadOnlyList<T>?> Only<T>(string description, string helpName, IReadOnlyList<T> all, Func<T, string> word)
+    {
+        var words = string.Join(", ", all.Select(word));
+        return Takes(new Option<IReadOnlyList<T>?>("--only")
+        {
+            Description = $"{description}, with commas between them: {words} [default: all]",
+            HelpName = helpName,
+            CustomParser = r =>
+            {
+                var asked = r.Tokens.SelectMany(t => t.Value.Split(',')).ToList();
+                foreach (var unknown in asked.Where(a => !all.Any(one => word(one) == a)))
+                {
+                    r.AddError($"--only takes {words}, not '{unknown}'.");
+                }
+
+                return [.. all.Where(one => asked.Contains(word(one)))];
+            },
+        });
+    }
+
+    public Option<bool> WithoutEtcd() => Takes(new Option<bool>("--without-etcd") { Description = "Leave out etcd" });
+
+    /// <param name="run">It is given the folder of <c>--out</c>, which every benchmark takes.</param>
+    public Command Runs(Func<ParseResult, string, CancellationToken, Task> run)
+    {
+        var folder = Takes(new Option<string>("--out")
+        {
+            Description = "The folder for tables, pictures and logs",
+            HelpName = "FOLDER",
+            DefaultValueFactory = _ => CommandLine.Artifacts,
+        });
         SetAction(async (parsed, cancelled) =>
         {
             try
             {
-                await run(parsed, cancelled);
+                await run(parsed, Path.GetFullPath(parsed.GetValue(folder)!), cancelled);
                 return 0;
             }
             catch (OperationCanceledException) when (cancelled.IsCancellationRequested)
@@ -27,7 +82,6 @@ internal sealed class BenchmarkCommand : Command
                 return 1;
             }
         });
+        return this;
     }
-
-    public string Examples { get; }
 }

@@ -45,55 +45,6 @@ internal static class CommandLine
         return await root.Parse(args).InvokeAsync(new InvocationConfiguration { ProcessTerminationTimeout = EndLimit });
     }
 
-    public static Option<int> Number(string name, string description, int least, int most, int usual)
-    {
-        var option = new Option<int>(name)
-        {
-            Description = $"{description}, {least} to {most}",
-            HelpName = "N",
-            DefaultValueFactory = _ => usual,
-        };
-        option.Validators.Add(r =>
-        {
-            if (r.Tokens is [var token]
-                && (!int.TryParse(token.Value, NumberStyles.None, CultureInfo.InvariantCulture, out var n) || n < least || n > most))
-            {
-                r.AddError($"{name} takes a whole number from {least} to {most}, not '{token.Value}'.");
-            }
-        });
-        return option;
-    }
-
-    /// <summary>Some of what there is, by their words. Null: none is named, which stands for all.</summary>
-    public static Option<IReadOnlyList<T>?> Only<T>(string description, string helpName, IReadOnlyList<T> all, Func<T, string> word)
-    {
-        var words = string.Join(", ", all.Select(word));
-        return new("--only")
-        {
-            Description = $"{description}, with commas between them: {words} [default: all]",
-            HelpName = helpName,
-            CustomParser = r =>
-            {
-                var asked = r.Tokens.SelectMany(t => t.Value.Split(',')).ToList();
-                foreach (var unknown in asked.Where(a => !all.Any(one => word(one) == a)))
-                {
-                    r.AddError($"--only takes {words}, not '{unknown}'.");
-                }
-
-                return [.. all.Where(one => asked.Contains(word(one)))];
-            },
-        };
-    }
-
-    public static Option<bool> WithoutEtcd() => new("--without-etcd") { Description = "Leave out etcd" };
-
-    public static Option<string> Out() => new("--out")
-    {
-        Description = "The folder for tables, pictures and logs",
-        HelpName = "FOLDER",
-        DefaultValueFactory = _ => Artifacts,
-    };
-
     private sealed class HelpWithExamples(HelpAction help) : SynchronousCommandLineAction
     {
         public override bool ClearsParseErrors => true;

@@ -13,25 +13,18 @@ internal static class CatchUpCommand
 
     public static Command Make()
     {
-        var entries = CommandLine.Number("--entries", "Writes while a follower is stopped", 1000, 100_000_000, 500_000);
-        var seconds = CommandLine.Number("--seconds", "How long the highest load is looked for", 1, 600, 10);
-        var who = new Option<string>("--who")
+        var command = new BenchmarkCommand("catchup", "How fast a follower that was away catches up, while the leader takes half its highest load. RestReplicas alone.", Examples);
+        var entries = command.Number("--entries", "Writes while a follower is stopped", 1000, 100_000_000, 500_000);
+        var seconds = command.Number("--seconds", "How long the highest load is looked for", 1, 600, 10);
+        var who = command.Takes(new Option<string>("--who")
         {
             Description = "The follower is a voter, is made a learner first, or its disk is wiped meanwhile",
             DefaultValueFactory = _ => CatchUpPlan.Voter,
-        }.AcceptOnlyFromAmong(CatchUpPlan.Voter, CatchUpPlan.Learner, CatchUpPlan.Wiped);
-        var folder = CommandLine.Out();
-        return new BenchmarkCommand(
-            "catchup",
-            "How fast a follower that was away catches up, while the leader takes half its highest load. RestReplicas alone.",
-            Examples,
-            (parsed, cancelled) => new CatchUpBenchmark(new(
-                parsed.GetValue(entries),
-                TimeSpan.FromSeconds(parsed.GetValue(seconds)),
-                parsed.GetValue(who)!,
-                Path.GetFullPath(parsed.GetValue(folder)!))).Run(cancelled))
-        {
-            entries, seconds, who, folder,
-        };
+        }.AcceptOnlyFromAmong(CatchUpPlan.Voter, CatchUpPlan.Learner, CatchUpPlan.Wiped));
+        return command.Runs((parsed, folder, cancelled) => new CatchUpBenchmark(new(
+            parsed.GetValue(entries),
+            TimeSpan.FromSeconds(parsed.GetValue(seconds)),
+            parsed.GetValue(who)!,
+            folder)).Run(cancelled));
     }
 }

@@ -11,18 +11,11 @@ internal static class ClientCommand
 
     public static Command Make()
     {
-        var rounds = CommandLine.Number("--rounds", "Rounds of each call", 1, 100, 9);
-        var seconds = CommandLine.Number("--seconds", "Seconds of each client in each round", 1, 60, 4);
-        var callers = CommandLine.Number("--callers", "Callers at once", 1, 256, 16);
-        var folder = CommandLine.Out();
-        return new BenchmarkCommand(
-            "client",
-            "The .NET client beside a bare HttpClient that sends the same.",
-            Examples,
-            (parsed, cancelled) => new ClientBenchmark(
-                new(parsed.GetValue(rounds), parsed.GetValue(seconds), parsed.GetValue(callers), Path.GetFullPath(parsed.GetValue(folder)!))).Run(cancelled))
-        {
-            rounds, seconds, callers, folder,
-        };
+        var command = new BenchmarkCommand("client", "The .NET client beside a bare HttpClient that sends the same.", Examples);
+        var rounds = command.Number("--rounds", "Rounds of each call", 1, 100, 9);
+        var seconds = command.Number("--seconds", "Seconds of each client in each round", 1, 60, 4);
+        var callers = command.Number("--callers", "Callers at once", 1, 256, 16);
+        return command.Runs((parsed, folder, cancelled) => new ClientBenchmark(
+            new(parsed.GetValue(rounds), parsed.GetValue(seconds), parsed.GetValue(callers), folder)).Run(cancelled));
     }
 }

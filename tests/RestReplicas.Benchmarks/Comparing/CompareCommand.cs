@@ -13,26 +13,19 @@ internal static class CompareCommand
 
     public static Command Make()
     {
-        var rounds = CommandLine.Number("--rounds", "Rounds of each row that count; one more comes before them", 1, 100, 3);
-        var seconds = CommandLine.Number("--seconds", "How long each cluster is measured in each round", 1, 600, 5);
-        var warmUp = CommandLine.Number("--warm-up", "Seconds of the same load before that", 1, 600, 3);
-        var only = CommandLine.Only("Only these rows", "ROWS", Row.All, r => r.Word);
-        var withoutEtcd = CommandLine.WithoutEtcd();
-        var withoutPostgres = new Option<bool>("--without-postgresql") { Description = "Leave out PostgreSQL" };
-        var folder = CommandLine.Out();
-        return new BenchmarkCommand(
-            "compare",
-            "Writes and reads beside a three-node etcd, a replicated PostgreSQL and a bare Kestrel: throughput, latency and processor time, against the targets.",
-            Examples,
-            (parsed, cancelled) => new CompareBenchmark(new(
-                parsed.GetValue(rounds),
-                TimeSpan.FromSeconds(parsed.GetValue(warmUp)),
-                TimeSpan.FromSeconds(parsed.GetValue(seconds)),
-                parsed.GetValue(only) ?? Row.All,
-                [.. parsed.GetValue(withoutEtcd) ? [Store.Etcd] : Array.Empty<Store>(), .. parsed.GetValue(withoutPostgres) ? [Store.Postgres] : Array.Empty<Store>()],
-                Path.GetFullPath(parsed.GetValue(folder)!))).Run(cancelled))
-        {
-            rounds, seconds, warmUp, only, withoutEtcd, withoutPostgres, folder,
-        };
+        var command = new BenchmarkCommand("compare", "Writes and reads beside a three-node etcd, a replicated PostgreSQL and a bare Kestrel: throughput, latency and processor time, against the targets.", Examples);
+        var rounds = command.Number("--rounds", "Rounds of each row that count; one more comes before them", 1, 100, 3);
+        var seconds = command.Number("--seconds", "How long each cluster is measured in each round", 1, 600, 5);
+        var warmUp = command.Number("--warm-up", "Seconds of the same load before that", 1, 600, 3);
+        var only = command.Only("Only these rows", "ROWS", Row.All, r => r.Word);
+        var withoutEtcd = command.WithoutEtcd();
+        var withoutPostgres = command.Takes(new Option<bool>("--without-postgresql") { Description = "Leave out PostgreSQL" });
+        return command.Runs((parsed, folder, cancelled) => new CompareBenchmark(new(
+            parsed.GetValue(rounds),
+            TimeSpan.FromSeconds(parsed.GetValue(warmUp)),
+            TimeSpan.FromSeconds(parsed.GetValue(seconds)),
+            parsed.GetValue(only) ?? Row.All,
+            [.. parsed.GetValue(withoutEtcd) ? [Store.Etcd] : Array.Empty<Store>(), .. parsed.GetValue(withoutPostgres) ? [Store.Postgres] : Array.Empty<Store>()],
+            folder)).Run(cancelled));
     }
 }

@@ -13,21 +13,14 @@ internal static class FailoverCommand
 
     public static Command Make()
     {
-        var rounds = CommandLine.Number("--rounds", "Faults of each kind", 1, 1000, 20);
-        var only = CommandLine.Only("Only these faults", "FAULTS", Fault.All, f => f.Word);
-        var withoutEtcd = CommandLine.WithoutEtcd();
-        var folder = CommandLine.Out();
-        return new BenchmarkCommand(
-            "failover",
-            "Time without acknowledged writes when the leader is killed, frozen, cut off, asked to hand over or to stop.",
-            Examples,
-            (parsed, cancelled) => new FailoverBenchmark(new(
-                parsed.GetValue(rounds),
-                parsed.GetValue(only) ?? Fault.All,
-                !parsed.GetValue(withoutEtcd),
-                Path.GetFullPath(parsed.GetValue(folder)!))).Run(cancelled))
-        {
-            rounds, only, withoutEtcd, folder,
-        };
+        var command = new BenchmarkCommand("failover", "Time without acknowledged writes when the leader is killed, frozen, cut off, asked to hand over or to stop.", Examples);
+        var rounds = command.Number("--rounds", "Faults of each kind", 1, 1000, 20);
+        var only = command.Only("Only these faults", "FAULTS", Fault.All, f => f.Word);
+        var withoutEtcd = command.WithoutEtcd();
+        return command.Runs((parsed, folder, cancelled) => new FailoverBenchmark(new(
+            parsed.GetValue(rounds),
+            parsed.GetValue(only) ?? Fault.All,
+            !parsed.GetValue(withoutEtcd),
+            folder)).Run(cancelled));
     }
 }

@@ -11,18 +11,11 @@ internal static class ClustersCommand
 
     public static Command Make()
     {
-        var rounds = CommandLine.Number("--rounds", "Rounds that count; one more comes before them", 1, 100, 5);
-        var seconds = CommandLine.Number("--seconds", "How long each side is measured in each round", 1, 600, 8);
-        var connections = CommandLine.Number("--connections", "Connections, in all under the first load and to each of three clusters under the second", 3, 3000, 192);
-        var folder = CommandLine.Out();
-        return new BenchmarkCommand(
-            "clusters",
-            "Writes into one cluster and into three on the same three machines, for which control groups stand.",
-            Examples,
-            (parsed, cancelled) => new ClustersBenchmark(new(
-                parsed.GetValue(rounds), TimeSpan.FromSeconds(parsed.GetValue(seconds)), parsed.GetValue(connections), Path.GetFullPath(parsed.GetValue(folder)!))).Run(cancelled))
-        {
-            rounds, seconds, connections, folder,
-        };
+        var command = new BenchmarkCommand("clusters", "Writes into one cluster and into three on the same three machines, for which control groups stand.", Examples);
+        var rounds = command.Number("--rounds", "Rounds that count; one more comes before them", 1, 100, 5);
+        var seconds = command.Number("--seconds", "How long each side is measured in each round", 1, 600, 8);
+        var connections = command.Number("--connections", "Connections, in all under the first load and to each of three clusters under the second", 3, 3000, 192);
+        return command.Runs((parsed, folder, cancelled) => new ClustersBenchmark(new(
+            parsed.GetValue(rounds), TimeSpan.FromSeconds(parsed.GetValue(seconds)), parsed.GetValue(connections), folder)).Run(cancelled));
     }
 }

@@ -14,8 +14,9 @@ internal static class ProfileCommand
 
     public static Command Make()
     {
+        var command = new BenchmarkCommand("profile", "Where the processor time and the memory of an operation go: by part of the program, by function, by node.", Examples);
         var words = string.Join(", ", ProfiledLoad.All.Select(l => l.Word));
-        var load = new Option<ProfiledLoad>("--load")
+        var load = command.Takes(new Option<ProfiledLoad>("--load")
         {
             Description = $"What is profiled: {words} [default: {ProfiledLoad.All[0].Word}]",
             HelpName = "LOAD",
@@ -29,27 +30,19 @@ internal static class ProfileCommand
 
                 return load;
             },
-        };
-        var only = CommandLine.Only("Only one of the two", "WHAT", Enum.GetValues<Looked>(), l => l.ToString().ToLowerInvariant());
-        var connections = CommandLine.Number("--connections", "Closed loops", 1, 1000, 64);
-        var seconds = CommandLine.Number("--seconds", "How long it is looked at", 1, 60, 10);
-        var warmUp = CommandLine.Number("--warm-up", "Seconds of the same load before that", 1, 600, 15);
-        var lines = CommandLine.Number("--lines", "How many functions and types are shown", 1, 1000, 40);
-        var folder = CommandLine.Out();
-        return new BenchmarkCommand(
-            "profile",
-            "Where the processor time and the memory of an operation go: by part of the program, by function, by node.",
-            Examples,
-            (parsed, cancelled) => new ProfileBenchmark(new(
-                parsed.GetValue(load) ?? ProfiledLoad.All[0],
-                parsed.GetValue(only) ?? Enum.GetValues<Looked>(),
-                parsed.GetValue(connections),
-                TimeSpan.FromSeconds(parsed.GetValue(warmUp)),
-                TimeSpan.FromSeconds(parsed.GetValue(seconds)),
-                parsed.GetValue(lines),
-                Path.GetFullPath(parsed.GetValue(folder)!))).Run(cancelled))
-        {
-            load, only, connections, seconds, warmUp, lines, folder,
-        };
+        });
+        var only = command.Only("Only one of the two", "WHAT", Enum.GetValues<Looked>(), l => l.ToString().ToLowerInvariant());
+        var connections = command.Number("--connections", "Closed loops", 1, 1000, 64);
+        var seconds = command.Number("--seconds", "How long it is looked at", 1, 60, 10);
+        var warmUp = command.Number("--warm-up", "Seconds of the same load before that", 1, 600, 15);
+        var lines = command.Number("--lines", "How many functions and types are shown", 1, 1000, 40);
+        return command.Runs((parsed, folder, cancelled) => new ProfileBenchmark(new(
+            parsed.GetValue(load) ?? ProfiledLoad.All[0],
+            parsed.GetValue(only) ?? Enum.GetValues<Looked>(),
+            parsed.GetValue(connections),
+            TimeSpan.FromSeconds(parsed.GetValue(warmUp)),
+            TimeSpan.FromSeconds(parsed.GetValue(seconds)),
+            parsed.GetValue(lines),
+            folder)).Run(cancelled));
     }
 }
