@@ -92,6 +92,82 @@ public sealed class PastHttpTests
         (await leader.Send("DELETE", "/v1/quiet?.at=2026-01-01&room=1")).IsProblem(400, "invalid-request");
     }
 
+    /// <summary>The moments are those that the nodes found; the model has the documents after each write.</summary>
+    [Fact]
+    public async Task Every_node_shows_each_moment_as_it_was_through_failovers_restarts_and_snapshots()
+    {
+        await using var cluster = await WebCluster.Start(3, ("Storage:LogWindowBytes", "65536"), ("Storage:LogBytes", "65536"));
+        var (random, documents) = (new Random(7), new Dictionary<string, string>());
+        var after = new SortedDictionary<Position, Dictionary<string, string>> { [new(new(1), 1)] = [] };
+        for (var round = 0; round < 12; round++)
+        {
+            var leader = await cluster.Leader();
+            if (round is 4 or 8)
+            {
+                var name = leader.Name;
+                await cluster.Kill(name);
+                await Write(await cluster.AnyLeader(), 40, new string('x', 3000)); // more than the log keeps: who returns needs a snapshot
+                await cluster.Start(name);
+                leader = await cluster.Leader();
+            }
+
+            await Write(leader, random.Next(1, 6), "");
+            var ids = Enumerable.Range(0, 20).OrderBy(_ => random.Next()).Take(8).Select(id => $"d{id:00}").ToList();
+            var operations = ids.Select(id => $$$"""{"op":"put","collection":"things","id":"{{{id}}}","document":{"n":{{{round}}}}}""");
+            var batch = await leader.Post("/v1/_batch", $$"""{"operations":[{{string.Join(',', operations)}}]}""");
+            ids.ForEach(id => documents[id] = $$"""{"n":{{round}}}""");
+            Remember(batch);
+            if (round % 5 == 3)
+            {
+                documents.Clear();
+                Remember(await leader.Send("DELETE", "/v1/things?all=true"));
+            }
+
+            await Task.Delay(700, TestContext.Current.CancellationToken);
+        }
+
+        var last = await cluster.Leader();
+        using var file = new Microsoft.Data.Sqlite.SqliteConnection($"Data Source={last.Data.Database};Pooling=False");
+        var found = Dapper.SqlMapper.Query<(long Term, long Index)>(file, "SELECT term, idx FROM moments").Select(m => new Position(new(m.Term), m.Index)).ToList();
+        Assert.True(found.Count > 8, $"{found.Count} moments");
+        foreach (var node in cluster.Nodes)
+        {
+            await node.CatchesUpWith(last);
+            foreach (var moment in found)
+            {
+                var then = (await node.Get($"/v1/things?.at={moment}&limit=1000")).Is(200);
+                Assert.Equal(moment.ToString(), then["Replica-At"]);
+                var expected = after.Last(write => write.Key < moment || write.Key.Index == 1).Value;
+                Assert.Equal(
+                    expected.OrderBy(d => d.Key, StringComparer.Ordinal).Select(d => $"{d.Key} {d.Value}"),
+                    then.Json.GetProperty("items").EnumerateArray().Select(item => $"{item.GetProperty("id")} {item.GetProperty("document").GetRawText()}"));
+            }
+        }
+
+        async Task Write(WebNode leader, int count, string text)
+        {
+            for (var i = 0; i < count; i++)
+            {
+                var id = $"d{random.Next(20):00}";
+                if (documents.Remove(id) && random.Next(3) == 0)
+                {
+                    Remember(await leader.Send("DELETE", $"/v1/things/{id}"));
+                    continue;
+                }
+
+                documents[id] = $$"""{"n":{{random.Next(100)}},"s":"{{text}}"}""";
+                Remember(await leader.Put($"/v1/things/{id}", documents[id]));
+            }
+        }
+
+        void Remember(Answer written)
+        {
+            Assert.True(written.Status is 200 or 201 or 204, written.Text);
+            Assert.True(Position.TryParse(written["Replica-Position"], out var position));
+            after.Add(position, new(documents));
+        }
+    }
+
     [Fact]
     public async Task Documents_are_restored_once_beside_others_who_write_and_through_a_killed_leader()
     {
