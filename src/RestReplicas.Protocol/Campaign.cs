@@ -118,4 +118,4 @@ internal sealed class Campaign(ClusterConfiguration? configuration, IReadOnlyLis
 }
 
 /// <summary>A granted vote: the voter's disk, its wall clock in Unix milliseconds, and the newest level that the voter can read.</summary>
-internal readonly record struct Ballot(DiskId Disk, long Wall, int Reads);
+internal readonly record struct Ballot(DiskId Disk, long Wall, int MaxLevel);

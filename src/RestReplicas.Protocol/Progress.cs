@@ -68,7 +68,7 @@ internal sealed class Progress(NodeName name, long next, TimeSpan since, long di
     public long? SnapshotIndex { get; set; }
 
     /// <summary>The newest level that the follower can read, from its reply to the newest answered message.</summary>
-    public int Reads { get; set; } = ClusterLevel.First;
+    public int MaxLevel { get; set; } = ClusterLevel.First;
 
     /// <summary>How quick the follower's machine is, from the same reply; null if its release does not report it.</summary>
     public MachineReport? Machine { get; private set; }
@@ -141,7 +141,7 @@ internal sealed class Progress(NodeName name, long next, TimeSpan since, long di
         AnsweredAt = now.Clock;
         if (AnsweredSentAt is not { } newest || newest.Clock <= sent.At.Clock)
         {
-            (AnsweredSentAt, Reads, Machine) = (sent.At, response.Header.Reads, response.Header.Machine);
+            (AnsweredSentAt, MaxLevel, Machine) = (sent.At, response.Header.MaxLevel, response.Header.Machine);
         }
 
         if (Stamp?.Nonce != response.Stamp.Nonce)

@@ -109,7 +109,7 @@ public sealed partial class Replica
         campaign.StartStage(preVote ? CampaignStage.PreVote : CampaignStage.Vote);
         if (campaign.Voters.Contains(_options.Name))
         {
-            campaign.Grant(_options.Name, _disk, _now.Wall, emptyDisk: IsEmpty, _options.Reads);
+            campaign.Grant(_options.Name, _disk, _now.Wall, emptyDisk: IsEmpty, _options.MaxLevel);
         }
 
         Ask(campaign, campaign.Voters.Where(voter => voter != _options.Name));
@@ -142,7 +142,7 @@ public sealed partial class Replica
         }
         else
         {
-            campaign.Grant(received.From, response.Header.Disk, response.Wall, response.EmptyDisk, response.Header.Reads);
+            campaign.Grant(received.From, response.Header.Disk, response.Wall, response.EmptyDisk, response.Header.MaxLevel);
         }
 
         CountBallots();

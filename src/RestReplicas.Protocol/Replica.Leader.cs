@@ -52,12 +52,12 @@ public sealed partial class Replica
         foreach (var voter in campaign.Voters.Where(v => v != _options.Name))
         {
             // A voter can read the log, so it supports at least the cluster's level.
-            var follower = new Progress(voter, _noopIndex, _now.Clock, _options.DigestEvery) { Reads = campaign.Configuration?.Level ?? ClusterLevel.First };
+            var follower = new Progress(voter, _noopIndex, _now.Clock, _options.DigestEvery) { MaxLevel = campaign.Configuration?.Level ?? ClusterLevel.First };
             if (campaign.Granted.TryGetValue(voter, out var ballot))
             {
                 follower.SetDisk(ballot.Disk, _now.Clock);
                 follower.Wall = (ballot.Wall, _now.Clock);
-                follower.Reads = ballot.Reads;
+                follower.MaxLevel = ballot.MaxLevel;
             }
 
             _followers.Add(voter, follower);
@@ -67,7 +67,7 @@ public sealed partial class Replica
         var bootstrap = campaign.Configuration is null
             ? new ClusterConfiguration(_newClusterId, [.. campaign.Voters.Select(v => new Voter(v, campaign.Granted[v].Disk))])
             {
-                Level = campaign.Granted.Values.Min(ballot => ballot.Reads),
+                Level = campaign.Granted.Values.Min(ballot => ballot.MaxLevel),
             }
             : null;
         AppendAsLeader(bootstrap is null ? EntryKind.Noop : EntryKind.Configuration, [bootstrap?.Encode() ?? default]);

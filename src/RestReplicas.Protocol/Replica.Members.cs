@@ -52,13 +52,13 @@ public sealed partial class Replica
             if (known.Disk != sender.Disk)
             {
                 known.ReplaceDisk(sender.Disk, _now.Clock, _log);
-                known.Reads = sender.Reads;
+                known.MaxLevel = sender.MaxLevel;
             }
         }
         else if (_followers.Count < MaxFollowers || IsVoterOrReplacing(sender.From))
         {
             // Start with the last entry, not after it: sending it shows whether the logs differ.
-            _followers.Add(sender.From, new(sender.From, _log.LastIndex, _now.Clock, _options.DigestEvery) { Reads = sender.Reads });
+            _followers.Add(sender.From, new(sender.From, _log.LastIndex, _now.Clock, _options.DigestEvery) { MaxLevel = sender.MaxLevel });
         }
     }
 
@@ -96,17 +96,17 @@ public sealed partial class Replica
     private void OnRaiseLevel()
     {
         var configuration = _configurations.InForce;
-        var late = _followers.Values.FirstOrDefault(f => !HasConfirmedLevel(f, _options.Reads));
+        var late = _followers.Values.FirstOrDefault(f => !HasConfirmedLevel(f, _options.MaxLevel));
         var why = ChangeRefusal ?? late switch
         {
-            _ when configuration!.Level >= _options.Reads => $"The cluster is at level {configuration.Level}, the newest that this node knows.",
+            _ when configuration!.Level >= _options.MaxLevel => $"The cluster is at level {configuration.Level}, the newest that this node knows.",
             _ when _now.Clock - _leaderSince < _options.LearnerTimeout =>
                 $"This node has led for less than {_options.LearnerTimeout.TotalSeconds:0} s, so it may not know all nodes yet. Try again after that.",
-            { AnsweredAt: not null } old when old.Reads < _options.Reads => $"{old.Name} runs a release that reads levels up to {old.Reads}. Upgrade it first.",
+            { AnsweredAt: not null } old when old.MaxLevel < _options.MaxLevel => $"{old.Name} runs a release that reads levels up to {old.MaxLevel}. Upgrade it first.",
             { } silent => $"{silent.Name} does not answer, so it is not known which levels it can read.",
             null => null,
         };
-        Emit(why is null ? new ConfigurationChanged(Change(configuration! with { Level = _options.Reads })) : new ConfigurationRefused(why));
+        Emit(why is null ? new ConfigurationChanged(Change(configuration! with { Level = _options.MaxLevel })) : new ConfigurationRefused(why));
     }
 
     private Position Change(ClusterConfiguration configuration) => AppendAsLeader(EntryKind.Configuration, [configuration.Encode()]);
@@ -122,10 +122,10 @@ public sealed partial class Replica
     /// release takes longer than <c>QuorumTimeout</c>.
     /// </summary>
     private bool HasConfirmedLevel(Progress follower, int level) =>
-        follower.Reads >= level && _now.Clock - follower.AnsweredSentAt?.Clock < _options.QuorumTimeout;
+        follower.MaxLevel >= level && _now.Clock - follower.AnsweredSentAt?.Clock < _options.QuorumTimeout;
 
     /// <summary>Whether the follower can read this log, as far as this leader knows.</summary>
-    private bool CanRead(Progress follower) => follower.Reads >= (_configurations.InForce?.Level ?? ClusterLevel.First);
+    private bool CanRead(Progress follower) => follower.MaxLevel >= (_configurations.InForce?.Level ?? ClusterLevel.First);
 
     /// <summary>Why a change of voters is impossible now; null if it is possible.</summary>
     private string? RefusalReason(ChangeVoters change)
@@ -152,7 +152,7 @@ public sealed partial class Replica
                 : $"{change.Name} votes with another disk; remove that voter first.";
         }
 
-        return follower is not null && !CanRead(follower) ? $"{change.Name} runs a release that reads levels up to {follower.Reads}, and the cluster is at level {configuration.Level}. Upgrade it first."
+        return follower is not null && !CanRead(follower) ? $"{change.Name} runs a release that reads levels up to {follower.MaxLevel}, and the cluster is at level {configuration.Level}. Upgrade it first."
             : follower is null || !IsCaughtUp(follower) ? $"{change.Name} has not caught up as a learner."
             : !HasLiveMajority(configuration.With(new(change.Name, follower.Disk!.Value))) ? "Too few of the voters would be alive."
             : null;

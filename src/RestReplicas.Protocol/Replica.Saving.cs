@@ -35,7 +35,7 @@ public sealed partial class Replica
 
         if (entry.Kind == EntryKind.Configuration)
         {
-            var configuration = ClusterConfiguration.Decode(entry.Payload.Span, _options.Reads);
+            var configuration = ClusterConfiguration.Decode(entry.Payload.Span, _options.MaxLevel);
             Ensure.That(configuration.Level >= (_configurations.InForce?.Level ?? 0), "the level never falls along a log");
             _configurations.Append(entry.Index, configuration);
             _cluster ??= configuration.Cluster;

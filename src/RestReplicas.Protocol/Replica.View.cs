@@ -36,7 +36,7 @@ public sealed partial class Replica
         Low: _storageLow,
         StorageFull: StorageFull,
         Level: _configurations.LevelAt(_role == Role.Leader ? Math.Max(_applied, _noopIndex) : _applied),
-        Unreadable: _role != Role.Leader && _leaderLevel > _options.Reads ? _leaderLevel : null,
+        Unreadable: _role != Role.Leader && _leaderLevel > _options.MaxLevel ? _leaderLevel : null,
         Time: _role == Role.Leader ? _nextTime : _time,
         Ahead: _role == Role.Leader ? _ahead : TimeSpan.Zero,
         Machine: Machine,

@@ -70,7 +70,7 @@ public sealed partial class Replica
 
     private Header Header => new(_options.Name, _disk, _cluster, _term)
     {
-        Reads = _options.Reads,
+        MaxLevel = _options.MaxLevel,
         Level = _configurations.InForce?.Level ?? ClusterLevel.First,
         Machine = Machine,
     };

@@ -8,12 +8,12 @@ namespace RestReplicas.Protocol;
 public sealed record Header(NodeName From, DiskId Disk, ClusterId? Cluster, Term Term)
 {
     /// <summary>The newest level that the sender can read. Sent in an HTTP header, because messages of the first release contain no level.</summary>
-    public int Reads { get; init; } = ClusterLevel.First;
+    public int MaxLevel { get; init; } = ClusterLevel.First;
 
-    /// <summary>The level of the sender's log. Sent like <see cref="Reads"/>.</summary>
+    /// <summary>The level of the sender's log. Sent like <see cref="MaxLevel"/>.</summary>
     public int Level { get; init; } = ClusterLevel.First;
 
-    /// <summary>The delays of the sender's machine; null if its release reports none. Sent like <see cref="Reads"/>, but only in responses.</summary>
+    /// <summary>The delays of the sender's machine; null if its release reports none. Sent like <see cref="MaxLevel"/>, but only in responses.</summary>
     public MachineReport? Machine { get; init; }
 }
 

@@ -14,7 +14,7 @@ public sealed record ReplicaOptions
     public required IReadOnlyList<NodeName> Voters { get; init; }
 
     /// <summary>The newest level that this node can read.</summary>
-    public int Reads { get; init; } = ClusterLevel.Newest;
+    public int MaxLevel { get; init; } = ClusterLevel.Newest;
 
     public TimeSpan Heartbeat { get; init; } = TimeSpan.FromMilliseconds(100);
 

@@ -21,7 +21,7 @@ public abstract record Change(string Collection, string Id, Condition? Condition
     /// Removes all documents of the collection, and its indexes unless <paramref name="KeepsIndexes"/>. The outcome contains the number of documents
     /// in place of an id. Must be the only change of its command.
     /// </summary>
-    public sealed record Empty(string Collection, bool KeepsIndexes) : Change(Collection, "", null);
+    public sealed record DeleteAll(string Collection, bool KeepsIndexes) : Change(Collection, "", null);
 
     /// <summary>
     /// Removes the row of a document that has expired or whose collection was emptied; with an empty id, removes the marker of the emptied

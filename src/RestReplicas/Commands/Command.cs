@@ -11,7 +11,7 @@ public sealed record Command(IdempotencyKey? Key, IReadOnlyList<Change> Changes)
     /// <summary>The lowest level of the cluster at which all nodes can read the command.</summary>
     public int Level => Changes.Max(change => change switch
     {
-        Change.Put { Expiry: not null } or Change.Empty or Change.RemoveHidden => ClusterLevel.Expiry,
+        Change.Put { Expiry: not null } or Change.DeleteAll or Change.RemoveHidden => ClusterLevel.Expiry,
         Change.Forget => ClusterLevel.History,
         Change.PutIndex { NeedsMoreIndexPaths: true } => ClusterLevel.MoreIndexPaths,
         _ => ClusterLevel.First,

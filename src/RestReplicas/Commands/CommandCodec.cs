@@ -21,7 +21,7 @@ public static class CommandCodec
         PutIndex = 3,
         DeleteIndex = 4,
         PutExpiring = 5,
-        Empty = 6,
+        DeleteAll = 6,
         RemoveHidden = 7,
         Forget = 8,
     }
@@ -56,7 +56,7 @@ public static class CommandCodec
             command.Changes.Count == 1 || command.Changes.DistinctBy(c => (c.Collection, c.Id)).Count() == command.Changes.Count,
             "a command names a document at most once");
         Ensure.That(
-            command.Changes.Count == 1 || !command.Changes.Any(c => c is Change.PutIndex or Change.DeleteIndex or Change.Empty), "a change of a whole collection comes alone");
+            command.Changes.Count == 1 || !command.Changes.Any(c => c is Change.PutIndex or Change.DeleteIndex or Change.DeleteAll), "a change of a whole collection comes alone");
         var writer = new ByteWriter(256 + command.Changes.Sum(change => (change as Change.Put)?.Body.Length ?? 0));
         writer.Byte(Format);
         Write(writer, command.Key, hashesKey);
@@ -121,7 +121,7 @@ public static class CommandCodec
         {
             Change.Put { Expiry: null } => ChangeTag.Put,
             Change.Put => ChangeTag.PutExpiring,
-            Change.Empty => ChangeTag.Empty,
+            Change.DeleteAll => ChangeTag.DeleteAll,
             Change.RemoveHidden => ChangeTag.RemoveHidden,
             Change.Delete => ChangeTag.Delete,
             Change.Forget => ChangeTag.Forget,
@@ -144,7 +144,7 @@ public static class CommandCodec
                 }
 
                 break;
-            case Change.Empty empty:
+            case Change.DeleteAll empty:
                 writer.Flag(empty.KeepsIndexes);
                 break;
             case Change.RemoveHidden removal:
@@ -167,7 +167,7 @@ public static class CommandCodec
         {
             ChangeTag.Put => new Change.Put(collection, id, condition, reader.Blob()),
             ChangeTag.PutExpiring => new Change.Put(collection, id, condition, reader.Blob(), new Expiry(IsRelative: reader.Flag(), Milliseconds: reader.Natural())),
-            ChangeTag.Empty => new Change.Empty(collection, reader.Flag()),
+            ChangeTag.DeleteAll => new Change.DeleteAll(collection, reader.Flag()),
             ChangeTag.RemoveHidden => new Change.RemoveHidden(collection, id, reader.Position()),
             ChangeTag.Delete => new Change.Delete(collection, id, condition),
             ChangeTag.Forget => new Change.Forget(collection, id),

@@ -216,7 +216,7 @@ public sealed partial class PeerClient : IDisposable
     {
         using var message = CreateRequest(HttpMethod.Post, new(link.Url!, PeerRoutes.For(request)));
         message.Content = new ReadOnlyMemoryContent(bytes);
-        message.Headers.TryAddWithoutValidation(PeerLevel.ReadsHeader, PeerLevel.Text(request.Header.Reads));
+        message.Headers.TryAddWithoutValidation(PeerLevel.MaxLevelHeader, PeerLevel.Text(request.Header.MaxLevel));
         message.Headers.TryAddWithoutValidation(PeerLevel.LogHeader, PeerLevel.Text(request.Header.Level));
         if (spans is not null)
         {
@@ -231,7 +231,7 @@ public sealed partial class PeerClient : IDisposable
 
         var response = WireFormat.DecodeResponse(await answer.Content.ReadAsByteArrayAsync(cancellation));
         return PeerRoutes.Answers(request, response)
-            ? response with { Header = response.Header with { Reads = PeerLevel.Read(Value(PeerLevel.ReadsHeader)), Machine = MachineHeader.Read(Value(MachineHeader.Name)) } }
+            ? response with { Header = response.Header with { MaxLevel = PeerLevel.Read(Value(PeerLevel.MaxLevelHeader)), Machine = MachineHeader.Read(Value(MachineHeader.Name)) } }
             : throw new WireFormatException($"{response.GetType().Name} is no response to {request.GetType().Name}");
 
         string? Value(string header) => answer.Headers.TryGetValues(header, out var values) ? values.First() : null;

@@ -3,7 +3,7 @@ namespace RestReplicas.Peers;
 /// <summary>The newest level that the sender can read, and the cluster's level as the sender knows it. The first release sends neither.</summary>
 internal static class PeerLevel
 {
-    public const string ReadsHeader = "Replica-Level";
+    public const string MaxLevelHeader = "Replica-Level";
     public const string LogHeader = "Replica-Cluster-Level";
 
     public static string Text(int level) => level.ToString(CultureInfo.InvariantCulture);

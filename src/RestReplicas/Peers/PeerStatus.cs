@@ -32,7 +32,7 @@ public sealed record PeerStatus(string Name) : NodeReport(Name)
 
     /// <summary>The newest level that the node can read.</summary>
     [JsonIgnore]
-    public int Reads { get; init; } = ClusterLevel.First;
+    public int MaxLevel { get; init; } = ClusterLevel.First;
 
     /// <summary>The cluster's level, according to the entries that the node has applied.</summary>
     [JsonIgnore]

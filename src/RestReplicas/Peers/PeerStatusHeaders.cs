@@ -21,7 +21,7 @@ public static class PeerStatusHeaders
     {
         headers[NameHeader] = status.ClusterName;
         headers[VersionHeader] = status.Version;
-        headers[PeerLevel.ReadsHeader] = PeerLevel.Text(status.Reads);
+        headers[PeerLevel.MaxLevelHeader] = PeerLevel.Text(status.MaxLevel);
         headers[PeerLevel.LogHeader] = PeerLevel.Text(status.Level);
         headers[RestoredFromHeader] = status.RestoredFrom.Count > 0 ? Join(status.RestoredFrom) : null;
         headers[LeaderAgoHeader] = status.LeaderAgo?.TotalMilliseconds.ToString("F0", CultureInfo.InvariantCulture);
@@ -35,7 +35,7 @@ public static class PeerStatusHeaders
     {
         ClusterName = Value(headers, NameHeader),
         Version = Value(headers, VersionHeader),
-        Reads = PeerLevel.Read(Value(headers, PeerLevel.ReadsHeader)),
+        MaxLevel = PeerLevel.Read(Value(headers, PeerLevel.MaxLevelHeader)),
         Level = PeerLevel.Read(Value(headers, PeerLevel.LogHeader)),
         RestoredFrom = ReadIds(Value(headers, RestoredFromHeader)),
         LeaderAgo = double.TryParse(Value(headers, LeaderAgoHeader), NumberStyles.None, CultureInfo.InvariantCulture, out var ago)

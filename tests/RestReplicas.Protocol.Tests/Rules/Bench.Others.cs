@@ -12,7 +12,7 @@ internal sealed partial class Bench
     public Dictionary<int, int> Disks { get; } = [];
 
     /// <summary>The newest level that they read, if it is not the first.</summary>
-    public Dictionary<int, int> Reads { get; } = [];
+    public Dictionary<int, int> MaxLevel { get; } = [];
 
     /// <summary>How quick the machines of the others are, if they say that.</summary>
     public Dictionary<int, MachineReport> Machines { get; } = [];
@@ -108,7 +108,7 @@ internal sealed partial class Bench
         {
             Header = matched.Header with
             {
-                Reads = Reads.GetValueOrDefault(number, ClusterLevel.First),
+                MaxLevel = MaxLevel.GetValueOrDefault(number, ClusterLevel.First),
                 Machine = Machines.TryGetValue(number, out var machine) ? machine : null,
             },
             State = StateReport.Nothing with { Low = Low.Contains(number) },

@@ -16,8 +16,8 @@ internal sealed class Releases(World world, Dice dice)
 
     /// <summary>A world is short, so all that levels wait for is, too.</summary>
     public ReplicaOptions Of(ReplicaOptions options, int reads) => _areMixed
-        ? options with { Reads = reads, QuorumTimeout = QuorumTimeout, LearnerTimeout = QuorumTimeout * 2.5 }
-        : options with { Reads = reads };
+        ? options with { MaxLevel = reads, QuorumTimeout = QuorumTimeout, LearnerTimeout = QuorumTimeout * 2.5 }
+        : options with { MaxLevel = reads };
 
     public int Draw() => _areMixed && dice.Chance(0.85) ? ClusterLevel.Newest : ClusterLevel.First;
 
@@ -29,7 +29,7 @@ internal sealed class Releases(World world, Dice dice)
             return TimeSpan.Zero;
         }
 
-        node.Reads = dice.Pick([ClusterLevel.First, ClusterLevel.Newest]);
+        node.MaxLevel = dice.Pick([ClusterLevel.First, ClusterLevel.Newest]);
         return dice.Milliseconds(0, 8000);
     }
 
@@ -37,11 +37,11 @@ internal sealed class Releases(World world, Dice dice)
     public void Restart(SimNode node, TimeSpan wait)
     {
         var reads = Draw();
-        world.Schedule.In(reads < node.Reads ? wait + (QuorumTimeout * 1.1) : wait, () =>
+        world.Schedule.In(reads < node.MaxLevel ? wait + (QuorumTimeout * 1.1) : wait, () =>
         {
             if (!node.Runs)
             {
-                node.Reads = node.Disk.Log.Configurations.Exists(c => c.Configuration.Level > reads) ? ClusterLevel.Newest : reads;
+                node.MaxLevel = node.Disk.Log.Configurations.Exists(c => c.Configuration.Level > reads) ? ClusterLevel.Newest : reads;
                 node.Start();
             }
         });
@@ -72,14 +72,14 @@ internal sealed class Releases(World world, Dice dice)
     /// <summary>All get the new release, as operators are told to end an upgrade.</summary>
     public void End()
     {
-        foreach (var node in world.Nodes.Where(node => _areMixed && node.Reads < ClusterLevel.Newest))
+        foreach (var node in world.Nodes.Where(node => _areMixed && node.MaxLevel < ClusterLevel.Newest))
         {
             if (node.Runs)
             {
                 node.Stop();
             }
 
-            node.Reads = ClusterLevel.Newest;
+            node.MaxLevel = ClusterLevel.Newest;
         }
     }
 
@@ -88,7 +88,7 @@ internal sealed class Releases(World world, Dice dice)
     /// appended. Its operator was told not to do that, and upgrades it again.
     /// </summary>
     public bool MayStop(SimNode node) =>
-        node.Reads < ClusterLevel.Newest && _risen is var (at, configuration) && node.StartedAt > at && configuration.Names(node.Name, node.Disk.Id);
+        node.MaxLevel < ClusterLevel.Newest && _risen is var (at, configuration) && node.StartedAt > at && configuration.Names(node.Name, node.Disk.Id);
 
     /// <summary>Invariant 13: a leader gives nobody a vote who cannot read the log.</summary>
     public void Configured(ClusterConfiguration? before, ClusterConfiguration now)
@@ -102,9 +102,9 @@ internal sealed class Releases(World world, Dice dice)
         foreach (var voter in now.Voters.Where(voter => before is null || before.Level < now.Level || !before.Names(voter.Name, voter.Disk)))
         {
             var node = world.Nodes.Find(node => node.Disk.Id == voter.Disk);
-            if (node is { Runs: true } && node.Reads < now.Level)
+            if (node is { Runs: true } && node.MaxLevel < now.Level)
             {
-                throw new ViolationException(13, $"{node} votes and reads levels up to {node.Reads}, and the log is at {now.Level}");
+                throw new ViolationException(13, $"{node} votes and reads levels up to {node.MaxLevel}, and the log is at {now.Level}");
             }
 
             if (node is { Runs: false } && now.Level > ClusterLevel.First && world.Schedule.Now - node.StoppedAt > QuorumTimeout * 1.1)
@@ -117,7 +117,7 @@ internal sealed class Releases(World world, Dice dice)
     /// <summary>Invariant 13: nobody gets a command that it cannot apply.</summary>
     public static void Saving(SimNode node, Entry entry)
     {
-        if (entry.Kind == EntryKind.Command && SimCommand.Decode(entry.Payload.Span).Level > node.Reads)
+        if (entry.Kind == EntryKind.Command && SimCommand.Decode(entry.Payload.Span).Level > node.MaxLevel)
         {
             throw new ViolationException(13, $"{node} saves a command that it cannot apply");
         }

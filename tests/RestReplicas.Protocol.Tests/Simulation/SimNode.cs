@@ -33,7 +33,7 @@ internal sealed partial class SimNode(World world, NodeName name, SimDisk disk, 
     public SimDisk Disk { get; private set; } = disk;
 
     /// <summary>The newest level that its release reads.</summary>
-    public int Reads { get; set; } = ClusterLevel.First;
+    public int MaxLevel { get; set; } = ClusterLevel.First;
 
     public bool Runs => _replica is not null;
 
@@ -191,7 +191,7 @@ internal sealed partial class SimNode(World world, NodeName name, SimDisk disk, 
         catch (InvariantBrokenException) when (world.Releases.MayStop(this))
         {
             Stop();
-            Reads = ClusterLevel.Newest;
+            MaxLevel = ClusterLevel.Newest;
             StartSoon();
         }
 

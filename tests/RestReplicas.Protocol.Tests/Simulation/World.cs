@@ -30,7 +30,7 @@ internal sealed class World
         Releases = new(this, new(seed + 2_000_003));
         foreach (var node in Nodes)
         {
-            node.Reads = Releases.Draw();
+            node.MaxLevel = Releases.Draw();
             Schedule.In(Dice.Delay(200) + Releases.Arrival(node), () => node.Start());
         }
     }
@@ -174,7 +174,7 @@ internal sealed class World
         }
     }
 
-    public ReplicaOptions OptionsOf(SimNode node) => Releases.Of(Timing, node.Reads) with
+    public ReplicaOptions OptionsOf(SimNode node) => Releases.Of(Timing, node.MaxLevel) with
     {
         Name = node.Name,
         Address = new($"http://{node}", $"http://{node}:9"),

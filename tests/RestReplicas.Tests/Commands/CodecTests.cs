@@ -132,7 +132,7 @@ public sealed class CodecTests
         {
             0 => [new Change.PutIndex(DrawText(random), DrawText(random), DrawText(random))],
             1 => [new Change.DeleteIndex(DrawText(random), DrawText(random))],
-            2 => [new Change.Empty(DrawText(random), random.Next(2) == 0)],
+            2 => [new Change.DeleteAll(DrawText(random), random.Next(2) == 0)],
             _ => [.. Enumerable.Range(0, random.Next(1, 5)).Select(i => DrawChange(random, i))],
         });
 

@@ -57,7 +57,7 @@ public sealed class ClusterStatusCollector(Node node, PeerClient peers, ClusterO
         // vote and store the log.
         var tolerates = Math.Min(up.Count(s => s.StorageLow != true) - majority, up.Count(s => s.Damage is null) - 1);
         var level = reached.Max(s => s.Level);
-        var readByAll = answers.Min(a => a.Status?.Reads ?? ClusterLevel.First);
+        var readByAll = answers.Min(a => a.Status?.MaxLevel ?? ClusterLevel.First);
         return new(
             reached.Select(s => s.Cluster).FirstOrDefault(id => id is not null),
             own.Name.Value,

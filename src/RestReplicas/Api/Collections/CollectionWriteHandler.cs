@@ -21,7 +21,7 @@ public sealed class CollectionWriteHandler(
             return await Change(collection, query, null, default, context);
         }
 
-        var empty = new Change.Empty(collection, KeepsIndexes: query.OneOf("keep", "indexes") is not null);
+        var empty = new Change.DeleteAll(collection, KeepsIndexes: query.OneOf("keep", "indexes") is not null);
         var conditions = WriteConditions.Read(query, options);
         IdempotencyKey? key = null;
         return (query.Finish() ?? Check(context, conditions.Acks)
@@ -75,7 +75,7 @@ public sealed class CollectionWriteHandler(
 }
 
 /// <summary>Deletes all documents of a collection in one change, whose result is their number.</summary>
-internal sealed record CollectionEmptyRequest(Change.Empty Empty, WriteConditions Conditions) : DocumentWriteRequest(Empty, Conditions)
+internal sealed record CollectionEmptyRequest(Change.DeleteAll Empty, WriteConditions Conditions) : DocumentWriteRequest(Empty, Conditions)
 {
     public override WriteAnswer Answer(WriteAnswer result) =>
         new(result.At, StatusCodes.Status200OK) { Body = WriteAnswer.Json(new SelectionBody { Deleted = long.Parse(result.Id!, CultureInfo.InvariantCulture) }), Before = result.At };

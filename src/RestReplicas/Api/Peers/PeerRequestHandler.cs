@@ -71,7 +71,7 @@ internal sealed class PeerRequestHandler(
             {
                 Header = request.Header with
                 {
-                    Reads = PeerLevel.Read(context.Request.Headers[PeerLevel.ReadsHeader]),
+                    MaxLevel = PeerLevel.Read(context.Request.Headers[PeerLevel.MaxLevelHeader]),
                     Level = PeerLevel.Read(context.Request.Headers[PeerLevel.LogHeader]),
                 },
             };
@@ -111,7 +111,7 @@ internal sealed class PeerRequestHandler(
             node.RecordLineage(cluster, context.Request.Headers[PeerStatusHeaders.RestoredFromHeader]);
         }
 
-        context.Response.Headers[PeerLevel.ReadsHeader] = PeerLevel.Text(response.Header.Reads);
+        context.Response.Headers[PeerLevel.MaxLevelHeader] = PeerLevel.Text(response.Header.MaxLevel);
         context.Response.Headers[MachineHeader.Name] = response.Header.Machine is { } machine ? MachineHeader.Text(machine) : null;
         await Send(context, WireFormat.Encode(response));
     }

@@ -59,7 +59,7 @@ public static class NodeStatusExtensions
                 f.Name.Value, f.Disk?.ToString(), f.Address?.PublicUrl, f.Match, f.LastAnswerAgo?.TotalMilliseconds, f.Counts))],
             Warnings = status.Warnings,
             Version = ProductVersion.Version,
-            Reads = ClusterLevel.Newest,
+            MaxLevel = ClusterLevel.Newest,
             Level = view.Level,
         };
     }

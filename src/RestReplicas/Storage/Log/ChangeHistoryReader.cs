@@ -86,7 +86,7 @@ internal sealed class ChangeHistoryReader(SqliteConnection connection, EntryRead
         {
             if (changes[i] is Change.Put or Change.Delete
                 || (changes[i] is Change.RemoveHidden or Change.Forget && done.Results[i] == ChangeResult.Deleted)
-                || (changes[i] is Change.Empty && done.Ids[i] != "0"))
+                || (changes[i] is Change.DeleteAll && done.Ids[i] != "0"))
             {
                 var put = changes[i] as Change.Put;
                 made.Add(new(changes[i].Collection, changes[i].Id, done.Results[i], put?.Body ?? default, put?.Expiry?.From(entry.Timestamp)));

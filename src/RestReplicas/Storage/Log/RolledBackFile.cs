@@ -83,7 +83,7 @@ internal static class RolledBackFile
                 Change.Delete => "delete",
                 Change.PutIndex => "putIndex",
                 Change.DeleteIndex => "deleteIndex",
-                Change.Empty => "empty",
+                Change.DeleteAll => "empty",
                 Change.RemoveHidden => "sweep",
                 Change.Forget => "forget",
                 _ => "check",

@@ -55,7 +55,7 @@ internal sealed partial class HistoryTable(SqliteConnection connection, HistoryO
     /// <param name="before">The timestamp of the previous entry.</param>
     public void Begin(Entry entry, long before, IReadOnlyList<Change> changes)
     {
-        var changesMuch = changes is [Change.Empty] or [not Change.RemoveHidden, _, ..];
+        var changesMuch = changes is [Change.DeleteAll] or [not Change.RemoveHidden, _, ..];
         _entry = (entry.Index, 0);
         if (_isActive && (_moment == default || entry.Timestamp / Interval > before / Interval || (changesMuch && entry.Timestamp - _moment.Time >= ShortInterval)))
         {

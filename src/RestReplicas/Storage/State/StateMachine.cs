@@ -159,7 +159,7 @@ internal sealed class StateMachine
     {
         [Change.PutIndex] => _indexes.Apply(changes[0], entry),
         [Change.DeleteIndex] => DeleteIndex(changes[0], entry),
-        [Change.Empty empty] => Empty(empty, entry),
+        [Change.DeleteAll empty] => Empty(empty, entry),
         _ => ApplyDocuments(changes, entry),
     };
 
@@ -169,7 +169,7 @@ internal sealed class StateMachine
         return _indexes.Apply(change, entry);
     }
 
-    private Outcome.Done Empty(Change.Empty empty, Entry entry)
+    private Outcome.Done Empty(Change.DeleteAll empty, Entry entry)
     {
         var removed = _documents.Empty(empty.Collection, entry);
         foreach (var name in empty.KeepsIndexes ? [] : _connection.Query<string>("SELECT name FROM indexes WHERE collection = @Collection", empty).AsList())

@@ -16,7 +16,7 @@ public sealed class LevelTests
         bench.Stand();
         for (var round = 0; round < 2; round++)
         {
-            bench.AllGrant(grant => grant with { Header = grant.Header with { Reads = grant.Header.From == Peers.Name(2) ? second : third } });
+            bench.AllGrant(grant => grant with { Header = grant.Header with { MaxLevel = grant.Header.From == Peers.Name(2) ? second : third } });
             bench.Save();
         }
 
@@ -73,7 +73,7 @@ public sealed class LevelTests
         var refused = Assert.Single(bench.Step(new ChangeVoters(Peers.Name(4), Votes: true)).OfType<ConfigurationRefused>());
         Assert.Matches($"n4 .* levels .*{Old}.* level {New}", refused.Why);
 
-        bench.Reads[4] = New;
+        bench.MaxLevel[4] = New;
         bench.Live(500);
         Assert.Single(bench.Step(new ChangeVoters(Peers.Name(4), Votes: true)).OfType<ConfigurationChanged>());
     }
@@ -83,11 +83,11 @@ public sealed class LevelTests
     public void Who_was_rolled_back_while_the_level_rose_gets_no_vote()
     {
         var bench = Leading(New, New);
-        bench.Reads[4] = New;
+        bench.MaxLevel[4] = New;
         bench.Join(4);
         bench.Stalled.Add(4);
         Assert.Single(bench.Step(new RaiseLevel()).OfType<ConfigurationChanged>());
-        bench.Reads[4] = Old;
+        bench.MaxLevel[4] = Old;
         bench.Live(500);
         Assert.Matches("n4 .*release", Assert.Single(bench.Step(new ChangeVoters(Peers.Name(4), Votes: true)).OfType<ConfigurationRefused>()).Why);
     }
@@ -106,7 +106,7 @@ public sealed class LevelTests
     [Fact]
     public void A_log_of_a_newer_level_is_not_saved()
     {
-        var bench = new Bench(terms: [1], with: options => options with { Reads = Old });
+        var bench = new Bench(terms: [1], with: options => options with { MaxLevel = Old });
         var raised = Entry.Create(Peers.At(1, 2), EntryKind.Configuration, 1, (bench.Configuration with { Level = New }).Encode());
         var broken = Assert.Throws<InvariantBrokenException>(() => bench.Ask(Peers.Append(2, term: 1, Peers.At(1, 1), []) with { Entries = [raised] }));
         Assert.Matches($" level {New}.* levels .*{Old}", broken.Message);
@@ -115,7 +115,7 @@ public sealed class LevelTests
     private static Bench Leading(int second, int third, int milliseconds = 31_000)
     {
         var bench = new Bench(terms: [1]);
-        (bench.Reads[2], bench.Reads[3]) = (second, third);
+        (bench.MaxLevel[2], bench.MaxLevel[3]) = (second, third);
         bench.Serve();
         bench.Live(milliseconds);
         return bench;

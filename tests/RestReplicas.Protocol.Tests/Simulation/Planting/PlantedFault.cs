@@ -63,10 +63,10 @@ internal sealed record PlantedFault(string Name, string Find, string Replace, in
         new("a damaged leader stays", "IsHealthy(f) && f.Match == _log.LastIndex", "false", 77),
 
         // Levels.
-        new("an old release is not asked before the level rises", "FirstOrDefault(f => !HasConfirmedLevel(f, _options.Reads))", "FirstOrDefault(f => false)", 48),
-        new("the level rises on an old word", "follower.Reads >= level && _now.Clock - follower.AnsweredSentAt?.Clock < _options.QuorumTimeout", "follower.Reads >= level", 974),
+        new("an old release is not asked before the level rises", "FirstOrDefault(f => !HasConfirmedLevel(f, _options.MaxLevel))", "FirstOrDefault(f => false)", 48),
+        new("the level rises on an old word", "follower.MaxLevel >= level && _now.Clock - follower.AnsweredSentAt?.Clock < _options.QuorumTimeout", "follower.MaxLevel >= level", 974),
         new("a node of an old release becomes a voter of a new level", "&& HasConfirmedLevel(follower, _configurations.InForce.Level)", "", 3388),
         new("a follower is sent a level that it cannot read", "(!follower.StorageLow || StorageFull) && CanRead(follower)", "(!follower.StorageLow || StorageFull)", 705),
-        new("a command of the new level comes before the level", "_configurations.LevelAt(_role == Role.Leader ? Math.Max(_applied, _noopIndex) : _applied)", "_options.Reads", 4),
+        new("a command of the new level comes before the level", "_configurations.LevelAt(_role == Role.Leader ? Math.Max(_applied, _noopIndex) : _applied)", "_options.MaxLevel", 4),
     ];
 }

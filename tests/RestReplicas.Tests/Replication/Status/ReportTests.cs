@@ -44,7 +44,7 @@ public sealed class ReportTests
                 Followers = [.. others.Select(other => new PeerStatus.FollowerStatus(other.Name, disks[other.Name], other.Url, last.Index, null, true))],
                 ClusterName = "restreplicas",
                 Version = ProductVersion.Version,
-                Reads = ClusterLevel.Newest,
+                MaxLevel = ClusterLevel.Newest,
                 Level = ClusterLevel.Newest,
             };
             Assert.Equal(last.Index, report.Digest!.Index);

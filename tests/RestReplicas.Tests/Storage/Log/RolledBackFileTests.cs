@@ -16,7 +16,7 @@ public sealed class RolledBackFileTests : FolderTest
             (new(null, [new Change.Delete("c", "a", new Condition.AtVersion([version, version])), new Change.Check("c", "b", new Condition.Present())]), ""","changes":[{"change":"delete","collection":"c","id":"a","ifMatch":"\"1.2\", \"1.2\""},{"change":"check","collection":"c","id":"b","ifMatch":"*"}]}"""),
             (new(null, [new Change.PutIndex("c", "by-a", "/a")]), ""","changes":[{"change":"putIndex","collection":"c","id":"by-a","path":"/a"}]}"""),
             (new(null, [new Change.DeleteIndex("c", "by-a")]), ""","changes":[{"change":"deleteIndex","collection":"c","id":"by-a"}]}"""),
-            (new(null, [new Change.Empty("c", KeepsIndexes: true)]), ""","changes":[{"change":"empty","collection":"c","id":""}]}"""),
+            (new(null, [new Change.DeleteAll("c", KeepsIndexes: true)]), ""","changes":[{"change":"empty","collection":"c","id":""}]}"""),
             (new(null, [new Change.RemoveHidden("c", "a", version)]), ""","changes":[{"change":"sweep","collection":"c","id":"a"}]}"""),
         ];
         var entries = commands.Select((command, i) => At(i, CommandCodec.Encode(command.Command, command.Command.Key?.Value == "")));

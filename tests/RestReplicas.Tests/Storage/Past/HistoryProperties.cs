@@ -123,7 +123,7 @@ public sealed class HistoryProperties
         var (collection, number) = (random.Next(4) == 0 ? "others" : "things", random.Next(100));
         if (number < 4)
         {
-            return new(null, [new Change.Empty(collection, KeepsIndexes: true)]);
+            return new(null, [new Change.DeleteAll(collection, KeepsIndexes: true)]);
         }
 
         if (number < 20 && world.Reader.ReadDue(model.Time, null, random.Next(1, 9)) is { Due: { Count: > 0 } due })
@@ -215,7 +215,7 @@ public sealed class HistoryProperties
         public void Begin(IReadOnlyList<Change> changes)
         {
             _index++;
-            var isMuch = changes[0] is Change.Empty || (changes.Count > 1 && changes[0] is not Change.RemoveHidden);
+            var isMuch = changes[0] is Change.DeleteAll || (changes.Count > 1 && changes[0] is not Change.RemoveHidden);
             if (Moments.Count == 0 || Time / 10_000 > _before / 10_000 || (isMuch && Time - Moments.Values.Last().Time >= 1_000))
             {
                 Moments.Add(_index, (_before, new(Now)));
@@ -238,7 +238,7 @@ public sealed class HistoryProperties
                     case Change.Delete:
                         Now.Remove(name);
                         break;
-                    case Change.Empty:
+                    case Change.DeleteAll:
                         Now = Now.Where(document => document.Key.Collection != change.Collection).ToDictionary();
                         break;
                     case Change.Forget:

@@ -9,7 +9,7 @@ namespace RestReplicas.Tests.Storage.State;
 /// <summary>Hidden documents: they have expired or their collection was emptied, and their rows are still there.</summary>
 public sealed class HiddenDocumentTests
 {
-    private static readonly Change.Empty Emptied = new("things", KeepsIndexes: false);
+    private static readonly Change.DeleteAll Emptied = new("things", KeepsIndexes: false);
 
     [Fact]
     public async Task A_document_is_gone_for_reads_conditions_and_counts_once_an_entry_has_the_time()
@@ -58,7 +58,7 @@ public sealed class HiddenDocumentTests
         await world.Run(Expiring("a", 100));
         await world.Run(Expiring("b", 500));
         await world.Run(new(null, [new Change.Put("others", "x", null, "{}"u8.ToArray())]), timestamp: 50);
-        await world.Run(new(null, [new Change.Empty("others", KeepsIndexes: true)]), timestamp: 100);
+        await world.Run(new(null, [new Change.DeleteAll("others", KeepsIndexes: true)]), timestamp: 100);
         Check(world);
         world.Reopen();
         Check(world);
