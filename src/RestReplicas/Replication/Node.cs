@@ -118,9 +118,14 @@ public sealed partial class Node : IHostedService, IDisposable
             return new(refusal);
         }
 
-        if (command.Key is { Hash.IsRelays: true } key && IsBehind(key))
+        if (command.Key is { Hash.IsRelays: true } key && Status.View is var view && view.Ahead >= MaxAhead)
         {
-            command = command with { Key = new(key.Hash.AsClients) };
+            if (!view.Serving)
+            {
+                return new(new WriteResult.NotLeader()); // a leader knows the stored keys only once it serves, and the request is tried again then
+            }
+
+            command = IsBehind(key, view) ? command with { Key = new(key.Hash.AsClients) } : command;
         }
 
         var payload = CommandCodec.Encode(command, Volatile.Read(ref _store)?.HashesKeys == true);
@@ -135,9 +140,8 @@ public sealed partial class Node : IHostedService, IDisposable
     }
 
     /// <summary>Whether a relay's key must count as a client's: it is new, but seems old because the cluster's time is ahead.</summary>
-    private bool IsBehind(IdempotencyKey key) =>
-        Status.View is { Ahead: var ahead } view && ahead >= MaxAhead
-        && view.Time.At(NodeClock.Elapsed) - ahead.TotalMilliseconds - key.Hash.MadeAt < MaxRelayRetryTime.TotalMilliseconds
+    private bool IsBehind(IdempotencyKey key, ReplicaView view) =>
+        view.Time.At(NodeClock.Elapsed) - view.Ahead.TotalMilliseconds - key.Hash.MadeAt < MaxRelayRetryTime.TotalMilliseconds
         && Volatile.Read(ref _store)?.OnlySeemsForgotten(key) == true;
 
     private WriteResult? Refuse(Command command)
