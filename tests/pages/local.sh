@@ -24,6 +24,7 @@ until_true 10 curl -sf http://127.0.0.1:8081/v1/orders/_indexes/by-total
 
 step "docs/lists.md: a sum by month and kind of room"
 curl -sfL http://127.0.0.1:8081/v1/nights -H 'Content-Type: application/json' -d '{"date":"2026-12-24","typ":"double","status":"paid","price":149}'
+until_true 10 eval 'curl -sf http://127.0.0.1:8081/v1/nights | grep double' # this node may be a follower
 [[ $(page docs/lists.md Sums) == *'"by":{"date":"2026-12","typ":"double"},"count":1,"sum":{"price":149}'* ]]
 
 step "docs/past.md: deleted bookings come back"
