@@ -12,6 +12,7 @@ internal sealed class ConsistentState : IDisposable
     private readonly SqliteConnection _file;
     private readonly SqliteCommand _addRead;
     private readonly SqliteCommand _addChange;
+    private readonly HashSet<string> _emptied = [];
 
     public ConsistentState()
     {
@@ -28,14 +29,24 @@ internal sealed class ConsistentState : IDisposable
         _addChange = Command("INSERT OR REPLACE INTO documents VALUES ($collection, $id, $body, $updated, $expires)");
     }
 
-    /// <summary>Adds a document of a page.</summary>
-    public void AddRead(ExportedDocument document) => Add(_addRead, document);
+    /// <summary>Adds a document of a page, unless its collection was emptied: the page may be older than that, and later writes arrive as changes.</summary>
+    public void AddRead(ExportedDocument document)
+    {
+        if (!_emptied.Contains(document.Collection))
+        {
+            Add(_addRead, document);
+        }
+    }
 
     /// <summary>Adds a change. Changes must be added in the order in which they were committed.</summary>
     public void AddChange(ExportedDocument document) => Add(_addChange, document);
 
     /// <summary>Deletes all documents of the collection that were added so far.</summary>
-    public void Empty(string collection) => Delete("collection = $1", collection);
+    public void Empty(string collection)
+    {
+        _emptied.Add(collection);
+        Delete("collection = $1", collection);
+    }
 
     /// <summary>Deletes the documents that had expired at the time of the last write. The cluster reports them as deleted only later.</summary>
     public void DeleteExpired() => Delete("expires <= (SELECT max(updated) FROM documents)", "");

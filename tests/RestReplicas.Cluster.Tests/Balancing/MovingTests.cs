@@ -117,9 +117,8 @@ public sealed class MovingTests(RoutedClusters clusters) : IClassFixture<RoutedC
     {
         const string Emptied = "emptied";
         await Import(await clusters.First.Leader(), Emptied, Enumerable.Range(0, 20_000).Select(i => $$"""{"id":"e{{i}}","document":{} }"""));
-        await using var move = clusters.Move(Emptied, "restreplicas-2");
-        await Eventually.Holds(async () => move.Ended || await CountDocuments(clusters.Second, Emptied) > 0, () => "documents arrive", Limit);
-        Assert.Equal(HttpStatusCode.OK, (await clusters.Send("DELETE", $"/v1/{Emptied}?all=true")).Status);
+        await using var move = clusters.Move(
+            Emptied, "restreplicas-2", $"case $* in *copy.ndjson*) curl -sfLo /dev/null -X DELETE '{clusters.First.Nodes[0].Url}/v1/{Emptied}?all=true' ;; esac"); // just before the first changes are read
 
         var code = await move.WaitForExit(Limit);
         var said = string.Join('\n', move.Output);

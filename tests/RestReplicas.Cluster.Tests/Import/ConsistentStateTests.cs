@@ -25,6 +25,7 @@ public sealed class ConsistentStateTests
                 {
                     state.Empty("other");
                     state.Empty("c");
+                    state.AddRead(new("c", Id(26), "of a page that was read before"u8.ToArray()));
                     expected.Clear();
                 }
 
