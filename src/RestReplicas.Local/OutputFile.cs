@@ -30,9 +30,9 @@ internal sealed class OutputFile : IDisposable
                 ? pipe
                 : new BufferedStream(Console.OpenStandardOutput(), BufferSize);
         }
-        else if (Path.Exists(_target) && !FileStatus.IsPlainFile(_target))
+        else if (Path.Exists(_target) && (IsOpenFile(_target) || !FileStatus.IsPlainFile(_target)))
         {
-            Content = new FileStream(_target, FileMode.Open, FileAccess.Write, FileShare.ReadWrite, BufferSize);
+            Content = new FileStream(_target, FileStatus.IsPlainFile(_target) ? FileMode.Append : FileMode.Open, FileAccess.Write, FileShare.ReadWrite, BufferSize);
         }
         else
         {
@@ -91,12 +91,14 @@ internal sealed class OutputFile : IDisposable
     private static string Follow(string path, int left = 40)
     {
         path = Path.GetFullPath(path);
-        if (left == 0 || Path.GetDirectoryName(path) is not { } folder || path.StartsWith("/proc/", StringComparison.Ordinal))
+        if (left == 0 || Path.GetDirectoryName(path) is not { } folder || IsOpenFile(path))
         {
             return path;
         }
 
         path = Path.Combine(Follow(folder, left), Path.GetFileName(path));
-        return new FileInfo(path).LinkTarget is { } target ? Follow(Path.Combine(Path.GetDirectoryName(path)!, target), left - 1) : path;
+        return !IsOpenFile(path) && new FileInfo(path).LinkTarget is { } target ? Follow(Path.Combine(Path.GetDirectoryName(path)!, target), left - 1) : path;
     }
+
+    private static bool IsOpenFile(string path) => path.StartsWith("/proc/", StringComparison.Ordinal);
 }

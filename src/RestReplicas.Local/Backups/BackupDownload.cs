@@ -45,7 +45,7 @@ internal sealed class BackupDownload(HttpClient http, Uri node, string output)
         using var response = await Request(stop);
         var name = Path.GetFullPath(named is null ? Path.Combine(output, SuggestedName(response)) : output);
         using var target = named ?? new OutputFile(name);
-        using var file = target.Unfinished is null ? new OutputFile(Path.Combine(Path.GetTempPath(), SuggestedName(response))) : target;
+        using var file = target.Unfinished is null ? new OutputFile(Path.Combine(Path.GetTempPath(), Path.GetRandomFileName())) : target;
         await Copy(response, file.Content, stop);
         var position = BackupFile.Check(file.Unfinished!);
         if (file != target)

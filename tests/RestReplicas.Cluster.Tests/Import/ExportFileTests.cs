@@ -45,6 +45,8 @@ public sealed class ExportFileTests(ServedCluster served) : FolderTest
     [Theory]
     [InlineData("\"$@\" 2>/dev/null", """{"id":"a","document":{"n":1}}""")]
     [InlineData("{ echo first; \"$@\" --output /dev/stdout; echo last; } >all 2>&1; cat all", "first", """{"id":"a","document":{"n":1}}""", "1 documents, *", "last")]
+    [InlineData("\"$@\" --output /dev/fd/3 3>&1 >said 2>&1 | cat", """{"id":"a","document":{"n":1}}""")] // as >(gzip) names a pipe
+    [InlineData("echo first >all; \"$@\" --output /dev/fd/3 3>>all 2>said; cat all", "first", """{"id":"a","document":{"n":1}}""")]
     [InlineData("{ \"$@\"; echo $? >&2; } | true", "Standard output *Broken pipe", "1")]
     [InlineData("\"$@\" >full/out || echo $?", "Standard output *No space left on device", "1")]
     [InlineData("\"$@\" --output full/b.csv || ls full", "full/b.csv *No space left on device*", "filler")]
