@@ -82,7 +82,7 @@ internal sealed class PostgreSqlScript(TextWriter script, bool areChanges, Actio
             var name = NameOf(collection);
             script.WriteLine("\\.");
             script.WriteLine(areChanges
-                ? $"DELETE FROM \"{name}\" USING {Changes} AS new WHERE \"{name}\".id = new.id;\nINSERT INTO \"{name}\" SELECT * FROM {Changes} WHERE document IS NOT NULL;\nDROP TABLE {Changes};"
+                ? $"DELETE FROM \"{name}\" USING {Changes} WHERE \"{name}\".id = {Changes}.id;\nINSERT INTO \"{name}\" SELECT * FROM {Changes} WHERE document IS NOT NULL;\nDROP TABLE {Changes};"
                 : "");
         }
     }

@@ -52,7 +52,7 @@ public sealed class PostgreSqlTests(PostgreSqlTests.Server server) : IClassFixtu
         var (one, other) = (new string('n', 63) + "1", new string('n', 63) + "2");
         await Take([new("old", "a", "{}"u8.ToArray()), new(one, "a", """{"n":1}"""u8.ToArray())], ("by-n", "n"));
         await Take([new("changes", "a", """{"n":3}"""u8.ToArray()), new(one, "a", """{"n":4}"""u8.ToArray()), new(other, "a", """{"n":5}"""u8.ToArray())], areChanges: true, ("by-n", "n"));
-        await Take([new("changes", "a", """{"n":6}"""u8.ToArray())], areChanges: true, ("by-n", "n"));
+        await Take([new("changes", "a", """{"n":6}"""u8.ToArray()), new("new", "a", "{}"u8.ToArray())], areChanges: true, ("by-n", "n"));
 
         Assert.Equal(3, _warnings.Count);
         Assert.Equal(_warnings[0], _warnings[1]);
