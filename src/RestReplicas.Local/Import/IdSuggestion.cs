@@ -57,9 +57,9 @@ internal sealed partial class IdSuggestion
     private bool IsId(KeyValuePair<string, HashSet<string>> member) =>
         Names().IsMatch(member.Key) || member.Value.All(v => v.Any(char.IsAsciiDigit) ? member.Key == _first || v.Any(char.IsAsciiLetter) : member.Value.Count > Many);
 
-    /// <summary>Matches usual names of ids, but not of house, postal or telephone numbers.</summary>
+    /// <summary>Matches usual names of ids, but not of house, postal or telephone numbers, or of words that end in "id".</summary>
     [GeneratedRegex(
-        @"^(?!.*(zip|post|phon|fon|fax|mobil|hous|haus)).*((id|key|sku|ean|gtin|isbn|code|kode|c[oó]digo|codice|код|nr|number|nummer|num[eé]ro|n[uú]mero|номер|番号|编号|編號|번호)|(^|\P{L})(no|n[°º]|№|#))\.?$",
+        @"^(?!.*(zip|post|phon|fon|fax|mobil|hous|haus|paid$|valid$)).*((id|key|sku|ean|gtin|isbn|code|kode|c[oó]digo|codice|код|nr|number|nummer|num[eé]ro|n[uú]mero|номер|番号|编号|編號|번호)|(^|\P{L})(no|n[°º]|№|#))\.?$",
         RegexOptions.IgnoreCase)]
     private static partial Regex Names();
 }

@@ -117,6 +117,7 @@ public sealed class JsonTests
     [InlineData("SKU", """{"name":"Big lamp","n":1,"on":"2024-01-31","SKU":"a"}""", """{"name":"Desk","n":2,"on":"2024-02-01","SKU":"b"}""")]
     [InlineData("Kunden-Nr", """{"Name":"Ada","Telefonnummer":1234,"Kunden-Nr":1001}""", """{"Name":"Bo","Telefonnummer":1235,"Kunden-Nr":1002}""")]
     [InlineData("Zimmer", """{"Zimmer":101,"Preis":80}""", """{"Zimmer":102,"Preis":90}""")]
+    [InlineData("Zimmer", """{"Zimmer":101,"paid":80}""", """{"Zimmer":102,"paid":90}""")]
     [InlineData("room", """{"price":80,"room":"A-17"}""", """{"price":80,"room":"A-18"}""")]
     [InlineData(null, """{"name":"Room A","sea view":"yes","price":80}""", """{"name":"Room B","sea view":"no","price":90}""")]
     [InlineData(null, """{"price":80.5,"n":1}""", """{"price":90,"n":2}""")]

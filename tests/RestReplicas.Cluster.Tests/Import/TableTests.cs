@@ -174,11 +174,12 @@ public sealed class TableTests
     [InlineData("Rooms 2024,,\n\n101,Ja,x\n102,Nein,y\n")]
     [InlineData("Rooms 2024\n101,Ja,x\n102,Nein,y\n")]
     [InlineData("Rooms 2024\nno,no,name\n--,--,----\n101,Ja,x\n102,Nein,y\n", 2)]
+    [InlineData("Rooms,2024,\nno,no,name\n101,Ja,x\n102,Nein,y\n", 0, 2)]
     [InlineData("101,Ja,\n102,Nein,y\n")]
     [InlineData("101,Ja,x\n102,Nein,y\n")]
-    public void Stated_names_and_kinds_are_all_that_it_takes(string text, long skip = 0) => Assert.Equal(
+    public void Stated_names_and_kinds_are_all_that_it_takes(string text, long skip = 0, int header = 0) => Assert.Equal(
         [$$"""{"no":101,"balcony":true{{(text.Contains('x', StringComparison.Ordinal) ? ",\"c\":\"x\"" : "")}}}""", """{"no":102,"balcony":false,"c":"y"}"""],
-        Reading.Documents("some.csv", text, new() { Columns = ["no", "balcony", "c"], Types = new Dictionary<string, ColumnKind> { ["balcony"] = ColumnKind.Boolean }, Skip = skip == 0 ? null : new HashSet<long> { skip } }));
+        Reading.Documents("some.csv", text, new() { Columns = ["no", "balcony", "c"], Types = new Dictionary<string, ColumnKind> { ["balcony"] = ColumnKind.Boolean }, Skip = skip == 0 ? null : new HashSet<long> { skip }, Header = header == 0 ? null : header }));
 
     [Theory]
     [InlineData("yes|N|да", "true", "false", "true")]

@@ -21,7 +21,7 @@ internal sealed record TableLayout(char Separator, IReadOnlyList<string> Names, 
             }
         }
 
-        var header = options.Columns is { } names ? new Row(0, names, IsTorn: false)
+        var header = options.Columns is { } names ? new Row(options.Header ?? 0, names, IsTorn: false)
             : options.Header is { } line ? rows.Find(r => r.Line == line) ?? throw new UserErrorException($"--header {line}: there is no such line among the first ones, or it is empty.")
             : FindHeader(rows) ?? throw new UserErrorException("it contains nothing but empty lines.");
         if (options.Columns is null && options.Header is null && header.Cells is not [ExportedCell.IdColumn, ..] && header.Cells.FirstOrDefault(IsValue) is { } value)

@@ -191,7 +191,7 @@ internal sealed class TableSource : IRecordSource
     {
         var separator = _layout.Separator == '\t' ? "tabs" : $"'{_layout.Separator}'";
         yield return (_sheet is not null ? "a sheet, " : surveys.Count == 1 ? "a table with one column (if it has more, name their separator with --separator), " : $"a table, separated by {separator}, ")
-            + (_isExport ? "written by 'export'" : _layout.HeaderLine == 0 ? "names from --columns" + (_layout.LastAbove > 0 ? $", without the lines up to {_layout.LastAbove}" : "") : $"names in line {_layout.HeaderLine}")
+            + (_isExport ? "written by 'export'" : _options.Columns is not null ? "names from --columns" + (_layout.LastAbove > 0 ? $", without the lines up to {_layout.LastAbove}" : "") : $"names in line {_layout.HeaderLine}")
             + $", {Count} lines of data" + (_shortLines > 0 && _sheet is null ? $", {_shortLines} of them without the last cells" : "");
         var width = Math.Min(surveys.Max(s => s.Name.Length), 30);
         var columns = surveys.Zip(_columns).Where(c => c.First.Name.Length > 0 && !_isExport).ToList();
