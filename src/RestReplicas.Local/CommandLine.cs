@@ -189,7 +189,11 @@ internal static class CommandLine
         var text = result.Tokens[0].Value;
         var colon = text.LastIndexOf(':');
         var isAddress = colon > 0 && ushort.TryParse(text[(colon + 1)..], NumberStyles.None, CultureInfo.InvariantCulture, out var port) && port > 0;
-        if (!isAddress && text is not (StartOptions.OwnRedis or StartOptions.NoRedis))
+        if (text.AsSpan().ContainsAny('@', '/'))
+        {
+            result.AddError($"{Name(result)} takes host:port, auto or none, but no URL and no password"); // the value may contain a password
+        }
+        else if (!isAddress && text is not (StartOptions.OwnRedis or StartOptions.NoRedis))
         {
             result.AddError($"{Name(result)} takes host:port, auto or none, not '{text}'");
         }

@@ -130,6 +130,7 @@ public sealed class LocalTests : FolderTest
     [InlineData("--clusters 0", "--clusters .*1 to 9.*'0'")]
     [InlineData("--port 70000", "--port .*1 to 64526.*'70000'")]
     [InlineData("--redis nowhere", "--redis .*host:port, auto or none.*'nowhere'")]
+    [InlineData("--redis redis://:secret@localhost:6379", "--redis .*no URL and no password")]
     [InlineData("--colour red", "'--colour'")]
     [InlineData("--replica 5", "'--replica'.* --replicas")]
     [InlineData("bakcup --from", "'bakcup'.* backup")]
