@@ -128,7 +128,7 @@ export interface ReplicaCollection<T> {
   get(id: string, options?: ReadOptions): Promise<Document<T> | null>;
   /** Stores the document, or replaces the existing one. */
   put(id: string, document: T | string, options?: PutOptions): Promise<Document<T>>;
-  /** Stores a new document under a generated id. */
+  /** Stores a new document under a generated id. That id is also the `idempotencyKey`; if you pass a key, it becomes the id. */
   add(document: T, options?: PutOptions): Promise<Document<T>>;
   /** Stores a new document. Fails with the status 412 if the id is taken. */
   add(id: string, document: T | string, options?: PutOptions): Promise<Document<T>>;

@@ -30,7 +30,7 @@ export class ReplicaStore {
 
   constructor(nodes, { apiKey, ...options } = {}) {
     this.#configured = String(nodes).split(',').filter((text, i) => text.trim() || !i).map(text => addressOf(text)
-      ?? refuse(`'${text}' is no address of a node. One looks like http://n1:8081; several have commas between them.`));
+      ?? refuse(`'${text}' is no address of a node. One looks like http://n1:8081; separate several with commas.`));
     this.apiKey = apiKey;
     this.#options = { timeout: 30_000, nodeTimeout: 1_000, fetch: (...request) => fetch(...request), ...options };
     this.#know(this.#configured);
@@ -50,8 +50,9 @@ export class ReplicaStore {
 
   /** Runs the updates of one document one after the other. Concurrently, each write would make all others start again. */
   takeTurn(path, update, timeout = this.#options.timeout) {
-    const until = performance.now() + timeout;
-    const turn = (this.#updates.get(path) ?? Promise.resolve()).then(() => update(() => until - performance.now()));
+    let [until, timer] = [performance.now() + timeout];
+    const waited = Promise.race([this.#updates.get(path), new Promise(resolve => timer = setTimeout(resolve, Math.min(timeout, 2 ** 30)))]);
+    const turn = waited.then(() => clearTimeout(timer)).then(() => update(() => until - performance.now()));
     const end = turn.catch(() => {}).then(() => this.#updates.get(path) === end && this.#updates.delete(path));
     this.#updates.set(path, end);
     return turn;
@@ -86,7 +87,7 @@ export class ReplicaStore {
         const [cluster, position] = ['Replica-Cluster', 'Replica-Position'].map(name => response.headers.get(name) ?? undefined);
         const seen = this.#seen.get(cluster);
         if (isSession && (parameters.minPosition ? status === 409 : isBefore(position, seen) && (response.ok || status === 404))) {
-          parameters = status === 409 ? {} : { minPosition: seen }; // the cluster was restored from an older state, or the node is behind
+          parameters = { ...parameters, minPosition: status === 409 ? undefined : seen }; // the cluster was restored from an older state, or the node is behind
           this.#seen.set(cluster, parameters.minPosition);
           continue;
         }
@@ -191,7 +192,8 @@ class ReplicaCollection {
 
   get = async (id, options) => (await this.#read(id, options)).document;
   put = async (id, document, options) => ({ id, value: document, version: await this.#write('PUT', checked(id), document, options) });
-  add = (...given) => typeof given[0] === 'string' && given[1] ? this.put(given[0], given[1], { ...given[2], ifVersion: null }) : this.add(createName(), ...given);
+  add = (...given) => typeof given[0] === 'string' && given[1] ? this.put(given[0], given[1], { ...given[2], ifVersion: null }) : this.#addNew(...given);
+  #addNew = (document, { idempotencyKey = createName(), ...options } = {}) => this.add(idempotencyKey, document, { ...options, idempotencyKey }); // a repetition has the same id
   patch = (id, patch, options) => this.#write('PATCH', checked(id), patch, options);
   putIndex = async (name, path, options) => void await this.#write('PUT', `_indexes/${checked(name)}`, { path }, options);
   changes = options => changesOf(this.store, this.path, options);

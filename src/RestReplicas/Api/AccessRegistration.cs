@@ -24,7 +24,7 @@ public static class AccessRegistration
             _ = access.Origins.Count == 0 ? policy.AllowAnyOrigin() : policy.SetIsOriginAllowed(gate.Knows);
             policy.AllowAnyHeader().AllowAnyMethod().WithExposedHeaders(
             [
-                .. ReplicaHeaders.All, "ETag", "Location", "Link", "Last-Modified", "Age", "Retry-After", "Idempotency-Replayed",
+                .. ReplicaHeaders.All, "Replica-Cluster", "ETag", "Location", "Link", "Last-Modified", "Age", "Retry-After", "Idempotency-Replayed",
                 "Preference-Applied", "X-Total-Count", "Server-Timing", "Content-Disposition", "Accept-Encoding", "Accept-Patch", "Allow", "Vary", "Via",
             ])
             .SetPreflightMaxAge(TimeSpan.FromHours(1));

@@ -49,7 +49,11 @@ public sealed class FailoverTests : ClusterTest
             await Progress(callers, calling, load);
             await Progress(counters, scripts);
             callers.ForEach(caller => caller.Longest = default);
-            var fault = await FailOver(cluster, round);
+            var fault = await FailOver(cluster, round, async nodes =>
+            {
+                await JavaScript.InNode("programs.mjs", "survive", nodes, "shared0");
+                await JavaScript.InPage(await browser.NewPage(), site.As("127.0.0.1"), cluster.Nodes.Single(node => node.Runs).Url, "programs.mjs", "survive", nodes, "shared0");
+            });
             await Progress(callers, calling, load);
             await Progress(counters, scripts);
             TestContext.Current.TestOutputHelper?.WriteLine(
@@ -128,7 +132,8 @@ public sealed class FailoverTests : ClusterTest
         }
     }
 
-    private static async Task<string> FailOver(TestCluster cluster, int round)
+    /// <param name="whileOneIsLeft">Runs with the addresses of all nodes while two of them are dead.</param>
+    private static async Task<string> FailOver(TestCluster cluster, int round, Func<string, Task> whileOneIsLeft)
     {
         var leader = await cluster.Leader();
         var fault = (round % 4) switch { 0 => "killed", 1 => "frozen", 2 => "stopped", _ => "killed with all others" };
@@ -145,7 +150,7 @@ public sealed class FailoverTests : ClusterTest
             if (ended.Count > 1)
             {
                 await Task.WhenAll(cluster.Nodes.Except([(await cluster.Followers())[0]]).Select(node => node.Kill()));
-                await JavaScript.InNode("programs.mjs", "survive", string.Join(',', cluster.Nodes.Select(node => node.Url)), "shared0");
+                await whileOneIsLeft(string.Join(',', cluster.Nodes.Select(node => node.Url)));
             }
 
             await Task.WhenAll(ended.Select(node =>

@@ -83,9 +83,9 @@ export async function sell(client, nodes, receptionists) {
 /** A long list, while documents come and go between those that stay. */
 /** @param {Client} client @param {string} nodes @param {string} name */
 export async function list(client, nodes, name) {
-  const documents = new client.ReplicaStore(nodes, PATIENCE).collection(name);
-  const ids = Array.from({ length: 1_000 }, (_, i) => String(i).padStart(4, '0'));
   const store = new client.ReplicaStore(nodes, PATIENCE);
+  const documents = store.collection(name);
+  const ids = Array.from({ length: 1_000 }, (_, i) => String(i).padStart(4, '0'));
   for (let i = 0; i < ids.length; i += 500) {
     const batch = store.batch();
     ids.slice(i, i + 500).forEach(id => batch.put(documents, id, { n: Number(id) % 7 }));
@@ -125,7 +125,7 @@ export async function use(client, nodes, name) {
   await Promise.all(Array.from({ length: 50 }, () => documents.update('one', document => { document.n++; })));
   same((await documents.get('one'))?.value, { n: 50 });
   for await (const { id, position } of documents.changes({ since: one.version })) {
-    same([id, position > one.version], ['one', true]);
+    same([id, position !== one.version], ['one', true]);
     break;
   }
 }

@@ -11,6 +11,7 @@ const PLAYS = {
   'What has no certain answer is sent again until it has, with the same key': ['put: n1 → reset, n1 → 503, n1 → 504, n1 → 502, n1 → 429, n1 → 200'],
   'A read shows nothing older than what was seen': ['get: n1 → 200 2.10', 'get: n1 → 200 2.9, n1?minPosition=2.10 → 200', 'local: n1?consistency=local → 200 2.8',
     'get: n1 → 200 1.5, n1?minPosition=2.10 → 409, n1 → 200 1.5', 'get: n1 → 200 3.1'], // 409: the cluster was restored from an older state
+  'A read of the past stays one when it is repeated': ['get: n1 → 200 2.10', 'past: n1?.at=2.5 → 200 2.9, n1?.at=2.5&minPosition=2.10 → 409, n1?.at=2.5 → 200 1.5'],
   'Behind a balancer, each cluster has positions and nodes of its own': ['get: n1 → 200 2.9 two', 'get: n1 → 200 7.1 one', 'get: n1 → 200 2.8 two, n1?minPosition=2.9 → 200 2.9 two',
     'put: n1 → 200 7.1 one', 'put: n1 → reset, n1 → 200 7.1 one'],
   'A read asks for less or more by a parameter': ['1000: n1?maxStaleness=1000 → 200', '1.1: n1?minPosition=1.1 → 200'],
@@ -90,11 +91,12 @@ async function calls(client) {
 
   const batched = scripted(client, () => answer(200, '{"position":"1.5"}', { 'Replica-Position': '1.9' })); // of the first attempt, if it was learnt of by repeating
   const batch = batched.store.batch().put(counters, 'a', { n: 1 }, { ifVersion: '1.1' }).add(counters, 'b', '{"n":1.00}').patch(counters, 'c', {}, { ifVersion: '1.2' })
-    .delete(counters, 'd').check(counters, 'e', '1.4').check(counters, 'f', null);
+    .delete(counters, 'd').check(counters, 'e', '1.4').check(counters, 'f', null).add(counters, 'g', {}, { expires: '2s' });
   same(await batch.execute({ idempotencyKey: 'mine' }), '1.5');
   same([batched.got[0].headers['idempotency-key'], batched.got[0].body.replaceAll('"collection":"counters",', '')], ['mine', '{"operations":['
     + '{"op":"put","id":"a","ifMatch":"1.1","document":{"n":1}},{"op":"put","id":"b","ifNoneMatch":"*","document":{"n":1.00}},{"op":"patch","id":"c","ifMatch":"1.2","patch":{}},'
-    + '{"op":"delete","id":"d"},{"op":"check","id":"e","ifMatch":"1.4"},{"op":"check","id":"f","ifNoneMatch":"*"}]}']);
+    + '{"op":"delete","id":"d"},{"op":"check","id":"e","ifMatch":"1.4"},{"op":"check","id":"f","ifNoneMatch":"*"},'
+    + '{"op":"put","id":"g","ifNoneMatch":"*","expires":"2s","document":{}}]}']);
 
   const lists = scripted(client, ({ number }) => answer(200, `{"items":[],"next":${number % 2 ? '"x=1"' : null}}`));
   for (const query of ['?a=1&a=b%26c', { 'a[gte]': new Date(0), b: undefined, c: 'd&e' }]) {
@@ -133,6 +135,15 @@ async function ends(client) {
   await slow.counters.put('a', {});
   same(new Set(slow.got.slice(0, 2).map(({ node }) => node)).size, 2, 'a silent node is left for another');
 
+  const added = scripted(client, ({ number }) => number === 1 ? answer(504, '{"outcome":"unknown"}') : written(), { timeout: 50 });
+  const { idempotencyKey } = await refused(added.counters.add({}));
+  await added.counters.add({}, { idempotencyKey, timeout: 9_000 });
+  same(added.got[1].path, added.got[0].path, 'a document that is added again has the same id');
+
+  const stuck = scripted(client, ({ method }) => method === 'GET' ? answer(200, ONE, { ETag: '"1.1"', 'Replica-Expires': 'never' }) : written());
+  stuck.counters.update('a', () => new Promise(() => {}));
+  await stuck.counters.update('a', () => {}, { timeout: 50 }).catch(() => {}); // it ends, although the one before it does not
+
   const late = scripted(client, ({ number }) => number === 1 ? answer(504, '{"outcome":"unknown"}') : answer(429, '{"outcome":"none"}', { 'Retry-After': '3600' }), { timeout: 9_000 });
   const error = await refused(late.counters.put('a', {}, { idempotencyKey: 'mine' }));
   same([error.outcome, error.idempotencyKey, error.statusCode, late.got.length], ['unknown', 'mine', undefined, 2], 'a node has the pause that it asks for');
@@ -155,7 +166,7 @@ async function play(client, rule, calls) {
   for (const [name, script] of calls.map(call => call.split(/: (.*)/))) {
     requests = script.split(', ');
     const count = requests.length;
-    const asked = /\./.test(name) ? { minPosition: name } : /\d/.test(name) ? { maxStaleness: Number(name) } : name === 'get' ? {} : { consistency: /** @type {'local'} */ (name) };
+    const asked = /\./.test(name) ? { minPosition: name } : /\d/.test(name) ? { maxStaleness: Number(name) } : name === 'get' ? {} : name === 'past' ? { '.at': '2.5' } : { consistency: /** @type {'local'} */ (name) };
     await (name === 'put' ? nodes.counters.put('a', {}) : nodes.counters.get('a', asked));
     same([requests.length, new Set(nodes.got.slice(-count).map(({ headers }) => headers['idempotency-key'])).size], [0, 1], `${rule}: ${script}`);
     await new Promise(resolve => setTimeout(resolve, 110)); // what was just written is read from the leader

@@ -137,7 +137,7 @@ public class OpenApiTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
         {
             Assert.Equal("*", answer["Access-Control-Allow-Origin"]);
             Assert.All(
-                (string[])["Replica-Position", "Replica-Staleness", "ETag", "Location", "Link", "Retry-After"],
+                (string[])["Replica-Position", "Replica-Staleness", "Replica-Cluster", "ETag", "Location", "Link", "Retry-After"],
                 name => Assert.Contains(name, answer["Access-Control-Expose-Headers"]!.Split(',')));
         }
 
