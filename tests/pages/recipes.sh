@@ -29,8 +29,8 @@ program() {
 run() { if [[ -e program.cs ]]; then exec dotnet run --no-build program.cs; else exec node program.mjs; fi; }
 
 # write METHOD PATH [DOCUMENT]: through any node that lives, as soon as the next leader does.
-write() { until_true 60 try "$@"; }
-try() { for port in 8081 8082 8083; do curl -sfL --max-time 5 -H 'Content-Type: application/json' -X "$1" "http://127.0.0.1:$port/v1/$2" -d "${3-}" && return; done; }
+write() { key=$RANDOM-$RANDOM until_true 60 try "$@"; }
+try() { for port in 8081 8082 8083; do curl -sfL --max-time 5 -H "Idempotency-Key: ${key-read}" -H 'Content-Type: application/json' -X "$1" "http://127.0.0.1:$port/v1/$2" -d "${3-}" && return; done; }
 # mailed ID: whether that order has its mail, and the mailer has noted it. One that ends in between sends it again.
 mailed() { grep "order $1" mails && try GET "orders/$1" | grep mailedAt; }
 
@@ -49,7 +49,7 @@ for n in 1 2; do
     write PUT "orders/$n-b" '{"email":"bob@example.org"}'
     until_true 60 mailed "$n-b"
     stop "$mailer"
-    write PUT "orders/$n-c" '{"email":"eve@example.org"}'
+    write PUT "orders/$n-c" '{"email":"eve@example.org","mailedAt":null}'
     run >>mails &
     mailer=$!
     until_true 60 mailed "$n-c"
