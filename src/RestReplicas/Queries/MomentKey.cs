@@ -14,6 +14,9 @@ internal static class MomentKey
     /// <summary>The maximum length of a text that can be a moment. An index stores such a text completely.</summary>
     private const int MaxLength = 64;
 
+    /// <summary>The keys of texts that begin with a digit. Only these can be times.</summary>
+    public static readonly KeyRange Candidates = new(ValueKey.OfString("0"u8), ValueKey.OfString(":"u8));
+
     /// <summary>Converts the key of a value, or of an array's member, to the key of its moment. Returns the key unchanged if the value is not a time.</summary>
     public static byte[] Of(byte[] key)
     {

@@ -41,7 +41,7 @@ internal sealed class ListPlanner(SqliteConnection connection, ListQuery query, 
 
         if (inOrder is not null)
         {
-            var way = stateOfOrder == IndexState.Moving ? ListWay.NearlyInOrder : ListWay.InOrder;
+            var way = stateOfOrder == IndexState.Moving && CountEntries(inOrder, [MomentKey.Candidates], 1) > 0 ? ListWay.NearlyInOrder : ListWay.InOrder;
             yield return new(way, FilteredRanges(inOrder.Path, stateOfOrder) ?? [KeyRange.All], inOrder);
         }
         else if (isById)

@@ -124,7 +124,7 @@ public class ListProperties
         var bodies = DocumentsOf(Gen.OneOf(texts, texts, texts.ArrayOf(3).Select(items => $"[{string.Join(',', items)}]"), Gen.Elements(Values)));
         var documents = bodies.Sample(150).Select((body, i) => (Id: $"d{i * 37 % 150:D3}", Body: body)).ToList();
         using var world = new StoreWorld();
-        await world.RunAll([.. documents.Select(d => StoreWorld.Put(d.Id, d.Body)), Index("i", "a"), Index("j", "a[]"), Index("k", "b[]"), Index("l", "b.0")]);
+        await world.RunAll([.. documents.Select(d => StoreWorld.Put(d.Id, d.Body)), Index("i", "a"), Index("j", "a[]"), Index("k", "b[]"), Index("l", "b.0"), Index("m", "missing")]);
         await Eventually.Holds(() => world.Reader.Indexes("things").Indexes.All(i => i.Progress is null));
         Compare(world, documents, FiltersOf(times), hasMoments: false);
 
@@ -135,13 +135,14 @@ public class ListProperties
         Assert.IsType<ListResult.OtherOrder>(After("2026-12-31T12:00:00Z"));
         Assert.IsType<ListPage>(After("2026-12-31T12:00:00\0"));
         Assert.IsType<ListPage>(After("text"));
+        Assert.IsType<ListPage>(After("", path: "missing", rows: 10)); // an index without times is in order, however many keys are equal
         Compare(world, documents, FiltersOf(times), hasMoments: true);
         documents = [.. documents.Skip(10).Zip(bodies.Sample(70).Cast<string?>().Concat(Enumerable.Repeat<string?>(null, 70)), (d, body) => (d.Id, body ?? d.Body))];
         await world.RunAll([.. documents.Take(70).Select(d => StoreWorld.Put(d.Id, d.Body)), .. Enumerable.Range(0, 10).Select(i => StoreWorld.Delete($"d{i * 37 % 150:D3}"))]);
         Compare(world, documents, FiltersOf(times), hasMoments: true);
 
         OpenWith(room: long.MaxValue);
-        await world.RunAll([Index("i2", "a"), Index("j2", "a[]"), Index("k2", "b[]"), Index("l2", "b.0")]);
+        await world.RunAll([Index("i2", "a"), Index("j2", "a[]"), Index("k2", "b[]"), Index("l2", "b.0"), Index("m2", "missing")]);
         await Eventually.Holds(() => world.Query("SELECT count(*) FROM index_contents WHERE state <> 2").Single() == 0);
         Compare(world, documents, FiltersOf(times), hasMoments: true);
         Assert.Equal(0, world.Query("SELECT count(*) FROM (SELECT key, id FROM index_entries e JOIN indexes USING (number) GROUP BY path, key, id HAVING count(*) <> 2)").Single());
@@ -149,8 +150,8 @@ public class ListProperties
 
         static Command Index(string name, string path) => new(null, [new Change.PutIndex("things", name, path)]);
 
-        ListResult After(string text) => world.Reader.List(
-            new("things", [], new([new(MemberPath.Of("c"), Descending: false)]), new([ValueKey.OfString(System.Text.Encoding.UTF8.GetBytes(text))], "d")) { Limits = new(1, 1000, long.MaxValue) },
+        ListResult After(string text, string path = "c", int rows = 1000) => world.Reader.List(
+            new("things", [], new([new(MemberPath.Of(path), Descending: path != "c")]), new([ValueKey.OfString(System.Text.Encoding.UTF8.GetBytes(text))], "d")) { Limits = new(1, rows, long.MaxValue) },
             TestContext.Current.CancellationToken).Result;
 
         void OpenWith(long room)
