@@ -44,7 +44,7 @@ public static class CollectionDocs
         "Filters select the documents, as in a list. They are patched in steps, and each step is atomic. Documents that the patch does not fit stay unchanged. "
         + "A filter that selects all documents because none has its member is refused, unless the patch sets that member or `all=true` is also given.")
     {
-        Parameters = [.. Parameters, SharedDocs.BodyCoding],
+        Parameters = [.. Parameters, SharedDocs.BodyCoding, new("all", "query", "Allows filters that select all documents.", "true")],
         Bodies = DocumentDocs.Patch.Bodies,
         Answers =
         [

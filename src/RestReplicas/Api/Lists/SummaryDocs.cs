@@ -22,7 +22,7 @@ public static class SummaryDocs
             new("max", "query", "Up to 8 paths of numbers. The maximum of each is returned.", "price"),
             new("cursor", "query", "'next' of the previous page. The other parameters must be the same.", "MS9ib29rcy9lZGRh") { Length = (1, 4096) },
             ListDocs.Filters,
-            .. ReadParameters,
+            .. ReadParameters, At,
         ],
         Answers =
         [
@@ -33,7 +33,7 @@ public static class SummaryDocs
                 """{"items":[{"by":{"date":"2026-12","status":"paid"},"count":312,"sum":{"price":34320.50},"max":{"price":149},"skipped":{"price":2}}],"next":null}""",
                 typeof(SummaryBody)),
         ],
-        Headers = [ListDocs.Cost with { On = [200, 429] }],
-        Problems = [.. ReadProblems, PerClientLimit.Full("lists", "Reads:ListQueue")],
+        Headers = [ListDocs.Cost with { On = [200, 429] }, AtHeader with { On = [200] }],
+        Problems = [.. ReadProblems, .. PastProblems, PerClientLimit.Full("lists", "Reads:ListQueue")],
     };
 }

@@ -41,6 +41,20 @@ public sealed class CallTests
     }
 
     [Fact]
+    public async Task Sums_of_several_pages_add_up_by_group()
+    {
+        const string Both = """{"by":{"n":2},"count":2,"sum":{"p":0.5},"min":{"p":MIN},"max":{"p":MIN},"skipped":{"p":1}}""";
+        var nodes = new ScriptedNodes(got => Answer(HttpStatusCode.OK, got.Target.Contains("cursor", StringComparison.Ordinal)
+            ? $$"""{"items":[{{Both.Replace("MIN", "3", StringComparison.Ordinal)}},{"by":{"n":10},"count":1}],"next":null}"""
+            : $$"""{"items":[{"by":{"n":null},"count":1},{{Both.Replace("MIN", "7", StringComparison.Ordinal)}}],"next":"x"}"""));
+
+        var groups = await nodes.Counters().SummarizeAsync("group=n", cancellationToken: Cancelled);
+
+        Assert.Equal(["null 1", "2 4", "10 1"], groups.Select(group => $"{group.By["n"].GetRawText()} {group.Count}"));
+        Assert.Equal((1m, 3m, 7m, 2L), (groups[1].Sum["p"], groups[1].Min["p"], groups[1].Max["p"], groups[1].Skipped["p"]));
+    }
+
+    [Fact]
     public async Task A_batch_says_which_version_each_document_must_have()
     {
         var nodes = new ScriptedNodes(_ => Answer(HttpStatusCode.OK, """{"position":"1.5","results":[]}""", position: "1.9"));

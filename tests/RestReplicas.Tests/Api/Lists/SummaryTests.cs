@@ -1,6 +1,7 @@
 using FsCheck;
 using FsCheck.Fluent;
 using RestReplicas.Queries;
+using RestReplicas.Replication.Pending;
 using RestReplicas.Storage.Indexes;
 using RestReplicas.Tests.Storage;
 
@@ -65,9 +66,23 @@ public class SummaryTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
             """{"items":[{"by":{"date":"2026-12","typ":"double"},"count":3,"sum":{"price":0.30},"max":{"price":0.20},"skipped":{"price":1}},"""
             + """{"by":{"date":"2027-01","typ":"süß"},"count":1,"sum":{"price":149},"max":{"price":149}}],"next":null}""",
             (await Node.Get("/v1/nights/_summary?status=paid&group=date[month],typ&sum=price&max=price")).Is(200).Text);
-        Assert.Equal("""{"items":[{"by":{},"count":5}],"next":null}""", (await Node.Get("/v1/nights/_summary")).Is(200).Text);
+        Assert.Equal("""{"items":[{"by":{},"count":5,"min":{"price":0.1},"skipped":{"price":2}}],"next":null}""", (await Node.Get("/v1/nights/_summary?min=price")).Is(200).Text);
         Assert.Equal("""{"items":[],"next":null}""", (await Node.Get("/v1/nights/_summary?typ=none&group=typ")).Is(200).Text);
         Assert.Matches("^list;.*\"5 documents read, without an index\"$", (await Node.Get("/v1/nights/_summary?group=.updatedAt[year]"))["Server-Timing"]);
+    }
+
+    [Fact]
+    public async Task A_page_has_at_most_ten_thousand_groups_and_the_next_one_has_the_rest()
+    {
+        foreach (var part in Enumerable.Range(0, 10_001).Chunk(1000))
+        {
+            await Node.Node.Write(new(null, [.. part.Select(n => new Change.Put("groups", $"{n:D5}", null, Encoding.UTF8.GetBytes($$"""{"n":{{n}}}""")))]), Acks.Majority, Eventually.Limit, Cancelled);
+        }
+
+        var first = (await Node.Get("/v1/groups/_summary?group=n")).Is(200);
+
+        Assert.Equal(10_000, first.Json.GetProperty("items").GetArrayLength());
+        Assert.Equal("""{"items":[{"by":{"n":10000},"count":1}],"next":null}""", (await Node.Get($"/v1/groups/_summary?group=n&cursor={first.Member("next")}")).Text);
     }
 
     [Theory]
