@@ -21,7 +21,8 @@ internal sealed record Meant(Kind Kind, DocumentAt At, string? IfMatch, bool IfA
 
 /// <param name="Number">Of the change that is refused, from 0.</param>
 /// <param name="Current">The version that was found, where the problem tells it.</param>
-internal sealed record Refused(int Number, int Status, string Type, string? Current);
+/// <param name="IsTaken">Whether the change required that there is no document.</param>
+internal sealed record Refused(int Number, int Status, string Type, string? Current, bool IsTaken = false);
 
 /// <param name="Kind">created, replaced or deleted.</param>
 internal sealed record Changed(DocumentAt At, string Kind, Stored? Left);
@@ -159,7 +160,7 @@ internal sealed record ModelStore(Func<DateTimeOffset> Clock)
     {
         var found = Find(change.At);
         var holds = change.IfAbsent ? found is null : change.IfMatch switch { null => true, "*" => found is not null, var version => found?.Version == version };
-        return !holds ? new(number, 412, "precondition-failed", found?.Version)
+        return !holds ? new(number, 412, "precondition-failed", found?.Version, change.IfAbsent)
             : found is null && change.Kind is Kind.Merge or Kind.Operations or Kind.Delete ? new(number, 404, "not-found", null)
             : change.Kind == Kind.Operations && found!.Document.Patched(change.Kind, change.Value) is null ? new(number, 409, "patch-conflict", found.Version)
             : null;

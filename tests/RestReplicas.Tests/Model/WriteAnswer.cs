@@ -32,6 +32,7 @@ internal sealed class WriteAnswer(Answer answer, Decided decided, Wanted wanted,
     {
         answer.IsProblem(refused.Status, refused.Type);
         Assert.Equal((decided.Position, refused.Current), (answer.Member("position"), answer.Member("current")));
+        Assert.Equal(refused.IsTaken, answer.Member("detail") == "There is already a document with this id.");
         Assert.Equal(isBatch || refused.Status == 409, answer.Member("operation") is not null);
         if (isBatch)
         {

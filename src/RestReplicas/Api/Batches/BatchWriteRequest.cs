@@ -48,8 +48,7 @@ public sealed record BatchWriteRequest(
         var within = problem.Operation is { } operation && Operations[change].Patch is Patch.Operations
             ? $"/patch/{operation}"
             : "";
-        var detail = Operations[change].Change.Condition is Condition.Absent ? Problems.AlreadyThere : problem.Detail;
-        return problem with { Detail = detail, Operation = change, Path = $"/operations/{change}{within}" };
+        return Problems.For(Operations[change].Change.Condition, problem) with { Operation = change, Path = $"/operations/{change}{within}" };
     }
 
     private BatchResultBody Result(BatchOperation operation, int number, WriteAnswer result)

@@ -79,7 +79,7 @@ public record DocumentWriteRequest(Change Change, WriteConditions Conditions, st
         Conditions.WantsDocument ? (Change as Change.Put)?.Body : null,
         Hint);
 
-    public override Problem Refuse(Problem problem, int change) => Change.Condition is Condition.Absent ? problem with { Detail = Problems.AlreadyThere } : problem;
+    public override Problem Refuse(Problem problem, int change) => Problems.For(Change.Condition, problem);
 }
 
 /// <summary>A patch of one document. Its change is computed again for every attempt.</summary>

@@ -27,6 +27,9 @@ public static partial class Problems
     /// <summary>The detail if the client required that no document exists. Naming its version would invite clients to overwrite it.</summary>
     public const string AlreadyThere = "There is already a document with this id.";
 
+    /// <summary>Returns the refusal of a change in the words for its condition.</summary>
+    public static Problem For(Condition? condition, Problem refusal) => condition is Condition.Absent && refusal.Current?.Version is not null ? refusal with { Detail = AlreadyThere } : refusal;
+
     /// <summary>The steps to follow the changes again. In another order, clients would miss documents written between them.</summary>
     private const string StartAgain = "First get the current position ('next' of GET /v1/_changes). Then read all documents with it as minPosition, and continue with it as since.";
 

@@ -85,6 +85,7 @@ public class DocumentHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFi
     [Fact]
     public async Task A_position_tells_what_its_client_was_told()
     {
+        Assert.NotEqual(Problems.AlreadyThere, (await Node.Send("DELETE", "/v1/told/x", ("If-None-Match", "*"))).Is(404).Member("detail"));
         var refused = await Node.Put("/v1/told/x", "{}", ("If-Match", "*"));
         var outcome = (await Node.Get($"/v1/_positions/{refused.Member("position")}")).Is(200).Json.GetProperty("outcome");
         Assert.Equal((412, "precondition-failed"), (outcome.GetProperty("status").GetInt32(), outcome.GetProperty("type").GetString()));
