@@ -197,7 +197,7 @@ public sealed class ReplicaCollection<T>
 
     /// <summary>
     /// Returns every change of the collection once and in order, and waits for the next one until it is cancelled. If a node fails, it continues
-    /// with another one.
+    /// with another one. The documents of an emptied collection are returned as deleted within some seconds, possibly after later writes of others.
     /// </summary>
     /// <param name="since">
     /// The <see cref="Change{T}.Position"/> of the last change that was seen; null for changes from now on, <c>"0"</c> for all from the beginning. If

@@ -26,7 +26,7 @@ public static class ChangeDocs
 
     private static readonly ParameterDocs[] Parameters =
     [
-        new("since", "query", "Returns the changes after this position. now (the default) starts at the current position, 0 at the beginning.", "7.48213")
+        new("since", "query", "Returns the changes after this position. now (the default): from the current position; 0: from the beginning.", "7.48213")
         {
             Pattern = @"^(now|0|0\.0|[1-9][0-9]*\.[1-9][0-9]*)$",
         },
@@ -62,7 +62,7 @@ public static class ChangeDocs
         ],
         Problems =
         [
-            Problems.InvalidRequest("since", "'since' must be a position from the feed (7.48213), 'now', or 0 for the beginning."),
+            Problems.InvalidRequest("since", "'since' must be a position from the feed (7.48213), 'now', or 0: from the beginning."),
             Problems.NotAcceptable("Changes are available as text/event-stream or application/json: send Accept with one of them."),
             Problems.NotInHistory(new(new(7), 48213)),
             Problems.HistoryGone(new(new(7), 41000)),

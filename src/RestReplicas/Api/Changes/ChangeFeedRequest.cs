@@ -55,7 +55,7 @@ public sealed record ChangeFeedRequest(string? Collection, Position? Since, int?
         {
             null or "now" => null,
             "0" => Position.Zero,
-            var text => Read("since", text, "'since' must be a position from the feed (7.48213), 'now', or 0 for the beginning."),
+            var text => Read("since", text, "'since' must be a position from the feed (7.48213), 'now', or 0: from the beginning."),
         };
         const string Last = "The value must be the id of the last event that was received, such as 7.48213.";
         since = query.Text(LastEventIdParameter) is { } last ? Read(LastEventIdParameter, last, Last) : since;

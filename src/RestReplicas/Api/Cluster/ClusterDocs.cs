@@ -82,7 +82,7 @@ public static class ClusterDocs
         new("transferLeadership", "Hand leadership over", "Transfers leadership to the given voter, or the most up-to-date one. Writes wait a few milliseconds; none fails."),
         new(200, "The new leader.", """{"leader":"n2"}""", typeof(TransferBody)),
         "/cluster/transfer",
-        "n9 is no voter that answers.",
+        "n9 is not a voter, or does not answer.",
         Problems.OutcomeUnknown(null, "The request was forwarded to the leader, but no response arrived."))
         with
     {

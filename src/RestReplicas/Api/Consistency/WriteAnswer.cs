@@ -89,8 +89,7 @@ public sealed record WriteAnswer(Position At, int Status) : IResult
                 return Problems.PastGone(first);
 
             case WriteResult.Lost(var position):
-                return Problems.NoLeader(
-                    "The leader was replaced before a majority had the write, so the write certainly did not happen. Repeat it.") with { Position = position };
+                return Problems.NoLeader("The leader was replaced before a majority had the write, so it certainly did not happen. Repeat it.") with { Position = position };
 
             case WriteResult.NotLeader:
                 return Problems.NoLeader("No leader was found in time, so nothing was written. Retry later.");

@@ -149,6 +149,7 @@ public class ChangePageTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixt
     [Fact]
     public async Task A_stream_has_no_wait_and_its_ids_are_positions()
     {
+        (await Node.Get("/v1/_changes?since=first")).Names("0: from the beginning");
         Assert.Equal("wait", (await Node.Get("/v1/_changes?wait=1", ("Accept", "text/event-stream"))).IsProblem(400, "invalid-request").Member("parameter"));
         foreach (var id in new[] { "", "now", "1.0", "x", "1.1, 1.2", new string('1', 4000) })
         {
