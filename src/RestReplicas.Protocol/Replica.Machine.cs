@@ -55,8 +55,11 @@ public sealed partial class Replica
     private bool IsSlow => _slowSince is { } since && _now.Clock - since >= LongSickness;
 
     /// <summary>Records the time since which this machine is slow. Runs with every tick.</summary>
-    private void CheckMachine() =>
+    private void CheckMachine()
+    {
+        _diskDelay.Expire(_now.Clock);
         _slowSince = Machine.Delay < (IsSlow ? TolerableDelay / 2 : TolerableDelay) ? null : _slowSince ?? _now.Clock;
+    }
 
     /// <summary>Hands over if this machine is slow or its disk full, and another voter is much better off. Runs with heartbeats.</summary>
     private void HandOverIfSick()

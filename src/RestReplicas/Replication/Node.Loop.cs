@@ -102,7 +102,8 @@ public sealed partial class Node
         var idleUntil = _replica?.QuietUntil;
         if (idleUntil > _now.Clock && _reads.IsEmpty && _writes!.IsEmpty)
         {
-            _tickAt = idleUntil.Value;
+            // A planned tick is never put off. The node's thread wakes for it anyway, and without ticks a follower would not measure its processor.
+            _tickAt = ticked || idleUntil < _tickAt ? idleUntil.Value : _tickAt;
         }
         else if (ticked || (idleUntil is null && _tickAt > _now.Clock + _tickEvery))
         {

@@ -37,7 +37,11 @@ public sealed class SickLeaderTests : ClusterTest
         Assert.DoesNotContain(await writes, status => (int)status >= 300 && !(lacks == "room" && status == HttpStatusCode.InsufficientStorage));
         using var history = JsonDocument.Parse(await sick.Http.GetStringAsync(new Uri("/cluster/history?event=transfer", UriKind.Relative), Cancelled));
         Assert.Contains(lacks == "room" ? "nearly full" : $"for the {lacks} of {sick.Name}", history.RootElement.GetProperty("items")[0].GetProperty("why").GetString(), StringComparison.Ordinal);
+        await Eventually.Holds(async () => await ProcessorDelay(sick) < 0.02); // followers go on measuring, so they recover
     }
+
+    private static async Task<double> ProcessorDelay(ReplicaProcess node) => double.Parse(
+        (await node.Http.GetStringAsync(new Uri("/metrics", UriKind.Relative), Cancelled)).Split("restreplicas_delay_seconds{resource=\"processor\"} ")[1].Split('\n')[0], CultureInfo.InvariantCulture);
 
     private static async Task LetLead(TestCluster cluster, ReplicaProcess node) => await Eventually.Holds(async () =>
     {

@@ -51,6 +51,25 @@ public sealed class SlowMachineTests
     }
 
     [Fact]
+    public void A_disk_that_was_slow_does_not_stay_so_while_nothing_is_written()
+    {
+        var bench = Serving();
+        bench.Machines[2] = bench.Machines[3] = new(TimeSpan.FromMilliseconds(150), default);
+        bench.DiskWaits = true;
+        for (var write = 0; write < 10; write++)
+        {
+            bench.Propose();
+            bench.Live(150);
+            bench.Save();
+        }
+
+        bench.Live(30_000);
+        Assert.True(bench.View.IsSlow);
+        bench.Live(31_000);
+        Assert.False(bench.View.IsSlow);
+    }
+
+    [Fact]
     public void A_leader_on_a_sick_machine_does_not_wait_for_its_own_disk()
     {
         var bench = Serving();
