@@ -21,10 +21,19 @@ internal static class Histories
 
     private static BurstStep Everybody => new("many", 300, 300);
 
+    /// <summary>
+    /// Drawn steps seldom lead here: a reader of a quiet collection comes back after more writes than one read of the feed takes, and a change of
+    /// several steps is repeated.
+    /// </summary>
+    private static Step[] Opening =>
+        [.. Quiet, new BurstStep("many", 1100, 300), .. Quiet, new SelectStep("many", "n[gt]=1", Kind.Merge, Value: 0, Limit: 0, HasKey: true), new AgainStep(0)];
+
+    private static Step[] Quiet => [new BurstStep("a", 1, 1), new FollowStep(0, 5, "a", WithDocuments: false, 1000, Streams: false)];
+
     public static List<Step> Draw(int seed, int steps)
     {
         var random = new Random(seed);
-        return [.. Enumerable.Range(0, steps).SelectMany(_ => WithWhatFollows(random, Draw(random)))];
+        return [.. Opening, .. Enumerable.Range(0, steps).SelectMany(_ => WithWhatFollows(random, Draw(random)))];
     }
 
     /// <summary>Some steps leave work for the background, and the next one is to meet it.</summary>
@@ -32,6 +41,7 @@ internal static class Histories
     {
         (EmptyStep { Collection: "many" } empty, 0) => [Everybody, empty, new RestartStep(Gently: false), Everybody],
         (EmptyStep { Collection: "many" } empty, _) => [Everybody, empty, Everybody, empty with { HasKey = false }, Everybody],
+        (MoveStep { Collection: "many" } move, _) => [Everybody, move, new EmptyStep("many", KeepsIndexes: true, HasKey: false), move],
         (TimeStep time, 0) => [time, new EmptyStep(One(random, Collections), KeepsIndexes: true, HasKey: false)],
         _ => [step],
     };
@@ -39,7 +49,9 @@ internal static class Histories
     private static Step Draw(Random random) => random.Next(200) switch
     {
         < 15 => new OddStep(random.Next()),
-        < 90 => DrawWrite(random),
+        < 88 => DrawWrite(random),
+        < 89 => new MoveStep(One(random, Collections)),
+        < 90 => new UpgradeStep(),
         < 120 => new ReadStep(DrawAt(random), Any<Known>(random), Any<Level>(random), Any<Packing>(random), random.Next(4) == 0, random.Next(2) == 0),
         < 145 => new PageStep(
             random.Next(4), random.Next(1, 6), One(random, Collections), One(random, Filters), One(random, Sorts), One(random, Fields), random.Next(3) == 0 ? 50 : random.Next(1, 5), Any<Level>(random),

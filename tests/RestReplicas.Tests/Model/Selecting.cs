@@ -40,7 +40,7 @@ internal sealed class Selecting(World world, Following feed)
             found.RemoveRange(0, changed + unfit);
             if (request.Key is not null && (isOver || changed == step.Limit))
             {
-                Model.Repeatable = Model.Repeatable.Add((world.Nodes.Now, request with { Answer = answer.Text }));
+                Model.Repeatable = Model.Repeatable.Add((world.Nodes.Now, request with { Answer = Say(answer) }));
             }
 
             cursor = isOver || changed == 0 ? null : $"&cursor={answer.Member("next")}";
@@ -54,7 +54,7 @@ internal sealed class Selecting(World world, Following feed)
         Assert.Equal($$"""{"deleted":{{Model.Empty(answer["Replica-Position"]!, step.Collection, step.KeepsIndexes)}},"next":null}""", answer.Text);
         if (request.Key is not null)
         {
-            Model.Repeatable = Model.Repeatable.Add((world.Nodes.Now, request with { Answer = answer.Text }));
+            Model.Repeatable = Model.Repeatable.Add((world.Nodes.Now, request with { Answer = Say(answer) }));
         }
     }
 
@@ -64,9 +64,12 @@ internal sealed class Selecting(World world, Following feed)
         var known = Model.Repeatable.Where(one => one.At + ModelStore.KeyLife > world.Nodes.Now).ToList();
         if (known.Count > 0 && known[^(1 + (step.Back % known.Count))].Request is var request)
         {
-            Assert.Equal(request.Answer, (await Ask(request)).Is(200).Text);
+            Assert.Equal(request.Answer, Say((await Ask(request)).Is(200)));
         }
     }
+
+    /// <summary>The parts of an answer that a repetition has, too.</summary>
+    private static string Say(Answer answer) => $"{answer.Text} after {answer["Replica-At"]}";
 
     private async Task<Answer> Ask(ManyRequest request)
     {

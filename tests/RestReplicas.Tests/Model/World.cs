@@ -10,6 +10,7 @@ internal sealed class World : IAsyncDisposable
     private readonly Selecting _selecting;
     private readonly Past _past;
     private readonly Refusals _refusals;
+    private readonly Moving _moving;
     private (byte[] File, long Through, ModelStore Model)? _backup;
 
     private readonly OpenPage _open;
@@ -17,7 +18,7 @@ internal sealed class World : IAsyncDisposable
     private World(WorldNodes nodes, string start)
     {
         (Nodes, Model, _open) = (nodes, new(() => Nodes!.Now), new(nodes.Url, start));
-        (_writing, _reading, _following) = (new(this), new(this), new(this, _open, start));
+        (_writing, _reading, _following, _moving) = (new(this), new(this), new(this, _open, start), new(this));
         (_paging, _selecting, _past, _refusals) = (new(this, _reading), new(this, _following), new(this, _following), new(this));
     }
 
@@ -65,6 +66,8 @@ internal sealed class World : IAsyncDisposable
         PastStep past => _past.Do(past),
         AgainStep again => _selecting.Do(again),
         IndexStep index => Do(index),
+        MoveStep move => _moving.Do(move),
+        UpgradeStep => Nodes.RaiseLevel(),
         TimeStep time => Pass(TimeSpan.FromHours(time.Hours)),
         RestartStep restart => Nodes.Restart(restart.Gently, WriteMuch),
         BackupStep => BackUp(),
@@ -123,6 +126,7 @@ internal sealed class World : IAsyncDisposable
             await Nodes.Restore(file, through, _open);
             Model = model with { Moments = [] }; // a backup has no former versions
             _paging.ExpectNothing();
+            _moving.Forget();
             await Pass(default);
         }
     }
@@ -154,6 +158,7 @@ internal sealed class World : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _open.DisposeAsync();
+        await _moving.DisposeAsync();
         await Nodes.DisposeAsync();
     }
 }

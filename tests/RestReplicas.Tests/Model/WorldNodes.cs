@@ -36,7 +36,38 @@ internal sealed class WorldNodes : IAsyncDisposable
     /// <summary>Of one that keeps its address.</summary>
     public string Url => _cluster["n1"].Url;
 
-    public static async Task<WorldNodes> Start(int voters) => new(await WebCluster.Start(voters, Small));
+    public static async Task<WorldNodes> Start(int voters)
+    {
+        var cluster = WebCluster.Empty(voters, Small);
+        if (Environment.GetEnvironmentVariable("RESTREPLICAS_EARLIER") is { Length: > 0 } earlier)
+        {
+            await Found(cluster, earlier);
+        }
+
+        foreach (var name in cluster.Voters.Keys)
+        {
+            await cluster.Start(name);
+        }
+
+        await cluster.Leader();
+        return new(cluster);
+    }
+
+    /// <summary>Lets an earlier release make the files of all nodes, so that the cluster has that release's level.</summary>
+    private static async Task Found(WebCluster cluster, string program)
+    {
+        var urls = cluster.Voters.Keys.ToDictionary(name => name, _ => $"http://127.0.0.1:{Ports.Free()}");
+        var nodes = cluster.Voters.Select(node => new ChildProcess(Programs.DotNet,
+        [
+            program, $"--Node:Name={node.Key}", $"--Node:PublicUrl={urls[node.Key]}", $"--Node:PeerUrl={node.Value}", $"--Node:DataDirectory={Path.Combine(cluster.Folder, node.Key)}",
+            .. cluster.Voters.Select(voter => $"--Cluster:Voters:{voter.Key}={voter.Value}"),
+        ])).ToList();
+        await Eventually.Holds(() => nodes.SelectMany(node => node.Output).Any(line => line.Contains("serves as leader", StringComparison.Ordinal)));
+        await Task.WhenAll(nodes.Select(node => node.DisposeAsync().AsTask()));
+    }
+
+    public Task RaiseLevel() => Eventually.Holds(async () =>
+        await _cluster.Leader() is var leader && (leader.Status.View.Level == ClusterLevel.Newest || (await leader.Send("POST", "/cluster/level")).Status == 200));
 
     /// <param name="inSession">With what the client has seen.</param>
     /// <param name="body">Made for each attempt.</param>

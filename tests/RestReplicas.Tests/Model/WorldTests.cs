@@ -3,7 +3,8 @@ namespace RestReplicas.Tests.Model;
 /// <summary>
 /// Random clients use all of the API, on nodes whose limits are small and whose time passes, and each answer is compared with a plain model. A
 /// failure tells the seed, and the shortest history that still fails. <c>SEED=7</c> replays one history, <c>SEEDS=100</c> tries more of them, and
-/// <c>STEPS=10000</c> longer ones; <c>VOTERS=3</c> asks three nodes in turn.
+/// <c>STEPS=10000</c> longer ones; <c>VOTERS=3</c> asks three nodes in turn, and <c>RESTREPLICAS_EARLIER</c> names the RestReplicas.dll of an earlier
+/// release that founds the cluster.
 /// </summary>
 public sealed class WorldTests
 {
