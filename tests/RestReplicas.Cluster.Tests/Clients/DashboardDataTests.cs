@@ -156,8 +156,8 @@ public sealed class DashboardDataTests(ServedCluster served) : BrowserTest
         await Browser.Picture(Page, "sums");
         await Filter("price", "lt", "1");
         await Expect(Page.Locator(".sums td")).ToHaveTextAsync(["double", "2", "0.30", "all", "2", "0.30"]);
-        await served.Put("/v1/nights/5", """{"typ":"Süß","price":-1}""");
-        await Expect(Page.Locator(".sums td")).ToHaveTextAsync(["double", "2", "0.30", "Süß", "1", "-1", "all", "3", "-0.70"]);
+        await served.Put("/v1/nights/5", """{"typ":"Süß","price":-1.5}""");
+        await Expect(Page.Locator(".sums td")).ToHaveTextAsync(["double", "2", "0.30", "Süß", "1", "-1.5", "all", "3", "-1.20"]);
 
         // What a node does not read for one request comes in pages.
         await Page.RouteAsync(new Regex("/v1/nights/_summary"), route => route.FulfillAsync(new()

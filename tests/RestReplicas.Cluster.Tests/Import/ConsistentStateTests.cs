@@ -15,8 +15,8 @@ public sealed class ConsistentStateTests
             var expected = new SortedDictionary<string, string?>(StringComparer.Ordinal);
             foreach (var id in Enumerable.Range(0, 20).Where(_ => random.Next(3) > 0))
             {
-                expected[Id(id)] = "read";
-                state.AddRead(new("c", Id(id), "read"u8.ToArray()));
+                expected[Id(id)] = "read  0";
+                state.AddRead(new("c", Id(id), "read"u8.ToArray(), DateTimeOffset.UnixEpoch));
             }
 
             for (var change = random.Next(100); change > 0; change--)
@@ -30,11 +30,12 @@ public sealed class ConsistentStateTests
                 }
 
                 var (id, body) = (Id(random.Next(25)), random.Next(4) == 0 ? null : change.ToString(CultureInfo.InvariantCulture));
-                expected[id] = body;
-                state.AddChange(new("c", id, body is null ? null : Encoding.UTF8.GetBytes(body)));
+                var (updated, expires) = (DateTimeOffset.FromUnixTimeSeconds(change), random.Next(2) == 0 ? DateTimeOffset.FromUnixTimeSeconds(1000 + change) : default(DateTimeOffset?));
+                expected[id] = body is null ? null : $"{body} {expires?.ToUnixTimeSeconds()} {change}";
+                state.AddChange(new("c", id, body is null ? null : Encoding.UTF8.GetBytes(body), updated, expires));
             }
 
-            var read = state.Read().Select(d => (d.Id, Encoding.UTF8.GetString(d.Body!)));
+            var read = state.Read().Select(d => (d.Id, $"{Encoding.UTF8.GetString(d.Body!)} {d.ExpiresAt?.ToUnixTimeSeconds()} {d.UpdatedAt.ToUnixTimeSeconds()}"));
             Assert.True(expected.Where(e => e.Value is not null).Select(e => (e.Key, e.Value!)).SequenceEqual(read), $"SEED={seed}, round {round}");
         }
     }

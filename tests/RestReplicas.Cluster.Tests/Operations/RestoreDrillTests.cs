@@ -23,6 +23,7 @@ public sealed class RestoreDrillTests(CephServer ceph) : ClusterTest, IClassFixt
         settings["AWS_USE_FIPS_ENDPOINT"] = settings["AWS_USE_DUALSTACK_ENDPOINT"] = "true"; // a machine may ask for them, and only Amazon has them
         var cluster = await StartCluster(new() { RedisServers = 0, Patient = true, Settings = settings });
         await Load(cluster, () => Task.Delay(TimeSpan.FromSeconds(5), Cancelled));
+        (await cluster.Put("/v1/drill/brief?expires=30s", "{}")).Dispose();
         var (moment, digest) = (await Pause(), await Digest(await cluster.Leader()));
 
         var clients = Load(cluster, async () =>
@@ -73,6 +74,7 @@ public sealed class RestoreDrillTests(CephServer ceph) : ClusterTest, IClassFixt
             await opened.WaitForLine("shows the state");
             using var http = new HttpClient { BaseAddress = new(opened.Output[^1].Split(' ')[0]) };
             Assert.Equal(digest, await Digest(http));
+            Assert.Equal("{}", await http.GetStringAsync("/v1/drill/brief", Cancelled)); // it has expired since
         }
 
         Directory.Delete(folder, recursive: true);

@@ -223,7 +223,11 @@ public sealed class BackupScheduleTests : FolderTest
                 continue;
             }
 
+            var entries = node.Node.Store!.ReadEntries(days.LastOrDefault().Written.Index + 1, written.Index, 1 << 20);
             days.Add((day, written));
+            var log = Path.Combine(backups, $"{new LogFile("restreplicas", $"{node.Status.View.Configuration!.Cluster}", entries[0].Index, written, day.UtcDateTime, IsEncrypted: false)}");
+            Directory.CreateDirectory(Path.GetDirectoryName(log)!);
+            await File.WriteAllBytesAsync(log, LogFile.Encode(entries, key: null, Cancelled), Cancelled);
             using var schedule = new BackupSchedule(
                 new() { To = backups, Keep = 3 }, new(), node.Node, node.Services.GetRequiredService<BackupCreator>(), time, NullLogger<BackupSchedule>.Instance);
             foreach (var hours in (int[])[0, 5, 23])
@@ -233,6 +237,8 @@ public sealed class BackupScheduleTests : FolderTest
                 var kept = Directory.GetFiles(backups).Order(StringComparer.Ordinal).Select(file => BackupName.Parse(Path.GetFileName(file))!).ToList();
                 Assert.Equal(days.TakeLast(3).Select(last => last.Day.UtcDateTime), kept.Select(backup => backup.At));
                 Assert.All(kept.Zip(days.TakeLast(3)), pair => Assert.True(pair.First.Position >= pair.Second.Written));
+                var logs = Directory.GetFiles(Path.GetDirectoryName(log)!).Select(file => LogFile.Parse(Path.GetRelativePath(backups, file))!.Last);
+                Assert.Equal(days.Select(one => one.Written).Where(last => last >= kept[0].Position), logs.Order());
             }
         }
     }

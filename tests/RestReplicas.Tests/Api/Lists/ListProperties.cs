@@ -43,7 +43,7 @@ public class ListProperties
         from separator in Gen.Elements('T', 'T', ' ')
         from hour in Gen.Elements("00:00:00", "00:30:00", "12:00:00", "23:30:00", "23:59:59")
         from fraction in Gen.Elements("", "", ".0", ".5", ".500", ".1234567")
-        from zone in Gen.Elements("Z", "Z", "+00:00", "+01:00", "-05:00", "+05:45", "+14:00", "-11:00", "")
+        from zone in Gen.Elements("Z", "Z", "+00:00", "+01:00", "-05:00", "-03:30", "+05:45", "+14:00", "-11:00", "")
         from length in Gen.Elements(4, 7, 10, 16, 19, 99, 99, 99, 99, 99, 99, 99)
         select $"{day}{separator}{hour}{fraction}{zone}" is var text && length < text.Length ? text[..length] : text;
 
@@ -88,12 +88,17 @@ public class ListProperties
         Compare(world, documents, Filters, hasMoments: false);
     }
 
+    [Fact]
+    public void Every_combining_accent_is_left_out_and_the_letters_beside_them_are_not() =>
+        Assert.Equal("\u02ff\u0371", FoldedText.Of(string.Concat(Enumerable.Range(0x2FF, 0x72).Select(letter => (char)letter))));
+
     [Theory]
     [InlineData("2026-12-22T00:00:00Z", "2026-12-22T00:00:00\0")]
     [InlineData("2026-12-22t00:00:00.000z", "2026-12-22T00:00:00\0")]
     [InlineData("2026-12-22 01:30:07.120+01:00", "2026-12-22T00:30:07.12\0")]
     [InlineData("2026-12-22T00:00Z", "2026-12-22T00:00:00\0")]
     [InlineData("2016-12-31T15:59:60-08:00", "2016-12-31T23:59:60\0")]
+    [InlineData("2026-12-22T00:00:00-03:30", "2026-12-22T03:30:00\0")]
     [InlineData("2024-02-29T00:00:00+00:01", "2024-02-28T23:59:00\0")]
     [InlineData("2026-12-22 10:00-11:00")] // a part of that day
     [InlineData("2026-12-22T00:00:00")]
