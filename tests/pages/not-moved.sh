@@ -39,7 +39,7 @@ frontend nodes from common
     bind 127.0.0.1:8181
     http-request return status 200
 END
-prefixes=("prefix:o restreplicas" "prefix:ord restreplicas-2")
+prefixes=("prefix:o restreplicas" "prefix:ord restreplicas-2" "prefix:or restreplicas") # the longest counts, wherever it stands
 printf '%s\n' "${prefixes[@]}" >clusters.map
 haproxy -db -f "$haproxy" -f nodes.cfg &>log &
 trap 'kill %1' EXIT
