@@ -16,7 +16,7 @@ public sealed partial class Replica
     /// <summary>On the leader: the damaged follower to repair now. There is one at a time.</summary>
     private Progress? FollowerToRepair => _followers.Values.FirstOrDefault(f => f.Damaged && IsRecent(f));
 
-    /// <summary>On the leader: no majority of voters answers and has enough disk space. All writes except deletes are refused.</summary>
+    /// <summary>On the leader: a disk is low on space, and the healthy voters with enough space are not a majority. Only deletes are accepted.</summary>
     private bool StorageFull => Serving && _configurations.InForce is { } configuration
         && (_storageLow || _followers.Values.Any(f => f.StorageLow && IsHealthy(f)))
         && configuration.Voters.Count(v => IsSelf(v) ? !_storageLow : _followers.GetValueOrDefault(v.Name) is { StorageLow: false } f && IsHealthy(f)) < configuration.Majority;

@@ -67,8 +67,8 @@ internal sealed class StateReader(ReplicaStore store, string? collection, Consis
                 position = await ReadChanges(position);
             }
 
-            // The documents of an emptied collection are reported as deleted later, one by one. An export of changes must wait for that, because it
-            // has not read all documents.
+            // After a collection is emptied, the feed reports its documents as deleted later, one by one. An export of changes must wait for these deletes, because
+            // it does not know which documents the collection had.
             if (!_wasEmptied && !Position.IsBefore(end, seen) && (since is null || now.Emptied is not { Count: > 0 }))
             {
                 state.DeleteExpired();

@@ -131,7 +131,7 @@ internal sealed partial class RedisServer : IAsyncDisposable
         }
         catch (Exception e)
         {
-            // Any exception of the client library means that the server did not respond.
+            // After any exception of the client library, the server counts as not connected.
             var message = RedisError.Message(e) ?? await Redirection() ?? await ReadRejection(e);
             Refusal = message ?? Refusal;
             if (_connected is not null || message is not null || Stopwatch.GetElapsedTime(_startedAt) > StartupPeriod)

@@ -6,7 +6,7 @@ public sealed partial record Filter(MemberPath Path, IReadOnlyList<KeyRange> Ran
 {
     public const string Operators = "eq, ne, gt, gte, lt, lte, in, prefix, contains, like, exists";
 
-    /// <summary>The text that a value must contain, unless the value matches a range with a single key; null if there is no such condition.</summary>
+    /// <summary>For <c>contains</c>, the substring that a text must have; otherwise null. It is not checked for exact matches of array members.</summary>
     public byte[]? Part { get; init; }
 
     /// <summary>The folded text that the folded value must contain (<see cref="FoldedText"/>); null if there is no such condition.</summary>

@@ -12,7 +12,7 @@ public static class ValueKey
     /// <summary>Maximum length of keys in indexes and sorting, in bytes: enough for the first 255 bytes of a string in UTF-8.</summary>
     public const int MaxLength = 256;
 
-    /// <summary>The only key of a large array in an index on its members.</summary>
+    /// <summary>The key that an index stores for a large array, instead of one key for each member.</summary>
     public static readonly byte[] ManyMembers = [(byte)Kind.Array, byte.MaxValue];
 
     public static readonly EqualityComparer<byte[]> Comparer = EqualityComparer<byte[]>.Create(

@@ -23,7 +23,7 @@ internal sealed class Sheet(WorkbookParts workbook, string part)
 
     private bool _hasPlaceholders;
 
-    /// <summary>Whether a formula has a value that is not a placeholder. Then a program has calculated the formulas, so zeros are results.</summary>
+    /// <summary>Whether any formula in the sheet has a calculated value. If so, a zero in another formula's cell is a result too, not a placeholder.</summary>
     private bool _isCalculated;
 
     public bool HasMergedRows => _merged.Count > 0;

@@ -10,8 +10,8 @@ namespace RestReplicas.Api.Consistency;
 internal static class MomentWaiter
 {
     /// <summary>
-    /// Waits on the leader for an entry with a later time, and writes an empty entry if there are no other writes. Returns null once the state is
-    /// final, otherwise the reason why it is not.
+    /// Waits until the applied entries have reached a time, and writes an empty entry to advance them. Only a leader can do this. Returns null once the state
+    /// at that time is final, otherwise the reason why it is not.
     /// </summary>
     public static async ValueTask<WriteResult?> WaitFor(PastBound at, Node node, DocumentReader reader, Deadline deadline)
     {

@@ -23,6 +23,6 @@ public abstract record WriteRequest(WriteConditions Conditions)
     /// <summary>Completes the response to a write that was committed, or accepted (202).</summary>
     public abstract WriteAnswer Answer(WriteAnswer result);
 
-    /// <summary>Completes the problem of a write whose change with this number (from 0) was refused.</summary>
+    /// <summary>Adds details about the refused change to the problem. <paramref name="change"/> is its index in the write.</summary>
     public virtual Problem Refuse(Problem problem, int change) => problem;
 }

@@ -89,7 +89,7 @@ public sealed class ResponseBuilder(RouteDocs docs, OperationFilterContext conte
         return responses;
     }
 
-    /// <summary>A request timeout occurs while a route reads the body, so its response has the headers of that route.</summary>
+    /// <summary>Describes the response to a request that Kestrel cannot read. A 408 has the route's headers, because the route may be reading the body.</summary>
     private IOpenApiResponse Unreadable(Problem problem, string name)
     {
         var isRouted = problem.Status == StatusCodes.Status408RequestTimeout && docs.Bodies.Count > 0;

@@ -76,8 +76,8 @@ public sealed class RouteOperationFilter(DocumentedLimits limits, AccessOptions 
     }
 
     /// <summary>
-    /// Puts the example of an optional parameter into its description, because Swagger UI would otherwise send it. An open parameter gets an example
-    /// that selects every document, because Swagger UI would otherwise make one up.
+    /// Puts the example of an optional parameter into its description, because Swagger UI would otherwise send it. The filters, whose names are arbitrary,
+    /// get an example that selects every document, because Swagger UI would otherwise make one up.
     /// </summary>
     private OpenApiParameter Parameter(ParameterDocs parameter)
     {

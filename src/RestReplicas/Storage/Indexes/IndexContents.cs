@@ -181,7 +181,7 @@ internal sealed partial class IndexContents(SqliteConnection connection)
         Reset();
     }
 
-    /// <summary>The keys of the stored document. While times are being moved, also the keys of their texts.</summary>
+    /// <summary>Returns the index keys of the stored document. While the index is converted, a time has two: its moment and its text.</summary>
     private IReadOnlyList<byte[]> OldKeys(long number, Content content)
     {
         _old.Bind(1, number).Step();

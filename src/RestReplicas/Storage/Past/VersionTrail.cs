@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace RestReplicas.Storage.Past;
 
 /// <summary>
-/// Links a version of a document to the earlier ones, like a skip list. A trail contains their count, and the numbers of the latest version, of the
-/// latest 16th, of the latest 256th, and so on. So one of a million versions is found in a few dozen steps, and writes update no index.
+/// Links a version of a document to the earlier ones, like a skip list. A trail contains their count, and points to the previous version, to the latest
+/// one whose ordinal is a multiple of 16, of 256, and so on. So one of a million versions is found in a few dozen steps, and writes update no index.
 /// </summary>
 internal static class VersionTrail
 {

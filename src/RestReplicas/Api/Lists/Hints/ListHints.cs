@@ -38,8 +38,8 @@ internal static partial class ListHints
     }
 
     /// <summary>
-    /// Finds a filter that selects all documents because none has its member, and says what may have been meant. Returns null if there is none, or if
-    /// the patch sets that member, because then all documents are meant.
+    /// Finds a filter that matches every document only because no document has the filtered member, and suggests what may have been meant. Returns null if
+    /// there is none. A filter on a member that the patch sets is skipped: then the client does mean all documents.
     /// </summary>
     public static (string Filter, string Why)? OfSelection(ListRequest list, Patch? patch, DocumentReader reader, DocumentOptions limits)
     {
