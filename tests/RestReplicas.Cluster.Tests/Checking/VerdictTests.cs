@@ -35,7 +35,7 @@ public sealed class VerdictTests
         Assert.Matches("n1 .*read", Last(Judge([], [.. Many(Write), .. Many(Read with { Node = "n2" })])));
         Assert.Contains("feed", Last(Judge([], [.. Many(Write), .. Many(Read)], seesChanges: false)), StringComparison.Ordinal);
         var unanswered = Many(Read with { Level = ReadConsistency.Local, MinPosition = new(1, 1), Outcome = OperationOutcome.Never });
-        Assert.Contains("10 times 'read, minPosition'", Last(Judge([], [.. Many(Write), .. Many(Read), .. unanswered])), StringComparison.Ordinal);
+        Assert.Contains("10 operations 'read, minPosition'", Last(Judge([], [.. Many(Write), .. Many(Read), .. unanswered])), StringComparison.Ordinal);
     }
 
     private static IEnumerable<Operation> Many(Operation operation) => Enumerable.Repeat(operation, Enough);
