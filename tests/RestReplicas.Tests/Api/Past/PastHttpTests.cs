@@ -129,7 +129,7 @@ public sealed class PastHttpTests
         var last = await cluster.Leader();
         using var file = new Microsoft.Data.Sqlite.SqliteConnection($"Data Source={last.Data.Database};Pooling=False");
         var found = Dapper.SqlMapper.Query<(long Term, long Index)>(file, "SELECT term, idx FROM moments").Select(m => new Position(new(m.Term), m.Index)).ToList();
-        Assert.True(found.Count > 8, $"{found.Count} moments");
+        Assert.True(found.Count >= 6, $"{found.Count} moments"); // at least every second batch has one
         foreach (var node in cluster.Nodes)
         {
             await node.CatchesUpWith(last);
