@@ -5,7 +5,7 @@ source tests/pages/lib.bash
 installed
 asked=1 # the machine whose node tells who leads: it finds that out from the other nodes on its machine
 leaders() { curl -sf "http://127.0.0.1:818$asked/cluster" | grep -o '"leader":"n[1-3]"' | sort -u | wc -l; }
-first() { curl -sf "http://127.0.0.1:818$asked/cluster" | grep -om1 '"leader":"n[1-3]"' | head -n 1 | tr -dc 123; }
+first() { curl -sf "http://127.0.0.1:818$asked/cluster" | grep -oP '"name":"restreplicas","url":"[^"]*","leader":"n\K[1-3]'; } # the leader of the first cluster
 spread() { [[ $(leaders) == 3 ]]; }
 
 step "One command starts three clusters, and their leaders spread"
