@@ -79,7 +79,7 @@ internal sealed class Selecting(World world, Following feed)
             false,
             () => request.Patch is { } patch ? new StringContent(SmallDocument.PatchText(patch, request.Value), new System.Net.Http.Headers.MediaTypeHeaderValue(WriteRequest.TypeOf(patch))) : null,
             request.Key is null ? [] : [("Idempotency-Key", request.Key)]);
-        Model.Moments = answer["Replica-At"] is { } moment ? Model.Moments.Add(moment) : Model.Moments;
+        Model.Moments = answer["Replica-At"] is { } moment && world.Nodes.HasHistory ? Model.Moments.Add(moment) : Model.Moments;
         return answer;
     }
 }

@@ -33,6 +33,8 @@ internal sealed class WorldNodes : IAsyncDisposable
 
     public DateTimeOffset Now => DateTimeOffset.UtcNow + _ahead;
 
+    public bool HasHistory => _cluster.Nodes.Any(node => node.Status.View.Level >= ClusterLevel.History);
+
     /// <summary>Of one that keeps its address.</summary>
     public string Url => _cluster["n1"].Url;
 
