@@ -21,8 +21,11 @@ internal sealed partial class HistoryTable
     private readonly HashSet<string> _changed = [];
     private long _bytes;
 
-    /// <summary>The version number at which the search for a collection's oldest versions continues.</summary>
-    private (string Collection, long Number) _searched = ("", 0);
+    /// <summary>
+    /// For each collection, the number up to which all its versions are removed. It cannot be derived from where the history begins: a short disk or a
+    /// damaged version moves that beginning, and leaves the rows before it.
+    /// </summary>
+    private readonly Dictionary<string, long> _searched = [];
     private bool _isDue;
 
     /// <summary>Whether there may be something to trim.</summary>
@@ -62,9 +65,8 @@ internal sealed partial class HistoryTable
         _isDue = _bytes > most;
         if (_isDue)
         {
-            var (largest, (bytes, recent, first)) = _sizes.MaxBy(size => size.Value.Bytes);
-            var last = RemoveOldest(_searched.Collection == largest ? _searched.Number + 1 : VersionTrail.FirstNumber(first - 1), long.MaxValue, largest);
-            _searched = (largest, last);
+            var (largest, (bytes, recent, _)) = _sizes.MaxBy(size => size.Value.Bytes);
+            var last = _searched[largest] = RemoveOldest(_searched.GetValueOrDefault(largest) + 1, long.MaxValue, largest);
             AddSize(largest, last == 0 ? -bytes : 0, last == 0 ? -recent : 0, VersionTrail.IndexOf(last) + 1);
         }
 
@@ -170,6 +172,7 @@ internal sealed partial class HistoryTable
     {
         _sizes.Clear();
         _changed.Clear();
+        _searched.Clear();
         foreach (var (collection, bytes, recent, first) in connection.Query<(string, long, long, long)>(
             """
             SELECT h.collection, h.bytes, ifnull(r.bytes, 0), h.first FROM histories h

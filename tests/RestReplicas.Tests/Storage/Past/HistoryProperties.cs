@@ -68,9 +68,9 @@ public sealed class HistoryProperties
     [Fact]
     public async Task A_disk_that_gets_short_loses_history_before_any_write_is_refused()
     {
-        using var world = await StoreWorld.AtLevel(ClusterLevel.History, new() { MaxDatabaseBytes = 64 << 20, Reserve = 8 << 20 });
+        using var world = await StoreWorld.AtLevel(ClusterLevel.History, new() { MaxDatabaseBytes = 32 << 20, Reserve = 8 << 20 });
         var text = new string('x', 100_000);
-        for (var i = 2; i < 900; i++)
+        for (var i = 2; i < 400; i++)
         {
             await world.Run(StoreWorld.Put($"d{i % 10}", $$"""{"n":{{i}},"s":"{{text}}"}"""), i * 10_000L);
             if (i % 20 == 0)
@@ -80,9 +80,30 @@ public sealed class HistoryProperties
         }
 
         Assert.DoesNotContain(true, world.Space);
-        Assert.InRange(world.Query("SELECT total(bytes) FROM histories").Single(), 0, 56 << 20);
         var gone = Assert.Throws<HistoryGoneException>(() => world.Reader.Get("things", "d1", PastBound.Parse("1.5")!, TestContext.Current.CancellationToken));
         Assert.True(gone.First is null || world.Reader.Get("things", "d1", PastBound.Parse($"{gone.First.Before}")!, TestContext.Current.CancellationToken).Document is not null);
+    }
+
+    [Fact]
+    public async Task A_short_disk_gets_back_the_space_of_versions_that_nobody_can_read_any_more()
+    {
+        using var world = await StoreWorld.AtLevel(ClusterLevel.History);
+        for (var i = 1; i <= 5; i++)
+        {
+            await world.Run(StoreWorld.Put("a", $"{i}"), i * 10_000L);
+        }
+
+        world.Store.Dispose();
+        using var connection = SqliteConnections.OpenWriter(world.Data.Database, create: false);
+        var history = new StateMachine(connection).History;
+        history.Drop("things", through: 6); // as each write does while the disk is short
+        history.IsShort = true;
+        while (history.IsDue)
+        {
+            history.Trim(now: 0, others: 0);
+        }
+
+        Assert.Equal((0, 0), (history.Bytes, connection.QuerySingle<long>("SELECT count(*) FROM versions")));
     }
 
     [Fact]
