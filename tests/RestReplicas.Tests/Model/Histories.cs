@@ -5,8 +5,10 @@ internal static class Histories
 {
     private const int Values = 30;
 
-    private static readonly string[] Filters = ["", "n=1", "n[gt]=1", "n[in]=1,10", "g[exists]=true", "g[ne]=0", "n[lte]=2&g=1", "g=1", "m[exists]=true"];
-    private static readonly string[] Sorts = ["", "n", "-n", "g", "g,-n"];
+    private static readonly string[] Filters =
+        ["", "n=1", "n[gt]=1", "n[in]=1,10", "g[exists]=true", "g[ne]=0", "n[lte]=2&g=1", "g=1", "m[exists]=true", "w[lte]=2026-12-22T00:00:00Z", "w[gte]=2026-12-22", "s[like]=mul"];
+
+    private static readonly string[] Sorts = ["", "", "n", "-n", "g", "g,-n", "w", "-w"];
     private static readonly string[] Fields = ["", "n", "g,t"];
     private static readonly Kind[] Plain = [Kind.Put, Kind.Post, Kind.Delete];
 
@@ -48,7 +50,10 @@ internal static class Histories
 
     private static Step Draw(Random random) => random.Next(200) switch
     {
-        < 15 => new OddStep(random.Next()),
+        < 10 => new OddStep(random.Next()),
+        < 14 => DrawSum(random),
+        < 16 => new ForgetStep(DrawAt(random)),
+        < 24 => DrawPast(random),
         < 88 => DrawWrite(random),
         < 89 => new MoveStep(One(random, Collections)),
         < 90 => new UpgradeStep(),
@@ -60,16 +65,19 @@ internal static class Histories
         < 172 => new SelectStep(
             One(random, Collections), One(random, ["n=1", "n[gt]=1", "n[lte]=2&g=1", "g[exists]=true"]), One<Kind?>(random, [null, Kind.Merge, Kind.Operations]), random.Next(Values), random.Next(3) * 7, random.Next(2) == 0),
         < 175 => new EmptyStep(One(random, Collections), random.Next(2) == 0, random.Next(2) == 0),
-        < 178 => new AgainStep(random.Next(5)),
-        < 181 => new PastStep(random.Next(4), One(random, Collections), random.Next(2) == 0),
+        < 181 => new AgainStep(random.Next(5)),
         < 185 => new OutcomeStep(random.Next(40)),
-        < 189 => new IndexStep(One(random, Collections), random.Next(2) == 0 ? "n" : "g", random.Next(3) > 0),
+        < 189 => new IndexStep(One(random, Collections), One(random, ["n", "g", "w"]), random.Next(3) > 0),
         < 193 => new TimeStep(7),
         < 195 => new BurstStep("many", One(random, [30, 300, 1500]), One(random, [20, 150, 300])),
         < 197 => new RestartStep(random.Next(2) == 0),
         < 199 => new BackupStep(),
         _ => new RestoreStep(),
     };
+
+    private static SumStep DrawSum(Random random) => new(One(random, Collections), One(random, Filters), One(random, ["g", "w[day]"]));
+
+    private static PastStep DrawPast(Random random) => new(random.Next(4), DrawSum(random), One(random, Sorts), random.Next(3) == 0);
 
     private static WriteStep DrawWrite(Random random)
     {

@@ -46,6 +46,7 @@ internal sealed record ModelStore(Func<DateTimeOffset> Clock)
 
     private ImmutableDictionary<DocumentAt, ImmutableList<(long Index, Stored? Stored)>> _states = ImmutableDictionary<DocumentAt, ImmutableList<(long, Stored?)>>.Empty;
     private ImmutableList<(long Index, string Collection)> _emptied = [];
+    private ImmutableHashSet<(DocumentAt At, string Version)> _forgotten = [];
     private ImmutableList<(DateTimeOffset At, KeyedWrite Write)> _keys = [];
 
     public ImmutableSortedDictionary<long, Event> Events { get; private set; } = ImmutableSortedDictionary<long, Event>.Empty;
@@ -72,7 +73,17 @@ internal sealed record ModelStore(Func<DateTimeOffset> Clock)
 
     /// <param name="before">Of the state before that entry.</param>
     public Stored? Find(DocumentAt at, long before = long.MaxValue) =>
-        (_states.GetValueOrDefault(at) ?? []).FindLast(state => state.Index < before) is { Stored: not null } state && !IsHidden(at, state, before) ? state.Stored : null;
+        (_states.GetValueOrDefault(at) ?? []).FindLast(state => state.Index < before) is { Stored: { } stored } state
+            && !IsHidden(at, state, before) && !_forgotten.Contains((at, stored.Version)) ? stored : null;
+
+    /// <summary>All that may be shown of a document's past and present, the newest first.</summary>
+    public IEnumerable<Stored> VersionsOf(DocumentAt at) =>
+        (_states.GetValueOrDefault(at) ?? []).Select(state => state.Stored).OfType<Stored>().Where(one => !(one.Expiry?.At <= Clock()) && !_forgotten.Contains((at, one.Version))).Reverse();
+
+    public void Forget(DocumentAt at) => _forgotten = _forgotten.Union(VersionsOf(at).Where(one => one != Find(at)).Select(one => (at, one.Version)));
+
+    /// <summary>How many ids were ever used.</summary>
+    public int IdsOf(string collection) => _states.Keys.Count(at => at.Collection == collection);
 
     /// <summary>A version that the document had before; null: none.</summary>
     public string? FindOld(DocumentAt at) => _states.TryGetValue(at, out var states) ? states.SkipLast(1).LastOrDefault(state => state.Stored is not null).Stored?.Version : null;

@@ -1,5 +1,4 @@
 using RestReplicas.Tests.Api.Http;
-using RestReplicas.Tests.Api.Lists;
 
 namespace RestReplicas.Tests.Model;
 
@@ -16,7 +15,7 @@ internal sealed class Paging(World world, Reading reading)
         if (!_readers.Remove(step.Reader, out var walk))
         {
             var query = string.Join('&', new[] { step.Filter, Parameter("sort", step.Sort), Parameter("fields", step.Fields), $"limit={step.Limit}" }.Where(part => part.Length > 0));
-            walk = new(step, $"/v1/{step.Collection}?{query}", [.. Matching(world.Model, step.Collection, step.Filter).Select(item => (item.Id, item.Stored.Version))]);
+            walk = new(step, $"/v1/{step.Collection}?{query}", [.. world.Matching(step.Collection, step.Filter).Select(item => (item.Id, item.Stored.Version))]);
         }
 
         for (var page = 0; page < step.Pages && walk.Url is not null; page++)
@@ -46,14 +45,14 @@ internal sealed class Paging(World world, Reading reading)
         }
     }
 
-    public static List<(string Id, Stored Stored)> Matching(ModelStore model, string collection, string filters) =>
-        [.. model.In(collection).Where(item => filters.Split('&', StringSplitOptions.RemoveEmptyEntries).All(filter => Holds(item.Stored.Document.Text, filter)))];
+    /// <summary>A new level of the cluster changes the order of times, so lists have to be read again.</summary>
+    public void Forget() => _readers.Clear();
 
     /// <returns>Whether there are more pages, or this was the last one: false if the list was refused.</returns>
     private async Task<bool> Read(Walk walk)
     {
         var step = walk.Step;
-        var (current, rows) = (Matching(world.Model, step.Collection, step.Filter), world.Model.RowsOf(step.Collection));
+        var (current, rows) = (world.Matching(step.Collection, step.Filter), world.Model.RowsOf(step.Collection));
         var level = walk.Url!.Contains("cursor=", StringComparison.Ordinal) ? Level.Unstated : step.Level;
         var answer = await reading.Ask("GET", walk.Url, level, step.Accepted, step.InSession, step.IsCounted ? [("Prefer", "count=exact")] : []);
         if (answer.Status == 409)
@@ -70,7 +69,7 @@ internal sealed class Paging(World world, Reading reading)
         }
 
         Assert.Equal("Accept-Encoding", answer.Is(200)["Vary"]);
-        Assert.Matches("""^list;dur=[0-9]+\.[0-9];desc="[0-9]+ documents read, (without an index|index by-[ng])"$""", answer["Server-Timing"]);
+        Assert.Matches("""^list;dur=[0-9]+\.[0-9];desc="[0-9]+ documents read, (without an index|index by-[ngw])"$""", answer["Server-Timing"]);
         Assert.Contains(answer["Content-Encoding"], new[] { null, Reading.NameOf(step.Accepted) });
         using var page = JsonDocument.Parse(CompressionTests.Decoded(answer));
         var items = page.RootElement.GetProperty("items").EnumerateArray().ToList();
@@ -83,7 +82,7 @@ internal sealed class Paging(World world, Reading reading)
             Assert.Equal(stored.Document.Only(step.Fields).Text, item.GetProperty("document").GetRawText());
             world.Nodes.IsWhen(version, item.GetProperty("updatedAt").GetString());
             world.Nodes.IsWhen(stored.Expiry, item.TryGetProperty("expiresAt", out var expires) ? expires.GetString() : null);
-            Assert.True(walk.Seen is [] || NaiveList.Compare((walk.Seen[^1].Id, walk.Seen[^1].Stored.Document.Text), (id, stored.Document.Text), step.Sort) < 0, $"{id} comes after {walk.Seen.LastOrDefault()}");
+            Assert.True(walk.Seen is [] || world.OrderOf(step.Sort).Compare(walk.Seen[^1], (id, stored)) < 0, $"{id} comes after {walk.Seen.LastOrDefault()}");
             walk.Seen.Add((id, stored));
         }
 
@@ -101,13 +100,6 @@ internal sealed class Paging(World world, Reading reading)
     }
 
     private static string Parameter(string name, string value) => value.Length == 0 ? "" : $"{name}={value}";
-
-    private static bool Holds(string document, string filter)
-    {
-        var (name, value) = (filter.Split('=')[0], filter.Split('=')[1]);
-        var parts = name.Split('[', ']');
-        return NaiveList.Holds(document, parts[0], parts.Length > 1 ? parts[1] : "eq", value);
-    }
 
     /// <param name="first">What matched when it began.</param>
     private sealed class Walk(PageStep step, string url, List<(string Id, string Version)> first)

@@ -1,7 +1,7 @@
 namespace RestReplicas.Tests.Model;
 
 /// <summary>Reads what was there before many documents were changed at once, and brings back what is gone.</summary>
-internal sealed class Past(World world, Following feed)
+internal sealed class Past(World world, Reading reading, Following feed)
 {
     private ModelStore Model => world.Model;
 
@@ -13,31 +13,53 @@ internal sealed class Past(World world, Following feed)
         }
 
         // Not every position is a moment: the last one before it is shown, and named.
-        var asked = Model.Moments[^(1 + (step.Back % Model.Moments.Count))];
-        var moment = (await world.Nodes.Ask("GET", $"/v1/{step.Collection}?.at={asked}", inSession: true)).Is(200)["Replica-At"]!;
-        Assert.InRange(ModelStore.IndexOf(moment), 1, ModelStore.IndexOf(asked));
-        var then = Model.In(step.Collection, ModelStore.IndexOf(moment)).ToList();
-        var seen = new List<string>();
-        for (var url = $"/v1/{step.Collection}?.at={moment}&limit=50"; url is not null;)
-        {
-            var page = (await world.Nodes.Ask("GET", url, inSession: true)).Is(200);
-            Assert.Equal(moment, page["Replica-At"]);
-            seen.AddRange(page.Json.GetProperty("items").EnumerateArray().Select(item => $"{item.GetProperty("id")} {item.GetProperty("version")} {item.GetProperty("document").GetRawText()}"));
-            url = page["Link"]?.Split('<', '>')[1];
-        }
+        var ((collection, filter, _), asked) = (step.Question, Model.Moments[^(1 + (step.Back % Model.Moments.Count))]);
+        var moment = (await world.Nodes.Ask("GET", $"/v1/{collection}?.at={asked}", inSession: true)).Is(200)["Replica-At"]!;
+        var before = ModelStore.IndexOf(moment);
+        Assert.InRange(before, 1, ModelStore.IndexOf(asked));
 
-        Assert.Equal(then.Select(item => $"{item.Id} {item.Stored.Version} {item.Stored.Document.Text}"), seen);
-        foreach (var at in Histories.Documents.Where(at => at.Collection == step.Collection))
+        var sort = Model.IdsOf(collection) > WorldNodes.MaxScan || step.Sort.Length == 0 ? "-.id" : step.Sort; // the past has no indexes
+        Assert.Equal(
+            world.Matching(collection, filter, before).Order(world.OrderOf(sort)).Select(item => $"{item.Id} {Say(item.Stored)}"),
+            (await world.Nodes.Items($"/v1/{collection}?limit=30&sort={sort}&{filter}".TrimEnd('&'), moment)).Select(item => $"{item.GetProperty("id")} {Say(item)}"));
+        await reading.Do(step.Question, moment);
+        foreach (var at in Histories.Documents.Where(at => at.Collection == collection))
         {
             var answer = await world.Nodes.Ask("GET", $"/v1/{at.Collection}/{at.Id}?.at={moment}", inSession: true);
-            Assert.Equal(then.Find(item => item.Id == at.Id).Stored?.Document.Text, answer.Status == 404 ? null : answer.Is(200).Text);
+            Assert.Equal(Model.Find(at, before)?.Document.Text, answer.Status == 404 ? null : answer.Is(200).Text);
+            await CheckVersions(at, Model.Find(at, before));
         }
 
         if (step.Restores)
         {
-            await Restore(step.Collection, moment, then);
+            await Restore(collection, moment, [.. Model.In(collection, before)]);
         }
     }
+
+    public async Task Do(ForgetStep step)
+    {
+        if (world.Nodes.HasHistory)
+        {
+            (await world.Nodes.Ask("DELETE", $"/v1/{step.At.Collection}/{step.At.Id}/_versions")).Is(204);
+            Model.Forget(step.At);
+            await CheckVersions(step.At, null);
+        }
+    }
+
+    /// <summary>Those that no moment had may be left out.</summary>
+    /// <param name="ofMoment">One that a moment had.</param>
+    private async Task CheckVersions(DocumentAt at, Stored? ofMoment)
+    {
+        var (items, present) = (await world.Nodes.Items($"/v1/{at.Collection}/{at.Id}/_versions?limit=2"), Model.Find(at));
+        var told = items.Select(item => item.GetProperty("version").GetString()).ToHashSet();
+        Assert.Equal(
+            Model.VersionsOf(at).Where(one => one == present || one == ofMoment || told.Contains(one.Version)).Select(one => (Say(one), one == present)),
+            items.Select(item => (Say(item), item.GetProperty("until").ValueKind == JsonValueKind.Null)));
+    }
+
+    private static string Say(Stored stored) => $"{stored.Version} {stored.Document.Text}";
+
+    private static string Say(JsonElement item) => $"{item.GetProperty("version")} {item.GetProperty("document").GetRawText()}";
 
     /// <summary>Those that are there stay, whatever they have become.</summary>
     private async Task Restore(string collection, string moment, List<(string Id, Stored Stored)> then)

@@ -34,6 +34,20 @@ internal sealed class Reading(World world)
         Assert.Equal(status == 304 || step.IsHead ? "" : text, CompressionTests.Decoded(answer));
     }
 
+    /// <param name="moment">Null: the present.</param>
+    public async Task Do(SumStep step, string? moment = null)
+    {
+        var expected = world.Matching(step.Collection, step.Filter, moment is null ? long.MaxValue : ModelStore.IndexOf(moment))
+            .GroupBy(item => item.Stored.Document.GroupBy(step.Group), item => item.Stored.Document.N);
+        var parts = (await world.Nodes.Items($"/v1/{step.Collection}/_summary?group={step.Group}&sum=n&min=n&max=n&{step.Filter}".TrimEnd('&'), moment))
+            .GroupBy(part => part.GetProperty("by").EnumerateObject().Single().Value.GetRawText());
+        Assert.Equal(
+            expected.Select(group => (group.Key, group.Count(), group.Sum(), group.Min(), group.Max())).Order(),
+            parts.Select(group => (group.Key, group.Sum(part => part.GetProperty("count").GetInt32()), Of(group, "sum").Sum(), Of(group, "min").Min(), Of(group, "max").Max())).Order());
+
+        static IEnumerable<decimal> Of(IEnumerable<JsonElement> group, string total) => group.Select(part => part.GetProperty(total).GetProperty("n").GetDecimal());
+    }
+
     /// <summary>Collections are there as long as they have documents or indexes.</summary>
     public async Task Count()
     {

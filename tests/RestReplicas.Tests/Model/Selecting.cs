@@ -9,7 +9,7 @@ internal sealed class Selecting(World world, Following feed)
 
     public async Task Do(SelectStep step)
     {
-        var found = Paging.Matching(Model, step.Collection, step.Filter);
+        var found = world.Matching(step.Collection, step.Filter);
         var limit = step.Limit == 0 ? "" : $"&limit={step.Limit}";
         for (var cursor = ""; cursor is not null;)
         {

@@ -6,15 +6,20 @@ internal sealed record SmallDocument(IReadOnlyList<(string Name, string Raw)> Me
     /// <summary>Some are the same number.</summary>
     private static readonly string[] Numbers = ["1", "1.0", "2", "10", "-3.50", "1e1"];
 
+    /// <summary>Their moments come in another order than their texts.</summary>
+    private static readonly string[] Times = ["2026-12-22T00:00:00.5Z", "2026-12-22T00:00:00Z", "2026-12-21T23:30:00-05:00", "2026-12-22T02:00:00+05:45", "2026-12-21T20:45:00-03:30"];
+    private static readonly string[] Names = ["Müller", "MULLER", "Mayer", "Mu\u0308ller"];
+
     public string Text => $"{{{string.Join(',', Members.Select(member => $"\"{member.Name}\":{member.Raw}"))}}}";
 
-    private decimal N => decimal.Parse(Members.Single(member => member.Name == "n").Raw, NumberStyles.Float, CultureInfo.InvariantCulture);
+    public decimal N => decimal.Parse(Members.Single(member => member.Name == "n").Raw, NumberStyles.Float, CultureInfo.InvariantCulture);
 
     /// <summary>Always with an n; every third is worth compressing.</summary>
     public static SmallDocument Of(int value) => new(
     [
         ("n", Number(value)),
         .. value % 5 == 0 ? Array.Empty<(string, string)>() : [("g", $"{value % 2}")],
+        .. value % 7 == 0 ? Array.Empty<(string, string)>() : [("w", $"\"{Times[value % Times.Length]}\""), ("s", $"\"{Names[value % Names.Length]}\"")],
         .. value % 3 == 0 ? [("t", $"\"{new string('é', WorldNodes.CompressFrom)}\"")] : Array.Empty<(string, string)>(),
     ]);
 
@@ -38,6 +43,10 @@ internal sealed record SmallDocument(IReadOnlyList<(string Name, string Raw)> Me
 
     /// <summary>What a list shows of it.</summary>
     public SmallDocument Only(string fields) => fields.Length == 0 ? this : new([.. Members.Where(member => fields.Split(',').Contains(member.Name))]);
+
+    /// <summary>The value by which a sum groups it, as JSON.</summary>
+    public string GroupBy(string group) =>
+        Members.FirstOrDefault(member => member.Name == group.Split('[')[0]).Raw is not { } raw ? "null" : group.EndsWith("[day]", StringComparison.Ordinal) ? $"{raw[..11]}\"" : raw;
 
     private SmallDocument With(string name, string raw) => Members.Any(member => member.Name == name)
         ? new([.. Members.Select(member => member.Name == name ? (name, raw) : member)])

@@ -38,7 +38,12 @@ internal sealed record EmptyStep(string Collection, bool KeepsIndexes, bool HasK
 
 /// <summary>Reads a collection as it was before an earlier change of many documents.</summary>
 /// <param name="Restores">And brings back what is gone.</param>
-internal sealed record PastStep(int Back, string Collection, bool Restores) : Step;
+internal sealed record PastStep(int Back, SumStep Question, string Sort, bool Restores) : Step;
+
+/// <summary>Deletes the former versions of a document.</summary>
+internal sealed record ForgetStep(DocumentAt At) : Step;
+
+internal sealed record SumStep(string Collection, string Filter, string Group) : Step;
 
 /// <summary>Sends an earlier request for many documents again, with its key.</summary>
 internal sealed record AgainStep(int Back) : Step;

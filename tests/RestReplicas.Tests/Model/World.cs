@@ -1,3 +1,5 @@
+using RestReplicas.Tests.Api.Lists;
+
 namespace RestReplicas.Tests.Model;
 
 /// <summary>A store that goes on: each step meets what those before it have left. All answers are compared with the model.</summary>
@@ -19,7 +21,7 @@ internal sealed class World : IAsyncDisposable
     {
         (Nodes, Model, _open) = (nodes, new(() => Nodes!.Now), new(nodes.Url, start));
         (_writing, _reading, _following, _moving) = (new(this), new(this), new(this, _open, start), new(this));
-        (_paging, _selecting, _past, _refusals) = (new(this, _reading), new(this, _following), new(this, _following), new(this));
+        (_paging, _selecting, _past, _refusals) = (new(this, _reading), new(this, _following), new(this, _reading, _following), new(this));
     }
 
     public WorldNodes Nodes { get; }
@@ -52,6 +54,21 @@ internal sealed class World : IAsyncDisposable
         }
     }
 
+    /// <param name="before">In the state before that entry.</param>
+    public List<(string Id, Stored Stored)> Matching(string collection, string filters, long before = long.MaxValue) =>
+        [.. Model.In(collection, before).Where(item => filters.Split('&', StringSplitOptions.RemoveEmptyEntries).All(filter => Holds(item.Stored.Document.Text, filter)))];
+
+    public Comparer<(string Id, Stored Stored)> OrderOf(string sort) => Comparer<(string Id, Stored Stored)>.Create((a, b) => NaiveList.Compare((a.Id, Sorted(a.Stored)), (b.Id, Sorted(b.Stored)), sort));
+
+    private string Sorted(Stored stored) => Nodes.HasHistory ? NaiveList.Moments(stored.Document.Text) : stored.Document.Text;
+
+    private bool Holds(string document, string filter)
+    {
+        var (name, value) = (filter.Split('=')[0].Split('[', ']'), filter.Split('=')[1]);
+        var relation = name.ElementAtOrDefault(1) ?? "eq";
+        return Nodes.HasHistory ? NaiveList.HoldsWithMoments(document, name[0], relation, value) : NaiveList.Holds(document, name[0], relation, value);
+    }
+
     private Task Do(Step step) => step switch
     {
         WriteStep write => _writing.Do(write),
@@ -64,10 +81,12 @@ internal sealed class World : IAsyncDisposable
         EmptyStep empty => _selecting.Do(empty),
         OddStep odd => _refusals.Do(odd),
         PastStep past => _past.Do(past),
+        ForgetStep forget => _past.Do(forget),
+        SumStep sum => _reading.Do(sum),
         AgainStep again => _selecting.Do(again),
         IndexStep index => Do(index),
         MoveStep move => _moving.Do(move),
-        UpgradeStep => Nodes.RaiseLevel(),
+        UpgradeStep => Nodes.HasHistory ? Task.CompletedTask : Upgrade(),
         TimeStep time => Pass(TimeSpan.FromHours(time.Hours)),
         RestartStep restart => Nodes.Restart(restart.Gently, WriteMuch),
         BackupStep => BackUp(),
@@ -112,6 +131,13 @@ internal sealed class World : IAsyncDisposable
         await _writing.Do(tick);
         return DateTimeOffset.Parse((await Nodes.Ask("GET", "/v1/clock/tick", inSession: true)).Is(200)["Last-Modified"]!, CultureInfo.InvariantCulture) > Nodes.Now.AddMinutes(-1);
     });
+
+    private async Task Upgrade()
+    {
+        await Nodes.RaiseLevel();
+        await Pass(default); // a write, so that the session is at the new level
+        _paging.Forget();
+    }
 
     private async Task BackUp()
     {

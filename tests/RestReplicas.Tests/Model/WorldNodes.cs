@@ -108,6 +108,22 @@ internal sealed class WorldNodes : IAsyncDisposable
         Task<Answer> Send(WebNode to) => body?.Invoke() is { } content ? to.Send(method, path, content, all) : to.Send(method, path, all);
     }
 
+    /// <summary>The items of all pages.</summary>
+    /// <param name="moment">What each page must name as the moment that it shows; null for the present.</param>
+    public async Task<List<JsonElement>> Items(string url, string? moment = null)
+    {
+        var items = new List<JsonElement>();
+        for (var cursor = ""; cursor is not null;)
+        {
+            var page = (await Ask("GET", $"{url}{(moment is null ? "" : $"&.at={moment}")}{cursor}", inSession: true)).Is(200);
+            Assert.Equal(moment, page["Replica-At"]);
+            items.AddRange(page.Json.GetProperty("items").EnumerateArray());
+            cursor = page.Member("next") is { } next ? $"&cursor={next}" : null;
+        }
+
+        return items;
+    }
+
     /// <summary>With the target as it is written.</summary>
     public Task<Answer> AskOddly(string method, string target, HttpContent? body, (string Name, string Value) header) => _cluster["n1"].SendRaw(method, target, body, header);
 
