@@ -79,7 +79,8 @@ internal sealed class Selecting(World world, Following feed)
             false,
             () => request.Patch is { } patch ? new StringContent(SmallDocument.PatchText(patch, request.Value), new System.Net.Http.Headers.MediaTypeHeaderValue(WriteRequest.TypeOf(patch))) : null,
             request.Key is null ? [] : [("Idempotency-Key", request.Key)]);
-        Model.Moments = answer["Replica-At"] is { } moment && world.Nodes.HasHistory ? Model.Moments.Add(moment) : Model.Moments;
+        var isFirst = request.Answer.Length == 0; // a repetition may name a moment from before a restore or an upgrade
+        Model.Moments = answer["Replica-At"] is { } moment && isFirst && world.Nodes.HasHistory ? Model.Moments.Add(moment) : Model.Moments;
         return answer;
     }
 }

@@ -97,6 +97,7 @@ internal sealed class World : IAsyncDisposable
     private async Task Do(BurstStep step)
     {
         await _writing.Do(step);
+        await _reading.Count(); // at the leader: the session has seen what the others wrote
         await _following.Learn(); // before the log is trimmed
     }
 
@@ -153,7 +154,7 @@ internal sealed class World : IAsyncDisposable
             Model = model with { Moments = [] }; // a backup has no former versions
             _paging.ExpectNothing();
             _moving.Forget();
-            await Pass(default);
+            await Pass(TimeSpan.FromMinutes(2)); // so that the next write begins a history
         }
     }
 

@@ -3,24 +3,29 @@ namespace RestReplicas.Tests.Model;
 /// <summary>
 /// Random clients use all of the API, on nodes whose limits are small and whose time passes, and each answer is compared with a plain model. A
 /// failure tells the seed, and the shortest history that still fails. <c>SEED=7</c> replays one history, <c>SEEDS=100</c> tries more of them, and
-/// <c>STEPS=10000</c> longer ones; <c>VOTERS=3</c> asks three nodes in turn, and <c>RESTREPLICAS_EARLIER</c> names the RestReplicas.dll of an earlier
-/// release that founds the cluster.
+/// <c>STEPS=10000</c> longer ones. <c>RESTREPLICAS_EARLIER</c> names the RestReplicas.dll of an earlier release that founds the cluster.
 /// </summary>
 public sealed class WorldTests
 {
     private static readonly TimeSpan ShortenLimit = TimeSpan.FromSeconds(Setting("SHORTEN") ?? 120);
 
     [Fact]
-    public async Task A_store_keeps_its_promises_however_long_it_goes_on()
+    public Task One_node_keeps_its_promises_however_long_it_goes_on() => Run(voters: 1);
+
+    /// <summary>They are asked in turn. Leaders are killed, and nodes return by snapshots.</summary>
+    [Fact, Trait("Speed", "Slow")]
+    public Task Three_nodes_keep_them_too() => Run(voters: 3);
+
+    private static async Task Run(int voters)
     {
         var (first, last) = Setting("SEED") is { } one ? (one, one) : (1, Setting("SEEDS") ?? 2);
         for (var seed = first; seed <= last; seed++)
         {
             var steps = Histories.Draw(seed, Setting("STEPS") ?? 500);
             var watch = Stopwatch.StartNew();
-            if (await World.Differs(Setting("VOTERS") ?? 1, steps) is { } found)
+            if (await World.Differs(voters, steps) is { } found)
             {
-                var (shortest, difference) = await Shorten([.. steps.Take(found.Steps)], found.Difference);
+                var (shortest, difference) = await Shorten(voters, [.. steps.Take(found.Steps)], found.Difference);
                 Assert.Fail($"SEED={seed}, step {found.Steps}: {found.Difference}\n{shortest.Count} steps are enough: {difference}\nafter\n{string.Join('\n', shortest)}");
             }
 
@@ -29,7 +34,7 @@ public sealed class WorldTests
     }
 
     /// <summary>Leaves out what is not needed: each kind of step, then halves and ever less, down to single steps.</summary>
-    private static async Task<(IReadOnlyList<Step> Steps, string Difference)> Shorten(List<Step> steps, string difference)
+    private static async Task<(IReadOnlyList<Step> Steps, string Difference)> Shorten(int voters, List<Step> steps, string difference)
     {
         var watch = Stopwatch.StartNew();
         foreach (var kind in steps.Select(step => step.GetType()).Distinct().ToList())
@@ -49,7 +54,7 @@ public sealed class WorldTests
 
         async Task<bool> FailsWith(List<Step> fewer)
         {
-            if (fewer.Count == 0 || watch.Elapsed > ShortenLimit || await World.Differs(Setting("VOTERS") ?? 1, fewer) is not { } still)
+            if (fewer.Count == 0 || watch.Elapsed > ShortenLimit || await World.Differs(voters, fewer) is not { } still)
             {
                 return false;
             }
