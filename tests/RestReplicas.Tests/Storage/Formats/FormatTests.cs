@@ -55,7 +55,7 @@ public sealed class FormatTests : FolderTest
     }
 
     /// <summary>The last backup is older than the end of the upgrade, which stands in the log beside it.</summary>
-    [Fact]
+    [Fact, Trait("Speed", "Slow")]
     public async Task All_nodes_join_a_cluster_whose_restored_log_ends_an_upgrade()
     {
         await Extract("1.0.297");
