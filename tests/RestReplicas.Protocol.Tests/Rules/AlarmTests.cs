@@ -1,55 +1,51 @@
 namespace RestReplicas.Protocol.Tests.Rules;
 
 /// <summary>What can only be damage or a bug stops the node: it must not go on, and must not guess (PROTOCOL.md, Replicating, Damage and Invariants).</summary>
-public sealed class AlarmTests
+public sealed class AlarmTests : BenchTest
 {
     [Fact]
     public void A_message_that_would_remove_a_committed_entry_stops_the_node()
     {
-        var bench = new Bench(terms: [1, 1, 1], term: 2, applied: 3);
-        Stops(() => bench.Ask(Peers.Append(2, 2, Peers.At(1, 1), [2])));
+        Bench = new(terms: [1, 1, 1], term: 2, applied: 3);
+        Stops(() => Bench.Ask(Peers.Append(2, 2, Peers.At(1, 1), [2])));
     }
 
     [Fact]
     public void A_leader_whose_log_differs_below_the_commit_index_stops_the_node()
     {
-        var bench = new Bench(terms: [1, 1, 1], term: 2, applied: 2);
-        Stops(() => bench.Ask(Peers.Append(2, 3, Peers.At(2, 2), [3])));
+        Bench = new(terms: [1, 1, 1], term: 2, applied: 2);
+        Stops(() => Bench.Ask(Peers.Append(2, 3, Peers.At(2, 2), [3])));
     }
 
     [Fact]
     public void A_second_leader_of_the_same_term_stops_the_first()
     {
-        var bench = new Bench(terms: [1]);
-        bench.Serve();
-        Stops(() => bench.Ask(Peers.Heartbeat(2, term: 2)));
+        Bench.Serve();
+        Stops(() => Bench.Ask(Peers.Heartbeat(2, term: 2)));
     }
 
     [Fact]
     public void A_second_leader_of_the_same_term_stops_a_follower_of_the_first()
     {
-        var bench = new Bench(terms: [1]);
-        bench.Hear();
-        Stops(() => bench.Ask(Peers.Heartbeat(3, term: 1)));
+        Bench.Hear();
+        Stops(() => Bench.Ask(Peers.Heartbeat(3, term: 1)));
     }
 
     [Fact]
     public void A_follower_that_acknowledges_more_than_there_is_stops_the_leader()
     {
-        var bench = new Bench(terms: [1]);
-        bench.Serve();
-        bench.Propose();
-        var batch = bench.LastBatch(2);
-        Stops(() => bench.Answer(batch, Peers.Matched(2, batch, bench.Now) with { Acknowledged = Peers.At(2, 9) }));
+        Bench.Serve();
+        Bench.Propose();
+        var batch = Bench.LastBatch(2);
+        Stops(() => Bench.Answer(batch, Peers.Matched(2, batch, Bench.Now) with { Acknowledged = Peers.At(2, 9) }));
     }
 
     [Fact]
     public void A_configuration_of_another_cluster_stops_the_node()
     {
-        var bench = new Bench(terms: [1]);
-        var stranger = bench.Configuration with { Cluster = new(new(5, 5, 5, new byte[8])) };
+        var stranger = Bench.Configuration with { Cluster = new(new(5, 5, 5, new byte[8])) };
         var entry = Entry.Create(Peers.At(1, 2), EntryKind.Configuration, 1, stranger.Encode());
-        Stops(() => bench.Ask(Peers.Append(2, 1, Peers.At(1, 1), []) with { Entries = [entry] }));
+        Stops(() => Bench.Ask(Peers.Append(2, 1, Peers.At(1, 1), []) with { Entries = [entry] }));
     }
 
     [Fact]
@@ -61,24 +57,21 @@ public sealed class AlarmTests
     [Fact]
     public void A_monotonic_clock_that_goes_back_stops_the_node()
     {
-        var bench = new Bench(terms: [1]);
-        bench.Tick();
-        bench.Sleep(-1);
-        Stops(() => bench.Tick());
+        Bench.Tick();
+        Bench.Sleep(-1);
+        Stops(() => Bench.Tick());
     }
 
     [Fact]
     public void A_save_that_was_not_asked_for_stops_the_node()
     {
-        var bench = new Bench(terms: [1]);
-        Stops(() => bench.Step(new Saved(1)));
+        Stops(() => Bench.Step(new Saved(1)));
     }
 
     [Fact]
     public void An_entry_that_was_not_to_be_applied_stops_the_node()
     {
-        var bench = new Bench(terms: [1]);
-        Stops(() => bench.Apply(1));
+        Stops(() => Bench.Apply(1));
     }
 
     [Fact]

@@ -1,84 +1,78 @@
 namespace RestReplicas.Protocol.Tests.Rules;
 
 /// <summary>PROTOCOL.md, Replicating, from the follower's side: accept, refuse, remove what conflicts, learn what is committed.</summary>
-public sealed class FollowingTests
+public sealed class FollowingTests : BenchTest
 {
     [Fact]
     public void A_follower_acknowledges_a_batch_when_it_is_on_disk_and_not_before()
     {
-        var bench = new Bench(terms: [1]);
-        Assert.Null(bench.Ask(Peers.Append(2, 1, Peers.At(1, 1), [1, 1])));
-        Assert.Equal([Peers.At(1, 2), Peers.At(1, 3)], bench.Effects.OfType<Save>().Single().Entries.Select(e => e.Position));
-        bench.Save();
-        Assert.Equal((true, Peers.At(1, 3)), Acknowledged(bench.Reply()));
+        Assert.Null(Bench.Ask(Peers.Append(2, 1, Peers.At(1, 1), [1, 1])));
+        Assert.Equal([Peers.At(1, 2), Peers.At(1, 3)], Bench.Effects.OfType<Save>().Single().Entries.Select(e => e.Position));
+        Bench.Save();
+        Assert.Equal((true, Peers.At(1, 3)), Acknowledged(Bench.Reply()));
     }
 
     [Fact]
     public void A_repeated_batch_is_acknowledged_when_the_first_one_is_on_disk()
     {
-        var bench = new Bench(terms: [1]);
         var batch = Peers.Append(2, 1, Peers.At(1, 1), [1, 1]);
-        bench.Ask(batch);
-        Assert.Null(bench.Ask(batch));
-        Assert.Empty(bench.Effects.OfType<Save>());
-        bench.Save();
-        Assert.Equal((true, Peers.At(1, 3)), Acknowledged(bench.Reply()));
+        Bench.Ask(batch);
+        Assert.Null(Bench.Ask(batch));
+        Assert.Empty(Bench.Effects.OfType<Save>());
+        Bench.Save();
+        Assert.Equal((true, Peers.At(1, 3)), Acknowledged(Bench.Reply()));
     }
 
     [Fact]
     public void A_heartbeat_acknowledges_no_more_than_it_verified()
     {
-        var bench = new Bench(terms: [1, 1, 1]);
-        Assert.Equal((true, Peers.At(1, 2)), Acknowledged(bench.Ask(Peers.Heartbeat(2, 1, Peers.At(1, 2)))));
+        Bench = new(terms: [1, 1, 1]);
+        Assert.Equal((true, Peers.At(1, 2)), Acknowledged(Bench.Ask(Peers.Heartbeat(2, 1, Peers.At(1, 2)))));
     }
 
     [Fact]
     public void A_heartbeat_waits_for_no_save_and_acknowledges_no_more_than_is_saved()
     {
-        var bench = new Bench(terms: [1]);
-        bench.Ask(Peers.Append(2, 1, Peers.At(1, 1), [1, 1]));
-        Assert.Equal((true, Peers.At(1, 1)), Acknowledged(bench.Ask(Peers.Heartbeat(2, 1, Peers.At(1, 3)))));
+        Bench.Ask(Peers.Append(2, 1, Peers.At(1, 1), [1, 1]));
+        Assert.Equal((true, Peers.At(1, 1)), Acknowledged(Bench.Ask(Peers.Heartbeat(2, 1, Peers.At(1, 3)))));
     }
 
     [Fact]
     public void The_first_answer_in_a_new_term_waits_until_that_term_is_on_disk()
     {
-        var bench = new Bench(terms: [1]);
-        Assert.Null(bench.Ask(Peers.Heartbeat(2, term: 5)));
-        Assert.Equal(new HardState(new(5), null), bench.Effects.OfType<Save>().Single().Hard);
-        bench.Save();
-        Assert.Equal((true, Position.Zero), Acknowledged(bench.Reply()));
+        Assert.Null(Bench.Ask(Peers.Heartbeat(2, term: 5)));
+        Assert.Equal(new HardState(new(5), null), Bench.Effects.OfType<Save>().Single().Hard);
+        Bench.Save();
+        Assert.Equal((true, Position.Zero), Acknowledged(Bench.Reply()));
     }
 
     [Fact]
     public void A_message_of_an_older_term_is_refused_and_changes_nothing()
     {
-        var bench = new Bench(terms: [1, 3], term: 5);
-        var answer = Assert.IsType<RefusedResponse>(bench.Ask(Peers.Append(2, term: 4, Peers.At(1, 1), [4])));
+        Bench = new(terms: [1, 3], term: 5);
+        var answer = Assert.IsType<RefusedResponse>(Bench.Ask(Peers.Append(2, term: 4, Peers.At(1, 1), [4])));
         Assert.Equal((RequestRefusal.OlderTerm, new Term(5)), (answer.Why, answer.Header.Term));
-        Assert.Equal(Peers.At(3, 2), bench.View.Last);
-        Assert.False(bench.View.LeaderHeard);
+        Assert.Equal(Peers.At(3, 2), Bench.View.Last);
+        Assert.False(Bench.View.LeaderHeard);
     }
 
     [Fact]
     public void A_message_of_another_cluster_is_refused_and_raises_no_term()
     {
-        var bench = new Bench(terms: [1]);
         var stranger = Peers.Append(2, term: 9, Peers.At(1, 1), [9]);
         stranger = stranger with { Header = stranger.Header with { Cluster = new(new(5, 5, 5, new byte[8])) } };
-        Assert.Equal(RequestRefusal.OtherCluster, Assert.IsType<RefusedResponse>(bench.Ask(stranger)).Why);
-        Assert.Equal((new Term(1), Peers.At(1, 1)), (bench.View.Term, bench.View.Last));
+        Assert.Equal(RequestRefusal.OtherCluster, Assert.IsType<RefusedResponse>(Bench.Ask(stranger)).Why);
+        Assert.Equal((new Term(1), Peers.At(1, 1)), (Bench.View.Term, Bench.View.Last));
     }
 
     [Fact]
     public void An_answer_of_another_cluster_deposes_nobody()
     {
-        var bench = new Bench(terms: [1]);
-        bench.Serve();
-        bench.Pass(100);
+        Bench.Serve();
+        Bench.Pass(100);
         var stranger = Peers.OlderTerm(2, term: 9);
-        bench.Answer(bench.LastHeartbeat(2), stranger with { Header = stranger.Header with { Cluster = new(new(5, 5, 5, new byte[8])) } });
-        Assert.True(bench.View.Serving);
+        Bench.Answer(Bench.LastHeartbeat(2), stranger with { Header = stranger.Header with { Cluster = new(new(5, 5, 5, new byte[8])) } });
+        Assert.True(Bench.View.Serving);
     }
 
     [Theory]
@@ -88,65 +82,63 @@ public sealed class FollowingTests
     public void At_a_mismatch_it_names_the_last_position_that_both_could_share_and_changes_nothing(
         long term, long index, long hintTerm, long hintIndex)
     {
-        var bench = new Bench(terms: [1, 1, 1, 3, 3, 3], term: 9);
-        var answer = bench.Ask(Peers.Append(2, 9, Peers.At(term, index), [9], commit: 7));
+        Bench = new(terms: [1, 1, 1, 3, 3, 3], term: 9);
+        var answer = Bench.Ask(Peers.Append(2, 9, Peers.At(term, index), [9], commit: 7));
         Assert.Equal((false, Peers.At(hintTerm, hintIndex)), Acknowledged(answer));
-        Assert.Empty(bench.Effects.OfType<Save>());
-        Assert.Equal((Peers.At(3, 6), 0L), (bench.View.Last, bench.View.Commit));
+        Assert.Empty(Bench.Effects.OfType<Save>());
+        Assert.Equal((Peers.At(3, 6), 0L), (Bench.View.Last, Bench.View.Commit));
     }
 
     [Fact]
     public void Entries_are_removed_from_the_first_one_that_conflicts()
     {
-        var bench = new Bench(terms: [1, 1, 1, 2, 2], term: 3);
-        bench.Ask(Peers.Append(2, 3, Peers.At(1, 2), [1, 3]));
-        var save = Assert.Single(bench.Effects.OfType<Save>());
+        Bench = new(terms: [1, 1, 1, 2, 2], term: 3);
+        Bench.Ask(Peers.Append(2, 3, Peers.At(1, 2), [1, 3]));
+        var save = Assert.Single(Bench.Effects.OfType<Save>());
         Assert.Equal(4, save.RemoveFrom);
         Assert.Equal([Peers.At(3, 4)], save.Entries.Select(e => e.Position));
-        Assert.Equal(Peers.At(3, 4), bench.View.Last);
+        Assert.Equal(Peers.At(3, 4), Bench.View.Last);
     }
 
     [Fact]
     public void A_late_message_whose_entries_it_has_removes_nothing_after_them()
     {
-        var bench = new Bench(terms: [1, 1, 1, 1, 1]);
-        Assert.Equal((true, Peers.At(1, 3)), Acknowledged(bench.Ask(Peers.Append(2, 1, Peers.At(1, 1), [1, 1]))));
-        Assert.Empty(bench.Effects.OfType<Save>());
-        Assert.Equal(Peers.At(1, 5), bench.View.Last);
+        Bench = new(terms: [1, 1, 1, 1, 1]);
+        Assert.Equal((true, Peers.At(1, 3)), Acknowledged(Bench.Ask(Peers.Append(2, 1, Peers.At(1, 1), [1, 1]))));
+        Assert.Empty(Bench.Effects.OfType<Save>());
+        Assert.Equal(Peers.At(1, 5), Bench.View.Last);
     }
 
     [Fact]
     public void Removing_entries_lowers_what_is_saved_at_once()
     {
-        var bench = new Bench(terms: [1, 1, 1], term: 2);
-        bench.Ask(Peers.Append(2, 2, Peers.At(1, 1), [2, 2]));
-        Assert.Equal(1, bench.View.Saved);
-        Assert.Equal((true, Peers.At(1, 1)), Acknowledged(bench.Ask(Peers.Heartbeat(2, 2, Peers.At(2, 3)))));
-        bench.Save();
-        Assert.Equal(3, bench.View.Saved);
+        Bench = new(terms: [1, 1, 1], term: 2);
+        Bench.Ask(Peers.Append(2, 2, Peers.At(1, 1), [2, 2]));
+        Assert.Equal(1, Bench.View.Saved);
+        Assert.Equal((true, Peers.At(1, 1)), Acknowledged(Bench.Ask(Peers.Heartbeat(2, 2, Peers.At(2, 3)))));
+        Bench.Save();
+        Assert.Equal(3, Bench.View.Saved);
     }
 
     [Fact]
     public void A_save_that_ends_after_a_removal_raises_what_is_saved_only_to_below_it()
     {
-        var bench = new Bench(terms: [1]);
-        bench.Ask(Peers.Append(2, 1, Peers.At(1, 1), [1, 1, 1]));
-        var first = bench.Effects.OfType<Save>().Single().Ticket;
-        bench.Ask(Peers.Append(3, 2, Peers.At(1, 2), [2]));
-        bench.Step(new Saved(first));
-        Assert.Equal(2, bench.View.Saved);
-        bench.Save();
-        Assert.Equal(3, bench.View.Saved);
+        Bench.Ask(Peers.Append(2, 1, Peers.At(1, 1), [1, 1, 1]));
+        var first = Bench.Effects.OfType<Save>().Single().Ticket;
+        Bench.Ask(Peers.Append(3, 2, Peers.At(1, 2), [2]));
+        Bench.Step(new Saved(first));
+        Assert.Equal(2, Bench.View.Saved);
+        Bench.Save();
+        Assert.Equal(3, Bench.View.Saved);
     }
 
     [Fact]
     public void A_batch_is_a_success_only_if_the_term_is_still_its_own_when_it_is_on_disk()
     {
-        var bench = new Bench(terms: [1]);
-        bench.Ask(Peers.Append(2, 1, Peers.At(1, 1), [1]));
-        var asked = bench.LastQuestion;
-        bench.Ask(Peers.Heartbeat(3, term: 2));
-        var refusal = Assert.IsType<RefusedResponse>(Bench.Reply(bench.Save(), asked));
+        Bench.Ask(Peers.Append(2, 1, Peers.At(1, 1), [1]));
+        var asked = Bench.LastQuestion;
+        Bench.Ask(Peers.Heartbeat(3, term: 2));
+        var refusal = Assert.IsType<RefusedResponse>(Bench.Reply(Bench.Save(), asked));
         Assert.Equal(new Term(2), refusal.Header.Term);
     }
 
@@ -159,44 +151,43 @@ public sealed class FollowingTests
     [Fact]
     public void Its_commit_index_rises_to_what_this_very_message_verified()
     {
-        var bench = new Bench(terms: [1, 1, 1, 1]);
-        bench.Ask(Peers.Heartbeat(2, 1, Peers.At(1, 2), commit: 4));
-        Assert.Equal(2, bench.View.Commit);
-        bench.Ask(Peers.Append(2, 1, Peers.At(1, 4), [1, 1], commit: 5));
-        Assert.Equal(5, bench.View.Commit);
+        Bench = new(terms: [1, 1, 1, 1]);
+        Bench.Ask(Peers.Heartbeat(2, 1, Peers.At(1, 2), commit: 4));
+        Assert.Equal(2, Bench.View.Commit);
+        Bench.Ask(Peers.Append(2, 1, Peers.At(1, 4), [1, 1], commit: 5));
+        Assert.Equal(5, Bench.View.Commit);
     }
 
     [Fact]
     public void Its_commit_index_never_falls()
     {
-        var bench = new Bench(terms: [1, 1, 1]);
-        bench.Ask(Peers.Heartbeat(2, 1, Peers.At(1, 3), commit: 3));
-        bench.Ask(Peers.Heartbeat(2, 1, Peers.At(1, 3), commit: 1));
-        bench.Ask(Peers.Heartbeat(2, 1, commit: 3));
-        Assert.Equal(3, bench.View.Commit);
+        Bench = new(terms: [1, 1, 1]);
+        Bench.Ask(Peers.Heartbeat(2, 1, Peers.At(1, 3), commit: 3));
+        Bench.Ask(Peers.Heartbeat(2, 1, Peers.At(1, 3), commit: 1));
+        Bench.Ask(Peers.Heartbeat(2, 1, commit: 3));
+        Assert.Equal(3, Bench.View.Commit);
     }
 
     [Fact]
     public void Only_what_is_committed_and_saved_is_applied()
     {
-        var bench = new Bench(terms: [1]);
-        bench.Ask(Peers.Append(2, 1, Peers.At(1, 1), [1, 1], commit: 2));
-        Assert.Equal([new Apply(1)], bench.Effects.OfType<Apply>());
-        Assert.Equal([new Apply(2)], bench.Save().OfType<Apply>());
-        bench.Ask(Peers.Heartbeat(2, 1, Peers.At(1, 3), commit: 3));
-        Assert.Equal([new Apply(3)], bench.Effects.OfType<Apply>());
+        Bench.Ask(Peers.Append(2, 1, Peers.At(1, 1), [1, 1], commit: 2));
+        Assert.Equal([new Apply(1)], Bench.Effects.OfType<Apply>());
+        Assert.Equal([new Apply(2)], Bench.Save().OfType<Apply>());
+        Bench.Ask(Peers.Heartbeat(2, 1, Peers.At(1, 3), commit: 3));
+        Assert.Equal([new Apply(3)], Bench.Effects.OfType<Apply>());
     }
 
     [Fact]
     public void A_configuration_counts_as_soon_as_it_is_appended_and_no_longer_than_it_stands()
     {
-        var bench = new Bench(terms: [1], term: 2);
-        var larger = bench.Configuration with { Voters = [.. bench.Configuration.Voters, new(Peers.Name(4), Peers.Disk(4))] };
+        Bench = new(terms: [1], term: 2);
+        var larger = Bench.Configuration with { Voters = [.. Bench.Configuration.Voters, new(Peers.Name(4), Peers.Disk(4))] };
         var entry = Entry.Create(Peers.At(2, 2), EntryKind.Configuration, 1, larger.Encode());
-        bench.Ask(Peers.Append(2, 2, Peers.At(1, 1), []) with { Entries = [entry] });
-        Assert.Equal(4, bench.View.Configuration!.Voters.Count);
-        bench.Ask(Peers.Append(3, 3, Peers.At(1, 1), [3]));
-        Assert.Equal(3, bench.View.Configuration!.Voters.Count);
+        Bench.Ask(Peers.Append(2, 2, Peers.At(1, 1), []) with { Entries = [entry] });
+        Assert.Equal(4, Bench.View.Configuration!.Voters.Count);
+        Bench.Ask(Peers.Append(3, 3, Peers.At(1, 1), [3]));
+        Assert.Equal(3, Bench.View.Configuration!.Voters.Count);
     }
 
     private static (bool Matched, Position Acknowledged) Acknowledged(Response? response)

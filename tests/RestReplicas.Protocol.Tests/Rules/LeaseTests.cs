@@ -1,7 +1,7 @@
 namespace RestReplicas.Protocol.Tests.Rules;
 
 /// <summary>PROTOCOL.md, Two authorities and Staying leader: the lease says who may try; losing it costs nobody leadership, but for the strict rule.</summary>
-public sealed class LeaseTests
+public sealed class LeaseTests : BenchTest
 {
     private static readonly Func<ReplicaOptions, ReplicaOptions> Strict =
         o => o with { Lease = new() { StepDownOnLoss = true } };
@@ -9,139 +9,129 @@ public sealed class LeaseTests
     [Fact]
     public void A_voter_that_hears_no_leader_contends_for_the_lease()
     {
-        var bench = new Bench(terms: [1]);
-        Assert.Single(bench.Tick().OfType<LeaseCall.Acquire>());
+        Assert.Single(Bench.Tick().OfType<LeaseCall.Acquire>());
     }
 
     [Fact]
     public void A_voter_that_hears_a_leader_leaves_the_lease_alone()
     {
-        var bench = new Bench(terms: [1]);
-        bench.Hear();
-        Assert.Empty(bench.Pass(990).OfType<LeaseCall>());
-        Assert.Single(bench.Pass(10).OfType<LeaseCall.Acquire>());
+        Bench.Hear();
+        Assert.Empty(Bench.Pass(990).OfType<LeaseCall>());
+        Assert.Single(Bench.Pass(10).OfType<LeaseCall.Acquire>());
     }
 
     [Fact]
     public void One_call_to_Redis_is_under_way_at_a_time()
     {
-        var bench = new Bench(terms: [1]);
-        bench.Tick();
-        Assert.Empty(bench.Pass(5000).OfType<LeaseCall>());
-        Assert.Empty(bench.Step(new LeaseFreed()).OfType<LeaseCall>());
+        Bench.Tick();
+        Assert.Empty(Bench.Pass(5000).OfType<LeaseCall>());
+        Assert.Empty(Bench.Step(new LeaseFreed()).OfType<LeaseCall>());
     }
 
     [Fact]
     public void A_lease_that_was_released_is_contended_for_at_once()
     {
-        var bench = new Bench(terms: [1]);
-        bench.Tick();
-        bench.Step(new LeaseAnswer.HeldByOther("t9", TimeSpan.FromSeconds(5)));
-        Assert.Empty(bench.Tick().OfType<LeaseCall>());
-        Assert.Single(bench.Step(new LeaseFreed()).OfType<LeaseCall.Acquire>());
+        Bench.Tick();
+        Bench.Step(new LeaseAnswer.HeldByOther("t9", TimeSpan.FromSeconds(5)));
+        Assert.Empty(Bench.Tick().OfType<LeaseCall>());
+        Assert.Single(Bench.Step(new LeaseFreed()).OfType<LeaseCall.Acquire>());
     }
 
     [Fact]
     public void A_lease_that_comes_after_a_leader_was_heard_is_given_back()
     {
-        var bench = new Bench(terms: [1]);
-        bench.Tick();
-        bench.Hear();
-        Assert.Equal([new LeaseCall.Release("t1")], bench.Step(bench.Granted()));
-        Assert.Null(bench.View.Lease.Token);
+        Bench.Tick();
+        Bench.Hear();
+        Assert.Equal([new LeaseCall.Release("t1")], Bench.Step(Bench.Granted()));
+        Assert.Null(Bench.View.Lease.Token);
     }
 
     [Fact]
     public void A_campaign_that_fails_releases_the_lease_at_once()
     {
-        var bench = new Bench(terms: [1]);
-        bench.Stand();
-        bench.Step(new RequestFailed(Peers.Name(2), bench.LastSent(2).Sequence));
-        Assert.Empty(bench.Effects);
-        Assert.Equal([new LeaseCall.Release("t1")], bench.Step(new RequestFailed(Peers.Name(3), bench.LastSent(3).Sequence)));
+        Bench.Stand();
+        Bench.Step(new RequestFailed(Peers.Name(2), Bench.LastSent(2).Sequence));
+        Assert.Empty(Bench.Effects);
+        Assert.Equal([new LeaseCall.Release("t1")], Bench.Step(new RequestFailed(Peers.Name(3), Bench.LastSent(3).Sequence)));
     }
 
     [Fact]
     public void A_leader_renews_its_lease_every_second_before_anybody_can_miss_it()
     {
-        var bench = new Bench(terms: [1]);
-        bench.Serve();
-        bench.PassUntil<LeaseCall.Renew>();
-        bench.Step(bench.Granted());
+        Bench.Serve();
+        Bench.PassUntil<LeaseCall.Renew>();
+        Bench.Step(Bench.Granted());
         for (var i = 0; i < 3; i++)
         {
-            Assert.DoesNotContain(bench.PassAsLeader(990), e => e is LeaseCall);
-            Assert.Contains(bench.PassAsLeader(10), e => e is LeaseCall.Renew);
-            bench.Step(bench.Granted());
+            Assert.DoesNotContain(Bench.PassAsLeader(990), e => e is LeaseCall);
+            Assert.Contains(Bench.PassAsLeader(10), e => e is LeaseCall.Renew);
+            Bench.Step(Bench.Granted());
         }
     }
 
     [Fact]
     public void A_leader_that_loses_its_lease_leads_on_says_so_and_takes_it_again()
     {
-        var bench = new Bench(terms: [1]);
-        bench.Serve();
-        bench.PassUntil<LeaseCall.Renew>();
-        bench.Step(new LeaseAnswer.Lost());
-        Assert.True(bench.View.Serving);
-        Assert.Equal(LeaseState.Failsafe, bench.View.Lease.State);
+        Bench.Serve();
+        Bench.PassUntil<LeaseCall.Renew>();
+        Bench.Step(new LeaseAnswer.Lost());
+        Assert.True(Bench.View.Serving);
+        Assert.Equal(LeaseState.Failsafe, Bench.View.Lease.State);
 
-        Assert.Contains(bench.PassAsLeader(1000), e => e is LeaseCall.Acquire);
-        bench.Step(bench.Granted());
-        Assert.Equal(new LeaseView(LeaseState.Held, "t2"), bench.View.Lease);
+        Assert.Contains(Bench.PassAsLeader(1000), e => e is LeaseCall.Acquire);
+        Bench.Step(Bench.Granted());
+        Assert.Equal(new LeaseView(LeaseState.Held, "t2"), Bench.View.Lease);
     }
 
     [Fact]
     public void A_leader_whose_Redis_is_silent_leads_on_and_keeps_trying()
     {
-        var bench = new Bench(terms: [1]);
-        bench.Serve();
-        bench.PassUntil<LeaseCall.Renew>();
+        Bench.Serve();
+        Bench.PassUntil<LeaseCall.Renew>();
         for (var i = 0; i < 10; i++)
         {
-            bench.Step(new LeaseAnswer.Unknown());
-            Assert.True(bench.View.Serving);
-            Assert.Equal(LeaseState.Failsafe, bench.View.Lease.State);
-            Assert.Contains(bench.PassAsLeader(1000), e => e is LeaseCall.Renew);
+            Bench.Step(new LeaseAnswer.Unknown());
+            Assert.True(Bench.View.Serving);
+            Assert.Equal(LeaseState.Failsafe, Bench.View.Lease.State);
+            Assert.Contains(Bench.PassAsLeader(1000), e => e is LeaseCall.Renew);
         }
     }
 
     [Fact]
     public void Under_the_strict_rule_a_leader_that_loses_its_lease_steps_down()
     {
-        var bench = new Bench(terms: [1], with: Strict);
-        bench.Serve();
-        bench.PassUntil<LeaseCall.Renew>();
-        bench.Step(bench.Granted());
-        Assert.Contains(bench.PassAsLeader(1000), e => e is LeaseCall.Renew);
-        bench.Step(new LeaseAnswer.Lost());
-        Assert.Equal(Role.Follower, bench.View.Role);
+        Bench = new(terms: [1], with: Strict);
+        Bench.Serve();
+        Bench.PassUntil<LeaseCall.Renew>();
+        Bench.Step(Bench.Granted());
+        Assert.Contains(Bench.PassAsLeader(1000), e => e is LeaseCall.Renew);
+        Bench.Step(new LeaseAnswer.Lost());
+        Assert.Equal(Role.Follower, Bench.View.Role);
     }
 
     [Fact]
     public void Under_the_strict_rule_a_leader_steps_down_when_its_lease_is_over_though_Redis_is_silent()
     {
-        var bench = new Bench(terms: [1], with: Strict);
-        bench.Serve();
-        bench.PassUntil<LeaseCall.Renew>();
-        bench.Step(new LeaseAnswer.Unknown());
-        bench.PassAsLeader(4500);
-        Assert.Equal(Role.Leader, bench.View.Role);
-        bench.PassAsLeader(500);
-        Assert.Equal(Role.Follower, bench.View.Role);
+        Bench = new(terms: [1], with: Strict);
+        Bench.Serve();
+        Bench.PassUntil<LeaseCall.Renew>();
+        Bench.Step(new LeaseAnswer.Unknown());
+        Bench.PassAsLeader(4500);
+        Assert.Equal(Role.Leader, Bench.View.Role);
+        Bench.PassAsLeader(500);
+        Assert.Equal(Role.Follower, Bench.View.Role);
     }
 
     [Fact]
     public void A_renewal_that_is_answered_after_the_lease_was_given_back_does_not_bring_it_back()
     {
-        var bench = new Bench(terms: [1]);
-        bench.Serve();
-        bench.PassUntil<LeaseCall.Renew>();
-        bench.Answer(bench.LastSent(2), Peers.OlderTerm(2, term: 9));
-        Assert.Contains(new LeaseCall.Release("t1"), bench.Effects);
-        bench.Step(bench.Granted());
-        Assert.Null(bench.View.Lease.Token);
-        Assert.DoesNotContain(bench.Effects, e => e is Send);
+        Bench.Serve();
+        Bench.PassUntil<LeaseCall.Renew>();
+        Bench.Answer(Bench.LastSent(2), Peers.OlderTerm(2, term: 9));
+        Assert.Contains(new LeaseCall.Release("t1"), Bench.Effects);
+        Bench.Step(Bench.Granted());
+        Assert.Null(Bench.View.Lease.Token);
+        Assert.DoesNotContain(Bench.Effects, e => e is Send);
     }
 
     [Fact]
@@ -150,17 +140,17 @@ public sealed class LeaseTests
         var waits = new HashSet<int>();
         for (ulong seed = 1; seed <= 8; seed++)
         {
-            var bench = new Bench(terms: [1], seed: seed);
-            bench.Tick();
+            Bench = new(terms: [1], seed: seed);
+            Bench.Tick();
             var passed = 0;
-            while (!bench.Effects.Any(Peers.AsksForVote))
+            while (!Bench.Effects.Any(Peers.AsksForVote))
             {
                 passed += 10;
-                bench.Sleep(10);
-                bench.Step(new LeaseAnswer.Unknown());
-                if (!bench.Effects.Any(Peers.AsksForVote))
+                Bench.Sleep(10);
+                Bench.Step(new LeaseAnswer.Unknown());
+                if (!Bench.Effects.Any(Peers.AsksForVote))
                 {
-                    bench.Tick();
+                    Bench.Tick();
                 }
             }
 
@@ -174,26 +164,25 @@ public sealed class LeaseTests
     [Fact]
     public void An_answer_from_Redis_ends_its_silence()
     {
-        var bench = new Bench(terms: [1]);
-        bench.Tick();
+        Bench.Tick();
         for (var i = 0; i < 20; i++)
         {
-            bench.Pass(400);
-            bench.Step(i % 5 == 4 ? new LeaseAnswer.HeldByOther($"t{i}", TimeSpan.FromSeconds(5)) : new LeaseAnswer.Unknown());
-            Assert.Equal(Role.Follower, bench.View.Role);
+            Bench.Pass(400);
+            Bench.Step(i % 5 == 4 ? new LeaseAnswer.HeldByOther($"t{i}", TimeSpan.FromSeconds(5)) : new LeaseAnswer.Unknown());
+            Assert.Equal(Role.Follower, Bench.View.Role);
         }
     }
 
     [Fact]
     public void Under_the_strict_rule_nobody_stands_without_a_lease()
     {
-        var bench = new Bench(terms: [1], with: Strict);
-        bench.Tick();
+        Bench = new(terms: [1], with: Strict);
+        Bench.Tick();
         for (var i = 0; i < 50; i++)
         {
-            Assert.All(bench.Pass(400).ButAnnouncements(), e => Assert.IsType<LeaseCall.Acquire>(e));
-            Assert.All(bench.Step(new LeaseAnswer.Unknown()), e => Assert.IsType<LeaseCall.Acquire>(e));
-            Assert.Equal(Role.Follower, bench.View.Role);
+            Assert.All(Bench.Pass(400).ButAnnouncements(), e => Assert.IsType<LeaseCall.Acquire>(e));
+            Assert.All(Bench.Step(new LeaseAnswer.Unknown()), e => Assert.IsType<LeaseCall.Acquire>(e));
+            Assert.Equal(Role.Follower, Bench.View.Role);
         }
     }
 
@@ -203,8 +192,8 @@ public sealed class LeaseTests
         var waits = new HashSet<int>();
         for (ulong seed = 1; seed <= 8; seed++)
         {
-            var bench = new Bench(terms: [1], seed: seed, with: o => o with { Lease = null });
-            var wait = bench.PassUntil(Peers.AsksForVote);
+            Bench = new(terms: [1], seed: seed, with: o => o with { Lease = null });
+            var wait = Bench.PassUntil(Peers.AsksForVote);
             Assert.InRange(wait, 10, 1010);
             waits.Add(wait);
         }
@@ -216,20 +205,19 @@ public sealed class LeaseTests
     public void Losing_the_lease_does_not_stop_a_campaign_under_way()
     {
         // Redis comes back, with somebody else's lease in it, while n1 stands without one.
-        var bench = new Bench(terms: [1]);
-        bench.Tick();
-        for (var i = 0; i < 500 && bench.View.Role == Role.Follower; i++)
+        Bench.Tick();
+        for (var i = 0; i < 500 && Bench.View.Role == Role.Follower; i++)
         {
-            bench.Step(new LeaseAnswer.Unknown());
-            bench.Pass(200);
+            Bench.Step(new LeaseAnswer.Unknown());
+            Bench.Pass(200);
         }
 
-        Assert.Equal(Role.Candidate, bench.View.Role);
-        bench.Step(new LeaseAnswer.HeldByOther("t9", TimeSpan.FromSeconds(5)));
-        Assert.Equal(Role.Candidate, bench.View.Role);
-        bench.AllGrant();
-        bench.Save();
-        bench.AllGrant();
-        Assert.Equal(Role.Leader, bench.View.Role);
+        Assert.Equal(Role.Candidate, Bench.View.Role);
+        Bench.Step(new LeaseAnswer.HeldByOther("t9", TimeSpan.FromSeconds(5)));
+        Assert.Equal(Role.Candidate, Bench.View.Role);
+        Bench.AllGrant();
+        Bench.Save();
+        Bench.AllGrant();
+        Assert.Equal(Role.Leader, Bench.View.Role);
     }
 }

@@ -1,16 +1,15 @@
 namespace RestReplicas.Protocol.Tests.Rules;
 
 /// <summary>PROTOCOL.md, Replicating: while nothing happens, heartbeats come less often, and followers know.</summary>
-public sealed class QuietTests
+public sealed class QuietTests : BenchTest
 {
-    private readonly Bench _bench = new(terms: [1]);
     private readonly List<(int At, bool Quiet)> _heartbeats = [];
     private int _passed;
 
     [Fact]
     public void A_leader_that_nobody_asked_anything_of_late_is_heard_less_often_and_says_so()
     {
-        _bench.Serve();
+        Bench.Serve();
         Pass(5000);
         var gaps = _heartbeats.Zip(_heartbeats.Skip(1), (one, next) => (Length: next.At - one.At, Told: one.Quiet)).ToList();
         Assert.All(gaps, gap => Assert.Equal(gap.Told ? 200 : 100, gap.Length));
@@ -23,22 +22,22 @@ public sealed class QuietTests
     [InlineData(false)]
     public void A_write_or_a_read_to_be_confirmed_brings_back_the_usual_pace(bool write)
     {
-        _bench.Serve();
+        Bench.Serve();
         Pass(3000);
         PassUntilHeartbeat();
         _heartbeats.Clear();
         var began = _passed;
         if (write)
         {
-            _bench.Propose();
-            _bench.Save();
-            _bench.AllMatch();
-            _bench.Apply(_bench.View.Last.Index);
+            Bench.Propose();
+            Bench.Save();
+            Bench.AllMatch();
+            Bench.Apply(Bench.View.Last.Index);
         }
         else
         {
-            _bench.Step(new Read(1));
-            _bench.AllHear();
+            Bench.Step(new Read(1));
+            Bench.AllHear();
         }
 
         Pass(500);
@@ -50,7 +49,7 @@ public sealed class QuietTests
     [Fact]
     public void While_a_follower_has_not_applied_everything_the_pace_is_the_usual()
     {
-        _bench.Serve();
+        Bench.Serve();
         Pass(3000, behind: 1);
         Assert.All(_heartbeats, heartbeat => Assert.False(heartbeat.Quiet));
     }
@@ -58,10 +57,10 @@ public sealed class QuietTests
     [Fact]
     public void A_follower_misses_heartbeats_by_what_it_was_told()
     {
-        _bench.Ask(Peers.Heartbeat(2, term: 1));
-        Assert.Equal(250, _bench.PassUntil<Probe>());
-        _bench.Ask(Peers.Heartbeat(2, term: 1) with { Quiet = true });
-        Assert.Equal(500, _bench.PassUntil<Probe>());
+        Bench.Ask(Peers.Heartbeat(2, term: 1));
+        Assert.Equal(250, Bench.PassUntil<Probe>());
+        Bench.Ask(Peers.Heartbeat(2, term: 1) with { Quiet = true });
+        Assert.Equal(500, Bench.PassUntil<Probe>());
     }
 
     /// <summary>n2 and n3 answer at once, having applied all but so many entries.</summary>
@@ -70,15 +69,15 @@ public sealed class QuietTests
         for (var end = _passed + milliseconds; _passed < end;)
         {
             _passed += 10;
-            _bench.Pass(10);
-            var sent = _bench.Effects.OfType<Send>().Where(s => s.Request is AppendRequest).ToList();
+            Bench.Pass(10);
+            var sent = Bench.Effects.OfType<Send>().Where(s => s.Request is AppendRequest).ToList();
             if (sent.Count > 0)
             {
                 _heartbeats.Add((_passed, ((AppendRequest)sent[0].Request).Quiet));
             }
 
-            var report = StateReport.Nothing with { Applied = _bench.View.Last.Index - behind };
-            sent.ForEach(s => _bench.Answer(s, Peers.Matched(Peers.Number(s.To), s, _bench.Now) with { State = report }));
+            var report = StateReport.Nothing with { Applied = Bench.View.Last.Index - behind };
+            sent.ForEach(s => Bench.Answer(s, Peers.Matched(Peers.Number(s.To), s, Bench.Now) with { State = report }));
         }
     }
 

@@ -1,7 +1,7 @@
 namespace RestReplicas.Protocol.Tests.Rules;
 
 /// <summary>PROTOCOL.md, Slow machines: a leader that is slow or full hands over where that helps, and only there.</summary>
-public sealed class SlowMachineTests
+public sealed class SlowMachineTests : BenchTest
 {
     /// <param name="own">How late the leader runs, in milliseconds; -1: its disk is low on space.</param>
     /// <param name="machines">The same of n2, n3, …; old: an earlier release, which does not say it; back: it stands back.</param>
@@ -28,94 +28,94 @@ public sealed class SlowMachineTests
     public void Leadership_goes_to_a_voter_under_which_writes_are_much_quicker(int own, string machines, int successor)
     {
         var others = machines.Split(' ');
-        var bench = Serving(voters: others.Length + 1);
+        Lead(voters: others.Length + 1);
         for (var i = 0; i < others.Length; i++)
         {
-            Be(bench, i + 2, others[i]);
+            Be(i + 2, others[i]);
         }
 
-        bench.Live(200);
-        bench.Late = TimeSpan.FromMilliseconds(Math.Max(0, own));
-        bench.Step(new DiskSpace(own < 0));
-        var handovers = bench.Live(3000).OfType<HandsOver>().Select(handover => Peers.Number(handover.To)).ToList();
+        Bench.Live(200);
+        Bench.Late = TimeSpan.FromMilliseconds(Math.Max(0, own));
+        Bench.Step(new DiskSpace(own < 0));
+        var handovers = Bench.Live(3000).OfType<HandsOver>().Select(handover => Peers.Number(handover.To)).ToList();
         Assert.Equal(successor == 0 ? [] : [successor], handovers);
     }
 
     [Fact]
     public void One_long_pause_is_no_illness()
     {
-        var bench = Serving();
-        bench.Live(2000);
-        bench.Step(new Tick(TimeSpan.FromMilliseconds(700)));
-        Assert.DoesNotContain(bench.Live(3000), effect => effect is HandsOver);
+        Lead();
+        Bench.Live(2000);
+        Bench.Step(new Tick(TimeSpan.FromMilliseconds(700)));
+        Assert.DoesNotContain(Bench.Live(3000), effect => effect is HandsOver);
     }
 
     [Fact]
     public void A_disk_that_was_slow_does_not_stay_so_while_nothing_is_written()
     {
-        var bench = Serving();
-        bench.Machines[2] = bench.Machines[3] = new(TimeSpan.FromMilliseconds(150), default);
-        bench.DiskWaits = true;
+        Lead();
+        Bench.Machines[2] = Bench.Machines[3] = new(TimeSpan.FromMilliseconds(150), default);
+        Bench.DiskWaits = true;
         for (var write = 0; write < 10; write++)
         {
-            bench.Propose();
-            bench.Live(150);
-            bench.Save();
+            Bench.Propose();
+            Bench.Live(150);
+            Bench.Save();
         }
 
-        bench.Live(30_000);
-        Assert.True(bench.View.IsSlow);
-        bench.Live(31_000);
-        Assert.False(bench.View.IsSlow);
+        Bench.Live(30_000);
+        Assert.True(Bench.View.IsSlow);
+        Bench.Live(31_000);
+        Assert.False(Bench.View.IsSlow);
     }
 
     [Fact]
     public void A_leader_on_a_sick_machine_does_not_wait_for_its_own_disk()
     {
-        var bench = Serving();
+        Lead();
         List<Effect> effects = [];
-        bench.DiskWaits = true;
+        Bench.DiskWaits = true;
         for (var write = 0; write < 20 && !effects.Exists(effect => effect is HandsOver); write++)
         {
-            bench.Propose();
-            effects.AddRange(bench.Live(150));
-            if (bench.View.TransferTo is null)
+            Bench.Propose();
+            effects.AddRange(Bench.Live(150));
+            if (Bench.View.TransferTo is null)
             {
-                bench.Save();
-                effects.AddRange(bench.Live(10));
+                Bench.Save();
+                effects.AddRange(Bench.Live(10));
             }
         }
 
-        Assert.True(bench.View.Saved < bench.View.Last.Index);
+        Assert.True(Bench.View.Saved < Bench.View.Last.Index);
         Assert.Contains("for the disk of n1", effects.OfType<HandsOver>().Single().Why, StringComparison.Ordinal);
-        Assert.Equal(bench.View.Last, effects.OfType<Send>().Select(send => send.Request).OfType<TransferRequest>().Single().Last);
+        Assert.Equal(Bench.View.Last, effects.OfType<Send>().Select(send => send.Request).OfType<TransferRequest>().Single().Last);
     }
 
     [Fact]
     public void Who_has_handed_over_stands_back_and_twice_as_long_each_time()
     {
-        var bench = Serving();
+        Lead();
         List<int> minutes = [];
         for (var time = 0; time < 2; time++)
         {
-            bench.Late = TimeSpan.FromMilliseconds(80);
-            for (var tick = 0; tick < 1000 && !bench.Live(10).Exists(effect => effect is HandsOver); tick++)
+            Bench.Late = TimeSpan.FromMilliseconds(80);
+            for (var tick = 0; tick < 1000 && !Bench.Live(10).Exists(effect => effect is HandsOver); tick++)
             {
             }
 
-            var term = bench.View.Term.Value + 1;
-            bench.Ask(Peers.Heartbeat(2, term));
-            bench.Save();
-            Assert.True(bench.View.Machine.StandsBack);
-            for (minutes.Add(0); bench.View.Machine.StandsBack && minutes[^1] < 100; minutes[^1]++)
+            var term = Bench.View.Term.Value + 1;
+            Bench.Ask(Peers.Heartbeat(2, term));
+            Bench.Save();
+            Assert.True(Bench.View.Machine.StandsBack);
+            for (minutes.Add(0); Bench.View.Machine.StandsBack && minutes[^1] < 100; minutes[^1]++)
             {
-                bench.Sleep(60_000);
-                bench.Ask(Peers.Heartbeat(2, term));
+                Bench.Sleep(60_000);
+                Bench.Ask(Peers.Heartbeat(2, term));
             }
 
-            bench.Late = TimeSpan.Zero;
-            bench.Serve();
-            bench.Live(3000);
+            Bench.Late = TimeSpan.Zero;
+            Bench.Serve();
+            Bench.Live(3000);
         }
 
         Assert.Equal([10, 20], minutes);
@@ -129,37 +129,36 @@ public sealed class SlowMachineTests
     [InlineData(true, "2", true)]
     public void Writes_are_refused_only_where_no_majority_that_answers_has_room(bool own, string low, bool full)
     {
-        var bench = Serving();
-        bench.Low.UnionWith(low.Select(number => number - '0'));
-        bench.Live(300);
-        bench.Step(new DiskSpace(own));
-        Assert.Equal(full, bench.View.StorageFull);
+        Lead();
+        Bench.Low.UnionWith(low.Select(number => number - '0'));
+        Bench.Live(300);
+        Bench.Step(new DiskSpace(own));
+        Assert.Equal(full, Bench.View.StorageFull);
         if (low == "2")
         {
-            bench.Silent.Add(3);
-            bench.Live(900);
-            Assert.True(bench.View.StorageFull || bench.View.Role != Role.Leader);
+            Bench.Silent.Add(3);
+            Bench.Live(900);
+            Assert.True(Bench.View.StorageFull || Bench.View.Role != Role.Leader);
         }
     }
 
-    private static void Be(Bench bench, int number, string state)
+    private void Be(int number, string state)
     {
         switch (state)
         {
-            case "old": bench.Machines.Remove(number); break;
-            case "silent": bench.Silent.Add(number); break;
-            case "back": bench.Machines[number] = new(default, default, StandsBack: true); break;
-            case "full": bench.Low.Add(number); break;
-            default: bench.Machines[number] = new(TimeSpan.FromMilliseconds(int.Parse(state, System.Globalization.CultureInfo.InvariantCulture)), default); break;
+            case "old": Bench.Machines.Remove(number); break;
+            case "silent": Bench.Silent.Add(number); break;
+            case "back": Bench.Machines[number] = new(default, default, StandsBack: true); break;
+            case "full": Bench.Low.Add(number); break;
+            default: Bench.Machines[number] = new(TimeSpan.FromMilliseconds(int.Parse(state, System.Globalization.CultureInfo.InvariantCulture)), default); break;
         }
     }
 
-    private static Bench Serving(int voters = 3)
+    private void Lead(int voters = 3)
     {
-        var bench = new Bench(terms: [1], voters: voters, with: options => options with { Lease = null });
-        bench.Machines[2] = bench.Machines[3] = new(TimeSpan.FromMilliseconds(1), default);
-        bench.Serve();
-        bench.Live(500);
-        return bench;
+        Bench = new(terms: [1], voters: voters, with: options => options with { Lease = null });
+        Bench.Machines[2] = Bench.Machines[3] = new(TimeSpan.FromMilliseconds(1), default);
+        Bench.Serve();
+        Bench.Live(500);
     }
 }

@@ -1,165 +1,162 @@
 namespace RestReplicas.Protocol.Tests.Rules;
 
 /// <summary>PROTOCOL.md, Reading: how old a state can be, without synchronised clocks.</summary>
-public sealed class StalenessTests
+public sealed class StalenessTests : BenchTest
 {
     private const ulong Own = 77;
 
     [Fact]
     public void A_follower_that_nobody_told_knows_nothing_of_its_age()
     {
-        var bench = new Bench(terms: [1]);
-        bench.Hear();
-        Assert.Null(bench.View.Freshness);
+        Bench.Hear();
+        Assert.Null(Bench.View.Freshness);
     }
 
     [Fact]
     public void The_bound_is_the_time_since_the_stamp_plus_the_quorum_age()
     {
-        var bench = new Bench(terms: [1], applied: 1);
-        var stamp = Stamped(bench);
-        bench.Sleep(40);
-        bench.Ask(Peers.Heartbeat(2, 1, Peers.At(1, 1), commit: 1, echo: new(stamp, TimeSpan.FromMilliseconds(30))));
-        bench.Sleep(50);
-        AssertStaleness(bench, 40 + 50 + 30);
+        Bench = new(terms: [1], applied: 1);
+        var stamp = Stamped();
+        Bench.Sleep(40);
+        Bench.Ask(Peers.Heartbeat(2, 1, Peers.At(1, 1), commit: 1, echo: new(stamp, TimeSpan.FromMilliseconds(30))));
+        Bench.Sleep(50);
+        AssertStaleness(40 + 50 + 30);
     }
 
     [Fact]
     public void A_message_proves_nothing_until_its_commit_index_is_applied()
     {
-        var bench = new Bench(terms: [1, 1], applied: 1);
-        bench.Ask(Peers.Heartbeat(2, 1, Peers.At(1, 2), commit: 2, echo: new(Stamped(bench), TimeSpan.Zero)));
-        Assert.Null(bench.View.Freshness);
-        bench.Apply(2);
-        AssertStaleness(bench, 0);
+        Bench = new(terms: [1, 1], applied: 1);
+        Bench.Ask(Peers.Heartbeat(2, 1, Peers.At(1, 2), commit: 2, echo: new(Stamped(), TimeSpan.Zero)));
+        Assert.Null(Bench.View.Freshness);
+        Bench.Apply(2);
+        AssertStaleness(0);
     }
 
     [Fact]
     public void A_message_that_does_not_match_proves_nothing()
     {
-        var bench = new Bench(terms: [1, 1], applied: 1);
-        bench.Ask(Peers.Heartbeat(2, 1, Peers.At(1, 5), commit: 1, echo: new(Stamped(bench), TimeSpan.Zero)));
-        Assert.Null(bench.View.Freshness);
+        Bench = new(terms: [1, 1], applied: 1);
+        Bench.Ask(Peers.Heartbeat(2, 1, Peers.At(1, 5), commit: 1, echo: new(Stamped(), TimeSpan.Zero)));
+        Assert.Null(Bench.View.Freshness);
     }
 
     [Fact]
     public void A_stamp_of_another_process_is_worth_nothing()
     {
-        var bench = new Bench(terms: [1], applied: 1);
-        bench.Ask(Peers.Heartbeat(2, 1, Peers.At(1, 1), commit: 1, echo: new(new(Own + 1, bench.Now), TimeSpan.Zero)));
-        Assert.Null(bench.View.Freshness);
+        Bench = new(terms: [1], applied: 1);
+        Bench.Ask(Peers.Heartbeat(2, 1, Peers.At(1, 1), commit: 1, echo: new(new(Own + 1, Bench.Now), TimeSpan.Zero)));
+        Assert.Null(Bench.View.Freshness);
     }
 
     [Fact]
     public void An_older_proof_does_not_replace_a_better_one_and_theirs_are_never_mixed()
     {
-        var bench = new Bench(terms: [1], applied: 1);
-        var early = Stamped(bench);
-        bench.Sleep(100);
-        var late = Stamped(bench);
-        bench.Ask(Peers.Heartbeat(2, 1, Peers.At(1, 1), commit: 1, echo: new(late, TimeSpan.FromMilliseconds(20))));
-        bench.Ask(Peers.Heartbeat(2, 1, Peers.At(1, 1), commit: 1, echo: new(early, TimeSpan.Zero)));
-        AssertStaleness(bench, 20);
+        Bench = new(terms: [1], applied: 1);
+        var early = Stamped();
+        Bench.Sleep(100);
+        var late = Stamped();
+        Bench.Ask(Peers.Heartbeat(2, 1, Peers.At(1, 1), commit: 1, echo: new(late, TimeSpan.FromMilliseconds(20))));
+        Bench.Ask(Peers.Heartbeat(2, 1, Peers.At(1, 1), commit: 1, echo: new(early, TimeSpan.Zero)));
+        AssertStaleness(20);
     }
 
     [Fact]
     public void What_waits_for_the_state_is_bounded()
     {
         // The first 64 proofs wait for index 2; the newer ones found the queue full.
-        var bench = new Bench(terms: [1, 1], applied: 1);
+        Bench = new(terms: [1, 1], applied: 1);
         for (var i = 1; i <= 100; i++)
         {
-            bench.Sleep(1);
-            bench.Ask(Peers.Heartbeat(2, 1, Peers.At(1, 2), commit: 2, echo: new(Stamped(bench), TimeSpan.Zero)));
+            Bench.Sleep(1);
+            Bench.Ask(Peers.Heartbeat(2, 1, Peers.At(1, 2), commit: 2, echo: new(Stamped(), TimeSpan.Zero)));
         }
 
-        bench.Apply(2);
-        AssertStaleness(bench, 100 - 64);
+        Bench.Apply(2);
+        AssertStaleness(100 - 64);
     }
 
     [Fact]
     public void A_wall_clock_that_disagrees_about_the_interval_makes_the_bound_unknown()
     {
-        var bench = new Bench(terms: [1], applied: 1);
-        bench.Ask(Peers.Heartbeat(2, 1, Peers.At(1, 1), commit: 1, echo: new(Stamped(bench), TimeSpan.Zero)));
-        bench.Sleep(100);
-        bench.SetWall(bench.Now.Wall + 250);
-        AssertStaleness(bench, 100);
-        bench.SetWall(bench.Now.Wall + 1);
-        Assert.NotNull(bench.View.Freshness);
-        Assert.Null(bench.View.Freshness.Staleness(bench.Now));
+        Bench = new(terms: [1], applied: 1);
+        Bench.Ask(Peers.Heartbeat(2, 1, Peers.At(1, 1), commit: 1, echo: new(Stamped(), TimeSpan.Zero)));
+        Bench.Sleep(100);
+        Bench.SetWall(Bench.Now.Wall + 250);
+        AssertStaleness(100);
+        Bench.SetWall(Bench.Now.Wall + 1);
+        Assert.NotNull(Bench.View.Freshness);
+        Assert.Null(Bench.View.Freshness.Staleness(Bench.Now));
     }
 
     [Fact]
     public void A_wall_clock_that_is_wrong_but_steady_changes_nothing()
     {
-        var bench = new Bench(terms: [1], applied: 1);
-        bench.SetWall(bench.Now.Wall - 3_600_000);
-        bench.Ask(Peers.Heartbeat(2, 1, Peers.At(1, 1), commit: 1, echo: new(Stamped(bench), TimeSpan.Zero)));
-        bench.Sleep(100);
-        AssertStaleness(bench, 100);
+        Bench = new(terms: [1], applied: 1);
+        Bench.SetWall(Bench.Now.Wall - 3_600_000);
+        Bench.Ask(Peers.Heartbeat(2, 1, Peers.At(1, 1), commit: 1, echo: new(Stamped(), TimeSpan.Zero)));
+        Bench.Sleep(100);
+        AssertStaleness(100);
     }
 
     [Fact]
     public void On_the_leader_the_bound_is_the_age_of_the_newest_messages_that_a_majority_answered()
     {
-        var bench = Serving();
-        bench.PassUntil<Send>();
-        var sent = bench.Now;
-        var toOne = bench.LastHeartbeat(2);
-        bench.Sleep(40);
-        bench.Match(2, toOne);
-        bench.Sleep(60);
-        AssertStaleness(bench, (int)(bench.Now.Clock - sent.Clock).TotalMilliseconds);
+        Bench.Serve();
+        Bench.PassUntil<Send>();
+        var sent = Bench.Now;
+        var toOne = Bench.LastHeartbeat(2);
+        Bench.Sleep(40);
+        Bench.Match(2, toOne);
+        Bench.Sleep(60);
+        AssertStaleness((int)(Bench.Now.Clock - sent.Clock).TotalMilliseconds);
     }
 
     [Fact]
     public void A_leader_knows_no_bound_until_its_noop_is_applied()
     {
-        var bench = new Bench(terms: [1]);
-        bench.Elect();
-        bench.Save();
-        bench.AllMatch();
-        Assert.Null(bench.View.Freshness);
-        Assert.Null(((AppendRequest)bench.LastSent(2).Request).Echo);
-        bench.Apply(2);
-        Assert.NotNull(bench.View.Freshness);
+        Bench.Elect();
+        Bench.Save();
+        Bench.AllMatch();
+        Assert.Null(Bench.View.Freshness);
+        Assert.Null(((AppendRequest)Bench.LastSent(2).Request).Echo);
+        Bench.Apply(2);
+        Assert.NotNull(Bench.View.Freshness);
     }
 
     [Fact]
     public void A_leader_echoes_each_followers_newest_stamp_with_its_quorum_age_of_that_moment()
     {
-        var bench = Serving();
-        bench.PassUntil<Send>();
-        var sent = bench.Now;
-        var heartbeat = bench.LastHeartbeat(2);
-        bench.Sleep(30);
-        var answer = Peers.Matched(2, heartbeat, bench.Now);
-        bench.Answer(heartbeat, answer);
-        bench.Answer(bench.LastHeartbeat(3), Peers.Mismatch(3, bench.LastHeartbeat(3), bench.Now, Position.Zero, disk: 33));
-        bench.Sleep(30);
-        bench.Propose();
-        var echo = Assert.NotNull(((AppendRequest)bench.LastBatch(2).Request).Echo);
+        Bench.Serve();
+        Bench.PassUntil<Send>();
+        var sent = Bench.Now;
+        var heartbeat = Bench.LastHeartbeat(2);
+        Bench.Sleep(30);
+        var answer = Peers.Matched(2, heartbeat, Bench.Now);
+        Bench.Answer(heartbeat, answer);
+        Bench.Answer(Bench.LastHeartbeat(3), Peers.Mismatch(3, Bench.LastHeartbeat(3), Bench.Now, Position.Zero, disk: 33));
+        Bench.Sleep(30);
+        Bench.Propose();
+        var echo = Assert.NotNull(((AppendRequest)Bench.LastBatch(2).Request).Echo);
         Assert.Equal(answer.Stamp, echo.Stamp);
-        Assert.Equal(bench.Now.Clock - sent.Clock, echo.QuorumAge);
-        Assert.Equal(33UL, Assert.NotNull(((AppendRequest)bench.LastBatch(3).Request).Echo).Stamp.Nonce);
+        Assert.Equal(Bench.Now.Clock - sent.Clock, echo.QuorumAge);
+        Assert.Equal(33UL, Assert.NotNull(((AppendRequest)Bench.LastBatch(3).Request).Echo).Stamp.Nonce);
     }
 
     [Fact]
     public void A_deposed_leaders_last_bound_stays_true_of_its_state_and_grows()
     {
-        var bench = Serving();
-        bench.PassAsLeader(500);
-        bench.Pass(2000);
-        Assert.Equal(Role.Follower, bench.View.Role);
-        Assert.InRange(bench.View.Freshness!.Staleness(bench.Now)!.Value.TotalMilliseconds, 2000, 2110);
+        Bench.Serve();
+        Bench.PassAsLeader(500);
+        Bench.Pass(2000);
+        Assert.Equal(Role.Follower, Bench.View.Role);
+        Assert.InRange(Bench.View.Freshness!.Staleness(Bench.Now)!.Value.TotalMilliseconds, 2000, 2110);
     }
 
     [Fact]
     public void Every_answer_carries_a_stamp_of_this_process()
     {
-        var bench = new Bench(terms: [1]);
-        Assert.Equal(new Stamp(Own, bench.Now), Assert.IsType<AppendResponse>(bench.Hear()).Stamp);
+        Assert.Equal(new Stamp(Own, Bench.Now), Assert.IsType<AppendResponse>(Bench.Hear()).Stamp);
     }
 
     [Fact]
@@ -170,18 +167,11 @@ public sealed class StalenessTests
             .Staleness(new(TimeSpan.FromSeconds(61), 60_000)));
     }
 
-    private static Stamp Stamped(Bench bench) => new(Own, bench.Now);
+    private Stamp Stamped() => new(Own, Bench.Now);
 
-    private static void AssertStaleness(Bench bench, int milliseconds)
+    private void AssertStaleness(int milliseconds)
     {
-        var staleness = bench.View.Freshness?.Staleness(bench.Now);
+        var staleness = Bench.View.Freshness?.Staleness(Bench.Now);
         Assert.Equal(TimeSpan.FromMilliseconds(milliseconds) * 1.001, staleness);
-    }
-
-    private static Bench Serving()
-    {
-        var bench = new Bench(terms: [1]);
-        bench.Serve();
-        return bench;
     }
 }

@@ -1,48 +1,46 @@
 namespace RestReplicas.Protocol.Tests.Rules;
 
 /// <summary>PROTOCOL.md, Trimming and snapshots: what a node keeps of its log.</summary>
-public sealed class TrimmingTests
+public sealed class TrimmingTests : BenchTest
 {
     [Fact]
     public void For_a_slow_follower_a_leader_keeps_so_much_and_else_a_window()
     {
-        var bench = new Bench(terms: [1]);
-        bench.Serve();
-        bench.Sleep(25); // so that both are sent the next entries at once
-        bench.Propose(count: 100);
-        bench.Save();
-        bench.Match(3, bench.LastBatch(3));
-        bench.Apply(bench.View.Last.Index);
-        bench.Step(new LogBounds(Idle: 90, Full: 50, Hard: 20));
-        Assert.Equal(50, Assert.Single(bench.Tick().OfType<Trim>()).Through);
+        Bench.Serve();
+        Bench.Sleep(25); // so that both are sent the next entries at once
+        Bench.Propose(count: 100);
+        Bench.Save();
+        Bench.Match(3, Bench.LastBatch(3));
+        Bench.Apply(Bench.View.Last.Index);
+        Bench.Step(new LogBounds(Idle: 90, Full: 50, Hard: 20));
+        Assert.Equal(50, Assert.Single(Bench.Tick().OfType<Trim>()).Through);
 
-        bench.Match(2, bench.LastBatch(2));
-        Assert.Equal(90, Assert.Single(bench.Tick().OfType<Trim>()).Through);
+        Bench.Match(2, Bench.LastBatch(2));
+        Assert.Equal(90, Assert.Single(Bench.Tick().OfType<Trim>()).Through);
     }
 
     /// <summary>Else a node that comes back while clients write would need one snapshot after another.</summary>
     [Fact]
     public void The_log_after_a_snapshot_is_kept_for_its_receiver()
     {
-        var bench = new Bench(terms: [1]);
-        bench.Serve();
-        bench.Sleep(25);
+        Bench.Serve();
+        Bench.Sleep(25);
         Write();
-        bench.Step(new LogBounds(Idle: 90, Full: 90, Hard: 90));
-        bench.PassUntil<TakeSnapshot>();
-        var at = bench.View.Last;
-        bench.Step(new SnapshotTaken(new(Guid.NewGuid(), at, 1000, "", default)));
+        Bench.Step(new LogBounds(Idle: 90, Full: 90, Hard: 90));
+        Bench.PassUntil<TakeSnapshot>();
+        var at = Bench.View.Last;
+        Bench.Step(new SnapshotTaken(new(Guid.NewGuid(), at, 1000, "", default)));
 
         Write();
-        bench.Step(new LogBounds(Idle: 190, Full: 150, Hard: 90));
-        Assert.Equal(at.Index, bench.Pass(300).OfType<Trim>().Last().Through);
+        Bench.Step(new LogBounds(Idle: 190, Full: 150, Hard: 90));
+        Assert.Equal(at.Index, Bench.Pass(300).OfType<Trim>().Last().Through);
 
         void Write()
         {
-            bench.Propose(count: 100);
-            bench.Save();
-            bench.Match(3, bench.LastBatch(3));
-            bench.Apply(bench.View.Last.Index);
+            Bench.Propose(count: 100);
+            Bench.Save();
+            Bench.Match(3, Bench.LastBatch(3));
+            Bench.Apply(Bench.View.Last.Index);
         }
     }
 }

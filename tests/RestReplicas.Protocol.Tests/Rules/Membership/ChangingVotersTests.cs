@@ -1,201 +1,195 @@
 namespace RestReplicas.Protocol.Tests.Rules.Membership;
 
 /// <summary>PROTOCOL.md, Members: voters change one at a time, by an entry that is in force when it is appended.</summary>
-public sealed class ChangingVotersTests
+public sealed class ChangingVotersTests : BenchTest
 {
     [Fact]
     public void A_learner_that_has_caught_up_becomes_a_voter_with_the_disk_that_answers()
     {
-        var bench = Serving();
-        bench.Join(4, disk: 44);
-        var changed = Assert.Single(Change(bench, 4, votes: true).OfType<ConfigurationChanged>());
-        var entry = Assert.Single(bench.Effects.OfType<Save>().Single().Entries);
+        Lead();
+        Bench.Join(4, disk: 44);
+        var changed = Assert.Single(Change(4, votes: true).OfType<ConfigurationChanged>());
+        var entry = Assert.Single(Bench.Effects.OfType<Save>().Single().Entries);
         Assert.Equal((changed.Position, EntryKind.Configuration), (entry.Position, entry.Kind));
         Assert.Equal(new Voter(Peers.Name(4), Peers.Disk(44)), ClusterConfiguration.Decode(entry.Payload.Span).Voters[^1]);
-        Assert.Equal(4, bench.View.Configuration!.Voters.Count);
-        Assert.True(bench.Follower(4)!.Counts);
+        Assert.Equal(4, Bench.View.Configuration!.Voters.Count);
+        Assert.True(Bench.Follower(4)!.Counts);
     }
 
     [Fact]
     public void A_new_voter_counts_from_the_append_on()
     {
-        var bench = Serving();
-        bench.Join(4);
-        Change(bench, 4, votes: true);
-        bench.Save();
-        bench.Match(2, bench.LastBatch(2));
-        Assert.Equal(2, bench.View.Commit); // two of four
-        bench.Match(4, bench.LastBatch(4));
-        Assert.Equal(3, bench.View.Commit);
+        Lead();
+        Bench.Join(4);
+        Change(4, votes: true);
+        Bench.Save();
+        Bench.Match(2, Bench.LastBatch(2));
+        Assert.Equal(2, Bench.View.Commit); // two of four
+        Bench.Match(4, Bench.LastBatch(4));
+        Assert.Equal(3, Bench.View.Commit);
     }
 
     [Fact]
     public void A_voter_that_goes_counts_no_more_from_the_append_on_and_is_fed_as_a_learner()
     {
-        var bench = Serving();
-        Change(bench, 3, votes: false);
-        bench.Save();
-        bench.Match(3, bench.LastBatch(3));
-        Assert.Equal((3, 2), (bench.Follower(3)!.Match, bench.View.Commit));
-        Assert.False(bench.Follower(3)!.Counts);
-        bench.Match(2, bench.LastBatch(2));
-        Assert.Equal(3, bench.View.Commit);
-        Assert.Empty(bench.View.Configuration!.Replacing);
+        Lead();
+        Change(3, votes: false);
+        Bench.Save();
+        Bench.Match(3, Bench.LastBatch(3));
+        Assert.Equal((3, 2), (Bench.Follower(3)!.Match, Bench.View.Commit));
+        Assert.False(Bench.Follower(3)!.Counts);
+        Bench.Match(2, Bench.LastBatch(2));
+        Assert.Equal(3, Bench.View.Commit);
+        Assert.Empty(Bench.View.Configuration!.Replacing);
     }
 
     [Fact]
     public void The_next_change_waits_until_the_one_before_is_committed()
     {
-        var bench = Serving();
-        bench.Join(4);
-        bench.Join(5);
-        Assert.Single(Change(bench, 4, votes: true).OfType<ConfigurationChanged>());
-        AssertRefused(bench, 5, votes: true, "Another change");
-        AssertRefused(bench, 3, votes: false, "Another change");
-        bench.Save();
-        bench.Match(2, bench.LastBatch(2));
-        AssertRefused(bench, 5, votes: true, "Another change");
-        bench.Match(4, bench.LastBatch(4));
-        Assert.Single(Change(bench, 5, votes: true).OfType<ConfigurationChanged>());
+        Lead();
+        Bench.Join(4);
+        Bench.Join(5);
+        Assert.Single(Change(4, votes: true).OfType<ConfigurationChanged>());
+        AssertRefused(5, votes: true, "Another change");
+        AssertRefused(3, votes: false, "Another change");
+        Bench.Save();
+        Bench.Match(2, Bench.LastBatch(2));
+        AssertRefused(5, votes: true, "Another change");
+        Bench.Match(4, Bench.LastBatch(4));
+        Assert.Single(Change(5, votes: true).OfType<ConfigurationChanged>());
     }
 
     [Fact]
     public void Nothing_changes_before_an_entry_of_the_leaders_own_term_is_committed()
     {
-        var bench = new Bench(terms: [1]);
-        bench.Elect();
-        AssertRefused(bench, 3, votes: false, "does not lead");
+        Bench.Elect();
+        AssertRefused(3, votes: false, "does not lead");
     }
 
     [Fact]
     public void A_follower_changes_nothing()
     {
-        var bench = new Bench(terms: [1]);
-        bench.Hear();
-        AssertRefused(bench, 3, votes: false, "does not lead");
+        Bench.Hear();
+        AssertRefused(3, votes: false, "does not lead");
     }
 
     [Fact]
     public void Nothing_changes_while_leadership_is_handed_over()
     {
-        var bench = Serving();
-        bench.Join(4);
-        bench.Step(new TransferLeadership(Peers.Name(2)));
-        AssertRefused(bench, 4, votes: true, "leadership");
-    }
-
-    [Fact]
-    public void A_leader_does_not_remove_itself()
-    {
-        AssertRefused(Serving(), 1, votes: false, "leadership");
+        Lead();
+        Bench.Join(4);
+        Bench.Step(new TransferLeadership(Peers.Name(2)));
+        AssertRefused(4, votes: true, "leadership");
     }
 
     [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    public void A_voter_is_not_added_twice(int voter)
+    [InlineData(1, false, "leadership")]
+    [InlineData(1, true, "voter already")]
+    [InlineData(2, true, "voter already")]
+    public void A_leader_does_not_remove_itself_and_adds_no_voter_twice(int voter, bool votes, string why)
     {
-        AssertRefused(Serving(), voter, votes: true, "voter already");
+        Lead();
+        AssertRefused(voter, votes, why);
     }
 
     [Fact]
     public void Who_is_no_voter_is_not_removed()
     {
-        var bench = Serving();
-        bench.Join(4);
-        AssertRefused(bench, 4, votes: false, "not a voter");
-        AssertRefused(bench, 9, votes: false, "not a voter");
+        Lead();
+        Bench.Join(4);
+        AssertRefused(4, votes: false, "not a voter");
+        AssertRefused(9, votes: false, "not a voter");
     }
 
     [Fact]
     public void A_voters_new_disk_does_not_take_its_place_in_one_step()
     {
-        var bench = Serving();
-        bench.Disks[3] = 33;
-        bench.Live(500);
-        AssertRefused(bench, 3, votes: true, "another disk");
-        Change(bench, 3, votes: false);
-        bench.Live(300);
-        Assert.Single(Change(bench, 3, votes: true).OfType<ConfigurationChanged>());
-        Assert.True(bench.View.Configuration!.Names(Peers.Name(3), Peers.Disk(33)));
+        Lead();
+        Bench.Disks[3] = 33;
+        Bench.Live(500);
+        AssertRefused(3, votes: true, "another disk");
+        Change(3, votes: false);
+        Bench.Live(300);
+        Assert.Single(Change(3, votes: true).OfType<ConfigurationChanged>());
+        Assert.True(Bench.View.Configuration!.Names(Peers.Name(3), Peers.Disk(33)));
     }
 
     [Fact]
     public void Removing_a_live_voter_is_refused_if_too_few_of_the_rest_are_alive()
     {
-        var bench = Serving();
-        bench.Silent.Add(3);
-        bench.Live(1000);
-        AssertRefused(bench, 2, votes: false, "Too few");
-        Assert.Single(Change(bench, 3, votes: false).OfType<ConfigurationChanged>());
+        Lead();
+        Bench.Silent.Add(3);
+        Bench.Live(1000);
+        AssertRefused(2, votes: false, "Too few");
+        Assert.Single(Change(3, votes: false).OfType<ConfigurationChanged>());
     }
 
     [Fact]
     public void A_learner_that_does_not_answer_any_more_is_not_added()
     {
-        var bench = Serving();
-        bench.Join(4);
-        bench.Silent.Add(4);
-        bench.Live(1000);
-        AssertRefused(bench, 4, votes: true, "not caught up");
-        AssertRefused(bench, 9, votes: true, "not caught up");
+        Lead();
+        Bench.Join(4);
+        Bench.Silent.Add(4);
+        Bench.Live(1000);
+        AssertRefused(4, votes: true, "not caught up");
+        AssertRefused(9, votes: true, "not caught up");
     }
 
     [Fact]
     public void A_learner_that_lacks_more_than_a_batch_has_not_caught_up()
     {
-        var bench = new Bench(terms: [.. Enumerable.Repeat(1L, 3000)]);
-        bench.Serve();
-        bench.Ask(Peers.Announce(4));
-        bench.Answer(bench.LastBatch(4), Peers.Mismatch(4, bench.LastBatch(4), bench.Now, Position.Zero));
-        AssertRefused(bench, 4, votes: true, "not caught up");
-        var batch = bench.LastBatch(4);
-        bench.Answer(batch, Peers.Matched(4, batch, bench.Now) with { Acknowledged = Peers.At(1, 3001 - 1025) });
-        AssertRefused(bench, 4, votes: true, "not caught up");
+        Bench = new(terms: [.. Enumerable.Repeat(1L, 3000)]);
+        Bench.Serve();
+        Bench.Ask(Peers.Announce(4));
+        Bench.Answer(Bench.LastBatch(4), Peers.Mismatch(4, Bench.LastBatch(4), Bench.Now, Position.Zero));
+        AssertRefused(4, votes: true, "not caught up");
+        var batch = Bench.LastBatch(4);
+        Bench.Answer(batch, Peers.Matched(4, batch, Bench.Now) with { Acknowledged = Peers.At(1, 3001 - 1025) });
+        AssertRefused(4, votes: true, "not caught up");
 
         // A batch would bring the rest, but not everything that was there when this leader began.
-        batch = bench.LastBatch(4);
-        bench.Answer(batch, Peers.Matched(4, batch, bench.Now) with { Acknowledged = Peers.At(1, 3001 - 1) });
-        AssertRefused(bench, 4, votes: true, "not caught up");
-        batch = bench.LastBatch(4);
-        bench.Answer(batch, Peers.Matched(4, batch, bench.Now) with { Acknowledged = bench.View.Last });
-        Assert.Single(Change(bench, 4, votes: true).OfType<ConfigurationChanged>());
+        batch = Bench.LastBatch(4);
+        Bench.Answer(batch, Peers.Matched(4, batch, Bench.Now) with { Acknowledged = Peers.At(1, 3001 - 1) });
+        AssertRefused(4, votes: true, "not caught up");
+        batch = Bench.LastBatch(4);
+        Bench.Answer(batch, Peers.Matched(4, batch, Bench.Now) with { Acknowledged = Bench.View.Last });
+        Assert.Single(Change(4, votes: true).OfType<ConfigurationChanged>());
     }
 
     [Fact]
     public void A_learner_on_a_copy_of_a_voters_disk_is_not_added()
     {
-        var bench = Serving();
-        bench.Join(4, disk: 2);
-        AssertRefused(bench, 4, votes: true, "not caught up");
+        Lead();
+        Bench.Join(4, disk: 2);
+        AssertRefused(4, votes: true, "not caught up");
     }
 
     [Fact]
     public void A_learner_that_forgot_what_it_acknowledged_is_not_added()
     {
-        var bench = Serving();
-        bench.Join(4);
-        bench.Pass(100);
-        bench.Answer(bench.LastHeartbeat(4), Peers.Mismatch(4, bench.LastHeartbeat(4), bench.Now, Position.Zero));
-        AssertRefused(bench, 4, votes: true, "not caught up");
+        Lead();
+        Bench.Join(4);
+        Bench.Pass(100);
+        Bench.Answer(Bench.LastHeartbeat(4), Peers.Mismatch(4, Bench.LastHeartbeat(4), Bench.Now, Position.Zero));
+        AssertRefused(4, votes: true, "not caught up");
     }
 
     [Fact]
     public void A_lone_voter_takes_a_second_one_and_needs_it_from_then_on()
     {
-        var bench = new Bench(terms: [1], voters: 1);
-        bench.Stand();
-        bench.Save();
-        bench.Live(100);
-        bench.Join(2);
-        Change(bench, 2, votes: true);
-        bench.Save();
-        Assert.Equal(2, bench.View.Commit);
-        bench.Match(2, bench.LastBatch(2));
-        Assert.Equal(3, bench.View.Commit);
-        bench.Silent.Add(2);
-        bench.Live(1000);
-        Assert.Equal(Role.Follower, bench.View.Role);
+        Bench = new(terms: [1], voters: 1);
+        Bench.Stand();
+        Bench.Save();
+        Bench.Live(100);
+        Bench.Join(2);
+        Change(2, votes: true);
+        Bench.Save();
+        Assert.Equal(2, Bench.View.Commit);
+        Bench.Match(2, Bench.LastBatch(2));
+        Assert.Equal(3, Bench.View.Commit);
+        Bench.Silent.Add(2);
+        Bench.Live(1000);
+        Assert.Equal(Role.Follower, Bench.View.Role);
     }
 
     /// <summary>
@@ -205,58 +199,55 @@ public sealed class ChangingVotersTests
     [Fact]
     public void Until_its_removal_is_committed_a_voter_stands_and_wins_only_by_others_votes()
     {
-        var bench = Removed(commit: 0);
-        bench.Stand();
-        bench.Answer(bench.LastSent(2), Peers.Grant(2, bench.LastSent(2)));
-        Assert.DoesNotContain(bench.Effects, e => e is Save); // one of two: its own does not count
-        bench.Answer(bench.LastSent(3), Peers.Grant(3, bench.LastSent(3)));
-        bench.Save();
-        bench.AllGrant();
-        Assert.Equal(Role.Leader, bench.View.Role);
+        LoseVote(commit: 0);
+        Bench.Stand();
+        Bench.Answer(Bench.LastSent(2), Peers.Grant(2, Bench.LastSent(2)));
+        Assert.DoesNotContain(Bench.Effects, e => e is Save); // one of two: its own does not count
+        Bench.Answer(Bench.LastSent(3), Peers.Grant(3, Bench.LastSent(3)));
+        Bench.Save();
+        Bench.AllGrant();
+        Assert.Equal(Role.Leader, Bench.View.Role);
 
-        bench.Save();
-        Assert.Equal(0, bench.View.Commit); // nor does its copy
-        bench.AllMatch();
-        Assert.Equal(3, bench.View.Commit);
-        Assert.Single(bench.Live(100), e => e is Send { Request: TransferRequest });
-        Assert.Equal((Role.Learner, false), (bench.View.Role, bench.View.Serving));
-        Assert.DoesNotContain(bench.Pass(5000), Peers.AsksForVote);
+        Bench.Save();
+        Assert.Equal(0, Bench.View.Commit); // nor does its copy
+        Bench.AllMatch();
+        Assert.Equal(3, Bench.View.Commit);
+        Assert.Single(Bench.Live(100), e => e is Send { Request: TransferRequest });
+        Assert.Equal((Role.Learner, false), (Bench.View.Role, Bench.View.Serving));
+        Assert.DoesNotContain(Bench.Pass(5000), Peers.AsksForVote);
     }
 
     [Fact]
     public void Once_its_removal_is_committed_a_voter_stands_no_more()
     {
-        Assert.DoesNotContain(Removed(commit: 2).Pass(5000), e => e is LeaseCall);
+        LoseVote(commit: 2);
+        Assert.DoesNotContain(Bench.Pass(5000), e => e is LeaseCall);
     }
 
-    /// <summary>n1, whose vote n2 has taken.</summary>
-    private static Bench Removed(long commit)
+    /// <summary>n2 leads, and takes the vote of n1.</summary>
+    private void LoseVote(long commit)
     {
-        var bench = new Bench(terms: [1]);
-        var without = bench.Configuration.Without(Bench.Self);
-        bench.Ask(Peers.Append(2, term: 1, Peers.At(1, 1), [], commit) with
+        var without = Bench.Configuration.Without(Bench.Self);
+        Bench.Ask(Peers.Append(2, term: 1, Peers.At(1, 1), [], commit) with
         {
             Entries = [Entry.Create(Peers.At(1, 2), EntryKind.Configuration, 1, without.Encode())],
         });
-        bench.Save();
-        return bench;
+        Bench.Save();
     }
 
-    private static List<Effect> Change(Bench bench, int number, bool votes) => bench.Step(new ChangeVoters(Peers.Name(number), votes));
+    private List<Effect> Change(int number, bool votes) => Bench.Step(new ChangeVoters(Peers.Name(number), votes));
 
-    private static void AssertRefused(Bench bench, int number, bool votes, string why)
+    private void AssertRefused(int number, bool votes, string why)
     {
-        var before = bench.View.Configuration;
-        var refused = Assert.IsType<ConfigurationRefused>(Assert.Single(Change(bench, number, votes)));
+        var before = Bench.View.Configuration;
+        var refused = Assert.IsType<ConfigurationRefused>(Assert.Single(Change(number, votes)));
         Assert.Contains(why, refused.Why, StringComparison.Ordinal);
-        Assert.Equal(before, bench.View.Configuration);
+        Assert.Equal(before, Bench.View.Configuration);
     }
 
-    private static Bench Serving()
+    private void Lead()
     {
-        var bench = new Bench(terms: [1]);
-        bench.Serve();
-        bench.Live(200);
-        return bench;
+        Bench.Serve();
+        Bench.Live(200);
     }
 }

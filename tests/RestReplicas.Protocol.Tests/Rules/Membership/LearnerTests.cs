@@ -1,107 +1,107 @@
 namespace RestReplicas.Protocol.Tests.Rules.Membership;
 
 /// <summary>PROTOCOL.md, Members: a learner is fed like a voter, and counts for nothing.</summary>
-public sealed class LearnerTests
+public sealed class LearnerTests : BenchTest
 {
     [Fact]
     public void A_learner_gets_every_entry_and_every_commit()
     {
-        var bench = Serving();
-        bench.Propose(3);
-        bench.Live(200);
-        Assert.Equal(5, bench.Follower(4)!.Match);
-        Assert.False(bench.Follower(4)!.Counts);
-        Assert.Equal(5, ((AppendRequest)bench.LastHeartbeat(4).Request).Commit);
+        LeadWithLearner();
+        Bench.Propose(3);
+        Bench.Live(200);
+        Assert.Equal(5, Bench.Follower(4)!.Match);
+        Assert.False(Bench.Follower(4)!.Counts);
+        Assert.Equal(5, ((AppendRequest)Bench.LastHeartbeat(4).Request).Commit);
     }
 
     /// <summary>Where nobody writes, no new entry would bring its acknowledgement.</summary>
     [Fact]
     public void A_learner_that_has_all_by_a_snapshot_can_become_a_voter_at_once()
     {
-        var bench = Serving();
-        bench.Silent.Add(5);
-        bench.Join(5);
-        bench.Step(new RequestFailed(Peers.Name(5), bench.LastBatch(5).Sequence));
-        var heartbeat = bench.LastHeartbeat(5);
-        bench.Answer(heartbeat, Peers.Matched(5, heartbeat, bench.Now) with { State = StateReport.Nothing with { Applied = bench.View.Applied } });
-        bench.Silent.Clear();
-        bench.Live(200);
-        Assert.Equal(bench.View.Last.Index, bench.Follower(5)!.Match);
-        Assert.Single(bench.Step(new ChangeVoters(Peers.Name(5), Votes: true)).OfType<ConfigurationChanged>());
+        LeadWithLearner();
+        Bench.Silent.Add(5);
+        Bench.Join(5);
+        Bench.Step(new RequestFailed(Peers.Name(5), Bench.LastBatch(5).Sequence));
+        var heartbeat = Bench.LastHeartbeat(5);
+        Bench.Answer(heartbeat, Peers.Matched(5, heartbeat, Bench.Now) with { State = StateReport.Nothing with { Applied = Bench.View.Applied } });
+        Bench.Silent.Clear();
+        Bench.Live(200);
+        Assert.Equal(Bench.View.Last.Index, Bench.Follower(5)!.Match);
+        Assert.Single(Bench.Step(new ChangeVoters(Peers.Name(5), Votes: true)).OfType<ConfigurationChanged>());
     }
 
     [Fact]
     public void A_learners_copy_commits_nothing()
     {
-        var bench = Serving();
-        bench.Propose();
-        bench.Save();
-        bench.Match(4, bench.LastBatch(4));
-        Assert.Equal((3, 2), (bench.Follower(4)!.Match, bench.View.Commit));
-        bench.Match(2, bench.LastBatch(2));
-        Assert.Equal(3, bench.View.Commit);
+        LeadWithLearner();
+        Bench.Propose();
+        Bench.Save();
+        Bench.Match(4, Bench.LastBatch(4));
+        Assert.Equal((3, 2), (Bench.Follower(4)!.Match, Bench.View.Commit));
+        Bench.Match(2, Bench.LastBatch(2));
+        Assert.Equal(3, Bench.View.Commit);
     }
 
     [Fact]
     public void A_learners_answers_keep_nobody_in_office()
     {
-        var bench = Serving();
-        bench.Silent.UnionWith([2, 3]);
-        bench.Live(900);
-        Assert.Equal(Role.Follower, bench.View.Role);
+        LeadWithLearner();
+        Bench.Silent.UnionWith([2, 3]);
+        Bench.Live(900);
+        Assert.Equal(Role.Follower, Bench.View.Role);
     }
 
     [Fact]
     public void A_learners_answer_confirms_no_read()
     {
-        var bench = Serving();
-        bench.Step(new Read(1));
-        Assert.DoesNotContain(bench.Match(4, bench.LastHeartbeat(4)), e => e is ReadConfirmed);
-        Assert.Contains(new ReadConfirmed(1, 2), bench.Match(2, bench.LastHeartbeat(2)));
+        LeadWithLearner();
+        Bench.Step(new Read(1));
+        Assert.DoesNotContain(Bench.Match(4, Bench.LastHeartbeat(4)), e => e is ReadConfirmed);
+        Assert.Contains(new ReadConfirmed(1, 2), Bench.Match(2, Bench.LastHeartbeat(2)));
     }
 
     [Fact]
     public void A_learners_clock_dates_no_entry()
     {
-        var bench = Serving();
+        LeadWithLearner();
         for (var i = 0; i < 2; i++)
         {
-            var behind = bench.Now.Wall - 60_000;
-            bench.PassUntil(e => e is Send { To.Value: "n4" });
-            bench.Answer(bench.LastSent(4), Peers.Matched(4, bench.LastSent(4), bench.Now) with { Wall = behind });
-            bench.Match(2, bench.LastHeartbeat(2));
-            bench.Answer(bench.LastHeartbeat(3), Peers.Matched(3, bench.LastHeartbeat(3), bench.Now) with { Wall = behind + 120_000 });
+            var behind = Bench.Now.Wall - 60_000;
+            Bench.PassUntil(e => e is Send { To.Value: "n4" });
+            Bench.Answer(Bench.LastSent(4), Peers.Matched(4, Bench.LastSent(4), Bench.Now) with { Wall = behind });
+            Bench.Match(2, Bench.LastHeartbeat(2));
+            Bench.Answer(Bench.LastHeartbeat(3), Peers.Matched(3, Bench.LastHeartbeat(3), Bench.Now) with { Wall = behind + 120_000 });
         }
 
-        bench.Propose();
-        Assert.Equal(bench.Now.Wall, bench.Effects.OfType<Save>().Single().Entries[0].Timestamp);
+        Bench.Propose();
+        Assert.Equal(Bench.Now.Wall, Bench.Effects.OfType<Save>().Single().Entries[0].Timestamp);
     }
 
     [Fact]
     public void A_learner_is_not_asked_for_its_vote()
     {
-        var bench = Serving();
-        bench.PassUntil<LeaseCall.Release>();
-        bench.Stand();
-        Assert.Equal([Peers.Name(2), Peers.Name(3)], bench.Effects.OfType<Send>().Select(s => s.To));
+        LeadWithLearner();
+        Bench.PassUntil<LeaseCall.Release>();
+        Bench.Stand();
+        Assert.Equal([Peers.Name(2), Peers.Name(3)], Bench.Effects.OfType<Send>().Select(s => s.To));
     }
 
     [Fact]
     public void Leadership_is_not_handed_to_a_learner()
     {
-        var bench = Serving();
-        Assert.Single(bench.Step(new TransferLeadership(Peers.Name(4))).OfType<TransferRefused>());
-        Assert.Null(bench.View.TransferTo);
+        LeadWithLearner();
+        Assert.Single(Bench.Step(new TransferLeadership(Peers.Name(4))).OfType<TransferRefused>());
+        Assert.Null(Bench.View.TransferTo);
     }
 
     [Fact]
     public void A_learner_obeys_no_order_to_campaign()
     {
-        var bench = new Bench(terms: [1], named: false);
-        bench.Hear();
-        var order = new TransferRequest(Peers.Header(2, 1), bench.View.Last, new(77, bench.Now), TimeSpan.FromMilliseconds(500));
-        Assert.False(Assert.IsType<TransferResponse>(bench.Ask(order)).Obeyed);
-        Assert.Equal(new Term(1), bench.View.Term);
+        Bench = new(terms: [1], named: false);
+        Bench.Hear();
+        var order = new TransferRequest(Peers.Header(2, 1), Bench.View.Last, new(77, Bench.Now), TimeSpan.FromMilliseconds(500));
+        Assert.False(Assert.IsType<TransferResponse>(Bench.Ask(order)).Obeyed);
+        Assert.Equal(new Term(1), Bench.View.Term);
     }
 
     [Fact]
@@ -114,32 +114,29 @@ public sealed class LearnerTests
     [Fact]
     public void A_learner_may_ask_which_state_is_current()
     {
-        var bench = new Bench(terms: [1], named: false);
-        bench.Hear();
-        Assert.IsType<ReadIndexRequest>(Assert.IsType<Send>(Assert.Single(bench.Step(new Read(1)))).Request);
+        Bench = new(terms: [1], named: false);
+        Bench.Hear();
+        Assert.IsType<ReadIndexRequest>(Assert.IsType<Send>(Assert.Single(Bench.Step(new Read(1)))).Request);
     }
 
     [Fact]
     public void A_configuration_that_omits_it_makes_a_voter_a_learner_and_one_that_is_removed_again_a_voter()
     {
-        var bench = new Bench(terms: [1]);
-        bench.Ask(Peers.Append(2, term: 1, Peers.At(1, 1), []) with
+        Bench.Ask(Peers.Append(2, term: 1, Peers.At(1, 1), []) with
         {
-            Entries = [Entry.Create(Peers.At(1, 2), EntryKind.Configuration, 1, bench.Configuration.Without(Bench.Self).Encode())],
+            Entries = [Entry.Create(Peers.At(1, 2), EntryKind.Configuration, 1, Bench.Configuration.Without(Bench.Self).Encode())],
         });
-        Assert.Equal((Role.Learner, 2), (bench.View.Role, bench.View.Configuration!.Voters.Count));
+        Assert.Equal((Role.Learner, 2), (Bench.View.Role, Bench.View.Configuration!.Voters.Count));
 
-        bench.Ask(Peers.Append(3, term: 2, Peers.At(1, 1), [2]));
-        Assert.Equal((Role.Follower, 3), (bench.View.Role, bench.View.Configuration!.Voters.Count));
-        Assert.Contains(bench.Pass(2000), e => e is LeaseCall.Acquire);
+        Bench.Ask(Peers.Append(3, term: 2, Peers.At(1, 1), [2]));
+        Assert.Equal((Role.Follower, 3), (Bench.View.Role, Bench.View.Configuration!.Voters.Count));
+        Assert.Contains(Bench.Pass(2000), e => e is LeaseCall.Acquire);
     }
 
     /// <summary>Leads n2 and n3, and feeds n4.</summary>
-    private static Bench Serving()
+    private void LeadWithLearner()
     {
-        var bench = new Bench(terms: [1]);
-        bench.Serve();
-        bench.Join(4);
-        return bench;
+        Bench.Serve();
+        Bench.Join(4);
     }
 }
