@@ -44,8 +44,7 @@ public sealed class AlarmTests : BenchTest
     public void A_configuration_of_another_cluster_stops_the_node()
     {
         var stranger = Bench.Configuration with { Cluster = new(new(5, 5, 5, new byte[8])) };
-        var entry = Entry.Create(Peers.At(1, 2), EntryKind.Configuration, 1, stranger.Encode());
-        Stops(() => Bench.Ask(Peers.Append(2, 1, Peers.At(1, 1), []) with { Entries = [entry] }));
+        Stops(() => Bench.Ask(Peers.Configure(stranger)));
     }
 
     [Fact]

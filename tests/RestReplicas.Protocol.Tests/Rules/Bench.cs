@@ -6,7 +6,6 @@ namespace RestReplicas.Protocol.Tests.Rules;
 /// </summary>
 internal sealed partial class Bench
 {
-    public static readonly TimeSpan Heartbeat = TimeSpan.FromMilliseconds(100);
     public static readonly TimeSpan Silence = TimeSpan.FromMilliseconds(1000);
     public static readonly ClusterId Cluster = new(new(9, 0, 0, new byte[8]));
     public static readonly NodeName Self = Peers.Name(1);
@@ -36,12 +35,7 @@ internal sealed partial class Bench
         Func<ClusterConfiguration, ClusterConfiguration>? configured = null)
     {
         terms ??= [];
-        var log = new LogTerms();
-        foreach (var t in terms)
-        {
-            log.Append(new(new(t), log.LastIndex + 1));
-        }
-
+        var log = Peers.Log(terms);
         var names = Enumerable.Range(1, voters).Select(Peers.Name).ToList();
         Options = new() { Name = Self, Address = new("http://n1", "http://n1:9"), Voters = names };
         Options = with?.Invoke(Options) ?? Options;
@@ -129,6 +123,13 @@ internal sealed partial class Bench
     /// <summary>A peer asks; the answer if it comes at once, else null.</summary>
     public Response? Ask(Request request) => Reply(Step(new RequestReceived(++_correlation, request)), _correlation);
 
+    /// <summary>A peer asks, and the disk saves all that this causes; the answer that waited for the disk.</summary>
+    public Response? AskAndSave(Request request)
+    {
+        Ask(request);
+        return Reply(Save(), _correlation);
+    }
+
     /// <summary>The answer to the last question, if it is among the last step's effects.</summary>
     public Response? Reply() => Reply(Effects, _correlation);
 
@@ -175,6 +176,16 @@ internal sealed partial class Bench
         _lastCall is LeaseCall.Renew renew ? renew.Token : $"t{++_tokens}",
         Now.Clock + TimeSpan.FromSeconds(5));
 
+    /// <summary>A voter grants what it was asked last.</summary>
+    public List<Effect> Grant(int voter, long wall = 0) => Answer(LastSent(voter), Peers.Grant(voter, LastSent(voter), wall));
+
+    /// <summary>n2 and n3 refuse what they were asked last.</summary>
+    public void BothRefuse(VoteRefusal why, int silence = 0)
+    {
+        Answer(LastSent(2), Peers.Refuse(2, LastSent(2), why, silence));
+        Answer(LastSent(3), Peers.Refuse(3, LastSent(3), why, silence));
+    }
+
     /// <summary>Everybody else grants what was asked last.</summary>
     public void AllGrant(Func<VoteResponse, VoteResponse>? with = null)
     {
@@ -186,12 +197,18 @@ internal sealed partial class Bench
         }
     }
 
-    /// <summary>Leads, and its first entry is neither saved nor sent on.</summary>
-    public void Elect()
+    /// <summary>Has all pre-votes and its own vote on disk, and asks for votes.</summary>
+    public void AskForVotes()
     {
         Stand();
         AllGrant();
         Save();
+    }
+
+    /// <summary>Leads, and its first entry is neither saved nor sent on.</summary>
+    public void Elect()
+    {
+        AskForVotes();
         AllGrant();
         Assert.Equal(Role.Leader, View.Role);
     }
@@ -200,10 +217,16 @@ internal sealed partial class Bench
     public void Serve()
     {
         Elect();
-        Save();
-        AllMatch();
+        Commit();
         Apply(View.Last.Index);
         Assert.True(View.Serving);
+    }
+
+    /// <summary>All disks save what was appended last: it is committed, and not applied.</summary>
+    public void Commit()
+    {
+        Save();
+        AllMatch();
     }
 
     /// <summary>Everybody else says that the last batch is on its disk.</summary>

@@ -21,7 +21,7 @@ public sealed class CampaignTests : BenchTest
     public void Votes_are_asked_for_when_the_own_vote_is_on_disk_and_not_before()
     {
         Bench.Stand();
-        Bench.Answer(Bench.LastSent(2), Peers.Grant(2, Bench.LastSent(2)));
+        Bench.Grant(2);
         Assert.Equal(new HardState(new(2), Peers.Disk(1)), Assert.Single(Bench.Effects.OfType<Save>()).Hard);
         Assert.Empty(Bench.Effects.OfType<Send>());
 
@@ -46,8 +46,7 @@ public sealed class CampaignTests : BenchTest
     {
         Bench.Elect();
         Assert.IsType<NotProposed>(Assert.Single(Bench.Step(new Propose([new byte[] { 1 }]))));
-        Bench.Save();
-        Bench.AllMatch();
+        Bench.Commit();
         Assert.IsType<NotProposed>(Assert.Single(Bench.Step(new Propose([new byte[] { 1 }]))));
         Bench.Apply(2);
         Assert.Equal(Peers.At(2, 3), Bench.Propose());
@@ -73,7 +72,7 @@ public sealed class CampaignTests : BenchTest
         Bench.Answer(send, Peers.Grant(2, send));
         Bench.Answer(send, Peers.Grant(2, send));
         Assert.Empty(Bench.Effects);
-        Bench.Answer(Bench.LastSent(3), Peers.Grant(3, Bench.LastSent(3)));
+        Bench.Grant(3);
         Assert.Single(Bench.Effects.OfType<Save>());
     }
 
@@ -82,7 +81,7 @@ public sealed class CampaignTests : BenchTest
     {
         Bench.Stand();
         var late = Bench.LastSent(3);
-        Bench.Answer(Bench.LastSent(2), Peers.Grant(2, Bench.LastSent(2)));
+        Bench.Grant(2);
         Bench.Save();
         Bench.Answer(late, Peers.Grant(3, late));
         Assert.Equal(Role.Candidate, Bench.View.Role);
@@ -140,8 +139,7 @@ public sealed class CampaignTests : BenchTest
         for (var i = 0; i < 6; i++)
         {
             Bench.Stand();
-            Bench.Answer(Bench.LastSent(2), Peers.Refuse(2, Bench.LastSent(2), VoteRefusal.LogBehind));
-            Bench.Answer(Bench.LastSent(3), Peers.Refuse(3, Bench.LastSent(3), VoteRefusal.LogBehind));
+            Bench.BothRefuse(VoteRefusal.LogBehind);
             var before = Bench.Now;
             Bench.PassUntil<LeaseCall.Acquire>();
             Bench.Step(new LeaseAnswer.Unknown());
@@ -158,8 +156,7 @@ public sealed class CampaignTests : BenchTest
     public void A_leader_that_was_heard_meanwhile_ends_every_wait()
     {
         Bench.Stand();
-        Bench.Answer(Bench.LastSent(2), Peers.Refuse(2, Bench.LastSent(2), VoteRefusal.HeardLeader, silence: 9000));
-        Bench.Answer(Bench.LastSent(3), Peers.Refuse(3, Bench.LastSent(3), VoteRefusal.HeardLeader, silence: 9000));
+        Bench.BothRefuse(VoteRefusal.HeardLeader, silence: 9000);
         Bench.Pass(10);
         Bench.Hear();
         Assert.Equal(1000, Bench.PassUntil<LeaseCall.Acquire>());
@@ -199,7 +196,7 @@ public sealed class CampaignTests : BenchTest
     {
         Bench = new(terms: [1], with: o => o with { CampaignLimit = TimeSpan.FromSeconds(30) });
         Bench.Stand();
-        Bench.Answer(Bench.LastSent(2), Peers.Grant(2, Bench.LastSent(2)));
+        Bench.Grant(2);
         Assert.Single(Bench.Effects.OfType<Save>());
         Assert.Empty(Bench.Pass(2000).ButAnnouncements());
         Assert.Equal([new LeaseCall.Release("t1")], Bench.Pass(10_000).ButAnnouncements());
@@ -230,7 +227,7 @@ public sealed class CampaignTests : BenchTest
         Bench.PassUntil<LeaseCall.Release>();
         Bench.Stand();
         var first = Bench.LastSent(2);
-        Bench.Answer(Bench.LastSent(3), Peers.Grant(3, Bench.LastSent(3)));
+        Bench.Grant(3);
         Bench.PassUntil<Send>();
         Assert.NotEqual(first.Sequence, Bench.LastSent(2).Sequence);
 

@@ -9,8 +9,7 @@ public sealed class DisputeTests : BenchTest
     public void A_follower_that_started_again_is_judged_by_the_state_that_it_finds_then()
     {
         Bench.Elect();
-        Bench.Save();
-        Bench.AllMatch();
+        Bench.Commit();
         Bench.Step(new Applied(2, [new(2, Right)]));
 
         Report(new(1, 8), process: 1);

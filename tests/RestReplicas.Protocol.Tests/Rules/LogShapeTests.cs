@@ -17,7 +17,7 @@ public sealed class LogShapeTests
     public void Every_index_has_the_term_that_was_appended_there()
     {
         long[] terms = [1, 1, 2, 5, 5, 5, 9];
-        var log = Of(terms);
+        var log = Peers.Log(terms);
         Assert.Equal(terms.Select(t => (Term?)new Term(t)), Enumerable.Range(1, 7).Select(i => log.TermAt(i)));
         Assert.Null(log.TermAt(8));
         Assert.Null(log.TermAt(-1));
@@ -27,7 +27,7 @@ public sealed class LogShapeTests
     [Fact]
     public void Entries_are_appended_without_gaps_and_terms_never_fall()
     {
-        var log = Of(1, 3);
+        var log = Peers.Log(1, 3);
         Assert.Throws<InvariantBrokenException>(() => log.Append(Peers.At(3, 4)));
         Assert.Throws<InvariantBrokenException>(() => log.Append(Peers.At(3, 2)));
         Assert.Throws<InvariantBrokenException>(() => log.Append(Peers.At(2, 3)));
@@ -41,9 +41,9 @@ public sealed class LogShapeTests
     public void Removing_leaves_everything_before(long from, long last)
     {
         long[] terms = [1, 1, 2, 5, 5, 5];
-        var log = Of(terms);
+        var log = Peers.Log(terms);
         log.RemoveFrom(from);
-        Assert.Equal(Of(terms[..(int)Math.Min(last, 6)]).Runs, log.Runs);
+        Assert.Equal(Peers.Log(terms[..(int)Math.Min(last, 6)]).Runs, log.Runs);
         Assert.Equal(Math.Min(last, 6), log.LastIndex);
     }
 
@@ -55,7 +55,7 @@ public sealed class LogShapeTests
     [InlineData(0, 5, 0, 0)]
     public void The_last_position_at_or_below_a_limit_is_what_two_logs_could_share(long term, long index, long sharedTerm, long sharedIndex)
     {
-        Assert.Equal(Peers.At(sharedTerm, sharedIndex), Of(1, 1, 1, 4, 4).LastAtOrBelow(Peers.At(term, index)));
+        Assert.Equal(Peers.At(sharedTerm, sharedIndex), Peers.Log(1, 1, 1, 4, 4).LastAtOrBelow(Peers.At(term, index)));
     }
 
     [Fact]
@@ -84,21 +84,10 @@ public sealed class LogShapeTests
         var prefix = Enumerable.Range(0, shared).Select(_ => (long)random.Next(1, 4)).Order().ToArray();
         var leader = Suffix(random, odd: true);
         var follower = Suffix(random, odd: false);
-        return (Of([.. prefix, .. leader]), Of([.. prefix, .. follower]), shared);
+        return (Peers.Log([.. prefix, .. leader]), Peers.Log([.. prefix, .. follower]), shared);
     }
 
     /// <summary>Terms of one side only, for no term has two leaders.</summary>
     private static long[] Suffix(Random random, bool odd) =>
         [.. Enumerable.Range(0, random.Next(0, 6)).Select(_ => (random.Next(2, 6) * 2L) + (odd ? 1 : 0)).Order()];
-
-    private static LogTerms Of(params long[] terms)
-    {
-        var log = new LogTerms();
-        foreach (var term in terms)
-        {
-            log.Append(Peers.At(term, log.LastIndex + 1));
-        }
-
-        return log;
-    }
 }

@@ -11,6 +11,14 @@ internal static class Peers
 
     public static Position At(long term, long index) => new(new(term), index);
 
+    /// <summary>A log with one entry for each of <paramref name="terms"/>.</summary>
+    public static LogTerms Log(params long[] terms)
+    {
+        var log = new LogTerms();
+        Array.ForEach(terms, term => log.Append(At(term, log.LastIndex + 1)));
+        return log;
+    }
+
     public static Header Header(int from, long term, int? disk = null) =>
         new(Name(from), Disk(disk ?? from), Bench.Cluster, new(term));
 
@@ -30,6 +38,10 @@ internal static class Peers
     public static AppendRequest Heartbeat(
         int from, long term, Position previous = default, long commit = 0, Echo? echo = null, string? token = null) =>
         Append(from, term, previous, [], commit, echo) with { LeaseToken = token };
+
+    /// <summary>n2 appends a configuration as the entry 1.2.</summary>
+    public static AppendRequest Configure(ClusterConfiguration configuration, long commit = 0) =>
+        Append(2, term: 1, At(1, 1), [], commit) with { Entries = [Protocol.Entry.Create(At(1, 2), EntryKind.Configuration, 1, configuration.Encode())] };
 
     public static VoteRequest AskForVote(int from, long term, Position last, int? disk = null) =>
         new(Header(from, term, disk), PreVote: false, last, Bootstrap: null);

@@ -30,8 +30,7 @@ public sealed class QuietTests : BenchTest
         if (write)
         {
             Bench.Propose();
-            Bench.Save();
-            Bench.AllMatch();
+            Bench.Commit();
             Bench.Apply(Bench.View.Last.Index);
         }
         else

@@ -32,8 +32,7 @@ public sealed class ReadingTests : BenchTest
     {
         Bench.Serve();
         Bench.Propose();
-        Bench.Save();
-        Bench.AllMatch();
+        Bench.Commit();
         Bench.Step(new Read(1));
         Assert.Contains(new ReadConfirmed(1, 3), Bench.Match(2, Bench.LastHeartbeat(2)));
     }
@@ -77,8 +76,7 @@ public sealed class ReadingTests : BenchTest
     public void A_leader_whose_noop_is_not_applied_confirms_nothing()
     {
         Bench.Elect();
-        Bench.Save();
-        Bench.AllMatch();
+        Bench.Commit();
         Assert.Equal([new ReadFailed(1)], Bench.Step(new Read(1)));
         Assert.Null(Assert.IsType<ReadIndexResponse>(Bench.Ask(new ReadIndexRequest(Peers.Header(2, 2)))).Index);
         Bench.Apply(2);

@@ -77,14 +77,7 @@ public sealed class ReplicatingTests : BenchTest
     {
         Bench.Propose();
         Assert.Empty(Bench.Step(new RequestFailed(Peers.Name(2), Bench.LastBatch(2).Sequence)));
-        var passed = 0;
-        while (!Bench.Effects.OfType<Send>().Any(s => s.IsBatch))
-        {
-            Bench.Pass(10);
-            passed += 10;
-        }
-
-        Assert.InRange(passed, 10, 100);
+        Assert.InRange(Bench.PassUntil(e => e is Send { IsBatch: true }), 10, 100);
         Assert.Equal(Peers.Name(2), Bench.Effects.OfType<Send>().Single(s => s.IsBatch).To);
     }
 
@@ -157,8 +150,7 @@ public sealed class ReplicatingTests : BenchTest
     {
         Bench.PassAsLeader(200);
         Bench.Propose();
-        Bench.Save();
-        Bench.AllMatch();
+        Bench.Commit();
         Assert.Equal(3, Bench.View.Commit);
         var sends = Bench.Pass(10).OfType<Send>().ToList();
         Assert.Equal([3L, 3L], sends.Select(s => ((AppendRequest)s.Request).Commit));
@@ -188,8 +180,7 @@ public sealed class ReplicatingTests : BenchTest
     {
         // n2 is wiped after it acknowledged 3, and its new disk answers: only n1 and n3 are left to commit 4.
         Bench.Propose();
-        Bench.Save();
-        Bench.AllMatch();
+        Bench.Commit();
         Bench.Pass(100);
         var heartbeat = Bench.LastHeartbeat(2);
         Bench.Answer(heartbeat, Peers.Mismatch(2, heartbeat, Bench.Now, Position.Zero, disk: 22));

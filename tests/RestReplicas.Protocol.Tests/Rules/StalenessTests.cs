@@ -116,8 +116,7 @@ public sealed class StalenessTests : BenchTest
     public void A_leader_knows_no_bound_until_its_noop_is_applied()
     {
         Bench.Elect();
-        Bench.Save();
-        Bench.AllMatch();
+        Bench.Commit();
         Assert.Null(Bench.View.Freshness);
         Assert.Null(((AppendRequest)Bench.LastSent(2).Request).Echo);
         Bench.Apply(2);

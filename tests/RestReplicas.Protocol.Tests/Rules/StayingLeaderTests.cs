@@ -16,12 +16,10 @@ public sealed class StayingLeaderTests : BenchTest
     public void A_leader_that_no_majority_answers_steps_down_after_QuorumTimeout()
     {
         Bench.PassAsLeader(500);
-        var heard = Bench.LastHeartbeat(2);
         Assert.DoesNotContain(Bench.Pass(700), e => e is LeaseCall.Release);
         Assert.Equal(Role.Leader, Bench.View.Role);
         Bench.Pass(100);
         Assert.Equal(Role.Follower, Bench.View.Role);
-        Assert.NotNull(heard);
         Assert.Contains("no majority", Bench.View.Refusal, StringComparison.Ordinal);
     }
 

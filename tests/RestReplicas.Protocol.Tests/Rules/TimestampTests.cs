@@ -72,10 +72,8 @@ public sealed class TimestampTests : BenchTest
         var (heard, ahead) = (Bench.Now.Clock, Bench.Now.Wall + Hour);
         Bench.Ask(Peers.Append(2, 1, Peers.At(1, 1), []) with { Entries = [Peers.Entry(1, 2, ahead)] });
         Bench.Save();
-        Bench.Stand();
-        Bench.AllGrant();
-        Bench.Save();
-        var noop = Bench.Answer(Bench.LastSent(2), Peers.Grant(2, Bench.LastSent(2), Bench.Now.Wall)).OfType<Save>().Single().Entries.Single();
+        Bench.AskForVotes();
+        var noop = Bench.Grant(2, Bench.Now.Wall).OfType<Save>().Single().Entries.Single();
         Assert.Equal(ahead + ((Bench.Now.Clock - heard).TotalMilliseconds * 0.98), noop.Timestamp, 1.0);
     }
 
@@ -99,17 +97,15 @@ public sealed class TimestampTests : BenchTest
         Bench.Stand();
         Bench.AllGrant(g => g with { Wall = Bench.Now.Wall - Hour });
         Bench.Save();
-        var effects = Bench.Answer(Bench.LastSent(2), Peers.Grant(2, Bench.LastSent(2), Bench.Now.Wall - Hour));
+        var effects = Bench.Grant(2, Bench.Now.Wall - Hour);
         Assert.Equal(Bench.Now.Wall - Hour, effects.OfType<Save>().Single().Entries.Single().Timestamp);
     }
 
     /// <summary>n1 leads; n2's and n3's wall clocks are off by so much, or n3 has not been heard.</summary>
     private void Lead(long second, long? third)
     {
-        Bench.Stand();
-        Bench.AllGrant();
-        Bench.Save();
-        Bench.Answer(Bench.LastSent(2), Peers.Grant(2, Bench.LastSent(2), Bench.Now.Wall - (10 * Hour)));
+        Bench.AskForVotes();
+        Bench.Grant(2, Bench.Now.Wall - (10 * Hour));
         Bench.Save();
         Tell(2, second);
         Bench.Apply(2);

@@ -154,9 +154,7 @@ public sealed class TransferTests : BenchTest
     public void An_ordered_candidate_is_granted_although_the_leader_is_heard()
     {
         Bench.Hear(token: "t9");
-        Bench.Ask(Peers.AskForVote(3, term: 2, last: Peers.At(1, 1)) with { Ordered = true });
-        Bench.Save();
-        Assert.Null(Assert.IsType<VoteResponse>(Bench.Reply()).Refusal);
+        Assert.Null(Assert.IsType<VoteResponse>(Bench.AskAndSave(Peers.AskForVote(3, term: 2, last: Peers.At(1, 1)) with { Ordered = true })).Refusal);
     }
 
     [Fact]
@@ -164,9 +162,7 @@ public sealed class TransferTests : BenchTest
     {
         Bench = new(terms: [1, 1]);
         Bench.Hear();
-        Bench.Ask(Peers.AskForVote(3, term: 2, last: Peers.At(1, 1)) with { Ordered = true });
-        Bench.Save();
-        Assert.Equal(VoteRefusal.LogBehind, Assert.IsType<VoteResponse>(Bench.Reply()).Refusal);
+        Assert.Equal(VoteRefusal.LogBehind, Assert.IsType<VoteResponse>(Bench.AskAndSave(Peers.AskForVote(3, term: 2, last: Peers.At(1, 1)) with { Ordered = true })).Refusal);
     }
 
     [Fact]

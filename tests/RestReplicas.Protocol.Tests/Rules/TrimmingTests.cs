@@ -8,10 +8,7 @@ public sealed class TrimmingTests : BenchTest
     {
         Bench.Serve();
         Bench.Sleep(25); // so that both are sent the next entries at once
-        Bench.Propose(count: 100);
-        Bench.Save();
-        Bench.Match(3, Bench.LastBatch(3));
-        Bench.Apply(Bench.View.Last.Index);
+        Write();
         Bench.Step(new LogBounds(Idle: 90, Full: 50, Hard: 20));
         Assert.Equal(50, Assert.Single(Bench.Tick().OfType<Trim>()).Through);
 
@@ -34,13 +31,14 @@ public sealed class TrimmingTests : BenchTest
         Write();
         Bench.Step(new LogBounds(Idle: 190, Full: 150, Hard: 90));
         Assert.Equal(at.Index, Bench.Pass(300).OfType<Trim>().Last().Through);
+    }
 
-        void Write()
-        {
-            Bench.Propose(count: 100);
-            Bench.Save();
-            Bench.Match(3, Bench.LastBatch(3));
-            Bench.Apply(Bench.View.Last.Index);
-        }
+    /// <summary>A hundred entries, which n3 saves and n2 does not.</summary>
+    private void Write()
+    {
+        Bench.Propose(count: 100);
+        Bench.Save();
+        Bench.Match(3, Bench.LastBatch(3));
+        Bench.Apply(Bench.View.Last.Index);
     }
 }

@@ -3,8 +3,6 @@ namespace RestReplicas.Protocol.Tests.Rules;
 /// <summary>PROTOCOL.md, Becoming leader, usurping: no failover waits for a TTL, and no campaign under way is robbed of its lease.</summary>
 public sealed class UsurpingTests : BenchTest
 {
-    private static readonly LeaseAnswer Held = new LeaseAnswer.HeldByOther("t9", TimeSpan.FromSeconds(5));
-
     [Fact]
     public void After_the_silence_a_voter_asks_for_pre_votes_while_a_silent_leader_holds_the_lease()
     {
@@ -17,7 +15,7 @@ public sealed class UsurpingTests : BenchTest
     public void With_a_majority_it_replaces_the_lease_and_then_asks_for_votes()
     {
         LoseLeader();
-        Assert.Equal([new LeaseCall.Replace("t9")], Bench.Answer(Bench.LastSent(2), Peers.Grant(2, Bench.LastSent(2))));
+        Assert.Equal([new LeaseCall.Replace("t9")], Bench.Grant(2));
         Assert.Equal(new HardState(new(2), Peers.Disk(1)), Assert.IsType<Save>(Assert.Single(Bench.Step(Bench.Granted()))).Hard);
         Assert.Equal(2, Bench.Save().OfType<Send>().Count(s => s.Request is VoteRequest { PreVote: false }));
     }
@@ -28,7 +26,7 @@ public sealed class UsurpingTests : BenchTest
     public void A_failed_or_unknown_compare_and_set_is_a_refusal(bool unknown)
     {
         LoseLeader();
-        Bench.Answer(Bench.LastSent(2), Peers.Grant(2, Bench.LastSent(2)));
+        Bench.Grant(2);
         Bench.Step(unknown ? new LeaseAnswer.Unknown() : new LeaseAnswer.Lost());
         Assert.Equal((Role.Follower, new Term(1)), (Bench.View.Role, Bench.View.Term));
         Assert.Empty(Bench.Effects.OfType<Send>());
@@ -38,8 +36,7 @@ public sealed class UsurpingTests : BenchTest
     public void Refused_it_leaves_the_lease_where_it_is()
     {
         LoseLeader();
-        Bench.Answer(Bench.LastSent(2), Peers.Refuse(2, Bench.LastSent(2), VoteRefusal.HeardLeader, silence: 500));
-        Bench.Answer(Bench.LastSent(3), Peers.Refuse(3, Bench.LastSent(3), VoteRefusal.HeardLeader, silence: 500));
+        Bench.BothRefuse(VoteRefusal.HeardLeader, silence: 500);
         Assert.Equal(Role.Follower, Bench.View.Role);
         Assert.Empty(Bench.Effects.OfType<LeaseCall>());
     }
@@ -48,7 +45,7 @@ public sealed class UsurpingTests : BenchTest
     public void A_lease_that_was_replaced_after_the_campaign_ended_is_given_back()
     {
         LoseLeader();
-        Bench.Answer(Bench.LastSent(2), Peers.Grant(2, Bench.LastSent(2)));
+        Bench.Grant(2);
         Bench.Hear();
         Assert.Equal([new LeaseCall.Release("t1")], Bench.Step(Bench.Granted()));
     }
@@ -56,15 +53,10 @@ public sealed class UsurpingTests : BenchTest
     [Fact]
     public void A_voter_that_just_started_usurps_nobody()
     {
-        Bench.Tick();
-        Bench.Step(Held);
-        Bench.Sleep(990);
-        Bench.Tick();
-        Bench.Step(Held);
+        FindLeaseHeld();
+        FindLeaseHeld(after: 990);
         Assert.Equal(Role.Follower, Bench.View.Role);
-        Bench.Sleep(200);
-        Bench.Tick();
-        Bench.Step(Held);
+        FindLeaseHeld(after: 200);
         Assert.Equal(Role.Candidate, Bench.View.Role);
     }
 
@@ -73,18 +65,11 @@ public sealed class UsurpingTests : BenchTest
     {
         // Its holder may be in the middle of its campaign.
         Bench = new(terms: [1], silentFor: 5000);
-        Bench.Tick();
-        Bench.Step(Held);
-        Bench.Sleep(500);
-        Bench.Tick();
-        Bench.Step(new LeaseAnswer.HeldByOther("t10", TimeSpan.FromSeconds(5)));
-        Bench.Sleep(900);
-        Bench.Tick();
-        Bench.Step(new LeaseAnswer.HeldByOther("t10", TimeSpan.FromSeconds(5)));
+        FindLeaseHeld();
+        FindLeaseHeld(after: 500, "t10");
+        FindLeaseHeld(after: 900, "t10");
         Assert.Equal(Role.Follower, Bench.View.Role);
-        Bench.Sleep(200);
-        Bench.Tick();
-        Bench.Step(new LeaseAnswer.HeldByOther("t10", TimeSpan.FromSeconds(5)));
+        FindLeaseHeld(after: 200, "t10");
         Assert.Equal(Role.Candidate, Bench.View.Role);
     }
 
@@ -92,8 +77,7 @@ public sealed class UsurpingTests : BenchTest
     public void A_refused_connection_after_two_missed_heartbeats_ends_the_silence_early()
     {
         Bench = new(terms: [1], silentFor: 5000);
-        Bench.Tick();
-        Bench.Step(Held);
+        FindLeaseHeld();
         Bench.Hear(token: "t9");
         Bench.Sleep(900);
         Bench.Hear(token: "t9");
@@ -102,7 +86,7 @@ public sealed class UsurpingTests : BenchTest
         Assert.Equal([new Probe(Peers.Name(2))], Bench.Pass(250));
         Bench.Step(new ConnectionRefused(Peers.Name(2)));
         Assert.Single(Bench.Effects.OfType<LeaseCall.Acquire>());
-        Bench.Step(Held);
+        Bench.Step(Held("t9"));
         Assert.Equal(Role.Candidate, Bench.View.Role);
         Assert.Null(Assert.IsType<VoteResponse>(Bench.Ask(Peers.AskForPreVote(3, term: 2, last: Peers.At(1, 1)))).Refusal);
     }
@@ -132,11 +116,7 @@ public sealed class UsurpingTests : BenchTest
     {
         Bench = new(terms: [1, 1]);
         Bench.Stand();
-        foreach (var voter in (int[])[2, 3])
-        {
-            Bench.Answer(Bench.LastSent(voter), Peers.Refuse(voter, Bench.LastSent(voter), VoteRefusal.HeardLeader, silence: 900));
-        }
-
+        Bench.BothRefuse(VoteRefusal.HeardLeader, silence: 900);
         Assert.DoesNotContain(Bench.Pass(50), e => e is LeaseCall.Acquire);
         Bench.Ask(Peers.AskForPreVote(3, term: 2, last: Peers.At(1, 1)));
         Assert.Contains(Bench.Effects, e => e is LeaseCall.Acquire);
@@ -178,12 +158,19 @@ public sealed class UsurpingTests : BenchTest
     private void LoseLeader()
     {
         Bench = new(terms: [1], silentFor: 5000);
-        Bench.Tick();
-        Bench.Step(Held);
+        FindLeaseHeld();
         Bench.Hear(token: "t9");
-        Bench.Sleep(1000);
-        Bench.Tick();
-        Bench.Step(Held);
+        FindLeaseHeld(after: 1000);
         Assert.Equal(Role.Candidate, Bench.View.Role);
     }
+
+    /// <summary>After so many milliseconds, n1 asks Redis for the lease, which another node holds.</summary>
+    private void FindLeaseHeld(int after = 0, string token = "t9")
+    {
+        Bench.Sleep(after);
+        Bench.Tick();
+        Bench.Step(Held(token));
+    }
+
+    private static LeaseAnswer.HeldByOther Held(string token) => new(token, TimeSpan.FromSeconds(5));
 }

@@ -6,9 +6,7 @@ public sealed class VoteTests : BenchTest
     [Fact]
     public void A_voter_grants_one_vote_per_term()
     {
-        Bench.Ask(Peers.AskForVote(2, term: 2, last: Peers.At(1, 1)));
-        Bench.Save();
-        Assert.Null(Vote(Bench.Reply()).Refusal);
+        Assert.Null(Vote(Bench.AskAndSave(Peers.AskForVote(2, term: 2, last: Peers.At(1, 1)))).Refusal);
         Assert.Equal(VoteRefusal.AlreadyVoted, Vote(Bench.Ask(Peers.AskForVote(3, term: 2, last: Peers.At(1, 9)))).Refusal);
         Assert.Null(Vote(Bench.Ask(Peers.AskForVote(2, term: 2, last: Peers.At(1, 1)))).Refusal);
     }
@@ -53,9 +51,7 @@ public sealed class VoteTests : BenchTest
     [Fact]
     public void A_candidate_votes_for_itself()
     {
-        Bench.Stand();
-        Bench.AllGrant();
-        Bench.Save();
+        Bench.AskForVotes();
         Assert.Equal(VoteRefusal.AlreadyVoted, Vote(Bench.Ask(Peers.AskForVote(2, term: 2, last: Peers.At(1, 9)))).Refusal);
     }
 
@@ -80,9 +76,7 @@ public sealed class VoteTests : BenchTest
         Bench = new(terms: [1, 3, 3]);
         VoteRefusal? expected = behind ? VoteRefusal.LogBehind : null;
         Assert.Equal(expected, Vote(Bench.Ask(Peers.AskForPreVote(2, term: 9, last: Peers.At(term, index)))).Refusal);
-        Bench.Ask(Peers.AskForVote(2, term: 9, last: Peers.At(term, index)));
-        Bench.Save();
-        Assert.Equal(expected, Vote(Bench.Reply()).Refusal);
+        Assert.Equal(expected, Vote(Bench.AskAndSave(Peers.AskForVote(2, term: 9, last: Peers.At(term, index)))).Refusal);
     }
 
     [Fact]
@@ -145,9 +139,7 @@ public sealed class VoteTests : BenchTest
     [Fact]
     public void Nobody_refuses_because_of_its_own_configuration()
     {
-        Bench.Ask(Peers.AskForVote(9, term: 2, last: Peers.At(1, 1)));
-        Bench.Save();
-        Assert.Null(Vote(Bench.Reply()).Refusal);
+        Assert.Null(Vote(Bench.AskAndSave(Peers.AskForVote(9, term: 2, last: Peers.At(1, 1)))).Refusal);
     }
 
     [Theory]

@@ -17,21 +17,19 @@ public sealed class BootstrapTests : BenchTest
     public void A_founder_needs_the_pre_vote_of_every_voter()
     {
         Bench.Stand();
-        Bench.Answer(Bench.LastSent(2), Peers.Grant(2, Bench.LastSent(2)));
+        Bench.Grant(2);
         Assert.Empty(Bench.Effects);
-        Bench.Answer(Bench.LastSent(3), Peers.Grant(3, Bench.LastSent(3)));
+        Bench.Grant(3);
         Assert.Single(Bench.Effects.OfType<Save>());
     }
 
     [Fact]
     public void A_founder_needs_the_vote_of_every_voter()
     {
-        Bench.Stand();
-        Bench.AllGrant();
-        Bench.Save();
-        Bench.Answer(Bench.LastSent(2), Peers.Grant(2, Bench.LastSent(2)));
+        Bench.AskForVotes();
+        Bench.Grant(2);
         Assert.Equal(Role.Candidate, Bench.View.Role);
-        Bench.Answer(Bench.LastSent(3), Peers.Grant(3, Bench.LastSent(3)));
+        Bench.Grant(3);
         Assert.Equal(Role.Leader, Bench.View.Role);
     }
 
@@ -47,9 +45,7 @@ public sealed class BootstrapTests : BenchTest
     [Fact]
     public void A_vote_that_does_not_say_that_its_disk_is_empty_founds_nothing()
     {
-        Bench.Stand();
-        Bench.AllGrant();
-        Bench.Save();
+        Bench.AskForVotes();
         Bench.AllGrant(g => g with { EmptyDisk = false });
         Assert.Equal(Role.Follower, Bench.View.Role);
     }
@@ -58,7 +54,7 @@ public sealed class BootstrapTests : BenchTest
     public void Founders_with_the_same_disk_id_are_copies_of_one_directory_and_found_nothing()
     {
         Bench.Stand();
-        Bench.Answer(Bench.LastSent(2), Peers.Grant(2, Bench.LastSent(2)));
+        Bench.Grant(2);
         var copy = Peers.Grant(3, Bench.LastSent(3)) with { Header = Peers.Header(3, 0, disk: 2) with { Cluster = null } };
         Assert.Equal([new LeaseCall.Release("t1")], Bench.Answer(Bench.LastSent(3), copy));
         Assert.Equal((Role.Follower, Term.Zero), (Bench.View.Role, Bench.View.Term));
@@ -77,11 +73,9 @@ public sealed class BootstrapTests : BenchTest
     [Fact]
     public void The_first_entry_is_the_configuration_with_the_disks_that_voted_and_takes_the_noops_place()
     {
-        Bench.Stand();
-        Bench.AllGrant();
-        Bench.Save();
+        Bench.AskForVotes();
         Bench.Answer(Bench.LastSent(2), Peers.Grant(2, Bench.LastSent(2)) with { Header = Peers.Header(2, 1, disk: 22) with { Cluster = null } });
-        Bench.Answer(Bench.LastSent(3), Peers.Grant(3, Bench.LastSent(3)));
+        Bench.Grant(3);
         var entry = Assert.Single(Assert.Single(Bench.Effects.OfType<Save>()).Entries);
         Assert.Equal((Peers.At(1, 1), EntryKind.Configuration), (entry.Position, entry.Kind));
         Voter[] voters = [new(Peers.Name(1), Peers.Disk(1)), new(Peers.Name(2), Peers.Disk(22)), new(Peers.Name(3), Peers.Disk(3))];
@@ -105,9 +99,7 @@ public sealed class BootstrapTests : BenchTest
     public void An_empty_voter_grants_a_founding_and_says_that_its_disk_is_empty()
     {
         Bench = new(term: 4, votedFor: 2); // a term and a vote may be there
-        Bench.Ask(Peers.AskToFound(3, term: 5));
-        Bench.Save();
-        var vote = Assert.IsType<VoteResponse>(Bench.Reply());
+        var vote = Assert.IsType<VoteResponse>(Bench.AskAndSave(Peers.AskToFound(3, term: 5)));
         Assert.Null(vote.Refusal);
         Assert.True(vote.EmptyDisk);
     }
@@ -126,29 +118,21 @@ public sealed class BootstrapTests : BenchTest
     public void A_voter_that_has_a_log_refuses_a_founding()
     {
         Bench = new(terms: [1]);
-        Bench.Ask(Peers.AskToFound(3, term: 5));
-        Bench.Save();
-        Assert.NotNull(Assert.IsType<VoteResponse>(Bench.Reply()).Refusal);
+        Assert.NotNull(Assert.IsType<VoteResponse>(Bench.AskAndSave(Peers.AskToFound(3, term: 5))).Refusal);
         var sameLog = Peers.AskToFound(3, term: 6) with { Last = Peers.At(1, 1) };
-        Bench.Ask(sameLog);
-        Bench.Save();
-        Assert.Equal(VoteRefusal.NotEmpty, Assert.IsType<VoteResponse>(Bench.Reply()).Refusal);
+        Assert.Equal(VoteRefusal.NotEmpty, Assert.IsType<VoteResponse>(Bench.AskAndSave(sameLog)).Refusal);
     }
 
     [Fact]
     public void A_voter_that_was_told_of_other_voters_refuses_a_founding()
     {
-        Bench.Ask(Peers.AskToFound(3, term: 5, voters: [1, 2, 3, 4]));
-        Bench.Save();
-        Assert.Equal(VoteRefusal.OtherVoters, Assert.IsType<VoteResponse>(Bench.Reply()).Refusal);
+        Assert.Equal(VoteRefusal.OtherVoters, Assert.IsType<VoteResponse>(Bench.AskAndSave(Peers.AskToFound(3, term: 5, voters: [1, 2, 3, 4]))).Refusal);
     }
 
     [Fact]
     public void An_empty_voter_grants_a_candidate_that_has_a_log()
     {
-        Bench.Ask(Peers.AskForVote(3, term: 5, last: Peers.At(4, 9)));
-        Bench.Save();
-        Assert.Null(Assert.IsType<VoteResponse>(Bench.Reply()).Refusal);
+        Assert.Null(Assert.IsType<VoteResponse>(Bench.AskAndSave(Peers.AskForVote(3, term: 5, last: Peers.At(4, 9)))).Refusal);
     }
 
     [Fact]

@@ -143,17 +143,16 @@ public sealed class ChangingVotersTests : BenchTest
         Bench.Ask(Peers.Announce(4));
         Bench.Answer(Bench.LastBatch(4), Peers.Mismatch(4, Bench.LastBatch(4), Bench.Now, Position.Zero));
         AssertRefused(4, votes: true, "not caught up");
-        var batch = Bench.LastBatch(4);
-        Bench.Answer(batch, Peers.Matched(4, batch, Bench.Now) with { Acknowledged = Peers.At(1, 3001 - 1025) });
+        Acknowledge(Peers.At(1, 3001 - 1025));
         AssertRefused(4, votes: true, "not caught up");
 
         // A batch would bring the rest, but not everything that was there when this leader began.
-        batch = Bench.LastBatch(4);
-        Bench.Answer(batch, Peers.Matched(4, batch, Bench.Now) with { Acknowledged = Peers.At(1, 3001 - 1) });
+        Acknowledge(Peers.At(1, 3001 - 1));
         AssertRefused(4, votes: true, "not caught up");
-        batch = Bench.LastBatch(4);
-        Bench.Answer(batch, Peers.Matched(4, batch, Bench.Now) with { Acknowledged = Bench.View.Last });
+        Acknowledge(Bench.View.Last);
         Assert.Single(Change(4, votes: true).OfType<ConfigurationChanged>());
+
+        void Acknowledge(Position last) => Bench.Answer(Bench.LastBatch(4), Peers.Matched(4, Bench.LastBatch(4), Bench.Now) with { Acknowledged = last });
     }
 
     [Fact]
@@ -201,9 +200,9 @@ public sealed class ChangingVotersTests : BenchTest
     {
         LoseVote(commit: 0);
         Bench.Stand();
-        Bench.Answer(Bench.LastSent(2), Peers.Grant(2, Bench.LastSent(2)));
+        Bench.Grant(2);
         Assert.DoesNotContain(Bench.Effects, e => e is Save); // one of two: its own does not count
-        Bench.Answer(Bench.LastSent(3), Peers.Grant(3, Bench.LastSent(3)));
+        Bench.Grant(3);
         Bench.Save();
         Bench.AllGrant();
         Assert.Equal(Role.Leader, Bench.View.Role);
@@ -225,15 +224,7 @@ public sealed class ChangingVotersTests : BenchTest
     }
 
     /// <summary>n2 leads, and takes the vote of n1.</summary>
-    private void LoseVote(long commit)
-    {
-        var without = Bench.Configuration.Without(Bench.Self);
-        Bench.Ask(Peers.Append(2, term: 1, Peers.At(1, 1), [], commit) with
-        {
-            Entries = [Entry.Create(Peers.At(1, 2), EntryKind.Configuration, 1, without.Encode())],
-        });
-        Bench.Save();
-    }
+    private void LoseVote(long commit) => Bench.AskAndSave(Peers.Configure(Bench.Configuration.Without(Bench.Self), commit));
 
     private List<Effect> Change(int number, bool votes) => Bench.Step(new ChangeVoters(Peers.Name(number), votes));
 

@@ -122,10 +122,7 @@ public sealed class LearnerTests : BenchTest
     [Fact]
     public void A_configuration_that_omits_it_makes_a_voter_a_learner_and_one_that_is_removed_again_a_voter()
     {
-        Bench.Ask(Peers.Append(2, term: 1, Peers.At(1, 1), []) with
-        {
-            Entries = [Entry.Create(Peers.At(1, 2), EntryKind.Configuration, 1, Bench.Configuration.Without(Bench.Self).Encode())],
-        });
+        Bench.Ask(Peers.Configure(Bench.Configuration.Without(Bench.Self)));
         Assert.Equal((Role.Learner, 2), (Bench.View.Role, Bench.View.Configuration!.Voters.Count));
 
         Bench.Ask(Peers.Append(3, term: 2, Peers.At(1, 1), [2]));

@@ -107,8 +107,7 @@ public sealed class LevelTests : BenchTest
     public void A_log_of_a_newer_level_is_not_saved()
     {
         Bench = new(terms: [1], with: options => options with { MaxLevel = Old });
-        var raised = Entry.Create(Peers.At(1, 2), EntryKind.Configuration, 1, (Bench.Configuration with { Level = New }).Encode());
-        var broken = Assert.Throws<InvariantBrokenException>(() => Bench.Ask(Peers.Append(2, term: 1, Peers.At(1, 1), []) with { Entries = [raised] }));
+        var broken = Assert.Throws<InvariantBrokenException>(() => Bench.Ask(Peers.Configure(Bench.Configuration with { Level = New })));
         Assert.Matches($" level {New}.* levels .*{Old}", broken.Message);
     }
 
