@@ -180,15 +180,6 @@ public sealed class AnnouncingTests : BenchTest
         Assert.Null(Bench.Follower(4));
     }
 
-    [Fact]
-    public void A_voter_is_never_forgotten()
-    {
-        Bench.Serve();
-        Bench.Silent.Add(3);
-        Bench.Live(60_000);
-        Assert.NotNull(Bench.Follower(3));
-    }
-
     private static NodeAddress Address => new("http://four", "http://four:9");
 
     private static AnnounceResponse Told(int from, int leader) =>

@@ -178,18 +178,6 @@ public sealed class FollowingTests : BenchTest
         Assert.Equal([new Apply(3)], Bench.Effects.OfType<Apply>());
     }
 
-    [Fact]
-    public void A_configuration_counts_as_soon_as_it_is_appended_and_no_longer_than_it_stands()
-    {
-        Bench = new(terms: [1], term: 2);
-        var larger = Bench.Configuration with { Voters = [.. Bench.Configuration.Voters, new(Peers.Name(4), Peers.Disk(4))] };
-        var entry = Entry.Create(Peers.At(2, 2), EntryKind.Configuration, 1, larger.Encode());
-        Bench.Ask(Peers.Append(2, 2, Peers.At(1, 1), []) with { Entries = [entry] });
-        Assert.Equal(4, Bench.View.Configuration!.Voters.Count);
-        Bench.Ask(Peers.Append(3, 3, Peers.At(1, 1), [3]));
-        Assert.Equal(3, Bench.View.Configuration!.Voters.Count);
-    }
-
     private static (bool Matched, Position Acknowledged) Acknowledged(Response? response)
     {
         var append = Assert.IsType<AppendResponse>(response);

@@ -7,12 +7,6 @@ public sealed class LeaseTests : BenchTest
         o => o with { Lease = new() { StepDownOnLoss = true } };
 
     [Fact]
-    public void A_voter_that_hears_no_leader_contends_for_the_lease()
-    {
-        Assert.Single(Bench.Tick().OfType<LeaseCall.Acquire>());
-    }
-
-    [Fact]
     public void A_voter_that_hears_a_leader_leaves_the_lease_alone()
     {
         Bench.Hear();
@@ -21,9 +15,9 @@ public sealed class LeaseTests : BenchTest
     }
 
     [Fact]
-    public void One_call_to_Redis_is_under_way_at_a_time()
+    public void A_voter_that_hears_no_leader_contends_for_the_lease_with_one_call_to_Redis_at_a_time()
     {
-        Bench.Tick();
+        Assert.Single(Bench.Tick().OfType<LeaseCall.Acquire>());
         Assert.Empty(Bench.Pass(5000).OfType<LeaseCall>());
         Assert.Empty(Bench.Step(new LeaseFreed()).OfType<LeaseCall>());
     }

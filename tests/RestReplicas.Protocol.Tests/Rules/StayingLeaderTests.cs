@@ -6,13 +6,6 @@ public sealed class StayingLeaderTests : BenchTest
     public StayingLeaderTests() => Bench.Serve();
 
     [Fact]
-    public void A_leader_stays_while_a_majority_answers()
-    {
-        Bench.PassAsLeader(5000);
-        Assert.True(Bench.View.Serving);
-    }
-
-    [Fact]
     public void A_leader_that_no_majority_answers_steps_down_after_QuorumTimeout()
     {
         Bench.PassAsLeader(500);

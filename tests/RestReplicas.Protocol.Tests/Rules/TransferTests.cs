@@ -119,18 +119,13 @@ public sealed class TransferTests : BenchTest
     }
 
     [Fact]
-    public void An_order_from_another_than_the_leader_is_not_obeyed()
+    public void An_order_from_another_than_the_leader_for_a_longer_log_or_for_another_process_is_not_obeyed()
     {
         Bench.Hear(token: "t9");
         AssertDisobeyed(Order() with { Header = Peers.Header(3, 1) });
         AssertDisobeyed(Order() with { Header = Peers.Header(2, 1, disk: 22) });
-    }
-
-    [Fact]
-    public void An_order_for_a_log_that_holds_more_is_not_obeyed()
-    {
-        Bench.Hear(token: "t9");
-        AssertDisobeyed(Order() with { Last = new(Bench.View.Last.Term, Bench.View.Last.Index + 1) });
+        AssertDisobeyed(Order() with { Last = Peers.At(1, 2) });
+        AssertDisobeyed(Order() with { Stamp = new(78, Bench.Now) });
     }
 
     [Fact]
@@ -143,26 +138,15 @@ public sealed class TransferTests : BenchTest
         AssertDisobeyed(order);
     }
 
-    [Fact]
-    public void An_order_with_a_stamp_of_another_process_is_not_obeyed()
+    [Theory]
+    [InlineData(new long[] { 1 }, null)]
+    [InlineData(new long[] { 1, 1 }, VoteRefusal.LogBehind)]
+    public void An_ordered_candidate_is_judged_by_its_log_although_the_leader_is_heard(long[] ownLog, VoteRefusal? refusal)
     {
+        Bench = new(terms: ownLog);
         Bench.Hear(token: "t9");
-        AssertDisobeyed(Order() with { Stamp = new(78, Bench.Now) });
-    }
-
-    [Fact]
-    public void An_ordered_candidate_is_granted_although_the_leader_is_heard()
-    {
-        Bench.Hear(token: "t9");
-        Assert.Null(Assert.IsType<VoteResponse>(Bench.AskAndSave(Peers.AskForVote(3, term: 2, last: Peers.At(1, 1)) with { Ordered = true })).Refusal);
-    }
-
-    [Fact]
-    public void An_ordered_candidate_with_a_shorter_log_is_refused()
-    {
-        Bench = new(terms: [1, 1]);
-        Bench.Hear();
-        Assert.Equal(VoteRefusal.LogBehind, Assert.IsType<VoteResponse>(Bench.AskAndSave(Peers.AskForVote(3, term: 2, last: Peers.At(1, 1)) with { Ordered = true })).Refusal);
+        var vote = Bench.AskAndSave(Peers.AskForVote(3, term: 2, last: Peers.At(1, 1)) with { Ordered = true });
+        Assert.Equal(refusal, Assert.IsType<VoteResponse>(vote).Refusal);
     }
 
     [Fact]

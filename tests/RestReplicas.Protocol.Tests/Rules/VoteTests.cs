@@ -143,21 +143,15 @@ public sealed class VoteTests : BenchTest
     }
 
     [Theory]
-    [InlineData(2, 0, false)] // named
-    [InlineData(9, 0, true)]
-    [InlineData(9, 1, false)] // it has that configuration itself
-    public void A_refusal_says_whether_a_committed_configuration_beyond_the_candidates_log_omits_it(int from, long last, bool omits)
+    [InlineData(2, 0, 2, false)] // named
+    [InlineData(9, 0, 2, true)]
+    [InlineData(9, 1, 2, false)] // it has that configuration itself
+    [InlineData(9, 0, 0, false)] // not committed
+    public void A_refusal_says_whether_a_committed_configuration_beyond_the_candidates_log_omits_it(int from, long last, long applied, bool omits)
     {
-        Bench = new(terms: [1, 2], applied: 2);
+        Bench = new(terms: [1, 2], applied: applied);
         var answer = Vote(Bench.Ask(Peers.AskForPreVote(from, term: 3, last: last == 0 ? Position.Zero : Peers.At(1, last))));
         Assert.Equal((VoteRefusal.LogBehind, omits), (answer.Refusal, answer.OmitsCandidate));
-    }
-
-    [Fact]
-    public void A_configuration_that_is_not_committed_omits_nobody()
-    {
-        Bench = new(terms: [1, 2], applied: 0);
-        Assert.False(Vote(Bench.Ask(Peers.AskForPreVote(9, term: 3, last: Position.Zero))).OmitsCandidate);
     }
 
     private static VoteResponse Vote(Response? response) => Assert.IsType<VoteResponse>(response);

@@ -60,10 +60,11 @@ public sealed class LostDiskTests : BenchTest
     }
 
     [Fact]
-    public void A_voter_that_only_does_not_answer_keeps_its_place()
+    public void A_voter_that_only_does_not_answer_keeps_its_place_and_is_never_forgotten()
     {
         Bench.Silent.Add(3);
         Assert.Empty(Changes(Bench.Live(90_000)));
+        Assert.NotNull(Bench.Follower(3));
     }
 
     [Fact]
