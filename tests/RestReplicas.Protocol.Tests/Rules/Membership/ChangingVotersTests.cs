@@ -3,10 +3,15 @@ namespace RestReplicas.Protocol.Tests.Rules.Membership;
 /// <summary>PROTOCOL.md, Members: voters change one at a time, by an entry that is in force when it is appended.</summary>
 public sealed class ChangingVotersTests : BenchTest
 {
+    public ChangingVotersTests()
+    {
+        Bench.Serve();
+        Bench.Live(200);
+    }
+
     [Fact]
     public void A_learner_that_has_caught_up_becomes_a_voter_with_the_disk_that_answers()
     {
-        Lead();
         Bench.Join(4, disk: 44);
         var changed = Assert.Single(Change(4, votes: true).OfType<ConfigurationChanged>());
         var entry = Assert.Single(Bench.Effects.OfType<Save>().Single().Entries);
@@ -19,7 +24,6 @@ public sealed class ChangingVotersTests : BenchTest
     [Fact]
     public void A_new_voter_counts_from_the_append_on()
     {
-        Lead();
         Bench.Join(4);
         Change(4, votes: true);
         Bench.Save();
@@ -32,7 +36,6 @@ public sealed class ChangingVotersTests : BenchTest
     [Fact]
     public void A_voter_that_goes_counts_no_more_from_the_append_on_and_is_fed_as_a_learner()
     {
-        Lead();
         Change(3, votes: false);
         Bench.Save();
         Bench.Match(3, Bench.LastBatch(3));
@@ -46,7 +49,6 @@ public sealed class ChangingVotersTests : BenchTest
     [Fact]
     public void The_next_change_waits_until_the_one_before_is_committed()
     {
-        Lead();
         Bench.Join(4);
         Bench.Join(5);
         Assert.Single(Change(4, votes: true).OfType<ConfigurationChanged>());
@@ -62,6 +64,7 @@ public sealed class ChangingVotersTests : BenchTest
     [Fact]
     public void Nothing_changes_before_an_entry_of_the_leaders_own_term_is_committed()
     {
+        Bench = new(terms: [1]);
         Bench.Elect();
         AssertRefused(3, votes: false, "does not lead");
     }
@@ -69,6 +72,7 @@ public sealed class ChangingVotersTests : BenchTest
     [Fact]
     public void A_follower_changes_nothing()
     {
+        Bench = new(terms: [1]);
         Bench.Hear();
         AssertRefused(3, votes: false, "does not lead");
     }
@@ -76,7 +80,6 @@ public sealed class ChangingVotersTests : BenchTest
     [Fact]
     public void Nothing_changes_while_leadership_is_handed_over()
     {
-        Lead();
         Bench.Join(4);
         Bench.Step(new TransferLeadership(Peers.Name(2)));
         AssertRefused(4, votes: true, "leadership");
@@ -88,14 +91,12 @@ public sealed class ChangingVotersTests : BenchTest
     [InlineData(2, true, "voter already")]
     public void A_leader_does_not_remove_itself_and_adds_no_voter_twice(int voter, bool votes, string why)
     {
-        Lead();
         AssertRefused(voter, votes, why);
     }
 
     [Fact]
     public void Who_is_no_voter_is_not_removed()
     {
-        Lead();
         Bench.Join(4);
         AssertRefused(4, votes: false, "not a voter");
         AssertRefused(9, votes: false, "not a voter");
@@ -104,7 +105,6 @@ public sealed class ChangingVotersTests : BenchTest
     [Fact]
     public void A_voters_new_disk_does_not_take_its_place_in_one_step()
     {
-        Lead();
         Bench.Disks[3] = 33;
         Bench.Live(500);
         AssertRefused(3, votes: true, "another disk");
@@ -117,7 +117,6 @@ public sealed class ChangingVotersTests : BenchTest
     [Fact]
     public void Removing_a_live_voter_is_refused_if_too_few_of_the_rest_are_alive()
     {
-        Lead();
         Bench.Silent.Add(3);
         Bench.Live(1000);
         AssertRefused(2, votes: false, "Too few");
@@ -127,7 +126,6 @@ public sealed class ChangingVotersTests : BenchTest
     [Fact]
     public void A_learner_that_does_not_answer_any_more_is_not_added()
     {
-        Lead();
         Bench.Join(4);
         Bench.Silent.Add(4);
         Bench.Live(1000);
@@ -158,7 +156,6 @@ public sealed class ChangingVotersTests : BenchTest
     [Fact]
     public void A_learner_on_a_copy_of_a_voters_disk_is_not_added()
     {
-        Lead();
         Bench.Join(4, disk: 2);
         AssertRefused(4, votes: true, "not caught up");
     }
@@ -166,7 +163,6 @@ public sealed class ChangingVotersTests : BenchTest
     [Fact]
     public void A_learner_that_forgot_what_it_acknowledged_is_not_added()
     {
-        Lead();
         Bench.Join(4);
         Bench.Pass(100);
         Bench.Answer(Bench.LastHeartbeat(4), Peers.Mismatch(4, Bench.LastHeartbeat(4), Bench.Now, Position.Zero));
@@ -224,7 +220,11 @@ public sealed class ChangingVotersTests : BenchTest
     }
 
     /// <summary>n2 leads, and takes the vote of n1.</summary>
-    private void LoseVote(long commit) => Bench.AskAndSave(Peers.Configure(Bench.Configuration.Without(Bench.Self), commit));
+    private void LoseVote(long commit)
+    {
+        Bench = new(terms: [1]);
+        Bench.AskAndSave(Peers.Configure(Bench.Configuration.Without(Bench.Self), commit));
+    }
 
     private List<Effect> Change(int number, bool votes) => Bench.Step(new ChangeVoters(Peers.Name(number), votes));
 
@@ -234,11 +234,5 @@ public sealed class ChangingVotersTests : BenchTest
         var refused = Assert.IsType<ConfigurationRefused>(Assert.Single(Change(number, votes)));
         Assert.Contains(why, refused.Why, StringComparison.Ordinal);
         Assert.Equal(before, Bench.View.Configuration);
-    }
-
-    private void Lead()
-    {
-        Bench.Serve();
-        Bench.Live(200);
     }
 }
