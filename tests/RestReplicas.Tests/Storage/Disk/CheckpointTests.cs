@@ -47,8 +47,7 @@ public sealed class CheckpointTests
         BreakWrites(BackgroundOf(CheckpointerOf(world.Store)), error);
         for (var i = 1; i <= 100 && world.Failure is null; i++)
         {
-            var ticket = world.Enqueue(null, null, Written(1, i, Put($"d{i}", new string('x', 100_000))));
-            await Eventually.Holds(() => world.Failure is not null || world.Saved.Contains(ticket));
+            await world.TrySave(Written(1, i, Put($"d{i}", new string('x', 100_000))));
         }
 
         Assert.Equal(isReported, world.Failure is IOException);

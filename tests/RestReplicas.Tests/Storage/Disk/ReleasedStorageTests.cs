@@ -8,7 +8,7 @@ using static RestReplicas.Tests.Storage.StoreWorld;
 namespace RestReplicas.Tests.Storage.Disk;
 
 /// <summary>What takes a place in memory, in a table or among the open files gives it back when it goes.</summary>
-public sealed class ReleasedStorageTests
+public sealed class ReleasedStorageTests : StoreTest
 {
     private const int Many = 100;
 
@@ -53,9 +53,8 @@ public sealed class ReleasedStorageTests
     [Fact]
     public void Keys_that_are_forgotten_make_room_for_others()
     {
-        using var world = new StoreWorld();
-        world.Store.Dispose();
-        using var connection = SqliteConnections.OpenWriter(world.Data.Database, create: false);
+        World.Store.Dispose();
+        using var connection = SqliteConnections.OpenWriter(World.Data.Database, create: false);
         var table = new IdempotencyTable(connection, new RunningDigest(), most: 3);
         var day = (long)IdempotencyTable.Lifetime.TotalMilliseconds;
         for (var index = 1L; index <= 12; index++)
@@ -73,21 +72,19 @@ public sealed class ReleasedStorageTests
     [Fact]
     public async Task What_came_of_entries_goes_with_them()
     {
-        using var world = new StoreWorld();
         for (var i = 1; i <= 5; i++)
         {
-            await world.Run(Put($"d{i}"));
+            await World.Run(Put($"d{i}"));
         }
 
-        await world.Trim(3);
-        Assert.Equal([4L, 5L], world.Query("SELECT last FROM outcomes ORDER BY last"));
+        await World.Trim(3);
+        Assert.Equal([4L, 5L], World.Query("SELECT last FROM outcomes ORDER BY last"));
     }
 
     [Fact]
     public void A_reading_connection_on_which_something_failed_is_closed_and_of_the_others_some_are_kept()
     {
-        using var world = new StoreWorld();
-        using var pool = new ReadConnectionPool(world.Data, kept: 2);
+        using var pool = new ReadConnectionPool(World.Data, kept: 2);
         ReadConnection? failed = null;
         Assert.Throws<InvalidDataException>(() => pool.Use<int>(reader =>
         {
@@ -111,16 +108,15 @@ public sealed class ReleasedStorageTests
     [Fact]
     public void Connections_to_a_database_that_counts_no_longer_are_closed()
     {
-        using var world = new StoreWorld();
-        using var pool = new ReadConnectionPool(world.Data, kept: 2);
+        using var pool = new ReadConnectionPool(World.Data, kept: 2);
         var idle = pool.Use(reader => reader);
         Assert.True(IsOpen(idle));
 
-        world.Store.Dispose();
-        world.Data.Rebuild();
+        World.Store.Dispose();
+        World.Data.Rebuild();
 
         Assert.False(IsOpen(idle));
-        world.OpenStore();
+        World.OpenStore();
     }
 
     private static bool IsOpen(ReadConnection reader) => reader.Connection.State == ConnectionState.Open;

@@ -43,8 +43,7 @@ public sealed class SpaceTests
         await world.Save(Written(2, ++last, _index));
         for (var i = 1; i <= entries; i++)
         {
-            await world.Save(Written(2, ++last, Delete($"d{i}")));
-            await world.ApplyThrough(last);
+            await world.SaveAndApply(Written(2, ++last, Delete($"d{i}")));
         }
 
         world.Store.Trim(last);
@@ -84,8 +83,7 @@ public sealed class SpaceTests
         var entries = await FillUntilLow(world);
         while (world.Failure is null)
         {
-            var ticket = world.Enqueue(null, null, Written(1, ++entries, Put("more", new string('x', 100_000))));
-            await Eventually.Holds(() => world.Failure is not null || world.Saved.Contains(ticket));
+            await world.TrySave(Written(1, ++entries, Put("more", new string('x', 100_000))));
         }
 
         Assert.IsType<SqliteException>(world.Failure);
@@ -110,8 +108,7 @@ public sealed class SpaceTests
         await world.Run(Put("a", "1"));
         disk.Fill();
         await Eventually.Holds(() => world.IsLow);
-        await world.Save([.. Enumerable.Range(2, 10).Select(i => Written(1, i, Put($"d{i}", new string('x', 50_000))))]);
-        await world.ApplyThrough(11);
+        await world.SaveAndApply([.. Enumerable.Range(2, 10).Select(i => Written(1, i, Put($"d{i}", new string('x', 50_000))))]);
         await world.Saves(world.Enqueue(new(new(7), world.State.Disk), null));
         Assert.Equal((null, "1"), (world.Failure, world.Body("a")));
         Assert.False(File.Exists(Path.Combine(world.Path, "reserve")));
@@ -143,8 +140,7 @@ public sealed class SpaceTests
         world.Data.FreeBytes = () => long.MaxValue;
         world.OpenStore();
         disk.Fill();
-        await world.Save([.. Enumerable.Range(1, 10).Select(i => Written(1, i, Put($"d{i}", new string('x', 50_000))))]);
-        await world.ApplyThrough(10);
+        await world.SaveAndApply([.. Enumerable.Range(1, 10).Select(i => Written(1, i, Put($"d{i}", new string('x', 50_000))))]);
         await Eventually.Holds(() => world.IsLow);
 
         // Looked at every second, and each time the room is tried.
@@ -168,8 +164,7 @@ public sealed class SpaceTests
         using var world = new StoreWorld(
             new() { Reserve = 0, CheckpointBytes = 64 << 20, MaxWalBytes = 128 << 20 },
             root: disk is null ? null : Directory.CreateDirectory(Path.Combine(disk.Path, "store")).FullName);
-        await world.Save([.. Enumerable.Range(1, 100).Select(i => Written(1, i, Put($"d{i}", new string('x', 50_000))))]);
-        await world.ApplyThrough(100);
+        await world.SaveAndApply([.. Enumerable.Range(1, 100).Select(i => Written(1, i, Put($"d{i}", new string('x', 50_000))))]);
         Assert.True(new FileInfo(world.Data.Database).Length < 1 << 20);
         Assert.True(AllocatedBytes(world.Data.Database) > 9 << 20);
         if (disk is null)
@@ -182,8 +177,7 @@ public sealed class SpaceTests
         world.Reopen();
         Assert.Equal(100, world.State.Applied.Index);
         Assert.True(new FileInfo(world.Data.Database).Length > 9 << 20);
-        await world.Save(Written(1, 101, Delete("d1")));
-        await world.ApplyThrough(101);
+        await world.SaveAndApply(Written(1, 101, Delete("d1")));
         Assert.Null(world.Failure);
     }
 
@@ -194,8 +188,7 @@ public sealed class SpaceTests
         var entries = 0;
         while (!world.IsLow && entries < 1000)
         {
-            await world.Save(Written(1, ++entries, Put($"d{entries}", new string('x', 20_000))));
-            await world.ApplyThrough(entries);
+            await world.SaveAndApply(Written(1, ++entries, Put($"d{entries}", new string('x', 20_000))));
         }
 
         Assert.InRange(entries, 50, 999);

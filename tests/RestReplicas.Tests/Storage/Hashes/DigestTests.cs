@@ -1,5 +1,4 @@
 using RestReplicas.Storage.Hashes;
-
 using static RestReplicas.Tests.Storage.StoreWorld;
 
 namespace RestReplicas.Tests.Storage.Hashes;
@@ -29,12 +28,10 @@ public sealed class DigestTests
     {
         using var one = new StoreWorld(digestEvery: 1);
         using var other = new StoreWorld(digestEvery: 1);
-        await one.Save(_history);
-        await one.ApplyThrough(_history.Length);
+        await one.SaveAndApply(_history);
         foreach (var entry in _history)
         {
-            await other.Save(entry);
-            await other.ApplyThrough(entry.Index);
+            await other.SaveAndApply(entry);
             other.Reopen();
             Assert.Equal(other.Digests[^1], new(entry.Index, other.State.Digest!.Value));
         }
@@ -48,10 +45,8 @@ public sealed class DigestTests
     {
         using var world = new StoreWorld(digestEvery: 1);
         Assert.Equal(new Digest(3, UInt128.Zero), world.State.Digest);
-        await world.Save(Written(1, 1, Put("a"), 9), Written(1, 2, Put("b", key: Key("k")), 9), Written(1, 3, Delete("a"), 9));
-        await world.ApplyThrough(3);
-        await world.Save(Written(1, 4, Delete("b"), 9), Written(1, 5, Delete("zz"), _day + 9));
-        await world.ApplyThrough(5);
+        await world.SaveAndApply(Written(1, 1, Put("a"), 9), Written(1, 2, Put("b", key: Key("k")), 9), Written(1, 3, Delete("a"), 9));
+        await world.SaveAndApply(Written(1, 4, Delete("b"), 9), Written(1, 5, Delete("zz"), _day + 9));
         Assert.Equal(5, world.Digests.Select(d => d.Digest.Sum).Append(UInt128.One).Distinct().Count() - 1);
         Assert.Equal(new StateDigest(5, new(3, UInt128.Zero)), world.Digests[^1]);
     }
@@ -60,8 +55,7 @@ public sealed class DigestTests
     public async Task A_digest_is_reported_at_every_multiple_and_at_the_last_entry_of_a_run()
     {
         using var world = new StoreWorld(digestEvery: 4);
-        await world.Save(_history);
-        await world.ApplyThrough(_history.Length);
+        await world.SaveAndApply(_history);
         Assert.Superset(new HashSet<long> { 4, 8, _history.Length }, world.Digests.Select(d => d.Index).ToHashSet());
         Assert.Equal(world.Digests.OrderBy(d => d.Index).DistinctBy(d => d.Index), world.Digests);
     }
@@ -71,8 +65,7 @@ public sealed class DigestTests
     public async Task What_version_3_hashes_never_changes()
     {
         using var world = new StoreWorld();
-        await world.Save(_history);
-        await world.ApplyThrough(_history.Length);
+        await world.SaveAndApply(_history);
         Assert.Equal("9b8244b4075168dafb2fa95e987495be", world.Digests[^1].Digest.Sum.ToString("x32", null));
     }
 

@@ -1,6 +1,5 @@
 using RestReplicas.Storage.Hashes;
 
-
 namespace RestReplicas.Tests.Storage.Hashes;
 
 /// <summary>What the state check adds to what it has read. One change too many or too few, and a sound disk counts as damaged.</summary>

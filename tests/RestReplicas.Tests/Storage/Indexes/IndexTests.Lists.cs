@@ -28,11 +28,9 @@ public sealed partial class IndexTests
     [InlineData("n=50", "-.id", "by-n", 1)]
     public async Task A_list_takes_the_way_that_reads_least(string filters, string sort, string? index, int rows)
     {
-        using var world = new StoreWorld();
-        await world.RunAll([Index("by-n", "n"), .. Enumerable.Range(0, 100).Select(i => Put($"d{i:D2}", $$"""{"n":{{i}},"g":{{i % 2}}}"""))]);
-        await Ready(world);
+        await RunAndFill([Index("by-n", "n"), .. Enumerable.Range(0, 100).Select(i => Put($"d{i:D2}", $$"""{"n":{{i}},"g":{{i % 2}}}"""))]);
 
-        var page = Page(world, sort, filters, limit: 5);
+        var page = Page(World, sort, filters, limit: 5);
 
         Assert.Equal((index, true), (page.Cost.Index, page.Cost.Rows <= rows + 6));
         var naive = Enumerable.Range(0, 100).Where(i => Filters(filters).All(f => f.Holds(new ListedDocument($"d{i:D2}", default, 0, Encoding.UTF8.GetBytes($$"""{"n":{{i}},"g":{{i % 2}}}""")))));
@@ -49,10 +47,9 @@ public sealed partial class IndexTests
     [InlineData(ListExecutor.ByIdDownwards, "SEARCH d USING INDEX sqlite_autoindex_documents_1 (collection=? AND id>? AND id<?)")]
     public async Task SQLite_searches_and_never_sorts(string sql, string search)
     {
-        using var world = new StoreWorld();
-        await world.Run(Put("a"));
+        await World.Run(Put("a"));
 
-        var plan = world.Explain(sql);
+        var plan = World.Explain(sql);
 
         Assert.Contains(search, plan);
         Assert.DoesNotContain(plan, step => step.Contains("TEMP B-TREE", StringComparison.Ordinal) || (step.StartsWith("SCAN", StringComparison.Ordinal) && !step.Contains("subquery", StringComparison.Ordinal)));
@@ -62,16 +59,15 @@ public sealed partial class IndexTests
     [Fact]
     public async Task A_sort_without_an_index_is_refused_above_the_limit_and_a_filter_gives_short_pages()
     {
-        using var world = new StoreWorld();
-        await world.RunAll([.. Enumerable.Range(0, 50).Select(i => Put($"d{i:D2}", $$"""{"n":{{i}}}"""))]);
+        await World.RunAll([.. Enumerable.Range(0, 50).Select(i => Put($"d{i:D2}", $$"""{"n":{{i}}}"""))]);
         var limits = new ListLimits(10, 20, long.MaxValue);
 
-        Assert.Null(Assert.IsType<ListResult.NeedsIndex>(world.Reader.List(Query("n", "") with { Limits = limits }, Cancelled).Result).Building);
+        Assert.Null(Assert.IsType<ListResult.NeedsIndex>(World.Reader.List(Query("n", "") with { Limits = limits }, Cancelled).Result).Building);
         var (pages, found) = (0, new List<string>());
         ListPosition? after = null;
         do
         {
-            var page = Assert.IsType<ListResult.Page>(world.Reader.List(Query("", "n[gt]=44") with { Limits = limits, After = after }, Cancelled).Result);
+            var page = Assert.IsType<ListResult.Page>(World.Reader.List(Query("", "n[gt]=44") with { Limits = limits, After = after }, Cancelled).Result);
             Assert.InRange(page.Cost.Rows, 1, 20);
             found.AddRange(page.Items.Select(d => d.Id));
             (after, pages) = (page.Next, pages + 1);
@@ -80,24 +76,22 @@ public sealed partial class IndexTests
 
         Assert.Equal(("d45 d46 d47 d48 d49", 3), (string.Join(' ', found), pages));
 
-        await world.Run(Index("by-n", "n"));
-        await Ready(world);
-        Assert.IsType<ListResult.Page>(world.Reader.List(Query("-n", "") with { Limits = limits }, Cancelled).Result);
-        Assert.IsType<ListResult.Page>(world.Reader.List(Query("g,n", "n[gt]=44") with { Limits = limits }, Cancelled).Result);
-        Assert.IsType<ListResult.NeedsIndex>(world.Reader.List(Query("g,n", "n[gt]=4") with { Limits = limits }, Cancelled).Result);
+        await World.Run(Index("by-n", "n"));
+        await Ready(World);
+        Assert.IsType<ListResult.Page>(World.Reader.List(Query("-n", "") with { Limits = limits }, Cancelled).Result);
+        Assert.IsType<ListResult.Page>(World.Reader.List(Query("g,n", "n[gt]=44") with { Limits = limits }, Cancelled).Result);
+        Assert.IsType<ListResult.NeedsIndex>(World.Reader.List(Query("g,n", "n[gt]=4") with { Limits = limits }, Cancelled).Result);
     }
 
     [Fact]
     public async Task Long_values_are_found_through_an_index_though_it_keeps_their_beginning_only()
     {
-        using var world = new StoreWorld();
         var stem = new string('x', 300);
-        await world.RunAll([Index("by-s", "s"), .. Enumerable.Range(0, 9).Select(i => Put($"d{i}", $$"""{"s":"{{stem}}{{i}}"}"""))]);
-        await Ready(world);
+        await RunAndFill([Index("by-s", "s"), .. Enumerable.Range(0, 9).Select(i => Put($"d{i}", $$"""{"s":"{{stem}}{{i}}"}"""))]);
 
         foreach (var (filter, ids) in new[] { ($"s={stem}5", "d5"), ($"s[in]={stem}1,{stem}7", "d1 d7"), ($"s[gt]={stem}6", "d7 d8"), ($"s[prefix]={stem}", "d0 d1 d2 d3 d4 d5 d6 d7 d8"), ($"s[lt]={stem}", "") })
         {
-            var page = Page(world, "s", filter);
+            var page = Page(World, "s", filter);
             Assert.Equal((ids, "by-s"), (string.Join(' ', page.Items.Select(d => d.Id)), page.Cost.Index));
         }
     }
@@ -111,18 +105,16 @@ public sealed partial class IndexTests
     [InlineData("tags[]=none", "", 0)]
     public async Task Members_of_arrays_are_found_through_an_index(string filters, string sort, int found)
     {
-        using var world = new StoreWorld();
-        await world.RunAll([Index("by-tags", "tags[]"), .. Enumerable.Range(0, 100).Select(i => Put($"d{i:D2}", $$"""{"n":{{i}},"tags":["t{{i % 10}}","x{{i % 10}}"]}"""))]);
-        await Ready(world);
+        await RunAndFill([Index("by-tags", "tags[]"), .. Enumerable.Range(0, 100).Select(i => Put($"d{i:D2}", $$"""{"n":{{i}},"tags":["t{{i % 10}}","x{{i % 10}}"]}"""))]);
 
-        var page = Page(world, sort, filters, limit: 50);
+        var page = Page(World, sort, filters, limit: 50);
 
         Assert.Equal(("by-tags", found, found), (page.Cost.Index, page.Items.Count, (int)page.Cost.Rows));
         Assert.All(page.Items, item => Assert.EndsWith("7", item.Id, StringComparison.Ordinal));
 
         // Some have no such member any more, some get it, and large arrays are found, too.
-        await world.RunAll([Put("d07", """{"tags":["x1"]}"""), Delete("d17"), Put("d98", """{"tags":["t7","t7","x7"]}"""), Put("many", $$"""{"tags":[{{string.Join(',', Enumerable.Range(0, 50))}},"t7","x7"]}""")]);
-        var changed = Page(world, sort, filters, limit: 50);
+        await World.RunAll([Put("d07", """{"tags":["x1"]}"""), Delete("d17"), Put("d98", """{"tags":["t7","t7","x7"]}"""), Put("many", $$"""{"tags":[{{string.Join(',', Enumerable.Range(0, 50))}},"t7","x7"]}""")]);
+        var changed = Page(World, sort, filters, limit: 50);
         Assert.Equal(found, changed.Items.Count);
         Assert.Equal(found == 0 ? [] : ["d98", "many"], changed.Items.Select(item => item.Id).Except(page.Items.Select(item => item.Id)).Order());
     }
@@ -132,16 +124,14 @@ public sealed partial class IndexTests
     [InlineData(".version")]
     public async Task The_newest_are_found_through_an_index(string path)
     {
-        using var world = new StoreWorld();
-        await world.RunAll([.. Enumerable.Range(0, 50).Select(i => Put($"d{i:D2}"))]);
-        await world.RunAll([Index("by-age", path), Put("d20"), Put("d10", """{"n":1}"""), Delete("d49")]);
-        await Ready(world);
-        await world.RunAll([Put("d30"), Put("new")]);
+        await World.RunAll([.. Enumerable.Range(0, 50).Select(i => Put($"d{i:D2}"))]);
+        await RunAndFill([Index("by-age", path), Put("d20"), Put("d10", """{"n":1}"""), Delete("d49")]);
+        await World.RunAll([Put("d30"), Put("new")]);
 
-        var page = Page(world, "-" + path, "", limit: 6);
+        var page = Page(World, "-" + path, "", limit: 6);
 
         Assert.Equal("new d30 d10 d20 d48 d47", string.Join(' ', page.Items.Select(d => d.Id)));
         Assert.Equal(("by-age", true), (page.Cost.Index, page.Cost.Rows <= 7));
-        Assert.Equal(50, world.Query("SELECT count(*) FROM index_entries").Single());
+        Assert.Equal(50, World.Query("SELECT count(*) FROM index_entries").Single());
     }
 }

@@ -4,35 +4,32 @@ using static RestReplicas.Tests.Storage.StoreWorld;
 
 namespace RestReplicas.Tests.Storage.Log;
 
-public sealed class SavingTests
+public sealed class SavingTests : StoreTest
 {
     private static readonly DiskId _someDisk = new(Guid.NewGuid());
 
     [Fact]
     public void A_new_directory_is_an_empty_disk_with_an_id_that_it_keeps()
     {
-        using var world = new StoreWorld();
-        Assert.Equal(new(Term.Zero, 7), world.Store.PositionAt(7)); // of a backup that was there before the disk
-        var disk = world.State.Disk;
+        Assert.Equal(new(Term.Zero, 7), World.Store.PositionAt(7)); // of a backup that was there before the disk
+        var disk = World.State.Disk;
         Assert.NotEqual(default, disk);
         Assert.Equal(
             (null, Term.Zero, null, Position.Zero, Position.Zero, 0L),
-            (world.State.Cluster, world.State.Term, world.State.VotedFor, world.State.Log.Last, world.State.Applied, world.State.LastTimestamp));
-        world.Reopen();
-        Assert.Equal(disk, world.State.Disk);
+            (World.State.Cluster, World.State.Term, World.State.VotedFor, World.State.Log.Last, World.State.Applied, World.State.LastTimestamp));
+        Assert.Equal(disk, World.Reload().Disk);
     }
 
     [Fact]
     public async Task What_was_saved_is_there_after_a_restart()
     {
-        using var world = new StoreWorld();
         var cluster = new ClusterId(Guid.NewGuid());
-        var configuration = new ClusterConfiguration(cluster, [new(new("n1"), world.State.Disk)]);
+        var configuration = new ClusterConfiguration(cluster, [new(new("n1"), World.State.Disk)]);
         var bootstrap = Entry.Create(new(new(2), 1), EntryKind.Configuration, 5, configuration.Encode());
-        world.Enqueue(new(new(2), world.State.Disk), null, bootstrap);
-        await world.Saves(world.Enqueue(new(new(7), null), null, Noop(7, 2), Written(7, 3, Put("a"), 99)));
-        world.Reopen();
-        var state = world.State;
+        World.Enqueue(new(new(2), World.State.Disk), null, bootstrap);
+        await World.Saves(World.Enqueue(new(new(7), null), null, Noop(7, 2), Written(7, 3, Put("a"), 99)));
+        World.Reopen();
+        var state = World.State;
         Assert.Equal((new Term(7), null, cluster), (state.Term, state.VotedFor, state.Cluster));
         Assert.Equal([(1, new Term(2)), (2, new Term(7))], state.Log.Runs);
         Assert.Equal((new Position(new(7), 3), 99L), (state.Log.Last, state.LastTimestamp));
@@ -43,12 +40,12 @@ public sealed class SavingTests
     [Fact]
     public async Task What_was_reported_saved_survives_without_a_clean_stop()
     {
-        using var world = new StoreWorld(new() { Reserve = 0 });
-        await world.Saves(world.Enqueue(new(new(3), _someDisk), null, Noop(3, 1), Written(3, 2, Put("a", """{"n":1}"""))));
-        await world.ApplyThrough(2);
-        await world.Save(Written(3, 3, Put("b")));
+        World = new(new() { Reserve = 0 });
+        await World.Saves(World.Enqueue(new(new(3), _someDisk), null, Noop(3, 1), Written(3, 2, Put("a", """{"n":1}"""))));
+        await World.ApplyThrough(2);
+        await World.Save(Written(3, 3, Put("b")));
 
-        using var crashed = new StoreWorld(root: world.Crash());
+        using var crashed = new StoreWorld(root: World.Crash());
         Assert.Equal((new Term(3), _someDisk), (crashed.State.Term, crashed.State.VotedFor));
         Assert.Equal((3L, 2L), (crashed.State.Log.LastIndex, crashed.State.Applied.Index));
         Assert.Equal(("""{"n":1}""", null), (crashed.Body("a"), crashed.Body("b")));
@@ -57,21 +54,21 @@ public sealed class SavingTests
     [Fact]
     public async Task A_crash_amid_writing_keeps_what_was_reported_and_nothing_by_halves()
     {
-        using var world = new StoreWorld(new() { CheckpointBytes = 1L << 30, MaxWalBytes = 2L << 30, Reserve = 0 });
+        World = new(new() { CheckpointBytes = 1L << 30, MaxWalBytes = 2L << 30, Reserve = 0 });
         const int documents = 3;
         for (var index = 1; index <= 2000; index++)
         {
             var body = new byte[index];
-            world.Enqueue(null, null, Written(1, index, new(null, [
+            World.Enqueue(null, null, Written(1, index, new(null, [
                 .. Enumerable.Range(0, documents).Select(i => new Change.Put("things", $"d{i}", null, body))])));
-            world.Store.Apply(index);
+            World.Store.Apply(index);
         }
 
-        await Eventually.Holds(() => world.Applied.Count > 100);
-        var (saved, applied) = (world.Saved.Count, world.Applied.Count);
+        await Eventually.Holds(() => World.Applied.Count > 100);
+        var (saved, applied) = (World.Saved.Count, World.Applied.Count);
 
         // No checkpoint comes between the copies of the two files.
-        using var crashed = new StoreWorld(root: world.Crash());
+        using var crashed = new StoreWorld(root: World.Crash());
         Assert.InRange(crashed.State.Log.LastIndex, saved, 2000);
         Assert.InRange(crashed.State.Applied.Index, applied, crashed.State.Log.LastIndex);
         var (at, items, _) = crashed.List("things", null, 10);
@@ -84,41 +81,38 @@ public sealed class SavingTests
     [Fact]
     public async Task Tickets_are_reported_in_order_and_each_once()
     {
-        using var world = new StoreWorld();
         for (var index = 1; index <= 500; index++)
         {
-            world.Enqueue(null, null, Noop(1, index));
+            World.Enqueue(null, null, Noop(1, index));
         }
 
-        await world.Saves(500);
-        Assert.Equal(Enumerable.Range(1, 500).Select(i => (long)i), world.Saved);
+        await World.Saves(500);
+        Assert.Equal(Enumerable.Range(1, 500).Select(i => (long)i), World.Saved);
     }
 
     [Fact]
     public void What_is_queued_together_is_one_transaction()
     {
-        using var world = new StoreWorld();
-        world.Close();
-        world.Open(start: false);
-        world.Enqueue(new(new(1), null), null, Noop(1, 1));
-        world.Enqueue(null, null, Noop(1, 2));
+        World.Close();
+        World.Open(start: false);
+        World.Enqueue(new(new(1), null), null, Noop(1, 1));
+        World.Enqueue(null, null, Noop(1, 2));
 
         // The third cannot be: so neither can those before it, which shares their transaction.
-        world.Enqueue(new(Term.Zero, null), null, Noop(1, 3));
-        world.Start();
-        Assert.True(SpinWait.SpinUntil(() => world.Failure is not null, TimeSpan.FromSeconds(60)));
-        Assert.Empty(world.Saved);
-        world.Reopen();
-        Assert.Equal((Term.Zero, 0), (world.State.Term, world.State.Log.LastIndex));
+        World.Enqueue(new(Term.Zero, null), null, Noop(1, 3));
+        World.Start();
+        Assert.True(SpinWait.SpinUntil(() => World.Failure is not null, TimeSpan.FromSeconds(60)));
+        Assert.Empty(World.Saved);
+        World.Reopen();
+        Assert.Equal((Term.Zero, 0), (World.State.Term, World.State.Log.LastIndex));
     }
 
     [Fact]
     public async Task A_conflicting_suffix_is_replaced_and_its_commands_are_kept_for_people()
     {
-        using var world = new StoreWorld();
-        await world.Save(Noop(1, 1), Written(1, 2, Put("kept")), Noop(2, 3), Written(2, 4, Put("lost", "{\n\"n\": 1.0}", key: Key("k"))), Written(3, 5, Delete("gone")));
-        await world.Saves(world.Enqueue(new(new(4), null), removeFrom: 3, Noop(4, 3)));
-        var lines = await File.ReadAllLinesAsync(Path.Combine(world.Data.RolledBack, "2.4.jsonl"), TestContext.Current.CancellationToken);
+        await World.Save(Noop(1, 1), Written(1, 2, Put("kept")), Noop(2, 3), Written(2, 4, Put("lost", "{\n\"n\": 1.0}", key: Key("k"))), Written(3, 5, Delete("gone")));
+        await World.Saves(World.Enqueue(new(new(4), null), removeFrom: 3, Noop(4, 3)));
+        var lines = await File.ReadAllLinesAsync(Path.Combine(World.Data.RolledBack, "2.4.jsonl"), TestContext.Current.CancellationToken);
         Assert.Equal(2, lines.Length);
         using var first = JsonDocument.Parse(lines[0]);
         Assert.Equal(("2.4", "k"), (first.RootElement.GetProperty("position").GetString(), first.RootElement.GetProperty("idempotencyKey").GetString()));
@@ -126,106 +120,98 @@ public sealed class SavingTests
         using var second = JsonDocument.Parse(lines[1]);
         Assert.Equal("delete", second.RootElement.GetProperty("changes")[0].GetProperty("change").GetString());
 
-        Assert.Equal([new(new(1), 2), new(new(4), 3)], world.Store.ReadEntries(2, 9, 1 << 20).Select(e => e.Position));
-        world.Reopen();
-        Assert.Equal([(1, new Term(1)), (3, new Term(4))], world.State.Log.Runs);
+        Assert.Equal([new(new(1), 2), new(new(4), 3)], World.Store.ReadEntries(2, 9, 1 << 20).Select(e => e.Position));
+        Assert.Equal([(1, new Term(1)), (3, new Term(4))], World.Reload().Log.Runs);
     }
 
     [Fact]
     public async Task A_rolled_back_file_that_cannot_be_written_stops_nothing()
     {
-        using var world = new StoreWorld();
-        Directory.Delete(world.Data.RolledBack);
-        await world.Save(Written(1, 1, Put("a")));
-        await world.Saves(world.Enqueue(null, removeFrom: 1, Noop(2, 1)));
-        Assert.Null(world.Failure);
-        Assert.Equal(new Position(new(2), 1), Assert.Single(world.Store.ReadEntries(1, 9, 1)).Position);
+        Directory.Delete(World.Data.RolledBack);
+        await World.Save(Written(1, 1, Put("a")));
+        await World.Saves(World.Enqueue(null, removeFrom: 1, Noop(2, 1)));
+        Assert.Null(World.Failure);
+        Assert.Equal(new Position(new(2), 1), Assert.Single(World.Store.ReadEntries(1, 9, 1)).Position);
     }
 
     [Fact]
-    public void A_disk_that_is_full_fails_the_save_once_and_loses_nothing_before_it()
+    public async Task A_disk_that_is_full_fails_the_save_once_and_loses_nothing_before_it()
     {
-        using var world = new StoreWorld(new() { MaxDatabaseBytes = 200_000, Reserve = 0 });
+        World = new(new() { MaxDatabaseBytes = 200_000, Reserve = 0 });
         var entries = 0;
-        while (world.Failure is null && entries < 1000)
+        while (World.Failure is null && entries < 1000)
         {
-            var ticket = world.Enqueue(null, null, Written(1, ++entries, Put("a", new string('x', 10_000))));
-            Assert.True(SpinWait.SpinUntil(() => world.Failure is not null || world.Saved.Contains(ticket), TimeSpan.FromSeconds(60)));
+            await World.TrySave(Written(1, ++entries, Put("a", new string('x', 10_000))));
         }
 
         const int full = 13;
-        Assert.Equal(full, Assert.IsType<SqliteException>(world.Failure).SqliteErrorCode);
-        world.Enqueue(null, null, Noop(1, 2000));
-        var saved = world.Saved.Count;
+        Assert.Equal(full, Assert.IsType<SqliteException>(World.Failure).SqliteErrorCode);
+        World.Enqueue(null, null, Noop(1, 2000));
+        var saved = World.Saved.Count;
         Assert.Equal(entries - 1, saved);
-        world.Reopen();
-        Assert.Equal(saved, world.State.Log.LastIndex);
-        Assert.Equal(saved, world.Saved.Count);
+        World.Reopen();
+        Assert.Equal(saved, World.State.Log.LastIndex);
+        Assert.Equal(saved, World.Saved.Count);
     }
 
     [Fact]
     public async Task A_term_never_goes_back_on_a_disk()
     {
-        using var world = new StoreWorld();
-        await world.Saves(world.Enqueue(new(new(5), _someDisk), null));
-        world.Enqueue(new(new(4), null), null);
-        await Eventually.Holds(() => world.Failure is InvariantBrokenException);
-        world.Reopen();
-        Assert.Equal((new Term(5), _someDisk), (world.State.Term, world.State.VotedFor));
+        await World.Saves(World.Enqueue(new(new(5), _someDisk), null));
+        World.Enqueue(new(new(4), null), null);
+        await Eventually.Holds(() => World.Failure is InvariantBrokenException);
+        World.Reopen();
+        Assert.Equal((new Term(5), _someDisk), (World.State.Term, World.State.VotedFor));
     }
 
     [Fact]
     public async Task What_is_applied_is_never_removed()
     {
-        using var world = new StoreWorld();
-        await world.Save(Noop(1, 1), Noop(1, 2));
-        await world.ApplyThrough(2);
-        world.Enqueue(null, removeFrom: 2, Noop(2, 2));
-        await Eventually.Holds(() => world.Failure is InvariantBrokenException);
-        Assert.Equal(new Term(1), world.Store.ReadEntries(2, 2, 1)[0].Term);
+        await World.SaveAndApply(Noop(1, 1), Noop(1, 2));
+        World.Enqueue(null, removeFrom: 2, Noop(2, 2));
+        await Eventually.Holds(() => World.Failure is InvariantBrokenException);
+        Assert.Equal(new Term(1), World.Store.ReadEntries(2, 2, 1)[0].Term);
     }
 
     [Fact]
     public async Task Entries_are_read_whole_and_within_the_bytes_asked_for()
     {
-        using var world = new StoreWorld();
         var entries = Enumerable.Range(1, 10).Select(i => Written(1, i, Put("a", new string('x', 1000)))).ToArray();
-        await world.Save(entries);
+        await World.Save(entries);
         var size = entries[0].Payload.Length;
-        Assert.Equal([2, 3, 4], world.Store.ReadEntries(2, 10, (3 * size) + 1).Select(e => e.Index));
-        Assert.Equal([2], world.Store.ReadEntries(2, 10, 1).Select(e => e.Index));
-        Assert.Equal([9, 10], world.Store.ReadEntries(9, 99, 1 << 20).Select(e => e.Index));
-        Assert.Empty(world.Store.ReadEntries(11, 99, 1 << 20));
-        var read = world.Store.ReadEntries(1, 1, 1)[0];
+        Assert.Equal([2, 3, 4], World.Store.ReadEntries(2, 10, (3 * size) + 1).Select(e => e.Index));
+        Assert.Equal([2], World.Store.ReadEntries(2, 10, 1).Select(e => e.Index));
+        Assert.Equal([9, 10], World.Store.ReadEntries(9, 99, 1 << 20).Select(e => e.Index));
+        Assert.Empty(World.Store.ReadEntries(11, 99, 1 << 20));
+        var read = World.Store.ReadEntries(1, 1, 1)[0];
         Assert.True(read.IsIntact && read.Payload.Span.SequenceEqual(entries[0].Payload.Span));
     }
 
     [Fact]
     public async Task The_wal_stays_within_its_bound()
     {
-        using var world = new StoreWorld(new() { CheckpointBytes = 1 << 20, MaxWalBytes = 2 << 20 }, isChecked: false);
+        World = new(new() { CheckpointBytes = 1 << 20, MaxWalBytes = 2 << 20 }, isChecked: false);
         for (var index = 1; index <= 2000; index++)
         {
-            world.Enqueue(null, null, Written(1, index, Put($"d{index % 50}", new string('x', 20_000))));
+            World.Enqueue(null, null, Written(1, index, Put($"d{index % 50}", new string('x', 20_000))));
             if (index % 20 == 0)
             {
-                await world.Saves(index);
-                world.Store.Apply(index);
+                await World.Saves(index);
+                World.Store.Apply(index);
             }
         }
 
-        await world.ApplyThrough(2000);
+        await World.ApplyThrough(2000);
 
         // 80 MB went through it. One transaction may overshoot the bound.
-        Assert.InRange(new FileInfo(world.Data.Database + "-wal").Length, 1 << 20, 8 << 20);
-        Assert.Equal(50, world.Reader.Collections().Collections[0].Count);
+        Assert.InRange(new FileInfo(World.Data.Database + "-wal").Length, 1 << 20, 8 << 20);
+        Assert.Equal(50, World.Reader.Collections().Collections[0].Count);
     }
 
     [Fact]
     public async Task The_wal_is_copied_by_a_thread_of_low_priority_and_the_writer_keeps_its_own()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "only there has a thread a priority of its own");
-        using var world = new StoreWorld();
         const int lowest = 19; // the test itself may have been started with it
         await Eventually.Holds(() => (Niceness("checkpoint"), Niceness("storage")) is ([_, ..] copying, [_, ..] writing)
                 && copying.TrueForAll(n => n == lowest || n > writing.Max()));

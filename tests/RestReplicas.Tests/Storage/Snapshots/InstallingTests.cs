@@ -3,98 +3,94 @@ using static RestReplicas.Tests.Storage.StoreWorld;
 
 namespace RestReplicas.Tests.Storage.Snapshots;
 
-public sealed class InstallingTests
+public sealed class InstallingTests : FolderTest, IAsyncLifetime
 {
     private static readonly ClusterId _cluster = new(Guid.NewGuid());
     private static readonly HardState _hard = new(new(7), new(Guid.NewGuid()));
 
+    private readonly StoreWorld _source;
+    private readonly StoreWorld _target;
+
+    public InstallingTests() => (_source, _target) = (Own(new StoreWorld()), Own(new StoreWorld()));
+
+    public async ValueTask InitializeAsync() => await Fill(_source);
+
     [Fact]
     public async Task An_empty_disk_becomes_what_the_snapshot_holds_and_keeps_its_own_promises()
     {
-        using var source = await Leader();
-        using var target = new StoreWorld();
-        var disk = target.State.Disk;
-        Assert.Equal(0, target.Install(await source.SendSnapshot(target), _hard));
+        var disk = _target.State.Disk;
+        Assert.Equal(0, _target.Install(await _source.SendSnapshot(_target), _hard));
 
         for (var start = 0; start < 2; start++)
         {
-            Assert.Equal((disk, _hard.Term, _hard.VotedFor, _cluster), (target.State.Disk, target.State.Term, target.State.VotedFor, target.State.Cluster));
-            Assert.Equal((new Position(new(3), 6), 2L), (target.State.Applied, target.State.Log.Base));
-            Assert.Equal(source.State.Log.Runs, target.State.Log.Runs);
-            Assert.Equal([1L], target.State.Configurations.Select(c => c.Index));
-            Assert.Equal(("A", "B"), (target.Body("a"), target.Body("b")));
-            Assert.EndsWith("gen-2", target.Data.Generation, StringComparison.Ordinal);
-            Assert.Equal([target.Data.Generation], Generations(target.Path));
-            Assert.Empty(Directory.EnumerateFiles(target.Data.Incoming));
-            target.Reopen();
+            Assert.Equal((disk, _hard.Term, _hard.VotedFor, _cluster), (_target.State.Disk, _target.State.Term, _target.State.VotedFor, _target.State.Cluster));
+            Assert.Equal((new Position(new(3), 6), 2L), (_target.State.Applied, _target.State.Log.Base));
+            Assert.Equal(_source.State.Log.Runs, _target.State.Log.Runs);
+            Assert.Equal([1L], _target.State.Configurations.Select(c => c.Index));
+            Assert.Equal(("A", "B"), (_target.Body("a"), _target.Body("b")));
+            Assert.EndsWith("gen-2", _target.Data.Generation, StringComparison.Ordinal);
+            Assert.Equal([_target.Data.Generation], Generations(_target.Path));
+            Assert.Empty(Directory.EnumerateFiles(_target.Data.Incoming));
+            _target.Reopen();
         }
 
-        await target.Save(Written(7, 7, Put("c", "C")));
-        await target.ApplyThrough(7);
-        Assert.Equal("C", target.Body("c"));
+        await _target.SaveAndApply(Written(7, 7, Put("c", "C")));
+        Assert.Equal("C", _target.Body("c"));
     }
 
     [Fact]
     public async Task A_repair_keeps_the_log_that_follows()
     {
-        using var source = await Leader();
-        using var target = await Leader();
-        Execute(target.Data.Database, "UPDATE documents SET body = x'00'");
+        await Fill(_target);
+        Execute(_target.Data.Database, "UPDATE documents SET body = x'00'");
         var (tail, last) = (Written(4, 8, Put("late", "L"), 99), Written(5, 9, Put("later"), 100));
-        await target.Save(Noop(4, 7), tail, last);
-        Assert.Equal(0, target.Install(await source.SendSnapshot(target), _hard, keepsLog: true));
+        await _target.Save(Noop(4, 7), tail, last);
+        Assert.Equal(0, _target.Install(await _source.SendSnapshot(_target), _hard, keepsLog: true));
 
-        Assert.Equal((new Position(new(5), 9), 6L, 100L), (target.State.Log.Last, target.State.Applied.Index, target.State.LastTimestamp));
-        Assert.Equal([(1L, new Term(1)), (4, new Term(3)), (7, new Term(4)), (9, new Term(5))], target.State.Log.Runs);
-        Assert.Equal(tail.Payload.ToArray(), target.Store.ReadEntries(8, 8, 1 << 20).Single().Payload.ToArray());
-        Assert.Equal("A", target.Body("a"));
-        await target.ApplyThrough(9);
-        Assert.Equal("L", target.Body("late"));
-        Assert.Empty(Directory.EnumerateFiles(target.Data.RolledBack));
+        Assert.Equal((new Position(new(5), 9), 6L, 100L), (_target.State.Log.Last, _target.State.Applied.Index, _target.State.LastTimestamp));
+        Assert.Equal([(1L, new Term(1)), (4, new Term(3)), (7, new Term(4)), (9, new Term(5))], _target.State.Log.Runs);
+        Assert.Equal(tail.Payload.ToArray(), _target.Store.ReadEntries(8, 8, 1 << 20).Single().Payload.ToArray());
+        Assert.Equal("A", _target.Body("a"));
+        await _target.ApplyThrough(9);
+        Assert.Equal("L", _target.Body("late"));
+        Assert.Empty(Directory.EnumerateFiles(_target.Data.RolledBack));
     }
 
     [Fact]
     public async Task Commands_that_the_snapshot_does_not_contain_are_kept_for_people()
     {
-        using var source = await Leader();
-        using var target = new StoreWorld();
-        var same = source.Store.ReadEntries(3, 3, 1 << 20);
-        await target.Save(Configured(), Noop(1, 2), same[0], Written(2, 4, Put("x", "lost")), Noop(2, 5), Written(2, 6, Put("y")));
-        await target.ApplyThrough(2);
-        Assert.Equal(2, target.Install(await source.SendSnapshot(target), _hard));
+        var same = _source.Store.ReadEntries(3, 3, 1 << 20);
+        await _target.Save(Configured(), Noop(1, 2), same[0], Written(2, 4, Put("x", "lost")), Noop(2, 5), Written(2, 6, Put("y")));
+        await _target.ApplyThrough(2);
+        Assert.Equal(2, _target.Install(await _source.SendSnapshot(_target), _hard));
 
-        var file = Assert.Single(Directory.EnumerateFiles(target.Data.RolledBack));
+        var file = Assert.Single(Directory.EnumerateFiles(_target.Data.RolledBack));
         Assert.Equal("2.4.jsonl", Path.GetFileName(file));
         var lines = await File.ReadAllLinesAsync(file, Cancelled);
         Assert.Contains("lost", lines[0], StringComparison.Ordinal);
-        Assert.Equal((2, 6L), (lines.Length, target.State.Log.LastIndex));
+        Assert.Equal((2, 6L), (lines.Length, _target.State.Log.LastIndex));
     }
 
     [Fact]
     public async Task A_rolled_back_file_that_cannot_be_written_stops_nothing()
     {
-        using var source = await Leader();
-        using var target = new StoreWorld();
-        await target.Save(Configured(), Noop(1, 2), Written(2, 3, Put("x")));
-        var snapshot = await source.SendSnapshot(target);
-        Directory.Delete(target.Data.RolledBack);
-        await File.WriteAllTextAsync(target.Data.RolledBack, "in the way", Cancelled);
-        Assert.Equal(0, target.Install(snapshot, _hard));
-        Assert.Equal("A", target.Body("a"));
-        File.Delete(target.Data.RolledBack);
+        await _target.Save(Configured(), Noop(1, 2), Written(2, 3, Put("x")));
+        var snapshot = await _source.SendSnapshot(_target);
+        Directory.Delete(_target.Data.RolledBack);
+        await File.WriteAllTextAsync(_target.Data.RolledBack, "in the way", Cancelled);
+        Assert.Equal(0, _target.Install(snapshot, _hard));
+        Assert.Equal("A", _target.Body("a"));
+        File.Delete(_target.Data.RolledBack);
     }
 
     [Fact]
     public async Task A_crash_at_any_step_leaves_the_old_state_or_the_new_one()
     {
-        using var source = await Leader();
-        using var target = new StoreWorld();
-        await target.Save(Configured(), Written(1, 2, Put("mine", "M")));
-        await target.ApplyThrough(2);
-        var (disk, snapshot) = (target.State.Disk, await source.SendSnapshot(target));
+        await _target.SaveAndApply(Configured(), Written(1, 2, Put("mine", "M")));
+        var (disk, snapshot) = (_target.State.Disk, await _source.SendSnapshot(_target));
         var crashes = new List<(string Step, string Root)>();
-        target.Data.Passed = step => crashes.Add((step, target.Crash(step)));
-        target.Install(snapshot, _hard);
+        _target.Data.Passed = step => crashes.Add((step, _target.Crash(step)));
+        _target.Install(snapshot, _hard);
 
         Assert.Equal(["begun", "moved", "filled", "switched", "removed"], crashes.Select(c => c.Step));
         foreach (var (step, root) in crashes)
@@ -114,18 +110,16 @@ public sealed class InstallingTests
     [InlineData("filled")]
     public async Task A_failure_before_the_switch_changes_nothing(string at)
     {
-        using var source = await Leader();
-        using var target = new StoreWorld();
-        await target.Run(Put("mine", "M"));
-        var snapshot = await source.SendSnapshot(target);
-        target.Data.Passed = step => Assert.True(step == at ? throw new IOException("injected") : true);
-        Assert.Throws<IOException>(() => target.Install(snapshot, _hard));
+        await _target.Run(Put("mine", "M"));
+        var snapshot = await _source.SendSnapshot(_target);
+        _target.Data.Passed = step => Assert.True(step == at ? throw new IOException("injected") : true);
+        Assert.Throws<IOException>(() => _target.Install(snapshot, _hard));
 
-        Assert.Equal(("M", null), (target.Body("mine"), target.Body("a")));
-        Assert.Equal([target.Data.Generation], Generations(target.Path));
-        target.Data.Passed = null;
-        target.Install(await source.SendSnapshot(target), _hard);
-        Assert.Equal("A", target.Body("a"));
+        Assert.Equal(("M", null), (_target.Body("mine"), _target.Body("a")));
+        Assert.Equal([_target.Data.Generation], Generations(_target.Path));
+        _target.Data.Passed = null;
+        _target.Install(await _source.SendSnapshot(_target), _hard);
+        Assert.Equal("A", _target.Body("a"));
     }
 
     [Theory]
@@ -146,81 +140,67 @@ public sealed class InstallingTests
     [InlineData(null)]
     public async Task What_is_not_the_snapshot_is_refused_with_nothing_changed(string? damage)
     {
-        using var source = await Leader();
-        using var target = new StoreWorld();
-        await target.Run(Put("mine", "M"));
-        var snapshot = await source.SendSnapshot(target);
-        var file = target.Data.IncomingFile(snapshot.Id);
+        await _target.Run(Put("mine", "M"));
+        var snapshot = await _source.SendSnapshot(_target);
+        var file = _target.Data.IncomingFile(snapshot.Id);
         if (damage is not null)
         {
             Execute(file, damage);
-            snapshot = snapshot with { Bytes = new FileInfo(file).Length };
-        }
-        else
-        {
-            snapshot = snapshot with { Bytes = snapshot.Bytes + 1 };
         }
 
-        Assert.Throws<InvalidDataException>(() => target.Install(snapshot, _hard));
-        Assert.Equal("M", target.Body("mine"));
-        Assert.Equal([Path.Combine(target.Path, "gen-1")], Generations(target.Path));
+        snapshot = snapshot with { Bytes = damage is null ? snapshot.Bytes + 1 : new FileInfo(file).Length };
+        Assert.Throws<InvalidDataException>(() => _target.Install(snapshot, _hard));
+        Assert.Equal("M", _target.Body("mine"));
+        Assert.Equal([Path.Combine(_target.Path, "gen-1")], Generations(_target.Path));
     }
 
     [Fact]
     public async Task A_page_that_the_disk_spoiled_is_found()
     {
-        using var source = await Leader();
-        using var target = new StoreWorld();
-        var snapshot = await source.SendSnapshot(target);
-        var file = target.Data.IncomingFile(snapshot.Id);
+        var snapshot = await _source.SendSnapshot(_target);
+        var file = _target.Data.IncomingFile(snapshot.Id);
         var bytes = await File.ReadAllBytesAsync(file, Cancelled);
         bytes.AsSpan(4096, 4096).Fill(0xA5);
         await File.WriteAllBytesAsync(file, bytes, Cancelled);
-        Assert.Throws<InvalidDataException>(() => target.Install(snapshot, _hard));
+        Assert.Throws<InvalidDataException>(() => _target.Install(snapshot, _hard));
     }
 
     [Fact]
     public async Task Another_clusters_snapshot_is_refused()
     {
-        using var source = await Leader();
-        using var target = new StoreWorld();
-        await target.Save(Entry.Create(
-            new(new(1), 1), EntryKind.Configuration, 1, new ClusterConfiguration(new(Guid.NewGuid()), [new(new("n1"), target.State.Disk)]).Encode()));
-        var snapshot = await source.SendSnapshot(target);
-        Assert.Throws<InvalidDataException>(() => target.Install(snapshot, _hard));
-        Assert.Equal(1, target.State.Log.LastIndex);
+        await _target.Save(Entry.Create(
+            new(new(1), 1), EntryKind.Configuration, 1, new ClusterConfiguration(new(Guid.NewGuid()), [new(new("n1"), _target.State.Disk)]).Encode()));
+        var snapshot = await _source.SendSnapshot(_target);
+        Assert.Throws<InvalidDataException>(() => _target.Install(snapshot, _hard));
+        Assert.Equal(1, _target.State.Log.LastIndex);
     }
 
     [Fact]
     public async Task A_term_never_goes_back()
     {
-        using var source = await Leader();
-        using var target = new StoreWorld();
-        await target.Saves(target.Enqueue(new(new(9), null), null));
-        var snapshot = await source.SendSnapshot(target);
-        Assert.Throws<InvariantBrokenException>(() => target.Install(snapshot, _hard));
-        Assert.Equal(new Term(9), target.State.Term);
+        await _target.Saves(_target.Enqueue(new(new(9), null), null));
+        var snapshot = await _source.SendSnapshot(_target);
+        Assert.Throws<InvariantBrokenException>(() => _target.Install(snapshot, _hard));
+        Assert.Equal(new Term(9), _target.State.Term);
     }
 
     [Fact]
     public async Task Reads_under_way_end_on_the_state_that_they_began_on_and_its_mark_goes_with_it()
     {
-        using var source = await Leader();
-        using var target = new StoreWorld();
-        await target.Run(Put("mine", "M"));
-        var snapshot = await source.SendSnapshot(target);
-        target.Data.MarkDamaged("as the leader said");
-        using var pool = new ReadConnectionPool(target.Data, 4);
+        await _target.Run(Put("mine", "M"));
+        var snapshot = await _source.SendSnapshot(_target);
+        _target.Data.MarkDamaged("as the leader said");
+        using var pool = new ReadConnectionPool(_target.Data, 4);
         pool.Use(reader =>
         {
             using var transaction = reader.Connection.BeginTransaction(deferred: true);
             Assert.Equal(1, Count(reader));
-            target.Install(snapshot, _hard);
+            _target.Install(snapshot, _hard);
             Assert.Equal(1, Count(reader));
             return 0;
         });
         Assert.Equal(2, pool.Use(Count));
-        Assert.Null(target.Data.Damage);
+        Assert.Null(_target.Data.Damage);
 
         static long Count(ReadConnection reader) => Dapper.SqlMapper.QuerySingle<long>(reader.Connection, "SELECT count(*) FROM documents");
     }
@@ -228,46 +208,42 @@ public sealed class InstallingTests
     [Fact]
     public async Task Idle_readers_of_an_old_generation_keep_no_room()
     {
-        using var source = await Leader();
-        using var target = new StoreWorld();
-        await target.Run(Put("mine"));
-        Assert.NotNull(target.Body("mine"));
-        target.Install(await source.SendSnapshot(target), _hard);
+        await _target.Run(Put("mine"));
+        Assert.NotNull(_target.Body("mine"));
+        _target.Install(await _source.SendSnapshot(_target), _hard);
         Assert.DoesNotContain(
             new DirectoryInfo("/proc/self/fd").EnumerateFileSystemInfos(),
-            open => open.LinkTarget?.StartsWith(Path.Combine(target.Path, "gen-1"), StringComparison.Ordinal) == true);
+            open => open.LinkTarget?.StartsWith(Path.Combine(_target.Path, "gen-1"), StringComparison.Ordinal) == true);
     }
 
     [Fact]
     public async Task A_rebuilt_database_holds_all_that_the_old_one_did()
     {
-        using var world = await Leader();
-        await world.Saves(world.Enqueue(_hard, null, Written(4, 7, Put("late"))));
-        var before = world.State;
-        world.Store.Dispose();
-        world.Data.Rebuild();
-        world.OpenStore();
+        await _source.Saves(_source.Enqueue(_hard, null, Written(4, 7, Put("late"))));
+        var before = _source.State;
+        _source.Store.Dispose();
+        _source.Data.Rebuild();
+        _source.OpenStore();
 
-        Assert.EndsWith("gen-2", world.Data.Generation, StringComparison.Ordinal);
-        Assert.Equal((before.Disk, _hard.Term, _hard.VotedFor, _cluster), (world.State.Disk, world.State.Term, world.State.VotedFor, world.State.Cluster));
-        Assert.Equal((new Position(new(4), 7), 2L, 6L), (world.State.Log.Last, world.State.Log.Base, world.State.Applied.Index));
-        Assert.Equal("A", world.Body("a"));
-        await world.ApplyThrough(7);
-        world.Reopen();
-        Assert.Equal(7, world.State.Applied.Index);
-        Assert.Equal([world.Data.Generation], Generations(world.Path));
+        Assert.EndsWith("gen-2", _source.Data.Generation, StringComparison.Ordinal);
+        Assert.Equal((before.Disk, _hard.Term, _hard.VotedFor, _cluster), (_source.State.Disk, _source.State.Term, _source.State.VotedFor, _source.State.Cluster));
+        Assert.Equal((new Position(new(4), 7), 2L, 6L), (_source.State.Log.Last, _source.State.Log.Base, _source.State.Applied.Index));
+        Assert.Equal("A", _source.Body("a"));
+        await _source.ApplyThrough(7);
+        _source.Reopen();
+        Assert.Equal(7, _source.State.Applied.Index);
+        Assert.Equal([_source.Data.Generation], Generations(_source.Path));
     }
 
     [Fact]
     public async Task What_cannot_be_rebuilt_is_a_damaged_disk_and_left_as_it_is()
     {
-        using var world = await Leader();
-        await world.Save(Written(4, 7, Put("late")));
-        Execute(world.Data.Database, "UPDATE log SET payload = x'00' WHERE idx = 7");
-        world.Store.Dispose();
-        Assert.Contains("damaged", Assert.Throws<StartupException>(world.Data.Rebuild).Message, StringComparison.Ordinal);
-        Assert.EndsWith("gen-1", world.Data.Generation, StringComparison.Ordinal);
-        Assert.Equal([world.Data.Generation], Generations(world.Path));
+        await _source.Save(Written(4, 7, Put("late")));
+        Execute(_source.Data.Database, "UPDATE log SET payload = x'00' WHERE idx = 7");
+        _source.Store.Dispose();
+        Assert.Contains("damaged", Assert.Throws<StartupException>(_source.Data.Rebuild).Message, StringComparison.Ordinal);
+        Assert.EndsWith("gen-1", _source.Data.Generation, StringComparison.Ordinal);
+        Assert.Equal([_source.Data.Generation], Generations(_source.Path));
     }
 
     [Theory]
@@ -275,37 +251,33 @@ public sealed class InstallingTests
     [InlineData(false)]
     public async Task A_rebuilt_database_does_not_forget_that_its_state_is_damaged(bool wasMarked)
     {
-        using var world = await Leader();
-        world.Store.Dispose();
-        Assert.Null(world.Data.Damage);
+        _source.Store.Dispose();
+        Assert.Null(_source.Data.Damage);
         if (wasMarked)
         {
-            world.Data.MarkDamaged("as the leader said");
+            _source.Data.MarkDamaged("as the leader said");
         }
         else
         {
-            Execute(world.Data.Database, "UPDATE documents SET body = x'00'");
+            Execute(_source.Data.Database, "UPDATE documents SET body = x'00'");
         }
 
-        world.Data.Rebuild();
-        Assert.Contains(wasMarked ? "as the leader said" : "things/", world.Data.Damage, StringComparison.Ordinal);
-        world.OpenStore();
-        Assert.Equal(6, world.State.Log.LastIndex);
+        _source.Data.Rebuild();
+        Assert.Contains(wasMarked ? "as the leader said" : "things/", _source.Data.Damage, StringComparison.Ordinal);
+        _source.OpenStore();
+        Assert.Equal(6, _source.State.Log.LastIndex);
     }
 
     private static Entry Configured() => Entry.Create(
         new(new(1), 1), EntryKind.Configuration, 1, new ClusterConfiguration(_cluster, [new(new("n1"), new(Guid.Empty))]).Encode());
 
     /// <summary>A log of six entries in terms 1 and 3, applied, and trimmed through the second.</summary>
-    private static async Task<StoreWorld> Leader()
+    private static async Task Fill(StoreWorld world)
     {
-        var world = new StoreWorld();
         await world.Save(Configured(), Noop(1, 2), Written(1, 3, Put("a", "A")));
-        await world.Save(Noop(3, 4), Written(3, 5, Put("b", "B")), Noop(3, 6));
-        await world.ApplyThrough(6);
+        await world.SaveAndApply(Noop(3, 4), Written(3, 5, Put("b", "B")), Noop(3, 6));
         await world.Trim(2);
         world.Reopen();
-        return world;
     }
 
     private static IEnumerable<string> Generations(string path) => Directory.EnumerateDirectories(path, "gen-*");

@@ -5,19 +5,20 @@ using static RestReplicas.Tests.Storage.StoreWorld;
 
 namespace RestReplicas.Tests.Storage.Snapshots;
 
-public sealed class RecoveryTests
+public sealed class RecoveryTests : StoreTest, IAsyncLifetime
 {
     private static readonly ClusterId _old = new(Guid.NewGuid());
+
+    public async ValueTask InitializeAsync() => await Found(World);
 
     [Fact]
     public async Task A_recovered_disk_is_another_one_of_another_cluster_whose_only_voter_it_is()
     {
-        using var world = await Founded();
-        var before = world.State.Disk;
-        world.Close();
-        var recovered = DataDirectory.Recover(world.Path, null, "test", new("n1"), _ => { }, force: false);
-        world.Open();
-        var state = world.State;
+        var before = World.State.Disk;
+        World.Close();
+        var recovered = DataDirectory.Recover(World.Path, null, "test", new("n1"), _ => { }, force: false);
+        World.Open();
+        var state = World.State;
         Assert.NotEqual(before, state.Disk);
         Assert.Equal((recovered.Cluster, recovered.Term, null), (state.Cluster, state.Term, state.VotedFor));
         Assert.NotEqual(_old, recovered.Cluster);
@@ -29,40 +30,38 @@ public sealed class RecoveryTests
 
         // What was not known to be committed is kept, and committed now.
         Assert.Equal((3L, 4L), (state.Applied.Index, recovered.Last.Index));
-        await world.ApplyThrough(5);
-        Assert.Equal(("1", "2"), (world.Body("a"), world.Body("b")));
-        Assert.All(world.Store.ReadEntries(1, 5, 1 << 20), entry => Assert.True(entry.IsIntact));
+        await World.ApplyThrough(5);
+        Assert.Equal(("1", "2"), (World.Body("a"), World.Body("b")));
+        Assert.All(World.Store.ReadEntries(1, 5, 1 << 20), entry => Assert.True(entry.IsIntact));
     }
 
     [Fact]
     public async Task Two_recoveries_of_the_same_log_never_give_one_version_to_two_contents()
     {
-        using var one = await Founded();
-        using var other = await Founded();
-        one.Close();
+        using var other = new StoreWorld();
+        await Found(other);
+        World.Close();
         other.Close();
-        var terms = new[] { one, other }.Select(world => DataDirectory.Recover(world.Path, null, "test", new("n1"), _ => { }, force: false).Term);
-        Assert.Distinct(terms);
+        Assert.Distinct(new[] { World, other }.Select(one => DataDirectory.Recover(one.Path, null, "test", new("n1"), _ => { }, force: false).Term));
     }
 
     /// <summary>Or old disks would lead beside the latest one, and old positions would be taken for new ones.</summary>
     [Fact]
     public async Task A_cluster_that_is_restored_again_and_again_goes_beyond_all_that_it_descends_from()
     {
-        using var world = await Founded();
-        world.Close();
+        World.Close();
         List<ClusterId> ancestors = [_old];
         var term = 0L;
         for (var i = 0; i < 5; i++)
         {
-            var recovered = DataDirectory.Recover(world.Path, null, "test", new("n1"), _ => { }, force: false);
-            Assert.Equal(ancestors, ClusterLineage.Read(world.Path)!.RestoredFrom);
+            var recovered = DataDirectory.Recover(World.Path, null, "test", new("n1"), _ => { }, force: false);
+            Assert.Equal(ancestors, ClusterLineage.Read(World.Path)!.RestoredFrom);
             Assert.True(recovered.Term.Value >= term + 1_000_000);
             term = recovered.Term.Value;
             ancestors.Insert(0, recovered.Cluster);
         }
 
-        world.Open();
+        World.Open();
     }
 
     /// <summary>Or nodes that join would stop at a level that falls. The end of an upgrade is in the log: of the disk, or beside the backups.</summary>
@@ -71,11 +70,10 @@ public sealed class RecoveryTests
     [InlineData(true)]
     public async Task A_recovered_cluster_has_the_level_of_the_last_entries(bool isArchived)
     {
-        using var world = await Founded();
-        var raised = new ClusterConfiguration(_old, [new(new("n1"), world.State.Disk)]) { Level = ClusterLevel.Newest };
-        await world.Save(Entry.Create(new(new(3), 5), EntryKind.Configuration, 5, raised.Encode()));
-        var (log, file, root) = (world.Store.ReadEntries(4, 5, 1 << 20), world.Data.Database, $"{world.Path}-restored");
-        world.Close();
+        var raised = new ClusterConfiguration(_old, [new(new("n1"), World.State.Disk)]) { Level = ClusterLevel.Newest };
+        await World.Save(Entry.Create(new(new(3), 5), EntryKind.Configuration, 5, raised.Encode()));
+        var (log, file, root) = (World.Store.ReadEntries(4, 5, 1 << 20), World.Data.Database, $"{World.Path}-restored");
+        World.Close();
         if (isArchived)
         {
             SnapshotFile.Strip(file);
@@ -91,90 +89,78 @@ public sealed class RecoveryTests
     [Fact]
     public async Task A_backup_of_a_restored_cluster_is_restored_to_a_later_term()
     {
-        using var world = await Founded();
-        var backup = Path.Combine(Path.GetDirectoryName(world.Path)!, "backup.db");
+        var backup = Path.Combine(Path.GetDirectoryName(World.Path)!, "backup.db");
         var term = 0L;
         for (var i = 0; i < 10; i++)
         {
-            await world.ApplyThrough(4 + i);
-            using (var connection = SqliteConnections.OpenReader(world.Data.Database))
+            await World.ApplyThrough(4 + i);
+            using (var connection = SqliteConnections.OpenReader(World.Data.Database))
             {
                 SnapshotFile.Copy(connection, backup, () => { });
             }
 
             SnapshotFile.Strip(backup);
-            world.Close();
-            Directory.Delete(world.Path, recursive: true);
-            var restored = DataDirectory.Recover(world.Path, backup, "test", new("n1"), _ => { }, force: false).Term.Value;
+            World.Close();
+            Directory.Delete(World.Path, recursive: true);
+            var restored = DataDirectory.Recover(World.Path, backup, "test", new("n1"), _ => { }, force: false).Term.Value;
             Assert.True(restored >= term + 1_000_000, $"{restored} after {term}");
             term = restored;
             File.Delete(backup);
-            world.Open();
+            World.Open();
         }
     }
 
     [Fact]
     public async Task A_recovery_that_is_refused_changes_nothing()
     {
-        using var world = await Founded();
-        var before = world.State.Disk;
-        world.Close();
+        var before = World.State.Disk;
+        World.Close();
         Assert.Throws<StartupException>(() => DataDirectory.Recover(
-            world.Path, null, "test", new("n1"), voters => throw new StartupException($"{voters.Count} voters"), force: false));
-        Assert.Equal(["gen-1"], Directory.EnumerateDirectories(world.Path, "gen-*").Select(Path.GetFileName));
-        world.Open();
-        Assert.Equal(before, world.State.Disk);
+            World.Path, null, "test", new("n1"), voters => throw new StartupException($"{voters.Count} voters"), force: false));
+        Assert.Equal(["gen-1"], Directory.EnumerateDirectories(World.Path, "gen-*").Select(Path.GetFileName));
+        World.Open();
+        Assert.Equal(before, World.State.Disk);
     }
 
     [Fact]
     public async Task A_damaged_state_is_recovered_only_by_force_and_then_taken_as_it_is()
     {
-        using var world = await Founded();
-        world.Close();
-        world.Tamper("UPDATE documents SET body = CAST('7' AS BLOB) WHERE id = 'a'");
-        world.Tamper("UPDATE idempotency SET outcome = x'00'");
-        Assert.Contains("things/a", Refusal(world), StringComparison.Ordinal);
-        DataDirectory.Recover(world.Path, null, "test", new("n1"), _ => { }, force: true);
-        world.Open();
-        await world.ApplyThrough(5);
-        Assert.Equal(("7", "2", 0), (world.Body("a"), world.Body("b"), world.Query("SELECT idx FROM idempotency").Count));
-        using var connection = SqliteConnections.OpenReader(world.Data.Database);
+        World.Close();
+        World.Tamper("UPDATE documents SET body = CAST('7' AS BLOB) WHERE id = 'a'");
+        World.Tamper("UPDATE idempotency SET outcome = x'00'");
+        Assert.Contains("things/a", Refusal(), StringComparison.Ordinal);
+        DataDirectory.Recover(World.Path, null, "test", new("n1"), _ => { }, force: true);
+        World.Open();
+        await World.ApplyThrough(5);
+        Assert.Equal(("7", "2", 0), (World.Body("a"), World.Body("b"), World.Query("SELECT idx FROM idempotency").Count));
+        using var connection = SqliteConnections.OpenReader(World.Data.Database);
         SnapshotFile.CheckRows(connection);
     }
 
     [Fact]
     public async Task A_state_that_a_majority_has_disowned_is_not_recovered_unasked()
     {
-        using var world = await Founded();
-        world.Data.MarkDamaged("a majority has another state");
-        world.Close();
-        Assert.Contains("a majority has another state", Refusal(world), StringComparison.Ordinal);
+        World.Data.MarkDamaged("a majority has another state");
+        World.Close();
+        Assert.Contains("a majority has another state", Refusal(), StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task What_root_recovers_belongs_to_the_owner_of_the_directory()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess, "Only root can give files away.");
-        using var world = await Founded();
-        world.Close();
-        Run("chown", "4321:1234", world.Path);
-        DataDirectory.Recover(world.Path, null, "test", new("n1"), _ => { }, force: false);
-        Assert.Equal("", Run("find", world.Path, "!", "(", "-uid", "4321", "-gid", "1234", ")"));
-
-        static string Run(string program, params string[] arguments)
-        {
-            using var process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true })!;
-            return process.StandardOutput.ReadToEnd();
-        }
+        World.Close();
+        Utility.Run("chown", "4321:1234", World.Path);
+        DataDirectory.Recover(World.Path, null, "test", new("n1"), _ => { }, force: false);
+        Assert.Equal("", Utility.Run("find", World.Path, "!", "(", "-uid", "4321", "-gid", "1234", ")").Output);
     }
 
-    private static string Refusal(StoreWorld world) => Assert.Throws<StartupException>(
-        () => DataDirectory.Recover(world.Path, null, "test", new("n1"), _ => { }, force: false)).Message;
+    private string Refusal() => Assert.Throws<StartupException>(
+        () => DataDirectory.Recover(World.Path, null, "test", new("n1"), _ => { }, force: false)).Message;
 
     /// <summary>Two voters, four entries of terms 1 and 3, of which three are applied.</summary>
-    private static async Task<StoreWorld> Founded()
+    private static async Task Found(StoreWorld world)
     {
-        var world = new StoreWorld();
         var configuration = new ClusterConfiguration(_old, [new(new("n1"), world.State.Disk), new(new("n2"), new(Guid.NewGuid()))]);
         await world.Save(
             Entry.Create(new(new(1), 1), EntryKind.Configuration, 1, configuration.Encode()),
@@ -182,6 +168,5 @@ public sealed class RecoveryTests
             Noop(3, 3),
             Written(3, 4, Put("b", "2")));
         await world.ApplyThrough(3);
-        return world;
     }
 }

@@ -4,17 +4,16 @@ using static RestReplicas.Tests.Storage.StoreWorld;
 
 namespace RestReplicas.Tests.Storage.Snapshots;
 
-public sealed class SnapshotTests
+public sealed class SnapshotTests : StoreTest
 {
     [Fact]
     public async Task A_snapshot_is_what_is_applied_with_its_log_and_nothing_of_the_disk()
     {
-        using var world = new StoreWorld();
-        await world.Saves(world.Enqueue(new(new(2), world.State.Disk), null, Noop(1, 1), Written(1, 2, Put("a")), Noop(2, 3)));
-        await world.Save(Written(2, 4, Put("b")), Noop(3, 5), Written(3, 6, Put("c")));
-        await world.ApplyThrough(4);
-        await world.Trim(1);
-        using var files = world.Files();
+        await World.Saves(World.Enqueue(new(new(2), World.State.Disk), null, Noop(1, 1), Written(1, 2, Put("a")), Noop(2, 3)));
+        await World.Save(Written(2, 4, Put("b")), Noop(3, 5), Written(3, 6, Put("c")));
+        await World.ApplyThrough(4);
+        await World.Trim(1);
+        using var files = World.Files();
         var snapshot = await Take(files);
 
         Assert.Equal(new Position(new(2), 4), snapshot!.At);
@@ -22,8 +21,8 @@ public sealed class SnapshotTests
         var bytes = new byte[stream.Length];
         stream.ReadExactly(bytes);
         Assert.Equal((snapshot.Bytes, snapshot.Checksum), (bytes.LongLength, Convert.ToHexStringLower(SHA256.HashData(bytes))));
-        Assert.Equal(-1, bytes.AsSpan().IndexOf(world.State.Disk.Value.ToByteArray()));
-        var file = File(world, snapshot);
+        Assert.Equal(-1, bytes.AsSpan().IndexOf(World.State.Disk.Value.ToByteArray()));
+        var file = File(snapshot);
         Assert.Empty(Sql(file, "SELECT only FROM node"));
         Assert.Equal([2, 3, 4], Sql(file, "SELECT idx FROM log"));
         Assert.Equal([4], Sql(file, "SELECT last FROM outcomes"));
@@ -35,100 +34,95 @@ public sealed class SnapshotTests
     [Fact]
     public async Task A_snapshot_taken_amid_writes_is_one_state()
     {
-        using var world = new StoreWorld();
         const int entries = 3000;
         for (var index = 1; index <= entries; index++)
         {
             var body = BitConverter.GetBytes(index);
-            world.Enqueue(null, null, Written(1, index, new(null, [
+            World.Enqueue(null, null, Written(1, index, new(null, [
                 new Change.Put("things", "a", null, body), new Change.Put("things", "b", null, body), new Change.Put("things", $"n{index}", null, body)])));
-            world.Store.Apply(index);
+            World.Store.Apply(index);
         }
 
-        await Eventually.Holds(() => world.Applied.Count > 50);
-        using var files = world.Files();
+        await Eventually.Holds(() => World.Applied.Count > 50);
+        using var files = World.Files();
         for (var i = 0; i < 3; i++)
         {
             var snapshot = await Take(files);
-            var file = File(world, snapshot!);
+            var file = File(snapshot!);
             Assert.Equal([snapshot!.At.Index, snapshot.At.Index], Sql(file, "SELECT idx FROM documents WHERE id IN ('a', 'b')"));
             Assert.Equal([snapshot.At.Index + 2], Sql(file, "SELECT count(*) FROM documents"));
             Assert.Equal(snapshot.At, SnapshotFile.Check(file, snapshot).Applied);
         }
 
-        Assert.Null(world.Failure);
-        await Eventually.Holds(() => world.Applied.Count == entries);
+        Assert.Null(World.Failure);
+        await Eventually.Holds(() => World.Applied.Count == entries);
     }
 
     [Fact]
     public async Task A_new_snapshot_replaces_the_one_before_but_not_under_its_reader()
     {
-        using var world = new StoreWorld();
-        await world.Run(Put("a"));
-        using var files = world.Files();
+        await World.Run(Put("a"));
+        using var files = World.Files();
         var first = await Take(files);
         using var stream = files.Open(first!.Id)!;
-        await world.Run(Put("b"));
+        await World.Run(Put("b"));
         var second = await Take(files);
 
         Assert.Null(files.Open(first.Id));
-        Assert.Equal([File(world, second!)], Directory.EnumerateFiles(world.Data.Snapshots));
+        Assert.Equal([File(second!)], Directory.EnumerateFiles(World.Data.Snapshots));
         Assert.Equal(first.Checksum, Convert.ToHexStringLower(await SHA256.HashDataAsync(stream, Cancelled)));
     }
 
     [Fact]
     public async Task One_that_cannot_be_made_leaves_the_one_before_and_nothing_else()
     {
-        using var world = new StoreWorld();
-        await world.Run(Put("a"));
-        await world.Run(Put("b"));
-        using var files = world.Files();
-        var kept = File(world, (await Take(files))!);
+        await World.Run(Put("a"));
+        await World.Run(Put("b"));
+        using var files = World.Files();
+        var kept = File((await Take(files))!);
 
-        var free = world.Data.FreeBytes;
-        world.Data.FreeBytes = () => 1 << 20;
+        var free = World.Data.FreeBytes;
+        World.Data.FreeBytes = () => 1 << 20;
         Assert.Null(await Take(files));
         var looks = 0;
-        world.Data.FreeBytes = () => looks++ == 0 ? long.MaxValue : 0;
-        await world.Run(new(null, [.. Enumerable.Range(0, 20_000).Select(i => new Change.Put("things", $"n{i}", null, default))]));
+        World.Data.FreeBytes = () => looks++ == 0 ? long.MaxValue : 0;
+        await World.Run(new(null, [.. Enumerable.Range(0, 20_000).Select(i => new Change.Put("things", $"n{i}", null, default))]));
         Assert.Null(await Take(files));
         Assert.True(looks > 1);
-        world.Data.FreeBytes = free;
-        Execute(world.Data.Database, "UPDATE log SET payload = x'00' WHERE idx = 2");
+        World.Data.FreeBytes = free;
+        Execute(World.Data.Database, "UPDATE log SET payload = x'00' WHERE idx = 2");
         Assert.Null(await Take(files));
 
-        Assert.Equal([kept], Directory.EnumerateFiles(world.Data.Snapshots));
-        Assert.Null(world.Failure);
-        await world.Run(Put("c"));
+        Assert.Equal([kept], Directory.EnumerateFiles(World.Data.Snapshots));
+        Assert.Null(World.Failure);
+        await World.Run(Put("c"));
     }
 
     [Fact]
     public async Task A_start_removes_the_snapshots_of_the_process_before()
     {
-        using var world = new StoreWorld();
-        await world.Run(Put("a"));
-        using (var files = world.Files())
+        await World.Run(Put("a"));
+        using (var files = World.Files())
         {
             await Take(files);
-            await System.IO.File.WriteAllTextAsync(Path.Combine(world.Data.Snapshots, "half.db"), "?", Cancelled);
+            await System.IO.File.WriteAllTextAsync(Path.Combine(World.Data.Snapshots, "half.db"), "?", Cancelled);
         }
 
-        world.Reopen();
-        Assert.Empty(Directory.EnumerateFiles(world.Data.Snapshots));
+        World.Reopen();
+        Assert.Empty(Directory.EnumerateFiles(World.Data.Snapshots));
     }
 
     [Fact]
     public async Task An_order_while_one_is_being_made_is_answered_as_well()
     {
-        using var world = new StoreWorld();
-        await world.Run(Put("a"));
-        using var files = world.Files();
+        await World.Run(Put("a"));
+        using var files = World.Files();
         var answers = await Task.WhenAll(Enumerable.Range(0, 5).Select(_ => Take(files)));
         Assert.NotNull(answers[^1]);
-        Assert.Single(Directory.EnumerateFiles(world.Data.Snapshots));
+        Assert.Single(Directory.EnumerateFiles(World.Data.Snapshots));
     }
 
-    private static string File(StoreWorld world, Snapshot snapshot) => Path.Combine(world.Data.Snapshots, $"{snapshot.Id:N}.db");
+    private string File(Snapshot snapshot) => Path.Combine(World.Data.Snapshots, $"{snapshot.Id:N}.db");
 
     private static List<long> Sql(string file, string sql)
     {

@@ -10,6 +10,8 @@ public sealed class CachingTests
 
     private readonly DocumentCache _cache = new(100_000);
 
+    public CachingTests() => _cache.Publish(At(1));
+
     /// <summary>The file is changed behind its back: what is still read as it was is not read from there.</summary>
     [Fact]
     public async Task What_is_read_again_and_again_is_read_from_memory_until_it_is_changed()
@@ -80,7 +82,6 @@ public sealed class CachingTests
     [Fact]
     public void What_is_read_once_is_not_kept()
     {
-        _cache.Publish(At(1));
         Add("a", 1);
         Assert.Null(Find("a"));
         Add("a", 1);
@@ -91,7 +92,6 @@ public sealed class CachingTests
     [Fact]
     public void What_may_be_of_another_state_is_not_kept()
     {
-        _cache.Publish(At(1));
         var before = _cache.Current;
         _cache.Change([("things", "a")]);
         var amidst = _cache.Current;
@@ -111,13 +111,11 @@ public sealed class CachingTests
     [Fact]
     public void Nothing_is_found_for_a_state_that_is_over()
     {
-        _cache.Publish(At(1));
         var before = _cache.Current;
         _cache.Change([]);
         Assert.Null(_cache.Current);
         _cache.Publish(At(1));
-        Add("a", 1);
-        Add("a", 1);
+        Keep("a", 1);
         Assert.NotNull(Find("a"));
         Assert.Null(_cache.Find(before, "things", "a"));
     }
@@ -125,12 +123,8 @@ public sealed class CachingTests
     [Fact]
     public void Only_what_was_changed_is_gone()
     {
-        _cache.Publish(At(1));
-        foreach (var id in (string[])["a", "a", "b", "b"])
-        {
-            Add(id, 1);
-        }
-
+        Keep("a", 1);
+        Keep("b", 1);
         _cache.Change([("things", "a"), ("others", "b"), ("things", "none")]);
         _cache.Publish(At(2));
         Assert.Null(Find("a"));
@@ -145,11 +139,9 @@ public sealed class CachingTests
     public void It_is_bounded_and_begins_afresh_when_it_is_full()
     {
         const int length = 724; // with what is around it, 1,000
-        _cache.Publish(At(1));
         for (var i = 0; i < 2000; i++)
         {
-            Add($"{i:D4}", 1, length);
-            Add($"{i:D4}", 1, length);
+            Keep($"{i:D4}", 1, length);
             Assert.NotNull(Find($"{i:D4}"));
             if (i % 99 == 0)
             {
@@ -159,21 +151,15 @@ public sealed class CachingTests
 
         _cache.Change([("things", "1950")]);
         _cache.Publish(At(1));
-        Add("2000", 1, length);
-        Add("2000", 1, length);
+        Keep("2000", 1, length);
         Assert.NotNull(Find("1951")); // there was room
     }
 
     [Fact]
     public void A_document_that_would_cost_many_others_their_places_is_not_kept()
     {
-        _cache.Publish(At(1));
-        foreach (var (id, length) in (List<(string, int)>)[("small", 5_972), ("large", 5_973)])
-        {
-            Add(id, 1, length);
-            Add(id, 1, length);
-        }
-
+        Keep("small", 1, length: 5_972);
+        Keep("large", 1, length: 5_973);
         Assert.NotNull(Find("small"));
         Assert.Null(Find("large"));
     }
@@ -204,6 +190,13 @@ public sealed class CachingTests
     private static StoredDocument Document(string id, int length) => new(id, At(1), 0, new byte[length]);
 
     private StoredDocument? Find(string id) => _cache.Find(_cache.Current, "things", id);
+
+    /// <summary>The cache keeps what is read twice.</summary>
+    private void Keep(string id, long index, int length = 1)
+    {
+        Add(id, index, length);
+        Add(id, index, length);
+    }
 
     private void Add(string id, long index, int length = 1) => _cache.Add(_cache.Current, At(index), "things", Document(id, length));
 

@@ -6,7 +6,7 @@ using static RestReplicas.Tests.Storage.StoreWorld;
 
 namespace RestReplicas.Tests.Storage.State;
 
-public sealed class DamageTests
+public sealed class DamageTests : StoreTest
 {
     [Theory]
     [InlineData("body = x'7b207d'")]
@@ -17,68 +17,68 @@ public sealed class DamageTests
     [InlineData("updated_at = updated_at + 1")]
     public async Task A_row_that_is_not_what_was_written_is_never_read_as_a_document(string damage)
     {
-        using var world = await With("a", "b");
-        world.Tamper($"UPDATE documents SET {damage} WHERE id = 'a'");
-        Assert.Contains("things/a", Assert.Throws<DamagedStateException>(() => world.Reader.Get("things", "a")).Message, StringComparison.Ordinal);
-        Assert.Throws<DamagedStateException>(() => world.List("things", null, 10));
-        Assert.NotNull(world.Reader.Get("things", "b").Document);
-        Assert.Equal("b", Assert.Single(world.List("things", "a", 10).Items).Id);
+        await World.RunAll(Put("a"), Put("b"));
+        World.Tamper($"UPDATE documents SET {damage} WHERE id = 'a'");
+        Assert.Contains("things/a", Assert.Throws<DamagedStateException>(() => World.Reader.Get("things", "a")).Message, StringComparison.Ordinal);
+        Assert.Throws<DamagedStateException>(() => World.List("things", null, 10));
+        Assert.NotNull(World.Reader.Get("things", "b").Document);
+        Assert.Equal("b", Assert.Single(World.List("things", "a", 10).Items).Id);
     }
 
     [Fact]
     public async Task A_document_under_anothers_name_is_damage()
     {
-        using var world = await With("a", "b");
-        world.Tamper("UPDATE documents SET id = 'c' WHERE id = 'a'");
-        Assert.Throws<DamagedStateException>(() => world.Reader.Get("things", "c"));
+        await World.RunAll(Put("a"), Put("b"));
+        World.Tamper("UPDATE documents SET id = 'c' WHERE id = 'a'");
+        Assert.Throws<DamagedStateException>(() => World.Reader.Get("things", "c"));
     }
 
     [Fact]
     public async Task A_condition_is_not_judged_by_a_damaged_row_and_the_log_goes_on()
     {
-        using var world = new StoreWorld(isChecked: false);
-        await world.RunAll(Put("a"), Put("b"));
-        world.Tamper("UPDATE documents SET idx = 7 WHERE id = 'a'");
-        await world.Save(Written(1, 3, Put("c")), Written(1, 4, Put("a", "2", new Condition.Present())), Written(1, 5, Put("d")));
-        world.Store.Apply(5);
-        await Eventually.Holds(() => world.Damage.Count == 1);
-        Assert.Contains("things/a", world.Damage[0], StringComparison.Ordinal);
+        World = new(isChecked: false);
+        await World.RunAll(Put("a"), Put("b"));
+        World.Tamper("UPDATE documents SET idx = 7 WHERE id = 'a'");
+        await World.Save(Written(1, 3, Put("c")), Written(1, 4, Put("a", "2", new Condition.Present())), Written(1, 5, Put("d")));
+        World.Store.Apply(5);
+        await Eventually.Holds(() => World.Damage.Count == 1);
+        Assert.Contains("things/a", World.Damage[0], StringComparison.Ordinal);
 
-        await world.Saves(world.Enqueue(new(new(3), world.State.Disk), null, Noop(3, 6)));
-        Assert.Equal((null, 2L), (world.Failure, world.Reader.Get("things", "b").Applied.Index));
-        Assert.Null(world.Body("c"));
-        world.Reopen();
-        Assert.Equal((new Term(3), 6L, 2L), (world.State.Term, world.State.Log.LastIndex, world.State.Applied.Index));
+        await World.Saves(World.Enqueue(new(new(3), World.State.Disk), null, Noop(3, 6)));
+        Assert.Equal((null, 2L), (World.Failure, World.Reader.Get("things", "b").Applied.Index));
+        Assert.Null(World.Body("c"));
+        World.Reopen();
+        Assert.Equal((new Term(3), 6L, 2L), (World.State.Term, World.State.Log.LastIndex, World.State.Applied.Index));
     }
 
     [Fact]
     public async Task What_is_saved_in_the_transaction_that_meets_damage_is_saved_all_the_same()
     {
-        using var world = new StoreWorld(isChecked: false);
-        await world.RunAll(Put("a"), Put("b"));
-        world.Tamper("UPDATE documents SET idx = 7 WHERE id = 'a'");
-        world.Close();
-        world.Open(start: false);
-        var ticket = world.Enqueue(new(new(3), world.State.Disk), null, Written(3, 3, Put("c")), Written(3, 4, Put("a", "2", new Condition.Present())));
-        world.Store.Apply(4);
-        world.Start();
-        await world.Saves(ticket);
-        await Eventually.Holds(() => world.Damage.Count == 1);
-        await world.Saves(world.Enqueue(null, null, Noop(3, 5)));
-        Assert.Equal((null, 2L), (world.Failure, world.Reader.Get("things", "b").Applied.Index));
-        world.Reopen();
-        Assert.Equal((new Term(3), 5L, 2L), (world.State.Term, world.State.Log.LastIndex, world.State.Applied.Index));
+        World = new(isChecked: false);
+        await World.RunAll(Put("a"), Put("b"));
+        World.Tamper("UPDATE documents SET idx = 7 WHERE id = 'a'");
+        World.Close();
+        World.Open(start: false);
+        var ticket = World.Enqueue(new(new(3), World.State.Disk), null, Written(3, 3, Put("c")), Written(3, 4, Put("a", "2", new Condition.Present())));
+        World.Store.Apply(4);
+        World.Start();
+        await World.Saves(ticket);
+        await Eventually.Holds(() => World.Damage.Count == 1);
+        await World.Saves(World.Enqueue(null, null, Noop(3, 5)));
+        Assert.Equal((null, 2L), (World.Failure, World.Reader.Get("things", "b").Applied.Index));
+        World.Reopen();
+        Assert.Equal((new Term(3), 5L, 2L), (World.State.Term, World.State.Log.LastIndex, World.State.Applied.Index));
     }
 
     [Fact]
     public async Task A_damaged_idempotency_record_replays_nothing()
     {
-        using var world = new StoreWorld(isChecked: false);
-        await world.Run(Put("a", key: Key("k")));
-        world.Tamper("UPDATE idempotency SET fingerprint = x'07'");
-        await world.Save(Written(1, 2, Put("a", key: Key("k"))));
-        world.Store.Apply(2);
-        await Eventually.Holds(() => world.Damage.Count == 1);
+        World = new(isChecked: false);
+        await World.Run(Put("a", key: Key("k")));
+        World.Tamper("UPDATE idempotency SET fingerprint = x'07'");
+        await World.Save(Written(1, 2, Put("a", key: Key("k"))));
+        World.Store.Apply(2);
+        await Eventually.Holds(() => World.Damage.Count == 1);
     }
 
     [Theory]
@@ -89,37 +89,34 @@ public sealed class DamageTests
     [InlineData("UPDATE applied SET digest = x'00000000000000000000000000000001'", "digest")]
     public async Task Rows_that_nobody_reads_are_checked_in_the_background(string damage, string told)
     {
-        using var world = new StoreWorld();
-        await world.Save([.. Enumerable.Range(1, 100).Select(i => Written(1, i, Put($"d{i}", key: Key($"k{i}"))))]);
-        await world.ApplyThrough(100);
-        world.Tamper(damage);
-        world.Reopen();
-        await Eventually.Holds(() => world.Damage.Count > 0); // by the store before, too, if it had not looked yet
-        Assert.Contains(told, world.Damage[0], StringComparison.Ordinal);
-        Assert.Null(world.Failure);
+        await World.SaveAndApply([.. Enumerable.Range(1, 100).Select(i => Written(1, i, Put($"d{i}", key: Key($"k{i}"))))]);
+        World.Tamper(damage);
+        World.Reopen();
+        await Eventually.Holds(() => World.Damage.Count > 0); // by the store before, too, if it had not looked yet
+        Assert.Contains(told, World.Damage[0], StringComparison.Ordinal);
+        Assert.Null(World.Failure);
     }
 
     [Fact]
     public async Task A_document_that_its_index_has_lost_is_damage()
     {
-        using var world = await With("a", "b");
-        world.Tamper("""
+        await World.RunAll(Put("a"), Put("b"));
+        World.Tamper("""
             PRAGMA writable_schema = ON;
             UPDATE sqlite_schema SET sql = replace(sql, 'UNIQUE (collection, id)', 'UNIQUE (id, collection)') WHERE name = 'documents';
             """);
-        world.Reopen();
-        await Eventually.Holds(() => world.Damage.Count > 0); // by the store before, too, if it had not looked yet
-        Assert.Contains("index on names", world.Damage[0], StringComparison.Ordinal);
+        World.Reopen();
+        await Eventually.Holds(() => World.Damage.Count > 0); // by the store before, too, if it had not looked yet
+        Assert.Contains("index on names", World.Damage[0], StringComparison.Ordinal);
     }
 
     /// <summary>A pass takes many steps, and writes change rows behind it and before it; the last one finds a single bit.</summary>
     [Fact]
     public void Writes_beside_the_check_are_never_taken_for_damage()
     {
-        using var world = new StoreWorld();
-        world.Store.Dispose();
-        using var connection = SqliteConnections.OpenWriter(world.Data.Database, create: false);
-        using var reader = SqliteConnections.OpenReader(world.Data.Database);
+        World.Store.Dispose();
+        using var connection = SqliteConnections.OpenWriter(World.Data.Database, create: false);
+        using var reader = SqliteConnections.OpenReader(World.Data.Database);
         var (random, changes, state) = (new Random(7), new RowChanges(), new StateMachine(connection));
         state.Attach(changes);
         for (var passes = 0; passes < 10; passes++)
@@ -156,7 +153,7 @@ public sealed class DamageTests
 
         Assert.Throws<InvariantBrokenException>(() => state.Apply(Noop(1, state.LastIndex + 2)));
         using var last = new StateCheckPass(reader);
-        world.Tamper("UPDATE applied SET digest = x'00000000000000000000000000000001'");
+        World.Tamper("UPDATE applied SET digest = x'00000000000000000000000000000001'");
         Assert.Throws<DamagedStateException>(() => last.Advance(long.MaxValue, _ => []));
 
         static Command Draw(Random random) => random.Next(20) switch
@@ -171,32 +168,19 @@ public sealed class DamageTests
     [Fact]
     public async Task The_mark_of_damage_outlives_the_process_and_goes_with_the_generation()
     {
-        using var world = await With("a");
-        Assert.Null(world.State.Damaged);
-        world.Store.MarkDamaged("for a reason");
-        await Eventually.Holds(() => File.Exists(Path.Combine(world.Data.Generation, "damaged")));
-        world.Reopen();
-        Assert.Equal("for a reason", world.State.Damaged);
+        await World.Run(Put("a"));
+        Assert.Null(World.State.Damaged);
+        World.Store.MarkDamaged("for a reason");
+        await Eventually.Holds(() => File.Exists(Path.Combine(World.Data.Generation, "damaged")));
+        Assert.Equal("for a reason", World.Reload().Damaged);
     }
 
     [Fact]
     public void Damage_is_marked_though_the_store_stops_before_it_comes_to_that()
     {
-        using var world = new StoreWorld();
-        world.Close();
-        world.Open(start: false);
-        world.Store.MarkDamaged("for a reason");
-        Assert.Equal("for a reason", world.Reload().Damaged);
-    }
-
-    private static async Task<StoreWorld> With(params string[] ids)
-    {
-        var world = new StoreWorld();
-        foreach (var id in ids)
-        {
-            await world.Run(Put(id));
-        }
-
-        return world;
+        World.Close();
+        World.Open(start: false);
+        World.Store.MarkDamaged("for a reason");
+        Assert.Equal("for a reason", World.Reload().Damaged);
     }
 }

@@ -3,55 +3,51 @@ using static RestReplicas.Tests.Storage.StoreWorld;
 
 namespace RestReplicas.Tests.Storage.State;
 
-public sealed class ReadingTests
+public sealed class ReadingTests : StoreTest
 {
     [Fact]
     public async Task A_document_comes_back_byte_by_byte()
     {
-        using var world = new StoreWorld();
         byte[] odd = [0, 255, 10, 13, 34, .. Enumerable.Range(0, 70_000).Select(i => (byte)i)];
-        await world.Save(
+        await World.SaveAndApply(
             Written(1, 1, new(null, [new Change.Put("things", "odd", null, odd)])),
             Written(1, 2, new(null, [new Change.Put("things", "none", null, default)])));
-        await world.ApplyThrough(2);
-        Assert.Equal(odd, world.Reader.Get("things", "odd").Document!.Body);
-        Assert.Empty(world.Reader.Get("things", "none").Document!.Body);
-        Assert.Null(world.Reader.Get("Things", "odd").Document);
+        Assert.Equal(odd, World.Reader.Get("things", "odd").Document!.Body);
+        Assert.Empty(World.Reader.Get("things", "none").Document!.Body);
+        Assert.Null(World.Reader.Get("Things", "odd").Document);
     }
 
     [Fact]
     public async Task A_page_is_bounded_in_bytes_but_never_empty_before_the_end()
     {
-        using var world = new StoreWorld(new() { MaxPageBytes = 2500 });
-        await world.Save([.. Enumerable.Range(1, 5).Select(i => Written(1, i, Put($"d{i}", new string('x', i == 4 ? 9000 : 1000))))]);
-        await world.ApplyThrough(5);
-        var (_, items, more) = world.List("things", null, 100);
+        World = new(new() { MaxPageBytes = 2500 });
+        await World.SaveAndApply([.. Enumerable.Range(1, 5).Select(i => Written(1, i, Put($"d{i}", new string('x', i == 4 ? 9000 : 1000))))]);
+        var (_, items, more) = World.List("things", null, 100);
         Assert.Equal(("d1 d2", true), (string.Join(' ', items.Select(d => d.Id)), more));
-        (_, items, more) = world.List("things", "d3", 100);
+        (_, items, more) = World.List("things", "d3", 100);
         Assert.Equal(("d4", true), (items.Single().Id, more));
-        (_, items, more) = world.List("things", "d4", 100);
+        (_, items, more) = World.List("things", "d4", 100);
         Assert.Equal(("d5", false), (items.Single().Id, more));
     }
 
     [Fact]
     public async Task The_fate_of_a_position_follows_from_the_first_index_of_each_term()
     {
-        using var world = new StoreWorld();
-        await world.Save(Noop(1, 1), Written(1, 2, Put("a")), Noop(4, 3), Written(4, 4, Delete("zz")), Noop(4, 5));
-        await world.ApplyThrough(4);
-        Assert.Equal(new PositionState.Committed(null), Fate(world, 1, 1));
-        Assert.IsType<Outcome.Done>(Assert.IsType<PositionState.Committed>(Fate(world, 1, 2)).Outcome);
-        Assert.Equal(new PositionState.Committed(new Outcome.NotFound(0)), Fate(world, 4, 4));
-        Assert.IsType<PositionState.Lost>(Fate(world, 1, 3));
-        Assert.IsType<PositionState.Lost>(Fate(world, 2, 3));
-        Assert.IsType<PositionState.Lost>(Fate(world, 9, 2));
-        Assert.IsType<PositionState.Pending>(Fate(world, 4, 5));
-        Assert.IsType<PositionState.Lost>(Fate(world, 3, 5));
-        Assert.IsType<PositionState.Unknown>(Fate(world, 4, 6));
-        Assert.IsType<PositionState.Unknown>(Fate(world, 9, long.MaxValue));
-        Assert.IsType<PositionState.Committed>(Fate(world, 0, 0));
-        Assert.IsType<PositionState.Lost>(Fate(world, 1, 0));
+        await World.Save(Noop(1, 1), Written(1, 2, Put("a")), Noop(4, 3), Written(4, 4, Delete("zz")), Noop(4, 5));
+        await World.ApplyThrough(4);
+        Assert.Equal(new PositionState.Committed(null), Fate(1, 1));
+        Assert.IsType<Outcome.Done>(Assert.IsType<PositionState.Committed>(Fate(1, 2)).Outcome);
+        Assert.Equal(new PositionState.Committed(new Outcome.NotFound(0)), Fate(4, 4));
+        Assert.IsType<PositionState.Lost>(Fate(1, 3));
+        Assert.IsType<PositionState.Lost>(Fate(2, 3));
+        Assert.IsType<PositionState.Lost>(Fate(9, 2));
+        Assert.IsType<PositionState.Pending>(Fate(4, 5));
+        Assert.IsType<PositionState.Lost>(Fate(3, 5));
+        Assert.IsType<PositionState.Unknown>(Fate(4, 6));
+        Assert.IsType<PositionState.Unknown>(Fate(9, long.MaxValue));
+        Assert.IsType<PositionState.Committed>(Fate(0, 0));
+        Assert.IsType<PositionState.Lost>(Fate(1, 0));
     }
 
-    private static PositionState Fate(StoreWorld world, long term, long index) => world.Reader.StateOf(new(new(term), index));
+    private PositionState Fate(long term, long index) => World.Reader.StateOf(new(new(term), index));
 }
