@@ -4,63 +4,61 @@ using RestReplicas.Storage.Disk;
 
 namespace RestReplicas.Tests.Storage;
 
-public sealed class DirectoryTests : IDisposable
+public sealed class DirectoryTests : FolderTest
 {
-    private readonly string _path = Path.Combine(Directory.CreateTempSubdirectory("directory-").FullName, "n1");
-
-    public void Dispose() => Directory.Delete(Path.GetDirectoryName(_path)!, recursive: true);
+    private string Root => Path.Combine(Folder, "n1");
 
     [Fact]
     public void A_directory_in_use_is_refused_to_everybody_else()
     {
-        using (DataDirectory.Open(_path, "test"))
+        using (DataDirectory.Open(Root, "test"))
         {
             Assert.Contains("in use", Refusal(), StringComparison.Ordinal);
-            Assert.Contains(_path, Refusal(), StringComparison.Ordinal);
+            Assert.Contains(Root, Refusal(), StringComparison.Ordinal);
             Assert.Equal(1, Flock());
         }
 
         Assert.Equal(0, Flock());
-        DataDirectory.Open(_path, "test").Dispose();
+        DataDirectory.Open(Root, "test").Dispose();
     }
 
     [Fact, UnsupportedOSPlatform("windows")]
     public void A_new_directory_is_for_its_user_only_and_an_existing_one_keeps_its_permissions()
     {
         const UnixFileMode own = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute, shared = own | UnixFileMode.OtherExecute;
-        using (var directory = DataDirectory.Open(_path, "test"))
+        using (var directory = DataDirectory.Open(Root, "test"))
         {
-            Assert.Equal((own, false), (File.GetUnixFileMode(_path), directory.IsOpenToOthers));
+            Assert.Equal((own, false), (File.GetUnixFileMode(Root), directory.IsOpenToOthers));
         }
 
-        File.SetUnixFileMode(_path, shared);
-        using (var directory = DataDirectory.Open(_path, "test"))
+        File.SetUnixFileMode(Root, shared);
+        using (var directory = DataDirectory.Open(Root, "test"))
         {
-            Assert.Equal((shared, true), (File.GetUnixFileMode(_path), directory.IsOpenToOthers));
+            Assert.Equal((shared, true), (File.GetUnixFileMode(Root), directory.IsOpenToOthers));
         }
     }
 
     [Fact]
     public void Another_clusters_directory_is_refused()
     {
-        DataDirectory.Open(_path, "other").Dispose();
+        DataDirectory.Open(Root, "other").Dispose();
         Assert.Contains("'other'", Refusal(), StringComparison.Ordinal);
     }
 
     [Fact]
     public void A_newer_versions_directory_is_refused_and_left_alone()
     {
-        DataDirectory.Open(_path, "test").Dispose();
+        DataDirectory.Open(Root, "test").Dispose();
         Sql("PRAGMA user_version = 999; CREATE TABLE release (version TEXT); INSERT INTO release VALUES ('9.1.2')");
         Assert.Contains("RestReplicas 9.1.2", Refusal(), StringComparison.Ordinal);
         Sql("PRAGMA user_version = 6");
-        DataDirectory.Open(_path, "test").Dispose();
+        DataDirectory.Open(Root, "test").Dispose();
     }
 
     [Fact]
     public void A_database_of_something_else_is_refused()
     {
-        DataDirectory.Open(_path, "test").Dispose();
+        DataDirectory.Open(Root, "test").Dispose();
         Sql("PRAGMA application_id = 1");
         Assert.Contains("not a database", Refusal(), StringComparison.Ordinal);
     }
@@ -68,19 +66,19 @@ public sealed class DirectoryTests : IDisposable
     [Fact]
     public void A_first_start_that_was_cut_short_begins_again()
     {
-        Directory.CreateDirectory(Path.Combine(_path, "making"));
-        Directory.CreateDirectory(Path.Combine(_path, "gen-1"));
-        File.WriteAllText(Path.Combine(_path, "gen-1", "unfinished"), "");
-        File.WriteAllText(Path.Combine(_path, "gen-1", "replica.db"), "half a");
-        using var directory = DataDirectory.Open(_path, "test");
-        Assert.Equal(Path.Combine(_path, "gen-1"), directory.Generation);
-        Assert.False(File.Exists(Path.Combine(_path, "gen-1", "unfinished")));
+        Directory.CreateDirectory(Path.Combine(Root, "making"));
+        Directory.CreateDirectory(Path.Combine(Root, "gen-1"));
+        File.WriteAllText(Path.Combine(Root, "gen-1", "unfinished"), "");
+        File.WriteAllText(Path.Combine(Root, "gen-1", "replica.db"), "half a");
+        using var directory = DataDirectory.Open(Root, "test");
+        Assert.Equal(Path.Combine(Root, "gen-1"), directory.Generation);
+        Assert.False(File.Exists(Path.Combine(Root, "gen-1", "unfinished")));
     }
 
     [Fact]
     public void A_directory_may_have_any_name()
     {
-        var path = Path.Combine(_path, OperatingSystem.IsWindows() ? "a b%20#c;é&" : "a b%20#c?d;é&'\\e");
+        var path = Path.Combine(Root, OperatingSystem.IsWindows() ? "a b%20#c;é&" : "a b%20#c?d;é&'\\e");
         using (var directory = DataDirectory.Open(path, "test"))
         {
             Assert.True(File.Exists(Path.Combine(path, "gen-1", "replica.db")));
@@ -89,101 +87,76 @@ public sealed class DirectoryTests : IDisposable
             Assert.Equal(directory.Database, reader.DataSource);
         }
 
-        Assert.Equal([path], Directory.GetDirectories(_path));
+        Assert.Equal([path], Directory.GetDirectories(Root));
     }
 
     /// <summary>As under a parent of mode 0711; the disk is made, and opened again.</summary>
-    [Fact]
+    [Fact, UnsupportedOSPlatform("windows")]
     public void The_directory_above_need_not_be_readable()
     {
-        if (OperatingSystem.IsWindows())
-        {
-            return; // which opens no directories
-        }
-
-        var parent = Path.GetDirectoryName(_path)!;
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows opens no directories.");
         const UnixFileMode passable = UnixFileMode.UserWrite | UnixFileMode.UserExecute | UnixFileMode.GroupWrite | UnixFileMode.GroupExecute
             | UnixFileMode.OtherWrite | UnixFileMode.OtherExecute;
-        File.SetUnixFileMode(parent, passable);
+        File.SetUnixFileMode(Folder, passable);
         try
         {
             AsNobody(() =>
             {
-                Assert.Throws<UnauthorizedAccessException>(() => Directory.GetDirectories(parent));
-                DataDirectory.Open(_path, "test").Dispose();
-                using var again = DataDirectory.Open(_path, "test");
+                Assert.Throws<UnauthorizedAccessException>(() => Directory.GetDirectories(Folder));
+                DataDirectory.Open(Root, "test").Dispose();
+                using var again = DataDirectory.Open(Root, "test");
                 Assert.Null(again.QuarantineNote);
             });
         }
         finally
         {
-            File.SetUnixFileMode(parent, passable | UnixFileMode.UserRead);
+            File.SetUnixFileMode(Folder, passable | UnixFileMode.UserRead);
         }
     }
 
     [Fact, UnsupportedOSPlatform("windows")]
     public void Data_that_this_user_may_not_read_is_not_set_aside()
     {
-        if (OperatingSystem.IsWindows())
-        {
-            return; // which has other permissions
-        }
-
-        File.SetUnixFileMode(Path.GetDirectoryName(_path)!, (UnixFileMode)0b111_111_111);
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has other permissions.");
+        File.SetUnixFileMode(Folder, (UnixFileMode)0b111_111_111);
         AsNobody(() =>
         {
-            DataDirectory.Open(_path, "test").Dispose();
-            File.SetUnixFileMode(Path.Combine(_path, "gen-1"), UnixFileMode.None);
+            DataDirectory.Open(Root, "test").Dispose();
+            File.SetUnixFileMode(Path.Combine(Root, "gen-1"), UnixFileMode.None);
             Assert.Contains("gen-1", Refusal(), StringComparison.Ordinal);
-            Assert.Empty(Directory.GetDirectories(_path, "damaged-*"));
+            Assert.Empty(Directory.GetDirectories(Root, "damaged-*"));
         });
     }
 
     [Fact]
-    public void A_path_that_cannot_be_a_directory_is_one_clear_sentence()
+    public void ARoot_that_cannot_be_a_directory_is_one_clear_sentence()
     {
-        File.WriteAllText(_path, "a file");
-        Assert.Contains(_path, Refusal(), StringComparison.Ordinal);
+        File.WriteAllText(Root, "a file");
+        Assert.Contains(Root, Refusal(), StringComparison.Ordinal);
     }
 
-    private string Refusal() => Assert.Throws<StartupException>(() => DataDirectory.Open(_path, "test")).Message;
+    private string Refusal() => Assert.Throws<StartupException>(() => DataDirectory.Open(Root, "test")).Message;
 
-    private void Sql(string sql) => StoreWorld.Execute(Path.Combine(_path, "gen-1", "replica.db"), sql);
+    private void Sql(string sql) => StoreWorld.Execute(Path.Combine(Root, "gen-1", "replica.db"), sql);
 
     /// <summary>Root may read everything. What Linux asks for files is each thread's own user (man 2 setfsuid); for others, nothing changes.</summary>
     private static void AsNobody(Action open)
     {
         const int nobody = 65534;
-        Exception? failure = null;
-        var thread = new Thread(() =>
+        var own = SetFileUser(nobody);
+        try
         {
-            var own = SetFileUser(nobody);
-            try
-            {
-                open();
-            }
-            catch (Exception e)
-            {
-                failure = e;
-            }
-            finally
-            {
-                _ = SetFileUser(own);
-            }
-        });
-        thread.Start();
-        thread.Join();
-        Assert.Null(failure);
+            open();
+        }
+        finally
+        {
+            _ = SetFileUser(own);
+        }
     }
 
     [DllImport("libc", EntryPoint = "setfsuid")]
     private static extern int SetFileUser(int user);
 
     /// <summary>Another process tries the same lock: 0 if it gets it, 1 if not.</summary>
-    private int Flock()
-    {
-        using var process = Process.Start("flock", ["--nonblock", Path.Combine(_path, "lock"), "true"]);
-        process.WaitForExit();
-        return process.ExitCode;
-    }
+    private int Flock() => Utility.Run("flock", "--nonblock", Path.Combine(Root, "lock"), "true").ExitCode;
 }

@@ -5,11 +5,9 @@ using static RestReplicas.Tests.Storage.StoreWorld;
 namespace RestReplicas.Tests.Storage;
 
 /// <summary>A disk that nobody can start from is set aside, and another one takes its place that is never taken for an empty one.</summary>
-public sealed class ReplacementTests : IDisposable
+public sealed class ReplacementTests : FolderTest
 {
-    private readonly string _path = Path.Combine(Directory.CreateTempSubdirectory("replacement-").FullName, "n1");
-
-    public void Dispose() => Directory.Delete(Path.GetDirectoryName(_path)!, recursive: true);
+    private string Root => Path.Combine(Folder, "n1");
 
     [Fact]
     public void An_empty_directory_is_a_fresh_disk()
@@ -31,7 +29,7 @@ public sealed class ReplacementTests : IDisposable
     public void What_nobody_can_start_from_is_set_aside_for_a_disk_marked_as_a_replacement(string file, string? content)
     {
         var old = Open(out _).Disk;
-        var damaged = Path.Combine(_path, file);
+        var damaged = Path.Combine(Root, file);
         if (content is null)
         {
             File.Delete(damaged);
@@ -57,7 +55,7 @@ public sealed class ReplacementTests : IDisposable
     public void A_page_that_is_damaged_sets_the_disk_aside_when_it_is_read()
     {
         Open(out _);
-        using (var file = File.OpenWrite(Path.Combine(_path, "gen-1", "replica.db")))
+        using (var file = File.OpenWrite(Path.Combine(Root, "gen-1", "replica.db")))
         {
             file.Position = 4096;
             file.Write(new byte[4096 * 3]);
@@ -69,19 +67,14 @@ public sealed class ReplacementTests : IDisposable
     [Fact]
     public async Task An_entry_that_is_not_applied_and_not_intact_is_damage_to_a_promise()
     {
-        using (var world = new StoreWorld(root: Path.GetDirectoryName(_path)))
-        {
-            await world.Save(Noop(1, 1), Noop(1, 2));
-            await world.ApplyThrough(1);
-            world.Close();
-            world.Tamper("UPDATE log SET payload = x'00' WHERE idx = 2");
-            Directory.Move(world.Path, _path);
-            Directory.CreateDirectory(world.Path);
-            Assert.True(Open(out var note).Replacement);
-            Assert.Contains("1.2", note, StringComparison.Ordinal);
-        }
-
-        Directory.CreateDirectory(Path.GetDirectoryName(_path)!);
+        using var world = new StoreWorld();
+        await world.Save(Noop(1, 1), Noop(1, 2));
+        await world.ApplyThrough(1);
+        world.Close();
+        world.Tamper("UPDATE log SET payload = x'00' WHERE idx = 2");
+        Directory.Move(world.Path, Root);
+        Assert.True(Open(out var note).Replacement);
+        Assert.Contains("1.2", note, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -104,12 +97,12 @@ public sealed class ReplacementTests : IDisposable
     [InlineData(true)]
     public void A_replacement_that_was_cut_short_is_still_one(bool begun)
     {
-        Directory.CreateDirectory(_path);
-        File.WriteAllText(Path.Combine(_path, "current"), "damaged-\n");
+        Directory.CreateDirectory(Root);
+        File.WriteAllText(Path.Combine(Root, "current"), "damaged-\n");
         if (begun)
         {
-            Directory.CreateDirectory(Path.Combine(_path, "gen-1"));
-            File.WriteAllText(Path.Combine(_path, "gen-1", "unfinished"), "");
+            Directory.CreateDirectory(Path.Combine(Root, "gen-1"));
+            File.WriteAllText(Path.Combine(Root, "gen-1", "unfinished"), "");
         }
 
         Assert.True(Open(out _).Replacement);
@@ -124,7 +117,7 @@ public sealed class ReplacementTests : IDisposable
         {
             Open(out _);
             BelongTo(owner, votes: false);
-            File.WriteAllText(Path.Combine(_path, "current"), "nothing");
+            File.WriteAllText(Path.Combine(Root, "current"), "nothing");
             Open(out var note);
             notes.Add(note!);
         }
@@ -141,7 +134,7 @@ public sealed class ReplacementTests : IDisposable
     public void The_operator_may_say_that_it_founds_like_an_empty_one()
     {
         Open(out _);
-        File.Delete(Path.Combine(_path, "current"));
+        File.Delete(Path.Combine(Root, "current"));
         Assert.True(Open(out _).Replacement);
         Assert.False(Open(out _, founds: true).Replacement);
         Assert.False(Open(out _).Replacement);
@@ -149,7 +142,7 @@ public sealed class ReplacementTests : IDisposable
 
     private void BelongTo(ClusterId? cluster, bool votes)
     {
-        using var directory = DataDirectory.Open(_path, "test");
+        using var directory = DataDirectory.Open(Root, "test");
         if (cluster is { } known)
         {
             directory.BelongsTo(known, votes);
@@ -159,7 +152,7 @@ public sealed class ReplacementTests : IDisposable
     /// <summary>As a node starts.</summary>
     private StartState Open(out string? note, bool founds = false)
     {
-        using var directory = DataDirectory.Open(_path, "test");
+        using var directory = DataDirectory.Open(Root, "test");
         try
         {
             return Load(directory, founds);
@@ -181,5 +174,5 @@ public sealed class ReplacementTests : IDisposable
         return store.Load(founds);
     }
 
-    private List<string> Aside() => [.. Directory.EnumerateDirectories(_path, "damaged-*").Order(StringComparer.Ordinal)];
+    private List<string> Aside() => [.. Directory.EnumerateDirectories(Root, "damaged-*").Order(StringComparer.Ordinal)];
 }

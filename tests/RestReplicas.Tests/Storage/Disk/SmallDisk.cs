@@ -13,7 +13,7 @@ internal sealed class SmallDisk : IDisposable
     public static SmallDisk? TryMount(int megabytes)
     {
         var path = Directory.CreateTempSubdirectory("disk-").FullName;
-        if (Environment.UserName == "root" && Run("mount", "-t", "tmpfs", "-o", $"size={megabytes}m", "restreplicas-test", path))
+        if (Environment.UserName == "root" && Utility.Run("mount", "-t", "tmpfs", "-o", $"size={megabytes}m", "restreplicas-test", path).ExitCode == 0)
         {
             return new(path);
         }
@@ -43,14 +43,7 @@ internal sealed class SmallDisk : IDisposable
 
     public void Dispose()
     {
-        Assert.True(Run("umount", "--lazy", Path));
+        Assert.Equal(0, Utility.Run("umount", "--lazy", Path).ExitCode);
         Directory.Delete(Path);
-    }
-
-    private static bool Run(string program, params string[] arguments)
-    {
-        using var process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardError = true })!;
-        process.WaitForExit();
-        return process.ExitCode == 0;
     }
 }
