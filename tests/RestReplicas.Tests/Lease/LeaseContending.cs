@@ -11,11 +11,11 @@ public sealed class LeaseContending
     {
         await using var redis = await RedisProcess.StartNew();
         await using var node = new Contender("a", redis);
-        var first = await node.Granted(Cancelled);
+        var first = await node.Granted();
         node.Execute(new LeaseCall.Renew(first.Token), new LeaseCall.Release(first.Token), new LeaseCall.Acquire(), new LeaseCall.Replace("other"));
-        Assert.Equal(first.Token, (await node.Next<LeaseAnswer.Granted>(Cancelled)).Token);
-        Assert.NotEqual(first.Token, (await node.Next<LeaseAnswer.Granted>(Cancelled)).Token);
-        await node.Next<LeaseAnswer.Lost>(Cancelled);
+        Assert.Equal(first.Token, (await node.Next<LeaseAnswer.Granted>()).Token);
+        Assert.NotEqual(first.Token, (await node.Next<LeaseAnswer.Granted>()).Token);
+        await node.Next<LeaseAnswer.Lost>();
     }
 
     [Fact]
@@ -24,12 +24,12 @@ public sealed class LeaseContending
         await using var redis = await RedisProcess.StartNew();
         await using var a = new Contender("a", redis);
         await using var b = new Contender("b", redis);
-        var lease = await a.Granted(Cancelled);
+        var lease = await a.Granted();
         await Eventually.Holds(
             async () => await redis.Ask($"EVAL \"return redis.call('pubsub', 'numsub', '{LeaseWorld.Key}-events')[2]\" 0") == "2");
         a.Execute(new LeaseCall.Release(lease.Token), new LeaseCall.Renew("nobody"));
-        await b.Next<LeaseFreed>(Cancelled);
-        await a.Next<LeaseAnswer.Granted>(Cancelled);
+        await b.Next<LeaseFreed>();
+        await a.Next<LeaseAnswer.Granted>();
     }
 
     [Fact]
@@ -37,13 +37,13 @@ public sealed class LeaseContending
     {
         await using var redis = await RedisProcess.StartNew();
         await using var node = new Contender("a", redis, callLimit: TimeSpan.FromMilliseconds(100), timeToLive: TimeSpan.FromSeconds(10));
-        await node.Granted(Cancelled);
+        await node.Granted();
         redis.Process.Freeze();
         const int Many = 3;
         node.Execute([.. Enumerable.Repeat(new LeaseCall.Acquire(), Many)]);
         for (var i = 0; i < Many; i++)
         {
-            await node.Next<LeaseAnswer.Unknown>(Cancelled);
+            await node.Next<LeaseAnswer.Unknown>();
         }
     }
 
@@ -52,10 +52,10 @@ public sealed class LeaseContending
     {
         await using var redis = await RedisProcess.StartNew();
         var node = new Contender("a", redis);
-        var lease = await node.Granted(Cancelled);
+        var lease = await node.Granted();
         node.Execute(new LeaseCall.Release(lease.Token), new LeaseCall.Acquire());
         await node.DisposeAsync();
-        await node.Next<LeaseAnswer.Granted>(Cancelled);
+        await node.Next<LeaseAnswer.Granted>();
         Assert.Equal("", await redis.Ask($"GET {LeaseWorld.Key}"));
     }
 
@@ -64,7 +64,7 @@ public sealed class LeaseContending
     {
         await using var redis = await RedisProcess.StartNew();
         await using var node = new Contender("a", redis, timeToLive: TimeSpan.FromMilliseconds(300));
-        await node.Granted(Cancelled);
+        await node.Granted();
         await Eventually.Holds(async () => await redis.Ask($"GET {LeaseWorld.Key}") == "");
     }
 
@@ -96,16 +96,16 @@ public sealed class LeaseContending
             }
         }
 
-        public async Task<T> Next<T>(CancellationToken cancellation)
+        public async Task<T> Next<T>()
             where T : Input =>
-            Assert.IsType<T>(await _inputs.Reader.ReadAsync(cancellation).AsTask().WaitAsync(TimeSpan.FromSeconds(60), cancellation), exactMatch: false);
+            Assert.IsType<T>(await _inputs.Reader.ReadAsync(Cancelled).AsTask().WaitAsync(TimeSpan.FromSeconds(60), Cancelled), exactMatch: false);
 
         /// <summary>Unknown until it is connected.</summary>
-        public Task<LeaseAnswer.Granted> Granted(CancellationToken cancellation) => Eventually.Gives(
+        public Task<LeaseAnswer.Granted> Granted() => Eventually.Gives(
             async () =>
             {
                 Execute(new LeaseCall.Acquire());
-                return await Next<LeaseAnswer>(cancellation) as LeaseAnswer.Granted;
+                return await Next<LeaseAnswer>() as LeaseAnswer.Granted;
             },
             () => "the lease is granted");
 

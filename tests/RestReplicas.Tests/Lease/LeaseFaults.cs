@@ -17,22 +17,22 @@ public sealed class LeaseFaults
     [Fact]
     public async Task A_minority_is_given_back()
     {
-        await using var world = await LeaseWorld.Start(3, Cancelled);
-        var a = await world.Node("a", Cancelled);
+        await using var world = await LeaseWorld.Start(3);
+        var a = await world.Node("a");
         await world.Servers[0].Ask($"SET {LeaseWorld.Key} b/1 PX 100000");
         await world.Servers[2].Ask($"SET {LeaseWorld.Key} b/1 PX 50000");
         var held = Assert.IsType<HeldByOther>(await a.Acquire());
         Assert.Equal(("b/1", true), (held.Token, held.Remaining > TimeSpan.FromSeconds(50)));
         Assert.IsType<Lost>(await a.Replace("c/1"));
         Assert.IsType<Lost>(await a.Renew("a/1"));
-        await Eventually.Holds(async () => (await world.Values(Cancelled)) is ["b/1", "", "b/1"]);
+        await Eventually.Holds(async () => (await world.Values()) is ["b/1", "", "b/1"]);
     }
 
     [Fact]
     public async Task Of_two_tokens_on_equally_many_servers_the_elder_counts_as_the_holder()
     {
-        await using var world = await LeaseWorld.Start(3, Cancelled);
-        var a = await world.Node("a", Cancelled);
+        await using var world = await LeaseWorld.Start(3);
+        var a = await world.Node("a");
         await world.Servers[0].Ask($"SET {LeaseWorld.Key} b/1 PX 110000");
         await world.Servers[1].Ask($"SET {LeaseWorld.Key} c/1 PX 100000");
         var held = Assert.IsType<HeldByOther>(await a.Acquire());
@@ -44,16 +44,16 @@ public sealed class LeaseFaults
     [Fact]
     public async Task A_server_whose_name_is_not_known_keeps_the_others_from_nothing()
     {
-        await using var world = await LeaseWorld.Start(2, Cancelled);
+        await using var world = await LeaseWorld.Start(2);
         var a = world.Unconnected("a", $"{new string('x', 64)}:6379"); // no resolver looks for a name as long as that
-        var granted = await world.Everywhere(await LeaseWorld.Acquire(a, Cancelled), Cancelled);
+        var granted = await world.Everywhere(await LeaseWorld.Acquire(a));
         Assert.IsType<Granted>(await a.Renew(granted.Token));
     }
 
     [Fact]
     public async Task With_one_of_three_servers_down_the_lease_is_granted_renewed_replaced_and_released()
     {
-        await using var world = await LeaseWorld.Start(3, Cancelled);
+        await using var world = await LeaseWorld.Start(3);
         var (a, b) = await world.Pair();
         await world.Servers[1].Process.Kill();
         var granted = Assert.IsType<Granted>(await a.Acquire());
@@ -68,7 +68,7 @@ public sealed class LeaseFaults
     [Fact]
     public async Task With_one_of_three_servers_frozen_the_lease_is_taken_and_taken_over_soon_and_renewed_at_once()
     {
-        await using var world = await LeaseWorld.Start(3, Cancelled, callLimit: new LeaseOptions().CallLimit);
+        await using var world = await LeaseWorld.Start(3, callLimit: new LeaseOptions().CallLimit);
         var (a, b) = await world.Pair();
         world.Servers[1].Process.Freeze();
         var token = "";
@@ -94,8 +94,8 @@ public sealed class LeaseFaults
     [Theory, InlineData(1), InlineData(3)]
     public async Task A_frozen_server_is_noticed_soon(int servers)
     {
-        await using var world = await LeaseWorld.Start(servers, Cancelled, callLimit: new LeaseOptions().CallLimit);
-        var a = await world.Node("a", Cancelled);
+        await using var world = await LeaseWorld.Start(servers, callLimit: new LeaseOptions().CallLimit);
+        var a = await world.Node("a");
         await Eventually.Holds(
             async () =>
             {
@@ -117,9 +117,9 @@ public sealed class LeaseFaults
     [Theory, InlineData(1, false), InlineData(3, false), InlineData(5, false), InlineData(1, true), InlineData(3, true)]
     public async Task Without_a_majority_of_servers_the_answer_is_unknown_in_time(int servers, bool areFrozen)
     {
-        await using var world = await LeaseWorld.Start(servers, Cancelled, callLimit: TimeSpan.FromMilliseconds(100));
-        var a = await world.Node("a", Cancelled);
-        await world.OnEach($"SET {LeaseWorld.Key} b/1 PX 100000", Cancelled);
+        await using var world = await LeaseWorld.Start(servers, callLimit: TimeSpan.FromMilliseconds(100));
+        var a = await world.Node("a");
+        await world.OnEach($"SET {LeaseWorld.Key} b/1 PX 100000");
         await Task.WhenAll(world.Servers.Skip(servers / 2).Select(s => areFrozen ? Task.Run(s.Process.Freeze) : s.Process.Kill()));
         await Eventually.Holds(
             async () =>
@@ -136,24 +136,24 @@ public sealed class LeaseFaults
     [Theory, InlineData(1), InlineData(3)]
     public async Task A_grant_that_comes_too_late_is_taken_back(int servers)
     {
-        await using var world = await LeaseWorld.Start(servers, Cancelled);
-        var b = await world.Node("b", Cancelled);
+        await using var world = await LeaseWorld.Start(servers);
+        var b = await world.Node("b");
         var now = TimeSpan.Zero;
         world.Time = () => now += world.Options.Ttl; // each answer takes as long as the lease lasts
-        var a = await world.Node("a", Cancelled);
+        var a = await world.Node("a");
         Assert.IsNotType<Granted>(await a.Acquire());
         Granted? granted = null;
         await Eventually.Holds(async () => (granted = await b.Acquire() as Granted) is not null, limit: world.Options.Ttl / 2);
-        await world.Everywhere(granted!, Cancelled);
+        await world.Everywhere(granted!);
         Assert.IsType<Unknown>(await a.Renew(granted!.Token));
     }
 
     [Theory, InlineData(1, true), InlineData(3, true), InlineData(1, false), InlineData(3, false)]
     public async Task Servers_that_were_frozen_for_long_or_restart_empty_serve_again(int servers, bool wereFrozen)
     {
-        await using var world = await LeaseWorld.Start(servers, Cancelled, callLimit: Limit);
+        await using var world = await LeaseWorld.Start(servers, callLimit: Limit);
         var (a, b) = await world.Pair();
-        var granted = await world.Everywhere(await LeaseWorld.Acquire(a, Cancelled), Cancelled);
+        var granted = await world.Everywhere(await LeaseWorld.Acquire(a));
         var majority = world.Servers[(servers / 2)..];
         await Task.WhenAll(majority.Select(s => wereFrozen ? Task.Run(s.Process.Freeze) : s.Process.Kill()));
         Assert.IsType<Unknown>(await a.Renew(granted.Token));
@@ -169,21 +169,21 @@ public sealed class LeaseFaults
     [Theory, InlineData(1), InlineData(3)]
     public async Task A_node_that_stops_after_a_renewal_without_an_answer_releases_the_lease(int servers)
     {
-        await using var world = await LeaseWorld.Start(servers, Cancelled, callLimit: Limit);
-        var a = await world.Node("a", Cancelled);
-        var granted = await world.Everywhere(await LeaseWorld.Acquire(a, Cancelled), Cancelled);
-        FreezeMajority(world);
+        await using var world = await LeaseWorld.Start(servers, callLimit: Limit);
+        var a = await world.Node("a");
+        var granted = await world.Everywhere(await LeaseWorld.Acquire(a));
+        Array.ForEach(world.Servers[(servers / 2)..], server => server.Process.Freeze()); // a majority
         Assert.IsType<Unknown>(await a.Renew(granted.Token));
         Thaw(world);
         await Eventually.Holds(() => a.Connected == servers);
         await a.DisposeAsync();
-        await Eventually.Holds(async () => (await world.Values(Cancelled)).All(v => v == ""), limit: world.Options.Ttl / 2);
+        await Eventually.Holds(async () => (await world.Values()).All(v => v == ""), limit: world.Options.Ttl / 2);
     }
 
     [Theory, InlineData(1), InlineData(3)]
     public async Task A_node_starts_without_Redis_and_finds_it_later(int servers)
     {
-        await using var world = await LeaseWorld.Start(servers, Cancelled, callLimit: Limit);
+        await using var world = await LeaseWorld.Start(servers, callLimit: Limit);
         await Task.WhenAll(world.Servers.Select(s => s.Process.Kill()));
         var a = world.Unconnected("a");
         Assert.IsType<Unknown>(await a.Acquire());
@@ -194,7 +194,7 @@ public sealed class LeaseFaults
     [Fact]
     public async Task A_server_is_found_through_a_Sentinel_that_starts_later()
     {
-        await using var world = await LeaseWorld.Start(1, Cancelled);
+        await using var world = await LeaseWorld.Start(1);
         var (port, file) = (Ports.Free(), Path.GetTempFileName());
         await File.WriteAllTextAsync(file, $"port {port}\nbind 127.0.0.1\nsentinel monitor main 127.0.0.1 {world.Servers[0].Port} 1\n", Cancelled);
         await using var lease = new RedisLease(
@@ -202,14 +202,14 @@ public sealed class LeaseFaults
         Assert.IsType<Unknown>(await lease.Acquire());
 
         await using var sentinel = new ChildProcess("redis-server", [file, "--sentinel"]);
-        await world.Everywhere(await LeaseWorld.Acquire(lease, Cancelled), Cancelled);
+        await world.Everywhere(await LeaseWorld.Acquire(lease));
         File.Delete(file);
     }
 
     [Fact]
     public async Task A_subscription_that_breaks_is_made_again()
     {
-        await using var world = await LeaseWorld.Start(1, Cancelled, callLimit: Limit);
+        await using var world = await LeaseWorld.Start(1, callLimit: Limit);
         var (a, _) = await world.Pair();
         Assert.Equal("2", await world.Servers[0].Ask("CLIENT KILL TYPE pubsub"));
         await Eventually.Holds(
@@ -241,8 +241,6 @@ public sealed class LeaseFaults
         Assert.Contains(server.Address, log.Text);
         Assert.DoesNotContain(Secret, log.Text);
     }
-
-    private static void FreezeMajority(LeaseWorld world) => Array.ForEach(world.Servers[(world.Servers.Length / 2)..], server => server.Process.Freeze());
 
     private static void Thaw(LeaseWorld world) => Array.ForEach(world.Servers, server => server.Process.Thaw());
 }

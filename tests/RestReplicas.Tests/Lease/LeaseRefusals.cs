@@ -17,14 +17,14 @@ public sealed class LeaseRefusals
     {
         await using var redis = await RedisProcess.StartNew();
         await using var node = new Warned(redis.Address);
-        var granted = await LeaseWorld.Acquire(node.Lease, Cancelled);
+        var granted = await LeaseWorld.Acquire(node.Lease);
         await redis.Ask("CONFIG SET maxmemory 1");
         await node.IsTold($"Redis {redis.Address} ", "OOM ", " its maxmemory", "without a lease");
         Assert.IsType<LeaseAnswer.Granted>(await node.Lease.Renew(granted.Token));
         await node.Lease.Release(granted.Token);
         Assert.IsType<LeaseAnswer.Unknown>(await node.Lease.Acquire());
         await redis.Ask("CONFIG SET maxmemory 0");
-        await node.IsToldNothing(Cancelled);
+        await node.IsToldNothing();
         Assert.IsType<LeaseAnswer.Granted>(await node.Lease.Acquire());
         Assert.Equal(2, node.Told.Count); // the trouble, and its end
     }
@@ -37,7 +37,7 @@ public sealed class LeaseRefusals
         await using var node = new Warned(Patient with { Redis = [redis.Address], OnLoss = LeaseLoss.StepDown });
         await node.IsTold("READONLY ", "Lease:Redis", "Lease:OnLoss is StepDown");
         await redis.Ask("REPLICAOF NO ONE");
-        await node.IsToldNothing(Cancelled);
+        await node.IsToldNothing();
     }
 
     [Fact]
@@ -46,12 +46,12 @@ public sealed class LeaseRefusals
         var directory = Directory.CreateTempSubdirectory("gone-");
         await using var redis = await RedisProcess.StartNew("--dir", directory.FullName, "--save", "3600 1");
         await using var node = new Warned(redis.Address);
-        await LeaseWorld.Acquire(node.Lease, Cancelled);
+        await LeaseWorld.Acquire(node.Lease);
         directory.Delete();
         await redis.Ask("BGSAVE");
         await node.IsTold("MISCONF ", "stop-writes-on-bgsave-error no");
         await redis.Ask("CONFIG SET stop-writes-on-bgsave-error no");
-        await node.IsToldNothing(Cancelled);
+        await node.IsToldNothing();
     }
 
     [Theory]
@@ -64,8 +64,8 @@ public sealed class LeaseRefusals
         await using var node = new Warned($"{redis.Address},user=replica,password=secret");
         await node.IsTold("NOPERM ", lacks, "~restreplicas:lease* &restreplicas:lease*");
         await redis.Ask($"ACL SETUSER replica {AllOfOurs}");
-        await node.IsToldNothing(Cancelled);
-        await LeaseWorld.Acquire(node.Lease, Cancelled);
+        await node.IsToldNothing();
+        await LeaseWorld.Acquire(node.Lease);
     }
 
     [Theory, InlineData(""), InlineData(",password=wrong"), InlineData(",user=nobody,password=wrong")]
@@ -113,7 +113,7 @@ public sealed class LeaseRefusals
         await node.IsTold("LOADING ");
         await redis.Ask("CONFIG SET key-load-delay 0");
         await restarting;
-        await node.IsToldNothing(Cancelled);
+        await node.IsToldNothing();
         directory.Delete(recursive: true);
     }
 
@@ -134,11 +134,11 @@ public sealed class LeaseRefusals
     [Fact]
     public async Task One_that_refuses_of_three_is_named_and_the_lease_is_granted()
     {
-        await using var world = await LeaseWorld.Start(3, Cancelled);
+        await using var world = await LeaseWorld.Start(3);
         await world.Servers[1].Ask("CONFIG SET maxmemory 1");
         await using var node = new Warned([.. world.Servers.Select(s => s.Address)]);
         await node.IsTold($"Redis {world.Servers[1].Address} ", "other servers are enough");
-        await LeaseWorld.Acquire(node.Lease, Cancelled);
+        await LeaseWorld.Acquire(node.Lease);
     }
 
     [Fact]
@@ -147,11 +147,11 @@ public sealed class LeaseRefusals
         await using var redis = await RedisProcess.StartNew();
         await using var ours = new Warned(Patient with { Redis = [redis.Address], Ttl = TimeSpan.FromMilliseconds(200) }) { Topic = "lease-name" }; // this warning stays for five times as long
         await using var theirs = new Warned(redis.Address) { Topic = "lease-name" };
-        await LeaseWorld.Acquire(theirs.Lease, Cancelled);
+        await LeaseWorld.Acquire(theirs.Lease);
         await ours.IsTold($"{theirs.Cluster}", $"{ours.Cluster}", "'restreplicas:lease'", "Cluster:Name");
         Assert.Empty(theirs.Told);
         await theirs.DisposeAsync();
-        await ours.IsToldNothing(Cancelled);
+        await ours.IsToldNothing();
     }
 
     /// <summary>A node's lease, and what its operator is told of one topic; the same sentence again is not told again.</summary>
@@ -186,7 +186,7 @@ public sealed class LeaseRefusals
         public Task IsTold(params string[] facts) =>
             Eventually.Holds(() => Now.Names(facts) && !Regex.IsMatch(Now, "script: |Verify if|CommandFlags"), () => string.Join('\n', Told));
 
-        public Task IsToldNothing(CancellationToken cancellation) =>
+        public Task IsToldNothing() =>
             Eventually.Holds(() => Now == "", () => string.Join('\n', Told));
 
         public ValueTask DisposeAsync() => Lease.DisposeAsync();

@@ -11,9 +11,9 @@ public sealed class LeaseTests
     [Theory, InlineData(1), InlineData(3)]
     public async Task A_held_lease_is_not_granted_twice(int servers)
     {
-        await using var world = await LeaseWorld.Start(servers, Cancelled);
+        await using var world = await LeaseWorld.Start(servers);
         var (a, b) = await world.Pair();
-        var held = await world.Everywhere(await a.Acquire(), Cancelled);
+        var held = await world.Everywhere(await a.Acquire());
         var refused = Assert.IsType<HeldByOther>(await b.Acquire());
         Assert.Equal(held.Token, refused.Token);
         Assert.InRange(refused.Remaining, TimeSpan.FromSeconds(10), world.Options.Ttl);
@@ -23,57 +23,57 @@ public sealed class LeaseTests
     [Theory, InlineData(1), InlineData(3)]
     public async Task Of_many_that_contend_at_once_at_most_one_is_granted(int servers)
     {
-        await using var world = await LeaseWorld.Start(servers, Cancelled);
-        var nodes = new[] { await world.Node("a", Cancelled), await world.Node("b", Cancelled), await world.Node("c", Cancelled) };
+        await using var world = await LeaseWorld.Start(servers);
+        var nodes = new[] { await world.Node("a"), await world.Node("b"), await world.Node("c") };
         for (var round = 0; round < 30; round++)
         {
             var answers = await Task.WhenAll(nodes.Select(n => Task.Run(n.Acquire)));
             var granted = answers.OfType<Granted>().ToList();
             Assert.True(granted.Count <= 1);
             Assert.True(servers > 1 || answers.OfType<HeldByOther>().Count() == 2); // of several, each may have some
-            await world.Forget(Cancelled);
+            await world.Forget();
         }
     }
 
     [Theory, InlineData(1), InlineData(3)]
     public async Task Validity_ends_before_any_server_forgets(int servers)
     {
-        await using var world = await LeaseWorld.Start(servers, Cancelled);
-        var a = await world.Node("a", Cancelled);
+        await using var world = await LeaseWorld.Start(servers);
+        var a = await world.Node("a");
         var before = LeaseWorld.Clock();
-        var granted = await world.Everywhere(await a.Acquire(), Cancelled);
+        var granted = await world.Everywhere(await a.Acquire());
         Assert.InRange(granted.ValidUntil, before + (world.Options.Ttl * 0.98), LeaseWorld.Clock() + (world.Options.Ttl * 0.99));
 
         // It counts from the request: the servers may have renewed it long before their answers arrive.
-        await world.OnEach($"PEXPIRE {LeaseWorld.Key} 10000", Cancelled);
-        await world.OnEach("CLIENT PAUSE 500 ALL", Cancelled);
+        await world.OnEach($"PEXPIRE {LeaseWorld.Key} 10000");
+        await world.OnEach("CLIENT PAUSE 500 ALL");
         var renewing = a.Renew(granted.Token);
         var asked = LeaseWorld.Clock();
         var renewed = Assert.IsType<Granted>(await renewing);
         Assert.Equal(granted.Token, renewed.Token);
         Assert.InRange(renewed.ValidUntil, granted.ValidUntil, asked + (world.Options.Ttl * 0.99));
-        await Eventually.Holds(async () => (await world.OnEach($"PTTL {LeaseWorld.Key}", Cancelled)).All(left => int.Parse(left) > 10_000));
+        await Eventually.Holds(async () => (await world.OnEach($"PTTL {LeaseWorld.Key}")).All(left => int.Parse(left) > 10_000));
     }
 
     [Theory, InlineData(1), InlineData(3)]
     public async Task An_expired_lease_is_granted_to_another_and_never_renewed_over_it(int servers)
     {
-        await using var world = await LeaseWorld.Start(servers, Cancelled);
+        await using var world = await LeaseWorld.Start(servers);
         var (a, b) = await world.Pair();
-        var old = await world.Everywhere(await a.Acquire(), Cancelled);
-        await world.OnEach($"PEXPIRE {LeaseWorld.Key} 1", Cancelled);
-        await Eventually.Holds(async () => (await world.Values(Cancelled)).All(v => v == ""));
-        var granted = await world.Everywhere(await b.Acquire(), Cancelled);
+        var old = await world.Everywhere(await a.Acquire());
+        await world.OnEach($"PEXPIRE {LeaseWorld.Key} 1");
+        await Eventually.Holds(async () => (await world.Values()).All(v => v == ""));
+        var granted = await world.Everywhere(await b.Acquire());
         Assert.IsType<Lost>(await a.Renew(old.Token));
-        Assert.All(await world.Values(Cancelled), v => Assert.Equal(granted.Token, v));
+        Assert.All(await world.Values(), v => Assert.Equal(granted.Token, v));
     }
 
     [Theory, InlineData(1), InlineData(3)]
     public async Task A_released_lease_is_free_at_once_and_others_hear_of_it(int servers)
     {
-        await using var world = await LeaseWorld.Start(servers, Cancelled);
+        await using var world = await LeaseWorld.Start(servers);
         var (a, b) = await world.Pair();
-        var granted = await world.Everywhere(await a.Acquire(), Cancelled);
+        var granted = await world.Everywhere(await a.Acquire());
         await a.Release(granted.Token);
         Assert.IsType<Granted>(await b.Acquire());
         await Eventually.Holds(() => world.Heard.Contains("b"));
@@ -82,46 +82,46 @@ public sealed class LeaseTests
         await b.DisposeAsync(); // nothing is left of it: no note of who holds the lease, and no connection
         await a.DisposeAsync();
         await Eventually.Holds(
-            async () => (await world.OnEach($"GET {LeaseWorld.Key}-holder", Cancelled)).Concat(await world.OnEach("CLIENT LIST TYPE pubsub", Cancelled)).All(left => left == ""),
+            async () => (await world.OnEach($"GET {LeaseWorld.Key}-holder")).Concat(await world.OnEach("CLIENT LIST TYPE pubsub")).All(left => left == ""),
             limit: world.Options.Ttl / 4);
     }
 
     [Theory, InlineData(1), InlineData(3)]
     public async Task Releasing_leaves_the_lease_of_another_alone(int servers)
     {
-        await using var world = await LeaseWorld.Start(servers, Cancelled);
+        await using var world = await LeaseWorld.Start(servers);
         var (a, b) = await world.Pair();
-        var old = await world.Everywhere(await a.Acquire(), Cancelled);
-        await world.Forget(Cancelled);
-        var held = await world.Everywhere(await b.Acquire(), Cancelled);
+        var old = await world.Everywhere(await a.Acquire());
+        await world.Forget();
+        var held = await world.Everywhere(await b.Acquire());
         await a.Release(old.Token);
-        Assert.All(await world.Values(Cancelled), v => Assert.Equal(held.Token, v));
+        Assert.All(await world.Values(), v => Assert.Equal(held.Token, v));
     }
 
     [Theory, InlineData(1), InlineData(3)]
     public async Task The_lease_is_replaced_only_by_who_names_its_token(int servers)
     {
-        await using var world = await LeaseWorld.Start(servers, Cancelled);
+        await using var world = await LeaseWorld.Start(servers);
         var (a, b) = await world.Pair();
-        var held = await world.Everywhere(await a.Replace("nobody/1"), Cancelled); // absent counts as equal
+        var held = await world.Everywhere(await a.Replace("nobody/1")); // absent counts as equal
         Assert.IsType<Lost>(await b.Replace("a/somethingelse"));
         Assert.IsType<Granted>(await a.Renew(held.Token));
 
         var seen = Assert.IsType<HeldByOther>(await b.Acquire());
-        var taken = await world.Everywhere(await b.Replace(seen.Token), Cancelled);
+        var taken = await world.Everywhere(await b.Replace(seen.Token));
         Assert.NotEqual(held.Token, taken.Token);
         Assert.IsType<Lost>(await a.Renew(held.Token));
         await b.Release(held.Token); // not what it holds
-        Assert.All(await world.Values(Cancelled), v => Assert.Equal(taken.Token, v));
+        Assert.All(await world.Values(), v => Assert.Equal(taken.Token, v));
         await Eventually.Holds(() => world.Heard.Contains("a"));
     }
 
     [Theory, InlineData(1), InlineData(3)]
     public async Task A_key_that_never_expires_can_be_replaced_like_any_other(int servers)
     {
-        await using var world = await LeaseWorld.Start(servers, Cancelled);
-        await world.OnEach($"SET {LeaseWorld.Key} somebody", Cancelled);
-        var a = await world.Node("a", Cancelled);
+        await using var world = await LeaseWorld.Start(servers);
+        await world.OnEach($"SET {LeaseWorld.Key} somebody");
+        var a = await world.Node("a");
         var seen = Assert.IsType<HeldByOther>(await a.Acquire());
         Assert.Equal(new HeldByOther("somebody", world.Options.Ttl), seen);
         Assert.IsType<Granted>(await a.Replace(seen.Token));
@@ -131,9 +131,9 @@ public sealed class LeaseTests
     [Fact]
     public async Task Connections_keep_nothing_of_a_lease_that_was_acquired()
     {
-        await using var world = await LeaseWorld.Start(1, Cancelled);
-        var a = await world.Node("a", Cancelled);
-        await a.Release((await LeaseWorld.Acquire(a, Cancelled)).Token);
+        await using var world = await LeaseWorld.Start(1);
+        var a = await world.Node("a");
+        await a.Release((await LeaseWorld.Acquire(a)).Token);
         Assert.Null(ListenersOf(ServersOf(a)[0].Connection!));
     }
 

@@ -26,7 +26,7 @@ internal sealed class LeaseWorld : IAsyncDisposable
     /// By default nothing is limited that a test does not wait for: the machine may be slow. Short, for connections to frozen
     /// servers to be given up.
     /// </param>
-    public static async Task<LeaseWorld> Start(int servers, CancellationToken cancellation, TimeSpan? callLimit = null)
+    public static async Task<LeaseWorld> Start(int servers, TimeSpan? callLimit = null)
     {
         var processes = await Task.WhenAll(Enumerable.Range(0, servers).Select(_ => RedisProcess.StartNew()));
         return new(processes, new()
@@ -40,7 +40,7 @@ internal sealed class LeaseWorld : IAsyncDisposable
     public static TimeSpan Clock() => Stopwatch.GetElapsedTime(0);
 
     /// <summary>A node that is connected to every server.</summary>
-    public async Task<RedisLease> Node(string name, CancellationToken cancellation)
+    public async Task<RedisLease> Node(string name)
     {
         var lease = Unconnected(name);
         await Eventually.Holds(() => lease.Connected == Servers.Length, () => _log.Text);
@@ -50,12 +50,12 @@ internal sealed class LeaseWorld : IAsyncDisposable
     /// <summary>Two nodes that are connected to every server.</summary>
     public async Task<(RedisLease A, RedisLease B)> Pair()
     {
-        var b = Node("b", Cancelled);
-        return (await Node("a", Cancelled), await b);
+        var b = Node("b");
+        return (await Node("a"), await b);
     }
 
     /// <summary>Acquires the lease, which a busy machine may do too late for the limit of a call.</summary>
-    public static Task<LeaseAnswer.Granted> Acquire(RedisLease node, CancellationToken cancellation) =>
+    public static Task<LeaseAnswer.Granted> Acquire(RedisLease node) =>
         Eventually.Gives(async () => await node.Acquire() as LeaseAnswer.Granted, () => "the lease is granted");
 
     /// <param name="others">Addresses of further servers.</param>
@@ -68,20 +68,20 @@ internal sealed class LeaseWorld : IAsyncDisposable
     }
 
     /// <summary>Granted, and on every server: a majority is enough for the answer, the others may still be on their way.</summary>
-    public async Task<LeaseAnswer.Granted> Everywhere(LeaseAnswer answer, CancellationToken cancellation)
+    public async Task<LeaseAnswer.Granted> Everywhere(LeaseAnswer answer)
     {
         var granted = Assert.IsType<LeaseAnswer.Granted>(answer);
-        await Eventually.Holds(async () => (await Values(cancellation)).All(v => v == granted.Token));
+        await Eventually.Holds(async () => (await Values()).All(v => v == granted.Token));
         return granted;
     }
 
     /// <summary>What each server holds; empty for nothing.</summary>
-    public Task<string[]> Values(CancellationToken cancellation) => OnEach($"GET {Key}", cancellation);
+    public Task<string[]> Values() => OnEach($"GET {Key}");
 
-    public Task<string[]> OnEach(string command, CancellationToken cancellation) =>
+    public Task<string[]> OnEach(string command) =>
         Task.WhenAll(Servers.Select(s => s.Ask(command)));
 
-    public Task Forget(CancellationToken cancellation) => OnEach($"DEL {Key}", cancellation);
+    public Task Forget() => OnEach($"DEL {Key}");
 
     public async ValueTask DisposeAsync()
     {
