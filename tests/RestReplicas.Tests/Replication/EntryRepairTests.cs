@@ -12,15 +12,14 @@ public sealed class EntryRepairTests
         // What is sent to the follower that comes back is to be read from the file: neither from memory, nor repeated from before.
         await using var cluster = await WebCluster.Start(3, ("Replication:TailBytes", "65536"), ("Replication:BatchRetries", "0"));
         var leader = await cluster.Leader();
-        var away = cluster.Nodes.First(node => node != leader);
-        var name = away.Name;
-        await cluster.Stop(away.Name);
+        var away = cluster.Nodes.First(node => node != leader).Name;
+        await cluster.Stop(away);
         var spoilt = await Write(leader, "spoilt");
         var last = await Write(leader, "last", new string('x', 100_000)); // so that what came before is no longer in memory
         await cluster.Nodes.First(node => node != leader).Until(s => s.Applied.Index >= last.Index);
         Spoil(leader, spoilt.Index);
 
-        var back = await cluster.Start(name);
+        var back = await cluster.Start(away);
 
         await back.Until(s => s.Applied.Index >= last.Index);
         Assert.Equal("{\"id\":\"spoilt\"}", back.Body("spoilt"));

@@ -13,24 +13,16 @@ public sealed class FrozenNodeTests : FolderTest, IAsyncLifetime
 
     private WebNode _node = null!;
 
-    public async ValueTask InitializeAsync()
-    {
-        _node = Own(await WebNode.StartAlone(Folder));
-    }
+    public async ValueTask InitializeAsync() => _node = Own(await WebNode.StartAlone(Folder));
 
     [Fact]
     public async Task Who_led_before_it_was_frozen_is_not_believed_to_lead_until_it_moves_again()
     {
         using var thaw = new ManualResetEventSlim();
-        await Freeze(() => thaw.Wait(Patience));
+        await _node.Node.Freeze(() => thaw.Wait(Patience));
         try
         {
-            var deadline = TimeProvider.System.GetTimestamp();
-            while (_node.Status.Leads)
-            {
-                Assert.True(TimeProvider.System.GetElapsedTime(deadline) < Patience / 2, "it still says that it leads");
-                await Task.Delay(10, Cancelled);
-            }
+            await Eventually.Holds(() => !_node.Status.Leads, limit: Patience / 2);
         }
         finally
         {
@@ -45,7 +37,7 @@ public sealed class FrozenNodeTests : FolderTest, IAsyncLifetime
     public async Task Whatever_a_node_was_asked_for_last_is_answered_before_it_is_gone()
     {
         var node = _node.Node;
-        await Freeze(() => Thread.Sleep(TimeSpan.FromSeconds(1)));
+        await node.Freeze(() => Thread.Sleep(TimeSpan.FromSeconds(1)));
         var write = node.Write(WebNode.Put("a", "{}"), Acks.Majority, Limit, Cancelled).AsTask();
         var read = node.ConfirmRead(Limit, Cancelled);
         var transfer = node.Transfer(null, Cancelled).AsTask();
@@ -71,27 +63,5 @@ public sealed class FrozenNodeTests : FolderTest, IAsyncLifetime
 
         Assert.Equal(next, written.Position.Index);
         Assert.True(await waiting);
-    }
-
-    /// <summary>The node looks at conditions itself, so one that takes its time holds it up. Returns once it does.</summary>
-    private async Task Freeze(Action hold)
-    {
-        var frozen = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        _ = _node.Node.WaitForStatus(
-            _ =>
-            {
-                // Not who asks, nor who brings something: the node's own thread.
-                if (Thread.CurrentThread.IsThreadPoolThread || Thread.CurrentThread.Name is null)
-                {
-                    return false;
-                }
-
-                frozen.TrySetResult();
-                hold();
-                return true;
-            },
-            Limit,
-            Cancelled).AsTask();
-        await frozen.Task.WaitAsync(Limit, Cancelled);
     }
 }

@@ -91,16 +91,10 @@ public sealed class MembersTests
 
         var status = await again.Until(s => s.View.Configuration?.Names(name, s.Disk) == true && s.View.Role == Role.Follower && again.Body("before") is not null);
         Assert.NotEqual(old, status.Disk);
-        Assert.Equal((3, 3), await CopiesOfAWrite(leader));
+        var written = Assert.IsType<WriteResult.Applied>(await leader.Write("everywhere", acks: Acks.All));
+        Assert.Equal((3, 3), (written.Acks, written.Voters));
     }
 
     private static async Task<WriteResult.Applied> Put(WebNode leader, string id) =>
         Assert.IsType<WriteResult.Applied>(await leader.Write(id));
-
-    private static async Task<(int Copies, int Voters)> CopiesOfAWrite(WebNode leader)
-    {
-        var all = Assert.IsType<WriteResult.Applied>(
-            await leader.Write("everywhere", acks: Acks.All));
-        return (all.Acks, all.Voters);
-    }
 }

@@ -91,15 +91,14 @@ public sealed class NodeTests : FolderTest
     {
         await using var cluster = await WebCluster.Start(3, ("Replication:TailBytes", "65536"), ("Replication:BatchBytes", "8192"));
         var leader = await cluster.Leader();
-        var away = cluster.Nodes.First(node => node != leader);
-        var name = away.Name;
-        await cluster.Stop(away.Name);
+        var away = cluster.Nodes.First(node => node != leader).Name;
+        await cluster.Stop(away);
         var body = $$"""{"x":"{{new string('x', 1000)}}"}""";
         var writes = await Task.WhenAll(Enumerable.Range(0, 300).Select(i =>
             leader.Write($"d-{i}", body).AsTask()));
         Assert.All(writes, result => Assert.IsType<WriteResult.Applied>(result));
 
-        var back = await cluster.Start(name);
+        var back = await cluster.Start(away);
 
         await back.Until(status => status.Applied.Index >= leader.Status.Applied.Index);
         Assert.All(Enumerable.Range(0, 300), i => Assert.Equal(body, back.Body($"d-{i}")));
@@ -138,15 +137,9 @@ public sealed class NodeTests : FolderTest
     public async Task A_node_of_another_cluster_is_refused_and_both_sides_say_so()
     {
         var voters = WebNode.Voters(2);
-        var alone = new Dictionary<string, string> { ["n1"] = voters["n1"] };
-        await using (var founder = await WebNode.Start("n1", Folder, alone))
+        foreach (var (name, url) in voters)
         {
-            await founder.Until(status => status.Leads);
-        }
-
-        alone = new Dictionary<string, string> { ["n2"] = voters["n2"] };
-        await using (var founder = await WebNode.Start("n2", Folder, alone))
-        {
+            await using var founder = await WebNode.Start(name, Folder, new Dictionary<string, string> { [name] = url });
             await founder.Until(status => status.Leads);
         }
 

@@ -1,6 +1,5 @@
 using RestReplicas.Storage;
 
-
 namespace RestReplicas.Tests.Replication.Identity;
 
 /// <summary>A disk votes under one name, and from one place.</summary>
@@ -11,16 +10,14 @@ public sealed class DiskNameTests : FolderTest
     {
         await using var cluster = await WebCluster.Start(3);
         await cluster.Leader();
-        var original = cluster.Nodes.First(n => !n.Status.Leads);
-        var name = original.Name;
-        await cluster.Stop(original.Name);
+        var name = cluster.Nodes.First(n => !n.Status.Leads).Name;
+        await cluster.Stop(name);
         Copy(Path.Combine(cluster.Folder, name), Path.Combine(Folder, "copy"));
         await cluster.Start(name);
 
         foreach (var called in (string[])["n4", name]) // a new node, or the same one on another machine
         {
-            string? refused = null;
-            await Eventually.Holds(async () => (refused = await Refusal(cluster, called)) is not null);
+            var refused = await Eventually.Gives(() => Refusal(cluster, called), () => "the copy is refused");
             Assert.True(refused.Names("copy'", $" {name}", "empty directory"), refused);
         }
 

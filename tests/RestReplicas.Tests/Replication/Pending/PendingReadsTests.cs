@@ -43,23 +43,14 @@ public sealed class PendingReadsTests
         Assert.True(late.IsSettled);
     }
 
-    [Fact]
-    public void A_failed_confirmation_is_asked_for_again_when_the_status_changes()
+    [Theory, InlineData(true), InlineData(false)]
+    public void A_failed_confirmation_is_asked_for_again_when_the_status_changes_or_after_a_moment(bool statusChanged)
     {
         Post();
         _reads.Failed(Ask(), Start);
 
         Assert.Null(_reads.Ask(statusChanged: false, Start));
-        Assert.NotNull(_reads.Ask(statusChanged: true, Start));
-    }
-
-    [Fact]
-    public void A_failed_confirmation_is_asked_for_again_after_a_moment()
-    {
-        Post();
-        _reads.Failed(Ask(), Start);
-
-        Assert.NotNull(_reads.Ask(statusChanged: false, Start + Retry));
+        Assert.NotNull(_reads.Ask(statusChanged, statusChanged ? Start : Start + Retry));
     }
 
     [Fact]

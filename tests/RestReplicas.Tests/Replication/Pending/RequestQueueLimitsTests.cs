@@ -1,4 +1,3 @@
-using RestReplicas.Replication;
 using RestReplicas.Tests.Peers;
 
 namespace RestReplicas.Tests.Replication.Pending;
@@ -18,16 +17,14 @@ public sealed class RequestQueueLimitsTests : FolderTest
         for (var round = 0; round < 3; round++)
         {
             using var leaving = new CancellationTokenSource();
-            List<Task<long?>> reads;
-            List<Task<Response?>> impatient, peers;
-            using (await Busy(node.Node))
-            {
-                reads = Come(() => node.Node.ConfirmRead(Limit, Cancelled));
-                impatient = Come(() => node.Node.HandlePeerRequest(Messages.Requests["pre-vote"], leaving.Token));
-                await leaving.CancelAsync();
-                await Task.WhenAll(impatient).ContinueWith(_ => { }, TaskScheduler.Default);
-                peers = Come(() => node.Node.HandlePeerRequest(Messages.Requests["pre-vote"], Cancelled));
-            }
+            var thaw = new TaskCompletionSource();
+            await node.Node.Freeze(() => thaw.Task.Wait(Limit));
+            var reads = Come(() => node.Node.ConfirmRead(Limit, Cancelled));
+            var impatient = Come(() => node.Node.HandlePeerRequest(Messages.Requests["pre-vote"], leaving.Token));
+            await leaving.CancelAsync();
+            await Task.WhenAll(impatient).ContinueWith(_ => { }, TaskScheduler.Default);
+            var peers = Come(() => node.Node.HandlePeerRequest(Messages.Requests["pre-vote"], Cancelled));
+            thaw.SetResult();
 
             Assert.Equal(Places, (await Task.WhenAll(reads)).Count(result => result is not null));
             Assert.Equal(Places, impatient.Count(asked => asked.IsCanceled));
@@ -36,36 +33,4 @@ public sealed class RequestQueueLimitsTests : FolderTest
     }
 
     private static List<Task<T>> Come<T>(Func<Task<T>> one) => [.. Enumerable.Range(0, Crowd).Select(_ => one())];
-
-    /// <summary>Until that is disposed, the node's loop takes nothing.</summary>
-    private static async Task<IDisposable> Busy(Node node)
-    {
-        var (busy, end) = (new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), new Release());
-        var isLoop = false;
-        _ = node.WaitForStatus(
-            _ =>
-            {
-                if (isLoop)
-                {
-                    busy.TrySetResult();
-                    end.Wait();
-                }
-
-                (isLoop, var met) = (true, isLoop); // the first look is the caller's own
-                return met;
-            },
-            Limit,
-            Cancelled).AsTask();
-        await busy.Task.WaitAsync(Limit, Cancelled);
-        return end;
-    }
-
-    private sealed class Release : IDisposable
-    {
-        private readonly TaskCompletionSource _over = new();
-
-        public void Wait() => _over.Task.Wait(Limit);
-
-        public void Dispose() => _over.TrySetResult();
-    }
 }
