@@ -6,7 +6,7 @@ namespace RestReplicas.Tests.Backups;
 
 /// <summary>What <c>recover</c> makes of the backups and the log beside them.</summary>
 [Collection(CephServer.Name)]
-public sealed class ArchivedLogTests(CephServer ceph) : FolderTest
+public sealed class ArchivedLogTests(CephServer ceph) : BackupTest
 {
     private int _restored;
 
@@ -145,16 +145,11 @@ public sealed class ArchivedLogTests(CephServer ceph) : FolderTest
         Assert.All(["refuses", "breaks off", "slow"], id => Assert.NotNull(restored.Body(id)));
     }
 
-    private (string Key, string Value)[] Settings(bool isBucket)
-    {
-        var key = Path.Combine(Folder, "key");
-        File.WriteAllText(key, "correct horse battery staple");
-        return
-        [
-            .. isBucket ? ceph.Settings($"log-{Guid.NewGuid():N}") : [("Backups:To", Directory.CreateDirectory(Path.Combine(Folder, "backups")).FullName)],
-            ("Backups:KeyFile", key), ("Backups:LogEvery", "00:00:00.2"),
-        ];
-    }
+    private (string Key, string Value)[] Settings(bool isBucket) =>
+    [
+        .. isBucket ? ceph.Settings($"log-{Guid.NewGuid():N}") : [("Backups:To", Directory.CreateDirectory(Path.Combine(Folder, "backups")).FullName)],
+        ("Backups:KeyFile", WriteKey()), ("Backups:LogEvery", "00:00:00.2"),
+    ];
 
     private async Task<WebNode> Restore((string Key, string Value)[] settings, params string[] options)
     {

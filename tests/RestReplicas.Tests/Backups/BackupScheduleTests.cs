@@ -4,7 +4,7 @@ using RestReplicas.Recovery;
 
 namespace RestReplicas.Tests.Backups;
 
-public sealed class BackupScheduleTests : FolderTest
+public sealed class BackupScheduleTests : BackupTest
 {
     private const int Kept = 3;
 
@@ -15,24 +15,24 @@ public sealed class BackupScheduleTests : FolderTest
         using var store = BackupStores.Open(backups, new());
         (string, string)[] settings =
         [
-            .. WebCluster.Patient, ("Writes:TimeLimit", "00:00:50"), ("Backups:To", backups), ("Backups:KeyFile", WriteKey()), ("Backups:Every", "00:00:02"), ("Backups:Keep", $"{Kept}"),
+            .. WebCluster.Patient, ("Writes:TimeLimit", "00:00:50"), ("Backups:To", backups), ("Backups:KeyFile", WriteKey("\n")), ("Backups:Every", "00:00:02"), ("Backups:Keep", $"{Kept}"),
             ("Replication:ReplaceAfter", "00:00:01"), ("Storage:LogWindowBytes", "65536"), ("Storage:LogBytes", "65536"),
             ("Logging:LogLevel:RestReplicas.Backups", "Information"), ("Logging:Console:LogLevel:Default", "None"),
         ];
         await using (var cluster = await WebCluster.Start(3, settings))
         {
             var leader = await cluster.Leader();
-            await Contains(store, await Write(leader, "before"));
+            await Contains(store, await Put(leader, "before"));
 
             var (lost, data) = (leader.Name, leader.Data.Root);
             await cluster.Kill(lost);
             leader = await cluster.Leader();
-            await Contains(store, await Write(leader, "after"));
+            await Contains(store, await Put(leader, "after"));
 
             Directory.Delete(data, recursive: true);
             for (var i = 0; i < 4; i++)
             {
-                await Write(leader, $"large{i}", new string('x', 60_000)); // more than the log keeps
+                await Put(leader, $"large{i}", new string('x', 60_000)); // more than the log keeps
             }
 
             var returned = await cluster.Start(lost);
@@ -41,7 +41,7 @@ public sealed class BackupScheduleTests : FolderTest
             Assert.True(returned.Node.Status.View.Base > 0, "it got a snapshot, and no whole log");
             await leader.Until(status => status.View.Configuration!.Voters.Any(voter => voter.Disk == returned.Node.Status.Disk));
             await cluster.Kill(cluster.Nodes.Single(node => node != returned && node != leader).Name);
-            await Contains(store, await Write(leader, "last"));
+            await Contains(store, await Put(leader, "last"));
             await Eventually.Holds(() => returning.Text.Contains("backup restreplicas-", StringComparison.Ordinal));
         }
 
@@ -117,8 +117,7 @@ public sealed class BackupScheduleTests : FolderTest
     [Fact]
     public async Task A_place_that_does_not_answer_is_named_while_the_node_waits_for_it()
     {
-        var secret = Path.Combine(Folder, "secret");
-        await File.WriteAllTextAsync(secret, "secret", Cancelled);
+        var secret = Write("secret", "secret");
         using var silent = new S3Answers(_ => null) { Stops = true };
         await using var node = await WebNode.StartAlone(
             Folder, ("Backups:To", "s3://backups"), ("Backups:S3Endpoint", silent.Url), ("Backups:S3AccessKey", "nodes"), ("Backups:S3SecretFile", secret), ("Backups:Every", "00:00:01"));
@@ -132,8 +131,7 @@ public sealed class BackupScheduleTests : FolderTest
         string[] old = ["restreplicas-20200101T000000Z-1.1.db", "restreplicas-20990102T000000Z-1.2.db", "restreplicas-20200103T000000Z-9.999.db.gpg"];
         foreach (var name in others.Concat(old))
         {
-            await File.WriteAllTextAsync(Path.Combine(Folder, name), name, Cancelled);
-            File.SetLastWriteTimeUtc(Path.Combine(Folder, name), DateTime.UtcNow.AddHours(-1));
+            File.SetLastWriteTimeUtc(Write(name, name), DateTime.UtcNow.AddHours(-1));
         }
 
         await using (var writing = await WebNode.StartAlone(Path.Combine(Folder, "data")))
@@ -217,7 +215,7 @@ public sealed class BackupScheduleTests : FolderTest
         List<(DateTimeOffset Day, Position Written)> days = [];
         for (var day = new DateTimeOffset(2026, 12, 21, 0, 30, 0, TimeSpan.Zero); day.Day < 29; day = day.AddDays(1))
         {
-            var written = await Write(node, $"{day.Day}");
+            var written = await Put(node, $"{day.Day}");
             if (day.Day == 25)
             {
                 continue;
@@ -255,19 +253,12 @@ public sealed class BackupScheduleTests : FolderTest
     [InlineData("short")]
     public async Task A_node_does_not_start_without_its_key(string file)
     {
-        await File.WriteAllTextAsync(Path.Combine(Folder, "short"), "123456789012345\nand more", Cancelled);
+        Write("short", "123456789012345\nand more");
         var refusal = await Assert.ThrowsAsync<StartupException>(() => WebNode.StartAlone(Folder, ("Backups:To", Folder), ("Backups:KeyFile", Path.Combine(Folder, file))));
         Assert.Contains($"'{Path.Combine(Folder, file)}'", refusal.Message, StringComparison.Ordinal);
     }
 
-    private string WriteKey(string end = "\n")
-    {
-        var file = Path.Combine(Folder, "key");
-        File.WriteAllText(file, "correct horse battery staple" + end);
-        return file;
-    }
-
-    private static async Task<Position> Write(WebNode leader, string id, string text = "")
+    private static async Task<Position> Put(WebNode leader, string id, string text = "")
     {
         var answer = (await leader.Put($"/v1/things/{id}", $$"""{"text":"{{text}}"}""")).Is(201);
         Assert.True(Position.TryParse(answer["Replica-Position"], out var position));

@@ -5,7 +5,7 @@ namespace RestReplicas.Tests.Backups;
 
 /// <summary>What <c>recover --from</c> takes.</summary>
 [Collection(CephServer.Name)]
-public sealed class BackupSourceTests(CephServer ceph) : FolderTest
+public sealed class BackupSourceTests(CephServer ceph) : BackupTest
 {
     private const string Content = "the content of a backup";
 
@@ -16,7 +16,7 @@ public sealed class BackupSourceTests(CephServer ceph) : FolderTest
     [InlineData(true)]
     public async Task It_is_the_newest_or_the_one_that_is_named_and_what_was_unpacked_is_removed(bool isBucket)
     {
-        var options = (isBucket ? ceph.Options("source") : new() { To = Folder }) with { KeyFile = Write("key", "correct horse battery staple") };
+        var options = (isBucket ? ceph.Options("source") : new() { To = Folder }) with { KeyFile = WriteKey() };
         var newest = await Add(options, 2, "newest");
         var named = await Add(options, 1, "named");
 
@@ -49,7 +49,7 @@ public sealed class BackupSourceTests(CephServer ceph) : FolderTest
     [Fact]
     public async Task What_cannot_be_used_is_refused_with_what_to_do_and_nothing_is_left()
     {
-        var options = new BackupOptions { To = Folder, KeyFile = Write("key", "correct horse battery staple") };
+        var options = new BackupOptions { To = Folder, KeyFile = WriteKey() };
         await Refuses("'restreplicas'.* --Cluster:Name ", options);
         var file = Path.Combine(Folder, await Add(options, 1, Content));
         await Refuses("--Backups:KeyFile=FILE", options with { KeyFile = null });
@@ -81,12 +81,6 @@ public sealed class BackupSourceTests(CephServer ceph) : FolderTest
     private static async Task<string> Refusal(Func<Task> recover) => (await Assert.ThrowsAsync<StartupException>(recover)).Message;
 
     private RecoverArguments Arguments(BackupOptions options) => new(Data, null, new("n1"), Force: false, new(), options);
-
-    private string Write(string name, string text)
-    {
-        File.WriteAllText(Path.Combine(Folder, name), text);
-        return Path.Combine(Folder, name);
-    }
 
     /// <returns>Its name.</returns>
     private async Task<string> Add(BackupOptions options, int day, string content)

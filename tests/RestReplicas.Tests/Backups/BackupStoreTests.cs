@@ -8,7 +8,7 @@ using RestReplicas.Tests.Storage.Disk;
 namespace RestReplicas.Tests.Backups;
 
 [Collection(CephServer.Name)]
-public sealed class BackupStoreTests(CephServer ceph) : FolderTest
+public sealed class BackupStoreTests(CephServer ceph) : BackupTest
 {
     private const long Part = 5L << 20; // servers take no smaller one before the last
 
@@ -51,11 +51,8 @@ public sealed class BackupStoreTests(CephServer ceph) : FolderTest
     public async Task In_a_directory_only_its_owner_reads_a_backup_and_what_was_left_unfinished_is_removed()
     {
         using var store = Open(isBucket: false, "");
-        var file = Path.Combine(Folder, "content");
-        await File.WriteAllTextAsync(file, "content", Cancelled);
-        var (left, running) = (Path.Combine(Folder, $"{Name("shop", 1)}.part"), Path.Combine(Folder, $"{Name("shop", 3)}.part"));
-        await File.WriteAllTextAsync(left, "cont", Cancelled);
-        await File.WriteAllTextAsync(running, "cont", Cancelled);
+        var file = Write("content", "content");
+        var (left, running) = (Write($"{Name("shop", 1)}.part", "cont"), Write($"{Name("shop", 3)}.part", "cont"));
 
         await store.Add(Name("shop", 2), file, Cancelled);
         await store.RemoveUnfinished("shop", Name("shop", 2).At, Cancelled);
@@ -77,8 +74,7 @@ public sealed class BackupStoreTests(CephServer ceph) : FolderTest
             : answer)
         { Stops = true };
         using var store = new S3Store("s3://backups", ceph.Options("") with { S3Endpoint = server.Url }) { AnswerTimeout = TimeSpan.FromSeconds(1), PartTimeout = TimeSpan.FromSeconds(1) };
-        var file = Path.Combine(Folder, "content");
-        await File.WriteAllTextAsync(file, "content", Cancelled);
+        var file = Write("content", "content");
         foreach (var request in (Func<Task>[])[() => store.List("shop", Cancelled), () => store.Add(Name("shop", 1), file, Cancelled), () => store.RemoveUnfinished("shop", Name("shop", 1).At, Cancelled)])
         {
             Assert.Contains(" 1 s", (await Assert.ThrowsAsync<IOException>(() => request().WaitAsync(Eventually.Limit, Cancelled))).Message, StringComparison.Ordinal);
@@ -138,9 +134,7 @@ public sealed class BackupStoreTests(CephServer ceph) : FolderTest
     [Fact]
     public async Task What_a_server_refuses_is_told_with_its_reason()
     {
-        var secret = Path.Combine(Folder, "secret");
-        await File.WriteAllTextAsync(secret, "another", Cancelled);
-        using var store = new S3Store("s3://backups", ceph.Options("") with { S3SecretFile = secret });
+        using var store = new S3Store("s3://backups", ceph.Options("") with { S3SecretFile = Write("secret", "another") });
         Assert.Contains("403 SignatureDoesNotMatch", (await Assert.ThrowsAsync<IOException>(() => store.List("shop", Cancelled))).Message, StringComparison.Ordinal);
 
         Assert.Contains("connection broke off", S3Failure.Describe(new HttpRequestException("", new IOException()), "key"), StringComparison.Ordinal);
@@ -164,8 +158,7 @@ public sealed class BackupStoreTests(CephServer ceph) : FolderTest
             };
         });
         using var store = new S3Store("s3://backups", ceph.Options("") with { S3Endpoint = server.Url, S3Region = "eu-north-9" });
-        var file = Path.Combine(Folder, "content");
-        await File.WriteAllTextAsync(file, "content", Cancelled);
+        var file = Write("content", "content");
 
         var error = await Assert.ThrowsAsync<IOException>(() => store.Add(Name("shop", 1), file, Cancelled));
 
@@ -184,8 +177,7 @@ public sealed class BackupStoreTests(CephServer ceph) : FolderTest
     {
         using var server = new S3Answers(_ => S3Answers.Response(200, "<html><body>Sign in to the network</body></html>", "text/html"));
         using var store = new S3Store("s3://backups", ceph.Options("") with { S3Endpoint = server.Url });
-        var file = Path.Combine(Folder, "content");
-        await File.WriteAllTextAsync(file, "content", Cancelled);
+        var file = Write("content", "content");
 
         foreach (var request in (Func<Task>[])[() => store.List("shop", Cancelled), () => store.Add(Name("shop", 1), file, Cancelled), () => store.Open(Name("shop", 1), Cancelled)])
         {

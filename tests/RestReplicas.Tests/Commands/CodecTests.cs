@@ -52,8 +52,8 @@ public sealed class CodecTests
                 outcome[random.Next(outcome.Length)] = (byte)random.Next(256);
             }
 
-            RefusesOrReads(() => CommandCodec.Decode(command));
-            RefusesOrReads(() => OutcomeCodec.Decode(outcome));
+            Exception?[] errors = [Record.Exception(() => CommandCodec.Decode(command)), Record.Exception(() => OutcomeCodec.Decode(outcome))];
+            Assert.DoesNotContain(errors, error => error is not (null or InvariantBrokenException));
         }
     }
 
@@ -106,18 +106,6 @@ public sealed class CodecTests
         var payload = CommandCodec.Encode(new(null, [new Change.Put("a", "b", null, "body"u8.ToArray())]));
         var body = Assert.IsType<Change.Put>(CommandCodec.Decode(payload).Changes[0]).Body;
         Assert.True(payload.Span[^4..].Overlaps(body.Span, out var offset) && offset == 0);
-    }
-
-    private static void RefusesOrReads(Action read)
-    {
-        try
-        {
-            read();
-        }
-        catch (InvariantBrokenException)
-        {
-            // Refused.
-        }
     }
 
     private static IdempotencyKey DrawKey(Random random)

@@ -4,7 +4,7 @@ namespace RestReplicas.Tests.Configuration;
 
 public class SettingsTests
 {
-    private static readonly Dictionary<string, string?> Valid = new()
+    internal static readonly Dictionary<string, string?> Valid = new()
     {
         ["Node:Name"] = "n1",
         ["Node:PublicUrl"] = "http://127.0.0.1:8081",

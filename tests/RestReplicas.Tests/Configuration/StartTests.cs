@@ -10,9 +10,8 @@ public sealed class StartTests : FolderTest
     [Fact]
     public async Task A_node_without_settings_says_all_that_it_needs()
     {
-        var (code, errors) = await Run();
+        var errors = await Refusal();
 
-        Assert.Equal(1, code);
         Assert.Equal(
             ["Node:Name", "Node:PublicUrl", "Node:PeerUrl", "Node:DataDirectory", "Cluster:Voters"], errors.Select(line => line.Split(' ')[0]));
     }
@@ -21,9 +20,8 @@ public sealed class StartTests : FolderTest
     public async Task Arguments_that_nobody_reads_are_named_together_with_all_other_faults()
     {
         string[] mistakes = ["--bogus", "x", "secret", "--Changes:Readers=none", "--quiet=1", "--Cluster:Secret"];
-        var (code, errors) = await Run([.. Valid($"http://127.0.0.1:{Ports.Free()}"), .. mistakes]);
+        var errors = await Refusal([.. Valid($"http://127.0.0.1:{Ports.Free()}"), .. mistakes]);
 
-        Assert.Equal(1, code);
         Assert.Equal(
             ["--bogus", "Argument", "--quiet", "--Cluster:Secret", "Changes:Readers"], errors.Select(line => line.Split(' ')[0]));
         Assert.DoesNotContain(errors, line => line.Contains("secret", StringComparison.Ordinal));
@@ -36,9 +34,8 @@ public sealed class StartTests : FolderTest
         taken.Start();
         var port = ((IPEndPoint)taken.LocalEndpoint).Port;
 
-        var (code, errors) = await Run(Valid($"http://127.0.0.1:{port}"));
+        var errors = await Refusal(Valid($"http://127.0.0.1:{port}"));
 
-        Assert.Equal(1, code);
         var line = Assert.Single(errors);
         Assert.Contains($"127.0.0.1:{port}", line, StringComparison.Ordinal);
         Assert.Contains("Node:PublicListen", line, StringComparison.Ordinal);
@@ -47,9 +44,8 @@ public sealed class StartTests : FolderTest
     [Fact]
     public async Task An_address_of_another_machine_is_one_sentence()
     {
-        var (code, errors) = await Run(Valid("http://192.0.2.1:8081"));
+        var errors = await Refusal(Valid("http://192.0.2.1:8081"));
 
-        Assert.Equal(1, code);
         Assert.Contains("Node:PublicUrl", Assert.Single(errors), StringComparison.Ordinal);
     }
 
@@ -57,11 +53,10 @@ public sealed class StartTests : FolderTest
     public async Task A_directory_that_cannot_be_used_is_one_sentence()
     {
         var file = Path.Combine(Folder, "a-file");
-        await File.WriteAllTextAsync(file, "", TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(file, "", Cancelled);
 
-        var (code, errors) = await Run([.. Valid($"http://127.0.0.1:{Ports.Free()}"), $"--Node:DataDirectory={Path.Combine(file, "n1")}"]);
+        var errors = await Refusal([.. Valid($"http://127.0.0.1:{Ports.Free()}"), $"--Node:DataDirectory={Path.Combine(file, "n1")}"]);
 
-        Assert.Equal(1, code);
         Assert.Contains(file, Assert.Single(errors), StringComparison.Ordinal);
     }
 
@@ -72,9 +67,8 @@ public sealed class StartTests : FolderTest
         {
         }
 
-        var (code, errors) = await Run([.. Valid($"http://127.0.0.1:{Ports.Free()}"), "--Cluster:Name=second"]);
+        var errors = await Refusal([.. Valid($"http://127.0.0.1:{Ports.Free()}"), "--Cluster:Name=second"]);
 
-        Assert.Equal(1, code);
         Assert.Contains("first", Assert.Single(errors), StringComparison.Ordinal);
     }
 
@@ -109,7 +103,8 @@ public sealed class StartTests : FolderTest
         ];
     }
 
-    private static async Task<(int Code, string[] Errors)> Run(params string[] arguments)
+    /// <summary>The lines that a node writes before it ends with the exit code 1.</summary>
+    private static async Task<string[]> Refusal(params string[] arguments)
     {
         using var process = Process.Start(new ProcessStartInfo("dotnet", [Path.Combine(AppContext.BaseDirectory, "RestReplicas.dll"), .. arguments])
         {
@@ -118,12 +113,12 @@ public sealed class StartTests : FolderTest
         })!;
         try
         {
-            using var patience = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
+            using var patience = CancellationTokenSource.CreateLinkedTokenSource(Cancelled);
             patience.CancelAfter(TimeSpan.FromSeconds(60));
             var (output, errors) = (process.StandardOutput.ReadToEndAsync(patience.Token), process.StandardError.ReadToEndAsync(patience.Token));
             await process.WaitForExitAsync(patience.Token);
-            Assert.Equal("", await output);
-            return (process.ExitCode, (await errors).Split('\n', StringSplitOptions.RemoveEmptyEntries));
+            Assert.Equal((1, ""), (process.ExitCode, await output));
+            return (await errors).Split('\n', StringSplitOptions.RemoveEmptyEntries);
         }
         finally
         {

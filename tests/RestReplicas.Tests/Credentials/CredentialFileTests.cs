@@ -11,31 +11,34 @@ namespace RestReplicas.Tests.Credentials;
 public sealed class CredentialFileTests : FolderTest
 {
     private readonly TestAuthority _authority;
+    private readonly string _thumbprint;
 
-    public CredentialFileTests() => _authority = Own(new TestAuthority(Folder));
+    public CredentialFileTests()
+    {
+        _authority = Own(new TestAuthority(Folder));
+        _thumbprint = _authority.Issue("n1");
+    }
 
     [Fact]
     public void A_certificate_is_shown_with_those_above_it_in_whichever_order_the_file_has_them()
     {
-        var issued = _authority.Issue("n1");
         var parts = File.ReadAllText(_authority.Certificate("n1")).Split("\n\n")[0].Split("-----BEGIN", StringSplitOptions.RemoveEmptyEntries).Select(p => "-----BEGIN" + p);
         File.WriteAllText(_authority.Certificate("n1"), string.Join('\n', parts.Reverse()));
 
         var context = Read().FromClients().ServerCertificateContext!;
 
-        Assert.Equal(issued, context.TargetCertificate.Thumbprint);
+        Assert.Equal(_thumbprint, context.TargetCertificate.Thumbprint);
         Assert.Equal("CN=ca intermediate", Assert.Single(context.IntermediateCertificates).Subject);
     }
 
     [Fact]
     public void A_key_may_stand_in_the_file_of_its_certificate()
     {
-        var issued = _authority.Issue("n1");
         File.AppendAllText(_authority.Certificate("n1"), File.ReadAllText(_authority.Key("n1")));
 
         var credentials = new NodeCredentials(new() { Certificate = _authority.Certificate("n1") }, new());
 
-        Assert.Equal(issued, credentials.FromClients().ServerCertificateContext!.TargetCertificate.Thumbprint);
+        Assert.Equal(_thumbprint, credentials.FromClients().ServerCertificateContext!.TargetCertificate.Thumbprint);
     }
 
     [Theory]
@@ -45,7 +48,6 @@ public sealed class CredentialFileTests : FolderTest
     [InlineData("n1.pem", null, "")]
     public void A_file_that_cannot_be_used_is_named_at_the_start(string file, string? content, string fault)
     {
-        _authority.Issue("n1");
         File.Delete(Path.Combine(Folder, file));
         if (content is not null)
         {
@@ -58,7 +60,6 @@ public sealed class CredentialFileTests : FolderTest
     [Fact]
     public void A_new_pair_counts_when_both_files_are_whole_and_belong_together()
     {
-        var before = _authority.Issue("n1");
         var credentials = Read();
         var oldKey = File.ReadAllText(_authority.Key("n1"));
         var after = _authority.Issue("n1");
@@ -67,9 +68,9 @@ public sealed class CredentialFileTests : FolderTest
         // The certificate is half written, then whole; the key follows.
         File.WriteAllText(_authority.Key("n1"), oldKey);
         File.WriteAllText(_authority.Certificate("n1"), certificate[..^100]);
-        Check(before, "not complete");
+        Check(_thumbprint, "not complete");
         File.WriteAllText(_authority.Certificate("n1"), certificate);
-        Check(before, "no certificate");
+        Check(_thumbprint, "no certificate");
         File.WriteAllText(_authority.Key("n1"), key);
         Check(after, null);
 
@@ -92,7 +93,6 @@ public sealed class CredentialFileTests : FolderTest
     [Fact]
     public void A_certificate_for_peers_alone_is_replaced_and_its_end_announced_as_well()
     {
-        _authority.Issue("n1");
         _authority.Issue("peer");
         var credentials = new NodeCredentials(
             new()
@@ -133,7 +133,6 @@ public sealed class CredentialFileTests : FolderTest
     [Fact, UnsupportedOSPlatform("windows")]
     public void A_secret_that_other_users_can_read_is_named_with_the_command_that_mends_it()
     {
-        _authority.Issue("n1");
         var secret = Path.Combine(Folder, "secret");
         File.WriteAllText(secret, "0123456789abcdef\n");
         string[] files = [secret, _authority.Key("n1")];
@@ -149,7 +148,6 @@ public sealed class CredentialFileTests : FolderTest
     public void A_certificate_of_the_file_that_clients_do_not_get_is_named()
     {
         using var other = new TestAuthority(Folder, "other");
-        _authority.Issue("n1");
         other.Issue("n2");
         File.SetUnixFileMode(_authority.Key("n1"), UnixFileMode.UserRead);
         Assert.Empty(Read().FindAdvice());
@@ -166,7 +164,6 @@ public sealed class CredentialFileTests : FolderTest
     public async Task While_authorities_are_replaced_peers_accept_the_certificates_of_both()
     {
         using var next = new TestAuthority(Folder, "next");
-        _authority.Issue("n1");
         next.Issue("n2");
         var (trustedByFirst, both) = (Path.Combine(Folder, "trusted"), File.ReadAllText(_authority.File) + "\n" + File.ReadAllText(next.File));
         File.WriteAllText(trustedByFirst, File.ReadAllText(_authority.File));
@@ -192,7 +189,6 @@ public sealed class CredentialFileTests : FolderTest
     [Fact]
     public void The_end_of_a_certificate_above_that_of_the_node_is_announced()
     {
-        _authority.Issue("n1");
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         using var between = new CertificateRequest("CN=between", key, HashAlgorithmName.SHA256).CreateSelfSigned(DateTimeOffset.UtcNow.AddYears(-1), DateTimeOffset.UtcNow.AddDays(3));
         File.AppendAllText(_authority.Certificate("n1"), between.ExportCertificatePem());
@@ -219,14 +215,14 @@ public sealed class CredentialFileTests : FolderTest
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
         using var outgoing = new TcpClient();
-        await outgoing.ConnectAsync((IPEndPoint)listener.LocalEndpoint, TestContext.Current.CancellationToken);
-        using var incoming = await listener.AcceptTcpClientAsync(TestContext.Current.CancellationToken);
+        await outgoing.ConnectAsync((IPEndPoint)listener.LocalEndpoint, Cancelled);
+        using var incoming = await listener.AcceptTcpClientAsync(Cancelled);
         await using var here = new SslStream(outgoing.GetStream());
         await using var there = new SslStream(incoming.GetStream());
         options.TargetHost = "127.0.0.1";
         var accepted = await Task.WhenAll(
-            Succeeds(here, here.AuthenticateAsClientAsync(options, TestContext.Current.CancellationToken)),
-            Succeeds(there, there.AuthenticateAsServerAsync(server.FromPeers(_ => { }), TestContext.Current.CancellationToken)));
+            Succeeds(here, here.AuthenticateAsClientAsync(options, Cancelled)),
+            Succeeds(there, there.AuthenticateAsServerAsync(server.FromPeers(_ => { }), Cancelled)));
         return accepted.All(ok => ok);
 
         static async Task<bool> Succeeds(SslStream stream, Task authentication)

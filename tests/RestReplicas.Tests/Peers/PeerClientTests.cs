@@ -43,24 +43,16 @@ public sealed class PeerClientTests : IDisposable
         Assert.Equal(3, _wire.Sent.Count);
     }
 
-    [Fact]
-    public void A_batch_is_not_tried_for_ever()
+    [Theory]
+    [InlineData(true, 3)]
+    [InlineData(false, 1)]
+    public void A_batch_is_not_tried_for_ever_and_a_heartbeat_only_once(bool isBatch, int attempts)
     {
         _wire.Answer = _ => throw new HttpRequestException("cut");
 
-        Assert.Equal(new RequestFailed(Peer, 1), SendBatch());
+        Assert.Equal(new RequestFailed(Peer, 1), isBatch ? SendBatch() : Send(Heartbeat));
 
-        Assert.Equal(3, _wire.Sent.Count);
-    }
-
-    [Fact]
-    public void A_heartbeat_is_sent_once()
-    {
-        _wire.Answer = _ => throw new HttpRequestException("cut");
-
-        Assert.Equal(new RequestFailed(Peer, 1), Send(Heartbeat));
-
-        Assert.Single(_wire.Sent);
+        Assert.Equal(attempts, _wire.Sent.Count);
     }
 
     [Fact]
@@ -200,7 +192,7 @@ public sealed class PeerClientTests : IDisposable
         new() { QuorumTimeout = limit, BatchLimit = limit },
         new StoppedClock(), // a breaker that is open stays open until it is closed, however slow the machine is
         NullLogger<PeerClient>.Instance,
-        () => new Channel(_wire))
+        () => _wire)
     {
         ErrorReported = _trouble.Enqueue,
     };
@@ -221,20 +213,17 @@ public sealed class PeerClientTests : IDisposable
     private Input Next() => _inputs.TryTake(out var input, Eventually.Limit) ? input : throw new TimeoutException();
 
     /// <summary>What the network does.</summary>
-    private sealed class Wire
+    private sealed class Wire : HttpMessageHandler
     {
         /// <summary>By the number of the attempt; null: no answer, ever.</summary>
         public Func<int, HttpResponseMessage?> Answer { get; set; } = _ => null;
 
         public ConcurrentQueue<HttpRequestMessage> Sent { get; } = new();
-    }
 
-    private sealed class Channel(Wire wire) : HttpMessageHandler
-    {
         protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {
-            wire.Sent.Enqueue(request);
-            if (wire.Answer(wire.Sent.Count) is { } response)
+            Sent.Enqueue(request);
+            if (Answer(Sent.Count) is { } response)
             {
                 return response;
             }

@@ -74,17 +74,8 @@ public sealed class WireFormatTests
         for (var i = 0; i < 20_000; i++)
         {
             var message = Garbage(random);
-            foreach (var decode in new Action[] { () => WireFormat.DecodeRequest(message), () => WireFormat.DecodeResponse(message) })
-            {
-                try
-                {
-                    decode();
-                }
-                catch (WireFormatException)
-                {
-                    // The only way to fail.
-                }
-            }
+            Exception?[] errors = [Record.Exception(() => WireFormat.DecodeRequest(message)), Record.Exception(() => WireFormat.DecodeResponse(message))];
+            Assert.DoesNotContain(errors, error => error is not (null or WireFormatException));
         }
 
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 400L * 1024 * 1024);

@@ -65,14 +65,7 @@ public sealed class FormerLogCategoryTests
     {
         var builder = WebApplication.CreateBuilder();
         builder.Configuration.Sources.Clear();
-        builder.Configuration.AddInMemoryCollection(new Dictionary<string, string?>
-        {
-            ["Node:Name"] = "n1",
-            ["Node:PublicUrl"] = "http://127.0.0.1:8081",
-            ["Node:PeerUrl"] = "http://127.0.0.1:9081",
-            ["Node:DataDirectory"] = "data/n1",
-            ["Cluster:Voters:n1"] = "http://127.0.0.1:9081",
-        });
+        builder.Configuration.AddInMemoryCollection(SettingsTests.Valid);
         builder.Configuration.AddInMemoryCollection(levels.Select(l => KeyValuePair.Create($"Logging:LogLevel:{l.Category}", (string?)l.Level)));
         builder.AddSettings();
         using var log = new RecordingLogger();

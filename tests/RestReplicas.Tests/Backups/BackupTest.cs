@@ -1,0 +1,15 @@
+namespace RestReplicas.Tests.Backups;
+
+/// <summary>A test with files of keys, secrets and content in its folder.</summary>
+public abstract class BackupTest : FolderTest
+{
+    /// <returns>The file's path.</returns>
+    protected string Write(string name, string text)
+    {
+        File.WriteAllText(Path.Combine(Folder, name), text);
+        return Path.Combine(Folder, name);
+    }
+
+    /// <summary>Writes the file for Backups:KeyFile, with that end of its line.</summary>
+    protected string WriteKey(string end = "") => Write("key", "correct horse battery staple" + end);
+}
