@@ -129,7 +129,7 @@ public sealed class DirectoryTests : FolderTest
     }
 
     [Fact]
-    public void ARoot_that_cannot_be_a_directory_is_one_clear_sentence()
+    public void A_path_that_cannot_be_a_directory_is_one_clear_sentence()
     {
         File.WriteAllText(Root, "a file");
         Assert.Contains(Root, Refusal(), StringComparison.Ordinal);
