@@ -15,18 +15,7 @@ internal sealed partial class Stage
             Say(actor, said);
         }
 
-        List<Effect> effects;
-        try
-        {
-            effects = [.. actor.Replica!.Step(input, Now)];
-        }
-        catch (InvariantBrokenException e)
-        {
-            Say(actor, $"stops, {e.Message}");
-            Stop(actor);
-            return;
-        }
-
+        List<Effect> effects = [.. actor.Replica!.Step(input, Now)];
         foreach (var effect in effects.Select(e => e is Send { IsBatch: true } send ? Filled(actor, send, effects) : e))
         {
             if (Wording.Of(effect, NameOf) is { } told)

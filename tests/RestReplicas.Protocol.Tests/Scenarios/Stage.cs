@@ -24,7 +24,7 @@ internal sealed partial class Stage
     private readonly List<Exchange> _open = [];
     private readonly HashSet<(NodeName From, NodeName To)> _cuts = [];
     private readonly List<string> _lines = [];
-    private LeaseRules? _lease = new();
+    private LeaseRules _lease = new();
     private long _reads;
 
     public Stage()
@@ -89,7 +89,6 @@ internal sealed partial class Stage
     {
         switch (state)
         {
-            case "none": _lease = null; break;
             case "strict": _lease = new() { StepDownOnLoss = true }; break;
             case "flushed": _redis.Forget(); break;
             default: _redis.Silent = state == "silent"; break;
