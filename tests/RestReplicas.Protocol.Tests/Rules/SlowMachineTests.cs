@@ -3,6 +3,8 @@ namespace RestReplicas.Protocol.Tests.Rules;
 /// <summary>PROTOCOL.md, Slow machines: a leader that is slow or full hands over where that helps, and only there.</summary>
 public sealed class SlowMachineTests : BenchTest
 {
+    public SlowMachineTests() => Lead(voters: 3);
+
     /// <param name="own">How late the leader runs, in milliseconds; -1: its disk is low on space.</param>
     /// <param name="machines">The same of n2, n3, …; old: an earlier release, which does not say it; back: it stands back.</param>
     /// <param name="successor">Who is to lead; 0: nobody else.</param>
@@ -44,7 +46,6 @@ public sealed class SlowMachineTests : BenchTest
     [Fact]
     public void One_long_pause_is_no_illness()
     {
-        Lead();
         Bench.Live(2000);
         Bench.Step(new Tick(TimeSpan.FromMilliseconds(700)));
         Assert.DoesNotContain(Bench.Live(3000), effect => effect is HandsOver);
@@ -53,7 +54,6 @@ public sealed class SlowMachineTests : BenchTest
     [Fact]
     public void A_disk_that_was_slow_does_not_stay_so_while_nothing_is_written()
     {
-        Lead();
         Bench.Machines[2] = Bench.Machines[3] = new(TimeSpan.FromMilliseconds(150), default);
         Bench.DiskWaits = true;
         for (var write = 0; write < 10; write++)
@@ -72,7 +72,6 @@ public sealed class SlowMachineTests : BenchTest
     [Fact]
     public void A_leader_on_a_sick_machine_does_not_wait_for_its_own_disk()
     {
-        Lead();
         List<Effect> effects = [];
         Bench.DiskWaits = true;
         for (var write = 0; write < 20 && !effects.Exists(effect => effect is HandsOver); write++)
@@ -94,7 +93,6 @@ public sealed class SlowMachineTests : BenchTest
     [Fact]
     public void Who_has_handed_over_stands_back_and_twice_as_long_each_time()
     {
-        Lead();
         List<int> minutes = [];
         for (var time = 0; time < 2; time++)
         {
@@ -129,7 +127,6 @@ public sealed class SlowMachineTests : BenchTest
     [InlineData(true, "2", true)]
     public void Writes_are_refused_only_where_no_majority_that_answers_has_room(bool own, string low, bool full)
     {
-        Lead();
         Bench.Low.UnionWith(low.Select(number => number - '0'));
         Bench.Live(300);
         Bench.Step(new DiskSpace(own));
@@ -150,11 +147,11 @@ public sealed class SlowMachineTests : BenchTest
             case "silent": Bench.Silent.Add(number); break;
             case "back": Bench.Machines[number] = new(default, default, StandsBack: true); break;
             case "full": Bench.Low.Add(number); break;
-            default: Bench.Machines[number] = new(TimeSpan.FromMilliseconds(int.Parse(state, System.Globalization.CultureInfo.InvariantCulture)), default); break;
+            default: Bench.Machines[number] = new(TimeSpan.FromMilliseconds(int.Parse(state, CultureInfo.InvariantCulture)), default); break;
         }
     }
 
-    private void Lead(int voters = 3)
+    private void Lead(int voters)
     {
         Bench = new(terms: [1], voters: voters, with: options => options with { Lease = null });
         Bench.Machines[2] = Bench.Machines[3] = new(TimeSpan.FromMilliseconds(1), default);

@@ -3,10 +3,16 @@ namespace RestReplicas.Protocol.Tests.Rules.Membership;
 /// <summary>PROTOCOL.md, Members: a learner is fed like a voter, and counts for nothing.</summary>
 public sealed class LearnerTests : BenchTest
 {
+    /// <summary>n1 leads n2 and n3, and feeds n4.</summary>
+    public LearnerTests()
+    {
+        Bench.Serve();
+        Bench.Join(4);
+    }
+
     [Fact]
     public void A_learner_gets_every_entry_and_every_commit()
     {
-        LeadWithLearner();
         Bench.Propose(3);
         Bench.Live(200);
         Assert.Equal(5, Bench.Follower(4)!.Match);
@@ -18,7 +24,6 @@ public sealed class LearnerTests : BenchTest
     [Fact]
     public void A_learner_that_has_all_by_a_snapshot_can_become_a_voter_at_once()
     {
-        LeadWithLearner();
         Bench.Silent.Add(5);
         Bench.Join(5);
         Bench.Step(new RequestFailed(Peers.Name(5), Bench.LastBatch(5).Sequence));
@@ -33,7 +38,6 @@ public sealed class LearnerTests : BenchTest
     [Fact]
     public void A_learners_copy_commits_nothing()
     {
-        LeadWithLearner();
         Bench.Propose();
         Bench.Save();
         Bench.Match(4, Bench.LastBatch(4));
@@ -45,7 +49,6 @@ public sealed class LearnerTests : BenchTest
     [Fact]
     public void A_learners_answers_keep_nobody_in_office()
     {
-        LeadWithLearner();
         Bench.Silent.UnionWith([2, 3]);
         Bench.Live(900);
         Assert.Equal(Role.Follower, Bench.View.Role);
@@ -54,7 +57,6 @@ public sealed class LearnerTests : BenchTest
     [Fact]
     public void A_learners_answer_confirms_no_read()
     {
-        LeadWithLearner();
         Bench.Step(new Read(1));
         Assert.DoesNotContain(Bench.Match(4, Bench.LastHeartbeat(4)), e => e is ReadConfirmed);
         Assert.Contains(new ReadConfirmed(1, 2), Bench.Match(2, Bench.LastHeartbeat(2)));
@@ -63,7 +65,6 @@ public sealed class LearnerTests : BenchTest
     [Fact]
     public void A_learners_clock_dates_no_entry()
     {
-        LeadWithLearner();
         for (var i = 0; i < 2; i++)
         {
             var behind = Bench.Now.Wall - 60_000;
@@ -80,7 +81,6 @@ public sealed class LearnerTests : BenchTest
     [Fact]
     public void A_learner_is_not_asked_for_its_vote()
     {
-        LeadWithLearner();
         Bench.PassUntil<LeaseCall.Release>();
         Bench.Stand();
         Assert.Equal([Peers.Name(2), Peers.Name(3)], Bench.Effects.OfType<Send>().Select(s => s.To));
@@ -89,7 +89,6 @@ public sealed class LearnerTests : BenchTest
     [Fact]
     public void Leadership_is_not_handed_to_a_learner()
     {
-        LeadWithLearner();
         Assert.Single(Bench.Step(new TransferLeadership(Peers.Name(4))).OfType<TransferRefused>());
         Assert.Null(Bench.View.TransferTo);
     }
@@ -122,18 +121,12 @@ public sealed class LearnerTests : BenchTest
     [Fact]
     public void A_configuration_that_omits_it_makes_a_voter_a_learner_and_one_that_is_removed_again_a_voter()
     {
+        Bench = new(terms: [1]);
         Bench.Ask(Peers.Configure(Bench.Configuration.Without(Bench.Self)));
         Assert.Equal((Role.Learner, 2), (Bench.View.Role, Bench.View.Configuration!.Voters.Count));
 
         Bench.Ask(Peers.Append(3, term: 2, Peers.At(1, 1), [2]));
         Assert.Equal((Role.Follower, 3), (Bench.View.Role, Bench.View.Configuration!.Voters.Count));
         Assert.Contains(Bench.Pass(2000), e => e is LeaseCall.Acquire);
-    }
-
-    /// <summary>Leads n2 and n3, and feeds n4.</summary>
-    private void LeadWithLearner()
-    {
-        Bench.Serve();
-        Bench.Join(4);
     }
 }
