@@ -184,6 +184,7 @@ public sealed class TrimmingTests : StoreTest
     private async Task Write(long first, int count, string? body = null)
     {
         // The same few documents over and over: only the log grows.
-        await World.SaveAndApply([.. Enumerable.Range(0, count).Select(i => Written(1, first + i, Put($"d{i % 10}", body ?? _body)))]);
+        await World.Save([.. Enumerable.Range(0, count).Select(i => Written(1, first + i, Put($"d{i % 10}", body ?? _body)))]);
+        await World.ApplyThrough(first + count - 1);
     }
 }
