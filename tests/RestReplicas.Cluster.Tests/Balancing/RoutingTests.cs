@@ -43,9 +43,9 @@ public sealed class RoutingTests(RoutedClusters clusters) : IClassFixture<Routed
     public async Task The_script_that_moves_collections_finds_them_where_HAProxy_does(string collection, string cluster)
     {
         var script = Path.Combine(Programs.Repository, "compose", "move-collection.sh");
-        await using var place = new ChildProcess("bash", ["-c", $"eval \"$(sed -n '/^place()/,/^}}/p' '{script}')\"; collection={collection}; place"], clusters.Haproxy.Environment);
-        Assert.Equal(0, await place.WaitForExit());
-        Assert.Equal((cluster, cluster), (place.Output.Single(), (await clusters.Send("GET", $"/v1/{collection}")).Answer.Headers.GetValues("Replica-Cluster").Single()));
+        var line = $"eval \"$(sed -n '/^place()/,/^}}/p' '{script}')\"; collection={collection}; place";
+        var place = await Cli.Output(["bash", "-c", line], environment: clusters.Haproxy.Environment);
+        Assert.Equal((cluster, cluster), (place, (await clusters.Send("GET", $"/v1/{collection}")).Answer.Headers.GetValues("Replica-Cluster").Single()));
     }
 
     [Fact]

@@ -110,8 +110,7 @@ public sealed class DashboardPastTests(ServedCluster served) : BrowserTest
     private static async Task<string> Curl(ReplicaProcess node, string method, string path, string? json = null)
     {
         string[] body = json is null ? [] : ["-H", "Content-Type: application/json", "-d", json];
-        await using var curl = new ChildProcess(Programs.Installed("curl", "curl"), ["-gsSL", "--fail-with-body", "-X", method, "-H", "Prefer: count=exact", .. body, $"{node.Url}/v1/{path}"]);
-        Assert.Equal(0, await curl.WaitForExit());
-        return string.Join('\n', curl.Output);
+        string[] request = ["-X", method, "-H", "Prefer: count=exact", .. body, $"{node.Url}/v1/{path}"];
+        return await Cli.Output([Programs.Installed("curl", "curl"), "-gsSL", "--fail-with-body", .. request]);
     }
 }

@@ -16,7 +16,7 @@ public sealed class UnreadableDiskTests : ClusterTest
         using var body = new StringContent("{\"a\":1}", null, "application/json");
         using var written = await node.Http.PutAsync(new Uri("/v1/kept/a?timeout=60000", UriKind.Relative), body, Cancelled);
         Assert.True(written.IsSuccessStatusCode, $"{written.StatusCode}");
-        await End(node, stopped);
+        await (stopped ? node.Process.Stop() : node.Kill());
 
         var refused = 0;
         foreach (var after in (int[])[0, 1, 2, 3, 5, 8, 13, 21])
@@ -27,7 +27,7 @@ public sealed class UnreadableDiskTests : ClusterTest
             await Eventually.Holds(async () => node.Process.Ended || await node.Is("/health/leader"), () => $"a start with {after} reads is refused, or needs no more");
             if (!node.Process.Ended)
             {
-                await End(node, stopped: false);
+                await node.Kill();
                 break;
             }
 
@@ -65,26 +65,13 @@ public sealed class UnreadableDiskTests : ClusterTest
         using var unread = await node.Http.GetAsync(new Uri("/v1/kept/a", UriKind.Relative), Cancelled);
         Assert.Equal(HttpStatusCode.ServiceUnavailable, unread.StatusCode);
         await node.Process.WaitForLine("is no longer read: The file cannot be read");
-        await End(node, stopped: true);
+        await node.Process.Stop();
 
         DiskFaults.End(node);
         node.Start();
         await cluster.Leader();
         using var read = await node.Http.GetAsync(new Uri("/v1/kept/a", UriKind.Relative), Cancelled);
         Assert.Equal((HttpStatusCode.OK, (1 << 16) + 8), (read.StatusCode, (await read.Content.ReadAsByteArrayAsync(Cancelled)).Length));
-    }
-
-    private static async Task End(ReplicaProcess node, bool stopped)
-    {
-        if (stopped)
-        {
-            node.Process.Signal(Posix.SigTerm);
-            Assert.Equal(0, await node.Process.WaitForExit());
-        }
-        else
-        {
-            await node.Kill();
-        }
     }
 
     /// <summary>Every database in the data directory, by a hash of its content.</summary>

@@ -14,11 +14,6 @@ internal static class DotNetTool
     };
 
     /// <param name="folder">Where it works.</param>
-    public static async Task<(int Code, string Output)> Run(string folder, params string[] arguments)
-    {
-        string[] command = ["--chdir", folder, Programs.DotNet, .. arguments];
-        await using var tool = new ChildProcess("/usr/bin/env", command, Quiet);
-        var code = await tool.WaitForExit();
-        return (code, string.Join('\n', tool.Output));
-    }
+    public static Task<(int Code, string Output)> Run(string folder, params string[] arguments) =>
+        Cli.Run([.. Cli.In(folder), Programs.DotNet, .. arguments], Quiet);
 }

@@ -23,11 +23,6 @@ internal static class NodeTool
         return Node(folder, [program, .. arguments]);
     }
 
-    public static async Task<(int Code, string Output)> Node(string folder, params string[] arguments)
-    {
-        string[] command = ["--chdir", folder, Programs.Installed("node", "nodejs"), .. arguments];
-        await using var node = new ChildProcess("/usr/bin/env", command, Quiet);
-        var code = await node.WaitForExit();
-        return (code, string.Join('\n', node.Output));
-    }
+    public static Task<(int Code, string Output)> Node(string folder, params string[] arguments) =>
+        Cli.Run([.. Cli.In(folder), Programs.Installed("node", "nodejs"), .. arguments], Quiet);
 }

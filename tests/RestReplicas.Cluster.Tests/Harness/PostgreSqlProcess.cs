@@ -18,10 +18,11 @@ internal sealed class PostgreSqlProcess : IAsyncDisposable
         var server = new PostgreSqlProcess();
         if (Environment.IsPrivilegedProcess)
         {
-            await Run("chown", Owner, server._folder);
+            await Cli.Output(["chown", Owner, server._folder]);
         }
 
-        await Run([.. AsOwner, Program("initdb"), "--pgdata", server._folder + "/data", "--username", Owner, "--auth", "trust", "--encoding", "UTF8", "--locale", "C", "--no-sync"]);
+        string[] options = ["--username", Owner, "--auth", "trust", "--encoding", "UTF8", "--locale", "C", "--no-sync"];
+        await Cli.Output([.. AsOwner, Program("initdb"), "--pgdata", server._folder + "/data", .. options]);
         string[] command = [.. AsOwner, Program("postgres"), "-D", server._folder + "/data", "-k", server._folder, "-c", "listen_addresses=", "-c", "fsync=off"];
         server._server = new(command[0], command[1..]);
         await Eventually.Holds(async () => (await server.Ask("SELECT 1")).Code == 0, () => string.Join('\n', server._server.Output));
@@ -49,10 +50,4 @@ internal sealed class PostgreSqlProcess : IAsyncDisposable
         Directory.Exists(Versions) && Directory.GetDirectories(Versions).Select(version => Path.Combine(version, "bin", name)).Where(File.Exists).Max() is { } newest
             ? newest
             : throw new InvalidOperationException("PostgreSQL is not installed; tests/run installs it, or: apt-get install postgresql");
-
-    private static async Task Run(params string[] command)
-    {
-        await using var process = new ChildProcess(command[0], command[1..]);
-        Assert.True(await process.WaitForExit() == 0, string.Join('\n', process.Output));
-    }
 }

@@ -5,7 +5,6 @@ using RestReplicas.Local;
 using RestReplicas.Local.Backups;
 using RestReplicas.Local.Export;
 using RestReplicas.Tests.Storage.Disk;
-using ChildProcess = RestReplicas.Cluster.Tests.Harness.ChildProcess;
 
 namespace RestReplicas.Cluster.Tests.Import;
 
@@ -14,7 +13,6 @@ namespace RestReplicas.Cluster.Tests.Import;
 public sealed class ExportFileTests(ServedCluster served) : FolderTest
 {
     private const int TooManyForATable = 16_384;
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(120);
 
     [Fact]
     public async Task An_export_that_fails_leaves_the_earlier_file_alone()
@@ -36,8 +34,7 @@ public sealed class ExportFileTests(ServedCluster served) : FolderTest
     {
         await Put("formats", new { n = 1 });
         var file = Path.Combine(Folder, name);
-        await using var export = new ChildProcess(Programs.DotNet, [Programs.Local, "export", "--from", served.Urls[0].ToString(), "--collection", "formats", "--output", file]);
-        Assert.Equal(0, await export.WaitForExit(Limit));
+        await Cli.Output([.. Cli.Local, "export", "--from", served.Urls[0].ToString(), "--collection", "formats", "--output", file]);
         Assert.StartsWith(start, await File.ReadAllTextAsync(file, Cancelled), StringComparison.Ordinal);
     }
 
@@ -69,7 +66,7 @@ public sealed class ExportFileTests(ServedCluster served) : FolderTest
         await Task.WhenAll(Enumerable.Range(0, 4).Select(i => Put("large", new { text = new string('x', 1_000_000) }, $"{i}")));
         string[] export = [Programs.DotNet, Programs.Local, "export", "--from", served.Urls[0].ToString(), "--collection", "piped"];
         await using var shell = new ChildProcess("/usr/bin/env", ["--chdir", Folder, "sh", "-c", line, "sh", .. export]);
-        await shell.WaitForExit(Limit);
+        await shell.WaitForExit();
         Assert.True(
             expected.Length == shell.Output.Count && expected.Zip(shell.Output).All(pair => FileSystemName.MatchesSimpleExpression(pair.First, pair.Second)),
             string.Join('\n', shell.Output));

@@ -3,7 +3,6 @@ using RestReplicas.Local.Export;
 using RestReplicas.Local.Import;
 using RestReplicas.Local.Import.Sending;
 using RestReplicas.Local.Import.Tables;
-using ChildProcess = RestReplicas.Cluster.Tests.Harness.ChildProcess;
 
 namespace RestReplicas.Cluster.Tests.Import;
 
@@ -73,13 +72,12 @@ public sealed class ExportRoundTripTests : FolderTest
             ExportWriter.Write(output, ExportFormat.Xlsx, () => [new("c", "a1", Encoding.UTF8.GetBytes(document)), new("c", "a2", "{}"u8.ToArray())], [], namesCollections: false, Assert.Fail);
         }
 
-        await using var python = new ChildProcess("/usr/bin/python3", ["-c", Read, file], new Dictionary<string, string?> { ["PYTHONUTF8"] = "1" });
-        Assert.Equal(0, await python.WaitForExit());
+        var rows = await Cli.Output(["/usr/bin/python3", "-c", Read, file], environment: new Dictionary<string, string?> { ["PYTHONUTF8"] = "1" });
         Assert.Equal(
             """[["_id", "n", "b", "code", "date", "sum", "text", "long", "list", "none", "lines", "pos_x", "🎉"], """
                 + """["a1", 12.5, true, "007", "8-10", "=1+1", "\"42\"", "12345678901234567890", "[1,\"a\"]", "null", "a\nb", "Kaffi 🙂 <𠮷田>", -1.5e-08], """
                 + """["a2", null, null, null, null, null, null, null, null, null, null, null, null]]""",
-            Assert.Single(python.Output));
+            rows);
     }
 
     [Fact]

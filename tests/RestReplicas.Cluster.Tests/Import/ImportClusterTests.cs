@@ -8,7 +8,6 @@ using RestReplicas.Local.Backups;
 using RestReplicas.Local.Export;
 using RestReplicas.Local.Import;
 using RestReplicas.Local.Verification;
-using ChildProcess = RestReplicas.Cluster.Tests.Harness.ChildProcess;
 
 namespace RestReplicas.Cluster.Tests.Import;
 
@@ -16,8 +15,6 @@ namespace RestReplicas.Cluster.Tests.Import;
 [Collection(OutsideClients.Name)]
 public sealed class ImportClusterTests(ServedCluster served) : FolderTest
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(120);
-
     private static ClusterConnection Connection => new(null, null);
 
     [Fact]
@@ -217,10 +214,10 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
         using var http = new HttpClient { BaseAddress = served.Urls[0] };
         await using (var first = Start(file, "log"))
         {
-            await Eventually.Holds(async () => await Count() > 0 || first.Ended, () => "some records are stored", Limit);
+            await Eventually.Holds(async () => await Count() > 0 || first.Ended, () => "some records are stored");
             using var transfer = await http.PostAsync("/cluster/transfer", null, Cancelled);
             var before = await Count();
-            await Eventually.Holds(async () => await Count() > before || first.Ended, () => "it goes on with the new leader", Limit);
+            await Eventually.Holds(async () => await Count() > before || first.Ended, () => "it goes on with the new leader");
             await first.Kill();
         }
 
@@ -242,7 +239,7 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
     private async Task<(int Code, string Output)> Import(string file, string collection, params string[] options)
     {
         await using var import = Start(file, collection, options);
-        return (await import.WaitForExit(Limit), string.Join('\n', import.Output));
+        return (await import.WaitForExit(), string.Join('\n', import.Output));
     }
 
     /// <summary>Empties a collection when its first page has been read, and stores a new document there.</summary>

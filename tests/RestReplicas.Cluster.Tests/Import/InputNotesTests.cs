@@ -1,5 +1,4 @@
 using System.IO.Compression;
-using ChildProcess = RestReplicas.Cluster.Tests.Harness.ChildProcess;
 
 namespace RestReplicas.Cluster.Tests.Import;
 
@@ -19,7 +18,7 @@ public sealed class InputNotesTests : FolderTest
         var temporary = Directory.CreateDirectory(Path.Combine(Folder, "temporary")).FullName;
         string[] command = [Programs.Local, "import", Path.Combine(Folder, "x.csv.gz"), "--id", "name", "--dry-run"];
         await using var import = new ChildProcess(Programs.DotNet, command, new Dictionary<string, string?> { ["TMPDIR"] = temporary });
-        Assert.Equal(2, await import.WaitForExit(TimeSpan.FromSeconds(120)));
+        Assert.Equal(2, await import.WaitForExit());
         foreach (var (column, leftOut) in new[] { ("share", "'%'"), ("stock", "'n/a'"), ("day", "'NULL'") })
         {
             Assert.Contains(import.Output, line => line.StartsWith($"  {column} ", StringComparison.Ordinal) && line.EndsWith(leftOut + ")", StringComparison.Ordinal));
@@ -43,9 +42,8 @@ public sealed class InputNotesTests : FolderTest
     {
         var file = Path.Combine(Folder, name);
         await File.WriteAllBytesAsync(file, CodePagesEncodingProvider.Instance.GetEncoding("ibm850")!.GetBytes(text), TestContext.Current.CancellationToken);
-        await using var import = new ChildProcess(Programs.DotNet, [Programs.Local, "import", file, "--dry-run", .. options.Split(' ')]);
-        Assert.True(await import.WaitForExit(TimeSpan.FromSeconds(120)) == 0, string.Join('\n', import.Output));
-        Assert.Equal(documents, import.Output.Where(line => line.StartsWith("{\"id\"", StringComparison.Ordinal)).Select(line => line.Split(",\"document\":")[1][..^1]));
+        var lines = (await Cli.Output([.. Cli.Local, "import", file, "--dry-run", .. options.Split(' ')])).Split('\n');
+        Assert.Equal(documents, lines.Where(line => line.StartsWith("{\"id\"", StringComparison.Ordinal)).Select(line => line.Split(",\"document\":")[1][..^1]));
     }
 
     [Fact]
@@ -53,8 +51,6 @@ public sealed class InputNotesTests : FolderTest
     {
         var file = Path.Combine(Folder, "x.ndjson");
         await File.WriteAllLinesAsync(file, Enumerable.Range(1, 3).Select(i => $$$"""{"id":"{{{i}}}","document":{},"expiresAt":"{{{i * 1000}}}-01-01T00:00:00Z"}"""), TestContext.Current.CancellationToken);
-        await using var import = new ChildProcess(Programs.DotNet, [Programs.Local, "import", file, "--dry-run"]);
-        Assert.Equal(0, await import.WaitForExit(TimeSpan.FromSeconds(120)));
-        Assert.Contains(import.Output, line => line.Names("2 ", "expired"));
+        Assert.Contains((await Cli.Output([.. Cli.Local, "import", file, "--dry-run"])).Split('\n'), line => line.Names("2 ", "expired"));
     }
 }

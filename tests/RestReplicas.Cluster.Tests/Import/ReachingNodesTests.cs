@@ -1,14 +1,10 @@
 using RestReplicas.Client;
-using ChildProcess = RestReplicas.Cluster.Tests.Harness.ChildProcess;
-using Ports = RestReplicas.Cluster.Tests.Harness.Networks.Ports;
 
 namespace RestReplicas.Cluster.Tests.Import;
 
 /// <summary>How the commands for clusters reach nodes.</summary>
 public sealed class ReachingNodesTests
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(120);
-
     /// <summary>A file from Windows has a line end that shells leave in variables.</summary>
     [Fact]
     public async Task The_key_of_the_file_counts_before_that_of_the_environment_and_none_has_a_line_end()
@@ -28,10 +24,9 @@ public sealed class ReachingNodesTests
         async Task<string?> Asked(params string[] options)
         {
             var asked = Answer(node, 401, "{}");
-            await using var export = new ChildProcess(
-                Programs.DotNet, [Programs.Local, "export", "--from", url, .. options], new Dictionary<string, string?> { ["RESTREPLICAS_API_KEY"] = "from-the-environment\r" });
-            Assert.Equal(1, await export.WaitForExit(Limit));
-            return await asked.WaitAsync(Limit, Cancelled);
+            await Cli.Output(
+                [.. Cli.Local, "export", "--from", url, .. options], code: 1, new Dictionary<string, string?> { ["RESTREPLICAS_API_KEY"] = "from-the-environment\r" });
+            return await asked.WaitAsync(Eventually.Limit, Cancelled);
         }
     }
 

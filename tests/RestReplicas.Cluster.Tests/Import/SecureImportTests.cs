@@ -3,7 +3,6 @@ using RestReplicas.Local;
 using RestReplicas.Local.Export;
 using RestReplicas.Local.Import;
 using RestReplicas.Tests.Harness;
-using ChildProcess = RestReplicas.Cluster.Tests.Harness.ChildProcess;
 using Ports = RestReplicas.Cluster.Tests.Harness.Networks.Ports;
 
 namespace RestReplicas.Cluster.Tests.Import;
@@ -11,15 +10,12 @@ namespace RestReplicas.Cluster.Tests.Import;
 /// <summary>Files go into a real cluster and come out equal. It asks for a key, and its certificates are private.</summary>
 public sealed class SecureImportTests : ClusterTest
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(120);
     private static readonly string Key = ApiKeys.Of("data");
-
-    private readonly string _folder = Directory.CreateTempSubdirectory("restreplicas-secure-").FullName;
 
     [Fact]
     public async Task Files_come_out_as_they_went_in()
     {
-        using var authority = new TestAuthority(_folder);
+        using var authority = new TestAuthority(Folder);
         var cluster = await StartWithTls(authority);
         var (leader, follower) = (await cluster.Leader(), (await cluster.Followers())[0]);
 
@@ -28,7 +24,6 @@ public sealed class SecureImportTests : ClusterTest
         trusted.ImportFromPemFile(authority.File);
         await Faults_of_connections_say_what_to_do(new(leader.Settings["Node__PublicUrl"]!), new(leader.Url), new(Key, trusted));
         await Real_files_are_equal(new(Key, trusted), new(leader.Settings["Node__PublicUrl"]!), new(follower.Settings["Node__PublicUrl"]!));
-        Directory.Delete(_folder, recursive: true);
     }
 
     private static async Task Faults_of_connections_say_what_to_do(Uri node, Uri plain, ClusterConnection connection)
@@ -48,11 +43,11 @@ public sealed class SecureImportTests : ClusterTest
         Assert.Equal(10, files.Count);
         foreach (var (name, text) in files)
         {
-            await File.WriteAllTextAsync(Path.Combine(_folder, name), text, Cancelled);
+            await File.WriteAllTextAsync(Path.Combine(Folder, name), text, Cancelled);
         }
 
-        await File.WriteAllTextAsync(Path.Combine(_folder, "key"), Key + "\n", Cancelled);
-        var exported = Path.Combine(_folder, "stock.csv");
+        await File.WriteAllTextAsync(Path.Combine(Folder, "key"), Key + "\n", Cancelled);
+        var exported = Path.Combine(Folder, "stock.csv");
 
         var imported = await Run([], ["import", .. files.Select(f => f.Name), "--to", follower, "--collection", "stock", "--id", "sku", "--key-file", "key", "--authority", authority.File]);
         Assert.Matches(@"\b2 documents .*\b18 ", imported);
@@ -75,7 +70,7 @@ public sealed class SecureImportTests : ClusterTest
             var expected = source.RootElement.EnumerateObject().Single().Value.EnumerateArray().Select(Sorted).Order(StringComparer.Ordinal);
             foreach (var format in Enum.GetValues<ExportFormat>().Except([ExportFormat.PostgreSql]))
             {
-                var exported = Path.Combine(_folder, $"{collection}.{format}");
+                var exported = Path.Combine(Folder, $"{collection}.{format}");
                 Assert.Equal(0, await new ExportRun(follower, collection, format, exported, connection).Run());
                 var entries = Reading.Entries($"x.{format}", await File.ReadAllBytesAsync(exported, Cancelled));
                 Assert.Equal(expected, entries.Select(e => Sorted(JsonElement.Parse(Assert.IsType<InputEntry.Document>(e).Body.Span))).Order(StringComparer.Ordinal));
@@ -84,14 +79,8 @@ public sealed class SecureImportTests : ClusterTest
     }
 
     /// <returns>What the command prints.</returns>
-    private async Task<string> Run(Dictionary<string, string?> environment, string[] arguments)
-    {
-        await using var command = new ChildProcess("/usr/bin/env", ["--chdir", _folder, Programs.DotNet, Programs.Local, .. arguments], environment);
-        var code = await command.WaitForExit(Limit);
-        var output = string.Join('\n', command.Output);
-        Assert.True(code == 0, output);
-        return output;
-    }
+    private Task<string> Run(Dictionary<string, string?> environment, string[] arguments) =>
+        Cli.Output([.. Cli.In(Folder), .. Cli.Local, .. arguments], environment: environment);
 
     /// <summary>Beside the address that the harness knows, each node has one with TLS, which is its public one.</summary>
     private async Task<TestCluster> StartWithTls(TestAuthority authority)

@@ -5,15 +5,13 @@ namespace RestReplicas.Cluster.Tests.Local;
 /// <summary>The one command: what it starts, says and leaves behind.</summary>
 public sealed class LocalTests : FolderTest
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(120);
-
     private readonly int _port = Ports.FreeForLocal();
 
     [Fact]
     public async Task It_starts_three_replicas_says_who_leads_follows_that_and_ends_with_Ctrl_C()
     {
         await using var local = Start();
-        await local.WaitForLine("Ctrl-C", Limit);
+        await local.WaitForLine("Ctrl-C");
         var children = ProcessTable.Descendants(local.Id);
         Assert.Equal(3, children.Count);
 
@@ -24,23 +22,22 @@ public sealed class LocalTests : FolderTest
 
         var leader = Leader(local);
         Assert.Equal(0, Posix.Kill(ProcessOf(local, leader), Posix.SigKill));
-        await local.WaitForLine($"{leader} was ended by signal 9; the others go on.", Limit);
-        await local.WaitForLine($" start {leader} --data ", Limit); // how to start it again
-        await Eventually.Holds(() => Leader(local) != leader, () => $"another leader is announced:\n{string.Join('\n', local.Output)}", Limit);
+        await local.WaitForLine($"{leader} was ended by signal 9; the others go on.");
+        await local.WaitForLine($" start {leader} --data "); // how to start it again
+        await Eventually.Holds(() => Leader(local) != leader, () => $"another leader is announced:\n{string.Join('\n', local.Output)}");
         Assert.StartsWith($"{leader} ", await StartAgain(leader, code: 0), StringComparison.Ordinal);
         Assert.Equal(0, Posix.Kill(Assert.Single(ProcessTable.Descendants(local.Id).Except(children)), Posix.SigKill));
-        await Eventually.Holds(() => local.Output.Count(l => l.StartsWith($"{leader} was ended by signal 9", StringComparison.Ordinal)) == 2, () => "its second end is told, too", Limit);
+        await Eventually.Holds(() => local.Output.Count(l => l.StartsWith($"{leader} was ended by signal 9", StringComparison.Ordinal)) == 2); // its second end, too
         var other = leader == "n3" ? "n2" : "n3";
         Assert.Equal(0, Posix.Kill(ProcessOf(local, other), Posix.SigKill));
-        await local.WaitForLine($"{other} was ended by signal 9; the others need 1 more to write.", Limit);
+        await local.WaitForLine($"{other} was ended by signal 9; the others need 1 more to write.");
         await StartAgain(other, code: 0);
         await StartAgain(leader, code: 0);
         Assert.Contains($"{Folder}/n4", await StartAgain("n4", code: 1), StringComparison.Ordinal);
         children = ProcessTable.Descendants(local.Id);
         Assert.Equal(3, children.Count);
 
-        local.Signal(Posix.SigInt);
-        Assert.Equal(0, await local.WaitForExit(Limit));
+        await local.Stop(Posix.SigInt);
         Assert.DoesNotContain(children, ProcessTable.Runs);
         Assert.Contains($" {Folder}: ", await StartAgain(leader, code: 1), StringComparison.Ordinal);
     }
@@ -55,14 +52,13 @@ public sealed class LocalTests : FolderTest
             var replicas = ProcessTable.Descendants(first.Id);
             Assert.Equal(3, replicas.Count);
             await first.Kill();
-            await Eventually.Holds(() => !replicas.Any(ProcessTable.Runs), () => "all replicas are gone", Limit);
+            await Eventually.Holds(() => !replicas.Any(ProcessTable.Runs), () => "all replicas are gone");
         }
 
         await using (var second = Start())
         {
             Assert.Equal(HttpStatusCode.OK, await ReadAndWrite(second));
-            second.Signal(Posix.SigTerm);
-            Assert.Equal(0, await second.WaitForExit(Limit));
+            await second.Stop(Posix.SigTerm);
         }
 
         await using var third = Start(["--fresh"]);
@@ -71,7 +67,7 @@ public sealed class LocalTests : FolderTest
 
         async Task<HttpStatusCode> ReadAndWrite(ChildProcess local)
         {
-            await local.WaitForLine("Ctrl-C", Limit);
+            await local.WaitForLine("Ctrl-C");
             using var http = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{_port}") };
             using var read = await http.GetAsync("/v1/books/edda?consistency=linearizable&timeout=60000", Cancelled);
             using var body = new StringContent("""{"title":"Edda"}""", new MediaTypeHeaderValue("application/json"));
@@ -85,18 +81,17 @@ public sealed class LocalTests : FolderTest
     public async Task A_lease_is_granted_to_one_of_many_its_leader_holds_one_and_so_does_the_next()
     {
         await using var local = Start();
-        await local.WaitForLine("Ctrl-C", Limit);
+        await local.WaitForLine("Ctrl-C");
         Assert.Single(local.Output, l => l.StartsWith("Redis: Garnet", StringComparison.Ordinal));
         var redis = local.Output.Single(l => l.StartsWith("Redis: ", StringComparison.Ordinal)).TrimEnd('.').Split(' ')[^1];
         await LeaseContenders.Contend(int.Parse(redis, CultureInfo.InvariantCulture));
         var first = await HolderOfTheLease(local);
 
         Assert.Equal(0, Posix.Kill(ProcessOf(local, first), Posix.SigKill));
-        await Eventually.Holds(() => Leader(local) != first, () => $"another leader is announced:\n{string.Join('\n', local.Output)}", Limit);
+        await Eventually.Holds(() => Leader(local) != first, () => $"another leader is announced:\n{string.Join('\n', local.Output)}");
         Assert.NotEqual(first, await HolderOfTheLease(local));
 
-        local.Signal(Posix.SigInt);
-        Assert.Equal(0, await local.WaitForExit(Limit));
+        await local.Stop(Posix.SigInt);
         Assert.Equal("Stopping.", local.Output[^1]);
     }
 
@@ -120,7 +115,7 @@ public sealed class LocalTests : FolderTest
     public async Task A_broken_setting_is_the_replicas_own_sentence()
     {
         await using var local = Start(["--redis", "none"], new() { ["Cluster__Secret"] = "short" });
-        Assert.Equal(1, await local.WaitForExit(Limit));
+        Assert.Equal(1, await local.WaitForExit());
         Assert.Single(local.Output, l => l.Contains(" does not start: ", StringComparison.Ordinal) && l.Contains("Secret", StringComparison.Ordinal));
         Assert.Empty(ProcessTable.Descendants(local.Id));
     }
@@ -137,25 +132,17 @@ public sealed class LocalTests : FolderTest
     [InlineData("verify", "'--nodes'")]
     [InlineData("verify --nodes n1:8081", "--nodes .*http://127.0.0.1:8081.*'n1:8081'")]
     [InlineData("verify --nodes http://n1 --seconds 0", "--seconds .*1 to 86400.*'0'")]
-    public async Task A_bad_option_is_one_sentence(string words, string facts)
-    {
-        await using var local = new ChildProcess(Programs.DotNet, [Programs.Local, .. words.Split(' ')]);
-        Assert.Equal(1, await local.WaitForExit(Limit));
-        Assert.Matches($"{facts}.* --help ", Assert.Single(local.Output));
-    }
+    public async Task A_bad_option_is_one_sentence(string words, string facts) =>
+        Assert.Matches($"{facts}.* --help ", Assert.Single((await Cli.Output([.. Cli.Local, .. words.Split(' ')], code: 1)).Split('\n')));
 
     /// <returns>What the command says.</returns>
-    private async Task<string> StartAgain(string replica, int code)
-    {
-        await using var start = new ChildProcess(Programs.DotNet, [Programs.Local, "start", replica, "--data", Folder]);
-        Assert.Equal(code, await start.WaitForExit(Limit));
-        return Assert.Single(start.Output);
-    }
+    private async Task<string> StartAgain(string replica, int code) =>
+        Assert.Single((await Cli.Output([.. Cli.Local, "start", replica, "--data", Folder], code)).Split('\n'));
 
     private async Task Refuses(params string[] facts)
     {
         await using var local = Start();
-        Assert.Equal(1, await local.WaitForExit(Limit));
+        Assert.Equal(1, await local.WaitForExit());
         Assert.True(Assert.Single(local.Output).Names(facts), local.Output[0]);
     }
 
@@ -164,10 +151,7 @@ public sealed class LocalTests : FolderTest
     /// warmups, which are most of what a start takes.
     /// </summary>
     private ChildProcess Start(string[]? options = null, Dictionary<string, string?>? environment = null) =>
-        new("/usr/bin/env", ["--default-signal=INT", "Node__Rehearse=false", Programs.DotNet, Programs.Local, .. Options(options ?? [])], environment);
-
-    private string[] Options(params string[] more) =>
-        ["--port", _port.ToString(CultureInfo.InvariantCulture), "--data", Folder, .. more];
+        new("/usr/bin/env", ["--default-signal=INT", "Node__Rehearse=false", .. Cli.Local, "--port", $"{_port}", "--data", Folder, .. options ?? []], environment);
 
     /// <summary>The one that was announced last.</summary>
     private static string Leader(ChildProcess local) => local.Output.Last(l => l.Contains(" leads (", StringComparison.Ordinal))[..2];

@@ -6,8 +6,6 @@ namespace RestReplicas.Cluster.Tests.Local;
 /// <summary>A local cluster in a folder that has files of others.</summary>
 public sealed class OwnFolderTests : FolderTest
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(120);
-
     [Fact]
     public void A_fresh_start_removes_all_replicas_of_larger_clusters_and_nothing_else()
     {
@@ -35,10 +33,9 @@ public sealed class OwnFolderTests : FolderTest
         await File.WriteAllTextAsync(Path.Combine(Folder, "appsettings.json"), """{"Documents":{"MaxBytes":"those of another program"}}""", TestContext.Current.CancellationToken);
         string[] command = ["--chdir", Folder, "--default-signal=INT", "Node__Rehearse=false", Programs.DotNet, Programs.Local, "--replicas", "1", "--redis", "none"];
         await using var local = new ChildProcess("/usr/bin/env", [.. command, "--port", Ports.FreeForLocal().ToString(CultureInfo.InvariantCulture)]);
-        await local.WaitForLine("Ctrl-C", Limit);
+        await local.WaitForLine("Ctrl-C");
         Assert.Contains(local.Output, line => line.StartsWith("Redis: no Redis", StringComparison.Ordinal));
-        local.Signal(Posix.SigInt);
-        Assert.Equal(0, await local.WaitForExit(Limit));
+        await local.Stop(Posix.SigInt);
         Assert.Equal("Stopping.", local.Output[^1]);
     }
 }

@@ -7,11 +7,10 @@ internal static partial class ComposeFile
     public static async Task<Dictionary<string, Dictionary<string, string>>> Read(params string[] names)
     {
         var files = names.SelectMany(name => new[] { "-f", Path.Combine(Programs.Repository, "compose", name) });
-        await using var compose = new ChildProcess(Programs.Installed("docker-compose", "docker-compose"), [.. files, "config"]);
-        Assert.True(await compose.WaitForExit() == 0, string.Join('\n', compose.Output));
+        var config = await Cli.Output([Programs.Installed("docker-compose", "docker-compose"), .. files, "config"]);
         var services = new Dictionary<string, Dictionary<string, string>>();
         var (service, last) = (new Dictionary<string, string>(), "");
-        foreach (var line in compose.Output.TakeWhile(line => line != "volumes:")) // services stand above them, and volumes have their names
+        foreach (var line in config.Split('\n').TakeWhile(line => line != "volumes:")) // services stand above them, and volumes have their names
         {
             if (Service().Match(line) is { Success: true } name)
             {

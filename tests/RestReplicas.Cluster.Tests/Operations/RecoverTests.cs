@@ -10,16 +10,13 @@ public sealed class RecoverTests : ClusterTest
         var documents = await Write(cluster, 200);
         var (one, others) = (cluster.Nodes[0], cluster.Nodes.Skip(1).ToList());
         await cluster.AllReady();
-        Assert.Equal(1, await Recover(one, out var refused, "--force"));
-        Assert.Contains("another process", refused(), StringComparison.Ordinal);
+        Assert.Contains("another process", await Recover(one, code: 1, "--force"), StringComparison.Ordinal);
         await Task.WhenAll(one.Kill(), others[0].Kill()); // and nothing is recovered beside a voter that answers, be it the last
-        Assert.Equal(1, await Recover(one, out refused));
-        Assert.Contains("stop all nodes first", refused(), StringComparison.Ordinal);
+        Assert.Contains("stop all nodes first", await Recover(one, code: 1), StringComparison.Ordinal);
         await Task.WhenAll(others.Select(n => n.Kill()));
         others.ForEach(n => Directory.Delete(n.Settings["Node__DataDirectory"]!, recursive: true));
 
-        Assert.Equal(0, await Recover(one, out var told));
-        Assert.Contains("n1 is the only voter", told(), StringComparison.Ordinal);
+        Assert.Contains("n1 is the only voter", await Recover(one, code: 0), StringComparison.Ordinal);
         one.Start();
         await cluster.Leader();
         await Holds(one, documents);
@@ -73,14 +70,11 @@ public sealed class RecoverTests : ClusterTest
 
         var elsewhere = PrepareCluster(new() { Replicas = 1, RedisServers = 0 });
         var node = elsewhere.Nodes[0];
-        Assert.Equal(1, await Recover(node, out var refused, "--from", backup + ".not"));
-        Assert.Contains(backup + ".not", refused(), StringComparison.Ordinal);
-        Assert.Equal(1, await Recover(node, out refused, "--from", node.Log));
-        Assert.Equal(1, await Recover(node, out refused, "--from", backup));
-        Assert.Contains("--Cluster:Voters:n2=URL --Cluster:Voters:n3=URL", refused(), StringComparison.Ordinal);
-        Assert.Equal(0, await Recover(node, out _, "--from", backup, "--force"));
-        Assert.Equal(1, await Recover(node, out refused, "--from", backup, "--force"));
-        Assert.Contains("empty directory", refused(), StringComparison.Ordinal);
+        Assert.Contains(backup + ".not", await Recover(node, code: 1, "--from", backup + ".not"), StringComparison.Ordinal);
+        await Recover(node, code: 1, "--from", node.Log);
+        Assert.Contains("--Cluster:Voters:n2=URL --Cluster:Voters:n3=URL", await Recover(node, code: 1, "--from", backup), StringComparison.Ordinal);
+        await Recover(node, code: 0, "--from", backup, "--force");
+        Assert.Contains("empty directory", await Recover(node, code: 1, "--from", backup, "--force"), StringComparison.Ordinal);
         node.Start();
         await elsewhere.Leader();
         await Holds(node, documents);
@@ -94,24 +88,12 @@ public sealed class RecoverTests : ClusterTest
     public async Task A_mistake_is_one_sentence(string fact, params string[] arguments)
     {
         var node = PrepareCluster(new() { Replicas = 1, RedisServers = 0 }).Nodes[0];
-        Assert.Equal(1, await Recover(node, out var told, arguments));
-        Assert.Contains(fact, Assert.Single(told().Trim().Split('\n')), StringComparison.Ordinal);
+        Assert.Contains(fact, Assert.Single((await Recover(node, code: 1, arguments)).Trim().Split('\n')), StringComparison.Ordinal);
     }
 
-    private static Task<int> Recover(ReplicaProcess node, out Func<string> told, params string[] arguments)
-    {
-        var process = new ChildProcess(Programs.DotNet, [Programs.Replica, "recover", .. arguments], node.Settings);
-        told = () => string.Join('\n', process.Output);
-        return End();
-
-        async Task<int> End()
-        {
-            await using (process)
-            {
-                return await process.WaitForExit();
-            }
-        }
-    }
+    /// <returns>What the command prints.</returns>
+    private static Task<string> Recover(ReplicaProcess node, int code, params string[] arguments) =>
+        Cli.Output([Programs.DotNet, Programs.Replica, "recover", .. arguments], code, node.Settings);
 
     private static async Task<Dictionary<string, string>> Write(TestCluster cluster, int count, string prefix = "d")
     {

@@ -18,20 +18,15 @@ public sealed class RestoreTests(ServedCluster served) : FolderTest
         using var voter = new TcpListener(IPAddress.Loopback, 0);
         voter.Start();
         var url = string.Create(CultureInfo.InvariantCulture, $"http://127.0.0.1:{((IPEndPoint)voter.LocalEndpoint).Port}");
-        var (code, output) = await Recover(backup, url);
-        Assert.Equal(1, code);
-        Assert.Contains($"n2 ({url})", output, StringComparison.Ordinal);
+        Assert.Contains($"n2 ({url})", await Recover(backup, url, code: 1), StringComparison.Ordinal);
 
         voter.Stop();
-        (code, output) = await Recover(backup, url);
-        Assert.True(code == 0, output);
-        Assert.Contains("is lost", output, StringComparison.Ordinal);
+        Assert.Contains("is lost", await Recover(backup, url, code: 0), StringComparison.Ordinal);
     }
 
-    private async Task<(int Code, string Output)> Recover(string backup, string voter)
+    private Task<string> Recover(string backup, string voter, int code)
     {
         string[] arguments = ["recover", "--from", backup, "--data", Path.Combine(Folder, "data"), "--name", "n1", $"--Cluster:Voters:n2={voter}", "--Cluster:Voters:n3=http://127.0.0.1:1"];
-        await using var recover = new ChildProcess(Programs.DotNet, [Programs.Local, .. arguments]);
-        return (await recover.WaitForExit(), string.Join('\n', recover.Output));
+        return Cli.Output([.. Cli.Local, .. arguments], code);
     }
 }

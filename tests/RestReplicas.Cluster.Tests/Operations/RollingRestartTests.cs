@@ -15,8 +15,7 @@ public sealed class RollingRestartTests : ClusterTest
             await load.Progresses();
             var watch = Stopwatch.StartNew();
             var led = await node.Leads();
-            node.Process.Signal(Posix.SigTerm);
-            Assert.Equal(0, await node.Process.WaitForExit());
+            await node.Process.Stop();
             await load.Progresses();
             node.Start();
             await node.WaitUntilLive();
@@ -36,8 +35,7 @@ public sealed class RollingRestartTests : ClusterTest
         var node = cluster.Nodes[0];
         node.Start();
         await node.Process.WaitForLine("n1 starts"); // its listeners are not bound yet
-        node.Process.Signal(Posix.SigTerm);
-        Assert.Equal(0, await node.Process.WaitForExit());
+        await node.Process.Stop();
         Assert.DoesNotContain(node.Process.Output, line => line.Contains("exception", StringComparison.OrdinalIgnoreCase));
     }
 }

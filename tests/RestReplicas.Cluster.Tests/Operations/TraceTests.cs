@@ -94,9 +94,7 @@ public sealed class TraceTests : ClusterTest
         }
 
         var limit = 2 + watch.Elapsed.TotalSeconds; // after a pause, those of two seconds may come at once
-        on.Process.Signal(Posix.SigTerm);
-        off.Process.Signal(Posix.SigTerm);
-        Assert.Equal((0, 0), (await on.Process.WaitForExit(), await off.Process.WaitForExit())); // all is sent
+        await Task.WhenAll(on.Process.Stop(), off.Process.Stop()); // all is sent
         Assert.All(collector.Spans, span => Assert.Equal((on.Name, true), (span.Node, span.Parent is Client or "")));
         Assert.InRange(collector.Spans.Count(span => span.Parent == Client), OfClients, OfClients * limit);
         Assert.InRange(collector.Spans.Count(span => span.Parent != Client), OfOthers, OfOthers * limit);
@@ -115,8 +113,7 @@ public sealed class TraceTests : ClusterTest
             },
             () => "the logs say that the collector is gone, or none");
         await Ask(on, Traced);
-        on.Process.Signal(Posix.SigTerm); // tries again to send what it has
-        Assert.Equal(0, await on.Process.WaitForExit());
+        await on.Process.Stop(); // tries again to send what it has
         Assert.Single(on.Process.Output, line => line.Contains(collector.Url, StringComparison.Ordinal));
 
         on.Settings["OTEL_EXPORTER_OTLP_HEADERS"] = "secret";

@@ -59,8 +59,7 @@ public sealed class UpgradeTests : ClusterTest
         }
 
         var back = (await cluster.Followers())[0];
-        back.Process.Signal(Posix.SigTerm);
-        Assert.Equal(0, await back.Process.WaitForExit());
+        await back.Process.Stop();
         back.Program = Earlier;
         back.Start();
         Assert.NotEqual(0, await back.Process.WaitForExit());
@@ -102,8 +101,7 @@ public sealed class UpgradeTests : ClusterTest
 
         public async Task Replace(ReplicaProcess node, string program)
         {
-            node.Process.Signal(Posix.SigTerm);
-            Assert.Equal(0, await node.Process.WaitForExit());
+            await node.Process.Stop();
             node.Program = program;
             node.Start();
             await node.WaitUntilLive();
