@@ -61,19 +61,8 @@ internal sealed class PlainClient(string name, IReadOnlyList<string> addresses, 
     }
 
     /// <summary>Sends a request to that very address: its path may have dots and the like.</summary>
-    public static async Task<(HttpStatusCode Status, string Text, HttpResponseMessage Answer)> Send(
-        string method, string url, string? json = null, params (string Name, string Value)[] headers)
-    {
-        using var request = new HttpRequestMessage(new(method), new Uri(url, new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true }));
-        request.Content = json is null ? null : new StringContent(json, Encoding.UTF8, json[0] == '[' ? "application/json-patch+json" : "application/json");
-        foreach (var (name, value) in headers)
-        {
-            request.Headers.TryAddWithoutValidation(name, value);
-        }
-
-        var answer = await Http.SendAsync(request, Cancelled);
-        return (answer.StatusCode, await answer.Content.ReadAsStringAsync(Cancelled), answer);
-    }
+    public static Task<Reply> Send(string method, string url, string? json = null, params (string Name, string? Value)[] headers) =>
+        Http.Ask(method, new Uri(url, new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true }), json, headers);
 
     private async Task<bool> Succeeds(string method, string path, string? json = null)
     {

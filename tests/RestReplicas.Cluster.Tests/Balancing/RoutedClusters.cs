@@ -45,8 +45,7 @@ public sealed class RoutedClusters : IAsyncLifetime
     }
 
     /// <summary>Sends a request through HAProxy, with the path as it is.</summary>
-    internal Task<(HttpStatusCode Status, string Text, HttpResponseMessage Answer)> Send(string method, string path, string? json = null) =>
-        PlainClient.Send(method, Haproxy.Url + path, json);
+    internal Task<Reply> Send(string method, string path, string? json = null) => PlainClient.Send(method, Haproxy.Url + path, json);
 
     public async ValueTask DisposeAsync()
     {

@@ -1,5 +1,3 @@
-using System.Net.Http.Headers;
-
 namespace RestReplicas.Cluster.Tests.Clients;
 
 /// <summary>The cluster of the one command, while its developer visits other pages.</summary>
@@ -127,9 +125,7 @@ public sealed class StrangerTests(StrangerTests.LocalCluster local) : BrowserTes
                 [Programs.Local, "--port", port.ToString(CultureInfo.InvariantCulture), "--data", Folder],
                 TestCluster.Patience.Append(new("Node__Rehearse", "false")).ToDictionary(s => s.Key, s => (string?)s.Value)));
             await command.WaitForLine("Ctrl-C");
-            using var body = new StringContent("""{"title":"Edda"}""", new MediaTypeHeaderValue("application/json"));
-            using var written = await Http.PutAsync(Nodes[0] + "/v1/books/edda?acks=all&timeout=60000", body, Cancelled);
-            Assert.True(written.IsSuccessStatusCode);
+            (await Http.Put(Nodes[0] + "/v1/books/edda?acks=all&timeout=60000", """{"title":"Edda"}""")).Succeeded();
         }
     }
 }

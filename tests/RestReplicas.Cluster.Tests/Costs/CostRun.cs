@@ -12,8 +12,7 @@ internal sealed class CostRun
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(10);
 
     private readonly TestCluster _cluster;
-    private long _longest;
-    private int _writes;
+    private readonly ConcurrentBag<TimeSpan> _took = [];
     private int _failures;
 
     private CostRun(TestCluster cluster) => _cluster = cluster;
@@ -50,7 +49,7 @@ internal sealed class CostRun
         var writers = Enumerable.Range(0, Writers).Select(i => Task.Run(() => Write(i % 2 == 0, end.Token))).ToList();
         await Task.WhenAll(writers.Append(Task.Run(() => client.Load(client.IsForwarded ? _cluster.Nodes.First(node => node != leader) : leader, end.Token))));
         var ended = _cluster.Nodes.Count(node => !node.Runs);
-        return new(client.Text, TimeSpan.FromMilliseconds(_longest), _writes, _failures, ended, ended == 0 ? await Term() - before : 0, _cluster.Nodes.Max(MostMemory));
+        return new(client.Text, _took.DefaultIfEmpty().Max(), _took.Count, _failures, ended, ended == 0 ? await Term() - before : 0, _cluster.Nodes.Max(MostMemory));
     }
 
     /// <summary>One write after the other, each repeated at another node until it succeeds.</summary>
@@ -70,8 +69,7 @@ internal sealed class CostRun
                 await Task.Delay(Pace, CancellationToken.None);
             }
 
-            Interlocked.Increment(ref _writes);
-            InterlockedMax(ref _longest, watch.ElapsedMilliseconds);
+            _took.Add(watch.Elapsed);
             await Task.Delay(Pace, CancellationToken.None);
         }
     }
@@ -80,9 +78,7 @@ internal sealed class CostRun
     {
         try
         {
-            using var document = new StringContent("""{"item":"pencil","count":12}""", Encoding.UTF8, "application/json");
-            using var response = await http.PostAsync(new Uri($"{url}/v1/orders"), document);
-            return response.StatusCode == HttpStatusCode.Created;
+            return (await http.Ask("POST", $"{url}/v1/orders", """{"item":"pencil","count":12}""")).Status == HttpStatusCode.Created;
         }
         catch (Exception error) when (error is HttpRequestException or OperationCanceledException)
         {
@@ -90,26 +86,13 @@ internal sealed class CostRun
         }
     }
 
-    private async Task<long> Term()
-    {
-        var leader = await _cluster.Leader();
-        using var status = JsonDocument.Parse(await leader.Http.GetStringAsync(new Uri("/cluster", UriKind.Relative)));
-        return status.RootElement.GetProperty("term").GetInt64();
-    }
+    private async Task<long> Term() => (await (await _cluster.Leader()).Http.Get("/cluster")).Json.GetProperty("term").GetInt64();
 
     /// <summary>In MiB, since its start.</summary>
     private static long MostMemory(ReplicaProcess node)
     {
         var line = node.Runs ? File.ReadLines($"/proc/{node.Process.Id}/status").First(line => line.StartsWith("VmHWM:", StringComparison.Ordinal)) : "VmHWM: 0 kB";
         return long.Parse(line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[^2], CultureInfo.InvariantCulture) / 1024;
-    }
-
-    private static void InterlockedMax(ref long most, long value)
-    {
-        for (var seen = Volatile.Read(ref most); value > seen; seen = Volatile.Read(ref most))
-        {
-            Interlocked.CompareExchange(ref most, value, seen);
-        }
     }
 }
 

@@ -1,5 +1,3 @@
-using System.Net.Http.Headers;
-
 namespace RestReplicas.Cluster.Tests.Costs;
 
 /// <summary>Clients whose requests cost much to answer, or to keep.</summary>
@@ -23,17 +21,13 @@ internal static class ReadingClients
     {
         for (var i = 0; i < DocumentsOnPage; i++)
         {
-            using var document = new ByteArrayContent(Encoding.ASCII.GetBytes($$"""{"x":"{{new string('x', 1_000_000)}}"}"""));
-            document.Headers.ContentType = new MediaTypeHeaderValue("application/json");
-            using var response = await leader.Http.PutAsync(new Uri($"/v1/large/d{i}", UriKind.Relative), document);
-            response.EnsureSuccessStatusCode();
+            (await leader.Http.Put($"/v1/large/d{i}", $$"""{"x":"{{new string('x', 1_000_000)}}"}""")).Succeeded();
         }
     }
 
     private static async Task WaitForLaterPosition(ReplicaProcess leader, CancellationToken end)
     {
-        using var answer = await leader.Http.GetAsync(new Uri("/v1", UriKind.Relative), end);
-        var term = answer.Headers.GetValues("Replica-Position").Single().Split('.')[0]; // a position of another term is refused
+        var term = (await leader.Http.Get("/v1")).Header("Replica-Position").Split('.')[0]; // a position of another term is refused
         await Ask(5000, leader, $"/v1/large/d0?minPosition={term}.999999999&timeout=60000", reads: true, end);
     }
 

@@ -94,19 +94,17 @@ internal static class SendingClients
 
     private static async Task WriteArrays(ReplicaProcess leader)
     {
-        var document = Encoding.ASCII.GetBytes($$"""{"a":[1{{string.Concat(Enumerable.Repeat(",1", 240_000))}}],"b":0}""");
+        var document = $$"""{"a":[1{{string.Concat(Enumerable.Repeat(",1", 240_000))}}],"b":0}""";
         for (var i = 0; i < Patches; i++)
         {
-            using var response = await leader.Http.PutAsync(new Uri($"/v1/arrays/{i}", UriKind.Relative), Json(document));
-            response.EnsureSuccessStatusCode();
+            (await leader.Http.Put($"/v1/arrays/{i}", document)).Succeeded();
         }
     }
 
     private static async Task WriteSmall(ReplicaProcess leader)
     {
         var puts = Enumerable.Range(0, SmallDocuments).Select(i => $$$"""{"op":"put","collection":"small","id":"d{{{i}}}","document":{"n":{{{i}}}}}""");
-        using var response = await leader.Http.PostAsync(new Uri("/v1/_batch", UriKind.Relative), Json(Encoding.ASCII.GetBytes($$"""{"operations":[{{string.Join(',', puts)}}]}""")));
-        response.EnsureSuccessStatusCode();
+        (await leader.Http.Ask("POST", "/v1/_batch", $$"""{"operations":[{{string.Join(',', puts)}}]}""")).Succeeded();
     }
 
     private static Task Grow(ReplicaProcess leader, CancellationToken end) => PatchAll(1, leader, $$"""{"x":"{{new string('y', 400_000)}}"}""", end);

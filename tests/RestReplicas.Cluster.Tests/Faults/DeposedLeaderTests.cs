@@ -44,7 +44,7 @@ public sealed class DeposedLeaderTests : ClusterTest
         Assert.Equal(HttpStatusCode.ServiceUnavailable, read.StatusCode);
         Assert.Contains("no-quorum", await read.Content.ReadAsStringAsync(Cancelled), StringComparison.Ordinal);
         Assert.Equal("""{"edition":1}""", await follower.Http.GetStringAsync("/v1/books/edda", Cancelled)); // what it would have had to tell
-        Assert.Equal("leader", await Role(old));
+        Assert.Equal("leader", (await old.Http.Get("/v1/books/edda")).Header("Replica-Role")); // as it sees itself
     }
 
     /// <summary>Where heartbeats are late, it may be deposed again before it has written: then it is handed the leadership once more.</summary>
@@ -55,15 +55,6 @@ public sealed class DeposedLeaderTests : ClusterTest
             using var handed = await (await cluster.Leader()).Http.PostAsync($"/cluster/transfer?to={node.Name}", null, Cancelled);
         }
 
-        using var body = new StringContent("""{"edition":1}""", Encoding.UTF8, "application/json");
-        using var written = await node.Http.PutAsync("/v1/books/edda", body, Cancelled);
-        return written.IsSuccessStatusCode;
-    }
-
-    /// <summary>As it sees itself.</summary>
-    private static async Task<string> Role(ReplicaProcess node)
-    {
-        using var answer = await node.Http.GetAsync("/v1/books/edda", Cancelled);
-        return answer.Headers.GetValues("Replica-Role").Single();
+        return (await node.Http.Put("/v1/books/edda", """{"edition":1}""")).IsSuccess;
     }
 }

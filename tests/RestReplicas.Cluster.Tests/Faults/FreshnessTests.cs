@@ -1,5 +1,3 @@
-using System.Net.Http.Headers;
-
 namespace RestReplicas.Cluster.Tests.Faults;
 
 /// <summary>What readers are told of the age of what they get, and that it is true.</summary>
@@ -91,20 +89,12 @@ public sealed class FreshnessTests(FreshnessTests.ProxiedCluster shared) : IClas
         await Eventually.Holds(async () => await Get(follower) is { Body: "\"unseen\"", Staleness: < 1 }, () => $"{follower.Name} is fresh again");
     }
 
-    private static async Task<string> Put(ReplicaProcess node, string value)
-    {
-        using var body = new StringContent($$"""{"value":"{{value}}"}""", new MediaTypeHeaderValue("application/json"));
-        using var answer = await node.Http.PutAsync("/v1/freshness/document", body, Cancelled);
-        Assert.True(answer.IsSuccessStatusCode, await answer.Content.ReadAsStringAsync(Cancelled));
-        return answer.Headers.GetValues("Replica-Position").Single();
-    }
+    private static async Task<string> Put(ReplicaProcess node, string value) =>
+        (await node.Http.Put("/v1/freshness/document", $$"""{"value":"{{value}}"}""")).Succeeded().Header("Replica-Position");
 
     private static async Task<Answer> Get(ReplicaProcess node, string query = "", string? cacheControl = null)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Get, "/v1/freshness/document" + query);
-        request.Headers.TryAddWithoutValidation("Cache-Control", cacheControl);
-        using var answer = await node.Http.SendAsync(request, Cancelled);
-        var body = await answer.Content.ReadAsStringAsync(Cancelled);
+        var (_, body, answer) = await node.Http.Ask("GET", "/v1/freshness/document" + query, null, ("Cache-Control", cacheControl));
         return new(
             answer.StatusCode,
             answer.Headers.GetValues("Replica-Node").Single(),

@@ -94,15 +94,9 @@ public sealed class PartitionTests(PartitionTests.ProxiedCluster shared) : Clust
         load.Join(20, [old]);
         await Eventually.Lasts(longerThanEveryLimit - frozen.Elapsed);
         old.Process.Thaw();
-        await Eventually.Holds(async () => await Role(old) == "follower", () => $"{old.Name} follows");
+        await Eventually.Holds(async () => (await old.Http.Get("/v1")).Header("Replica-Role") == "follower", () => $"{old.Name} follows");
         await load.Progresses();
         await load.Settle();
-    }
-
-    private static async Task<string> Role(ReplicaProcess node)
-    {
-        using var answer = await node.Http.GetAsync("/v1", TestContext.Current.CancellationToken);
-        return answer.Headers.GetValues("Replica-Role").Single();
     }
 
     public sealed class ProxiedCluster : SharedCluster

@@ -14,11 +14,8 @@ public sealed class QuotaTests : ClusterTest
         await cluster.Start();
 
         DiskFaults.ExceedQuota(node);
-        using var backup = await node.Http.GetAsync(new Uri("/cluster/backup", UriKind.Relative), TestContext.Current.CancellationToken);
-        Assert.Equal(HttpStatusCode.InsufficientStorage, backup.StatusCode);
-        using var body = new StringContent("{}", null, "application/json");
-        using var answer = await node.Http.PutAsync(new Uri("/v1/kept/a?timeout=60000", UriKind.Relative), body, TestContext.Current.CancellationToken);
-        Assert.True(answer.IsSuccessStatusCode, $"{answer.StatusCode}");
+        Assert.Equal(HttpStatusCode.InsufficientStorage, (await node.Http.Get("/cluster/backup")).Status);
+        (await node.Http.Put("/v1/kept/a?timeout=60000", "{}")).Succeeded();
         await node.Process.WaitForLine("the reserve is released");
         Assert.DoesNotContain(node.Process.Output, line => line.Contains("save failed", StringComparison.OrdinalIgnoreCase));
     }

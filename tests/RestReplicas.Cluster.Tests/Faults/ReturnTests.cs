@@ -135,17 +135,11 @@ public sealed class ReturnTests(ReturnTests.ForgetfulCluster shared) : IClassFix
         () => $"{node.Name} is back");
 
     /// <summary>What the node says of itself.</summary>
-    private static async Task<JsonElement> Status(ReplicaProcess node)
-    {
-        using var picture = JsonDocument.Parse(await node.Http.GetStringAsync(new Uri("/cluster", UriKind.Relative), Cancelled));
-        return picture.RootElement.GetProperty("nodes").EnumerateArray().Single(n => n.GetProperty("name").GetString() == node.Name).Clone();
-    }
+    private static async Task<JsonElement> Status(ReplicaProcess node) =>
+        (await node.Http.Get("/cluster")).Json.GetProperty("nodes").EnumerateArray().Single(n => n.GetProperty("name").GetString() == node.Name);
 
-    private static async Task<string?> Read(ReplicaProcess node, string id)
-    {
-        using var answer = await node.Http.GetAsync(new Uri($"/v1/{Collection}/{id}", UriKind.Relative), Cancelled);
-        return answer.IsSuccessStatusCode ? await answer.Content.ReadAsStringAsync(Cancelled) : null;
-    }
+    private static async Task<string?> Read(ReplicaProcess node, string id) =>
+        await node.Http.Get($"/v1/{Collection}/{id}") is { IsSuccess: true } read ? read.Text : null;
 
     /// <summary>A document that has pages of the file to itself, so that no other write makes them anew. Returns its body.</summary>
     private static async Task<string> WriteLong(TestCluster cluster, string id)

@@ -68,9 +68,7 @@ public sealed class SickLeaderTests : ClusterTest
         List<HttpStatusCode> answers = [];
         while (!end.IsCancellationRequested)
         {
-            using var body = new StringContent($$"""{"text":"{{new string('a', bytes)}}"}""", Encoding.UTF8, "application/json");
-            using var answer = await client.PostAsync(new Uri("/v1/kept", UriKind.Relative), body, CancellationToken.None);
-            answers.Add(answer.StatusCode);
+            answers.Add((await client.Ask("POST", "/v1/kept", $$"""{"text":"{{new string('a', bytes)}}"}""")).Status);
         }
 
         return answers;

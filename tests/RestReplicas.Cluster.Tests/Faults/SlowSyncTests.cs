@@ -21,14 +21,9 @@ public sealed class SlowSyncTests : ClusterTest
 
         DiskFaults.End(followers[1]);
         Assert.Equal(HttpStatusCode.Created, await Put(leader, "after", 60_000));
-        using var late = await leader.Http.GetAsync(new Uri("/v1/kept/meanwhile?consistency=linearizable", UriKind.Relative), Cancelled);
-        Assert.Equal(HttpStatusCode.OK, late.StatusCode);
+        Assert.Equal(HttpStatusCode.OK, (await leader.Http.Get("/v1/kept/meanwhile?consistency=linearizable")).Status);
     }
 
-    private static async Task<HttpStatusCode> Put(ReplicaProcess node, string id, int milliseconds)
-    {
-        using var body = new StringContent("{}", null, "application/json");
-        using var answer = await node.Http.PutAsync(new Uri($"/v1/kept/{id}?acks=majority&timeout={milliseconds}", UriKind.Relative), body, Cancelled);
-        return answer.StatusCode;
-    }
+    private static async Task<HttpStatusCode> Put(ReplicaProcess node, string id, int milliseconds) =>
+        (await node.Http.Put($"/v1/kept/{id}?acks=majority&timeout={milliseconds}", "{}")).Status;
 }

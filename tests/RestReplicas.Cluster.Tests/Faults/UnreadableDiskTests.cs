@@ -13,9 +13,7 @@ public sealed class UnreadableDiskTests : ClusterTest
         var node = cluster.Nodes[0];
         await DiskFaults.Prepare(node);
         await cluster.Start();
-        using var body = new StringContent("{\"a\":1}", null, "application/json");
-        using var written = await node.Http.PutAsync(new Uri("/v1/kept/a?timeout=60000", UriKind.Relative), body, Cancelled);
-        Assert.True(written.IsSuccessStatusCode, $"{written.StatusCode}");
+        (await node.Http.Put("/v1/kept/a?timeout=60000", "{\"a\":1}")).Succeeded();
         await (stopped ? node.Process.Stop() : node.Kill());
 
         var refused = 0;
@@ -57,13 +55,10 @@ public sealed class UnreadableDiskTests : ClusterTest
         var node = cluster.Nodes[0];
         await DiskFaults.Prepare(node);
         await cluster.Start();
-        using var body = new StringContent($"{{\"a\":\"{new string('x', 1 << 16)}\"}}", null, "application/json");
-        using var written = await node.Http.PutAsync(new Uri("/v1/kept/a?timeout=60000", UriKind.Relative), body, Cancelled);
-        Assert.True(written.IsSuccessStatusCode, $"{written.StatusCode}");
+        (await node.Http.Put("/v1/kept/a?timeout=60000", $"{{\"a\":\"{new string('x', 1 << 16)}\"}}")).Succeeded();
 
         DiskFaults.FailReads(node, after: 0);
-        using var unread = await node.Http.GetAsync(new Uri("/v1/kept/a", UriKind.Relative), Cancelled);
-        Assert.Equal(HttpStatusCode.ServiceUnavailable, unread.StatusCode);
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, (await node.Http.Get("/v1/kept/a")).Status);
         await node.Process.WaitForLine("is no longer read: The file cannot be read");
         await node.Process.Stop();
 

@@ -157,24 +157,16 @@ internal sealed class TestCluster
             {
                 try
                 {
-                    using var request = new HttpRequestMessage(HttpMethod.Put, path) { Content = new StringContent(json, Encoding.UTF8, "application/json") };
-                    request.Headers.Add("Idempotency-Key", key);
-                    var answer = await (await Leader(except)).Http.SendAsync(request, TestContext.Current.CancellationToken);
-                    if (answer.IsSuccessStatusCode)
-                    {
-                        return answer;
-                    }
-
-                    last = $"{(int)answer.StatusCode} {await answer.Content.ReadAsStringAsync()}";
-                    Assert.True((int)answer.StatusCode is 307 or 429 or 503 or 504, last);
-                    answer.Dispose();
+                    var reply = await (await Leader(except)).Http.Ask("PUT", path, json, ("Idempotency-Key", key));
+                    last = $"{(int)reply.Status} {reply.Text}";
+                    Assert.True(reply.IsSuccess || (int)reply.Status is 307 or 429 or 503 or 504, last);
+                    return reply.IsSuccess ? reply.Answer : null;
                 }
                 catch (HttpRequestException error)
                 {
                     last = error.Message;
+                    return null;
                 }
-
-                return null;
             },
             () => $"{path} is written: {last}");
     }
@@ -201,11 +193,7 @@ internal sealed class TestCluster
 
     /// <summary>Every node votes, under the disk that it has now.</summary>
     public Task AllVote() => Eventually.Holds(
-        async () =>
-        {
-            using var picture = JsonDocument.Parse(await (await Leader()).Http.GetStringAsync(new Uri("/cluster", UriKind.Relative)));
-            return picture.RootElement.GetProperty("nodes").EnumerateArray().All(n => n.GetProperty("voter").GetBoolean());
-        },
+        async () => (await (await Leader()).Http.Get("/cluster")).Json.GetProperty("nodes").EnumerateArray().All(n => n.GetProperty("voter").GetBoolean()),
         () => "every node votes");
 
     public async Task End(bool showLogs)

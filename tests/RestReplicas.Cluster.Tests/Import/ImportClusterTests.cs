@@ -105,12 +105,8 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
             (await http.GetFromJsonAsync<JsonElement>("/v1/copy?consistency=linearizable&timeout=60000", Cancelled)).GetProperty("items").EnumerateArray().Select(item => (
                 item.GetProperty("id").GetString()!, item.GetProperty("document").GetProperty("n").GetRawText(), item.TryGetProperty("expiresAt", out var time) ? time.GetString() : null)));
 
-        async Task Put(string id, string value)
-        {
-            using var content = new StringContent($$"""{"n":{{value.Split('&')[0]}}}""", Encoding.UTF8, "application/json");
-            using var answer = await http.PutAsync($"/v1/original/{id}?timeout=60000{value[1..]}", content, Cancelled);
-            Assert.True(answer.IsSuccessStatusCode, $"{answer.StatusCode}");
-        }
+        async Task Put(string id, string value) =>
+            (await http.Put($"/v1/original/{id}?timeout=60000{value[1..]}", $$"""{"n":{{value[0]}}}""")).Succeeded();
 
         async Task Copy(string? since)
         {

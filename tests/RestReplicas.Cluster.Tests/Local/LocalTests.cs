@@ -1,5 +1,3 @@
-using System.Net.Http.Headers;
-
 namespace RestReplicas.Cluster.Tests.Local;
 
 /// <summary>The one command: what it starts, says and leaves behind.</summary>
@@ -16,9 +14,7 @@ public sealed class LocalTests : FolderTest
         Assert.Equal(3, children.Count);
 
         using var http = new HttpClient();
-        using var body = new StringContent("""{"title":"Edda"}""", new MediaTypeHeaderValue("application/json"));
-        using var written = await http.PutAsync($"http://127.0.0.1:{_port + 1}/v1/books/edda?timeout=60000", body, Cancelled);
-        Assert.Equal(HttpStatusCode.Created, written.StatusCode);
+        Assert.Equal(HttpStatusCode.Created, (await http.Put($"http://127.0.0.1:{_port + 1}/v1/books/edda?timeout=60000", """{"title":"Edda"}""")).Status);
 
         var leader = Leader(local);
         Assert.Equal(0, Posix.Kill(ProcessOf(local, leader), Posix.SigKill));
@@ -70,9 +66,7 @@ public sealed class LocalTests : FolderTest
             await local.WaitForLine("Ctrl-C");
             using var http = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{_port}") };
             using var read = await http.GetAsync("/v1/books/edda?consistency=linearizable&timeout=60000", Cancelled);
-            using var body = new StringContent("""{"title":"Edda"}""", new MediaTypeHeaderValue("application/json"));
-            using var written = await http.PutAsync("/v1/books/edda?timeout=60000", body, Cancelled);
-            Assert.True(written.IsSuccessStatusCode);
+            (await http.Put("/v1/books/edda?timeout=60000", """{"title":"Edda"}""")).Succeeded();
             return read.StatusCode;
         }
     }

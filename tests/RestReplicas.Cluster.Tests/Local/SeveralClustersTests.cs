@@ -1,5 +1,3 @@
-using System.Net.Http.Headers;
-
 namespace RestReplicas.Cluster.Tests.Local;
 
 /// <summary>The one command with <c>--clusters</c>.</summary>
@@ -16,8 +14,7 @@ public sealed class SeveralClustersTests : FolderTest
         using var http = new HttpClient();
         var (first, second) = (new Uri($"http://127.0.0.1:{_port}"), new Uri($"http://127.0.0.1:{_port + 100}"));
         Assert.Equal(HttpStatusCode.Created, await Put(http, second));
-        using var elsewhere = await http.GetAsync(new Uri(first, "/v1/orders/1?timeout=60000"), Cancelled);
-        Assert.Equal(HttpStatusCode.NotFound, elsewhere.StatusCode);
+        Assert.Equal(HttpStatusCode.NotFound, (await http.Get($"{first}v1/orders/1?timeout=60000")).Status);
         Assert.True(Directory.Exists(Path.Combine(Folder, "n1")) && Directory.Exists(Path.Combine(Folder, "restreplicas-2", "n1")));
         await Eventually.Holds(
             async () => await Neighbours(http, first) == $$"""[{"name":"restreplicas-2","url":"http://127.0.0.1:{{_port + 100}}","leader":"n1","leaderUrl":"http://127.0.0.1:{{_port + 100}}"}]""",
@@ -45,16 +42,7 @@ public sealed class SeveralClustersTests : FolderTest
         "/usr/bin/env",
         ["--default-signal=INT", "Node__Rehearse=false", Programs.DotNet, Programs.Local, .. options, "--port", _port.ToString(CultureInfo.InvariantCulture), "--data", Folder]);
 
-    private static async Task<HttpStatusCode> Put(HttpClient http, Uri cluster)
-    {
-        using var body = new StringContent("{}", new MediaTypeHeaderValue("application/json"));
-        using var answer = await http.PutAsync(new Uri(cluster, "/v1/orders/1?timeout=60000"), body, Cancelled);
-        return answer.StatusCode;
-    }
+    private static async Task<HttpStatusCode> Put(HttpClient http, Uri cluster) => (await http.Put($"{cluster}v1/orders/1?timeout=60000", "{}")).Status;
 
-    private static async Task<string> Neighbours(HttpClient http, Uri cluster)
-    {
-        using var picture = JsonDocument.Parse(await http.GetStringAsync(new Uri(cluster, "/cluster"), Cancelled));
-        return picture.RootElement.GetProperty("neighbours").GetRawText();
-    }
+    private static async Task<string> Neighbours(HttpClient http, Uri cluster) => (await http.Get($"{cluster}cluster")).Json.GetProperty("neighbours").GetRawText();
 }

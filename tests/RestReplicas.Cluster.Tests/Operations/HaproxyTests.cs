@@ -1,4 +1,3 @@
-using System.Net.Http.Headers;
 using RestReplicas.Peers;
 
 namespace RestReplicas.Cluster.Tests.Operations;
@@ -23,16 +22,10 @@ public sealed class HaproxyTests(HaproxyTests.ForwardingCluster shared) : IClass
 
         await leader.Kill();
         var gap = Stopwatch.StartNew();
-        string? node = null;
-        await Eventually.Holds(
-            async () =>
-            {
-                (var status, node) = await Write(proxy, 100);
-                return status is HttpStatusCode.Created or HttpStatusCode.OK;
-            },
-            () => "a write goes through after the leader's death");
+        (HttpStatusCode Status, string? Node) first = default;
+        await Eventually.Holds(async () => (first = await Write(proxy, 100)).Status is HttpStatusCode.Created or HttpStatusCode.OK, () => "a write goes through");
         TestContext.Current.TestOutputHelper?.WriteLine($"From the leader's death to the next write through HAProxy: {gap.ElapsedMilliseconds} ms.");
-        Assert.NotEqual(leader.Name, node);
+        Assert.NotEqual(leader.Name, first.Node);
         await ReadsSpreadOver(proxy, [.. cluster.Nodes.Except([leader])]);
 
         var successor = await cluster.Leader();
@@ -73,20 +66,15 @@ public sealed class HaproxyTests(HaproxyTests.ForwardingCluster shared) : IClass
                 number++;
                 try
                 {
-                    using var body = new StringContent($$"""{"n":{{number}}}""", new MediaTypeHeaderValue("application/json"));
-                    using var put = await browser.PutAsync("/v1/session/x", body, Cancelled);
-                    seen = put.IsSuccessStatusCode ? (IndexOf(put), number) : seen;
-                    using var get = await browser.GetAsync("/v1/session/x", Cancelled);
-                    if (get.IsSuccessStatusCode)
+                    var put = await browser.Put("/v1/session/x", $$"""{"n":{{number}}}""");
+                    seen = put.IsSuccess ? (IndexOf(put.Answer), number) : seen;
+                    if (await browser.Get("/v1/session/x") is { IsSuccess: true } get)
                     {
-                        using var read = JsonDocument.Parse(await get.Content.ReadAsStringAsync(Cancelled));
-                        var answer = (Index: IndexOf(get), Number: read.RootElement.GetProperty("n").GetInt32());
-                        Assert.True(
-                            answer.Index > seen.Index || answer == seen,
-                            $"{get.Headers.GetValues("Replica-Node").Single()} says {answer} to who has seen {seen}");
+                        var answer = (Index: IndexOf(get.Answer), Number: get.Json.GetProperty("n").GetInt32());
+                        Assert.True(answer.Index > seen.Index || answer == seen, $"{get.Header("Replica-Node")} says {answer} to who has seen {seen}");
                         seen = answer;
                         reads++;
-                        nodes.Add(get.Headers.GetValues("Replica-Node").Single());
+                        nodes.Add(get.Header("Replica-Node"));
                     }
                 }
                 catch (HttpRequestException)
@@ -128,8 +116,7 @@ public sealed class HaproxyTests(HaproxyTests.ForwardingCluster shared) : IClass
     private static async Task<(HttpStatusCode Status, string? Node)> Write(HaproxyProcess proxy, int number)
     {
         using var http = new HttpClient(new ConnectErrorHandler(new() { AllowAutoRedirect = false })) { BaseAddress = new Uri(proxy.Url) };
-        using var body = new StringContent("{}", new MediaTypeHeaderValue("application/json"));
-        using var answer = await http.PutAsync(string.Create(CultureInfo.InvariantCulture, $"/v1/proxied/{number}"), body, Cancelled);
+        var (_, _, answer) = await http.Put($"/v1/proxied/{number}", "{}");
         return (answer.StatusCode, answer.Headers.TryGetValues("Replica-Node", out var node) ? node.Single() : null);
     }
 

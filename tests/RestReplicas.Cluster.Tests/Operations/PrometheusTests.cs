@@ -1,5 +1,3 @@
-using System.Net.Http.Headers;
-
 namespace RestReplicas.Cluster.Tests.Operations;
 
 /// <summary>The real Prometheus, with the files from compose/, watches real replicas.</summary>
@@ -106,15 +104,11 @@ public sealed class PrometheusTests : ClusterTest
     private static async Task UseAll(TestCluster cluster)
     {
         var leader = await cluster.Leader();
-        await Send(leader, HttpMethod.Put, "{}");
-        await Send(leader, HttpMethod.Put, $"\"{new string('x', 2000)}\"");
-        await Task.WhenAll(cluster.Nodes.Select(node => Send(node, HttpMethod.Get, null)));
+        await Send(leader, "PUT", "{}");
+        await Send(leader, "PUT", $"\"{new string('x', 2000)}\"");
+        await Task.WhenAll(cluster.Nodes.Select(node => Send(node, "GET", null)));
 
-        static async Task Send(ReplicaProcess node, HttpMethod method, string? body)
-        {
-            using var request = new HttpRequestMessage(method, "/v1/books/edda") { Headers = { Authorization = new("Bearer", ApiKeys.Of("shop")) } };
-            request.Content = body is null ? null : new StringContent(body, new MediaTypeHeaderValue("application/json"));
-            using var answer = await node.Http.SendAsync(request, Cancelled);
-        }
+        static Task Send(ReplicaProcess node, string method, string? body) =>
+            node.Http.Ask(method, "/v1/books/edda", body, ("Authorization", $"Bearer {ApiKeys.Of("shop")}"));
     }
 }

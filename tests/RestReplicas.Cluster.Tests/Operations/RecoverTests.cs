@@ -30,13 +30,7 @@ public sealed class RecoverTests : ClusterTest
         {
             other.Start();
             await other.WaitUntilLive();
-            await Eventually.Holds(
-                async () =>
-                {
-                    using var answer = await one.Http.PutAsync($"/cluster/voters/{other.Name}", null, Cancelled);
-                    return answer.IsSuccessStatusCode;
-                },
-                () => $"{other.Name} becomes a voter");
+            await Eventually.Holds(async () => (await one.Http.Put($"/cluster/voters/{other.Name}", null)).IsSuccess, () => $"{other.Name} becomes a voter");
         }
 
         await cluster.AllReady();

@@ -49,11 +49,6 @@ public sealed class SecretsTests : ClusterTest
         }
     }
 
-    private static async Task Send(ReplicaProcess node, string method, string path, string header, string value)
-    {
-        using var request = new HttpRequestMessage(new(method), path);
-        request.Headers.TryAddWithoutValidation(header, value);
-        request.Content = method == "PUT" ? new StringContent("{}", Encoding.UTF8, "application/json") : null;
-        using var response = await node.Http.SendAsync(request, TestContext.Current.CancellationToken);
-    }
+    private static Task<Reply> Send(ReplicaProcess node, string method, string path, string header, string value) =>
+        node.Http.Ask(method, path, method == "PUT" ? "{}" : null, (header, value));
 }

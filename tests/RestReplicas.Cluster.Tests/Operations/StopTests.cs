@@ -21,8 +21,7 @@ public sealed class StopTests : ClusterTest
         node.Start();
         await cluster.Leader();
         Assert.Empty(Directory.EnumerateFiles(Path.Combine(node.Settings["Node__DataDirectory"]!, "snapshots")));
-        using var last = await node.Http.GetAsync(new Uri("/v1/kept/d39", UriKind.Relative), Cancelled);
-        Assert.Equal(HttpStatusCode.OK, last.StatusCode);
+        Assert.Equal(HttpStatusCode.OK, (await node.Http.Get("/v1/kept/d39")).Status);
     }
 
     [Fact]
@@ -34,16 +33,14 @@ public sealed class StopTests : ClusterTest
         await cluster.Start();
         await Fill(cluster, documents: 1);
         DiskFaults.HangSyncs(node);
-        using var body = new StringContent("{}", null, "application/json");
-        var write = node.Http.PutAsync(new Uri("/v1/kept/meanwhile", UriKind.Relative), body, Cancelled);
+        var write = node.Http.Put("/v1/kept/meanwhile", "{}");
         await Stop(node);
-        await Assert.ThrowsAnyAsync<Exception>(async () => (await write).EnsureSuccessStatusCode());
+        await Assert.ThrowsAnyAsync<Exception>(async () => (await write).Succeeded());
 
         DiskFaults.End(node);
         node.Start();
         await cluster.Leader();
-        using var kept = await node.Http.GetAsync(new Uri("/v1/kept/d0", UriKind.Relative), Cancelled);
-        Assert.Equal(HttpStatusCode.OK, kept.StatusCode);
+        Assert.Equal(HttpStatusCode.OK, (await node.Http.Get("/v1/kept/d0")).Status);
     }
 
     /// <summary>Whoever makes a snapshot waits for the disk, and the end of the process for him.</summary>

@@ -1,5 +1,3 @@
-using System.Net.Http.Headers;
-
 namespace RestReplicas.Cluster.Tests.Operations;
 
 /// <summary>What a collector gets from real replicas.</summary>
@@ -123,25 +121,15 @@ public sealed class TraceTests : ClusterTest
     }
 
     /// <summary>A read, whose client traces it, or says that it does not, or says nothing.</summary>
-    private static async Task Ask(ReplicaProcess node, string? parent)
-    {
-        using var request = new HttpRequestMessage(HttpMethod.Get, "/v1/books/edda");
-        request.Headers.Add("traceparent", parent is null ? [] : [parent]);
-        using var answer = await node.Http.SendAsync(request, Cancelled);
-        Assert.Equal(HttpStatusCode.NotFound, answer.StatusCode);
-    }
+    private static async Task Ask(ReplicaProcess node, string? parent) =>
+        Assert.Equal(HttpStatusCode.NotFound, (await node.Http.Ask("GET", "/v1/books/edda", null, ("traceparent", parent))).Status);
 
     /// <summary>Returns the trace that the client has begun.</summary>
     private static async Task<string> Write(ReplicaProcess node, string target, string method = "PUT")
     {
         var trace = RandomNumberGenerator.GetHexString(32, lowercase: true);
-        using var request = new HttpRequestMessage(new(method), $"/v1/books{target}")
-        {
-            Headers = { { "traceparent", $"00-{trace}-{Client}-01" } },
-            Content = new StringContent("{}", new MediaTypeHeaderValue("application/json")),
-        };
-        using var answer = await node.Http.SendAsync(request, Cancelled);
-        Assert.True(answer.StatusCode is HttpStatusCode.Created or HttpStatusCode.OK, $"{node.Name}: {(int)answer.StatusCode}");
+        var (status, _, _) = await node.Http.Ask(method, $"/v1/books{target}", "{}", ("traceparent", $"00-{trace}-{Client}-01"));
+        Assert.True(status is HttpStatusCode.Created or HttpStatusCode.OK, $"{node.Name}: {(int)status}");
         return trace;
     }
 

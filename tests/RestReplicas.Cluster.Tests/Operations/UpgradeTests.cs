@@ -40,7 +40,8 @@ public sealed class UpgradeTests : ClusterTest
         for (var upgraded = new HashSet<ReplicaProcess>(); upgraded.Count < cluster.Nodes.Count;)
         {
             Assert.NotEqual(HttpStatusCode.OK, (await Raise(cluster.Nodes[0])).Status);
-            Assert.All(await Task.WhenAll(upgraded.Select(node => Ask(node, HttpMethod.Get, "/v1?.at=2026-01-01"))), answer => Assert.Contains("POST /cluster/level", answer.Body, StringComparison.Ordinal));
+            var past = await Task.WhenAll(upgraded.Select(node => Ask(node, "GET", "/v1?.at=2026-01-01")));
+            Assert.All(past, answer => Assert.Contains("POST /cluster/level", answer.Text, StringComparison.Ordinal));
             var leader = await cluster.Leader();
             var next = cluster.Nodes.Except(upgraded).OrderBy(node => node == leader).First();
             await load.Replace(next, Programs.Replica);
@@ -48,14 +49,13 @@ public sealed class UpgradeTests : ClusterTest
         }
 
         await Eventually.Holds(async () => (await Raise(cluster.Nodes[0])).Status == HttpStatusCode.OK, () => "the level rises");
-        var (_, body) = await Raise(cluster.Nodes[0]);
-        Assert.Matches("level [0-9]+", body);
+        Assert.Matches("level [0-9]+", (await Raise(cluster.Nodes[0])).Text);
         var now = DateTimeOffset.UtcNow;
-        Assert.Equal(HttpStatusCode.Gone, (await Ask(await cluster.Leader(), HttpMethod.Get, "/v1?.at=2026-01-01")).Status);
+        Assert.Equal(HttpStatusCode.Gone, (await Ask(await cluster.Leader(), "GET", "/v1?.at=2026-01-01")).Status);
         foreach (var node in cluster.Nodes)
         {
-            var then = await Ask(node, HttpMethod.Get, $"/v1?.at={now.AddSeconds(1):yyyy-MM-ddTHH:mm:ss.fffZ}");
-            Assert.True(then.Status == HttpStatusCode.OK, then.Body);
+            var then = await Ask(node, "GET", $"/v1?.at={now.AddSeconds(1):yyyy-MM-ddTHH:mm:ss.fffZ}");
+            Assert.True(then.Status == HttpStatusCode.OK, then.Text);
         }
 
         var back = (await cluster.Followers())[0];
@@ -69,14 +69,12 @@ public sealed class UpgradeTests : ClusterTest
         await load.End();
     }
 
-    private static Task<(HttpStatusCode Status, string Body)> Raise(ReplicaProcess node) => Ask(node, HttpMethod.Post, "/cluster/level");
+    private static Task<Reply> Raise(ReplicaProcess node) => Ask(node, "POST", "/cluster/level");
 
-    private static async Task<(HttpStatusCode Status, string Body)> Ask(ReplicaProcess node, HttpMethod method, string path)
+    private static async Task<Reply> Ask(ReplicaProcess node, string method, string path)
     {
         using var http = new HttpClient { BaseAddress = new(node.Url) };
-        using var request = new HttpRequestMessage(method, path);
-        using var answer = await http.SendAsync(request);
-        return (answer.StatusCode, await answer.Content.ReadAsStringAsync());
+        return await http.Ask(method, path);
     }
 
     /// <summary>A cluster that starts with the earlier release, and clients that know nothing of it.</summary>
