@@ -46,12 +46,7 @@ internal static class CampaignCommand
         var testbed = await Testbed.Lay(members: 3);
         var kinds = (only.Length > 0 ? only : [.. Faults.Possible(testbed, WallClock.CanBeMoved)]).Union(also).Order().ToList();
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"A campaign of {minutes} minutes with seed {seed}: {testbed.About}"));
-        var cluster = new TestCluster(Campaign.Shape(testbed));
-        if (kinds.Contains(FaultKind.FailSync))
-        {
-            await Task.WhenAll(cluster.Nodes.Select(DiskFaults.Prepare));
-        }
-
+        var cluster = new TestCluster(Campaign.Shape(testbed) with { HasDiskFaults = kinds.Contains(FaultKind.FailSync) });
         Console.WriteLine($"Faults: {string.Join(", ", kinds)}");
         try
         {

@@ -1,106 +1,86 @@
 namespace RestReplicas.Cluster.Tests.Faults;
 
 /// <summary>Real syncs that fail with EIO: what is acknowledged stays, and the node comes back from a file that it could sync.</summary>
-public class FailedSyncTests
+public sealed class FailedSyncTests : ClusterTest
 {
+    private readonly List<string> _acknowledged = [];
+    private TestCluster _cluster = null!;
+
+    public override async ValueTask InitializeAsync()
+    {
+        _cluster = await StartCluster(new() { HasDiskFaults = true, Settings = { ["Reads__CatchUp"] = "00:00:10" } }); // no follower is too slow to answer a read
+        await WriteSome();
+    }
+
     [Fact]
     public async Task A_follower_whose_commit_failed_to_sync_writes_its_file_anew_and_follows_again()
     {
-        await using var run = await Run.Start(leader: false);
-        await run.Write(20);
-        DiskFaults.FailCommit(run.Node);
-        await run.WriteUntil("was written anew");
-
-        await run.Write(20);
-        await run.CheckAll();
+        var node = (await _cluster.Followers())[0];
+        DiskFaults.FailCommit(node);
+        await WriteUntilAndBeyond(node, "was written anew");
+        await CheckAll();
     }
 
     [Fact]
     public async Task A_leader_whose_sync_failed_leads_no_more_and_no_acknowledged_write_is_lost()
     {
-        await using var run = await Run.Start(leader: true);
-        await run.Write(20);
-        DiskFaults.FailSyncs(run.Node, once: true);
-        await run.WriteUntil("was written anew");
-
-        await run.Write(20);
-        await run.CheckAll();
+        var node = await _cluster.Leader();
+        DiskFaults.FailSyncs(node, once: true);
+        await WriteUntilAndBeyond(node, "was written anew");
+        await CheckAll();
     }
 
     [Fact]
     public async Task A_disk_that_goes_on_failing_keeps_its_node_out_until_it_works_again()
     {
-        await using var run = await Run.Start(leader: false);
-        await run.Write(20);
-        DiskFaults.FailSyncs(run.Node, once: false);
-        await run.WriteUntil("the disk is damaged");
-        await run.Write(20);
+        var node = (await _cluster.Followers())[0];
+        DiskFaults.FailSyncs(node, once: false);
+        await WriteUntilAndBeyond(node, "the disk is damaged");
 
-        DiskFaults.End(run.Node);
-        await run.Node.Process.WaitForLine("was written anew");
-        await run.CheckAll();
+        DiskFaults.End(node);
+        await node.Process.WaitForLine("was written anew");
+        await CheckAll();
     }
 
-    /// <summary>Three replicas, one of them on a disk that can fail, and a client that remembers what was acknowledged.</summary>
-    private sealed class Run(TestCluster cluster, ReplicaProcess node) : IAsyncDisposable
+    private async Task WriteSome()
     {
-        private readonly List<string> _acknowledged = [];
-        private bool _passed;
-
-        public ReplicaProcess Node => node;
-
-        public static async Task<Run> Start(bool leader)
+        for (var wanted = _acknowledged.Count + 20; _acknowledged.Count < wanted;)
         {
-            var cluster = new TestCluster(new() { Settings = { ["Reads__CatchUp"] = "00:00:10" } }); // no follower is too slow to answer a read
-            await Task.WhenAll(cluster.Nodes.Select(DiskFaults.Prepare));
-            await cluster.Start();
-            return new(cluster, leader ? await cluster.Leader() : (await cluster.Followers())[0]);
+            await WriteOne();
         }
+    }
 
-        public async Task Write(int count)
-        {
-            for (var wanted = _acknowledged.Count + count; _acknowledged.Count < wanted;)
-            {
-                await WriteOne();
-            }
-        }
-
-        public Task WriteUntil(string line) => Eventually.Holds(
+    /// <summary>Writes until the node logs the line, and then some more.</summary>
+    private async Task WriteUntilAndBeyond(ReplicaProcess node, string line)
+    {
+        await Eventually.Holds(
             async () =>
             {
                 await WriteOne();
-                return node.Process.Output.Any(l => l.Contains(line, StringComparison.Ordinal));
+                return node.Process.Output.Any(l => l.Names(line));
             },
             () => $"{node.Name} says '{line}':\n{string.Join('\n', node.Process.Output)}");
+        await WriteSome();
+    }
 
-        /// <summary>All of it, on every node.</summary>
-        public async Task CheckAll()
+    /// <summary>Tried again, under another name, where it fails: only what was answered counts.</summary>
+    private async Task WriteOne()
+    {
+        var id = $"d{Guid.NewGuid():N}";
+        if ((await (await _cluster.Leader()).Http.Put($"/v1/kept/{id}", "{}")).IsSuccess)
         {
-            await cluster.AllReady();
-            foreach (var replica in cluster.Nodes)
-            {
-                foreach (var id in _acknowledged)
-                {
-                    using var answer = await replica.Http.GetAsync(new Uri($"/v1/kept/{id}?consistency=linearizable&timeout=30000", UriKind.Relative));
-                    Assert.True(answer.IsSuccessStatusCode, $"{id} on {replica.Name}: {answer.StatusCode}");
-                }
-            }
-
-            _passed = true;
+            _acknowledged.Add(id);
         }
+    }
 
-        public async ValueTask DisposeAsync() => await cluster.End(showLogs: !_passed);
-
-        /// <summary>Tried again, under another name, where it fails: only what was answered counts.</summary>
-        private async Task WriteOne()
+    /// <summary>Every node has all that was acknowledged.</summary>
+    private async Task CheckAll()
+    {
+        await _cluster.AllReady();
+        foreach (var (node, id) in _cluster.Nodes.SelectMany(_ => _acknowledged, (node, id) => (node, id)))
         {
-            var id = $"d{Guid.NewGuid():N}";
-            using var body = new StringContent("{}", null, "application/json");
-            using var answer = await (await cluster.Leader()).Http.PutAsync(new Uri($"/v1/kept/{id}", UriKind.Relative), body);
-            if (answer.IsSuccessStatusCode)
-            {
-                _acknowledged.Add(id);
-            }
+            var read = await node.Http.Get($"/v1/kept/{id}?consistency=linearizable&timeout=30000");
+            Assert.True(read.IsSuccess, $"{id} on {node.Name}: {read.Status}");
         }
     }
 }

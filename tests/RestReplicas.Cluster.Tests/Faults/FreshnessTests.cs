@@ -2,7 +2,7 @@ namespace RestReplicas.Cluster.Tests.Faults;
 
 /// <summary>What readers are told of the age of what they get, and that it is true.</summary>
 [MostlyWaiting]
-public sealed class FreshnessTests(FreshnessTests.ProxiedCluster shared) : IClassFixture<FreshnessTests.ProxiedCluster>
+public sealed class FreshnessTests(ProxiedCluster shared) : IClassFixture<ProxiedCluster>
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
@@ -58,11 +58,7 @@ public sealed class FreshnessTests(FreshnessTests.ProxiedCluster shared) : IClas
             () => $"{follower.Name} is fresh");
         Assert.Equal((await Get(leader)).LastModified, (await Get(follower)).LastModified);
 
-        foreach (var node in cluster.Nodes.Where(n => n != follower))
-        {
-            cluster.Network.CutBothWays(node.Name, follower.Name);
-        }
-
+        cluster.Isolate(follower);
         await Put(leader, "unseen");
         var acknowledged = Stopwatch.GetTimestamp();
         for (double last = 0; last < StaleEnough;)
@@ -105,10 +101,4 @@ public sealed class FreshnessTests(FreshnessTests.ProxiedCluster shared) : IClas
     }
 
     private sealed record Answer(HttpStatusCode Status, string Node, string Body, double Staleness, double Age, DateTimeOffset? LastModified);
-
-    /// <summary>Its leader stays, and followers wait until they have what is asked for.</summary>
-    public sealed class ProxiedCluster : SharedCluster
-    {
-        private protected override ClusterShape Shape => new() { HasProxies = true, Patient = true };
-    }
 }

@@ -2,7 +2,7 @@ namespace RestReplicas.Cluster.Tests.Faults;
 
 /// <summary>Networks that split, and a leader that freezes, under load; what was held up arrives late, when that is over.</summary>
 [MostlyWaiting]
-public sealed class PartitionTests(PartitionTests.ProxiedCluster shared) : ClusterTest, IClassFixture<PartitionTests.ProxiedCluster>
+public sealed class PartitionTests(ProxiedCluster shared) : ClusterTest, IClassFixture<ProxiedCluster>
 {
     /// <summary>Longer than a patient leader waits for its followers.</summary>
     private static readonly TimeSpan Split = TimeSpan.FromSeconds(6);
@@ -17,11 +17,7 @@ public sealed class PartitionTests(PartitionTests.ProxiedCluster shared) : Clust
         await using var load = await Workload.Start(cluster);
         await load.Progresses();
         var old = await cluster.Leader();
-        foreach (var node in cluster.Nodes.Where(n => n != old))
-        {
-            cluster.Network.CutBothWays(old.Name, node.Name);
-        }
-
+        cluster.Isolate(old);
         var cut = load.Now;
         var successor = await cluster.Leader(old);
         Assert.False(await old.Leads(), "two nodes lead, as a load balancer sees it");
@@ -97,10 +93,5 @@ public sealed class PartitionTests(PartitionTests.ProxiedCluster shared) : Clust
         await Eventually.Holds(async () => (await old.Http.Get("/v1")).Header("Replica-Role") == "follower", () => $"{old.Name} follows");
         await load.Progresses();
         await load.Settle();
-    }
-
-    public sealed class ProxiedCluster : SharedCluster
-    {
-        private protected override ClusterShape Shape => new() { HasProxies = true, Patient = true };
     }
 }

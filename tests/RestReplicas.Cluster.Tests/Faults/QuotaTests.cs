@@ -8,10 +8,8 @@ public sealed class QuotaTests : ClusterTest
     [InlineData(false)]
     public async Task A_write_that_meets_the_quota_is_done_in_the_room_of_the_reserve(bool joins)
     {
-        var cluster = PrepareCluster(new() { Replicas = 1, RedisServers = 0, Settings = { ["Storage__JoinWalWrites"] = $"{joins}" } });
+        var cluster = await StartCluster(new() { HasDiskFaults = true, Replicas = 1, RedisServers = 0, Settings = { ["Storage__JoinWalWrites"] = $"{joins}" } });
         var node = cluster.Nodes[0];
-        await DiskFaults.Prepare(node);
-        await cluster.Start();
 
         DiskFaults.ExceedQuota(node);
         Assert.Equal(HttpStatusCode.InsufficientStorage, (await node.Http.Get("/cluster/backup")).Status);

@@ -79,8 +79,5 @@ public sealed class RedisOutageTests(RedisOutageTests.PatientCluster shared) : C
         await load.Settle();
     }
 
-    public sealed class PatientCluster : SharedCluster
-    {
-        private protected override ClusterShape Shape => new() { Patient = true };
-    }
+    public sealed class PatientCluster() : SharedCluster(new() { Patient = true });
 }

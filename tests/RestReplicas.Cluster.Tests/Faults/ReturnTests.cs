@@ -184,18 +184,15 @@ public sealed class ReturnTests(ReturnTests.ForgetfulCluster shared) : IClassFix
     }
 
     /// <summary>Keeps little of its log, and waits for nobody.</summary>
-    public sealed class ForgetfulCluster : SharedCluster
+    public sealed class ForgetfulCluster() : SharedCluster(new()
     {
-        private protected override ClusterShape Shape => new()
+        Settings =
         {
-            Settings =
-            {
-                ["Storage__LogWindowBytes"] = "65536",
-                ["Storage__LogBytes"] = "65536",
-                ["Storage__CheckpointBytes"] = "1048576",
-                ["Replication__SnapshotPin"] = "00:00:01",
-                ["Replication__ReplaceAfter"] = "00:00:01",
-            },
-        };
-    }
+            ["Storage__LogWindowBytes"] = "65536",
+            ["Storage__LogBytes"] = "65536",
+            ["Storage__CheckpointBytes"] = "1048576",
+            ["Replication__SnapshotPin"] = "00:00:01",
+            ["Replication__ReplaceAfter"] = "00:00:01",
+        },
+    });
 }

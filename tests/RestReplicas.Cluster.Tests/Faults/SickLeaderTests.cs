@@ -10,8 +10,7 @@ public sealed class SickLeaderTests : ClusterTest
     [InlineData("room", 128)]
     public async Task Another_voter_leads_soon_and_no_write_fails(string lacks, int amount)
     {
-        var cluster = PrepareCluster();
-        await Task.WhenAll(cluster.Nodes.Select(DiskFaults.Prepare));
+        var cluster = PrepareCluster(new() { HasDiskFaults = true });
         cluster.Nodes[0].Settings["Storage__MaxDatabaseBytes"] = lacks == "room" ? $"{amount << 20}" : null;
         cluster.Nodes[0].Settings["Storage__Reserve"] = $"{32 << 20}"; // more than what is written until the next leader is chosen, as the default is
         await cluster.Start();

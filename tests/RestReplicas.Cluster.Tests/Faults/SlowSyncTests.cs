@@ -8,9 +8,7 @@ public sealed class SlowSyncTests : ClusterTest
     [InlineData(false)]
     public async Task A_write_is_not_acknowledged_on_the_word_of_a_follower_whose_sync_has_not_ended(bool joins)
     {
-        var cluster = PrepareCluster(new() { Patient = true, Settings = { ["Storage__JoinWalWrites"] = $"{joins}" } });
-        await Task.WhenAll(cluster.Nodes.Select(DiskFaults.Prepare));
-        await cluster.Start();
+        var cluster = await StartCluster(new() { HasDiskFaults = true, Patient = true, Settings = { ["Storage__JoinWalWrites"] = $"{joins}" } });
         var (leader, followers) = (await cluster.Leader(), await cluster.Followers());
         await followers[0].Kill();
         Assert.Equal(HttpStatusCode.Created, await Put(leader, "before", 60_000));

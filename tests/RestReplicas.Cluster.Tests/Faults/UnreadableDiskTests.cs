@@ -9,10 +9,8 @@ public sealed class UnreadableDiskTests : ClusterTest
     [InlineData(false)]
     public async Task A_start_that_cannot_read_changes_nothing_and_the_next_one_has_everything(bool stopped)
     {
-        var cluster = PrepareCluster(new() { Replicas = 1, RedisServers = 0 });
+        var cluster = await StartCluster(new() { HasDiskFaults = true, Replicas = 1, RedisServers = 0 });
         var node = cluster.Nodes[0];
-        await DiskFaults.Prepare(node);
-        await cluster.Start();
         (await node.Http.Put("/v1/kept/a?timeout=60000", "{\"a\":1}")).Succeeded();
         await (stopped ? node.Process.Stop() : node.Kill());
 
@@ -51,10 +49,8 @@ public sealed class UnreadableDiskTests : ClusterTest
     [Fact]
     public async Task A_running_node_that_cannot_read_serves_nothing_wrong_and_its_next_start_has_everything()
     {
-        var cluster = PrepareCluster(new() { Replicas = 1, RedisServers = 0, Settings = { ["Storage__CacheBytes"] = "0" } });
+        var cluster = await StartCluster(new() { HasDiskFaults = true, Replicas = 1, RedisServers = 0, Settings = { ["Storage__CacheBytes"] = "0" } });
         var node = cluster.Nodes[0];
-        await DiskFaults.Prepare(node);
-        await cluster.Start();
         (await node.Http.Put("/v1/kept/a?timeout=60000", $"{{\"a\":\"{new string('x', 1 << 16)}\"}}")).Succeeded();
 
         DiskFaults.FailReads(node, after: 0);

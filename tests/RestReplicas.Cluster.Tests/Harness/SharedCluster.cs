@@ -3,26 +3,22 @@ namespace RestReplicas.Cluster.Tests.Harness;
 /// <summary>One cluster for all tests of a class, which leave it as they found it: every node up to date, and no fault left.</summary>
 public abstract class SharedCluster : IAsyncLifetime
 {
-    private TestCluster? _cluster;
+    private readonly TestCluster _cluster;
 
-    private protected abstract ClusterShape Shape { get; }
+    private protected SharedCluster(ClusterShape shape) => _cluster = new(shape);
 
-    public async ValueTask InitializeAsync()
-    {
-        _cluster = new(Shape);
-        await _cluster.Start();
-    }
+    public async ValueTask InitializeAsync() => await _cluster.Start();
 
     public async ValueTask DisposeAsync()
     {
         GC.SuppressFinalize(this);
-        await _cluster!.End(showLogs: false);
+        await _cluster.End(showLogs: false);
     }
 
     /// <summary>For the next test, healed of what one that failed has left.</summary>
     internal async Task<TestCluster> Whole()
     {
-        _cluster!.Network.Heal();
+        _cluster.Network.Heal();
         foreach (var redis in _cluster.Redis)
         {
             redis.Process.Thaw();
@@ -49,3 +45,6 @@ public abstract class SharedCluster : IAsyncLifetime
         return _cluster;
     }
 }
+
+/// <summary>Its links can be cut. Its leader stays, and followers wait until they have what is asked for.</summary>
+public sealed class ProxiedCluster() : SharedCluster(new() { HasProxies = true, Patient = true });

@@ -13,6 +13,9 @@ internal sealed record ClusterShape
     /// <summary>Links that can be cut. Costs a proxy on every hop, and a dead node is then not refused but silent.</summary>
     public bool HasProxies { get; init; }
 
+    /// <summary>Disks that fail on command: see <see cref="DiskFaults"/>.</summary>
+    public bool HasDiskFaults { get; init; }
+
     /// <summary>Each node listens for clients at a loopback address of its own, not at 127.0.0.1.</summary>
     public bool Apart { get; init; }
 
@@ -48,10 +51,11 @@ internal sealed class TestCluster
     };
 
     private readonly string _folder = Directory.CreateTempSubdirectory("restreplicas-").FullName;
+    private readonly bool _hasDiskFaults;
 
     public TestCluster(ClusterShape shape)
     {
-        Testbed = shape.Testbed;
+        (Testbed, _hasDiskFaults) = (shape.Testbed, shape.HasDiskFaults);
         var ports = new Queue<int>(Ports.Free((shape.Replicas * 2) + shape.RedisServers));
         Redis = [.. Enumerable.Range(0, shape.RedisServers).Select(_ => new RedisProcess(Spaces?.Here ?? "127.0.0.1", ports.Dequeue(), _folder))];
         var members = Enumerable.Range(1, shape.Replicas)
@@ -117,6 +121,7 @@ internal sealed class TestCluster
     /// <param name="redis">The servers that are up.</param>
     public async Task Start(IEnumerable<RedisProcess> redis)
     {
+        await Task.WhenAll(_hasDiskFaults ? Nodes.Select(DiskFaults.Prepare) : []);
         await Task.WhenAll(redis.Select(r => r.Start()));
         foreach (var node in Nodes)
         {
@@ -184,6 +189,9 @@ internal sealed class TestCluster
             async () => (holder = await redis.LeaseHolder()) == (leader = (await Leader()).Name),
             () => $"{leader}, which leads, holds the lease on {redis.Address}, not '{holder}'");
     }
+
+    /// <summary>Cuts the node's links to all others, both ways. Clients still reach it.</summary>
+    public void Isolate(ReplicaProcess node) => Nodes.Except([node]).ToList().ForEach(other => Network.CutBothWays(node.Name, other.Name));
 
     public async Task<IReadOnlyList<ReplicaProcess>> Followers() => [.. Nodes.Except([await Leader()])];
 

@@ -27,10 +27,8 @@ public sealed class StopTests : ClusterTest
     [Fact]
     public async Task A_disk_that_hangs_holds_up_no_stop()
     {
-        var cluster = PrepareCluster(new() { Replicas = 1, RedisServers = 0 });
+        var cluster = await StartCluster(new() { HasDiskFaults = true, Replicas = 1, RedisServers = 0 });
         var node = cluster.Nodes[0];
-        await DiskFaults.Prepare(node);
-        await cluster.Start();
         await Fill(cluster, documents: 1);
         DiskFaults.HangSyncs(node);
         var write = node.Http.Put("/v1/kept/meanwhile", "{}");
@@ -47,9 +45,8 @@ public sealed class StopTests : ClusterTest
     [Fact]
     public async Task A_snapshot_that_waits_for_a_disk_that_hangs_holds_up_no_stop()
     {
-        var cluster = PrepareCluster(new() { RedisServers = 0, Patient = true, Settings = { ["Storage__LogWindowBytes"] = "65536", ["Storage__LogBytes"] = "1048576" } });
-        await Task.WhenAll(cluster.Nodes.Select(DiskFaults.Prepare));
-        await cluster.Start();
+        var cluster = await StartCluster(
+            new() { HasDiskFaults = true, RedisServers = 0, Patient = true, Settings = { ["Storage__LogWindowBytes"] = "65536", ["Storage__LogBytes"] = "1048576" } });
         var leader = await cluster.Leader();
         await Fill(cluster, documents: 10);
         var follower = (await cluster.Followers())[0];
