@@ -20,11 +20,13 @@ public sealed partial class TabsTests(ServedCluster cluster)
         var worker = examples.Single(e => e.Contains("onconnect", StringComparison.Ordinal)).Replace("http://127.0.0.1:8082", node, StringComparison.Ordinal);
         var page = examples.Single(e => e.Contains("new SharedWorker", StringComparison.Ordinal)).Replace("console.log(event.data)", "(window.seen ??= []).push(...event.data)", StringComparison.Ordinal);
 
-        using var site = new HttpListener();
-        var address = $"http://127.0.0.1:{Ports.Free()}/";
-        site.Prefixes.Add(address);
-        site.Start();
-        var serving = Serve(site, worker, $"<!doctype html><script>{page}</script>");
+        await using var site = new WebServer(async context =>
+        {
+            var isWorker = context.Request.Url!.AbsolutePath == "/books-feed.js";
+            context.Response.ContentType = isWorker ? "text/javascript" : "text/html";
+            await context.Response.OutputStream.WriteAsync(Encoding.UTF8.GetBytes(isWorker ? worker : $"<!doctype html><script>{page}</script>"));
+        });
+        var address = site.Url + "/";
         await using var browser = await Browser.Start();
         var first = await browser.NewPage();
         await first.GotoAsync(address);
@@ -45,8 +47,6 @@ public sealed partial class TabsTests(ServedCluster cluster)
 
         // None of them is short of connections.
         Assert.Equal(200, await tabs[^1].EvaluateAsync<int>("url => fetch(url).then(answer => answer.status)", node + "/v1/books/all"));
-        site.Stop();
-        await serving;
     }
 
     /// <summary>
@@ -72,25 +72,6 @@ public sealed partial class TabsTests(ServedCluster cluster)
     }
 
     private static Task<bool> Sees(IPage tab, string id) => tab.EvaluateAsync<bool>("id => window.seen?.some(change => change.id === id) ?? false", id);
-
-    private static async Task Serve(HttpListener site, string worker, string page)
-    {
-        while (site.IsListening)
-        {
-            try
-            {
-                var context = await site.GetContextAsync();
-                var isWorker = context.Request.Url!.AbsolutePath == "/books-feed.js";
-                context.Response.ContentType = isWorker ? "text/javascript" : "text/html";
-                await context.Response.OutputStream.WriteAsync(Encoding.UTF8.GetBytes(isWorker ? worker : page));
-                context.Response.Close();
-            }
-            catch (Exception e) when (e is HttpListenerException or ObjectDisposedException)
-            {
-                // The site was stopped, or the browser has left.
-            }
-        }
-    }
 
     [GeneratedRegex("```js\\n(.*?)```", RegexOptions.Singleline)]
     private static partial Regex Example();

@@ -44,35 +44,20 @@ public sealed partial class VerifyTests(ServedCluster served) : ClusterTest
         var cluster = await StartCluster(new() { Replicas = 2, RedisServers = 0 });
         await (await cluster.Followers())[0].Kill();
 
-        var (code, output) = await Verify([(await Running(cluster)).Url]);
+        var (code, output) = await Verify([cluster.Nodes.Single(node => node.Runs).Url]);
         Assert.True(code == 1, output);
         Assert.Contains("NOT VERIFIED: ", output, StringComparison.Ordinal);
         Assert.Contains("only 0 acknowledged writes", output, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Nobody_there_is_one_sentence()
-    {
-        var url = Url(Ports.Free(1)[0]);
-        await Refuses([url], "Nobody listens");
-    }
+    public async Task Nobody_there_is_one_sentence() => await Refuses([$"http://127.0.0.1:{Ports.Free()}"], "Nobody listens");
 
     [Fact]
     public async Task Another_program_there_is_one_sentence()
     {
-        using var listener = new HttpListener();
-        var url = Url(Ports.Free(1)[0]);
-        listener.Prefixes.Add(url + "/");
-        listener.Start();
-        var answering = Task.Run(
-            async () =>
-            {
-                var context = await listener.GetContextAsync();
-                context.Response.Close(Encoding.UTF8.GetBytes("<html/>"), willBlock: true);
-            },
-            Cancelled);
-        await Refuses([url], "RestReplicas");
-        await answering;
+        await using var other = new WebServer(context => context.Response.OutputStream.WriteAsync("<html/>"u8.ToArray()).AsTask());
+        await Refuses([other.Url], "RestReplicas");
     }
 
     [Fact]
@@ -80,8 +65,7 @@ public sealed partial class VerifyTests(ServedCluster served) : ClusterTest
     {
         using var silent = new TcpListener(IPAddress.Loopback, 0);
         silent.Start();
-        var url = Url(((IPEndPoint)silent.LocalEndpoint).Port);
-        await Refuses([url], "5 s");
+        await Refuses([$"http://{silent.LocalEndpoint}"], "5 s");
     }
 
     [Fact]
@@ -101,14 +85,9 @@ public sealed partial class VerifyTests(ServedCluster served) : ClusterTest
 
     private async Task<string> Finds(Tampering tampering, params string[] reasons)
     {
-        var proxies = Served.Zip(Ports.Free(Served.Count)).ToDictionary(p => p.First, p => Url(p.Second));
-        var running = proxies.Keys.Select(node => new TamperingProxy(node, proxies, tampering)).ToList();
+        var proxies = new Dictionary<string, string>();
+        Served.ForEach(node => proxies[node] = Own(new TamperingProxy(node, proxies, tampering)).Url);
         var (code, output) = await Verify([.. proxies.Values], Enough);
-        foreach (var proxy in running)
-        {
-            await proxy.DisposeAsync();
-        }
-
         Assert.True(code == 1, output);
         Assert.Contains("VIOLATED: ", output, StringComparison.Ordinal);
         var findings = output.Split('\n').Where(l => reasons.Any(r => l.Contains(r, StringComparison.Ordinal))).ToList();
@@ -135,11 +114,6 @@ public sealed partial class VerifyTests(ServedCluster served) : ClusterTest
         return (code, string.Join('\n', local.Output));
     }
 
-    private static async Task<ReplicaProcess> Running(TestCluster cluster) =>
-        await Eventually.Gives(() => Task.FromResult(cluster.Nodes.FirstOrDefault(n => n.Runs)), () => "a node that runs");
-
     [GeneratedRegex("([0-9]+) writes acknowledged")]
     private static partial Regex Acknowledged();
-
-    private static string Url(int port) => string.Create(CultureInfo.InvariantCulture, $"http://127.0.0.1:{port}");
 }

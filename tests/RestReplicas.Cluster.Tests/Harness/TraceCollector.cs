@@ -1,8 +1,3 @@
-using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
-using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.Logging;
-
 namespace RestReplicas.Cluster.Tests.Harness;
 
 /// <summary>A span as it arrived.</summary>
@@ -13,30 +8,23 @@ internal sealed record Span(string Node, string Trace, string Id, string Parent,
 /// <summary>Takes traces as OTLP over HTTP brings them, in Protocol Buffers (opentelemetry/proto/trace/v1/trace.proto).</summary>
 internal sealed class TraceCollector : IAsyncDisposable
 {
-    private readonly WebApplication _app;
+    private readonly WebServer _server;
     private readonly ConcurrentQueue<Span> _spans = new();
 
-    public TraceCollector()
-    {
-        var builder = WebApplication.CreateSlimBuilder();
-        builder.Logging.ClearProviders();
-        builder.WebHost.UseUrls(Url);
-        _app = builder.Build();
-        _app.MapPost("/v1/traces", Take);
-    }
+    public TraceCollector() => _server = new(Take);
 
-    public string Url { get; } = $"http://127.0.0.1:{Ports.Free(1)[0]}";
+    public string Url => _server.Url;
 
     public IReadOnlyList<Span> Spans => [.. _spans];
 
-    public Task Start() => _app.StartAsync();
+    public ValueTask DisposeAsync() => _server.DisposeAsync();
 
-    public ValueTask DisposeAsync() => _app.DisposeAsync();
-
-    private async Task Take(HttpContext context)
+    private async Task Take(HttpListenerContext context)
     {
+        Assert.Equal("POST /v1/traces", $"{context.Request.HttpMethod} {context.Request.RawUrl}");
+        context.Response.KeepAlive = false; // else the server may close an idle connection just as spans come over it
         using var body = new MemoryStream();
-        await context.Request.Body.CopyToAsync(body);
+        await context.Request.InputStream.CopyToAsync(body);
         foreach (var resourceSpans in Messages(body.ToArray(), 1))
         {
             var attributes = Messages(Messages(resourceSpans, 1).Single(), 1).ToDictionary(a => Text(a, 1), a => Text(Messages(a, 2).Single(), 1));

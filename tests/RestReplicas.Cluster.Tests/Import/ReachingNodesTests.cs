@@ -3,48 +3,28 @@ using RestReplicas.Client;
 namespace RestReplicas.Cluster.Tests.Import;
 
 /// <summary>How the commands for clusters reach nodes.</summary>
-public sealed class ReachingNodesTests
+public sealed class ReachingNodesTests : FolderTest
 {
     /// <summary>A file from Windows has a line end that shells leave in variables.</summary>
     [Fact]
     public async Task The_key_of_the_file_counts_before_that_of_the_environment_and_none_has_a_line_end()
     {
-        var file = Path.GetTempFileName();
-        await File.WriteAllTextAsync(file, "from-the-file\r\n", Cancelled);
-        using var node = Listen(out var url);
-        Assert.Equal("from-the-file", await Asked("--key-file", file));
-        Assert.Equal("from-the-environment", await Asked());
-        File.Delete(file);
-
-        var asked = Answer(node, 401, "{}");
-        using var client = new ReplicaStore(url, "of-a-program\r\n");
-        await Assert.ThrowsAsync<ReplicaStoreException>(() => client.GetPositionAsync(Cancelled));
-        Assert.Equal("of-a-program", await asked);
-
-        async Task<string?> Asked(params string[] options)
+        var keys = new ConcurrentQueue<string?>();
+        await using var node = new WebServer(async context =>
         {
-            var asked = Answer(node, 401, "{}");
-            await Cli.Output(
-                [.. Cli.Local, "export", "--from", url, .. options], code: 1, new Dictionary<string, string?> { ["RESTREPLICAS_API_KEY"] = "from-the-environment\r" });
-            return await asked.WaitAsync(Eventually.Limit, Cancelled);
-        }
-    }
+            keys.Enqueue(context.Request.Headers["X-Api-Key"]);
+            context.Response.StatusCode = 401;
+            await context.Response.OutputStream.WriteAsync("{}"u8.ToArray());
+        });
+        var file = Path.Combine(Folder, "key");
+        await File.WriteAllTextAsync(file, "from-the-file\r\n", Cancelled);
+        var environment = new Dictionary<string, string?> { ["RESTREPLICAS_API_KEY"] = "from-the-environment\r" };
 
-    private static HttpListener Listen(out string url)
-    {
-        var listener = new HttpListener();
-        url = $"http://127.0.0.1:{Ports.Free()}";
-        listener.Prefixes.Add(url + "/");
-        listener.Start();
-        return listener;
-    }
+        await Cli.Output([.. Cli.Local, "export", "--from", node.Url, "--key-file", file], code: 1, environment);
+        await Cli.Output([.. Cli.Local, "export", "--from", node.Url], code: 1, environment);
+        using var client = new ReplicaStore(node.Url, "of-a-program\r\n");
+        await Assert.ThrowsAsync<ReplicaStoreException>(() => client.GetPositionAsync(Cancelled));
 
-    /// <returns>The key of the request.</returns>
-    private static async Task<string?> Answer(HttpListener listener, int status, string body)
-    {
-        var context = await listener.GetContextAsync();
-        context.Response.StatusCode = status;
-        context.Response.Close(Encoding.UTF8.GetBytes(body), willBlock: true);
-        return context.Request.Headers["X-Api-Key"];
+        Assert.Equal(["from-the-file", "from-the-environment", "of-a-program"], keys.Distinct());
     }
 }

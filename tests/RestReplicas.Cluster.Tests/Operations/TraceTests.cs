@@ -13,7 +13,6 @@ public sealed class TraceTests : ClusterTest
     public async Task A_write_through_a_follower_shows_its_eight_steps_and_the_leader_that_died_in_between()
     {
         await using var collector = new TraceCollector();
-        await collector.Start();
         var cluster = await StartCluster(new()
         {
             Patient = true,
@@ -70,7 +69,6 @@ public sealed class TraceTests : ClusterTest
         const int OfClients = 100;
         const int OfOthers = 2;
         var collector = new TraceCollector();
-        await collector.Start();
         var cluster = PrepareCluster(new() { Replicas = 2, RedisServers = 0, Patient = true });
         var (on, off) = (cluster.Nodes[0], cluster.Nodes[1]);
         on.Settings["Traces__To"] = collector.Url;

@@ -22,13 +22,12 @@ internal enum Tampering
 internal sealed class TamperingProxy : IAsyncDisposable
 {
     private const int OneIn = 4;
-    private readonly HttpListener _listener = new();
     private readonly HttpClient _http = new(new ConnectErrorHandler(new() { AllowAutoRedirect = false, UseProxy = false }));
     private readonly ConcurrentDictionary<string, Answer> _earlier = new();
     private readonly string _node;
     private readonly IReadOnlyDictionary<string, string> _proxies;
     private readonly Tampering _tampering;
-    private readonly Task _running;
+    private readonly WebServer _server;
     private int _count;
     private Answer? _lastWrite;
 
@@ -38,56 +37,27 @@ internal sealed class TamperingProxy : IAsyncDisposable
         _node = node;
         _proxies = proxies;
         _tampering = tampering;
-        _listener.Prefixes.Add(proxies[node] + "/");
-        _listener.Start();
-        _running = Listen();
+        _server = new(Serve);
     }
+
+    public string Url => _server.Url;
 
     public async ValueTask DisposeAsync()
     {
-        _listener.Stop();
-        await _running;
-        _listener.Prefixes.Clear(); // else it binds its port once more to give it back, and another one may have it
-        _listener.Close();
+        await _server.DisposeAsync();
         _http.Dispose();
-    }
-
-    private async Task Listen()
-    {
-        var serving = new List<Task>();
-        try
-        {
-            while (true)
-            {
-                var context = await _listener.GetContextAsync();
-                serving.RemoveAll(t => t.IsCompleted);
-                serving.Add(Task.Run(() => Serve(context)));
-            }
-        }
-        catch (Exception error) when (error is HttpListenerException or ObjectDisposedException or InvalidOperationException)
-        {
-            await Task.WhenAll(serving);
-        }
     }
 
     private async Task Serve(HttpListenerContext context)
     {
-        try
+        var answer = await AnswerTo(context.Request);
+        context.Response.StatusCode = answer.Status;
+        foreach (var (name, value) in answer.Headers)
         {
-            var answer = await AnswerTo(context.Request);
-            context.Response.StatusCode = answer.Status;
-            foreach (var (name, value) in answer.Headers)
-            {
-                context.Response.Headers[name] = name == "Location" ? Elsewhere(value) : value;
-            }
+            context.Response.Headers[name] = name == "Location" ? Elsewhere(value) : value;
+        }
 
-            await context.Response.OutputStream.WriteAsync(answer.Body);
-            context.Response.Close();
-        }
-        catch (Exception error) when (error is HttpRequestException or HttpListenerException or IOException or ObjectDisposedException or InvalidOperationException)
-        {
-            context.Response.Abort();
-        }
+        await context.Response.OutputStream.WriteAsync(answer.Body);
     }
 
     private async Task<Answer> AnswerTo(HttpListenerRequest request)
