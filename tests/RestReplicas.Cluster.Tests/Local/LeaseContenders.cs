@@ -1,3 +1,5 @@
+using StackExchange.Redis;
+
 namespace RestReplicas.Cluster.Tests.Local;
 
 /// <summary>
@@ -33,6 +35,8 @@ internal sealed class LeaseContenders
         return 0
         """;
 
+    private static readonly int Limit = (int)Eventually.Limit.TotalMilliseconds;
+
     private int _holders;
     private int _granted;
 
@@ -47,77 +51,27 @@ internal sealed class LeaseContenders
 
     private async Task Contend(int contender, int port)
     {
-        using var connection = new Connection(port);
+        await using var connection = await ConnectionMultiplexer.ConnectAsync($"127.0.0.1:{port},connectTimeout={Limit},syncTimeout={Limit},asyncTimeout={Limit}");
+        var redis = connection.GetDatabase();
         for (var attempt = 0; Volatile.Read(ref _granted) < Grants; attempt++)
         {
             Cancelled.ThrowIfCancellationRequested();
             var token = string.Create(CultureInfo.InvariantCulture, $"{contender}/{attempt}");
-            if (!await Take(connection, token, plainly: attempt % 4 == 0))
+            if (!await Take(redis, token, plainly: attempt % 4 == 0))
             {
                 continue;
             }
 
             Assert.Equal(1, Interlocked.Increment(ref _holders));
             Interlocked.Increment(ref _granted);
-            Assert.Equal("1", await connection.Ask("EVAL", RenewScript, "1", Key, token, "60000"));
-            Assert.Equal(token, await connection.Ask("GET", Key));
+            Assert.Equal("1", (string?)await redis.ExecuteAsync("EVAL", RenewScript, "1", Key, token, "60000"));
+            Assert.Equal(token, (string?)await redis.ExecuteAsync("GET", Key));
             Interlocked.Decrement(ref _holders);
-            Assert.Equal("1", await connection.Ask("EVAL", RemoveScript, "1", Key, token));
+            Assert.Equal("1", (string?)await redis.ExecuteAsync("EVAL", RemoveScript, "1", Key, token));
         }
     }
 
-    private static async Task<bool> Take(Connection connection, string token, bool plainly) => plainly
-        ? await connection.Ask("SET", Key, token, "NX", "PX", "60000") == "OK"
-        : (await connection.Ask("EVAL", TakeScript, "1", Key, token, "60000")).Split('\n')[0] == token;
-
-    /// <summary>As much of a client as these questions need.</summary>
-    private sealed class Connection : IDisposable
-    {
-        private readonly TcpClient _client;
-        private readonly StreamReader _answers;
-
-        public Connection(int port)
-        {
-            _client = new TcpClient("127.0.0.1", port) { NoDelay = true };
-            _answers = new(_client.GetStream(), Encoding.ASCII);
-        }
-
-        /// <returns>The answer; of an array its elements, a line each; of nothing nothing.</returns>
-        public async Task<string> Ask(params string[] words)
-        {
-            var question = $"*{words.Length}\r\n" + string.Concat(words.Select(w => $"${w.Length}\r\n{w}\r\n"));
-            await _client.GetStream().WriteAsync(Encoding.ASCII.GetBytes(question), Cancelled);
-            return await Answer();
-        }
-
-        public void Dispose()
-        {
-            _answers.Dispose();
-            _client.Dispose();
-        }
-
-        private async Task<string> Answer()
-        {
-            var line = await Line();
-            switch (line[0])
-            {
-                case '+' or ':':
-                    return line[1..];
-                case '$':
-                    return line == "$-1" ? "" : await Line();
-                case '*':
-                    var elements = new List<string>();
-                    for (var left = int.Parse(line[1..], CultureInfo.InvariantCulture); left > 0; left--)
-                    {
-                        elements.Add(await Answer());
-                    }
-
-                    return string.Join('\n', elements);
-                default:
-                    throw new InvalidOperationException(line);
-            }
-        }
-
-        private async Task<string> Line() => await _answers.ReadLineAsync(Cancelled) ?? throw new EndOfStreamException();
-    }
+    private static async Task<bool> Take(IDatabase redis, string token, bool plainly) => plainly
+        ? (string?)await redis.ExecuteAsync("SET", Key, token, "NX", "PX", "60000") == "OK"
+        : (string?)(await redis.ExecuteAsync("EVAL", TakeScript, "1", Key, token, "60000"))[0] == token;
 }
