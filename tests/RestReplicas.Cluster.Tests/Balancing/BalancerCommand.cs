@@ -19,21 +19,16 @@ internal static class BalancerCommand
     public static async Task<int> Run(string[] arguments)
     {
         var (ways, faults, only) = (Ways, 50, default(FaultKind?));
-        for (var i = 0; i < arguments.Length; i += 2)
+        var understood = CommandOptions.Read(arguments, Help, (option, value) => option switch
         {
-            var value = i + 1 < arguments.Length ? arguments[i + 1] : "";
-            var understood = arguments[i] switch
-            {
-                "--through" => Ways.Contains(value) && (ways = [value]).Length == 1,
-                "--faults" => int.TryParse(value, CultureInfo.InvariantCulture, out faults) && faults is > 0 and < 100_000,
-                "--only" => (only = Enum.TryParse<FaultKind>(value, ignoreCase: true, out var kind) ? kind : null) is not null,
-                _ => false,
-            };
-            if (!understood)
-            {
-                Console.WriteLine(Help);
-                return 2;
-            }
+            "--through" => Ways.Contains(value) && (ways = [value]).Length == 1,
+            "--faults" => int.TryParse(value, CultureInfo.InvariantCulture, out faults) && faults is > 0 and < 100_000,
+            "--only" => (only = Enum.TryParse<FaultKind>(value, ignoreCase: true, out var kind) ? kind : null) is not null,
+            _ => false,
+        });
+        if (!understood)
+        {
+            return 2;
         }
 
         var errors = 0;
@@ -63,11 +58,7 @@ internal static class BalancerCommand
             Console.WriteLine($"Through {way}: {testbed.About}");
             var campaign = new BalancerCampaign(cluster, addresses, Console.WriteLine);
             await campaign.Run(faults, only is { } one ? [one] : BalancerCampaign.Kinds(testbed));
-            foreach (var line in campaign.Lines())
-            {
-                Console.WriteLine(line);
-            }
-
+            Console.WriteLine(string.Join('\n', campaign.Lines()));
             return campaign.Errors.Count;
         }
         finally

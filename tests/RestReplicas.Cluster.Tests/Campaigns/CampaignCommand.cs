@@ -16,22 +16,17 @@ internal static class CampaignCommand
     public static async Task<int> Run(string[] arguments)
     {
         var (minutes, seed, only, also) = (20.0, Random.Shared.Next(1_000_000), Array.Empty<FaultKind>(), Array.Empty<FaultKind>());
-        for (var i = 0; i < arguments.Length; i += 2)
+        var understood = CommandOptions.Read(arguments, Help, (option, value) => option switch
         {
-            var value = i + 1 < arguments.Length ? arguments[i + 1] : "";
-            var understood = arguments[i] switch
-            {
-                "--minutes" => double.TryParse(value, CultureInfo.InvariantCulture, out minutes) && minutes is > 0 and < 10_000,
-                "--seed" => int.TryParse(value, CultureInfo.InvariantCulture, out seed),
-                "--only" => TryParse(value, out only),
-                "--also" => TryParse(value, out also),
-                _ => false,
-            };
-            if (!understood)
-            {
-                Console.WriteLine(Help);
-                return 2;
-            }
+            "--minutes" => double.TryParse(value, CultureInfo.InvariantCulture, out minutes) && minutes is > 0 and < 10_000,
+            "--seed" => int.TryParse(value, CultureInfo.InvariantCulture, out seed),
+            "--only" => TryParse(value, out only),
+            "--also" => TryParse(value, out also),
+            _ => false,
+        });
+        if (!understood)
+        {
+            return 2;
         }
 
         using var stop = new CancellationTokenSource();
@@ -52,11 +47,7 @@ internal static class CampaignCommand
         {
             var campaign = new Campaign(cluster, seed, Console.WriteLine) { Kinds = kinds };
             await campaign.Run(TimeSpan.FromMinutes(minutes), RoundLength, stop.Token);
-            foreach (var line in campaign.Table.Lines())
-            {
-                Console.WriteLine(line);
-            }
-
+            Console.WriteLine(string.Join('\n', campaign.Table.Lines()));
             return campaign.Table.Violations.Count == 0 ? 0 : 1;
         }
         catch (Xunit.Sdk.FailException error)

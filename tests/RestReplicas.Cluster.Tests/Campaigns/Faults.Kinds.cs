@@ -33,11 +33,7 @@ internal sealed partial class Faults
                 };
 
             case FaultKind.KillAll:
-                foreach (var each in cluster.Nodes)
-                {
-                    MustRun(each);
-                }
-
+                cluster.Nodes.ToList().ForEach(MustRun);
                 await Task.WhenAll(cluster.Nodes.Select(n => n.Kill()));
                 return Now(() => cluster.Nodes.ToList().ForEach(n => n.Start()));
 
@@ -89,11 +85,7 @@ internal sealed partial class Faults
             case FaultKind.FailSync:
                 MustRun(node!);
                 DiskFaults.FailSyncs(node!, once: false);
-                return () =>
-                {
-                    DiskFaults.End(node!);
-                    return Task.CompletedTask;
-                };
+                return Now(() => DiskFaults.End(node!));
 
             case FaultKind.PullCable:
                 var member = Index(node!.Name);

@@ -8,12 +8,12 @@ namespace RestReplicas.Cluster.Tests.Checking;
 /// </summary>
 internal static class RightHistory
 {
-    private const int Clients = 5;
+    private const int Clients = 5, Keys = 2;
 
-    public static List<Operation> Draw(int seed, int length, int keys = 2) => DrawAll(seed, length, keys).History;
+    public static List<Operation> Draw(int seed, int length) => DrawAll(seed, length).History;
 
     /// <returns>With all that was committed, whoever knows of it.</returns>
-    public static (List<Operation> History, List<Change> Changes) DrawAll(int seed, int length, int keys = 2)
+    public static (List<Operation> History, List<Change> Changes) DrawAll(int seed, int length)
     {
         var random = new Random(seed);
         var free = new double[Clients];
@@ -32,7 +32,7 @@ internal static class RightHistory
         foreach (var (sent, effect, ended, client) in drawn.OrderBy(d => d.Effect))
         {
             var now = states[^1].Content;
-            var key = string.Create(CultureInfo.InvariantCulture, $"k{random.Next(keys)}");
+            var key = string.Create(CultureInfo.InvariantCulture, $"k{random.Next(Keys)}");
             var operation = new Operation
             {
                 Client = string.Create(CultureInfo.InvariantCulture, $"c{client}"),

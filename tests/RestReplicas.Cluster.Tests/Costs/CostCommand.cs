@@ -18,22 +18,16 @@ internal static class CostCommand
     public static async Task<int> Run(string[] arguments)
     {
         var (seconds, program, chosen) = (10, Programs.Replica, All);
-        for (var i = 0; i < arguments.Length; i += 2)
+        var understood = CommandOptions.Read(arguments, Help, (option, value) => option switch
         {
-            var value = i + 1 < arguments.Length ? arguments[i + 1] : "";
-            var names = value.Split(',');
-            var understood = arguments[i] switch
-            {
-                "--seconds" => int.TryParse(value, CultureInfo.InvariantCulture, out seconds) && seconds is >= 1 and <= 60,
-                "--only" => (chosen = [.. All.Where(client => names.Contains(client.Name))]).Count == names.Length,
-                "--program" => File.Exists(program = Path.GetFullPath(value)),
-                _ => false,
-            };
-            if (!understood)
-            {
-                Console.WriteLine(Help);
-                return 2;
-            }
+            "--seconds" => int.TryParse(value, CultureInfo.InvariantCulture, out seconds) && seconds is >= 1 and <= 60,
+            "--only" => (chosen = [.. All.Where(client => value.Split(',').Contains(client.Name))]).Count == value.Split(',').Length,
+            "--program" => File.Exists(program = Path.GetFullPath(value)),
+            _ => false,
+        });
+        if (!understood)
+        {
+            return 2;
         }
 
         Console.WriteLine($"{program}, heap limited to {CostRun.HeapBytes >> 20} MiB, {seconds} s each, {CostRun.Writers} ordinary clients beside it");

@@ -110,11 +110,10 @@ public sealed class ReturnTests(ReturnTests.ForgetfulCluster shared) : IClassFix
     private static void IsHeld(ReplicaProcess node)
     {
         using var connection = new SqliteConnection($"Data Source={Database(node)};Pooling=False;Default Timeout=1");
+        using var command = new SqliteCommand("SELECT count(*) FROM documents", connection);
         var refusal = Assert.Throws<SqliteException>(() =>
         {
             connection.Open();
-            using var command = connection.CreateCommand();
-            command.CommandText = "SELECT count(*) FROM documents";
             command.ExecuteScalar();
         });
         Assert.Equal(5, refusal.SqliteErrorCode); // SQLITE_BUSY
@@ -155,21 +154,13 @@ public sealed class ReturnTests(ReturnTests.ForgetfulCluster shared) : IClassFix
     /// </summary>
     private static async Task Break(ReplicaProcess node, string body)
     {
-        var (part, found) = (Encoding.UTF8.GetBytes(body[8192..8256]), new List<int>());
+        var (part, found) = (body[8192..8256], new List<int>());
         var written = (await Status(node)).GetProperty("saved").GetInt64();
         await Eventually.Holds(
             async () =>
             {
-                var file = await File.ReadAllBytesAsync(Database(node), Cancelled);
-                found.Clear();
-                for (var at = file.AsSpan().IndexOf(part); at >= 0; at = Array.IndexOf(file, part[0], at + 1))
-                {
-                    if (file.AsSpan(at).StartsWith(part))
-                    {
-                        found.Add(at);
-                    }
-                }
-
+                var file = Encoding.Latin1.GetString(await File.ReadAllBytesAsync(Database(node), Cancelled));
+                found = [.. Regex.Matches(file, part).Select(match => match.Index)];
                 return found.Count > 0 && (await Status(node)).GetProperty("logFrom").GetInt64() > written + 1;
             },
             () => "a checkpoint has copied it, and the log is trimmed");

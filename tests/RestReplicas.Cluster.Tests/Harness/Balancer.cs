@@ -5,12 +5,10 @@ internal abstract class Balancer : IAsyncDisposable
 {
     private ChildProcess? _process;
 
-    protected Balancer() => Address = string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{Ports.Free()}");
-
     public string Url => "http://" + Address;
 
     /// <summary>What it listens on.</summary>
-    protected string Address { get; }
+    protected string Address { get; } = $"127.0.0.1:{Ports.Free()}";
 
     public virtual async ValueTask DisposeAsync()
     {

@@ -8,12 +8,10 @@ internal sealed partial class NginxProcess : Balancer
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("restreplicas-nginx-").FullName;
 
-    private NginxProcess() => PrefixedAddress = string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{Ports.Free()}");
-
     /// <summary>The nodes under a path of a site, as another server in the same nginx publishes them.</summary>
     public string PrefixedUrl => $"http://{PrefixedAddress}/db";
 
-    private string PrefixedAddress { get; }
+    private string PrefixedAddress { get; } = $"127.0.0.1:{Ports.Free()}";
 
     /// <param name="settings">More of them, for all that it answers.</param>
     public static async Task<NginxProcess> Start(TestCluster cluster, string settings = "")

@@ -3,7 +3,7 @@ using RestReplicas.Local.Import;
 namespace RestReplicas.Cluster.Tests.Import;
 
 /// <summary>What a cell and a line become, whatever stands around them.</summary>
-public sealed class ColumnTests
+public sealed class ColumnTests : FolderTest
 {
     [Fact]
     public void Different_texts_have_different_ids()
@@ -40,19 +40,12 @@ public sealed class ColumnTests
     [Fact]
     public void A_column_without_name_or_values_is_left_out_also_if_the_file_grows_meanwhile()
     {
-        var path = Path.Combine(Path.GetTempPath(), $"{Path.GetRandomFileName()}.csv");
-        try
-        {
-            File.WriteAllText(path, "a,,b\n1,,x\n");
-            using var file = new InputFile(path);
-            var records = RecordSources.Recognise(file, new());
-            File.AppendAllText(path, "2,y,z\n");
-            Assert.Equal("""{"a":2,"b":"z"}""", Encoding.UTF8.GetString(Assert.IsType<InputEntry.Document>(records.Read().Last()).Body.Span));
-        }
-        finally
-        {
-            File.Delete(path);
-        }
+        var path = Path.Combine(Folder, "x.csv");
+        File.WriteAllText(path, "a,,b\n1,,x\n");
+        using var file = new InputFile(path);
+        var records = RecordSources.Recognise(file, new());
+        File.AppendAllText(path, "2,y,z\n");
+        Assert.Equal("""{"a":2,"b":"z"}""", Encoding.UTF8.GetString(Assert.IsType<InputEntry.Document>(records.Read().Last()).Body.Span));
     }
 
     [Theory]

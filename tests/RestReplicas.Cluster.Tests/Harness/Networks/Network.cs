@@ -39,8 +39,6 @@ internal sealed class Network : IAsyncDisposable
         }
     }
 
-    public void Slow(string from, string to, TimeSpan delay) => Between(from, to).Delay = delay;
-
     public void Set(string from, string to, LinkState state)
     {
         var link = Between(from, to);
