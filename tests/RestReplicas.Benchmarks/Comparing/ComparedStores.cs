@@ -47,7 +47,7 @@ internal sealed class ComparedStores(string folder) : IAsyncDisposable
         var (url, load) = (cluster.Urls[aimed], side.Load(cluster));
         var measured = await Measure(url, load, cluster.Processes, connections, warmUp, time, cancelled);
         var moved = !await cluster.Leads(leader);
-        await Mend(cluster, other, side.Followers);
+        Mend(cluster, other, side.Followers);
         await cluster.WaitUntilWhole(cancelled);
         return moved ? measured with { Fault = "the leader changed" } : measured;
     }
@@ -100,7 +100,7 @@ internal sealed class ComparedStores(string folder) : IAsyncDisposable
         }
     }
 
-    private static Task Mend(StoreCluster cluster, int follower, Followers followers)
+    private static void Mend(StoreCluster cluster, int follower, Followers followers)
     {
         if (followers == Followers.OneDead)
         {
@@ -110,8 +110,6 @@ internal sealed class ComparedStores(string folder) : IAsyncDisposable
         {
             cluster.Process(follower).Thaw();
         }
-
-        return Task.CompletedTask;
     }
 
     private string Logs(string name) => Directory.CreateDirectory(Path.Combine(folder, "compare-logs", name)).FullName;

@@ -36,29 +36,21 @@ internal sealed class Etcd(Testbed testbed, string logs, int documentBytes = Doc
     public override async Task HandOver(int leader)
     {
         var (target, _) = await Status((leader + 1) % Testbed.Members);
-        using var answer = await Http.PostAsJsonAsync(new Uri(Urls[leader], "/v3/maintenance/transfer-leadership"), new { targetID = target });
-        if (!answer.IsSuccessStatusCode)
-        {
-            throw new Refusal($"etcd's transfer failed: {await answer.Content.ReadAsStringAsync()}");
-        }
+        await Done("etcd's transfer", Http.PostAsJsonAsync(new Uri(Urls[leader], "/v3/maintenance/transfer-leadership"), new { targetID = target }));
     }
 
-    protected override async Task<bool> Serves(int member)
-    {
-        using var answer = await Http.GetAsync(new Uri(Urls[member], "/health"));
-        return answer.IsSuccessStatusCode;
-    }
+    protected override Task<bool> Serves(int member) => Yes(member, "/health");
 
     protected override (string Program, IReadOnlyList<string> Arguments, IReadOnlyDictionary<string, string?> Environment) Command(int member) => (
         Needed.Etcd,
         [
             "--name", Name(member),
-            "--data-dir", Path.Combine(Data, Name(member)),
-            "--listen-client-urls", Origin(Testbed.ForClients(member).Listen),
-            "--advertise-client-urls", Origin(Testbed.ForClients(member).Reach),
-            "--listen-peer-urls", Origin(Testbed.ForPeers(member).Listen),
-            "--initial-advertise-peer-urls", Origin(Testbed.ForPeers(member).Reach),
-            "--initial-cluster", string.Join(',', Enumerable.Range(0, Testbed.Members).Select(m => $"{Name(m)}={Origin(Testbed.ForPeers(m).Reach)}")),
+            "--data-dir", Folder(member),
+            "--listen-client-urls", Origin(Testbed.ForClients(member)),
+            "--advertise-client-urls", Origin(Testbed.ForClients(member)),
+            "--listen-peer-urls", Origin(Testbed.ForPeers(member)),
+            "--initial-advertise-peer-urls", Origin(Testbed.ForPeers(member)),
+            "--initial-cluster", string.Join(',', Enumerable.Range(0, Testbed.Members).Select(m => $"{Name(m)}={Origin(Testbed.ForPeers(m))}")),
             "--initial-cluster-state", "new",
         ],
         new Dictionary<string, string?>());
@@ -73,8 +65,4 @@ internal sealed class Etcd(Testbed testbed, string logs, int documentBytes = Doc
     }
 
     private static string Base64(string text) => Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
-
-    private static string Origin(Uri url) => url.GetLeftPart(UriPartial.Authority);
-
-    private static string Name(int member) => string.Create(CultureInfo.InvariantCulture, $"n{member + 1}");
 }

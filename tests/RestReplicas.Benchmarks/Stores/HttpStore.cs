@@ -82,4 +82,21 @@ internal abstract class HttpStore(Testbed testbed, string logs) : StoreCluster(t
             return true;
         };
     };
+
+    /// <summary>Whether a health route says yes.</summary>
+    protected async Task<bool> Yes(int member, string route)
+    {
+        using var answer = await Http.GetAsync(new Uri(Urls[member], route));
+        return answer.IsSuccessStatusCode;
+    }
+
+    /// <summary>Waits for the answer to an operator's request, and refuses to go on if it has failed.</summary>
+    protected static async Task Done(string what, Task<HttpResponseMessage> request)
+    {
+        using var answer = await request;
+        if (!answer.IsSuccessStatusCode)
+        {
+            throw new Refusal($"{what} failed: {await answer.Content.ReadAsStringAsync()}");
+        }
+    }
 }

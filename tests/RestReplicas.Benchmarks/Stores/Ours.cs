@@ -44,35 +44,26 @@ internal class Ours(
 
     public override async Task<bool> Leads(int member) => await Yes(member, "/health/leader");
 
-    public override async Task HandOver(int leader)
-    {
-        using var answer = await Http.PostAsync(new Uri(Urls[leader], "/cluster/transfer"), content: null);
-        await Done(answer, "The transfer");
-    }
+    public override Task HandOver(int leader) => Done("The transfer", Http.PostAsync(new Uri(Urls[leader], "/cluster/transfer"), content: null));
 
     /// <summary>Hands over to a member, unless it leads already.</summary>
     public async Task MakeLeader(int member, CancellationToken cancelled)
     {
         if (await Leader(cancelled) is var leader && leader != member)
         {
-            using var answer = await Http.PostAsync(new Uri(Urls[leader], $"/cluster/transfer?to={Name(member)}"), content: null, cancelled);
-            await Done(answer, "The transfer");
+            await Done("The transfer", Http.PostAsync(new Uri(Urls[leader], $"/cluster/transfer?to={Name(member)}"), content: null, cancelled));
         }
     }
 
     /// <summary>Takes a follower's vote away.</summary>
-    public async Task MakeLearner(int leader, int member)
-    {
-        using var answer = await Http.DeleteAsync(new Uri(Urls[leader], $"/cluster/voters/{Name(member)}"));
-        await Done(answer, "Making a voter a learner");
-    }
+    public Task MakeLearner(int leader, int member) => Done("Making a voter a learner", Http.DeleteAsync(new Uri(Urls[leader], $"/cluster/voters/{Name(member)}")));
 
     /// <summary>Of a member that does not run.</summary>
-    public void Wipe(int member) => Directory.Delete(Path.Combine(Data, Name(member)), recursive: true);
+    public void Wipe(int member) => Directory.Delete(Folder(member), recursive: true);
 
     /// <summary>Megabytes (10⁶ bytes) in a member's data directory; a file that goes meanwhile counts for nothing.</summary>
     public double DiskMegabytes(int member) =>
-        new DirectoryInfo(Path.Combine(Data, Name(member))).EnumerateFiles("*", SearchOption.AllDirectories).Sum(LengthOf) / 1e6;
+        new DirectoryInfo(Folder(member)).EnumerateFiles("*", SearchOption.AllDirectories).Sum(LengthOf) / 1e6;
 
     /// <summary>The index up to which each member has applied the log; null where the one that is asked does not know.</summary>
     public async Task<IReadOnlyList<long?>> Applied(int asked)
@@ -110,34 +101,20 @@ internal class Ours(
         var environment = new Dictionary<string, string?>(extra ?? new Dictionary<string, string?>())
         {
             ["Node__Name"] = Name(member),
-            ["Node__PublicUrl"] = Origin(Testbed.ForClients(member).Reach),
-            ["Node__PublicListen"] = Origin(Testbed.ForClients(member).Listen),
-            ["Node__PeerUrl"] = Origin(Testbed.ForPeers(member).Reach),
-            ["Node__PeerListen"] = Origin(Testbed.ForPeers(member).Listen),
-            ["Node__DataDirectory"] = Path.Combine(Data, Name(member)),
+            ["Node__PublicUrl"] = Origin(Testbed.ForClients(member)),
+            ["Node__PublicListen"] = Origin(Testbed.ForClients(member)),
+            ["Node__PeerUrl"] = Origin(Testbed.ForPeers(member)),
+            ["Node__PeerListen"] = Origin(Testbed.ForPeers(member)),
+            ["Node__DataDirectory"] = Folder(member),
             ["Cluster__Secret"] = "only for this benchmark",
             ["Lease__Redis__0"] = _redis,
         };
         for (var voter = 0; voter < Testbed.Members; voter++)
         {
-            environment[$"Cluster__Voters__{Name(voter)}"] = Origin(Testbed.ForPeers(voter).Reach);
+            environment[$"Cluster__Voters__{Name(voter)}"] = Origin(Testbed.ForPeers(voter));
         }
 
         return (Programs.DotNet, [Programs.Replica], environment);
-    }
-
-    private async Task<bool> Yes(int member, string route)
-    {
-        using var answer = await Http.GetAsync(new Uri(Urls[member], route));
-        return answer.IsSuccessStatusCode;
-    }
-
-    private static async Task Done(HttpResponseMessage answer, string what)
-    {
-        if (!answer.IsSuccessStatusCode)
-        {
-            throw new Refusal($"{what} failed: {await answer.Content.ReadAsStringAsync()}");
-        }
     }
 
     private static long LengthOf(FileInfo file)
@@ -151,8 +128,4 @@ internal class Ours(
             return 0;
         }
     }
-
-    private static string Origin(Uri url) => url.GetLeftPart(UriPartial.Authority);
-
-    private static string Name(int member) => string.Create(CultureInfo.InvariantCulture, $"n{member + 1}");
 }

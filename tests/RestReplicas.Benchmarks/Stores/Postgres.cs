@@ -69,7 +69,7 @@ internal sealed class Postgres(Testbed testbed, string logs) : StoreCluster(test
     {
         string[] words =
         [
-            .. AsOwner, Path.Combine(Needed.Postgres, "postgres"), "-D", Folder(member), "-p", Port(member), "-h", Testbed.ForClients(member).Listen.Host,
+            .. AsOwner, Path.Combine(Needed.Postgres, "postgres"), "-D", Folder(member), "-p", Port(member), "-h", Testbed.ForClients(member).Host,
             "-c", "unix_socket_directories=", "-c", $"cluster_name={Name(member)}", "-c", "max_connections=300",
             "-c", "synchronous_commit=on", "-c", $"synchronous_standby_names=ANY 1 ({Name(1)}, {Name(2)})",
         ];
@@ -103,11 +103,7 @@ internal sealed class Postgres(Testbed testbed, string logs) : StoreCluster(test
         }
     }
 
-    private string[] At(int member) => ["--host", Testbed.ForClients(member).Reach.Host, "--port", Port(member)];
+    private string[] At(int member) => ["--host", Testbed.ForClients(member).Host, "--port", Port(member)];
 
-    private string Port(int member) => Testbed.ForClients(member).Reach.Port.ToString(CultureInfo.InvariantCulture);
-
-    private string Folder(int member) => Path.Combine(Data, Name(member));
-
-    private static string Name(int member) => string.Create(CultureInfo.InvariantCulture, $"n{member + 1}");
+    private string Port(int member) => Testbed.ForClients(member).Port.ToString(CultureInfo.InvariantCulture);
 }

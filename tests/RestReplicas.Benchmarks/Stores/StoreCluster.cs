@@ -10,7 +10,7 @@ internal abstract class StoreCluster(Testbed testbed, string logs) : IAsyncDispo
     private static readonly TimeSpan ExitLimit = TimeSpan.FromSeconds(30);
     private readonly ChildProcess?[] _processes = new ChildProcess?[Testbed.Members];
 
-    public IReadOnlyList<Uri> Urls { get; } = [.. Enumerable.Range(0, Testbed.Members).Select(m => testbed.ForClients(m).Reach)];
+    public IReadOnlyList<Uri> Urls { get; } = [.. Enumerable.Range(0, Testbed.Members).Select(testbed.ForClients)];
 
     protected Testbed Testbed => testbed;
 
@@ -47,9 +47,7 @@ internal abstract class StoreCluster(Testbed testbed, string logs) : IAsyncDispo
     {
         var (program, arguments, environment) = Command(member);
         string[] words = [.. Testbed.Entering(member), program, .. arguments];
-        var log = Path.Combine(logs, string.Create(CultureInfo.InvariantCulture, $"n{member + 1}.log"));
-        _processes[member] = new ChildProcess(words[0], words[1..], environment, log);
-        Testbed.Occupied(member, _processes[member]!.Id);
+        _processes[member] = new ChildProcess(words[0], words[1..], environment, Path.Combine(logs, $"{Name(member)}.log"));
     }
 
     public ChildProcess Process(int member) => _processes[member]!;
@@ -101,6 +99,12 @@ internal abstract class StoreCluster(Testbed testbed, string logs) : IAsyncDispo
         Http.Dispose();
         Directory.Delete(Data, recursive: true);
     }
+
+    protected static string Name(int member) => $"n{member + 1}";
+
+    protected static string Origin(Uri url) => url.GetLeftPart(UriPartial.Authority);
+
+    protected string Folder(int member) => Path.Combine(Data, Name(member));
 
     protected abstract (string Program, IReadOnlyList<string> Arguments, IReadOnlyDictionary<string, string?> Environment) Command(int member);
 

@@ -10,9 +10,9 @@ internal class Loopback(int[]? ports = null) : Testbed
 
     public override string Here => "127.0.0.1";
 
-    public override Endpoints ForClients(int member) => new(Url(_ports[member]), Url(_ports[member]));
+    public override Uri ForClients(int member) => Url(_ports[member]);
 
-    public override Endpoints ForPeers(int member) => new(Url(_ports[Members + member]), Url(_ports[Members + member]));
+    public override Uri ForPeers(int member) => Url(_ports[Members + member]);
 
     public override Task Cut(int member) => throw new Refusal("Cables are interfaces of network namespaces, for which this needs root and iproute2; --only names other faults.");
 
@@ -24,5 +24,5 @@ internal class Loopback(int[]? ports = null) : Testbed
         return default;
     }
 
-    protected static Uri Url(int port) => new(string.Create(CultureInfo.InvariantCulture, $"http://127.0.0.1:{port}"));
+    private static Uri Url(int port) => new(string.Create(CultureInfo.InvariantCulture, $"http://127.0.0.1:{port}"));
 }

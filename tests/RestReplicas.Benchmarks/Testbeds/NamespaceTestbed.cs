@@ -7,9 +7,9 @@ internal sealed class NamespaceTestbed(Namespaces spaces) : Testbed
 
     public override string Here => spaces.Here;
 
-    public override Endpoints ForClients(int member) => At(member, Namespaces.PublicPort);
+    public override Uri ForClients(int member) => At(member, Namespaces.PublicPort);
 
-    public override Endpoints ForPeers(int member) => At(member, Namespaces.PeerPort);
+    public override Uri ForPeers(int member) => At(member, Namespaces.PeerPort);
 
     public override IReadOnlyList<string> Entering(int member) => spaces.Entering(member);
 
@@ -19,9 +19,5 @@ internal sealed class NamespaceTestbed(Namespaces spaces) : Testbed
 
     public override ValueTask DisposeAsync() => spaces.DisposeAsync();
 
-    private Endpoints At(int member, int port)
-    {
-        var url = new Uri(string.Create(CultureInfo.InvariantCulture, $"http://{spaces.Address(member)}:{port}"));
-        return new(url, url);
-    }
+    private Uri At(int member, int port) => new($"http://{spaces.Address(member)}:{port}");
 }

@@ -1,8 +1,5 @@
 namespace RestReplicas.Benchmarks.Testbeds;
 
-/// <summary>Where a member listens, and where the others reach it.</summary>
-internal sealed record Endpoints(Uri Listen, Uri Reach);
-
 /// <summary>What three members of a cluster stand on, and the cables between them.</summary>
 internal abstract class Testbed : IAsyncDisposable
 {
@@ -17,17 +14,12 @@ internal abstract class Testbed : IAsyncDisposable
     /// <summary>A namespace of its own for each member where the machine allows it.</summary>
     public static async Task<Testbed> Lay() => await Namespaces.TryLay(Members) is { } spaces ? new NamespaceTestbed(spaces) : new Loopback();
 
-    public abstract Endpoints ForClients(int member);
+    public abstract Uri ForClients(int member);
 
-    public abstract Endpoints ForPeers(int member);
+    public abstract Uri ForPeers(int member);
 
     /// <summary>The words before a command that put it on a member's testbed.</summary>
     public virtual IReadOnlyList<string> Entering(int member) => [];
-
-    /// <summary>Tells by which process a member is known from now on.</summary>
-    public virtual void Occupied(int member, int process)
-    {
-    }
 
     /// <summary>Nothing reaches the member any more, and nothing says so.</summary>
     public abstract Task Cut(int member);
