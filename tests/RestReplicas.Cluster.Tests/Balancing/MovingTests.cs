@@ -6,6 +6,7 @@ using RestReplicas.Local.Import;
 namespace RestReplicas.Cluster.Tests.Balancing;
 
 /// <summary>The script of compose/ that moves a collection. It takes half a minute, so <c>tests/release moving</c> runs it.</summary>
+[UnsupportedOSPlatform("windows")]
 public sealed class MovingTests(RoutedClusters clusters) : IClassFixture<RoutedClusters>
 {
     /// <summary>"prefix:…" in the map begins with it.</summary>
@@ -21,7 +22,6 @@ public sealed class MovingTests(RoutedClusters clusters) : IClassFixture<RoutedC
 
     /// <summary>With DOCUMENTS=1000000 in the environment, so many.</summary>
     [Fact(Explicit = true)]
-    [UnsupportedOSPlatform("windows")]
     public async Task A_collection_moves_while_programs_write_and_each_write_is_there_once()
     {
         const int Programs = 8;
@@ -75,7 +75,6 @@ public sealed class MovingTests(RoutedClusters clusters) : IClassFixture<RoutedC
 
     /// <summary>Ten documents expire a second, and a program writes batches for as long as they go to the old cluster.</summary>
     [Fact(Explicit = true)]
-    [UnsupportedOSPlatform("windows")]
     public async Task While_documents_expire_a_collection_moves_and_batches_are_held_for_seconds()
     {
         const string Sessions = "sessions";
@@ -112,7 +111,6 @@ public sealed class MovingTests(RoutedClusters clusters) : IClassFixture<RoutedC
 
     /// <summary>The change feed names its documents as deleted only later, as their rows are removed.</summary>
     [Fact(Explicit = true)]
-    [UnsupportedOSPlatform("windows")]
     public async Task A_collection_that_is_emptied_while_it_moves_is_empty_in_its_new_place()
     {
         const string Emptied = "emptied";
@@ -128,7 +126,6 @@ public sealed class MovingTests(RoutedClusters clusters) : IClassFixture<RoutedC
 
     /// <summary>They are made each time that the script looks at what it has written to the copy.</summary>
     [Fact(Explicit = true)]
-    [UnsupportedOSPlatform("windows")]
     public async Task Writes_past_haproxy_are_told_and_none_is_kept_in_the_copy()
     {
         var (first, second) = (await clusters.First.Leader(), clusters.Second.Nodes[0]);

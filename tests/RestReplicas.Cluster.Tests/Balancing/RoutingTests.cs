@@ -3,6 +3,7 @@ using System.Runtime.Versioning;
 namespace RestReplicas.Cluster.Tests.Balancing;
 
 /// <summary>The real HAProxy, with the file from compose/, before two clusters.</summary>
+[UnsupportedOSPlatform("windows")]
 public sealed class RoutingTests(RoutedClusters clusters) : IClassFixture<RoutedClusters>
 {
     [Fact]
@@ -39,7 +40,6 @@ public sealed class RoutingTests(RoutedClusters clusters) : IClassFixture<Routed
     [InlineData("log-x", "restreplicas-2")]
     [InlineData("log-old", "restreplicas")]
     [InlineData("log-audit-x", "restreplicas")]
-    [UnsupportedOSPlatform("windows")]
     public async Task The_script_that_moves_collections_finds_them_where_HAProxy_does(string collection, string cluster)
     {
         var script = Path.Combine(Programs.Repository, "compose", "move-collection.sh");
@@ -65,7 +65,6 @@ public sealed class RoutingTests(RoutedClusters clusters) : IClassFixture<Routed
     [Theory]
     [InlineData("orders", "^orders .*restreplicas-2")]
     [InlineData("twice", "^restreplicas-2 .*twice")]
-    [UnsupportedOSPlatform("windows")]
     public async Task Nothing_is_moved_over_what_is_there(string collection, string reason)
     {
         (await clusters.First.Put($"/v1/{collection}/a", "{}")).Dispose();

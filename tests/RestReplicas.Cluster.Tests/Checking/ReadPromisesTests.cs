@@ -97,17 +97,8 @@ public sealed class ReadPromisesTests
 
     private static TimeSpan Moment(double at) => TimeSpan.FromMilliseconds(at);
 
-    private static Operation Put(string value, long index, double sent, double ended) => new()
-    {
-        Client = "c",
-        Key = "k",
-        Kind = OperationKind.Put,
-        Value = value,
-        At = new(1, index),
-        Acknowledged = true,
-        Sent = Moment(sent),
-        Ended = Moment(ended),
-    };
+    private static Operation Put(string value, long index, double sent, double ended) =>
+        Read(index, sent, ended) with { Kind = OperationKind.Put, Value = value, Acknowledged = true };
 
     private static Operation Read(long at, double sent, double ended) =>
         new() { Client = "c", Key = "k", Kind = OperationKind.Read, At = new(1, at), Sent = Moment(sent), Ended = Moment(ended) };

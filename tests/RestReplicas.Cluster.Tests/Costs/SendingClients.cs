@@ -56,17 +56,14 @@ internal static class SendingClients
             {
                 open.Add(await Open(leader, end));
             }
-
-            await Pause(Timeout.InfiniteTimeSpan, end);
         }
         catch (Exception error) when (error is SocketException or OperationCanceledException)
         {
-            await Pause(Timeout.InfiniteTimeSpan, end); // refused: what is open stays so
+            // Refused: what is open stays so.
         }
-        finally
-        {
-            open.ForEach(connection => connection.Dispose());
-        }
+
+        await Pause(Timeout.InfiniteTimeSpan, end);
+        open.ForEach(connection => connection.Dispose());
     }
 
     private static Task SendSlowly(ReplicaProcess leader, CancellationToken end) => Task.WhenAll(Enumerable.Range(0, SlowBodies).Select(async _ =>

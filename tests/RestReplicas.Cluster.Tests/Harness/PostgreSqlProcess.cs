@@ -1,7 +1,7 @@
 namespace RestReplicas.Cluster.Tests.Harness;
 
 /// <summary>A real PostgreSQL with an empty database, which listens only in its own folder.</summary>
-internal sealed class PostgreSqlProcess : IAsyncDisposable
+public sealed class PostgreSqlProcess : IAsyncLifetime
 {
     /// <summary>Debian's package makes it. The server refuses to run as root.</summary>
     private const string Owner = "postgres";
@@ -13,20 +13,18 @@ internal sealed class PostgreSqlProcess : IAsyncDisposable
 
     private static string[] AsOwner => Environment.IsPrivilegedProcess ? ["setpriv", "--reuid", Owner, "--regid", Owner, "--clear-groups"] : [];
 
-    public static async Task<PostgreSqlProcess> Start()
+    public async ValueTask InitializeAsync()
     {
-        var server = new PostgreSqlProcess();
         if (Environment.IsPrivilegedProcess)
         {
-            await Cli.Output(["chown", Owner, server._folder]);
+            await Cli.Output(["chown", Owner, _folder]);
         }
 
         string[] options = ["--username", Owner, "--auth", "trust", "--encoding", "UTF8", "--locale", "C", "--no-sync"];
-        await Cli.Output([.. AsOwner, Program("initdb"), "--pgdata", server._folder + "/data", .. options]);
-        string[] command = [.. AsOwner, Program("postgres"), "-D", server._folder + "/data", "-k", server._folder, "-c", "listen_addresses=", "-c", "fsync=off"];
-        server._server = new(command[0], command[1..]);
-        await Eventually.Holds(async () => (await server.Ask("SELECT 1")).Code == 0, () => string.Join('\n', server._server.Output));
-        return server;
+        await Cli.Output([.. AsOwner, Program("initdb"), "--pgdata", _folder + "/data", .. options]);
+        string[] command = [.. AsOwner, Program("postgres"), "-D", _folder + "/data", "-k", _folder, "-c", "listen_addresses=", "-c", "fsync=off"];
+        _server = new(command[0], command[1..]);
+        await Eventually.Holds(async () => (await Ask("SELECT 1")).Code == 0, () => string.Join('\n', _server.Output));
     }
 
     /// <summary>Has <c>psql</c> run a script, and returns what it prints: a line for each row, with tabs.</summary>

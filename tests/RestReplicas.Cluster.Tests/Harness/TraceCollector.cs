@@ -37,44 +37,29 @@ internal sealed class TraceCollector : IAsyncDisposable
         }
     }
 
-    private static IEnumerable<ReadOnlyMemory<byte>> Messages(ReadOnlyMemory<byte> message, int field) =>
+    private static IEnumerable<byte[]> Messages(byte[] message, int field) =>
         Fields(message).Where(f => f.Field == field).Select(f => f.Bytes);
 
-    private static string Text(ReadOnlyMemory<byte> message, int field) => Encoding.UTF8.GetString(Messages(message, field).FirstOrDefault().Span);
+    private static string Text(byte[] message, int field) => Encoding.UTF8.GetString(Messages(message, field).FirstOrDefault([]));
 
-    private static string Hex(ReadOnlyMemory<byte> message, int field) => Convert.ToHexStringLower(Messages(message, field).FirstOrDefault().Span);
+    private static string Hex(byte[] message, int field) => Convert.ToHexStringLower(Messages(message, field).FirstOrDefault([]));
 
-    private static DateTime Time(ReadOnlyMemory<byte> message, int field) =>
-        DateTime.UnixEpoch.AddTicks((long)(Fields(message).Single(f => f.Field == field).Number / 100));
+    private static DateTime Time(byte[] message, int field) =>
+        DateTime.UnixEpoch.AddTicks(Fields(message).Single(f => f.Field == field).Number / 100);
 
-    private static IEnumerable<(int Field, ulong Number, ReadOnlyMemory<byte> Bytes)> Fields(ReadOnlyMemory<byte> message)
+    private static IEnumerable<(int Field, long Number, byte[] Bytes)> Fields(byte[] message)
     {
-        for (var at = 0; at < message.Length;)
+        using var reader = new BinaryReader(new MemoryStream(message));
+        while (reader.BaseStream.Position < message.Length)
         {
-            var tag = Varint(message.Span, ref at);
-            var (number, length) = (tag & 7) switch
+            var (field, type) = Math.DivRem(reader.Read7BitEncodedInt(), 8);
+            yield return type switch
             {
-                0 => (Varint(message.Span, ref at), 0),
-                1 => (BitConverter.ToUInt64(message.Span[at..]), 8),
-                5 => (BitConverter.ToUInt32(message.Span[at..]), 4),
-                _ => (0UL, (int)Varint(message.Span, ref at)),
+                0 => (field, reader.Read7BitEncodedInt64(), []),
+                1 => (field, reader.ReadInt64(), []),
+                5 => (field, reader.ReadUInt32(), []),
+                _ => (field, 0, reader.ReadBytes(reader.Read7BitEncodedInt())),
             };
-            yield return ((int)(tag >> 3), number, message.Slice(at, length));
-            at += length;
-        }
-    }
-
-    private static ulong Varint(ReadOnlySpan<byte> bytes, ref int at)
-    {
-        var value = 0UL;
-        for (var shift = 0; ; shift += 7)
-        {
-            var part = bytes[at++];
-            value |= (ulong)(part & 127) << shift;
-            if (part < 128)
-            {
-                return value;
-            }
         }
     }
 }

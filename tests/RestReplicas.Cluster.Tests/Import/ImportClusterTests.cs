@@ -1,4 +1,3 @@
-using System.IO.Compression;
 using System.Net.Http.Json;
 using System.Runtime.Versioning;
 using RestReplicas.Client;
@@ -15,6 +14,8 @@ namespace RestReplicas.Cluster.Tests.Import;
 [Collection(OutsideClients.Name)]
 public sealed class ImportClusterTests(ServedCluster served) : FolderTest
 {
+    private HttpClient Http { get; } = new() { BaseAddress = served.Urls[0] };
+
     private static ClusterConnection Connection => new(null, null);
 
     [Fact]
@@ -26,7 +27,6 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
         Assert.Equal(0, await ImportRun.Run(new([file], served.Urls[0], "changing", new() { Id = "id" }, Replace: false, Strict: false, DryRun: false, Connection)));
 
         // A few documents, far apart, change by themselves again and again.
-        using var http = new HttpClient { BaseAddress = served.Urls[0] };
         using var ending = new CancellationTokenSource();
         var written = new ConcurrentBag<(string Id, long Position, int Value)>();
         var writing = Task.WhenAll(Enumerable.Range(0, Writers).Select(writer => Task.Run(
@@ -35,8 +35,8 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
                 for (var n = 1; !ending.IsCancellationRequested; n++)
                 {
                     var id = (((writer * 2) + (n % 2)) * Documents / (Writers * 2)).ToString("d4", CultureInfo.InvariantCulture);
-                    using var response = await http.PutAsJsonAsync($"/v1/changing/{id}?timeout=60000", new { n }, Cancelled);
-                    (await http.PutAsJsonAsync($"/v1/unasked/{writer}?timeout=60000", new { n }, Cancelled)).Dispose();
+                    using var response = await Http.PutAsJsonAsync($"/v1/changing/{id}?timeout=60000", new { n }, Cancelled);
+                    (await Http.PutAsJsonAsync($"/v1/unasked/{writer}?timeout=60000", new { n }, Cancelled)).Dispose();
                     written.Add((id, Position.Parse(response.EnsureSuccessStatusCode().Headers.ETag!.Tag.Trim('"')).Index, n));
                 }
             },
@@ -84,7 +84,6 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
     [Fact]
     public async Task What_changed_since_an_export_brings_a_copy_up_to_date()
     {
-        using var http = new HttpClient { BaseAddress = served.Urls[0] };
         await Put("changed", "1");
         await Put("deleted", "1");
         await Put("_Kept", "1&expires=2099-01-01T00:00:00Z");
@@ -95,18 +94,18 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
         await Put("changed", "2");
         await Put("renewed", "1&expires=2099-12-31T12:00:00.5Z");
         await Put("passing", "1");
-        (await http.PutAsJsonAsync("/v1/unasked/a?timeout=60000", new { n = 1 }, Cancelled)).Dispose();
-        (await http.DeleteAsync("/v1/original/passing?timeout=60000", Cancelled)).Dispose();
-        (await http.DeleteAsync("/v1/original/deleted?timeout=60000", Cancelled)).Dispose();
+        (await Http.PutAsJsonAsync("/v1/unasked/a?timeout=60000", new { n = 1 }, Cancelled)).Dispose();
+        (await Http.DeleteAsync("/v1/original/passing?timeout=60000", Cancelled)).Dispose();
+        (await Http.DeleteAsync("/v1/original/deleted?timeout=60000", Cancelled)).Dispose();
         await Copy(position);
 
         Assert.Equal(
             [("_Kept", "1", "2099-01-01T00:00:00.000Z"), ("changed", "2", null), ("renewed", "1", "2099-12-31T12:00:00.500Z")],
-            (await http.GetFromJsonAsync<JsonElement>("/v1/copy?consistency=linearizable&timeout=60000", Cancelled)).GetProperty("items").EnumerateArray().Select(item => (
+            (await Http.GetFromJsonAsync<JsonElement>("/v1/copy?consistency=linearizable&timeout=60000", Cancelled)).GetProperty("items").EnumerateArray().Select(item => (
                 item.GetProperty("id").GetString()!, item.GetProperty("document").GetProperty("n").GetRawText(), item.TryGetProperty("expiresAt", out var time) ? time.GetString() : null)));
 
         async Task Put(string id, string value) =>
-            (await http.Put($"/v1/original/{id}?timeout=60000{value[1..]}", $$"""{"n":{{value[0]}}}""")).Succeeded();
+            (await Http.Put($"/v1/original/{id}?timeout=60000{value[1..]}", $$"""{"n":{{value[0]}}}""")).Succeeded();
 
         async Task Copy(string? since)
         {
@@ -119,13 +118,12 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
     [Fact]
     public async Task An_export_of_the_past_has_a_collection_that_is_gone()
     {
-        using var http = new HttpClient { BaseAddress = served.Urls[0] };
         var (file, documents) = (Path.Combine(Folder, "then.ndjson"), new[] { """{"id":"a","document":{"n":1}}""", """{"id":"b","document":{"n":2}}""" });
         await File.WriteAllLinesAsync(file, documents, Cancelled);
         Assert.Equal(0, await ImportRun.Run(new([file], served.Urls[0], "gone", new(), Replace: true, Strict: false, DryRun: false, Connection)));
         await Task.Delay(1100, Cancelled); // what was there before a collection was emptied is known to the last second
         var before = $"{DateTime.UtcNow:yyyy-MM-ddTHH:mm:ss.fffZ}";
-        (await http.DeleteAsync("/v1/gone?all=true&timeout=60000", Cancelled)).EnsureSuccessStatusCode().Dispose();
+        (await Http.DeleteAsync("/v1/gone?all=true&timeout=60000", Cancelled)).EnsureSuccessStatusCode().Dispose();
 
         Assert.Equal(0, await new ExportRun(served.Urls[0], "gone", ExportFormat.Ndjson, file, Connection, at: before).Run());
         Assert.Equal(documents, await File.ReadAllLinesAsync(file, Cancelled));
@@ -135,13 +133,11 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
     [UnsupportedOSPlatform("windows")]
     public async Task Only_their_owner_reads_files_with_documents()
     {
-        using var http = new HttpClient { BaseAddress = served.Urls[0] };
-        (await http.PutAsJsonAsync("/v1/secrets/a?timeout=60000", new { a = 1 }, Cancelled)).Dispose();
+        (await Http.PutAsJsonAsync("/v1/secrets/a?timeout=60000", new { a = 1 }, Cancelled)).Dispose();
         var (exported, backup) = (Path.Combine(Folder, "all.ndjson"), Path.Combine(Folder, "backup.db"));
         await File.WriteAllTextAsync(exported, "readable by all", Cancelled);
         await new ExportRun(served.Urls[0], "secrets", ExportFormat.Ndjson, exported, Connection).Run();
-        using var download = new HttpClient();
-        await new BackupDownload(download, served.Urls[0], backup).Run(Cancelled);
+        await new BackupDownload(Http, served.Urls[0], backup).Run(Cancelled);
         await File.WriteAllTextAsync(Path.Combine(Folder, "x.ndjson"), "{\"a\":1}\nbroken\n", Cancelled);
         Assert.Equal(2, (await Import(Path.Combine(Folder, "x.ndjson"), "secrets")).Code);
         foreach (var file in new[] { exported, backup, Path.Combine(Folder, "x.rejected.ndjson") })
@@ -153,14 +149,9 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
     [Fact]
     public async Task A_compressed_file_that_breaks_off_is_refused()
     {
-        using var packed = new MemoryStream();
-        await using (var gzip = new GZipStream(packed, CompressionLevel.Fastest))
-        {
-            await gzip.WriteAsync(Encoding.UTF8.GetBytes(string.Concat(Enumerable.Range(0, 9999).Select(i => $$"""{"n":{{i}}}""" + "\n"))), Cancelled);
-        }
-
+        var packed = Reading.Gzip(string.Concat(Enumerable.Range(0, 9999).Select(i => $$"""{"n":{{i}}}""" + "\n")));
         var file = Path.Combine(Folder, "broken.ndjson.gz");
-        await File.WriteAllBytesAsync(file, packed.ToArray()[..^100], Cancelled);
+        await File.WriteAllBytesAsync(file, packed[..^100], Cancelled);
         var (code, output) = await Import(file, "broken");
         Assert.Equal(1, code);
         Assert.Contains("broken.ndjson.gz cannot be read", output, StringComparison.Ordinal);
@@ -197,8 +188,7 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
 
         Assert.Contains("1 replaced", (await Import(file, "stock", "--id", "sku", "--replace")).Output, StringComparison.Ordinal);
         Assert.Equal(1, (await Import(file, "stock", "--id", "sku", "--strict")).Code);
-        using var http = new HttpClient { BaseAddress = served.Urls[0] };
-        Assert.Equal("""{"sku":"b","n":3}""", await http.GetStringAsync("/v1/stock/b?consistency=linearizable&timeout=60000", Cancelled));
+        Assert.Equal("""{"sku":"b","n":3}""", await Http.GetStringAsync("/v1/stock/b?consistency=linearizable&timeout=60000", Cancelled));
     }
 
     [Fact]
@@ -207,11 +197,10 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
         const int Records = 60_000;
         var file = Path.Combine(Folder, "log.ndjson");
         await File.WriteAllLinesAsync(file, Enumerable.Range(0, Records).Select(i => $$"""{"n":{{i % (Records / 2)}},"text":"twice the same, and far apart"}"""), Cancelled);
-        using var http = new HttpClient { BaseAddress = served.Urls[0] };
         await using (var first = Start(file, "log"))
         {
             await Eventually.Holds(async () => await Count() > 0 || first.Ended, () => "some records are stored");
-            using var transfer = await http.PostAsync("/cluster/transfer", null, Cancelled);
+            using var transfer = await Http.PostAsync("/cluster/transfer", null, Cancelled);
             var before = await Count();
             await Eventually.Holds(async () => await Count() > before || first.Ended, () => "it goes on with the new leader");
             await first.Kill();
@@ -223,7 +212,7 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
 
         async Task<long> Count()
         {
-            var collections = await http.GetFromJsonAsync<JsonElement>("/v1?consistency=linearizable&timeout=60000", Cancelled);
+            var collections = await Http.GetFromJsonAsync<JsonElement>("/v1?consistency=linearizable&timeout=60000", Cancelled);
             return collections.GetProperty("collections").EnumerateArray().Where(c => c.GetProperty("name").GetString() == "log").Select(c => c.GetProperty("count").GetInt64()).SingleOrDefault();
         }
     }

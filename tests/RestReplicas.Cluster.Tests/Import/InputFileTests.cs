@@ -1,4 +1,3 @@
-using System.IO.Compression;
 using RestReplicas.Local;
 
 namespace RestReplicas.Cluster.Tests.Import;
@@ -12,16 +11,8 @@ public sealed class InputFileTests
     [InlineData("lines.ndjson.gz", """{"a":1}""")]
     [InlineData("table.csv.gz", "a\n1\n")]
     [InlineData("no-ending", """[{"a":1}]""")]
-    public void A_compressed_file_is_read_as_what_is_in_it(string name, string content)
-    {
-        using var packed = new MemoryStream();
-        using (var gzip = new GZipStream(packed, CompressionLevel.Fastest))
-        {
-            gzip.Write(Encoding.UTF8.GetBytes(content));
-        }
-
-        Assert.Equal(["""{"a":1}"""], Reading.Documents(name, packed.ToArray()));
-    }
+    public void A_compressed_file_is_read_as_what_is_in_it(string name, string content) =>
+        Assert.Equal(["""{"a":1}"""], Reading.Documents(name, Reading.Gzip(content)));
 
     [Theory]
     [InlineData("D0CF11E0A1B11AE1", "old Excel")]

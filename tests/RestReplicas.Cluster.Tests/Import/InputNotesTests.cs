@@ -1,5 +1,3 @@
-using System.IO.Compression;
-
 namespace RestReplicas.Cluster.Tests.Import;
 
 public sealed class InputNotesTests : FolderTest
@@ -10,10 +8,7 @@ public sealed class InputNotesTests : FolderTest
     public async Task A_dry_run_says_what_is_left_out_finds_a_broken_last_line_and_leaves_no_copy()
     {
         var text = "name,share,stock,day\n" + string.Concat(Enumerable.Range(0, Rows).Select(i => $"{(i == 5 ? "cafe\u0301" : $"item{(char)('a' + i)}")},{i} %,{(i == 3 ? "n/a" : i)},{(i == 4 ? "NULL" : "2024-01-31")}\n")) + "torn\n";
-        await using (var gzip = new GZipStream(File.Create(Path.Combine(Folder, "x.csv.gz")), CompressionLevel.Fastest))
-        {
-            await gzip.WriteAsync(Encoding.UTF8.GetBytes(text), TestContext.Current.CancellationToken);
-        }
+        await File.WriteAllBytesAsync(Path.Combine(Folder, "x.csv.gz"), Reading.Gzip(text), Cancelled);
 
         var temporary = Directory.CreateDirectory(Path.Combine(Folder, "temporary")).FullName;
         string[] command = [Programs.Local, "import", Path.Combine(Folder, "x.csv.gz"), "--id", "name", "--dry-run"];

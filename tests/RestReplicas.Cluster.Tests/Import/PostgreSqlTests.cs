@@ -3,13 +3,11 @@ using RestReplicas.Local.Export;
 namespace RestReplicas.Cluster.Tests.Import;
 
 /// <summary>What <c>export --format postgresql</c> writes, taken by the real one.</summary>
-public sealed class PostgreSqlTests(PostgreSqlTests.Server server) : IClassFixture<PostgreSqlTests.Server>
+public sealed class PostgreSqlTests(PostgreSqlProcess database) : IClassFixture<PostgreSqlProcess>
 {
     private static readonly DateTimeOffset Written = new(2026, 1, 31, 12, 30, 0, 123, TimeSpan.Zero);
 
     private readonly List<string> _warnings = [];
-
-    private PostgreSqlProcess Database => server.Process;
 
     [Fact]
     public async Task Any_documents_are_there_with_their_values()
@@ -19,7 +17,7 @@ public sealed class PostgreSqlTests(PostgreSqlTests.Server server) : IClassFixtu
         var documents = Enumerable.Range(0, 300).Select(i => new ExportedDocument("Any-one", $"d{i:d3}", Encoding.UTF8.GetBytes(ExportRoundTripTests.Object(random, 0)), Written)).ToList();
         await Take(documents);
 
-        var rows = (await Database.Ask("""SELECT id, CASE jsonb_typeof(document) WHEN 'string' THEN document #>> '{}' ELSE document::text END FROM "Any-one" WHERE updated_at = '2026-01-31T12:30:00.123Z' AND expires_at IS NULL ORDER BY id""")).Output.Select(row => row.Split('\t', 2)).ToList();
+        var rows = (await database.Ask("""SELECT id, CASE jsonb_typeof(document) WHEN 'string' THEN document #>> '{}' ELSE document::text END FROM "Any-one" WHERE updated_at = '2026-01-31T12:30:00.123Z' AND expires_at IS NULL ORDER BY id""")).Output.Select(row => row.Split('\t', 2)).ToList();
         Assert.Equal(documents.Select(d => d.Id), rows.Select(row => row[0]));
         Assert.All(documents.Zip(rows), pair => Assert.True(
             ExportRoundTripTests.AreEqual(pair.First.Body!, Encoding.UTF8.GetBytes(pair.Second[1])), $"SEED={seed}: {Encoding.UTF8.GetString(pair.First.Body!)} became {pair.Second[1]}"));
@@ -33,8 +31,8 @@ public sealed class PostgreSqlTests(PostgreSqlTests.Server server) : IClassFixtu
         await Take([.. refused.Concat(taken).Select((text, i) => new ExportedDocument("odd", i.ToString("d2", CultureInfo.InvariantCulture), Encoding.UTF8.GetBytes(text)))]);
 
         Assert.Matches("^6 .* odd .*jsonb", Assert.Single(_warnings));
-        Assert.Equal(refused, (await Database.Ask("SELECT document #>> '{}' FROM odd WHERE jsonb_typeof(document) = 'string' ORDER BY id")).Output);
-        Assert.Equal(["4"], (await Database.Ask("SELECT count(*) FROM odd WHERE jsonb_typeof(document) = 'object'")).Output);
+        Assert.Equal(refused, (await database.Ask("SELECT document #>> '{}' FROM odd WHERE jsonb_typeof(document) = 'string' ORDER BY id")).Output);
+        Assert.Equal(["4"], (await database.Ask("SELECT count(*) FROM odd WHERE jsonb_typeof(document) = 'object'")).Output);
     }
 
     [Fact]
@@ -42,7 +40,7 @@ public sealed class PostgreSqlTests(PostgreSqlTests.Server server) : IClassFixtu
     {
         await Take([new("spare", "a", "{}"u8.ToArray()), new("stock", "a", "{}"u8.ToArray()), new("stock", "b", "{}"u8.ToArray()), new("stock", "c", "{}"u8.ToArray())]);
         await Take([new("spare", "a", null), new("stock", "a", null), new("stock", "b", """{"n":2}"""u8.ToArray(), Written, Written), new("stock", "d", "{}"u8.ToArray())], areChanges: true);
-        Assert.Equal(["b\t{\"n\": 2}\tt", "c\t{}\t", "d\t{}\t"], (await Database.Ask("SELECT id, document, expires_at = '2026-01-31T12:30:00.123Z' FROM stock ORDER BY id")).Output);
+        Assert.Equal(["b\t{\"n\": 2}\tt", "c\t{}\t", "d\t{}\t"], (await database.Ask("SELECT id, document, expires_at = '2026-01-31T12:30:00.123Z' FROM stock ORDER BY id")).Output);
     }
 
     /// <summary>As new collections have, one is called like a table of the script, and two differ only where PostgreSQL cuts names off.</summary>
@@ -57,8 +55,8 @@ public sealed class PostgreSqlTests(PostgreSqlTests.Server server) : IClassFixtu
         Assert.Equal(3, _warnings.Count);
         Assert.Equal(_warnings[0], _warnings[1]);
         var tables = _warnings.Skip(1).Select(said => said.Split('"')[1]).Prepend("changes");
-        Assert.Equal(["6", "4", "5"], (await Database.Ask(string.Concat(tables.Select(name => $"SELECT document->'n' FROM \"{name}\";")))).Output);
-        Assert.Equal(["changes 2", "old 2"], (await Database.Ask("SELECT tablename || ' ' || count(*) FROM pg_indexes WHERE tablename IN ('old', 'changes') GROUP BY tablename ORDER BY 1")).Output);
+        Assert.Equal(["6", "4", "5"], (await database.Ask(string.Concat(tables.Select(name => $"SELECT document->'n' FROM \"{name}\";")))).Output);
+        Assert.Equal(["changes 2", "old 2"], (await database.Ask("SELECT tablename || ' ' || count(*) FROM pg_indexes WHERE tablename IN ('old', 'changes') GROUP BY tablename ORDER BY 1")).Output);
     }
 
     [Fact]
@@ -70,7 +68,7 @@ public sealed class PostgreSqlTests(PostgreSqlTests.Server server) : IClassFixtu
             ("by-text", "text"), ("by-name", "by.it's"), ("by-time", ".updatedAt"), ("by-tag", "tags[]"));
         Assert.Equal(
             ["(((document #> '{by,it''s}'::text[])))", "(id)", "(updated_at)"],
-            (await Database.Ask("SELECT substring(indexdef from 'btree (.*)') FROM pg_indexes WHERE tablename = 'books' ORDER BY 1")).Output.Select(definition => definition.Replace(" COLLATE \"C\"", "", StringComparison.Ordinal)));
+            (await database.Ask("SELECT substring(indexdef from 'btree (.*)') FROM pg_indexes WHERE tablename = 'books' ORDER BY 1")).Output.Select(definition => definition.Replace(" COLLATE \"C\"", "", StringComparison.Ordinal)));
         Assert.Matches(@"index.* books .*tags\[\]", Assert.Single(_warnings));
     }
 
@@ -81,16 +79,7 @@ public sealed class PostgreSqlTests(PostgreSqlTests.Server server) : IClassFixtu
         using var script = new MemoryStream();
         var definitions = indexes.Select(i => new ExportedIndex(documents[0].Collection, i.Name, i.Path)).ToList();
         Assert.Equal(documents.Count, ExportWriter.Write(script, ExportFormat.PostgreSql, () => documents, definitions, namesCollections: false, _warnings.Add, areChanges));
-        var (code, output) = await Database.Ask(Encoding.UTF8.GetString(script.ToArray()));
+        var (code, output) = await database.Ask(Encoding.UTF8.GetString(script.ToArray()));
         Assert.True(code == 0, string.Join('\n', output));
-    }
-
-    public sealed class Server : IAsyncLifetime
-    {
-        internal PostgreSqlProcess Process { get; private set; } = null!;
-
-        public async ValueTask InitializeAsync() => Process = await PostgreSqlProcess.Start();
-
-        public async ValueTask DisposeAsync() => await Process.DisposeAsync();
     }
 }

@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using RestReplicas.Local;
 using RestReplicas.Local.Import;
 
@@ -22,6 +23,17 @@ internal static class Reading
     /// <summary>The question that is asked of the user.</summary>
     public static string Question(string name, byte[] content, InputOptions? options = null) =>
         Assert.Throws<UserErrorException>(() => Entries(name, content, options)).Message;
+
+    public static byte[] Gzip(string text)
+    {
+        using var packed = new MemoryStream();
+        using (var gzip = new GZipStream(packed, CompressionLevel.Fastest))
+        {
+            gzip.Write(Encoding.UTF8.GetBytes(text));
+        }
+
+        return packed.ToArray();
+    }
 
     private static T Read<T>(string name, byte[] content, InputOptions? options, Func<IRecordSource, T> result)
     {
