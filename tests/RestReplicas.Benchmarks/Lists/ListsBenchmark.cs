@@ -71,23 +71,10 @@ internal sealed class ListsBenchmark(ListsPlan plan)
 
     private async Task<string[]> Measure(Uri asked, Question question, CancellationToken cancelled)
     {
-        var rounds = new List<(double Small, double Large)>();
-        var read = "";
-        for (var round = -1; round < plan.Rounds; round++)
-        {
-            var medians = new List<double>();
-            foreach (var (collection, documents) in Collections)
-            {
-                (var median, read) = await Median(asked, question, collection, documents, cancelled);
-                medians.Add(median);
-            }
-
-            if (round >= 0)
-            {
-                rounds.Add((medians[0], medians[1]));
-            }
-        }
-
+        var measured = await Rounds.Run(
+            plan.Rounds, Collections.Length, (side, _) => Median(asked, question, Collections[side].Name, Collections[side].Documents, cancelled));
+        var rounds = measured.ConvertAll(round => (Small: round[0].Milliseconds, Large: round[1].Milliseconds));
+        var read = measured[^1][1].Read;
         Console.Write('.');
         var ratios = rounds.Select(r => r.Large / r.Small).Order().ToList();
         if (read is "")

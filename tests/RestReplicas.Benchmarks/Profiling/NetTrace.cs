@@ -10,26 +10,24 @@ internal sealed record TraceEvent(int Id, long At, long[] Stack, ReadOnlyMemory<
 /// Reads what EventPipe writes into a file (format 4: github.com/microsoft/perfview, src/TraceEvent/EventPipe), as far as it
 /// was written: a process that was killed leaves the last object incomplete. Only the runtime's own events.
 /// </summary>
-internal sealed class NetTrace
+internal sealed class NetTrace(BinaryReader file)
 {
     private const string Runtime = "Microsoft-Windows-DotNETRuntime";
     private const byte BeginObject = 5;
-    private readonly byte[] _file;
     private readonly Dictionary<int, int> _eventIds = []; // metadata id → event id of the runtime
     private readonly Dictionary<int, long[]> _stacks = [];
-    private int _at;
 
-    private NetTrace(byte[] file) => _file = file;
+    private long At => file.BaseStream.Position;
 
     public static List<TraceEvent> Read(string path)
     {
-        var trace = new NetTrace(File.ReadAllBytes(path));
+        using var file = new BinaryReader(new MemoryStream(File.ReadAllBytes(path)));
         var events = new List<TraceEvent>();
         try
         {
-            trace.Objects(events);
+            new NetTrace(file).Objects(events);
         }
-        catch (Exception error) when (error is ArgumentOutOfRangeException or IndexOutOfRangeException)
+        catch (EndOfStreamException)
         {
             // the end of what was written
         }
@@ -39,40 +37,41 @@ internal sealed class NetTrace
 
     private void Objects(List<TraceEvent> events)
     {
-        _at = "Nettrace".Length + sizeof(int) + "!FastSerialization.1".Length;
-        while (_file[_at] == BeginObject)
+        Bytes("Nettrace".Length + sizeof(int) + "!FastSerialization.1".Length);
+        while (file.ReadByte() == BeginObject)
         {
-            _at += 3 + (2 * sizeof(int)); // its tags, its version, the oldest reader that understands it
-            var name = Encoding.ASCII.GetString(_file, _at + sizeof(int), Int(_at));
-            _at += sizeof(int) + name.Length + 1;
+            Bytes(2 + (2 * sizeof(int))); // its tags, its version, the oldest reader that understands it
+            var name = Encoding.ASCII.GetString(Bytes(file.ReadInt32()));
+            Bytes(1); // the tag that ends its type
             if (name == "Trace")
             {
-                _at += 16 + (2 * sizeof(long)) + (4 * sizeof(int)); // when and where
+                Bytes(16 + (2 * sizeof(long)) + (4 * sizeof(int))); // when and where
             }
             else
             {
-                var size = Int(_at);
-                var from = (_at + sizeof(int) + 3) & ~3; // blocks are aligned
-                Block(name, from, from + size, events);
-                _at = from + size;
+                var size = file.ReadInt32();
+                Bytes((int)(-At & 3)); // blocks are aligned
+                var end = At + size;
+                Block(name, end, events);
+                file.BaseStream.Position = end;
             }
 
-            _at++; // the tag that ends it
+            Bytes(1); // the tag that ends it
         }
     }
 
-    private void Block(string name, int from, int to, List<TraceEvent> events)
+    private void Block(string name, long to, List<TraceEvent> events)
     {
         switch (name)
         {
             case "StackBlock":
-                Stacks(from);
+                Stacks();
                 break;
             case "MetadataBlock":
-                Events(from, to, (_, _, _, payload) => Describe(payload.Span));
+                Events(to, (_, _, _, payload) => Describe(payload.Span));
                 break;
             case "EventBlock":
-                Events(from, to, (kind, at, stack, payload) =>
+                Events(to, (kind, at, stack, payload) =>
                 {
                     if (_eventIds.TryGetValue(kind, out var id))
                     {
@@ -83,15 +82,12 @@ internal sealed class NetTrace
         }
     }
 
-    private void Stacks(int at)
+    private void Stacks()
     {
-        var (first, count) = (Int(at), Int(at + sizeof(int)));
-        at += 2 * sizeof(int);
+        var (first, count) = (file.ReadInt32(), file.ReadInt32());
         for (var i = 0; i < count; i++)
         {
-            var size = Int(at);
-            _stacks[first + i] = MemoryMarshal.Cast<byte, long>(_file.AsSpan(at + sizeof(int), size)).ToArray();
-            at += sizeof(int) + size;
+            _stacks[first + i] = MemoryMarshal.Cast<byte, long>(Bytes(file.ReadInt32())).ToArray();
         }
     }
 
@@ -108,49 +104,33 @@ internal sealed class NetTrace
     }
 
     /// <summary>Each event repeats only what differs from the one before it; a bit says what does.</summary>
-    private void Events(int from, int to, Action<int, long, int, ReadOnlyMemory<byte>> take)
+    private void Events(long to, Action<int, long, int, ReadOnlyMemory<byte>> take)
     {
-        var at = from + BinaryPrimitives.ReadInt16LittleEndian(_file.AsSpan(from));
+        Bytes(file.ReadInt16() - sizeof(short)); // the block's header
         var (kind, stack, size, time) = (0, 0, 0, 0L);
-        while (at < to)
+        while (At < to)
         {
-            var differs = _file[at++];
-            kind = (differs & 1) != 0 ? (int)Number(ref at) : kind;
+            var differs = file.ReadByte();
+            kind = (differs & 1) != 0 ? (int)file.Read7BitEncodedInt64() : kind;
             if ((differs & 2) != 0)
             {
-                Number(ref at); // its number in a sequence
-                Number(ref at); // the thread that wrote it down
-                Number(ref at); // the processor
+                file.Read7BitEncodedInt64(); // its number in a sequence
+                file.Read7BitEncodedInt64(); // the thread that wrote it down
+                file.Read7BitEncodedInt64(); // the processor
             }
 
             if ((differs & 4) != 0)
             {
-                Number(ref at); // the thread that it is about
+                file.Read7BitEncodedInt64(); // the thread that it is about
             }
 
-            stack = (differs & 8) != 0 ? (int)Number(ref at) : stack;
-            time += Number(ref at);
-            at += ((differs & 16) != 0 ? 16 : 0) + ((differs & 32) != 0 ? 16 : 0); // activities
-            size = (differs & 128) != 0 ? (int)Number(ref at) : size;
-            take(kind & int.MaxValue, time, stack, _file.AsMemory(at, size));
-            at += size;
+            stack = (differs & 8) != 0 ? (int)file.Read7BitEncodedInt64() : stack;
+            time += file.Read7BitEncodedInt64();
+            Bytes(((differs & 16) != 0 ? 16 : 0) + ((differs & 32) != 0 ? 16 : 0)); // activities
+            size = (differs & 128) != 0 ? (int)file.Read7BitEncodedInt64() : size;
+            take(kind & int.MaxValue, time, stack, Bytes(size));
         }
     }
 
-    /// <summary>Seven bits in each byte, the lowest first.</summary>
-    private long Number(ref int at)
-    {
-        var number = 0L;
-        for (var shift = 0; ; shift += 7)
-        {
-            var part = _file[at++];
-            number |= (long)(part & 0x7f) << shift;
-            if (part < 0x80)
-            {
-                return number;
-            }
-        }
-    }
-
-    private int Int(int at) => BinaryPrimitives.ReadInt32LittleEndian(_file.AsSpan(at));
+    private byte[] Bytes(int count) => file.ReadBytes(count) is var bytes && bytes.Length == count ? bytes : throw new EndOfStreamException();
 }
