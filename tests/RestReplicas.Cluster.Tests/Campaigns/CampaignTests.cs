@@ -7,7 +7,7 @@ public sealed class CampaignTests : ClusterTest
     private const int Seed = 5;
     private static readonly TimeSpan Length = TimeSpan.FromSeconds(14);
 
-    [Fact]
+    [Fact, Trait("Speed", "Slow")]
     public async Task Faults_of_many_kinds_at_once_break_no_promise()
     {
         var testbed = await Testbed.Lay(members: 3);

@@ -18,7 +18,7 @@ public sealed class JavaScriptTests(ServedCluster served) : BrowserTest
         await JavaScript.InPage(Page, Site.As("127.0.0.1"), served.Cluster.Nodes[0].Url, module, name, nodes, $"browser-{name}");
     }
 
-    [Fact]
+    [Fact, Trait("Speed", "Slow")]
     public async Task Two_hundred_receptionists_sell_no_night_twice_though_the_leader_is_killed()
     {
         var cluster = await StartCluster();

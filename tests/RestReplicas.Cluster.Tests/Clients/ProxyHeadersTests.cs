@@ -7,7 +7,7 @@ namespace RestReplicas.Cluster.Tests.Clients;
 [MostlyWaiting]
 public sealed class ProxyHeadersTests : BrowserTest
 {
-    [Fact]
+    [Fact, Trait("Speed", "Slow")]
     public async Task Clients_write_read_update_and_delete_through_an_nginx_that_sets_Expires()
     {
         var cluster = await StartCluster(new() { Patient = true, Settings = { ["Writes__OnFollower"] = "Forward" } });

@@ -30,7 +30,7 @@ public sealed class PartitionTests(ProxiedCluster shared) : ClusterTest, IClassF
         Assert.Contains(load.Operations, o => o.Acknowledged && o.Node == successor.Name);
     }
 
-    [Fact]
+    [Fact, Trait("Speed", "Slow")]
     public async Task A_leader_that_hears_nobody_but_is_heard_gives_way()
     {
         var cluster = await StartCluster(new() { HasProxies = true });

@@ -62,7 +62,7 @@ public sealed class RedisOutageTests(RedisOutageTests.PatientCluster shared) : C
         await load.Settle();
     }
 
-    [Fact]
+    [Fact, Trait("Speed", "Slow")]
     public async Task A_majority_of_three_Redis_servers_is_enough_for_elections()
     {
         var cluster = PrepareCluster(new() { RedisServers = 3 });

@@ -14,7 +14,7 @@ public sealed class ReturnTests(ReturnTests.ForgetfulCluster shared) : IClassFix
     /// <summary>Many: the log has to outgrow its window.</summary>
     private const int Clients = 8;
 
-    [Fact]
+    [Fact, Trait("Speed", "Slow")]
     public async Task A_follower_that_was_away_for_too_long_is_sent_a_snapshot()
     {
         var (cluster, load) = await PutUnderLoad();
@@ -36,7 +36,7 @@ public sealed class ReturnTests(ReturnTests.ForgetfulCluster shared) : IClassFix
         await End(cluster, load);
     }
 
-    [Fact]
+    [Fact, Trait("Speed", "Slow")]
     public async Task A_damaged_follower_is_repaired_and_a_damaged_leader_hands_over_first()
     {
         var (cluster, load) = await PutUnderLoad();

@@ -3,7 +3,7 @@ namespace RestReplicas.Cluster.Tests.Faults;
 /// <summary>A leader whose machine is slow or full hands over by itself, and clients notice only that writes are quick again.</summary>
 public sealed class SickLeaderTests : ClusterTest
 {
-    [Theory]
+    [Theory, Trait("Speed", "Slow")]
     [InlineData("disk", 50)]
     [InlineData("disk", 300)]
     [InlineData("processor", 80)]

@@ -4,7 +4,7 @@ namespace RestReplicas.Cluster.Tests.Faults;
 public sealed class UnreadableDiskTests : ClusterTest
 {
     /// <summary>Wherever in the start the disk begins to fail: at each of its reads, until there is a start that needs no more of them.</summary>
-    [Theory]
+    [Theory, Trait("Speed", "Slow")]
     [InlineData(true)]
     [InlineData(false)]
     public async Task A_start_that_cannot_read_changes_nothing_and_the_next_one_has_everything(bool stopped)

@@ -19,7 +19,7 @@ public sealed class FailoverTests : ClusterTest
     /// <summary><c>FAILOVERS=50</c> before the command is more of the same.</summary>
     private static readonly int Failovers = int.Parse(Environment.GetEnvironmentVariable("FAILOVERS") ?? "4", CultureInfo.InvariantCulture);
 
-    [Fact]
+    [Fact, Trait("Speed", "Slow")]
     public async Task Failovers_lose_no_acknowledged_write_no_update_and_no_change()
     {
         var cluster = await StartCluster();

@@ -38,7 +38,7 @@ public sealed partial class VerifyTests(ServedCluster served) : ClusterTest
     public async Task Writes_that_were_done_though_their_clients_were_told_the_opposite_are_found_by_key() =>
         await Finds(Tampering.DenyWrites, "certainly did not");
 
-    [Fact]
+    [Fact, Trait("Speed", "Slow")]
     public async Task A_cluster_without_a_majority_is_not_verified()
     {
         var cluster = await StartCluster(new() { Replicas = 2, RedisServers = 0 });

@@ -12,7 +12,7 @@ public sealed class SecureImportTests : ClusterTest
 {
     private static readonly string Key = ApiKeys.Of("data");
 
-    [Fact]
+    [Fact, Trait("Speed", "Slow")]
     public async Task Files_come_out_as_they_went_in()
     {
         using var authority = new TestAuthority(Folder);

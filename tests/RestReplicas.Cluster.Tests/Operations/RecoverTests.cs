@@ -3,7 +3,7 @@ namespace RestReplicas.Cluster.Tests.Operations;
 /// <summary>No majority of the disks is left: one disk, or a backup, becomes a cluster again.</summary>
 public sealed class RecoverTests : ClusterTest
 {
-    [Fact]
+    [Fact, Trait("Speed", "Slow")]
     public async Task One_disk_of_three_is_recovered_and_the_others_join_it()
     {
         var cluster = await StartCluster(new() { RedisServers = 0, Patient = true });

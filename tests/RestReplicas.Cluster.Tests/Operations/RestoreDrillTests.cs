@@ -10,7 +10,7 @@ public sealed class RestoreDrillTests(CephServer ceph) : ClusterTest, IClassFixt
 
     private readonly ConcurrentQueue<(string Path, string? Version, string Body, DateTime At)> _written = [];
 
-    [Theory]
+    [Theory, Trait("Speed", "Slow")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task All_nodes_are_lost_under_load_and_the_commands_of_the_manual_bring_all_but_the_last_seconds_back(bool isBucket)
