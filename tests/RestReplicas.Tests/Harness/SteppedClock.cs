@@ -48,13 +48,7 @@ internal sealed class SteppedClock : TimeProvider
             return true;
         }
 
-        public void Dispose()
-        {
-            lock (clock._lock)
-            {
-                clock._alarms.Remove(this);
-            }
-        }
+        public void Dispose() => Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
 
         public ValueTask DisposeAsync()
         {

@@ -14,14 +14,13 @@ internal sealed class WebCluster : IAsyncDisposable
     ];
 
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("restreplicas-");
-    private readonly Dictionary<string, string> _listens;
+    private readonly ConcurrentDictionary<string, string> _listens = [];
     private readonly Dictionary<string, WebNode> _nodes = [];
     private readonly (string Key, string Value)[] _settings;
 
     private WebCluster(int voters, (string Key, string Value)[] settings)
     {
         Voters = WebNode.Voters(voters);
-        _listens = Voters.Keys.ToDictionary(name => name, _ => $"http://127.0.0.1:{Ports.Free()}");
         _settings = settings;
     }
 
@@ -52,13 +51,7 @@ internal sealed class WebCluster : IAsyncDisposable
 
     public async Task<WebNode> Start(string name, params (string Key, string Value)[] settings)
     {
-        string? listens;
-        lock (_nodes)
-        {
-            _listens.TryAdd(name, $"http://127.0.0.1:{Ports.Free()}");
-            listens = _listens[name];
-        }
-
+        var listens = _listens.GetOrAdd(name, _ => $"http://127.0.0.1:{Ports.Free()}");
         var node = await WebNode.Start(name, Folder, Voters, [("Node:PublicListen", listens), .. _settings, .. settings]);
         lock (_nodes)
         {

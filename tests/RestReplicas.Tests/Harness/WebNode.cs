@@ -66,7 +66,7 @@ internal sealed class WebNode : IAsyncDisposable
         app.Services.GetRequiredService<Node>().WallOffset = (long)ahead.TotalMilliseconds;
         try
         {
-            await app.StartAsync(TestContext.Current.CancellationToken);
+            await app.StartAsync(Cancelled);
             return new(app, url);
         }
         catch
@@ -86,7 +86,7 @@ internal sealed class WebNode : IAsyncDisposable
 
     public async Task<NodeStatus> Until(Func<NodeStatus, bool> condition)
     {
-        var status = await Node.WaitForStatus(condition, Eventually.Limit, TestContext.Current.CancellationToken);
+        var status = await Node.WaitForStatus(condition, Eventually.Limit, Cancelled);
         Assert.True(condition(status), $"it did not come true in time: {status}");
         return status;
     }
@@ -102,62 +102,69 @@ internal sealed class WebNode : IAsyncDisposable
 
     /// <summary>Writes one of the things, past the API.</summary>
     public ValueTask<WriteResult> Write(string id, string json = "{}", Acks acks = Acks.Majority) =>
-        Node.Write(Put(id, json), acks, Eventually.Limit, TestContext.Current.CancellationToken);
+        Node.Write(Put(id, json), acks, Eventually.Limit, Cancelled);
 
     /// <summary>What the node has of one of the things; null: nothing.</summary>
     public string? Body(string id) => Reader.Get("things", id).Document is { } document ? Encoding.UTF8.GetString(document.Body) : null;
 
     public Task<Answer> Get(string path, params (string Name, string Value)[] headers) => Send("GET", path, headers);
 
-    public Task<Answer> Put(string path, string json, params (string Name, string Value)[] headers) =>
-        Send("PUT", path, Json(Encoding.UTF8.GetBytes(json)), headers);
+    public Task<Answer> Put(string path, string json, params (string Name, string Value)[] headers) => Send("PUT", path, Content(json), headers);
 
-    public Task<Answer> Post(string path, string json, params (string Name, string Value)[] headers) =>
-        Send("POST", path, Json(Encoding.UTF8.GetBytes(json)), headers);
+    public Task<Answer> Post(string path, string json, params (string Name, string Value)[] headers) => Send("POST", path, Content(json), headers);
 
-    public Task<Answer> Send(string method, string path, params (string Name, string Value)[] headers) =>
-        Send(new HttpRequestMessage(new(method), path), headers);
+    /// <summary>A JSON Patch.</summary>
+    public Task<Answer> Patch(string path, string operations, params (string Name, string Value)[] headers) =>
+        Send("PATCH", path, Content(operations, "application/json-patch+json"), headers);
+
+    public Task<Answer> Merge(string path, string patch) => Send("PATCH", path, Content(patch, "application/merge-patch+json"));
+
+    public Task<Answer> Send(string method, string path, params (string Name, string Value)[] headers) => Send(method, path, null, headers);
+
+    public Task<Answer> Send(string method, string path, HttpContent? body, params (string Name, string Value)[] headers) =>
+        Send(method, new Uri(path, UriKind.RelativeOrAbsolute), body, headers);
 
     /// <summary>Sends the target exactly as it is written, which clients tidy up.</summary>
     public Task<Answer> SendRaw(string method, string target, params (string Name, string Value)[] headers) => SendRaw(method, target, null, headers);
 
     public Task<Answer> SendRaw(string method, string target, HttpContent? body, params (string Name, string Value)[] headers) =>
-        Send(new HttpRequestMessage(new(method), new Uri(Url + target, new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true })) { Content = body }, headers);
-
-    public Task<Answer> Send(string method, string path, HttpContent body, params (string Name, string Value)[] headers) =>
-        Send(new HttpRequestMessage(new(method), path) { Content = body }, headers);
+        Send(method, new Uri(Url + target, new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true }), body, headers);
 
     /// <summary>The answer as soon as it begins: its body may have no end.</summary>
     public async Task<HttpResponseMessage> Open(string path, params (string Name, string Value)[] headers)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Get, path);
-        foreach (var (name, value) in headers)
-        {
-            Assert.True(request.Headers.TryAddWithoutValidation(name, value));
-        }
-
-        return await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, TestContext.Current.CancellationToken);
+        using var request = Request("GET", new(path, UriKind.RelativeOrAbsolute), null, headers);
+        return await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, Cancelled);
     }
 
-    public static HttpContent Json(byte[] body)
+    /// <summary>Opens a connection and sends the text, which need not be a whole or valid request.</summary>
+    public async Task<TcpClient> Connect(string request)
     {
-        var content = new ByteArrayContent(body);
-        content.Headers.ContentType = new MediaTypeHeaderValue("application/json");
-        return content;
+        var client = new TcpClient();
+        await client.ConnectAsync(IPAddress.Loopback, new Uri(Url).Port, Cancelled);
+        await client.GetStream().WriteAsync(Encoding.UTF8.GetBytes(request), Cancelled);
+        return client;
     }
 
-    private async Task<Answer> Send(HttpRequestMessage request, (string Name, string Value)[] headers)
-    {
-        using (request)
-        {
-            foreach (var (name, value) in headers)
-            {
-                Assert.True(request.Headers.TryAddWithoutValidation(name, value));
-            }
+    public static HttpContent Json(byte[] body) => new ByteArrayContent(body) { Headers = { ContentType = new("application/json") } };
 
-            using var response = await _http.SendAsync(request, TestContext.Current.CancellationToken);
-            return new(response, await response.Content.ReadAsByteArrayAsync(TestContext.Current.CancellationToken));
-        }
+    /// <param name="type">Null: the body has no Content-Type.</param>
+    public static HttpContent Content(string body, string? type = "application/json") =>
+        new StringContent(body) { Headers = { ContentType = type is null ? null : MediaTypeHeaderValue.Parse(type) } };
+
+    private async Task<Answer> Send(string method, Uri url, HttpContent? body, (string Name, string Value)[] headers)
+    {
+        using var request = Request(method, url, body, headers);
+        using var response = await _http.SendAsync(request, Cancelled);
+        return new(response, await response.Content.ReadAsByteArrayAsync(Cancelled));
+    }
+
+    /// <summary>Headers that describe the body, such as Content-Encoding, are added to the body.</summary>
+    private static HttpRequestMessage Request(string method, Uri url, HttpContent? body, (string Name, string Value)[] headers)
+    {
+        var request = new HttpRequestMessage(new(method), url) { Content = body };
+        Assert.All(headers, h => Assert.True(request.Headers.TryAddWithoutValidation(h.Name, h.Value) || body!.Headers.TryAddWithoutValidation(h.Name, h.Value)));
+        return request;
     }
 
     /// <summary>What it logs from now on, of the categories that its settings let through.</summary>
