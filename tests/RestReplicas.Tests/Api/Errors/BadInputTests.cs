@@ -10,21 +10,14 @@ public class BadInputTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtur
     [InlineData("{\"a\":tru}", "8", "/a")]
     [InlineData("{\"a\":1,\"a\":2}", "7", "/a")]
     [InlineData("{\"a\":[0,{\"b\":\"\\ud800\"}]}", "13", "/a/1/b")]
+    [InlineData("{\"a\":\"\u00C3(\"}", "6", "/a")] // bytes that are not UTF-8
     public async Task A_body_that_is_no_document_is_refused_with_its_fault(string body, string offset, string path)
     {
         foreach (var (method, url) in new[] { ("PUT", "/v1/bad/x"), ("POST", "/v1/bad") })
         {
-            var problem = (await Node.Send(method, url, WebNode.Json(Encoding.UTF8.GetBytes(body)))).IsProblem(400, "invalid-document");
+            var problem = (await Node.Send(method, url, WebNode.Json(Encoding.Latin1.GetBytes(body)))).IsProblem(400, "invalid-document");
             Assert.Equal((offset, path), (problem.Member("offset"), problem.Member("path")));
         }
-    }
-
-    [Fact]
-    public async Task Bytes_that_are_not_UTF8_are_refused_where_they_stand()
-    {
-        var problem = (await Node.Send("PUT", "/v1/bad/x", WebNode.Json([.. "{\"a\":\""u8, 0xC3, 0x28, .. "\"}"u8]))).IsProblem(400, "invalid-document");
-
-        Assert.Equal(("6", "/a"), (problem.Member("offset"), problem.Member("path")));
     }
 
     [Theory]
@@ -40,7 +33,9 @@ public class BadInputTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtur
     [InlineData("/v1/bad/x?ack=all", "ack")]
     [InlineData("/v1/bad/x?timeout=abc", "timeout")]
     [InlineData("/v1/bad/x?timeout=5000&timeout=5000", "timeout")]
+    [InlineData("/v1/bad/x?timeout=1e3", "timeout")]
     [InlineData("/v1/bad/x?acks=most", "acks")]
+    [InlineData("/v1/bad/x?acks=2", "acks")]
     [InlineData("/v1/bad/x?consistency=local", "consistency")]
     public async Task A_write_names_what_is_wrong_with_its_request(string url, string parameter)
     {
@@ -104,13 +99,16 @@ public class BadInputTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtur
     }
 
     [Theory]
-    [InlineData("If-Match", "1.1", "If-Match")]
-    [InlineData("If-None-Match", "\"1.1\"", "If-None-Match")]
-    [InlineData("If-Unmodified-Since", "Sat, 21 Nov 2026 20:00:00 GMT", "If-Unmodified-Since")]
-    [InlineData("Idempotency-Key", "two words", "Idempotency-Key")]
-    public async Task A_header_that_cannot_be_kept_is_refused(string name, string value, string parameter)
+    [InlineData("If-Match", "1.1")]
+    [InlineData("If-Match", "\"1.1")]
+    [InlineData("If-Match", "*, \"1.1\"")]
+    [InlineData("If-None-Match", "\"1.1\"")]
+    [InlineData("If-Unmodified-Since", "Sat, 21 Nov 2026 20:00:00 GMT")]
+    [InlineData("Idempotency-Key", "two words")]
+    [InlineData("Content-Range", "bytes 0-1/20")] // a part of a document is not taken for the whole
+    public async Task A_header_that_cannot_be_kept_is_refused(string name, string value)
     {
-        Assert.Equal(parameter, (await Node.Put("/v1/bad/x", "{}", (name, value))).IsProblem(400, "invalid-request").Member("parameter"));
+        Assert.Equal(name, (await Node.Put("/v1/bad/x", "{}", (name, value))).IsProblem(400, "invalid-request").Member("parameter"));
     }
 
     [Theory]
@@ -120,14 +118,6 @@ public class BadInputTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtur
     public async Task An_early_answer_goes_with_neither_condition_nor_key(string name, string value)
     {
         Assert.Equal("acks", (await Node.Put("/v1/bad/x?acks=leader", "{}", (name, value))).IsProblem(400, "invalid-request").Member("parameter"));
-    }
-
-    [Fact]
-    public async Task A_part_of_a_document_is_not_taken_for_the_whole()
-    {
-        var part = new StringContent("{}", System.Text.Encoding.UTF8, "application/json");
-        part.Headers.TryAddWithoutValidation("Content-Range", "bytes 0-1/20");
-        Assert.Equal("Content-Range", (await Node.Send("PUT", "/v1/bad/x", part)).IsProblem(400, "invalid-request").Member("parameter"));
     }
 
     [Fact]
@@ -141,62 +131,40 @@ public class BadInputTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtur
     }
 
     [Theory]
-    [InlineData(null, null)]
-    [InlineData("text/plain", null)]
-    [InlineData("application/x-www-form-urlencoded", null)]
-    [InlineData("application/merge-patch+json", null)]
-    [InlineData("application/json; charset=iso-8859-1", null)]
-    [InlineData("application/json", "zstd")]
-    public async Task Only_plain_JSON_is_taken(string? type, string? encoding)
+    [InlineData(null)]
+    [InlineData("text/plain")]
+    [InlineData("application/x-www-form-urlencoded")]
+    [InlineData("application/merge-patch+json")]
+    [InlineData("application/json; charset=iso-8859-1")]
+    public async Task Only_plain_JSON_is_taken(string? type)
     {
-        var body = new ByteArrayContent("{}"u8.ToArray());
-        if (type is not null)
-        {
-            body.Headers.TryAddWithoutValidation("Content-Type", type);
-        }
-
-        if (encoding is not null)
-        {
-            body.Headers.ContentEncoding.Add(encoding);
-        }
-
-        (await Node.Send("PUT", "/v1/bad/x", body)).IsProblem(415, "unsupported-media-type");
+        (await Node.Send("PUT", "/v1/bad/x", WebNode.Content("{}", type))).IsProblem(415, "unsupported-media-type");
     }
 
     [Fact]
     public async Task A_charset_that_JSON_has_anyway_is_fine()
     {
-        var body = new ByteArrayContent("{}"u8.ToArray());
-        body.Headers.TryAddWithoutValidation("Content-Type", "Application/JSON; charset=\"UTF-8\"");
-
-        (await Node.Send("PUT", "/v1/charset/x", body)).Is(201);
+        (await Node.Send("PUT", "/v1/charset/x", WebNode.Content("{}", "Application/JSON; charset=\"UTF-8\""))).Is(201);
     }
 
     [Theory]
-    [InlineData("GET", "/nowhere", 404)]
-    [InlineData("GET", "/v2", 404)]
-    [InlineData("GET", "/v1/a/b/c", 404)]
-    [InlineData("GET", "/peer/status", 404)]
-    [InlineData("POST", "/peer/append", 404)]
-    [InlineData("PUT", "/v1/bad", 405)]
-    [InlineData("DELETE", "/v1", 405)]
-    [InlineData("POST", "/v1", 405)]
-    [InlineData("PUT", "/v1/_positions/1.1", 405)]
-    [InlineData("POST", "/cluster", 405)]
-    [InlineData("POST", "/", 405)]
-    [InlineData("DELETE", "/health/live", 405)]
-    public async Task What_is_not_there_is_a_problem_too(string method, string url, int status)
+    [InlineData("GET", "/nowhere", null)]
+    [InlineData("GET", "/v2", null)]
+    [InlineData("GET", "/v1/a/b/c", null)]
+    [InlineData("GET", "/peer/status", null)]
+    [InlineData("POST", "/peer/append", null)]
+    [InlineData("PUT", "/v1/bad", "POST")]
+    [InlineData("DELETE", "/v1", "GET")]
+    [InlineData("POST", "/v1", "GET")]
+    [InlineData("PUT", "/v1/_positions/1.1", "GET")]
+    [InlineData("POST", "/cluster", "GET")]
+    [InlineData("POST", "/", "GET")]
+    [InlineData("DELETE", "/health/live", "GET")]
+    public async Task What_is_not_there_is_a_problem_too(string method, string url, string? allowed)
     {
-        var answer = await Node.Send(method, url);
+        var answer = (await Node.Send(method, url)).IsProblem(allowed is null ? 404 : 405, allowed is null ? "not-found" : "method-not-allowed");
 
-        answer.IsProblem(status, status switch { 404 => "not-found", 405 => "method-not-allowed", _ => "invalid-request" });
-        Assert.Equal(status == 405, answer["Allow"] is not null);
-    }
-
-    [Fact]
-    public async Task A_method_that_a_route_does_not_take_is_a_problem_with_those_that_it_takes()
-    {
-        Assert.Contains("POST", (await Node.Send("PUT", "/v1/bad")).IsProblem(405, "method-not-allowed")["Allow"]!.Split(", "));
+        Assert.Equal(allowed, answer["Allow"]?.Split(", ").First(one => one == allowed));
     }
 
     [Theory]

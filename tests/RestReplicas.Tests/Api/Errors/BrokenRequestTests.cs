@@ -3,65 +3,48 @@ namespace RestReplicas.Tests.Api.Errors;
 /// <summary>What no HTTP client would send: requests by hand, over a connection of their own.</summary>
 public class BrokenRequestTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
 {
+    private const string JsonHeaders = "HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\n";
+
     private WebNode Node => fixture.Node;
 
     [Fact]
     public async Task A_body_shorter_than_its_length_is_not_stored()
     {
-        await Record.ExceptionAsync(() => Raw("PUT /v1/bad/short HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nContent-Length: 100\r\n\r\n{\"a\":1}", closes: true));
+        await Record.ExceptionAsync(() => Raw($"PUT /v1/bad/short {JsonHeaders}Content-Length: 100\r\n\r\n{{\"a\":1}}", closes: true));
 
         (await Node.Get("/v1/bad/short")).Is(404);
     }
 
-    [Fact]
-    public async Task A_body_that_stops_coming_is_not_waited_for()
+    public static TheoryData<string, bool, int, string> BrokenBodies => new()
     {
-        var answer = await Raw("PUT /v1/bad/stopped HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nContent-Length: 100\r\n\r\n{\"a\":1}", closes: false);
+        { "Content-Length: 100\r\n\r\n{\"a\":1}", false, 408, "invalid-request" }, // it stops coming
+        { "Content-Length: 999999999999\r\n\r\n", false, 413, "too-large" },
+        { $"Transfer-Encoding: chunked\r\n\r\n{string.Concat(Enumerable.Repeat($"10000\r\n{new string(' ', 0x10000)}\r\n", 40))}0\r\n\r\n", false, 413, "too-large" },
+        { "Transfer-Encoding: chunked\r\n\r\nZZ\r\n{}\r\n0\r\n\r\n", true, 400, "invalid-request" },
+    };
 
-        Assert.StartsWith("HTTP/1.1 408 ", answer, StringComparison.Ordinal);
-        Assert.Contains("\"type\":\"invalid-request\"", answer, StringComparison.Ordinal);
-        (await Node.Get("/v1/bad/stopped")).Is(404);
+    [Theory]
+    [MemberData(nameof(BrokenBodies), DisableDiscoveryEnumeration = true)]
+    public async Task A_body_that_is_broken_or_too_large_is_refused_and_not_waited_for(string rest, bool closes, int status, string type)
+    {
+        var answer = await Raw($"PUT /v1/bad/body {JsonHeaders}{rest}", closes);
+
+        Assert.StartsWith($"HTTP/1.1 {status} ", answer, StringComparison.Ordinal);
+        Assert.True(answer.Names("application/problem+json", $"\"type\":\"{type}\""), answer);
+        (await Node.Get("/v1/bad/body")).Is(404);
     }
 
-    [Fact]
-    public async Task A_client_that_has_sent_all_it_will_send_is_answered()
+    [Theory]
+    [InlineData("only")]
+    [InlineData("first", "second")]
+    public async Task A_client_that_has_sent_all_it_will_send_gets_an_answer_to_each_request_and_no_other(params string[] ids)
     {
-        var answer = await Raw("PUT /v1/halves/x HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nContent-Length: 7\r\n\r\n{\"a\":1}", closes: true);
+        var requests = string.Concat(ids.Select(id => $"PUT /v1/halves/{id} {JsonHeaders}Content-Length: 7\r\n\r\n{{\"a\":1}}"));
 
-        Assert.StartsWith("HTTP/1.1 201 ", answer, StringComparison.Ordinal);
-        Assert.Equal("{\"a\":1}", (await Node.Get("/v1/halves/x")).Text);
-    }
+        var answers = await Raw(requests, closes: true, answers: int.MaxValue);
 
-    [Fact]
-    public async Task A_body_that_is_said_to_be_too_large_is_not_waited_for()
-    {
-        var answer = await Raw("PUT /v1/bad/x HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nContent-Length: 999999999999\r\n\r\n", closes: false);
-
-        Assert.StartsWith("HTTP/1.1 413 ", answer, StringComparison.Ordinal);
-        Assert.Contains("\"type\":\"too-large\"", answer, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task A_body_of_unknown_length_is_not_read_beyond_the_limit()
-    {
-        var chunk = "10000\r\n" + new string(' ', 0x10000) + "\r\n";
-        var answer = await Raw(
-            "PUT /v1/bad/x HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nTransfer-Encoding: chunked\r\n\r\n"
-            + string.Concat(Enumerable.Repeat(chunk, 40)) + "0\r\n\r\n",
-            closes: false);
-
-        Assert.StartsWith("HTTP/1.1 413 ", answer, StringComparison.Ordinal);
-        Assert.Contains("\"type\":\"too-large\"", answer, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task A_broken_transfer_is_refused()
-    {
-        var answer = await Raw(
-            "PUT /v1/bad/x HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nTransfer-Encoding: chunked\r\n\r\nZZ\r\n{}\r\n0\r\n\r\n", closes: true);
-
-        Assert.StartsWith("HTTP/1.1 400 ", answer, StringComparison.Ordinal);
-        Assert.Contains("application/problem+json", answer, StringComparison.Ordinal);
+        Assert.Equal(ids.Select(_ => "HTTP/1.1 201 Created"), Regex.Matches(answers, "HTTP/[^\r]*").Select(line => line.Value));
+        Assert.Equal("{\"a\":1}", (await Node.Get($"/v1/halves/{ids[^1]}")).Text);
     }
 
     /// <summary>As curl --http2-prior-knowledge sends it: preface, settings, and the headers of the first request (RFC 9113 §3.4).</summary>
@@ -127,17 +110,14 @@ public class BrokenRequestTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
     /// <summary>One answer, as a client receives it that builds its requests by hand.</summary>
     private async Task<string> Raw(string request, bool closes, int answers = 1)
     {
-        var url = new Uri(Node.Url);
-        using var client = new TcpClient();
-        await client.ConnectAsync(url.Host, url.Port, TestContext.Current.CancellationToken);
+        using var client = await Node.Connect(request);
         var stream = client.GetStream();
-        await stream.WriteAsync(Encoding.UTF8.GetBytes(request), TestContext.Current.CancellationToken);
         if (closes)
         {
             client.Client.Shutdown(SocketShutdown.Send);
         }
 
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(Cancelled);
         patience.CancelAfter(TimeSpan.FromSeconds(60));
         var answer = "";
         var buffer = new byte[4096];

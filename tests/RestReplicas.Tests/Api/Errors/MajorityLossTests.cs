@@ -1,5 +1,3 @@
-using System.Net.Http.Headers;
-
 namespace RestReplicas.Tests.Api.Errors;
 
 /// <summary>What writes and reads are told while too few nodes are there.</summary>
@@ -105,7 +103,7 @@ public sealed class MajorityLossTests
         (await leader.Put("/v1/books/z", "{}")).Is(201); // a patch of x would wait for the other one
         Assert.All(
             await Task.WhenAll(
-                Ask(limit => leader.Send("PATCH", $"/v1/books/x?acks=all&timeout={limit}", new StringContent("{}", new MediaTypeHeaderValue("application/merge-patch+json")))),
+                Ask(limit => leader.Merge($"/v1/books/x?acks=all&timeout={limit}", "{}")),
                 Ask(limit => leader.Send("DELETE", $"/v1/books/y?acks=all&timeout={limit}")),
                 Ask(limit => leader.Post($"/v1/books?acks=all&timeout={limit}", "{}")),
                 Ask(limit => leader.Post($"/v1/_batch?acks=all&timeout={limit}", """{"operations":[{"op":"patch","collection":"books","id":"z","patch":{}}]}"""))),

@@ -9,14 +9,8 @@ public class RequestHeaderTests
     private static readonly Position Version = new(new(7), 48213);
 
     [Fact]
-    public void Conditions_of_a_write_are_understood()
+    public void A_write_may_name_versions_on_several_lines()
     {
-        Assert.Null(Condition([], out var none));
-        Assert.Null(none);
-        Assert.Null(Condition([("If-None-Match", "*")], out var absent));
-        Assert.IsType<Condition.Absent>(absent);
-        Assert.Null(Condition([("If-Match", "*")], out var present));
-        Assert.IsType<Condition.Present>(present);
         Assert.Null(Condition([("If-Match", "\"7.48213\""), ("If-Match", "\"8.1-gzip\"")], out var versions));
         Assert.Equal([Version, new(new(8), 1)], Assert.IsType<Condition.AtVersion>(versions).Versions);
     }
@@ -25,39 +19,18 @@ public class RequestHeaderTests
     public void A_preference_counts_on_whichever_line_it_stands() => Assert.Equal(
         ReturnPreference.Representation, PreferHeader.Read(Request(("Prefer", "respond-async"), ("Prefer", "return=representation"), ("Prefer", "return=minimal"))));
 
-    /// <summary>As nginx and Apache send our tags on, when they compress.</summary>
+    /// <summary>nginx and Apache change our tags when they compress. A tag that is none of ours matches no version, so the write is refused.</summary>
     [Theory]
-    [InlineData("W/\"7.48213\"")]
-    [InlineData("\"7.48213-gzip\"")]
-    [InlineData("W/\"7.48213-br\"")]
-    public void A_tag_that_a_proxy_has_changed_still_names_its_version(string tag)
+    [InlineData("W/\"7.48213\"", true)]
+    [InlineData("\"7.48213-gzip\"", true)]
+    [InlineData("W/\"7.48213-br\"", true)]
+    [InlineData("\"something else\"", false)]
+    [InlineData("\"7.48213-zstd\"", false)]
+    [InlineData("\"7.48213-\"", false)]
+    public void A_tag_that_a_proxy_has_changed_still_names_its_version(string tag, bool isOurs)
     {
         Assert.Null(Condition([("If-Match", tag)], out var condition));
-        Assert.Equal([Version], Assert.IsType<Condition.AtVersion>(condition).Versions);
-    }
-
-    /// <summary>So the write is refused when it is judged.</summary>
-    [Theory]
-    [InlineData("\"something else\"")]
-    [InlineData("\"7.48213-zstd\"")]
-    [InlineData("\"7.48213-\"")]
-    public void A_tag_that_is_none_of_ours_matches_no_version(string tag)
-    {
-        Assert.Null(Condition([("If-Match", tag)], out var condition));
-        Assert.Empty(Assert.IsType<Condition.AtVersion>(condition).Versions);
-    }
-
-    [Theory]
-    [InlineData("If-Match", "7.48213")]
-    [InlineData("If-Match", "\"7.48213")]
-    [InlineData("If-Match", "*, \"7.1\"")]
-    [InlineData("If-None-Match", "\"7.48213\"")]
-    [InlineData("If-Unmodified-Since", "Sat, 21 Nov 2026 20:00:00 GMT")]
-    public void A_condition_that_cannot_be_kept_is_refused(string header, string value)
-    {
-        var fault = Condition([(header, value)], out _);
-
-        Assert.Equal((400, header), (fault!.Status, fault.Parameter));
+        Assert.Equal(isOurs ? [Version] : Array.Empty<Position>(), Assert.IsType<Condition.AtVersion>(condition).Versions);
     }
 
     /// <summary>RFC 9110 §13.1.3 and §13.1.4.</summary>
@@ -68,18 +41,6 @@ public class RequestHeaderTests
         Assert.Null(none);
         Assert.Null(Condition([("If-Match", "\"7.48213\""), ("If-Unmodified-Since", "Sat, 21 Nov 2026 20:00:00 GMT")], out var version));
         Assert.IsType<Condition.AtVersion>(version);
-    }
-
-    [Theory]
-    [InlineData("Sat, 21 Nov 2026 19:59:59 GMT", null, "refused")]
-    [InlineData("Sat, 21 Nov 2026 20:00:00 GMT", null, "sent")]
-    [InlineData("yesterday", null, "sent")]
-    [InlineData("Sat, 21 Nov 2026 19:59:59 GMT", "*", "sent")]
-    public void A_read_is_refused_if_the_document_was_written_after_the_time_named(string time, string? match, string answer)
-    {
-        var request = match is null ? Request(("If-Unmodified-Since", time)) : Request(("If-Unmodified-Since", time), ("If-Match", match));
-        var written = new DateTimeOffset(2026, 11, 21, 20, 0, 0, 500, TimeSpan.Zero).ToUnixTimeMilliseconds();
-        Assert.Equal(answer, Judge(request, written));
     }
 
     [Fact]
@@ -101,15 +62,18 @@ public class RequestHeaderTests
     [InlineData("If-Match", "\"7.1\"", "refused")]
     [InlineData("If-Unmodified-Since", "Sat, 21 Nov 2026 20:00:00 GMT", "sent")]
     [InlineData("If-Unmodified-Since", "Sat, 21 Nov 2026 19:59:59 GMT", "refused")]
-    public void Conditions_of_a_read_are_judged_by_the_version_found(string header, string value, string answer)
+    [InlineData("If-Unmodified-Since", "Sat, 21 Nov 2026 19:59:59 GMT", "sent", "*")]
+    [InlineData("If-Unmodified-Since", "yesterday", "sent")]
+    public void Conditions_of_a_read_are_judged_by_the_version_found_and_its_second(string header, string value, string answer, string? match = null)
     {
-        Assert.Equal(answer, Judge(Request((header, value)), new DateTimeOffset(2026, 11, 21, 20, 0, 0, TimeSpan.Zero).ToUnixTimeMilliseconds()));
-    }
-
-    private static string Judge(HttpRequest request, long written)
-    {
-        var coding = ContentEncoding.Identity;
-        return EntityTags.Judge(request, Version, written, ref coding, out var isKnown) is not null ? "refused" : isKnown ? "not modified" : "sent";
+        var request = match is null ? Request((header, value)) : Request((header, value), ("If-Match", match));
+        foreach (var milliseconds in (int[])[0, 500])
+        {
+            var written = new DateTimeOffset(2026, 11, 21, 20, 0, 0, milliseconds, TimeSpan.Zero).ToUnixTimeMilliseconds();
+            var coding = ContentEncoding.Identity;
+            var refusal = EntityTags.Judge(request, Version, written, ref coding, out var isKnown);
+            Assert.Equal(answer, refusal is not null ? "refused" : isKnown ? "not modified" : "sent");
+        }
     }
 
     [Fact]

@@ -48,9 +48,13 @@ public class RequestParsingTests
     [InlineData("?minPosition=1.1%", "query")]
     [InlineData("?minPosition%2=1.1", "query")]
     [InlineData("?%C3%28=1", "query")]
-    public void What_is_not_understood_is_refused_by_name(string query, string parameter)
+    [InlineData("", "Cache-Control", "max-age")]
+    [InlineData("", "Cache-Control", "max-age=")]
+    [InlineData("", "Cache-Control", "max-age=-1")]
+    [InlineData("", "Cache-Control", "max-age=soon")]
+    public void What_is_not_understood_is_refused_by_name(string query, string parameter, string? cacheControl = null)
     {
-        _ = Levels(query, out var fault);
+        _ = Levels(query, out var fault, cacheControl);
 
         Assert.Equal((400, "invalid-request", parameter), (fault!.Status, fault.Type, fault.Parameter));
     }
@@ -78,18 +82,6 @@ public class RequestParsingTests
     }
 
     [Theory]
-    [InlineData("max-age")]
-    [InlineData("max-age=")]
-    [InlineData("max-age=-1")]
-    [InlineData("max-age=soon")]
-    public void A_malformed_max_age_is_refused(string header)
-    {
-        _ = Levels("", out var fault, header);
-
-        Assert.Equal("Cache-Control", fault!.Parameter);
-    }
-
-    [Theory]
     [InlineData("", Acks.Majority, 5000)]
     [InlineData("?acks=leader&timeout=250", Acks.Leader, 250)]
     [InlineData("?acks=all", Acks.All, 5000)]
@@ -99,19 +91,6 @@ public class RequestParsingTests
 
         Assert.Equal(new(acks, TimeSpan.FromMilliseconds(timeout)), WriteConditions.Read(query, new()));
         Assert.Null(query.Finish());
-    }
-
-    [Theory]
-    [InlineData("?acks=two", "acks")]
-    [InlineData("?acks=2", "acks")]
-    [InlineData("?consistency=local", "consistency")]
-    [InlineData("?timeout=1e3", "timeout")]
-    public void A_write_takes_no_other(string queryString, string parameter)
-    {
-        var query = new QueryStringReader(Request(queryString));
-        _ = WriteConditions.Read(query, new());
-
-        Assert.Equal(parameter, query.Finish()!.Parameter);
     }
 
     [Theory]
@@ -125,13 +104,6 @@ public class RequestParsingTests
     public void Collections_have_plain_names(string name, bool valid)
     {
         Assert.Equal(valid, NameRules.CheckCollection(name) is null);
-    }
-
-    [Fact]
-    public void A_collections_name_has_at_most_64_characters()
-    {
-        Assert.Null(NameRules.CheckCollection(new string('x', 64)));
-        Assert.NotNull(NameRules.CheckCollection(new string('x', 65)));
     }
 
     [Theory]
@@ -152,8 +124,10 @@ public class RequestParsingTests
     }
 
     [Fact]
-    public void An_id_has_at_most_128_characters()
+    public void A_collections_name_has_at_most_64_characters_and_an_id_128()
     {
+        Assert.Null(NameRules.CheckCollection(new string('x', 64)));
+        Assert.NotNull(NameRules.CheckCollection(new string('x', 65)));
         Assert.Null(NameRules.CheckId(new string('x', 128)));
         Assert.NotNull(NameRules.CheckId(new string('x', 129)));
     }
@@ -172,10 +146,5 @@ public class RequestParsingTests
         return levels;
     }
 
-    private static HttpRequest Request(string queryString)
-    {
-        var request = new DefaultHttpContext().Request;
-        request.QueryString = new(queryString);
-        return request;
-    }
+    private static HttpRequest Request(string queryString) => new DefaultHttpContext { Request = { QueryString = new(queryString) } }.Request;
 }
