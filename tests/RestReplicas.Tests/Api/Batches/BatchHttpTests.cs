@@ -4,6 +4,8 @@ namespace RestReplicas.Tests.Api.Batches;
 
 public class BatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
 {
+    private const string Delete = """{"op":"delete","collection":"a","id":"b"}""";
+
     private WebNode Node => fixture.Node;
 
     [Fact]
@@ -100,20 +102,6 @@ public class BatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
         static string Append(string id, int value) => $$"""{"op":"patch","collection":"crossed","id":"{{id}}","patch":[{"op":"add","path":"/n/-","value":{{value}}}]}""";
     }
 
-    [Fact]
-    public async Task What_patches_make_of_documents_counts_towards_the_size_of_a_batch()
-    {
-        var large = $$"""{"a":"{{new string('x', 1000 * 1000)}}"}""";
-        for (var i = 0; i < 5; i++)
-        {
-            await Node.Put($"/v1/heavy/{i}", large);
-        }
-
-        string Patches(int count) => $$"""{"operations":[{{string.Join(',', Enumerable.Range(0, count).Select(i => $$$"""{"op":"patch","collection":"heavy","id":"{{{i}}}","patch":{"b":1}}"""))}}]}""";
-        Assert.Equal("4", (await Batch(Patches(5))).IsProblem(422, "patch-unprocessable").Member("operation"));
-        (await Batch(Patches(4))).Is(200);
-    }
-
     [Theory]
     [InlineData("", "")]
     [InlineData("[]", "")]
@@ -162,6 +150,7 @@ public class BatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
         (await Batch(Puts(1000, "{}"))).Is(200);
         (await Batch(Puts(1001, "{}"))).IsProblem(400, "invalid-batch");
         (await Batch(Puts(1, $$"""{"a":"{{new string('x', 1024 * 1024)}}"}"""))).IsProblem(400, "invalid-batch");
+        (await Batch(Puts(4, $$"""{"a":"{{new string('x', 1000 * 1000)}}"}"""))).Is(200);
         (await Batch(Puts(5, $$"""{"a":"{{new string('x', 1000 * 1000)}}"}"""))).IsProblem(413, "too-large");
         (await Batch(Puts(1, Nested(64)))).Is(200);
         (await Batch(Puts(1, Nested(65)))).IsProblem(400, "invalid-batch");
@@ -171,30 +160,22 @@ public class BatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
     }
 
     [Theory]
-    [InlineData("?acks=most", null, null, "acks")]
-    [InlineData("?dryRun=true", null, null, "dryRun")]
-    [InlineData("", "If-Match", "*", "If-Match")]
-    [InlineData("", "If-None-Match", "*", "If-None-Match")]
-    [InlineData("", "Idempotency-Key", "", "Idempotency-Key")]
-    public async Task A_batch_names_what_is_wrong_with_its_request(string query, string? header, string? value, string parameter)
+    [InlineData("?acks=most", Delete, "acks")]
+    [InlineData("?dryRun=true", Delete, "dryRun")]
+    [InlineData("", Delete, "If-Match", "*")]
+    [InlineData("", Delete, "If-None-Match", "*")]
+    [InlineData("", Delete, "Idempotency-Key", "")]
+    [InlineData("?acks=leader", """{"op":"put","collection":"a","id":"b","document":{},"ifMatch":"*"}""", "acks")] // an early answer takes no condition or patch
+    [InlineData("?acks=leader", """{"op":"check","collection":"a","id":"b","ifNoneMatch":"*"}""", "acks")]
+    [InlineData("?acks=leader", """{"op":"patch","collection":"a","id":"b","patch":{}}""", "acks")]
+    public async Task A_batch_names_what_is_wrong_with_its_request(string query, string operation, string parameter, string? headerValue = null)
     {
-        (string, string)[] headers = header is null ? [] : [(header, value!)];
-        Assert.Equal(parameter, (await Batch("""{"operations":[{"op":"delete","collection":"a","id":"b"}]}""", query, headers)).IsProblem(400, "invalid-request").Member("parameter"));
-    }
-
-    [Theory]
-    [InlineData("""{"op":"put","collection":"a","id":"b","document":{},"ifMatch":"*"}""")]
-    [InlineData("""{"op":"check","collection":"a","id":"b","ifNoneMatch":"*"}""")]
-    [InlineData("""{"op":"patch","collection":"a","id":"b","patch":{}}""")]
-    public async Task An_early_answer_goes_with_neither_conditions_nor_patches(string operation)
-    {
-        Assert.Equal("acks", (await Batch($$"""{"operations":[{{operation}}]}""", "?acks=leader")).IsProblem(400, "invalid-request").Member("parameter"));
+        var answer = await Node.Post($"/v1/_batch{query}", $$"""{"operations":[{{operation}}]}""", headerValue is null ? [] : [(parameter, headerValue)]);
+        Assert.Equal(parameter, answer.IsProblem(400, "invalid-request").Member("parameter"));
     }
 
     [Fact]
     public async Task Other_types_are_refused() => (await Node.Send("POST", "/v1/_batch", new StringContent("{}"))).IsProblem(415, "unsupported-media-type");
 
-    private Task<Answer> Batch(string body, params (string Name, string Value)[] headers) => Batch(body, "", headers);
-
-    private Task<Answer> Batch(string body, string query, params (string Name, string Value)[] headers) => Node.Post("/v1/_batch" + query, body, headers);
+    private Task<Answer> Batch(string body) => Node.Post("/v1/_batch", body);
 }

@@ -35,11 +35,9 @@ public sealed class ExactLimitsTests(ExactLimitsTests.Small fixture) : IClassFix
         (await Put(MaxBytes + 1)).IsProblem(413, "too-large");
         Assert.Equal(Document(MaxBytes), (await _node.Get(url)).Text);
 
-        Task<Answer> Put(int bytes) => _node.Send(
-            "PUT",
-            url,
-            coding == ContentEncoding.Identity ? WebNode.Json(Encoding.UTF8.GetBytes(Document(bytes))) : CompressionTests.Coded(coding, Document(bytes)),
-            withoutLength ? [("Transfer-Encoding", "chunked")] : []);
+        Task<Answer> Put(int bytes) => coding == ContentEncoding.Identity
+            ? _node.Put(url, Document(bytes), withoutLength ? [("Transfer-Encoding", "chunked")] : [])
+            : _node.Send("PUT", url, CompressionTests.Coded(coding, Document(bytes)));
     }
 
     [Fact]
@@ -47,13 +45,11 @@ public sealed class ExactLimitsTests(ExactLimitsTests.Small fixture) : IClassFix
     {
         (await _node.Put("/v1/patched/x", "{}")).Is(201);
 
-        (await Merge(Document(MaxBytes))).Is(200);
-        (await Merge("""{"b":1}""")).IsProblem(422, "patch-unprocessable");
+        (await _node.Merge("/v1/patched/x", Document(MaxBytes))).Is(200);
+        (await _node.Merge("/v1/patched/x", """{"b":1}""")).IsProblem(422, "patch-unprocessable");
         Assert.Equal(Document(MaxBytes), (await _node.Get("/v1/patched/x")).Text);
-        (await Merge($$"""{"a":{{Nested(MaxDepth - 1)}}}""")).Is(200);
-        (await Merge($$"""{"a":{{Nested(MaxDepth)}}}""")).IsProblem(422, "patch-unprocessable");
-
-        Task<Answer> Merge(string patch) => Patch("/v1/patched/x", "application/merge-patch+json", patch);
+        (await _node.Merge("/v1/patched/x", $$"""{"a":{{Nested(MaxDepth - 1)}}}""")).Is(200);
+        (await _node.Merge("/v1/patched/x", $$"""{"a":{{Nested(MaxDepth)}}}""")).IsProblem(422, "patch-unprocessable");
     }
 
     [Fact]
@@ -72,7 +68,7 @@ public sealed class ExactLimitsTests(ExactLimitsTests.Small fixture) : IClassFix
         foreach (var (many, isTaken) in new[] { (4, true), (5, false) })
         {
             var operations = $"[{string.Join(',', Enumerable.Repeat("""{"op":"add","path":"/n","value":1}""", many))}]";
-            var alone = await Patch("/v1/many/x", "application/json-patch+json", operations);
+            var alone = await _node.Patch("/v1/many/x", operations);
             var within = await _node.Post("/v1/_batch", $$"""{"operations":[{"op":"patch","collection":"many","id":"x","patch":{{operations}}}]}""");
             var batch = await Batch([.. Enumerable.Repeat("{}", many)]);
 
@@ -106,7 +102,7 @@ public sealed class ExactLimitsTests(ExactLimitsTests.Small fixture) : IClassFix
         (await Run(Change("x", 10), Change("y", 10), Change("z", 10))).Is(200);
         (await Run(Change("x", 9), Change("y", 10), Change("z", 9), """{"op":"put","collection":"joined","id":"w","document":{}}""")).Is(200);
         var refused = (await Run(Change("x", 9), Change("y", 10), Change("z", 10), """{"op":"put","collection":"joined","id":"w","document":{}}""")).IsProblem(422, "patch-unprocessable");
-        Assert.Equal("/operations/2", refused.Member("path")![..13]);
+        Assert.Equal(("2", "/operations/2"), (refused.Member("operation"), refused.Member("path")![..13]));
 
         Task<Answer> Run(params string[] operations) => _node.Post("/v1/_batch", $"{{\"operations\":[{string.Join(',', operations)}]}}");
 
@@ -201,11 +197,4 @@ public sealed class ExactLimitsTests(ExactLimitsTests.Small fixture) : IClassFix
         $$"""{"operations":[{{string.Join(',', documents.Select((document, i) => $$"""{"op":"put","collection":"batched","id":"d{{i}}","document":{{document}}}"""))}}]}""";
 
     private Task<Answer> Batch(string[] documents) => _node.Post("/v1/_batch", BatchOf(documents));
-
-    private Task<Answer> Patch(string url, string type, string patch)
-    {
-        var content = WebNode.Json(Encoding.UTF8.GetBytes(patch));
-        content.Headers.ContentType = new(type);
-        return _node.Send("PATCH", url, content);
-    }
 }

@@ -38,6 +38,7 @@ public class DocumentCheckTests
     [InlineData("{\"x\":[0,{\"~k/\":1,\"\\u007ek/\":2}]}", 17, "/x/1/~0k~1")]
     [InlineData("{\"a\":[1,\"\\ud83d\"]}", 8, "/a/1")]
     [InlineData("{\"\\ude00\":1}", 1, "")]
+    [InlineData("{\"é😀\":x}", 10, "/é😀")] // bytes, not characters
     public void What_is_no_document_is_refused_with_the_byte_and_the_path_at_fault(string body, long offset, string path)
     {
         var fault = Fault(body);
@@ -46,12 +47,6 @@ public class DocumentCheckTests
         Assert.Equal((offset, path), (fault.Offset, fault.Path));
         Assert.EndsWith(".", fault.Detail, StringComparison.Ordinal);
         Assert.DoesNotContain("LineNumber", fault.Detail, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void Offsets_count_bytes_not_characters()
-    {
-        Assert.Equal(10, Fault("{\"é😀\":x}")!.Offset);
     }
 
     [Theory]

@@ -6,43 +6,35 @@ namespace RestReplicas.Tests.Api.Json;
 public class JsonEqualityTests
 {
     [Theory]
-    [InlineData("1", "1.0")]
-    [InlineData("1", "1e0")]
-    [InlineData("1", "0.1E+1")]
-    [InlineData("100", "1e2")]
-    [InlineData("0.00120", "12e-4")]
-    [InlineData("0", "-0")]
-    [InlineData("0.000", "0e999")]
-    [InlineData("-10.50", "-1.05e1")]
-    [InlineData("1e400", "10e399")]
-    [InlineData("1e-400", "0.1e-399")]
-    [InlineData("123456789012345678901234567890.5", "1234567890123456789012345678905e-1")]
-    [InlineData("1e007", "10000000")]
-    [InlineData("1e-000000000000000000000000000000", "1")]
-    [InlineData("-0e5", "0")]
-    public void Numbers_are_equal_by_what_they_are_worth(string one, string other)
+    [InlineData("1", "1.0", true)]
+    [InlineData("1", "1e0", true)]
+    [InlineData("1", "0.1E+1", true)]
+    [InlineData("100", "1e2", true)]
+    [InlineData("0.00120", "12e-4", true)]
+    [InlineData("0", "-0", true)]
+    [InlineData("0.000", "0e999", true)]
+    [InlineData("-10.50", "-1.05e1", true)]
+    [InlineData("1e400", "10e399", true)]
+    [InlineData("1e-400", "0.1e-399", true)]
+    [InlineData("123456789012345678901234567890.5", "1234567890123456789012345678905e-1", true)]
+    [InlineData("1e007", "10000000", true)]
+    [InlineData("1e-000000000000000000000000000000", "1", true)]
+    [InlineData("-0e5", "0", true)]
+    [InlineData("1", "-1", false)]
+    [InlineData("1", "10", false)]
+    [InlineData("0.1", "0.01", false)]
+    [InlineData("12", "1.2", false)]
+    [InlineData("12", "121", false)]
+    [InlineData("9007199254740993", "9007199254740992", false)]
+    [InlineData("1e400", "1e401", false)]
+    [InlineData("1e400", "1e-400", false)]
+    [InlineData("0.1", "0.1000000000000000055511151231257827", false)]
+    [InlineData("1e100000000000000000000", "1e100000000000000000001", false)]
+    [InlineData("1e100000000000000000000", "1e-100000000000000000000", false)]
+    [InlineData("1e100000000000000000000", "1", false)]
+    public void Numbers_are_equal_by_what_they_are_worth_to_the_last_digit(string one, string other, bool equal)
     {
-        Assert.True(AreEqual(one, other));
-        Assert.True(AreEqual(other, one));
-    }
-
-    [Theory]
-    [InlineData("1", "-1")]
-    [InlineData("1", "10")]
-    [InlineData("0.1", "0.01")]
-    [InlineData("12", "1.2")]
-    [InlineData("12", "121")]
-    [InlineData("9007199254740993", "9007199254740992")]
-    [InlineData("1e400", "1e401")]
-    [InlineData("1e400", "1e-400")]
-    [InlineData("0.1", "0.1000000000000000055511151231257827")]
-    [InlineData("1e100000000000000000000", "1e100000000000000000001")]
-    [InlineData("1e100000000000000000000", "1e-100000000000000000000")]
-    [InlineData("1e100000000000000000000", "1")]
-    public void And_differ_by_the_last_digit(string one, string other)
-    {
-        Assert.False(AreEqual(one, other));
-        Assert.False(AreEqual(other, one));
+        Assert.Equal((equal, equal), (AreEqual(one, other), AreEqual(other, one)));
     }
 
     [Theory]
