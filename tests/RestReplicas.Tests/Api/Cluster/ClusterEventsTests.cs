@@ -31,26 +31,18 @@ public class ClusterEventsTests
         await Task.WhenAll(cluster.Stop(old), there.Ends());
 
         var changed = new HashSet<string?>();
-        var last = await Until(here, e =>
+        JsonElement last;
+        do
         {
-            changed.UnionWith(e.GetProperty("changed").EnumerateArray().Select(c => c.GetString()));
-            return e.GetProperty("term").GetInt64() > first.GetProperty("term").GetInt64() && Text(e, "leader") is { } other && other != old;
-        });
+            last = await here.Next("message");
+            changed.UnionWith(last.GetProperty("changed").EnumerateArray().Select(c => c.GetString()));
+        }
+        while (last.GetProperty("term").GetInt64() <= first.GetProperty("term").GetInt64() || Text(last, "leader") is not { } next || next == old);
         Assert.Superset(new HashSet<string?> { "term", "leader", "leaderUrl" }, changed);
         Assert.NotEqual(leader.Url, Text(last, "leaderUrl"));
         Assert.Contains($"\"name\":\"{old}\",\"reachable\":false,\"voter\":true,", (await follower.Get("/cluster")).Text, StringComparison.Ordinal);
         await Eventually.Holds(async () => (await follower.Get("/cluster/history?event=status")).Json.GetProperty("items").EnumerateArray()
                 .Any(e => Text(e, "leader") == Text(last, "leader") && e.GetProperty("term").GetInt64() == last.GetProperty("term").GetInt64()));
-    }
-
-    private static async Task<JsonElement> Until(Subscription events, Func<JsonElement, bool> condition)
-    {
-        JsonElement next;
-        while (!condition(next = await events.Next("message")))
-        {
-        }
-
-        return next;
     }
 
     private static string? Text(JsonElement e, string name) => e.GetProperty(name).GetString();

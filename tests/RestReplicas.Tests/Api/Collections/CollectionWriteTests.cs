@@ -1,4 +1,3 @@
-using System.Net.Http.Headers;
 using Microsoft.AspNetCore.Http;
 using RestReplicas.Api.Collections;
 using RestReplicas.Api.Http;
@@ -29,8 +28,9 @@ public sealed class CollectionWriteTests : FolderTest, IAsyncLifetime
     [Fact]
     public async Task With_a_key_two_attempts_that_meet_do_all_once_and_have_the_same_answer()
     {
-        (await Patch("/v1/books?n[gte]=0", """{"log":[]}""", "application/merge-patch+json")).Is(200);
-        await Meet("""{"patched":500,"unfit":0,"next":null}""", () => Patch("/v1/books?n[gte]=0", """[{"op":"add","path":"/log/-","value":1}]""", ("Idempotency-Key", "once")));
+        const string Append = """[{"op":"add","path":"/log/-","value":1}]""";
+        (await _node.Merge("/v1/books?n[gte]=0", """{"log":[]}""")).Is(200);
+        await Meet("""{"patched":500,"unfit":0,"next":null}""", () => _node.Patch("/v1/books?n[gte]=0", Append, ("Idempotency-Key", "once")));
         Assert.Equal("500", (await _node.Get("/v1/books?log.0=1&log.1[exists]=false&limit=1", ("Prefer", "count=exact"))).Member("count"));
         await Meet("""{"deleted":500,"next":null}""", () => _node.Send("DELETE", "/v1/books?n[gte]=0", ("Idempotency-Key", "other")));
 
@@ -72,7 +72,7 @@ public sealed class CollectionWriteTests : FolderTest, IAsyncLifetime
         var key = ("Idempotency-Key", "once");
         var numbers = $$"""{"op":"add","path":"/log","value":[{{string.Join(',', Enumerable.Repeat(1, 8000))}}]},{"op":"remove","path":"/log/0"}""";
         var costly = $$"""[{{string.Join(',', Enumerable.Repeat(numbers, 5))}},{"op":"replace","path":"/log","value":1},{"op":"add","path":"/n","value":-1}]""";
-        var first = (await Patch("/v1/books?n[lt]=40&n[gte]=0", costly, key)).Is(200);
+        var first = (await _node.Patch("/v1/books?n[lt]=40&n[gte]=0", costly, key)).Is(200);
         Assert.InRange(int.Parse(first.Member("patched")!, CultureInfo.InvariantCulture), 1, 39);
         Assert.NotNull(first.Member("next"));
         (await _node.Put("/v1/books/b500", """{"n":1}""")).Is(201);
@@ -80,7 +80,7 @@ public sealed class CollectionWriteTests : FolderTest, IAsyncLifetime
         var answer = first;
         for (var tries = 0; tries < 40 && answer.Member("next") is not null; tries++)
         {
-            answer = (await Patch("/v1/books?n[lt]=40&n[gte]=0", costly, key)).Is(200);
+            answer = (await _node.Patch("/v1/books?n[lt]=40&n[gte]=0", costly, key)).Is(200);
         }
 
         Assert.Equal("""{"patched":40,"unfit":1,"next":null}""", answer.Text);
@@ -90,7 +90,7 @@ public sealed class CollectionWriteTests : FolderTest, IAsyncLifetime
         var (vain, unfit, next) = ($$"""[{{numbers}},{"op":"test","path":"/n","value":-2}]""", 0, "");
         for (; next is not null; next = answer.Member("next") is { } cursor ? $"&cursor={cursor}" : null)
         {
-            answer = (await Patch($"/v1/books?n[gte]=0{next}", vain)).Is(200);
+            answer = (await _node.Patch($"/v1/books?n[gte]=0{next}", vain)).Is(200);
             unfit += answer.Json.GetProperty("unfit").GetInt32();
         }
 
@@ -103,15 +103,16 @@ public sealed class CollectionWriteTests : FolderTest, IAsyncLifetime
     [InlineData("[even,evn][ne]=true")]
     public async Task A_misspelt_member_selects_nothing_unless_all_is_said(string filter)
     {
-        foreach (var refused in (Answer[])[await _node.Send("DELETE", $"/v1/books?{filter}"), await Patch($"/v1/books?{filter}", """[{"op":"remove","path":"/n"}]""")])
-        {
-            refused.IsProblem(400, "invalid-request").Names("500", "'evn'", "'even'");
-        }
+        IsUnclear(await _node.Send("DELETE", $"/v1/books?{filter}"));
+        IsUnclear(await _node.Patch($"/v1/books?{filter}", """[{"op":"remove","path":"/n"}]"""));
 
         Assert.Equal("""{"deleted":0,"next":null}""", (await _node.Send("DELETE", $"/v1/empty?{filter}")).Is(200).Text);
-        Assert.Equal("""{"patched":500,"unfit":0,"next":null}""", (await Patch($"/v1/books?{filter}", """[{"op":"add","path":"/evn","value":false}]""")).Is(200).Text); // it gives them the member
-        (await Patch("/v1/books?even[exists]=true", """[{"op":"remove","path":"/evn"}]""")).Is(200);
+        var added = await _node.Patch($"/v1/books?{filter}", """[{"op":"add","path":"/evn","value":false}]"""); // it gives them the member
+        Assert.Equal("""{"patched":500,"unfit":0,"next":null}""", added.Is(200).Text);
+        (await _node.Patch("/v1/books?even[exists]=true", """[{"op":"remove","path":"/evn"}]""")).Is(200);
         Assert.Equal("""{"deleted":500,"next":null}""", (await _node.Send("DELETE", $"/v1/books?{filter}&all=true")).Is(200).Text);
+
+        static void IsUnclear(Answer answer) => answer.IsProblem(400, "invalid-request").Names("500", "'evn'", "'even'");
     }
 
     [Fact]
@@ -172,11 +173,6 @@ public sealed class CollectionWriteTests : FolderTest, IAsyncLifetime
         Assert.Matches($"^{fault}", $"{refusal.Member("parameter")}: {refusal.Member("detail")}");
         Assert.Equal(Books, await Count());
     }
-
-    private Task<Answer> Patch(string path, string patch, params (string, string)[] headers) => Patch(path, patch, "application/json-patch+json", headers);
-
-    private Task<Answer> Patch(string path, string patch, string type, params (string, string)[] headers) =>
-        _node.Send("PATCH", path, new StringContent(patch, new MediaTypeHeaderValue(type)), headers);
 
     private async Task<long> Count() =>
         (await _node.Get("/v1")).Json.GetProperty("collections").EnumerateArray().Sum(collection => collection.GetProperty("count").GetInt64());

@@ -1,4 +1,3 @@
-using System.Net.Http.Headers;
 using RestReplicas.Recovery;
 
 namespace RestReplicas.Tests.Api.Collections;
@@ -31,12 +30,7 @@ public sealed class RemovalClusterTests : FolderTest
         }
 
         var backup = Path.Combine(Folder, "backup.db");
-        using (var response = await (await cluster.Follower()).Open("/cluster/backup"))
-        {
-            await using var file = File.Create(backup);
-            await response.Content.CopyToAsync(file, Cancelled);
-        }
-
+        await File.WriteAllBytesAsync(backup, (await (await cluster.Follower()).Get("/cluster/backup")).Is(200).Bytes, Cancelled);
         await RecoverCommand.Run(["--from", backup, "--data", Path.Combine(Folder, "n1"), "--name", "n1", "--force"]);
         await using var restored = await WebNode.StartAlone(Folder);
         Assert.Equal(Left, (await restored.Get("/v1")).Text);
@@ -69,17 +63,13 @@ public sealed class RemovalClusterTests : FolderTest
         await leader.Until(status => status.Applied.Index > before);
         (await leader.Send("POST", "/cluster/transfer")).Is(200);
 
-        var patched = 0;
-        for (var answer = (await patching).Is(200); ; answer = (await Patch(leader, $"&cursor={answer.Member("next")}")).Is(200))
+        var answers = new List<Answer> { (await patching).Is(200) };
+        while (answers[^1].Member("next") is { } cursor)
         {
-            patched += answer.Json.GetProperty("patched").GetInt32();
-            if (answer.Member("next") is null)
-            {
-                break;
-            }
+            answers.Add((await Patch(leader, $"&cursor={cursor}")).Is(200));
         }
 
-        Assert.Equal(Books, patched);
+        Assert.Equal(Books, answers.Sum(answer => answer.Json.GetProperty("patched").GetInt32()));
         Assert.Equal(Books, await CountPatchedOnce(leader));
     }
 
@@ -95,8 +85,7 @@ public sealed class RemovalClusterTests : FolderTest
         return cluster;
     }
 
-    private static Task<Answer> Patch(WebNode node, string rest = "") => node.Send(
-        "PATCH", $"/v1/logs?n[exists]=true{rest}", new StringContent("""[{"op":"add","path":"/n/-","value":1}]""", new MediaTypeHeaderValue("application/json-patch+json")));
+    private static Task<Answer> Patch(WebNode node, string rest = "") => node.Patch($"/v1/logs?n[exists]=true{rest}", """[{"op":"add","path":"/n/-","value":1}]""");
 
     private static async Task<int> CountPatchedOnce(WebNode node) =>
         (await node.Get("/v1/logs?n.0=1&n.1[exists]=false&limit=1&consistency=linearizable", ("Prefer", "count=exact"))).Json.GetProperty("count").GetInt32();

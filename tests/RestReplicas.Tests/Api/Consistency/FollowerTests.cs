@@ -9,50 +9,52 @@ using RestReplicas.Tests.Api.Http;
 namespace RestReplicas.Tests.Api.Consistency;
 
 [Collection(WebClusters.Name)]
-public class FollowerTests(WebClusterFixture fixture) : IClassFixture<WebClusterFixture>
+public sealed class FollowerTests(WebClusterFixture fixture) : IClassFixture<WebClusterFixture>, IAsyncLifetime
 {
+    private WebNode _leader = null!, _follower = null!;
+
     private WebCluster Cluster => fixture.Cluster;
+
+    public async ValueTask InitializeAsync() => (_leader, _follower) = (await Cluster.Leader(), await Cluster.Follower());
+
+    public ValueTask DisposeAsync() => default;
 
     [Fact]
     public async Task A_write_on_a_follower_is_redirected_as_it_came()
     {
-        var (leader, follower) = (await Cluster.Leader(), await Cluster.Follower());
-
         foreach (var answer in new[]
         {
-            (await follower.Put("/v1/redirects/a~b?acks=all&timeout=1000", "{}")).Is(307),
-            (await follower.Send("DELETE", "/v1/redirects/a~b?acks=all&timeout=1000")).Is(307),
+            (await _follower.Put("/v1/redirects/a~b?acks=all&timeout=1000", "{}")).Is(307),
+            (await _follower.Send("DELETE", "/v1/redirects/a~b?acks=all&timeout=1000")).Is(307),
         })
         {
-            Assert.Equal(leader.Url + "/v1/redirects/a~b?acks=all&timeout=1000", answer["Location"]);
+            Assert.Equal(_leader.Url + "/v1/redirects/a~b?acks=all&timeout=1000", answer["Location"]);
             Assert.Equal("no-store", answer["Cache-Control"]);
-            Assert.Equal((follower.Name, "follower", leader.Url), (answer["Replica-Node"], answer["Replica-Role"], answer["Replica-Leader"]));
+            Assert.Equal((_follower.Name, "follower", _leader.Url), (answer["Replica-Node"], answer["Replica-Role"], answer["Replica-Leader"]));
             Assert.Null(answer["Replica-Position"]);
             Assert.Contains(answer["Location"]!, answer.Text, StringComparison.Ordinal); // for people whose client does not follow
             Assert.Equal($"{answer.Text.Length}", answer["Content-Length"]);
         }
 
-        Assert.Equal(leader.Url + "/v1/redirects", (await follower.Post("/v1/redirects", "{}")).Is(307)["Location"]);
+        Assert.Equal(_leader.Url + "/v1/redirects", (await _follower.Post("/v1/redirects", "{}")).Is(307)["Location"]);
     }
 
     [Fact]
     public async Task A_write_that_was_lost_on_the_way_is_sent_on_like_one_that_never_began()
     {
-        var (leader, follower) = (await Cluster.Leader(), await Cluster.Follower());
         var context = new DefaultHttpContext { Request = { Path = "/v1/lost/x", QueryString = new("?acks=all") } };
 
-        await follower.Services.GetRequiredService<WriteCoordinator>().Execute(context, new LostWrite());
+        await _follower.Services.GetRequiredService<WriteCoordinator>().Execute(context, new LostWrite());
 
-        Assert.Equal((307, leader.Url + "/v1/lost/x?acks=all"), (context.Response.StatusCode, context.Response.Headers.Location.ToString()));
+        Assert.Equal((307, _leader.Url + "/v1/lost/x?acks=all"), (context.Response.StatusCode, context.Response.Headers.Location.ToString()));
     }
 
     [Fact]
     public async Task A_client_that_follows_redirects_need_not_know_who_leads()
     {
-        var follower = await Cluster.Follower();
         using var http = new HttpClient();
 
-        using var put = await http.PutAsync(new Uri(follower.Url + "/v1/followed/x"), WebNode.Json("{\"n\":1.0}"u8.ToArray()), TestContext.Current.CancellationToken);
+        using var put = await http.PutAsync(new Uri(_follower.Url + "/v1/followed/x"), WebNode.Json("{\"n\":1.0}"u8.ToArray()), Cancelled);
         Assert.Equal(201, (int)put.StatusCode);
         var position = put.Headers.GetValues("Replica-Position").Single();
 
@@ -66,23 +68,21 @@ public class FollowerTests(WebClusterFixture fixture) : IClassFixture<WebCluster
     [Fact]
     public async Task A_forwarded_answer_without_a_body_does_not_end_the_connection()
     {
-        var url = new Uri((await Cluster.Follower()).Url + "/v1/forwarded/brief");
+        var url = new Uri(_follower.Url + "/v1/forwarded/brief");
         var connections = 0;
         using var http = new HttpClient(new SocketsHttpHandler
         {
-            ConnectCallback = async (context, stop) =>
+            PlaintextStreamFilter = (context, _) =>
             {
                 connections++;
-                var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-                await socket.ConnectAsync(context.DnsEndPoint, stop);
-                return new NetworkStream(socket, ownsSocket: true);
+                return new(context.PlaintextStream);
             },
         });
         http.DefaultRequestHeaders.Authorization = new("Bearer", "x"); // so it is not redirected
         for (var round = 0; round < 5; round++)
         {
-            using var put = await http.PutAsync(url, WebNode.Json("{}"u8.ToArray()), TestContext.Current.CancellationToken);
-            using var deleted = await http.DeleteAsync(url, TestContext.Current.CancellationToken);
+            using var put = await http.PutAsync(url, WebNode.Json("{}"u8.ToArray()), Cancelled);
+            using var deleted = await http.DeleteAsync(url, Cancelled);
             Assert.Equal((201, 204), ((int)put.StatusCode, (int)deleted.StatusCode));
         }
 
@@ -90,21 +90,17 @@ public class FollowerTests(WebClusterFixture fixture) : IClassFixture<WebCluster
     }
 
     [Fact]
-    public async Task A_bad_request_is_refused_where_it_arrives()
-    {
-        (await (await Cluster.Follower()).Put("/v1/redirects/x", "[")).IsProblem(400, "invalid-document");
-    }
+    public async Task A_bad_request_is_refused_where_it_arrives() => (await _follower.Put("/v1/redirects/x", "[")).IsProblem(400, "invalid-document");
 
     [Fact]
     public async Task A_follower_reads_for_itself_and_says_how_fresh_it_is()
     {
-        var (leader, follower) = (await Cluster.Leader(), await Cluster.Follower());
-        var position = (await leader.Put("/v1/local/x", "{}")).Is(201)["Replica-Position"]!;
-        await HasApplied(follower, position);
+        var position = (await _leader.Put("/v1/local/x", "{}")).Is(201)["Replica-Position"]!;
+        await HasApplied(_follower, position);
 
-        var answer = (await follower.Get($"/v1/local/x?minPosition={position}&maxStaleness=20000")).Is(200);
+        var answer = (await _follower.Get($"/v1/local/x?minPosition={position}&maxStaleness=20000")).Is(200);
 
-        Assert.Equal((follower.Name, "follower", leader.Url), (answer["Replica-Node"], answer["Replica-Role"], answer["Replica-Leader"]));
+        Assert.Equal((_follower.Name, "follower", _leader.Url), (answer["Replica-Node"], answer["Replica-Role"], answer["Replica-Leader"]));
         Assert.Equal($"\"{position}\"", answer["ETag"]);
         Assert.InRange(double.Parse(answer["Replica-Staleness"]!, CultureInfo.InvariantCulture), 0.0, 20.0);
     }
@@ -112,11 +108,10 @@ public class FollowerTests(WebClusterFixture fixture) : IClassFixture<WebCluster
     [Fact]
     public async Task A_linearizable_read_anywhere_sees_the_write_before_it()
     {
-        var (leader, follower) = (await Cluster.Leader(), await Cluster.Follower());
         for (var i = 0; i < 20; i++)
         {
-            await leader.Put("/v1/linear/x", $"{{\"n\":{i}}}");
-            var answer = (await follower.Get("/v1/linear/x?consistency=linearizable")).Is(200);
+            await _leader.Put("/v1/linear/x", $"{{\"n\":{i}}}");
+            var answer = (await _follower.Get("/v1/linear/x?consistency=linearizable")).Is(200);
             Assert.Equal(($"{{\"n\":{i}}}", "0.000", "0"), (answer.Text, answer["Replica-Staleness"], answer["Age"]));
         }
     }
@@ -124,41 +119,38 @@ public class FollowerTests(WebClusterFixture fixture) : IClassFixture<WebCluster
     [Fact]
     public async Task What_only_the_leader_can_read_is_redirected()
     {
-        var (leader, follower) = (await Cluster.Leader(), await Cluster.Follower());
-        await leader.Put("/v1/reads/x", "{}");
+        await _leader.Put("/v1/reads/x", "{}");
 
-        Assert.Equal(leader.Url + "/v1/reads/x?consistency=leader", (await follower.Get("/v1/reads/x?consistency=leader")).Is(307)["Location"]);
-        (await leader.Get("/v1/reads/x?consistency=leader")).Is(200);
+        Assert.Equal(_leader.Url + "/v1/reads/x?consistency=leader", (await _follower.Get("/v1/reads/x?consistency=leader")).Is(307)["Location"]);
+        (await _leader.Get("/v1/reads/x?consistency=leader")).Is(200);
 
-        (await follower.Get("/v1/reads/x?consistency=leader&maxStaleness=0")).Is(307);
-        (await follower.Get("/v1/reads/x?consistency=leader", ("Cache-Control", "only-if-cached"))).IsProblem(504, "too-stale");
+        (await _follower.Get("/v1/reads/x?consistency=leader&maxStaleness=0")).Is(307);
+        (await _follower.Get("/v1/reads/x?consistency=leader", ("Cache-Control", "only-if-cached"))).IsProblem(504, "too-stale");
     }
 
     [Fact]
     public async Task A_bound_that_a_follower_cannot_show_is_confirmed_by_the_leader()
     {
-        var (leader, follower) = (await Cluster.Leader(), await Cluster.Follower());
         for (var i = 0; i < 20; i++)
         {
-            await leader.Put("/v1/bounded/x", $"{{\"n\":{i}}}");
-            var answer = (await Here(follower, "/v1/bounded/x?maxStaleness=0")).Is(200);
+            await _leader.Put("/v1/bounded/x", $"{{\"n\":{i}}}");
+            var answer = (await Here(_follower, "/v1/bounded/x?maxStaleness=0")).Is(200);
             Assert.Equal(($"{{\"n\":{i}}}", "0.000", "follower"), (answer.Text, answer["Replica-Staleness"], answer["Replica-Role"]));
         }
 
-        Assert.Equal("0.000", (await leader.Get("/v1/bounded/x?maxStaleness=0")).Is(200)["Replica-Staleness"]);
-        Assert.Equal("0.000", (await Here(follower, "/v1/bounded/x", ("Cache-Control", "max-age=0"))).Is(200)["Replica-Staleness"]);
-        (await follower.Get("/v1/bounded/x", ("Cache-Control", "max-age=0, only-if-cached"))).IsProblem(504, "too-stale");
+        Assert.Equal("0.000", (await _leader.Get("/v1/bounded/x?maxStaleness=0")).Is(200)["Replica-Staleness"]);
+        Assert.Equal("0.000", (await Here(_follower, "/v1/bounded/x", ("Cache-Control", "max-age=0"))).Is(200)["Replica-Staleness"]);
+        (await _follower.Get("/v1/bounded/x", ("Cache-Control", "max-age=0, only-if-cached"))).IsProblem(504, "too-stale");
     }
 
     [Fact]
     public async Task A_follower_asks_the_leader_for_a_write_that_it_lacks_and_does_not_wait_for_it()
     {
-        var (leader, follower) = (await Cluster.Leader(), await Cluster.Follower());
         var stalenesses = new List<string?>();
         for (var i = 0; i < 20; i++)
         {
-            var position = (await leader.Put("/v1/own/x", $"{{\"n\":{i}}}"))["Replica-Position"];
-            var answer = (await Here(follower, $"/v1/own/x?minPosition={position}")).Is(200);
+            var position = (await _leader.Put("/v1/own/x", $"{{\"n\":{i}}}"))["Replica-Position"];
+            var answer = (await Here(_follower, $"/v1/own/x?minPosition={position}")).Is(200);
             Assert.Equal(($"{{\"n\":{i}}}", "follower"), (answer.Text, answer["Replica-Role"]));
             stalenesses.Add(answer["Replica-Staleness"]);
         }
@@ -169,22 +161,21 @@ public class FollowerTests(WebClusterFixture fixture) : IClassFixture<WebCluster
     [Fact]
     public async Task A_position_that_is_not_here_yet_is_the_leaders_to_judge()
     {
-        var (leader, follower) = (await Cluster.Leader(), await Cluster.Follower());
-        var term = leader.Node.Status.View.Term.Value;
+        var term = _leader.Node.Status.View.Term.Value;
         var future = new Position(new(term), 1_000_000);
         var never = new Position(new(term - 1), 1_000_000);
 
-        (await follower.Get($"/v1/reads/x?minPosition={future}")).Is(307);
-        (await leader.Get($"/v1/reads/x?minPosition={future}&timeout=300")).IsProblem(504, "too-stale");
+        (await _follower.Get($"/v1/reads/x?minPosition={future}")).Is(307);
+        (await _leader.Get($"/v1/reads/x?minPosition={future}&timeout=300")).IsProblem(504, "too-stale");
         if (never.Term.Value > 0)
         {
-            (await leader.Get($"/v1/reads/x?minPosition={never}")).IsProblem(409, "write-lost");
-            Assert.Equal("lost", (await leader.Get($"/v1/_positions/{never}")).Member("state"));
+            (await _leader.Get($"/v1/reads/x?minPosition={never}")).IsProblem(409, "write-lost");
+            Assert.Equal("lost", (await _leader.Get($"/v1/_positions/{never}")).Member("state"));
         }
 
-        (await follower.Get($"/v1/_positions/{future}")).Is(307);
-        Assert.Equal("unknown", (await leader.Get($"/v1/_positions/{future}")).Member("state"));
-        Assert.Equal("unknown", (await follower.Get($"/v1/_positions/{future}", ("Cache-Control", "only-if-cached"))).Member("state"));
+        (await _follower.Get($"/v1/_positions/{future}")).Is(307);
+        Assert.Equal("unknown", (await _leader.Get($"/v1/_positions/{future}")).Member("state"));
+        Assert.Equal("unknown", (await _follower.Get($"/v1/_positions/{future}", ("Cache-Control", "only-if-cached"))).Member("state"));
     }
 
     [Theory]
@@ -207,38 +198,36 @@ public class FollowerTests(WebClusterFixture fixture) : IClassFixture<WebCluster
     [Fact]
     public async Task A_request_with_credentials_is_forwarded_because_a_redirect_would_lose_them()
     {
-        var (leader, follower) = (await Cluster.Leader(), await Cluster.Follower());
         var credentials = ("Authorization", "Bearer of-a-client");
 
-        var put = (await follower.Put("/v1/forwarded/x", "{\"n\":1.0}", credentials, ("Prefer", "return=representation"))).Is(201);
-        Assert.Equal(("{\"n\":1.0}", leader.Name, "leader", $"1.1 {follower.Name}"), (put.Text, put["Replica-Node"], put["Replica-Role"], put["Via"]));
+        var put = (await _follower.Put("/v1/forwarded/x", "{\"n\":1.0}", credentials, ("Prefer", "return=representation"))).Is(201);
+        Assert.Equal(("{\"n\":1.0}", _leader.Name, "leader", $"1.1 {_follower.Name}"), (put.Text, put["Replica-Node"], put["Replica-Role"], put["Via"]));
         Assert.Equal($"\"{put["Replica-Position"]}\"", put["ETag"]);
         Assert.Equal("/v1/forwarded/x", put["Location"]);
-        (await follower.Put("/v1/forwarded/x", "{}", credentials, ("If-None-Match", "*"))).IsProblem(412, "precondition-failed");
+        (await _follower.Put("/v1/forwarded/x", "{}", credentials, ("If-None-Match", "*"))).IsProblem(412, "precondition-failed");
 
-        var get = (await follower.Get("/v1/forwarded/x?consistency=leader", credentials)).Is(200);
-        Assert.Equal(("{\"n\":1.0}", leader.Name), (get.Text, get["Replica-Node"]));
-        Assert.Equal(follower.Name, (await follower.Get("/v1/forwarded/x", credentials))["Replica-Node"]);
-        var head = (await follower.Send("HEAD", "/v1/forwarded/x?consistency=leader", credentials)).Is(200);
+        var get = (await _follower.Get("/v1/forwarded/x?consistency=leader", credentials)).Is(200);
+        Assert.Equal(("{\"n\":1.0}", _leader.Name), (get.Text, get["Replica-Node"]));
+        Assert.Equal(_follower.Name, (await _follower.Get("/v1/forwarded/x", credentials))["Replica-Node"]);
+        var head = (await _follower.Send("HEAD", "/v1/forwarded/x?consistency=leader", credentials)).Is(200);
         Assert.Equal(("9", 0), (head["Content-Length"], head.Bytes.Length));
-        (await follower.Send("DELETE", "/v1/forwarded/x", credentials)).Is(204);
-        (await follower.Send("DELETE", "/v1/forwarded/x", credentials)).IsProblem(404, "not-found");
+        (await _follower.Send("DELETE", "/v1/forwarded/x", credentials)).Is(204);
+        (await _follower.Send("DELETE", "/v1/forwarded/x", credentials)).IsProblem(404, "not-found");
 
         var key = ("Idempotency-Key", "forwarded");
-        var first = (await follower.Post("/v1/forwarded", "{}", credentials, key)).Is(201);
-        var again = (await leader.Post("/v1/forwarded", "{}", credentials, key)).Is(201);
+        var first = (await _follower.Post("/v1/forwarded", "{}", credentials, key)).Is(201);
+        var again = (await _leader.Post("/v1/forwarded", "{}", credentials, key)).Is(201);
         Assert.Equal((first.Text, "true"), (again.Text, again["Idempotency-Replayed"]));
     }
 
     [Fact]
     public async Task A_follower_that_forwards_passes_on_what_was_decoded_and_brings_back_what_was_coded()
     {
-        var follower = await Cluster.Follower();
         var credentials = ("Authorization", "Bearer of-a-client");
         var json = $$"""{"x":"{{new string('x', 5000)}}"}""";
 
-        (await follower.Send("PUT", "/v1/forwarded/coded", CompressionTests.Coded(ContentEncoding.Gzip, json), credentials)).Is(201);
-        var get = (await follower.Get("/v1/forwarded/coded?consistency=leader", credentials, ("Accept-Encoding", "gzip"))).Is(200);
+        (await _follower.Send("PUT", "/v1/forwarded/coded", CompressionTests.Coded(ContentEncoding.Gzip, json), credentials)).Is(201);
+        var get = (await _follower.Get("/v1/forwarded/coded?consistency=leader", credentials, ("Accept-Encoding", "gzip"))).Is(200);
 
         Assert.Equal(("gzip", json), (get["Content-Encoding"], CompressionTests.Decoded(get)));
         Assert.EndsWith("-gzip\"", get["ETag"]!, StringComparison.Ordinal);
@@ -252,14 +241,11 @@ public class FollowerTests(WebClusterFixture fixture) : IClassFixture<WebCluster
     [InlineData("Content-Language", "dæ")]
     public async Task A_header_that_is_not_ascii_is_forwarded(string name, string value)
     {
-        var follower = await Cluster.Follower();
-        using var client = new TcpClient();
-        await client.ConnectAsync("127.0.0.1", new Uri(follower.Url).Port, TestContext.Current.CancellationToken);
-        await client.GetStream().WriteAsync(
-            Encoding.UTF8.GetBytes($"PUT /v1/forwarded/header HTTP/1.1\r\nHost: x\r\nAuthorization: x\r\n{name}: {value}\r\nContent-Type: application/json\r\nContent-Length: 2\r\nConnection: close\r\n\r\n{{}}"),
-            TestContext.Current.CancellationToken);
+        using var client = await _follower.Connect(
+            $"PUT /v1/forwarded/header HTTP/1.1\r\nHost: x\r\nAuthorization: x\r\n{name}: {value}\r\n"
+            + "Content-Type: application/json\r\nContent-Length: 2\r\nConnection: close\r\n\r\n{}");
         using var reader = new StreamReader(client.GetStream());
-        var answer = await reader.ReadToEndAsync(TestContext.Current.CancellationToken);
+        var answer = await reader.ReadToEndAsync(Cancelled);
 
         Assert.Matches("^HTTP/1.1 (200|201|400) ", answer);
         Assert.True(!answer.StartsWith("HTTP/1.1 400", StringComparison.Ordinal) || answer.Contains(name, StringComparison.Ordinal), answer);
@@ -268,20 +254,17 @@ public class FollowerTests(WebClusterFixture fixture) : IClassFixture<WebCluster
     [Fact]
     public async Task What_was_forwarded_once_is_not_forwarded_again()
     {
-        var follower = await Cluster.Follower();
-
-        (await follower.Put("/v1/forwarded/x", "{}", ("Replica-Forwarded-By", "n9"), ("Authorization", "x"))).IsProblem(503, "no-leader");
-        (await follower.Put("/v1/forwarded/x", "{}", ("Replica-Forwarded-By", "n9"))).IsProblem(503, "no-leader");
+        (await _follower.Put("/v1/forwarded/x", "{}", ("Replica-Forwarded-By", "n9"), ("Authorization", "x"))).IsProblem(503, "no-leader");
+        (await _follower.Put("/v1/forwarded/x", "{}", ("Replica-Forwarded-By", "n9"))).IsProblem(503, "no-leader");
     }
 
     [Fact]
     public async Task The_cluster_is_described_by_any_node()
     {
-        var leader = await Cluster.Leader();
         foreach (var node in Cluster.Nodes)
         {
             var cluster = await ClusterPicture.Of(node);
-            Assert.Equal((node.Name, leader.Name, leader.Url), (cluster.GetProperty("node").GetString(), cluster.GetProperty("leader").GetString(), cluster.GetProperty("leaderUrl").GetString()));
+            Assert.Equal([node.Name, _leader.Name, _leader.Url], ((string[])["node", "leader", "leaderUrl"]).Select(name => cluster.GetProperty(name).GetString()));
             Assert.Equal((3, true, 1), (cluster.GetProperty("voters").GetInt32(), cluster.GetProperty("quorum").GetBoolean(), cluster.GetProperty("tolerates").GetInt32()));
             var nodes = cluster.GetProperty("nodes").EnumerateArray().ToList();
             Assert.Equal(["n1", "n2", "n3"], nodes.Select(n => n.GetProperty("name").GetString()));
@@ -295,15 +278,14 @@ public class FollowerTests(WebClusterFixture fixture) : IClassFixture<WebCluster
     [Fact]
     public async Task Load_balancers_learn_who_leads_and_who_follows()
     {
-        var leader = await Cluster.Leader();
         foreach (var node in Cluster.Nodes)
         {
             foreach (var method in new[] { "GET", "HEAD", "OPTIONS" })
             {
                 (await node.Send(method, "/health/live")).Is(200);
                 (await node.Send(method, "/health/ready")).Is(200);
-                (await node.Send(method, "/health/leader")).Is(node == leader ? 200 : 503);
-                (await node.Send(method, "/health/follower?maxStaleness=20000")).Is(node == leader ? 503 : 200);
+                (await node.Send(method, "/health/leader")).Is(node == _leader ? 200 : 503);
+                (await node.Send(method, "/health/follower?maxStaleness=20000")).Is(node == _leader ? 503 : 200);
             }
 
             (await node.Get("/health/follower?maxStaleness=0")).Is(503);

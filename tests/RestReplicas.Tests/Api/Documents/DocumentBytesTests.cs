@@ -17,7 +17,7 @@ public class DocumentBytesTests
         ["order"] = Bytes("""{"b":1,"a":2,"B":3,"":4," ":5,"__proto__":6,"10":7,"9":8}"""),
         ["escapes"] = Bytes("""{"a":"\u0000\u001f\b\f\n\r\t\"\\\/\u002F\u00E9\u00e9é\ud83d\ude00\uD83D\uDE00😀","\u0061b":"e\u0301é"}"""),
         ["levels"] = Bytes($"{{\"a\":{new string('[', 63)}{new string(']', 63)}}}"),
-        ["mebibyte"] = Bytes($"{{\"x\":\"{Random(new(1), (1024 * 1024) - 8)}\"}}"),
+        ["mebibyte"] = Bytes($"{{\"x\":\"{new Random(1).GetString("abcdefghijklmnopqrstuvwxyz", (1024 * 1024) - 8)}\"}}"), // hardly compressible
         ["unicode"] = Bytes($"{{\"x\":\"{string.Concat(Scalars().Select(s => s.Value is < 0x20 or '"' or '\\' ? Escaped(s) : s.ToString()))}\"}}"),
         ["unicode-escaped"] = Bytes($"{{\"x\":\"{string.Concat(Scalars().Select(Escaped))}\"}}"),
     };
@@ -37,9 +37,7 @@ public class DocumentBytesTests
             Assert.Equal("application/json", read["Content-Type"]);
             foreach (var coding in new[] { ContentEncoding.Gzip, ContentEncoding.Brotli })
             {
-                var body = WebNode.Json(ContentEncodings.Encode(coding, document).ToArray());
-                body.Headers.ContentEncoding.Add(ContentEncodings.NameOf(coding));
-                (await leader.Send("PUT", $"/v1/{name}/x", body)).Is(200);
+                (await leader.Send("PUT", $"/v1/{name}/x", CompressionTests.Coded(coding, Encoding.UTF8.GetString(document)))).Is(200);
                 Same(document, (await leader.Get($"/v1/{name}/x")).Bytes, $"{name}, sent in {coding}");
             }
         }
@@ -89,7 +87,4 @@ public class DocumentBytesTests
     private static IEnumerable<Rune> Scalars() => Enumerable.Range(0, 0x110000).Where(Rune.IsValid).Select(value => new Rune(value));
 
     private static string Escaped(Rune scalar) => string.Concat(scalar.ToString().Select(unit => $"\\u{(int)unit:x4}"));
-
-    /// <summary>What no compressor makes smaller by much.</summary>
-    private static string Random(Random random, int length) => string.Concat(Enumerable.Range(0, length).Select(_ => (char)random.Next('a', 'z' + 1)));
 }

@@ -11,15 +11,14 @@ public sealed class StoppingListenerTests
     [Fact]
     public async Task When_the_door_is_closed_those_inside_still_have_a_moment_to_ask()
     {
-        var cancelled = TestContext.Current.CancellationToken;
         var farewell = new ConnectionListenerFactory(Options.Create(new SocketTransportOptions()), new(), new(), NullLoggerFactory.Instance);
-        await using var listener = await farewell.BindAsync(new IPEndPoint(IPAddress.Loopback, 0), cancelled);
+        await using var listener = await farewell.BindAsync(new IPEndPoint(IPAddress.Loopback, 0), Cancelled);
         var began = TimeProvider.System.GetTimestamp();
 
-        await listener.UnbindAsync(cancelled);
+        await listener.UnbindAsync(Cancelled);
 
         Assert.True(TimeProvider.System.GetElapsedTime(began) > TimeSpan.FromMilliseconds(100));
         using var late = new TcpClient();
-        await Assert.ThrowsAsync<SocketException>(() => late.ConnectAsync((IPEndPoint)listener.EndPoint, cancelled).AsTask());
+        await Assert.ThrowsAsync<SocketException>(() => late.ConnectAsync((IPEndPoint)listener.EndPoint, Cancelled).AsTask());
     }
 }

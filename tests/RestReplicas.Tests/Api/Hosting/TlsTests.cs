@@ -6,20 +6,20 @@ using RestReplicas.Tests.Api.Access;
 namespace RestReplicas.Tests.Api.Hosting;
 
 /// <summary>A cluster with TLS between its nodes and for its clients, all with certificates of a private authority.</summary>
-public sealed class TlsTests : FolderTest, IAsyncLifetime
+public sealed class TlsTests : FolderTest
 {
     private const string FirstSecret = "the first secret of this cluster", SecondSecret = "the second secret of this cluster";
 
     private static readonly string[] Names = ["n1", "n2", "n3"];
 
-    private readonly Dictionary<string, WebNode> _nodes = [];
-    private readonly Dictionary<string, int[]> _ports = Names.ToDictionary(name => name, _ => Enumerable.Range(0, 4).Select(_ => Ports.Free()).ToArray());
+    private readonly ConcurrentDictionary<string, WebNode> _nodes = [];
+    private readonly Dictionary<string, int[]> _ports = Names.ToDictionary(name => name, _ => Ports.Free(4));
     private readonly TestAuthority _authority;
     private string? _keysFile;
 
     public TlsTests()
     {
-        _authority = new(Folder);
+        _authority = Own(new TestAuthority(Folder));
         foreach (var name in Names)
         {
             _authority.Issue(name);
@@ -28,12 +28,9 @@ public sealed class TlsTests : FolderTest, IAsyncLifetime
         }
     }
 
-    public ValueTask InitializeAsync() => default;
-
     public override async ValueTask DisposeAsync()
     {
         await Task.WhenAll(_nodes.Values.Select(node => node.DisposeAsync().AsTask()));
-        _authority.Dispose();
         await base.DisposeAsync();
     }
 
@@ -42,7 +39,7 @@ public sealed class TlsTests : FolderTest, IAsyncLifetime
     {
         _keysFile = Path.Combine(Folder, "keys.json");
         await File.WriteAllTextAsync(_keysFile, Keys.Entry("shop", "read,write"), Cancelled);
-        await Task.WhenAll(Names.Select(name => Start(name, "https", "https", "https")));
+        await Task.WhenAll(Names.Select(name => Start(name)));
         await Following();
         await using var client = new WritingClient(_authority, Keys.Of("shop"), [.. Names.Select(name => Url(name, "https"))]);
         await client.WritesMore();
@@ -67,7 +64,7 @@ public sealed class TlsTests : FolderTest, IAsyncLifetime
         // New connections between the nodes, with the new certificates and secret: a node that starts finds the others.
         await _nodes["n1"].Stop();
         await client.WritesMore();
-        await Start("n1", "https", "https", "https");
+        await Start("n1");
         await Following();
         await client.WritesMore();
         client.SucceededAlways();
@@ -134,7 +131,7 @@ public sealed class TlsTests : FolderTest, IAsyncLifetime
     [Fact]
     public async Task Browsers_get_http_2_and_who_forgets_the_s_is_told()
     {
-        await Start("n1", "https", "https", "https");
+        await Start("n1");
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false, SslOptions = { CertificateChainPolicy = _authority.Trust() } })
         {
             DefaultRequestVersion = HttpVersion.Version20,
@@ -158,7 +155,7 @@ public sealed class TlsTests : FolderTest, IAsyncLifetime
     {
         using var other = new TestAuthority(Folder, "other");
         other.Issue("n2");
-        await Task.WhenAll(Start("n1", "https", "https", "https"), Start("n2", "https", "https", "https"));
+        await Task.WhenAll(Start("n1"), Start("n2"));
         await Assert.ThrowsAsync<HttpRequestException>(() => Ask("n2"));
         await Eventually.Holds(Warns);
         await Ask("n1");
@@ -179,7 +176,7 @@ public sealed class TlsTests : FolderTest, IAsyncLifetime
     {
         using var other = new TestAuthority(Folder, "other");
         _authority.Issue("n2", "elsewhere.example");
-        await Task.WhenAll(Start("n1", "https", "https", "https"), Start("n2", "https", "https", "https"));
+        await Task.WhenAll(Start("n1"), Start("n2"));
         await IsTold("elsewhere.example", " 127.0.0.1");
         _authority.Issue("n2", days: -1);
         await IsTold("expired at ");
@@ -199,7 +196,7 @@ public sealed class TlsTests : FolderTest, IAsyncLifetime
     {
         const string serverAuthentication = "1.3.6.1.5.5.7.3.1";
         _authority.Issue("n2", usage: serverAuthentication);
-        await Task.WhenAll(Start("n1", "https", "https", "https"), Start("n2", "https", "https", "https"));
+        await Task.WhenAll(Start("n1"), Start("n2"));
         await _nodes["n1"].Until(status => status.LastError?.Contains("clientAuth", StringComparison.Ordinal) == true);
     }
 
@@ -210,7 +207,7 @@ public sealed class TlsTests : FolderTest, IAsyncLifetime
     public async Task Who_looks_after_the_cluster_is_warned_before_a_certificate_expires(int days, int warnings)
     {
         _authority.Issue("n1", days: days);
-        await Start("n1", "https", "https", "https");
+        await Start("n1");
         await Eventually.Holds(() => _nodes["n1"].Node.Warnings.Messages.Count(m => m.Contains("Tls:Certificate", StringComparison.Ordinal)) == warnings);
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false, SslOptions = { RemoteCertificateValidationCallback = Any } });
         var metrics = await http.GetStringAsync($"{Url("n1", "https")}/metrics", Cancelled);
@@ -221,7 +218,7 @@ public sealed class TlsTests : FolderTest, IAsyncLifetime
     /// <param name="listens">On which of the two the node listens, for clients and for peers.</param>
     /// <param name="url">What it calls itself.</param>
     /// <param name="voters">What it calls the others.</param>
-    private async Task Start(string name, string listens, string url, string voters)
+    private async Task Start(string name, string listens = "https", string url = "https", string voters = "https")
     {
         string Listen(int first) => string.Join(';', listens.Split(';').Select(scheme => $"{scheme}://127.0.0.1:{_ports[name][first + (scheme == "https" ? 1 : 0)]}"));
         (string, string)[] settings =
@@ -233,11 +230,7 @@ public sealed class TlsTests : FolderTest, IAsyncLifetime
             .. listens == "http" ? [] : (IEnumerable<(string, string)>)
                 [("Tls:Certificate", _authority.Certificate(name)), ("Tls:Key", _authority.Key(name)), ("Tls:Authority", _authority.File)],
         ];
-        var node = await WebNode.Start(name, Folder, Names.ToDictionary(n => n, n => Url(n, voters, 2)), settings);
-        lock (_nodes)
-        {
-            _nodes[name] = node;
-        }
+        _nodes[name] = await WebNode.Start(name, Folder, Names.ToDictionary(n => n, n => Url(n, voters, 2)), settings);
     }
 
     private string Url(string name, string scheme, int first = 0) => $"{scheme}://127.0.0.1:{_ports[name][first + (scheme == "https" ? 1 : 0)]}";

@@ -173,17 +173,9 @@ public class CompressionTests(WebNodeFixture fixture) : IClassFixture<WebNodeFix
     [InlineData(ContentEncoding.Brotli)]
     public async Task A_body_that_would_be_too_large_is_not_inflated_to_its_end(ContentEncoding coding)
     {
-        var bomb = new MemoryStream();
-        await using (var coder = ContentEncodings.Encode(coding, bomb))
-        {
-            var zeros = new byte[1 << 20];
-            for (var i = 0; i < 100; i++)
-            {
-                coder.Write(zeros);
-            }
-        }
+        var bomb = ContentEncodings.Encode(coding, new byte[100 << 20]);
 
-        Assert.InRange(bomb.Length, 1, 1 << 20); // of 100 MiB
+        Assert.InRange(bomb.Length, 1, 1 << 20);
         (await Node.Send("PUT", "/v1/bombs/x", Named(ContentEncodings.NameOf(coding), bomb.ToArray()))).IsProblem(413, "too-large");
     }
 

@@ -129,15 +129,12 @@ public sealed class HeaderValueTests(WebNodeFixture fixture) : FolderTest, IClas
     /// <summary>A body whose last byte does not come.</summary>
     private static async Task<TcpClient> Begin(WebNode node, int bytes)
     {
-        var client = new TcpClient();
-        await client.ConnectAsync(new IPEndPoint(IPAddress.Loopback, new Uri(node.Url).Port), TestContext.Current.CancellationToken);
-        await client.GetStream().WriteAsync(
-            Encoding.ASCII.GetBytes($"PUT /v1/books/slow HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nContent-Length: {bytes}\r\nExpect: 100-continue\r\n\r\n"),
-            TestContext.Current.CancellationToken);
+        var client = await node.Connect(
+            $"PUT /v1/books/slow HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nContent-Length: {bytes}\r\nExpect: 100-continue\r\n\r\n");
         var answer = new byte[12];
-        await client.GetStream().ReadExactlyAsync(answer, TestContext.Current.CancellationToken);
+        await client.GetStream().ReadExactlyAsync(answer, Cancelled);
         Assert.Equal("HTTP/1.1 100", Encoding.ASCII.GetString(answer));
-        await client.GetStream().WriteAsync(new byte[bytes - 1], TestContext.Current.CancellationToken);
+        await client.GetStream().WriteAsync(new byte[bytes - 1], Cancelled);
         return client;
     }
 }

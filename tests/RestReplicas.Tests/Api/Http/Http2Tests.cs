@@ -1,4 +1,3 @@
-using System.Net.Http.Headers;
 using RestReplicas.Api.Cluster;
 
 namespace RestReplicas.Tests.Api.Http;
@@ -48,7 +47,7 @@ public sealed class Http2Tests : FolderTest, IAsyncLifetime
         Assert.Equal(HttpStatusCode.RequestTimeout, refused.StatusCode);
         Assert.Contains("Writes:MinBodyRate", await refused.Content.ReadAsStringAsync(Cancelled), StringComparison.Ordinal);
 
-        using var body = new StringContent("{}", new MediaTypeHeaderValue("application/json"));
+        using var body = WebNode.Content("{}");
         using var written = await _http.PutAsync("/v1/slow/x", body, Cancelled);
         Assert.Equal(HttpStatusCode.Created, written.StatusCode);
         using var seen = await waiting;
@@ -59,7 +58,7 @@ public sealed class Http2Tests : FolderTest, IAsyncLifetime
     [Fact]
     public async Task A_backup_that_is_read_too_slowly_ends_no_other_request_on_its_connection()
     {
-        using var body = new StringContent($$"""{"x":"{{new string('x', 1_000_000)}}"}""", new MediaTypeHeaderValue("application/json"));
+        using var body = WebNode.Content($$"""{"x":"{{new string('x', 1_000_000)}}"}""");
         (await _http.PutAsync("/v1/large/x", body, Cancelled)).EnsureSuccessStatusCode().Dispose();
         var backups = _node.Services.GetRequiredService<BackupHandler>();
         var (log, limit) = (_node.Record(), backups.PieceLimit);

@@ -1,4 +1,3 @@
-using System.Net.Http.Headers;
 using RestReplicas.Tests.Api.Changes;
 
 namespace RestReplicas.Tests.Api.Http;
@@ -23,9 +22,8 @@ public sealed class RequestReleaseTests(RequestReleaseTests.OneOfEach node) : IC
         ];
         foreach (var (sent, text, query, status) in requests)
         {
-            using var content = new ByteArrayContent(Encoding.UTF8.GetBytes(text));
-            content.Headers.ContentType = MediaTypeHeaderValue.Parse(sent);
-            var answer = await node.Node.Send(method, path + query, content, ("Transfer-Encoding", "chunked")); // as much room as a body may ever need
+            // Without a length, it takes as much room as a body may ever need.
+            var answer = await node.Node.Send(method, path + query, WebNode.Content(text, sent), ("Transfer-Encoding", "chunked"));
             Assert.True(status == 0 ? answer.Status is 200 or 201 : answer.Status == status, $"{answer.Status} instead of {status}: {answer.Text}");
         }
     }

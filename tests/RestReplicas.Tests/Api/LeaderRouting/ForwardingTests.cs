@@ -25,8 +25,8 @@ public sealed class ForwardingTests(ForwardingTests.Behind fixture) : IClassFixt
         {
             for (var i = 0; i < AppendsOfEach; i++)
             {
-                var patch = new StringContent($$"""[{"op":"add","path":"/items/-","value":"{{writer}}-{{i}}"}]""", Encoding.UTF8, "application/json-patch+json");
-                (await follower.Send("PATCH", "/v1/arrays/x", patch, ("Idempotency-Key", $"{writer}-{i}"))).Is(200);
+                var patch = $$"""[{"op":"add","path":"/items/-","value":"{{writer}}-{{i}}"}]""";
+                (await follower.Patch("/v1/arrays/x", patch, ("Idempotency-Key", $"{writer}-{i}"))).Is(200);
                 (await follower.Get("/v1/arrays/x?consistency=leader")).Is(200);
                 Interlocked.Increment(ref done);
             }
@@ -49,7 +49,7 @@ public sealed class ForwardingTests(ForwardingTests.Behind fixture) : IClassFixt
         (await leader.Put("/v1/arrays/x?acks=all", """{"items":[]}""")).Is(201);
         await cluster.Stop(third);
 
-        var append = follower.Send("PATCH", "/v1/arrays/x?acks=all", new StringContent("""[{"op":"add","path":"/items/-","value":1}]""", Encoding.UTF8, "application/json-patch+json"));
+        var append = follower.Patch("/v1/arrays/x?acks=all", """[{"op":"add","path":"/items/-","value":1}]""");
         await Eventually.Holds(async () => await CountItems("local") == 1);
         await cluster.Kill(first);
         await cluster.Start(third);

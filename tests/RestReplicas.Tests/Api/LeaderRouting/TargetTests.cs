@@ -9,8 +9,6 @@ public sealed class TargetTests(ForwardingTests.Behind fixture) : IClassFixture<
 {
     private const int Targets = 300;
 
-    private static readonly HttpClient Client = new(new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = false });
-
     private static readonly string[] Parts =
     [
         "/", "//", "\\", "..", ".", "/../", "\\..\\", "/./", "%2e%2e", "%2E", "%2f", "%5c", "%25", "%252e%252e", "%41", "%2541", "%", "%zz", "%00", "%C3%A9", "~", "+", ":", ";x=1",
@@ -30,17 +28,19 @@ public sealed class TargetTests(ForwardingTests.Behind fixture) : IClassFixture<
     public async Task What_a_follower_sends_on_is_what_it_was_asked(string method)
     {
         var (leader, follower) = (await fixture.Cluster.Leader(), await fixture.Cluster.Follower());
+        await follower.CatchesUpWith(leader);
         var seed = int.Parse(Environment.GetEnvironmentVariable("SEED") ?? "7", System.Globalization.CultureInfo.InvariantCulture);
         var random = new Random(seed);
         var targets = Enumerable.Range(0, Targets).Select(_ => "/v1/" + string.Concat(Enumerable.Range(0, random.Next(1, 7)).Select(_ => Parts[random.Next(Parts.Length)])));
         foreach (var target in Worst.Concat(targets))
         {
-            var there = await Ask(fixture.Cluster, leader, method, target);
-            var forwarded = await Ask(fixture.Cluster, follower, method, target, ("Authorization", "x"));
+            var there = await Ask(leader, method, target);
+            var forwarded = await Ask(follower, method, target, ("Authorization", "x"));
             Assert.True(there == forwarded, $"{method} {target} (SEED={seed}): the leader {there}, through a follower {forwarded}");
-            if (await Location(follower, method, target) is { } location)
+            if (await Send(follower, method, target) is { Status: 307 } redirect)
             {
-                var redirected = await Ask(fixture.Cluster, leader, method, location);
+                var location = new Uri(redirect["Location"]!).PathAndQuery;
+                var redirected = await Ask(leader, method, location);
                 Assert.True(there == redirected, $"{method} {target} (SEED={seed}): the leader {there}, redirected to {location} {redirected}");
             }
         }
@@ -49,44 +49,23 @@ public sealed class TargetTests(ForwardingTests.Behind fixture) : IClassFixture<
     }
 
     /// <summary>Returns the kind of the response, and which documents changed.</summary>
-    private static async Task<string> Ask(WebCluster nodes, WebNode node, string method, string target, params (string Name, string Value)[] headers)
+    private async Task<string> Ask(WebNode node, string method, string target, params (string Name, string Value)[] headers)
     {
-        var leader = await nodes.Leader();
+        var leader = await fixture.Cluster.Leader();
         if (method == "DELETE")
         {
-            using var put = await Send(leader, "PUT", target); // so that there is something to delete
+            await Send(leader, "PUT", target); // so that there is something to delete
         }
 
         var before = leader.Node.Status.Applied;
-        using var response = await Send(node, method, target, headers);
-        var type = response.Content.Headers.ContentType?.MediaType;
-        var problem = type == "application/problem+json"
-            ? JsonDocument.Parse(await response.Content.ReadAsStringAsync(TestContext.Current.CancellationToken)).RootElement.GetProperty("type").GetString()
-            : null;
+        var answer = await Send(node, method, target, headers);
+        var type = answer["Content-Type"];
+        var problem = type == "application/problem+json" ? answer.Member("type") : null;
         var changes = (await leader.Get($"/v1/_changes?since={before}")).Is(200).Json.GetProperty("events").EnumerateArray()
             .SelectMany(e => e.GetProperty("changes").EnumerateArray()).Select(change => $"{change.GetProperty("collection")} {change.GetProperty("id")}");
-        return $"{(response.IsSuccessStatusCode ? 200 : (int)response.StatusCode)} {type} {problem} [{string.Join(", ", changes)}]";
+        return $"{(answer.Status is >= 200 and < 300 ? 200 : answer.Status)} {type} {problem} [{string.Join(", ", changes)}]";
     }
 
-    private static async Task<string?> Location(WebNode node, string method, string target)
-    {
-        using var response = await Send(node, method, target);
-        return (int)response.StatusCode == 307 ? response.Headers.Location!.PathAndQuery : null;
-    }
-
-    private static async Task<HttpResponseMessage> Send(WebNode node, string method, string target, params (string Name, string Value)[] headers)
-    {
-        using var request = new HttpRequestMessage(new(method), new Uri(node.Url + target, new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true }));
-        if (method == "PUT")
-        {
-            request.Content = new StringContent("{}", Encoding.UTF8, "application/json");
-        }
-
-        foreach (var (name, value) in headers)
-        {
-            request.Headers.TryAddWithoutValidation(name, value);
-        }
-
-        return await Client.SendAsync(request, TestContext.Current.CancellationToken);
-    }
+    private static Task<Answer> Send(WebNode node, string method, string target, params (string Name, string Value)[] headers) =>
+        node.SendRaw(method, target, method == "PUT" ? WebNode.Content("{}") : null, headers);
 }

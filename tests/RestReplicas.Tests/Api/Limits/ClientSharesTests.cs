@@ -27,19 +27,19 @@ public class ClientSharesTests
         string? refusal = null;
         while (refusal is null)
         {
-            requests.Add(new("one", "192.0.2.1"));
+            requests.Add(new("one"));
             refusal = Begin(writes, requests[^1], bytes, patches)?.Detail;
         }
 
         Assert.Contains(setting, refusal, StringComparison.Ordinal);
         Assert.InRange(requests.Count, 2, 5);
-        Assert.Null(Begin(writes, new Request("other", "192.0.2.1"), bytes, patches));
-        Assert.Null(Begin(writes, new Request(null, "192.0.2.1"), bytes, patches)); // not known: only the queue itself limits it
+        Assert.Null(Begin(writes, new Request("other"), bytes, patches));
+        Assert.Null(Begin(writes, new Request(null), bytes, patches)); // not known: only the queue itself limits it
 
         await requests[^1].End(); // what was refused took nothing that it could free
-        Assert.NotNull(Begin(writes, new Request("one", "192.0.2.1"), bytes, patches));
+        Assert.NotNull(Begin(writes, new Request("one"), bytes, patches));
         await requests[0].End();
-        Assert.Null(Begin(writes, new Request("one", "192.0.2.1"), bytes, patches));
+        Assert.Null(Begin(writes, new Request("one"), bytes, patches));
     }
 
     /// <summary>Whatever refused a write on its way: if it kept something, its client would end with one write at a time.</summary>
@@ -49,7 +49,7 @@ public class ClientSharesTests
         for (var seed = 0; seed < 100; seed++)
         {
             var (random, writes) = (new Random(seed), Writes());
-            var requests = Enumerable.Range(0, 12).Select(i => new Request($"client {i % 3}", "192.0.2.1")).ToArray();
+            var requests = Enumerable.Range(0, 12).Select(i => new Request($"client {i % 3}")).ToArray();
             random.Shuffle(requests);
             foreach (var request in requests)
             {
@@ -57,14 +57,11 @@ public class ClientSharesTests
             }
 
             random.Shuffle(requests);
-            foreach (var request in requests)
-            {
-                await request.End();
-            }
+            await End(requests);
 
             for (var i = 0; i < 4; i++)
             {
-                var refusal = Begin(writes, new Request("client 0", "192.0.2.1"), 1 << 18, patches: i < 2); // half of every queue in all
+                var refusal = Begin(writes, new Request("client 0"), 1 << 18, patches: i < 2); // half of every queue in all
                 Assert.True(refusal is null, $"seed {seed}, write {i}: {refusal?.Detail}");
             }
         }
@@ -74,8 +71,8 @@ public class ClientSharesTests
     public void A_queue_that_several_clients_fill_is_not_blamed_on_one()
     {
         var writes = Writes();
-        Assert.All(Enumerable.Range(0, 8), i => Assert.Null(Begin(writes, new Request($"client {i % 2}", "192.0.2.1"), 1, patches: false)));
-        Assert.Contains("(Replication:WriteQueue)", Begin(writes, new Request("third", "192.0.2.1"), 1, patches: false)?.Detail, StringComparison.Ordinal);
+        Assert.All(Enumerable.Range(0, 8), i => Assert.Null(Begin(writes, new Request($"client {i % 2}"), 1, patches: false)));
+        Assert.Contains("(Replication:WriteQueue)", Begin(writes, new Request("third"), 1, patches: false)?.Detail, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -85,18 +82,15 @@ public class ClientSharesTests
     public async Task One_address_leaves_places_of_a_feed_to_others(int most)
     {
         var places = new StreamSlots(most, "readers", "Changes:Readers", Limits, Clients);
-        var greedy = Enumerable.Range(0, most).Select(_ => new Request(null, "192.0.2.1")).ToList();
+        var greedy = Enumerable.Range(0, most).Select(_ => new Request(null)).ToList();
         Assert.All(greedy, request => Assert.Null(places.Take(request.Context)));
         Assert.Equal(0, Take("192.0.2.1")); // its own places it keeps
 
         var half = most / 2; // with one more, they would take each other's places for ever
         Assert.Equal(half, Take("192.0.2.2"));
 
-        await Eventually.Holds(() => Task.FromResult(greedy.Count(request => request.WasAborted) == half));
-        foreach (var request in greedy)
-        {
-            await request.End();
-        }
+        await Eventually.Holds(() => greedy.Count(request => request.WasAborted) == half);
+        await End(greedy);
 
         Assert.Equal(most - half, Take("192.0.2.3"));
 
@@ -109,7 +103,7 @@ public class ClientSharesTests
         var places = new StreamSlots(4, "readers", "Changes:Readers", Limits, Clients);
         for (var feed = 0; feed < 3; feed++) // it may have two at once
         {
-            var request = new Request("one", "192.0.2.1");
+            var request = new Request("one");
             Assert.Null(places.Take(request.Context));
             await request.End();
         }
@@ -119,7 +113,7 @@ public class ClientSharesTests
     public async Task A_compressed_body_takes_the_room_of_what_it_contains()
     {
         using var threads = new WorkThreads("test");
-        var (budget, sender) = (Bodies(), new Request(null, "192.0.2.1"));
+        var (budget, sender) = (Bodies(), new Request(null));
         var request = sender.Context.Request;
         (request.ContentType, request.Headers.ContentEncoding) = (RequestBodyReader.MediaType, "gzip");
         request.Body = new MemoryStream(ContentEncodings.Encode(ContentEncoding.Gzip, new byte[4 << 20]).ToArray());
@@ -127,9 +121,9 @@ public class ClientSharesTests
         var body = await new RequestBodyReader(budget, repeated: null!, threads, Options.Create(new KestrelServerOptions())).ReadBytes(request, 4 << 20, [RequestBodyReader.MediaType]);
 
         Assert.Equal((null, 4 << 20), (body.Problem, body.Bytes.Length));
-        Assert.NotNull(budget.Of(new Request(null, "192.0.2.1").Context).Resize(11 << 20));
+        Assert.NotNull(budget.Of(new Request(null).Context).Resize(11 << 20));
         await sender.End();
-        Assert.Null(budget.Of(new Request(null, "192.0.2.1").Context).Resize(11 << 20));
+        Assert.Null(budget.Of(new Request(null).Context).Resize(11 << 20));
     }
 
     [Fact]
@@ -137,8 +131,8 @@ public class ClientSharesTests
     {
         var budget = Bodies();
 
-        Assert.Equal(14, Enumerable.Range(0, 20).TakeWhile(_ => budget.Of(new Request(null, "192.0.2.1").Context).Resize(1 << 20) is null).Count());
-        Assert.Equal(32, Enumerable.Range(0, 40).TakeWhile(_ => budget.Of(new Request(null, "192.0.2.1").Context).Resize(64 << 10) is null).Count());
+        Assert.Equal(14, Enumerable.Range(0, 20).TakeWhile(_ => budget.Of(new Request(null).Context).Resize(1 << 20) is null).Count());
+        Assert.Equal(32, Enumerable.Range(0, 40).TakeWhile(_ => budget.Of(new Request(null).Context).Resize(64 << 10) is null).Count());
     }
 
     /// <summary>Also where some were refused, or turned out to be smaller than the room that was held for them.</summary>
@@ -149,7 +143,7 @@ public class ClientSharesTests
         {
             var random = new Random(seed);
             var budget = new ResponseBudget(new ReadOptions { ResponseBytes = 16 << 20 }, Limits, Clients, NullLogger<ResponseBudget>.Instance);
-            var requests = Enumerable.Range(0, 12).Select(i => new Request($"client {i % 3}", "192.0.2.1")).ToArray();
+            var requests = Enumerable.Range(0, 12).Select(i => new Request($"client {i % 3}")).ToArray();
             foreach (var request in requests.Concat(requests))
             {
                 budget.Hold(request.Context, random.Next(8 << 20));
@@ -158,18 +152,18 @@ public class ClientSharesTests
             await End(requests);
 
             // The last quarter is for small ones.
-            Request[] large = [.. Enumerable.Range(0, 20).Select(_ => new Request(null, "192.0.2.1"))], small = [.. Enumerable.Range(0, 20).Select(_ => new Request(null, "192.0.2.1"))];
+            Request[] large = [.. Enumerable.Range(0, 20).Select(_ => new Request(null))], small = [.. Enumerable.Range(0, 20).Select(_ => new Request(null))];
             var (fit, more) = (large.TakeWhile(request => budget.Hold(request.Context, 1 << 20) is null).Count(), small.TakeWhile(request => budget.Hold(request.Context, 256 << 10) is null).Count());
             Assert.True((fit, more) == (12, 16), $"seed {seed}: {fit} large ones and {more} small ones");
             await End([.. large, .. small]);
         }
+    }
 
-        static async Task End(Request[] requests)
+    private static async Task End(IEnumerable<Request> requests)
+    {
+        foreach (var request in requests)
         {
-            foreach (var request in requests)
-            {
-                await request.End();
-            }
+            await request.End();
         }
     }
 
@@ -188,7 +182,7 @@ public class ClientSharesTests
     {
         private readonly List<(Func<object, Task> Call, object State)> _completed = [];
 
-        public Request(string? key, string address)
+        public Request(string? key, string address = "192.0.2.1")
         {
             Context.Features.Set<IHttpResponseFeature>(this);
             Context.Features.Set<IHttpRequestLifetimeFeature>(this);

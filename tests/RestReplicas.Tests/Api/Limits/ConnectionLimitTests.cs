@@ -6,14 +6,13 @@ public sealed class ConnectionLimitTests : FolderTest
     [Fact]
     public async Task Idle_connections_make_room_and_busy_ones_do_not()
     {
-        var cancelled = TestContext.Current.CancellationToken;
         await using var node = await WebNode.StartAlone(Folder, ("Limits:Connections", "4"));
         // All have come once all but four are closed. Before, a request could be taken for one of them.
         var idle = Enumerable.Range(0, 40).Select(_ => new TcpClient()).ToList();
         var ends = idle.ConvertAll(async client =>
         {
-            await client.ConnectAsync(new IPEndPoint(IPAddress.Loopback, new Uri(node.Url).Port), cancelled); // it may be closed before this ends
-            await client.GetStream().ReadExactlyAsync(new byte[1], cancelled);
+            await client.ConnectAsync(new IPEndPoint(IPAddress.Loopback, new Uri(node.Url).Port), Cancelled); // it may be closed before this ends
+            await client.GetStream().ReadExactlyAsync(new byte[1], Cancelled);
         });
         await Eventually.Holds(() => ends.Count(end => end.IsFaulted) >= 36, () => string.Join(' ', ends.Select(end => end.Status)));
         (await node.Put("/v1/books/x", "{}")).Is(201);
@@ -37,7 +36,7 @@ public sealed class ConnectionLimitTests : FolderTest
 
         Assert.InRange(streams.Count, 5, 6);
         Assert.Equal((HttpStatusCode.TooManyRequests, "application/problem+json"), (streams[^1].StatusCode, streams[^1].Content.Headers.ContentType?.MediaType));
-        Assert.Contains("Limits:Connections", await streams[^1].Content.ReadAsStringAsync(cancelled), StringComparison.Ordinal);
+        Assert.Contains("Limits:Connections", await streams[^1].Content.ReadAsStringAsync(Cancelled), StringComparison.Ordinal);
 
         streams.ForEach(stream => stream.Dispose());
         idle.ForEach(client => client.Dispose());
@@ -48,22 +47,19 @@ public sealed class ConnectionLimitTests : FolderTest
     [Fact]
     public async Task The_connection_that_was_idle_for_the_longest_time_makes_room()
     {
-        var cancelled = TestContext.Current.CancellationToken;
         await using var node = await WebNode.StartAlone(Folder, ("Limits:Connections", "4"));
         var (clients, ends) = (new List<TcpClient>(), new List<Task>());
         await Eventually.Holds(
             async () =>
             {
-                clients.Add(new());
-                await clients[^1].ConnectAsync(IPAddress.Loopback, new Uri(node.Url).Port, cancelled);
-                await clients[^1].GetStream().WriteAsync("HEAD /health/live HTTP/1.1\r\nHost: x\r\n\r\n"u8.ToArray(), cancelled);
+                clients.Add(await node.Connect("HEAD /health/live HTTP/1.1\r\nHost: x\r\n\r\n"));
                 var reader = new StreamReader(clients[^1].GetStream());
-                while (await reader.ReadLineAsync(cancelled) is { Length: > 0 })
+                while (await reader.ReadLineAsync(Cancelled) is { Length: > 0 })
                 {
                     // The head of the answer.
                 }
 
-                ends.Add(reader.ReadLineAsync(cancelled).AsTask());
+                ends.Add(reader.ReadLineAsync(Cancelled).AsTask());
                 return ends.Count >= 8 && ends.SkipLast(4).All(end => end.IsCompleted) && !ends.TakeLast(4).Any(end => end.IsCompleted);
             });
         clients.ForEach(client => client.Dispose());

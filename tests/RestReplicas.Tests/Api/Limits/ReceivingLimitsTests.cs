@@ -1,4 +1,3 @@
-using System.Net.Http.Headers;
 using Microsoft.AspNetCore.Http;
 using RestReplicas.Api.Batches;
 using RestReplicas.Api.Consistency;
@@ -16,7 +15,7 @@ public sealed class ReceivingLimitsTests(ReceivingLimitsTests.SmallNode small) :
         var slow = new List<TcpClient>();
         for (var i = 0; i < 8; i++)
         {
-            slow.Add(await Send("PUT /v1/books/slow HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nContent-Length: 1048576\r\n\r\n{"));
+            slow.Add(await small.Node.Connect("PUT /v1/books/slow HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nContent-Length: 1048576\r\n\r\n{"));
         }
 
         Assert.InRange((await small.Node.Put("/v1/books/x", $$"""{"a":"{{new string('a', 900_000)}}"}""")).Status, 200, 201);
@@ -28,7 +27,8 @@ public sealed class ReceivingLimitsTests(ReceivingLimitsTests.SmallNode small) :
     [InlineData("FFFFFFFFFFFFFFFF")]
     public async Task A_chunk_that_is_too_long_for_any_body_is_refused_and_nothing_happened(string length)
     {
-        using var client = await Send($"PUT /v1/books/chunk HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nTransfer-Encoding: chunked\r\n\r\n{length}\r\n{{}}");
+        using var client = await small.Node.Connect(
+            $"PUT /v1/books/chunk HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nTransfer-Encoding: chunked\r\n\r\n{length}\r\n{{}}");
         using var reader = new StreamReader(client.GetStream());
 
         var answer = await reader.ReadToEndAsync(TestContext.Current.CancellationToken);
@@ -52,7 +52,7 @@ public sealed class ReceivingLimitsTests(ReceivingLimitsTests.SmallNode small) :
     [InlineData("application/json", null, 413)]
     public async Task Who_sends_a_file_of_records_is_told_how_to_import_it(string type, string? body, int status)
     {
-        var content = new StringContent(body ?? $"[{new string(' ', 2 << 20)}]", new MediaTypeHeaderValue(type));
+        var content = WebNode.Content(body ?? $"[{new string(' ', 2 << 20)}]", type);
 
         (await small.Node.Send("POST", "/v1/books", content)).Is(status).Names($"restreplicas import FILE --to {small.Node.Url} --collection books");
     }
@@ -77,9 +77,7 @@ public sealed class ReceivingLimitsTests(ReceivingLimitsTests.SmallNode small) :
         await small.Node.Put("/v1/arrays/x", $$"""{"a":[1{{string.Concat(Enumerable.Repeat(",1", 10_000))}}]}""");
         var patch = $"[{string.Join(',', Enumerable.Repeat("""{"op":"add","path":"/a/0","value":1},{"op":"copy","from":"/a","path":"/b"}""", 100))}]";
 
-        var refused = await small.Node.Send("PATCH", "/v1/arrays/x", new StringContent(patch, new MediaTypeHeaderValue("application/json-patch+json")));
-
-        refused.IsProblem(413, "too-large").Names("Documents:MaxPatchWork");
+        (await small.Node.Patch("/v1/arrays/x", patch)).IsProblem(413, "too-large").Names("Documents:MaxPatchWork");
     }
 
     [Fact]
@@ -111,14 +109,6 @@ public sealed class ReceivingLimitsTests(ReceivingLimitsTests.SmallNode small) :
         Assert.Equal((null, "8e03"), (fault, conditions.Key?.Value));
         await Assert.ThrowsAsync<ObjectDisposedException>(
             async () => await WriteConditions.Read(request, "/v1/books/x", new byte[WorkThreads.QuickBytes + 1], new(), threads));
-    }
-
-    private async Task<TcpClient> Send(string request)
-    {
-        var client = new TcpClient();
-        await client.ConnectAsync(new IPEndPoint(IPAddress.Loopback, new Uri(small.Node.Url).Port), TestContext.Current.CancellationToken);
-        await client.GetStream().WriteAsync(Encoding.ASCII.GetBytes(request), TestContext.Current.CancellationToken);
-        return client;
     }
 
     /// <summary>With room for one large body, and patches of little work.</summary>

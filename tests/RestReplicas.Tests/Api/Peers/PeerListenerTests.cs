@@ -53,11 +53,9 @@ public sealed class PeerListenerTests : FolderTest, IAsyncLifetime
     [Fact]
     public async Task The_public_listener_knows_no_peers()
     {
-        using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(new(_node.Status.Address.PublicUrl), "/peer/status"));
-        new PeerSecret(Secret).Show(request);
-        request.Headers.Host = new Uri(_node.Status.Address.PeerUrl).Authority;
+        var host = new Uri(_node.Status.Address.PeerUrl).Authority;
 
-        using var answer = await _http.SendAsync(request, Cancelled);
+        using var answer = await Ask(new(HttpMethod.Get, $"{_node.Url}/peer/status") { Headers = { Host = host } }, Secret);
 
         Assert.Equal(HttpStatusCode.NotFound, answer.StatusCode);
     }
@@ -79,20 +77,15 @@ public sealed class PeerListenerTests : FolderTest, IAsyncLifetime
         await using var small = await WebNode.Start(
             "n1", Path.Combine(Folder, "small"), WebNode.Voters(1),
             ("Replication:MessageBytes", "1048576"), ("Replication:BatchBytes", "65536"), ("Documents:MaxBytes", "65536"), ("Documents:MaxBatchBytes", "65536"));
-        foreach (var (size, expected) in new[]
-        {
-            (1_048_576, HttpStatusCode.BadRequest), // it was read, and says nothing
-            (1_048_577, HttpStatusCode.RequestEntityTooLarge),
-        })
-        {
-            using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(new(small.Status.Address.PeerUrl), "/peer/append"));
-            request.Content = new ByteArrayContent(new byte[size]);
-            request.Headers.ExpectContinue = true;
-            new PeerSecret((string?)null).Show(request);
 
-            using var answer = await _http.SendAsync(request, Cancelled);
+        Assert.Equal(HttpStatusCode.BadRequest, await Append(1_048_576)); // it was read, and says nothing
+        Assert.Equal(HttpStatusCode.RequestEntityTooLarge, await Append(1_048_577));
 
-            Assert.Equal(expected, answer.StatusCode);
+        async Task<HttpStatusCode> Append(int size)
+        {
+            var (url, body) = (new Uri(new(small.Status.Address.PeerUrl), "/peer/append"), new ByteArrayContent(new byte[size]));
+            using var answer = await Ask(new(HttpMethod.Post, url) { Content = body, Headers = { ExpectContinue = true } }, secret: "");
+            return answer.StatusCode;
         }
     }
 

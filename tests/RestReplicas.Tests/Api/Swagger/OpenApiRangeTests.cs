@@ -102,12 +102,7 @@ public sealed class OpenApiRangeTests(WebNodeFixture fixture) : FolderTest, ICla
 
         query += method is "DELETE" or "PATCH" && path.Count(c => c == '/') == 2 && query.Length > 0 ? "&title=Edda" : ""; // which documents
         query += path.EndsWith("/_restore", StringComparison.Ordinal) ? "&.at=2026-12-22" : "";
-        if (!operation.TryGetProperty("requestBody", out var body))
-        {
-            return fixture.Node.Send(method, path + query);
-        }
-
-        var (type, content) = Description.Contents(body).Select(c => (c.Name, c.Value)).First();
-        return fixture.Node.Send(method, path + query, new StringContent(content.GetProperty("example").GetRawText(), new System.Net.Http.Headers.MediaTypeHeaderValue(type)));
+        var examples = operation.TryGetProperty("requestBody", out var body) ? Description.Contents(body) : [];
+        return fixture.Node.Send(method, path + query, examples.Select(c => WebNode.Content(c.Value.GetProperty("example").GetRawText(), c.Name)).FirstOrDefault());
     }
 }

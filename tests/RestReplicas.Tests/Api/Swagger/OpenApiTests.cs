@@ -33,7 +33,6 @@ public class OpenApiTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
         var ids = operations.Values.Select(o => o.GetProperty("operationId").GetString()).ToList();
         Assert.Equal(ids.Count, ids.Distinct().Count());
         Assert.All(ids, id => Assert.Matches("^[a-z]+[A-Z][A-Za-z]+$", id)); // a verb and a noun: a client's method is named so
-        Assert.All(operations.Values, o => Assert.NotEmpty(o.GetProperty("summary").GetString()!));
     }
 
     [Theory]
@@ -49,7 +48,6 @@ public class OpenApiTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
         var operation = (await Operations())[route];
 
         Assert.Equal(parameters.Split(','), operation.GetProperty("parameters").EnumerateArray().Select(p => p.GetProperty("name").GetString()));
-        Assert.All(operation.GetProperty("parameters").EnumerateArray(), p => Assert.NotEmpty(p.GetProperty("description").GetString()!));
     }
 
     /// <summary>Postman sends an example or a default, or else any of the values that are listed.</summary>

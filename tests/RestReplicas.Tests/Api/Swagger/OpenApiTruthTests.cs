@@ -1,4 +1,3 @@
-using System.Net.Http.Headers;
 using RestReplicas.Tests.Api.Http;
 
 namespace RestReplicas.Tests.Api.Swagger;
@@ -166,16 +165,7 @@ public class OpenApiTruthTests
 
     private async Task<Answer> Ask(WebNode node, string method, string path, string type, string body, params (string Name, string Value)[] headers)
     {
-        var coding = headers.Where(h => h.Name == "Content-Encoding").Select(h => h.Value).SingleOrDefault();
-        using var content = new ByteArrayContent(Encoding.UTF8.GetBytes(body));
-        content.Headers.ContentType = new MediaTypeHeaderValue(type);
-        if (coding is not null)
-        {
-            content.Headers.ContentEncoding.Add(coding);
-        }
-
-        var others = headers.Where(h => h.Name != "Content-Encoding").ToArray();
-        var answer = body.Length == 0 ? await node.Send(method, path, others) : await node.Send(method, path, content, others);
+        var answer = await node.Send(method, path, body.Length == 0 ? null : WebNode.Content(body, type), headers);
         lock (_seen)
         {
             Compare(_description.Named(method, path), answer);
