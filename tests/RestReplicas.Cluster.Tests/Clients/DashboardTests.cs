@@ -100,7 +100,7 @@ public sealed class DashboardTests(ServedCluster served) : BrowserTest
         await Button("Edit").PressAsync("Enter");
         var text = Page.GetByRole(AriaRole.Textbox, new() { Name = "Document" });
         await text.FillAsync((await text.InputValueAsync()).Replace("300", "301", StringComparison.Ordinal));
-        await served.Put(Edda, Document.Replace("Edda", "Saga", StringComparison.Ordinal));
+        await served.Put($"{Edda}?expires=2099-12-31T12:00:00Z", Document.Replace("Edda", "Saga", StringComparison.Ordinal));
         await Page.Keyboard.PressAsync("Control+s");
         await Expect(Page.GetByRole(AriaRole.Alert)).ToContainTextAsync("Somebody has changed this document meanwhile.");
         await Expect(Page.Locator("mark")).ToHaveTextAsync(
@@ -111,6 +111,7 @@ public sealed class DashboardTests(ServedCluster served) : BrowserTest
         await Button("Save over it").PressAsync("Enter");
         await Expect(Button("Edit")).ToBeVisibleAsync();
         Assert.Equal(Document.Replace("300", "301", StringComparison.Ordinal), await leader.Http.GetStringAsync(Edda, TestContext.Current.CancellationToken));
+        await Expect(Page.GetByText(new Regex("Expires on .*(2099|2100)"))).ToBeVisibleAsync(); // as the other writer wanted it
 
         await Button("Delete …").PressAsync("Enter");
         await Button("Delete").PressAsync("Enter");

@@ -61,6 +61,9 @@ internal sealed partial class Bench
         Live(200);
     }
 
+    /// <summary>A disk loses all that it has acknowledged.</summary>
+    public void Lose(int disk) => _held[disk] = 0;
+
     public FollowerView? Follower(int number) => View.Followers.SingleOrDefault(f => f.Name == Peers.Name(number));
 
     /// <summary>What comes of carrying these out, and of carrying that out.</summary>

@@ -110,12 +110,17 @@ public sealed class TransferTests : BenchTest
     }
 
     [Fact]
-    public void An_order_is_not_obeyed_twice()
+    public void An_order_is_not_obeyed_twice_but_that_of_a_later_leader_is()
     {
         Bench.Hear(token: "t9");
         var order = Order();
         Bench.Ask(order);
         Assert.IsType<RefusedResponse>(Bench.Ask(order));
+
+        Bench.Save();
+        Bench.Ask(Peers.Heartbeat(2, 3));
+        Bench.Save();
+        Assert.True(Assert.IsType<TransferResponse>(Bench.Ask(Order() with { Header = Peers.Header(2, 3) })).Obeyed);
     }
 
     [Fact]

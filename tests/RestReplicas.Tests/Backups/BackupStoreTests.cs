@@ -47,6 +47,15 @@ public sealed class BackupStoreTests(CephServer ceph) : BackupTest
         Assert.Single(await store.List("shop-eu", Cancelled));
     }
 
+    [Fact]
+    public async Task A_bucket_lists_more_log_files_than_one_of_its_pages_has()
+    {
+        using var store = Open(isBucket: true, "pages");
+        var names = Enumerable.Range(0, 1001).Select(i => $"log/shop/a/{i:D4}").ToList();
+        await Parallel.ForEachAsync(names, new ParallelOptions { MaxDegreeOfParallelism = 8 }, async (name, _) => await store.AddSmall(name, [1], Cancelled));
+        Assert.Equal(names, await store.ListFolder("log/shop/", "log/shop/", Cancelled).ToListAsync(Cancelled));
+    }
+
     [Fact, UnsupportedOSPlatform("windows")]
     public async Task In_a_directory_only_its_owner_reads_a_backup_and_what_was_left_unfinished_is_removed()
     {

@@ -11,6 +11,7 @@ internal static class Histories
     private static readonly string[] Sorts = ["", "", "n", "-n", "g", "g,-n", "w", "-w"];
     private static readonly string[] Fields = ["", "n", "g,t"];
     private static readonly Kind[] Plain = [Kind.Put, Kind.Post, Kind.Delete];
+    private static readonly Kind[] Again = [Kind.Put, Kind.Merge, Kind.Operations];
 
     /// <summary>The last one is for many documents.</summary>
     private static readonly string[] Collections = ["a", "b", "many"];
@@ -38,12 +39,16 @@ internal static class Histories
         return [.. Opening, .. Enumerable.Range(0, steps).SelectMany(_ => WithWhatFollows(random, Draw(random)))];
     }
 
-    /// <summary>Some steps leave work for the background, and the next one is to meet it.</summary>
+    /// <summary>Steps that are drawn one by one seldom meet what another has left: work for the background, the same document, an index.</summary>
     private static Step[] WithWhatFollows(Random random, Step step) => (step, random.Next(3)) switch
     {
         (EmptyStep { Collection: "many" } empty, 0) => [Everybody, empty, new RestartStep(Gently: false), Everybody],
         (EmptyStep { Collection: "many" } empty, _) => [Everybody, empty, Everybody, empty with { HasKey = false }, Everybody],
         (MoveStep { Collection: "many" } move, _) => [Everybody, move, new EmptyStep("many", KeepsIndexes: true, HasKey: false), move],
+        (WriteStep { IsBatch: false, Parts: [var first] } write, 0) =>
+            [write, write with { Parts = [new(One(random, Again), first.At, Guard.None, random.Next(Values), Any<Life>(random))], Key = KeyUse.None, Acks = Acknowledged.Unstated }],
+        (PageStep page, 0) when page.Sort.TrimStart('-') is [var member, ..] =>
+            [new IndexStep(page.Collection, $"{member}", IsThere: true), page with { Filter = One(random, [.. Filters.Where(filter => filter.StartsWith(member))]) }],
         (TimeStep time, 0) => [time, new EmptyStep(One(random, Collections), KeepsIndexes: true, HasKey: false)],
         _ => [step],
     };

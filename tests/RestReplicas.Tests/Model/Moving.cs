@@ -10,6 +10,7 @@ internal sealed class Moving(World world) : IAsyncDisposable
     public async Task Do(MoveStep step)
     {
         _other ??= await WebCluster.Start(1);
+        var isFirst = _other["n1"].Reader.Collections().Collections is [];
         var (target, file) = (_other["n1"], Path.Combine(_other.Folder, "moved.ndjson"));
         target.Node.WallOffset = (long)(world.Nodes.Now - DateTimeOffset.UtcNow).TotalMilliseconds;
         string[] since = _copied.Remove(step.Collection, out var last) && world.Model.SentSince(last) < WorldNodes.LogBytes ? ["--since", last] : [];
@@ -28,6 +29,12 @@ internal sealed class Moving(World world) : IAsyncDisposable
         if (new FileInfo(file).Length > 0)
         {
             await Run(["import", file, "--to", target.Url, "--collection", step.Collection, "--replace"]);
+        }
+
+        if (isFirst) // all of the other cluster, which has only this collection
+        {
+            await Run(["export", "--from", target.Url, "--output", file]);
+            Assert.Equal([step.Collection], File.ReadLines(file).Select(line => JsonElement.Parse(line).GetProperty("collection").GetString()).Distinct());
         }
 
         (await target.Post("/v1/clock", "{}")).Is(201); // what has expired is hidden with the next write

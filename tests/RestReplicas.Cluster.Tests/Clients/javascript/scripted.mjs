@@ -106,6 +106,19 @@ async function calls(client) {
   same(lists.got.map(({ path }) => path.slice('/v1/counters?'.length, -'&consistency=local'.length)),
     ['a=1&a=b&c', 'a=1&a=b&c&cursor=x=1', 'a[gte]=1970-01-01T00:00:00.000Z&c=d&e', 'a[gte]=1970-01-01T00:00:00.000Z&c=d&e&cursor=x=1']);
 
+  // Who stops after a change goes on from its position: within a batch, that is the position before the batch.
+  const event = (/** @type {string} */ position, /** @type {string} */ ids) => ({ position, changes: [...ids].map(id => ({ id })) });
+  const feed = scripted(client, ({ number }) => answer(200, JSON.stringify(
+    number === 1 ? { events: [event('1.2', 'ab'), event('1.3', 'cd')], next: '1.4', more: true } : { events: [event('1.5', 'ef')], next: '1.5', more: false })));
+  const told = [];
+  for await (const { id, position } of feed.counters.changes({ since: '1.1' })) {
+    if (told.push(`${id} ${position}`) === 6) {
+      break;
+    }
+  }
+
+  same(told, ['a 1.1', 'b 1.2', 'c 1.2', 'd 1.3', 'e 1.4', 'f 1.5']);
+
   for (const id of ['', '..', '_changes']) {
     same((await refused(counters.get(id))).name, 'TypeError');
   }

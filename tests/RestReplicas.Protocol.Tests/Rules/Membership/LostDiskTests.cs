@@ -23,6 +23,17 @@ public sealed class LostDiskTests : BenchTest
     }
 
     [Fact]
+    public void A_disk_that_lost_entries_is_out_at_once_and_its_successor_is_not_blamed_for_it()
+    {
+        Bench.Live(500);
+        Bench.Lose(disk: 3);
+        Assert.Equal(Out.Voters, Assert.Single(Changes(Bench.Live(1000))).Voters);
+        Bench.Disks[3] = 33;
+        Assert.Equal(new(Peers.Name(3), Peers.Disk(33)), Assert.Single(Changes(Bench.Live(1000))).Voters[^1]);
+        Assert.True(Bench.Follower(3)!.Counts);
+    }
+
+    [Fact]
     public void The_new_disk_comes_in_only_when_the_old_one_is_out_for_good()
     {
         Bench.Disks[3] = 33;

@@ -168,9 +168,20 @@ public class ListProperties
     }
 
     /// <summary>Compares lists of the world with those of the plainest rules.</summary>
-    private static void Compare(StoreWorld world, List<(string Id, string Body)> documents, Gen<(string Path, string Relation, string Value)> filters, bool hasMoments) =>
+    private static void Compare(StoreWorld world, List<(string Id, string Body)> documents, Gen<(string Path, string Relation, string Value)> filters, bool hasMoments)
+    {
+        var any = from some in filters.ArrayOf(2) from many in Gen.Choose(0, 2) from sort in Sorts from limits in Limits select (filters: some.Take(many).ToList(), sort, limits);
+
+        // One index can serve both the filter and the sort, and a page may end in any of the filter's ranges.
+        var alike = from filter in filters
+                    from others in filters.Where(other => other.Relation == "in").ArrayOf(3)
+                    from isList in Gen.Elements(false, true)
+                    from sort in Gen.Elements("a", "-a")
+                    from limits in Limits
+                    let only = isList ? ("a", "in", string.Join(',', others.Select(other => other.Value))) : filter with { Path = "a" }
+                    select (filters: new List<(string Path, string Relation, string Value)> { only }, sort, limits: limits with { Documents = 1 + (limits.Documents % 5) });
         Prop.ForAll(
-            (from some in filters.ArrayOf(2) from many in Gen.Choose(0, 2) from sort in Sorts from limits in Limits select (filters: some.Take(many).ToList(), sort, limits)).ToArbitrary(),
+            Gen.OneOf(any, any, any, alike).ToArbitrary(),
             tried =>
             {
                 var found = documents.Where(d => tried.filters.All(f => hasMoments
@@ -180,6 +191,7 @@ public class ListProperties
                 Assert.Equal(found.Select(d => d.Id), Walk(world, tried.filters, tried.sort, tried.limits));
             })
         .Check(Config.QuickThrowOnFailure.WithMaxTest(200));
+    }
 
     private static Gen<string> DocumentsOf(Gen<string> values) =>
         from members in values.ArrayOf(3)
