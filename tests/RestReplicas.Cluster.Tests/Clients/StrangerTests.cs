@@ -104,9 +104,11 @@ public sealed class StrangerTests(StrangerTests.LocalCluster local) : BrowserTes
     /// <summary>The document, who leads since when, and who votes.</summary>
     private async Task<string> State()
     {
-        using var cluster = JsonDocument.Parse(await local.Http.GetStringAsync(_nodes[0] + "/cluster", Cancelled));
-        var (leader, term, voters) = (cluster.RootElement.GetProperty("leader"), cluster.RootElement.GetProperty("term"), cluster.RootElement.GetProperty("voters"));
-        return $"{await local.Http.GetStringAsync(_nodes[0] + "/v1/books?consistency=linearizable", Cancelled)} {leader} {term} {voters}";
+        var books = await local.Http.GetStringAsync(_nodes[0] + "/v1/books?consistency=linearizable", Cancelled);
+        JsonElement cluster = default;
+        await Eventually.Holds(async () => // a busy node may not tell in time
+            (cluster = JsonElement.Parse(await local.Http.GetStringAsync(_nodes[0] + "/cluster", Cancelled))).GetProperty("leader").ValueKind != JsonValueKind.Null);
+        return $"{books} {cluster.GetProperty("leader")} {cluster.GetProperty("term")} {cluster.GetProperty("voters")}";
     }
 
     public sealed class LocalCluster : FolderTest, IAsyncLifetime

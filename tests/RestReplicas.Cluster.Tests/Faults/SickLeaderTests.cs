@@ -1,6 +1,7 @@
 namespace RestReplicas.Cluster.Tests.Faults;
 
 /// <summary>A leader whose machine is slow or full hands over by itself, and clients notice only that writes are quick again.</summary>
+[Collection(TimeLimits.Name)] // beside others, the leader may lack something else
 public sealed class SickLeaderTests : ClusterTest
 {
     [Theory, Trait("Speed", "Slow")]

@@ -242,6 +242,7 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
                 using var http = new HttpClient { BaseAddress = place };
                 (await http.DeleteAsync($"{place.AbsolutePath}?all=true", cancellationToken)).EnsureSuccessStatusCode().Dispose();
                 (await http.PutAsJsonAsync($"{place.AbsolutePath}/new", new { }, cancellationToken)).EnsureSuccessStatusCode().Dispose();
+                await http.GetStringAsync($"{place.AbsolutePath}/new?consistency=linearizable", cancellationToken); // this node has applied it
             }
 
             return answer;
