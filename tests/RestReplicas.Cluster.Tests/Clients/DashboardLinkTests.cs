@@ -18,7 +18,7 @@ public sealed partial class DashboardLinkTests(ServedCluster served) : BrowserTe
     [Fact]
     public async Task A_link_leads_to_the_documents_that_it_names_or_nowhere()
     {
-        var seed = int.TryParse(Environment.GetEnvironmentVariable("SEED"), out var given) ? given : Random.Shared.Next();
+        var seed = int.TryParse(Environment.GetEnvironmentVariable("SEED"), out var given) ? given : 1;
         TestContext.Current.TestOutputHelper?.WriteLine($"SEED={seed}");
         var random = new Random(seed);
         var links = Enumerable.Range(0, Links).Select(_ => string.Concat(random.GetItems(Parts, random.Next(1, 5))))

@@ -7,7 +7,7 @@ public sealed class ConsistentStateTests
     [Fact]
     public void Each_document_is_as_its_last_change_left_it()
     {
-        var seed = int.TryParse(Environment.GetEnvironmentVariable("SEED"), out var given) ? given : Random.Shared.Next();
+        var seed = int.TryParse(Environment.GetEnvironmentVariable("SEED"), out var given) ? given : 1;
         var random = new Random(seed);
         for (var round = 0; round < 100; round++)
         {

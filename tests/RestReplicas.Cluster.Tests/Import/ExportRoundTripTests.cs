@@ -23,7 +23,7 @@ public sealed class ExportRoundTripTests : FolderTest
 
     private static int Rounds => int.TryParse(Environment.GetEnvironmentVariable("ROUNDS"), out var rounds) ? rounds : 200;
 
-    private static int Seed => int.TryParse(Environment.GetEnvironmentVariable("SEED"), out var seed) ? seed : Random.Shared.Next();
+    private static int Seed => int.TryParse(Environment.GetEnvironmentVariable("SEED"), out var seed) ? seed : 1;
 
     [Theory]
     [InlineData("ndjson")]

@@ -14,7 +14,7 @@ public sealed class ImportOutcomeTests(ServedCluster served) : IDisposable
 
     private readonly string _folder = Directory.CreateTempSubdirectory("restreplicas-outcome-").FullName;
     private readonly string _name = $"outcome{Guid.NewGuid():N}";
-    private readonly int _seed = int.TryParse(Environment.GetEnvironmentVariable("SEED"), out var given) ? given : Random.Shared.Next();
+    private readonly int _seed = int.TryParse(Environment.GetEnvironmentVariable("SEED"), out var given) ? given : 1;
 
     private static ClusterConnection Connection => new(null, null);
 

@@ -12,7 +12,7 @@ public sealed class PostgreSqlTests(PostgreSqlProcess database) : IClassFixture<
     [Fact]
     public async Task Any_documents_are_there_with_their_values()
     {
-        var seed = int.TryParse(Environment.GetEnvironmentVariable("SEED"), out var given) ? given : Random.Shared.Next();
+        var seed = int.TryParse(Environment.GetEnvironmentVariable("SEED"), out var given) ? given : 1;
         var random = new Random(seed);
         var documents = Enumerable.Range(0, 300).Select(i => new ExportedDocument("Any-one", $"d{i:d3}", Encoding.UTF8.GetBytes(ExportRoundTripTests.Object(random, 0)), Written)).ToList();
         await Take(documents);

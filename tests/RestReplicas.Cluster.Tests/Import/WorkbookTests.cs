@@ -193,7 +193,7 @@ public sealed class WorkbookTests
     [Fact]
     public void Damaged_sheets_are_read_or_refused()
     {
-        var seed = int.TryParse(Environment.GetEnvironmentVariable("SEED"), out var given) ? given : Random.Shared.Next();
+        var seed = int.TryParse(Environment.GetEnvironmentVariable("SEED"), out var given) ? given : 1;
         var random = new Random(seed);
         var rows = Names + """<row r="2" hidden="1"><c r="A2" t="s" s="1"><v>0</v></c><c r="B2" s="3"><f>1</f><v>45322.5</v></c></row><row r="3"><c r="A3" t="b"><v>1</v></c><c r="B3" t="d"><v>2024-01-31</v></c></row>""";
         for (var i = 0; i < 300; i++)

@@ -1,5 +1,3 @@
-using FsCheck.Fluent;
-
 namespace RestReplicas.Tests.Api.Lists;
 
 public class ListHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
@@ -75,7 +73,7 @@ public class ListHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtur
     {
         await Store("any", """{"a":1,"b":[1,{"a":2}]}""", """{"a":"x"}""");
 
-        foreach (var query in ListProperties.QueryStrings().Sample(300))
+        foreach (var query in ListProperties.QueryStrings().Draw(300))
         {
             var answer = await Node.Get("/v1/any" + query);
             Assert.True(answer.Status is 200 or 400, $"{answer.Status} {query}");

@@ -68,7 +68,7 @@ public class ListProperties
             (from document in Documents from filter in Filters select (document, filter)).ToArbitrary(),
             tried => Parse(tried.filter).Holds(new ListedDocument("x", default, 0, System.Text.Encoding.UTF8.GetBytes(tried.document)))
                 == NaiveList.Holds(tried.document, tried.filter.Path, tried.filter.Relation, tried.filter.Value))
-        .Check(Config.QuickThrowOnFailure.WithMaxTest(5000));
+        .Holds(5000);
 
     [Theory]
     [InlineData]
@@ -79,7 +79,7 @@ public class ListProperties
     public async Task Pages_together_are_what_filters_and_sort_say(params string[] indexed)
     {
         using var world = new StoreWorld();
-        var documents = Documents.Sample(120).Select((body, i) => (Id: $"d{i * 37 % 120:D3}", Body: body)).ToList();
+        var documents = Documents.Draw(120).Select((body, i) => (Id: $"d{i * 37 % 120:D3}", Body: body)).ToList();
         await world.RunAll([.. documents.Take(60).Select(d => StoreWorld.Put(d.Id, d.Body)), .. documents.Take(30).Select(d => StoreWorld.Put(d.Id))]);
         await world.RunAll([.. indexed.Select(path => new Command(null, [new Change.PutIndex("things", MemberPath.Parse(path, out _)!.SuggestIndexName() + path.Length, path)]))]);
         await world.RunAll([.. documents.Select(d => StoreWorld.Put(d.Id, d.Body))]);
@@ -127,7 +127,7 @@ public class ListProperties
         var times = Gen.OneOf(Times, Times, Times, Gen.Elements(Literals.Where(text => !text.Contains(',')).ToArray()));
         var texts = times.Select(text => System.Text.Json.JsonSerializer.Serialize(text));
         var bodies = DocumentsOf(Gen.OneOf(texts, texts, texts.ArrayOf(3).Select(items => $"[{string.Join(',', items)}]"), Gen.Elements(Values)));
-        var documents = bodies.Sample(150).Select((body, i) => (Id: $"d{i * 37 % 150:D3}", Body: body)).ToList();
+        var documents = bodies.Draw(150).Select((body, i) => (Id: $"d{i * 37 % 150:D3}", Body: body)).ToList();
         using var world = new StoreWorld();
         await world.RunAll([.. documents.Select(d => StoreWorld.Put(d.Id, d.Body)), Index("i", "a"), Index("j", "a[]"), Index("k", "b[]"), Index("l", "b.0"), Index("m", "missing")]);
         await Eventually.Holds(() => world.Reader.Indexes("things").Indexes.All(i => i.Progress is null));
@@ -142,7 +142,7 @@ public class ListProperties
         Assert.IsType<ListPage>(After("text"));
         Assert.IsType<ListPage>(After("", path: "missing", rows: 10)); // an index without times is in order, however many keys are equal
         Compare(world, documents, FiltersOf(times), hasMoments: true);
-        documents = [.. documents.Skip(10).Zip(bodies.Sample(70).Cast<string?>().Concat(Enumerable.Repeat<string?>(null, 70)), (d, body) => (d.Id, body ?? d.Body))];
+        documents = [.. documents.Skip(10).Zip(bodies.Draw(70).Cast<string?>().Concat(Enumerable.Repeat<string?>(null, 70)), (d, body) => (d.Id, body ?? d.Body))];
         await world.RunAll([.. documents.Take(70).Select(d => StoreWorld.Put(d.Id, d.Body)), .. Enumerable.Range(0, 10).Select(i => StoreWorld.Delete($"d{i * 37 % 150:D3}"))]);
         Compare(world, documents, FiltersOf(times), hasMoments: true);
 
@@ -190,7 +190,7 @@ public class ListProperties
                 found.Sort((a, b) => NaiveList.Compare(a, b, tried.sort));
                 Assert.Equal(found.Select(d => d.Id), Walk(world, tried.filters, tried.sort, tried.limits));
             })
-        .Check(Config.QuickThrowOnFailure.WithMaxTest(200));
+        .Holds(200);
     }
 
     private static Gen<string> DocumentsOf(Gen<string> values) =>
@@ -231,7 +231,7 @@ public class ListProperties
                 var list = ListRequest.Read(query, "things", new());
                 Assert.NotEqual(list is null, query.Finish() is null);
             })
-        .Check(Config.QuickThrowOnFailure.WithMaxTest(3000));
+        .Holds(3000);
     }
 
     private static Filter Parse((string Path, string Relation, string Value) filter) =>

@@ -26,7 +26,7 @@ public class SummaryTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
     {
         using var world = new StoreWorld();
         var bodies = from a in Gen.Elements(Values) from b in Gen.Elements(Values) from c in Gen.Elements("10", "\"10\"", "false", "9") from shape in Gen.Choose(0, 7) select (a, b, c, shape);
-        var documents = bodies.Sample(200).Select(d => "{" + string.Join(',', new[] { $"\"a\":{d.a}", $"\"b\":{d.b}", $"\"c\":{d.c}" }.Where((_, i) => (d.shape & (1 << i)) != 0)) + "}").ToList();
+        var documents = bodies.Draw(200).Select(d => "{" + string.Join(',', new[] { $"\"a\":{d.a}", $"\"b\":{d.b}", $"\"c\":{d.c}" }.Where((_, i) => (d.shape & (1 << i)) != 0)) + "}").ToList();
         await world.RunAll([.. documents.Select((body, i) => StoreWorld.Put($"d{i:D3}", body)), .. isIndexed ? [new Command(null, [new Change.PutIndex("things", "i", "c")])] : Array.Empty<Command>()]);
         await Eventually.Holds(() => world.Reader.Indexes("things").Indexes.All(i => i.Progress is null));
 
@@ -46,7 +46,7 @@ public class SummaryTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
 
                 Assert.Equal(expected, Walk(world, tried.groups, tried.filter, tried.rows));
             })
-        .Check(Config.QuickThrowOnFailure.WithMaxTest(200));
+        .Holds(200);
     }
 
     [Fact]
