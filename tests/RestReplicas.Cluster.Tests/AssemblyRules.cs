@@ -38,6 +38,6 @@ public sealed class LongestFirst : ITestCollectionOrderer
     private static int Rank(ITestCollection collection)
     {
         var name = collection.TestCollectionDisplayName;
-        return name == OutsideClients.Name || name.Contains(nameof(BalancerTests), StringComparison.Ordinal) ? 0 : Waiting.Any(w => name.Contains(w, StringComparison.Ordinal)) ? 2 : 1;
+        return name is OutsideClients.Name or ToolCommands.Name || name.Contains(nameof(BalancerTests), StringComparison.Ordinal) ? 0 : Waiting.Any(w => name.Contains(w, StringComparison.Ordinal)) ? 2 : 1;
     }
 }

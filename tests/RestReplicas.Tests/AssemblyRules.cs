@@ -1,4 +1,6 @@
 using RestReplicas.Tests;
+using RestReplicas.Tests.Backups;
+using RestReplicas.Tests.Storage.Past;
 using Xunit.Sdk;
 using Xunit.v3;
 
@@ -15,10 +17,12 @@ public sealed class Alone
     public const string Name = "Alone";
 }
 
-/// <summary>The tests that take turns take the longest time together, so they begin at once.</summary>
+/// <summary>The tests that take turns take the longest time together, so they begin at once, and so does the longest class.</summary>
 public sealed class LongestFirst : ITestCollectionOrderer
 {
     public IReadOnlyCollection<T> OrderTestCollections<T>(IReadOnlyCollection<T> testCollections)
         where T : ITestCollection =>
-        [.. testCollections.OrderBy(collection => collection.TestCollectionDisplayName != WebClusters.Name)];
+        [.. testCollections.OrderBy(collection => !IsLong(collection.TestCollectionDisplayName))];
+
+    private static bool IsLong(string name) => name is WebClusters.Name or CephServer.Name || name.Contains(nameof(HistoryProperties), StringComparison.Ordinal);
 }

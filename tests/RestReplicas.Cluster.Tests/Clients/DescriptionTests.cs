@@ -18,7 +18,7 @@ public sealed class DescriptionTests(ServedCluster cluster)
         Assert.False(output.Contains("Warning was generated", StringComparison.Ordinal), output);
     }
 
-    [Fact]
+    [Fact, Trait("Speed", "Slow")]
     public async Task Spectral_finds_nothing_in_it_not_even_a_hint()
     {
         var (code, output) = await NodeTool.Run(

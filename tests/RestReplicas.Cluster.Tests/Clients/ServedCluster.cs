@@ -54,3 +54,10 @@ public sealed class OutsideClients : ICollectionFixture<ServedCluster>
 {
     public const string Name = "Outside clients";
 }
+
+/// <summary>The tests of the tool's commands have a cluster of their own, so that they run beside those of clients.</summary>
+[CollectionDefinition(Name)]
+public sealed class ToolCommands : ICollectionFixture<ServedCluster>
+{
+    public const string Name = "Tool commands";
+}

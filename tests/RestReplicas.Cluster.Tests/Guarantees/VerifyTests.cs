@@ -3,7 +3,7 @@ using RestReplicas.Cluster.Tests.Clients;
 namespace RestReplicas.Cluster.Tests.Guarantees;
 
 /// <summary>The users' checker: it believes what is right, finds what is wrong, and says what it could not see.</summary>
-[Collection(OutsideClients.Name)]
+[Collection(ToolCommands.Name)]
 public sealed partial class VerifyTests(ServedCluster served) : ClusterTest
 {
     /// <summary>Acknowledged writes, in which every kind of lie shows.</summary>

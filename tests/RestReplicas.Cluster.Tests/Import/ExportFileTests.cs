@@ -9,7 +9,7 @@ using RestReplicas.Tests.Storage.Disk;
 namespace RestReplicas.Cluster.Tests.Import;
 
 /// <summary>Where an export goes.</summary>
-[Collection(OutsideClients.Name)]
+[Collection(ToolCommands.Name)]
 public sealed class ExportFileTests(ServedCluster served) : FolderTest
 {
     private const int TooManyForATable = 16_384;

@@ -11,7 +11,7 @@ using RestReplicas.Local.Verification;
 namespace RestReplicas.Cluster.Tests.Import;
 
 /// <summary>Into a real cluster, and out of it again.</summary>
-[Collection(OutsideClients.Name)]
+[Collection(ToolCommands.Name)]
 public sealed class ImportClusterTests(ServedCluster served) : FolderTest
 {
     private HttpClient Http { get; } = new() { BaseAddress = served.Urls[0] };

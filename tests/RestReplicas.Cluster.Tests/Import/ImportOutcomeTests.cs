@@ -7,7 +7,7 @@ using RestReplicas.Local.Import;
 namespace RestReplicas.Cluster.Tests.Import;
 
 /// <summary>An import has the effect that its records would have one after the other, however it sends them.</summary>
-[Collection(OutsideClients.Name)]
+[Collection(ToolCommands.Name)]
 public sealed class ImportOutcomeTests(ServedCluster served) : IDisposable
 {
     private const int Records = 60;

@@ -38,7 +38,7 @@ public sealed class LocalTests : FolderTest
         Assert.Contains($" {Folder}: ", await StartAgain(leader, code: 1), StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Trait("Speed", "Slow")]
     public async Task Killed_with_9_it_leaves_no_process_and_what_was_written_is_there_until_a_fresh_start()
     {
         var mine = Directory.CreateDirectory(Path.Combine(Folder, "n9")).FullName; // named like a replica's, but not one
@@ -71,7 +71,7 @@ public sealed class LocalTests : FolderTest
         }
     }
 
-    [Fact]
+    [Fact, Trait("Speed", "Slow")]
     public async Task A_lease_is_granted_to_one_of_many_its_leader_holds_one_and_so_does_the_next()
     {
         await using var local = Start();

@@ -4,7 +4,7 @@ using RestReplicas.Local.Backups;
 namespace RestReplicas.Cluster.Tests.Operations;
 
 /// <summary>What an operator types to restore a backup.</summary>
-[Collection(OutsideClients.Name)]
+[Collection(ToolCommands.Name)]
 public sealed class RestoreTests(ServedCluster served) : FolderTest
 {
     [Fact]
