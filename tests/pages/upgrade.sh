@@ -17,3 +17,7 @@ for released in 64a51db 22a29c6 ad9369c 6a089ff; do
     RESTREPLICAS_EARLIER=/tmp/$released/src/RestReplicas/bin/Release/net10.0/RestReplicas.dll \
         command dotnet $tests/bin/Release/net10.0/RestReplicas.Cluster.Tests.dll -class '*UpgradeTests' -explicit only
 done
+
+step "The world begins with the files of $released, and ends the upgrade on its way"
+SEED=3 RESTREPLICAS_EARLIER=/tmp/$released/src/RestReplicas/bin/Release/net10.0/RestReplicas.dll \
+    dotnet run --configuration Release --project tests/RestReplicas.Tests -- -method '*WorldTests.One_node*'
