@@ -39,7 +39,7 @@ internal sealed class Following(World world, OpenPage open, string start)
             Assert.Equal(events.Select(one => Say(one, step.WithDocuments)), answer.Json.GetProperty("events").EnumerateArray().Select(Say));
             if (step.Streams && expected.Count > 0)
             {
-                await Stream(url, expected, step.WithDocuments);
+                await Stream(url, since, expected, step.WithDocuments);
             }
 
             _readers[step.Reader] = next;
@@ -139,10 +139,16 @@ internal sealed class Following(World world, OpenPage open, string start)
     }
 
     /// <summary>It ends by itself, after as many events as were asked for.</summary>
-    private async Task Stream(string url, List<Event> expected, bool withDocuments)
+    private async Task Stream(string url, string since, List<Event> expected, bool withDocuments)
     {
         var answer = (await world.Nodes.Ask("GET", $"{url}&limit={expected.Count}", true, null, ("Accept", "text/event-stream"))).Is(200);
         Assert.Equal(("no-store", "Accept", "no"), (answer["Cache-Control"], answer["Vary"], answer["X-Accel-Buffering"]));
+        if (answer.Text.Contains("event: reset", StringComparison.Ordinal))
+        {
+            Assert.True(Model.SentSince(since) > WorldNodes.LogBytes, $"{since} is there, and the stream says that it is not");
+            return; // each node trims its log by itself
+        }
+
         var told = new List<string>();
         foreach (var lines in answer.Text.Split("\n\n").Select(one => one.Split('\n')).Where(lines => lines.Any(line => line.StartsWith("data: {\"position", StringComparison.Ordinal)) && !lines.Contains("event: bookmark")))
         {
