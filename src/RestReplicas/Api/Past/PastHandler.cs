@@ -43,7 +43,7 @@ public sealed class PastHandler(
         var isLimited = query.Text("limit") is not null;
         if (at is null)
         {
-            query.Refuse(".at", "Give a time before the mistake: the documents that existed then and are missing now are restored. .at=2026-11-21T20:00");
+            query.Refuse(".at", "Give a time before the mistake: the documents that existed then and are missing now are restored. For example, .at=2026-11-21T20:00.");
         }
 
         if (until?.Position is null && until?.Time <= at?.Time)
