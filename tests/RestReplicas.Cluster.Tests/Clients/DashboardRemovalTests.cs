@@ -37,6 +37,27 @@ public sealed class DashboardRemovalTests(ServedCluster served) : BrowserTest
     }
 
     [Fact]
+    public async Task What_took_several_requests_to_delete_is_all_put_back()
+    {
+        string[] all = ["1", "2", "3", "4"];
+        await Task.WhenAll(all.Select(id => served.Put($"/v1/parts/{id}?acks=all", """{"n":1}""")));
+        await Page.RouteAsync("**/v1/parts?*", async route =>
+        {
+            var deletes = route.Request.Method == "DELETE";
+            await Task.Delay(deletes ? 1100 : 0); // each part has a moment of its own
+            await route.ContinueAsync(deletes ? new() { Url = $"{route.Request.Url}&limit=2" } : null);
+        });
+        await Open("data/parts");
+        await Expect(Page.Locator("tbody a")).ToHaveTextAsync(all);
+        await Page.GetByLabel("Member").FillAsync("n");
+        await Page.GetByLabel("Value").FillAsync("1");
+        await DeleteAll("Delete these 4?", "this page can put back");
+        await Expect(Page.Locator("tbody a")).ToHaveCountAsync(0);
+        await Button("Put back").ClickAsync();
+        await Expect(Page.Locator("tbody a")).ToHaveTextAsync(all);
+    }
+
+    [Fact]
     public async Task A_document_that_was_deleted_by_mistake_is_put_back_as_it_was()
     {
         const string Document = "{ \"n\": 1.00 }";

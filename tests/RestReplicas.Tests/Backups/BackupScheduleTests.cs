@@ -190,8 +190,20 @@ public sealed class BackupScheduleTests : BackupTest
         await Warns(node, "restore restreplicas-", "no room");
         Assert.Equal(2, Directory.GetFiles(backups).Length);
 
+        (time.Now, asked) = (time.Now.AddDays(1), 0);
+        node.Data.FreeBytes = () =>
+        {
+            if (asked++ == 1) // the new backup is about to be read back
+            {
+                File.WriteAllText(Directory.GetFiles(backups).Max(StringComparer.Ordinal)!, "damaged");
+            }
+
+            return 1L << 40;
+        };
+        await schedule.Poll(Cancelled);
+        Assert.Equal((3, tried), (Directory.GetFiles(backups).Length, (await Backup(node)).GetProperty("checkedAt").GetDateTime()));
+
         time.Now += TimeSpan.FromDays(1);
-        node.Data.FreeBytes = () => 1L << 40;
         await schedule.Poll(Cancelled);
         await Eventually.Holds(() => node.Node.Status.Warnings.Count == 0);
         Assert.Single(Directory.GetFiles(backups));

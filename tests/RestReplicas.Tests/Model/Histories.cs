@@ -46,12 +46,16 @@ internal static class Histories
         (EmptyStep { Collection: "many" } empty, _) => [Everybody, empty, Everybody, empty with { HasKey = false }, Everybody],
         (MoveStep { Collection: "many" } move, _) => [Everybody, move, new EmptyStep("many", KeepsIndexes: true, HasKey: false), move],
         (WriteStep { IsBatch: false, Parts: [var first] } write, 0) =>
-            [write, write with { Parts = [new(One(random, Again), first.At, Guard.None, random.Next(Values), Any<Life>(random))], Key = KeyUse.None, Acks = Acknowledged.Unstated }],
+            [write, After(random, write, first.At, KeyUse.Fresh), After(random, write, first.At, KeyUse.None), After(random, write, first.At, KeyUse.Repeated)],
         (PageStep page, 0) when page.Sort.TrimStart('-') is [var member, ..] =>
             [new IndexStep(page.Collection, $"{member}", IsThere: true), page with { Filter = One(random, [.. Filters.Where(filter => filter.StartsWith(member))]) }],
         (TimeStep time, 0) => [time, new EmptyStep(One(random, Collections), KeepsIndexes: true, HasKey: false)],
         _ => [step],
     };
+
+    /// <summary>Another write to a document. If it repeats a key, it repeats the last one.</summary>
+    private static WriteStep After(Random random, WriteStep write, DocumentAt at, KeyUse key) =>
+        write with { Parts = [new(One(random, Again), at, Guard.None, random.Next(Values), Any<Life>(random))], Key = key, Back = 0, Acks = Acknowledged.Unstated };
 
     private static Step Draw(Random random) => random.Next(200) switch
     {

@@ -65,6 +65,10 @@ internal sealed class Selecting(World world, Following feed)
         if (known.Count > 0 && known[^(1 + (step.Back % known.Count))].Request is var request)
         {
             Assert.Equal(request.Answer, Say((await Ask(request)).Is(200)));
+            if (!request.Url.Contains("cursor=", StringComparison.Ordinal) && !request.Url.Contains("all=true", StringComparison.Ordinal))
+            {
+                (await Ask(request with { Url = $"{request.Url}&n[lt]=99" })).IsProblem(422, "idempotency-mismatch");
+            }
         }
     }
 

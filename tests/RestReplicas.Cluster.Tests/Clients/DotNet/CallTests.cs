@@ -112,6 +112,7 @@ public sealed class CallTests
         var store = nodes.Store();
 
         await Update<Circle>(circle => circle with { Radius = 4 });
+        Assert.Equal(!ignoresCase, stored.Contains("NAME", StringComparison.Ordinal));
         await Update<Rest>(rest => rest.Others!.Remove("old") ? rest : null!);
         await Update<Shape>(shape => (Circle)shape with { Name = "three" });
         await Update<Dictionary<string, JsonElement>>(members => members.Remove("radius") ? members : null!);

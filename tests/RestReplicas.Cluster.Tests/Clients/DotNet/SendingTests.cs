@@ -34,6 +34,22 @@ public sealed class SendingTests
         Play(["put: n1 → 200", "put: n1 → reset, n2 → 200", "put: n2 → reset, n1 → 200"], lists);
 
     [Fact]
+    public async Task A_new_leader_tells_of_the_nodes_that_were_added_since()
+    {
+        var (leader, named) = ("n1", new List<string> { "http://n1" });
+        var nodes = new ScriptedNodes(got => got.Node == leader ? Written() : leader == "n2" ? Redirect($"http://n2{got.Target}") : throw new HttpRequestException("reset")) { Named = named };
+        var counters = nodes.Counters();
+        await counters.PutAsync("a", One, cancellationToken: Cancelled);
+        named.AddRange(["http://n2", "http://n3"]);
+        foreach (var next in (string[])["n2", "n3"]) // the others are dead when n3 leads
+        {
+            leader = next;
+            await counters.PutAsync("a", One, cancellationToken: Cancelled);
+            Assert.Equal(leader, nodes.Got[^1].Node);
+        }
+    }
+
+    [Fact]
     public Task What_has_no_certain_answer_is_sent_again_with_the_same_key_until_it_has() =>
         Play(["put: n1 → reset, n1 → 503, n1 → 504, n1 → 502, n1 → 200"]);
 

@@ -71,6 +71,8 @@ internal sealed class Observer(Schedule schedule)
             _prefix.Elected(node, view);
             _disks.Elected(node.Disk.Id, view);
         }
+
+        RealTimeOrder.Stepped(node, view);
     }
 
     public void Applied(SimNode node, Entry entry, bool? effect, SimState state)

@@ -9,6 +9,15 @@ internal sealed class RealTimeOrder
     /// <summary>The highest index that any completed operation has written or seen.</summary>
     public long Newest { get; private set; }
 
+    /// <summary>A leader that served sooner could miss what earlier leaders have acknowledged. A read seldom comes at just that moment.</summary>
+    public static void Stepped(SimNode node, ReplicaView view)
+    {
+        if (view.Serving && node.PositionAt(view.Applied).Term != view.Term)
+        {
+            throw new ViolationException(5, $"{node} serves before it has applied an entry of its term");
+        }
+    }
+
     public void Completed(string what, long index, long newestWhenInvoked, bool strictly)
     {
         if (strictly ? index <= newestWhenInvoked : index < newestWhenInvoked)

@@ -73,11 +73,16 @@ public sealed class KeyTests(KeyTests.KeyNode fixture) : IClassFixture<KeyTests.
         (await Node.Put("/v1/books/hidden", "{}", All)).Is(200);
         (await Node.Put("/v1/shop-is/c", "{}", Shop)).Is(201);
 
-        Assert.Contains("\"books\"", (await Node.Get("/v1", All)).Is(200).Text, StringComparison.Ordinal);
-        var collections = (await Node.Get("/v1", Shop)).Is(200).Json.GetProperty("collections").EnumerateArray().Select(c => c.GetProperty("name").GetString()!).ToList();
-        Assert.Contains("orders", collections);
-        Assert.Contains("shop-is", collections);
-        Assert.All(collections, name => Assert.Matches("^(orders$|shop-)", name));
+        await Task.Delay(1100, Cancelled); // so that the next change of many documents has a moment of its own
+        var moment = (await Node.Send("DELETE", "/v1/nothing?all=true", All)).Is(200)["Replica-At"];
+        foreach (var list in (string[])["/v1", $"/v1?.at={moment}"])
+        {
+            Assert.Contains("\"books\"", (await Node.Get(list, All)).Is(200).Text, StringComparison.Ordinal);
+            var collections = (await Node.Get(list, Shop)).Is(200).Json.GetProperty("collections").EnumerateArray().Select(c => c.GetProperty("name").GetString()!).ToList();
+            Assert.Contains("orders", collections);
+            Assert.Contains("shop-is", collections);
+            Assert.All(collections, name => Assert.Matches("^(orders$|shop-)", name));
+        }
 
         var page = (await Node.Get($"/v1/_changes?since={before}", Shop)).Is(200);
         Assert.Equal([("orders", "a"), ("shop-is", "c")], Changes(page.Json.GetProperty("events").EnumerateArray()));

@@ -62,6 +62,11 @@ public class ChangePageTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixt
         var page = (await poll).Is(200);
         Assert.Equal(position, Assert.Single(Events(page)).GetProperty("position").GetString());
         Assert.Equal(position, page["Replica-Position"]);
+
+        poll = Node.Get($"/v1/polled/_changes?since={position}&wait=60000");
+        (await Node.Put("/v1/notpolled/x", "{}")).Is(200);
+        (await Node.Send("DELETE", "/v1/polled?all=true")).Is(200);
+        Assert.Equal("""["polled"]""", (await poll).Is(200).Member("emptied"));
     }
 
     [Fact]

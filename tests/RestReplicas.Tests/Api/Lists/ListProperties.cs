@@ -29,7 +29,7 @@ public class ListProperties
 
     private static readonly string[] Paths = ["a", "b", "c", "a.a", "b.a", "b.0", "b.1", "c.b"];
 
-    private static readonly string[] FilterPaths = [.. Paths, "a[]", "b[]"];
+    private static readonly string[] FilterPaths = [.. Paths, "a[]", "b[]", "[a,b]"];
 
     private static readonly string[] Relations = ["eq", "ne", "gt", "gte", "lt", "lte", "in", "prefix", "contains", "like", "exists"];
 

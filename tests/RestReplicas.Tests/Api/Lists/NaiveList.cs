@@ -9,6 +9,7 @@ internal static partial class NaiveList
         var moments = string.Join(',', value.Split(',').Select(Moment));
         return relation switch
         {
+            _ when path.StartsWith('[') => path[1..^1].Split(',').Any(one => HoldsWithMoments(document, one, relation, value)),
             "eq" or "ne" or "in" => Holds(Moments(document), path, relation, moments),
             "contains" when At(document, path) is { ValueKind: JsonValueKind.Array } => Holds(Moments(document), path, relation, moments),
             "gt" or "gte" or "lt" or "lte" when moments != value => Holds(Moments(document), path, relation, moments),
@@ -31,6 +32,11 @@ internal static partial class NaiveList
 
     public static bool Holds(string document, string path, string relation, string value)
     {
+        if (path.StartsWith('['))
+        {
+            return path[1..^1].Split(',').Any(one => Holds(document, one, relation, value));
+        }
+
         var found = At(document, path.Replace("[]", "", StringComparison.Ordinal));
         return path.EndsWith("[]", StringComparison.Ordinal) && found is { ValueKind: JsonValueKind.Array } array && relation != "exists"
             ? array.EnumerateArray().Any(member => Holds(member, relation == "ne" ? "eq" : relation, value)) != (relation == "ne")
