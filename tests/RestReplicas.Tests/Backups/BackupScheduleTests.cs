@@ -201,6 +201,7 @@ public sealed class BackupScheduleTests : BackupTest
             return 1L << 40;
         };
         await schedule.Poll(Cancelled);
+        await schedule.Poll(Cancelled); // it tells what it finds
         Assert.Equal((3, tried), (Directory.GetFiles(backups).Length, (await Backup(node)).GetProperty("checkedAt").GetDateTime()));
 
         time.Now += TimeSpan.FromDays(1);

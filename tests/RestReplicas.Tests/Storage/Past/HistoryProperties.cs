@@ -66,6 +66,23 @@ public sealed class HistoryProperties
         }
     }
 
+    /// <summary>Versions are linked in steps of 1, 16 and 256.</summary>
+    [Fact]
+    public async Task Each_of_many_versions_is_found_listed_and_forgotten()
+    {
+        using var world = await StoreWorld.AtLevel(ClusterLevel.History);
+        var indexes = Enumerable.Range(2, 300).ToList();
+        await world.Save([.. indexes.Select(i => StoreWorld.Written(1, i, StoreWorld.Put("a", $"{i}"), i * 10_000L))]);
+        await world.ApplyThrough(indexes[^1]);
+        Assert.All(indexes[1..], i => Assert.Equal($"{i - 1}", Encoding.UTF8.GetString(world.Reader.Get("things", "a", PastBound.Parse($"1.{i}")!, Cancelled).Document!.Body)));
+        var versions = new ListQuery("things", [], new([new(MemberPath.Version, Descending: true)]), null) { VersionsOf = "a", Limits = new(1000, 1000, 1 << 30) };
+        Assert.Equal(indexes.AsEnumerable().Reverse(), Assert.IsType<ListResult.Page>(world.Reader.List(versions, Cancelled).Result).Items.Select(item => (int)item.Version.Index));
+
+        world.Reopen();
+        await world.Run(new(null, [new Change.Forget("things", "a")]), indexes[^1] * 10_000L);
+        await Eventually.Holds(() => world.Query("SELECT count(*) FROM versions") is [0]);
+    }
+
     [Fact]
     public async Task A_disk_that_gets_short_loses_history_before_any_write_is_refused()
     {
