@@ -3,7 +3,7 @@
 source tests/pages/lib.bash
 # docs/development.md, Tests: those that tests/run leaves out.
 
-step "The tests that take half a minute or more each"
+step "The slow tests"
 # They set their own timing. With the network outside, from which packages come.
 unset "${patience[@]%=*}"
 nsenter --net=/proc/1/ns/net tests/run --slow

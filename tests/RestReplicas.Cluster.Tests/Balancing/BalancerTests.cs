@@ -16,7 +16,7 @@ public sealed partial class BalancerTests(BalancedCluster balanced) : IClassFixt
     private string[] All => [balanced.Haproxy.Url, balanced.Nginx.Url];
 
     /// <summary>The long run is a command: see <see cref="BalancerCommand"/>.</summary>
-    [Fact]
+    [Fact, Trait("Speed", "Slow")]
     public async Task A_node_that_dies_or_freezes_is_a_slow_answer_and_no_stream_ends_for_good()
     {
         await using var browser = await Browser.Start();
@@ -157,7 +157,7 @@ public sealed partial class BalancerTests(BalancedCluster balanced) : IClassFixt
     }
 
     /// <summary>Each of the requests meets another node: those that follow forward them.</summary>
-    [Fact]
+    [Fact, Trait("Speed", "Slow")]
     public async Task Under_a_path_of_a_site_links_lead_back_there()
     {
         var url = new Uri(balanced.Nginx.PrefixedUrl);

@@ -10,7 +10,7 @@ public sealed class SwaggerUiTests(ServedCluster cluster) : BrowserTest
     private readonly ConcurrentQueue<(int Status, string Url)> _answers = [];
 
     /// <summary>One page for all of it: to show every operation is most of the work.</summary>
-    [Fact]
+    [Fact, Trait("Speed", "Slow")]
     public async Task A_followers_page_shows_headers_of_the_leader_its_problems_and_what_it_says_to_operators()
     {
         var (leader, follower) = await cluster.Roles();

@@ -6,7 +6,7 @@ public sealed class TypedClientTests(ServedCluster cluster)
 {
     private static readonly string Sources = Path.Combine(Programs.Repository, "tests", "RestReplicas.Cluster.Tests", "Clients");
 
-    [Fact]
+    [Fact, Trait("Speed", "Slow")]
     public async Task A_TypeScript_program_compiles_strictly_against_the_document_and_works_through_a_follower()
     {
         var folder = Copy("typescript");

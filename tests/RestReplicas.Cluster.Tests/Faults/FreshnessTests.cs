@@ -10,7 +10,7 @@ public sealed class FreshnessTests(ProxiedCluster shared) : IClassFixture<Proxie
     private static readonly TimeSpan Delay = TimeSpan.FromMilliseconds(30);
 
     /// <summary>One is an hour ahead, the other an hour behind.</summary>
-    [Fact]
+    [Fact, Trait("Speed", "Slow")]
     public async Task A_follower_that_is_cut_off_tells_how_stale_it_is_whatever_its_wall_clock_says()
     {
         var cluster = await shared.Whole();

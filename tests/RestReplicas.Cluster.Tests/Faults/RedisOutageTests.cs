@@ -13,7 +13,7 @@ public sealed class RedisOutageTests(RedisOutageTests.PatientCluster shared) : C
     /// <summary>Longer than the lease lives.</summary>
     private static readonly TimeSpan Freeze = TimeSpan.FromSeconds(7);
 
-    [Fact]
+    [Fact, Trait("Speed", "Slow")]
     public async Task While_the_leader_is_healthy_no_write_fails_whatever_Redis_does()
     {
         var cluster = await shared.Whole();

@@ -64,7 +64,7 @@ public sealed class ReturnTests(ReturnTests.ForgetfulCluster shared) : IClassFix
         await End(cluster, load);
     }
 
-    [Theory]
+    [Theory, Trait("Speed", "Slow")]
     [InlineData("wiped")]
     [InlineData("unreadable")]
     public async Task A_voter_whose_disk_is_lost_comes_back_by_itself(string disk)

@@ -6,7 +6,7 @@ public sealed class SeveralClustersTests : FolderTest
     /// <summary>Below those of other tests, for the second cluster's are 100 higher.</summary>
     private readonly int _port = 18_000 + Random.Shared.Next(90);
 
-    [Fact]
+    [Fact, Trait("Speed", "Slow")]
     public async Task Each_has_documents_of_its_own_and_names_the_others_and_a_lost_replica_starts_again()
     {
         await using var local = Start("--clusters", "2", "--replicas", "1");

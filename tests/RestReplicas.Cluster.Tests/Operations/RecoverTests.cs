@@ -40,7 +40,7 @@ public sealed class RecoverTests : ClusterTest
         await Holds(others[1], documents);
     }
 
-    [Fact]
+    [Fact, Trait("Speed", "Slow")]
     public async Task A_backup_taken_under_load_founds_a_cluster_elsewhere()
     {
         var cluster = await StartCluster(new() { RedisServers = 0, Patient = true });

@@ -7,7 +7,7 @@ public sealed class SecretsTests : ClusterTest
 
     private static readonly string Key = ApiKeys.Of("ops");
 
-    [Fact]
+    [Fact, Trait("Speed", "Slow")]
     public async Task No_log_and_no_file_has_a_key_or_the_secret_wherever_clients_put_them()
     {
         var cluster = await StartCluster(new()

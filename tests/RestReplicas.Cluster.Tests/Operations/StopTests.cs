@@ -6,7 +6,7 @@ public sealed class StopTests : ClusterTest
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
-    [Fact]
+    [Fact, Trait("Speed", "Slow")]
     public async Task Somebody_who_downloads_a_backup_slowly_holds_up_no_stop_and_leaves_nothing_behind()
     {
         var cluster = await StartCluster(new() { Replicas = 1, RedisServers = 0 });
@@ -42,7 +42,7 @@ public sealed class StopTests : ClusterTest
     }
 
     /// <summary>Whoever makes a snapshot waits for the disk, and the end of the process for him.</summary>
-    [Fact]
+    [Fact, Trait("Speed", "Slow")]
     public async Task A_snapshot_that_waits_for_a_disk_that_hangs_holds_up_no_stop()
     {
         var cluster = await StartCluster(

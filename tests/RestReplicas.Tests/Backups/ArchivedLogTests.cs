@@ -114,7 +114,7 @@ public sealed class ArchivedLogTests(CephServer ceph) : BackupTest
         Assert.Equal(!hasGap, restored.Body("7") is not null);
     }
 
-    [Fact]
+    [Fact, Trait("Speed", "Slow")]
     public async Task A_bucket_that_refuses_breaks_off_or_is_slow_gets_the_log_later()
     {
         var (settings, fault) = (Settings(isBucket: true), "");

@@ -8,7 +8,7 @@ public sealed class BackupScheduleTests : BackupTest
 {
     private const int Kept = 3;
 
-    [Fact]
+    [Fact, Trait("Speed", "Slow")]
     public async Task Backups_go_on_through_a_failover_a_restart_and_a_snapshot_and_the_newest_is_restored()
     {
         var backups = Directory.CreateDirectory(Path.Combine(Folder, "backups")).FullName;

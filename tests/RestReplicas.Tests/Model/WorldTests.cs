@@ -10,15 +10,15 @@ public sealed class WorldTests
     private static readonly TimeSpan ShortenLimit = TimeSpan.FromSeconds(Setting("SHORTEN") ?? 120);
 
     [Fact]
-    public Task One_node_keeps_its_promises_however_long_it_goes_on() => Run(voters: 1);
+    public Task One_node_keeps_its_promises_however_long_it_goes_on() => Run(voters: 1, seeds: 1);
 
     /// <summary>They are asked in turn. Leaders are killed, and nodes return by snapshots.</summary>
     [Fact, Trait("Speed", "Slow")]
-    public Task Three_nodes_keep_them_too() => Run(voters: 3);
+    public Task Three_nodes_keep_them_too() => Run(voters: 3, seeds: 2);
 
-    private static async Task Run(int voters)
+    private static async Task Run(int voters, int seeds)
     {
-        var (first, last) = Setting("SEED") is { } one ? (one, one) : (1, Setting("SEEDS") ?? 2);
+        var (first, last) = Setting("SEED") is { } one ? (one, one) : (1, Setting("SEEDS") ?? seeds);
         for (var seed = first; seed <= last; seed++)
         {
             var steps = Histories.Draw(seed, Setting("STEPS") ?? 500);

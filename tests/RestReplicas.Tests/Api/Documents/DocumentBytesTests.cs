@@ -22,7 +22,7 @@ public class DocumentBytesTests
         ["unicode-escaped"] = Bytes($"{{\"x\":\"{string.Concat(Scalars().Select(Escaped))}\"}}"),
     };
 
-    [Fact]
+    [Fact, Trait("Speed", "Slow")]
     public async Task Documents_survive_byte_for_byte()
     {
         await using var cluster = await WebCluster.Start(3, Large);
