@@ -21,11 +21,33 @@ internal static partial class S3Failure
             }
         }
 
+        if (IsFull(error))
+        {
+            var status = (int)((AmazonServiceException)error).StatusCode;
+            return $"answers {status}: it has no room, or a quota is used up. Free some, raise the quota, or lower Backups:Keep.";
+        }
+
         return error is InvalidDataException { Message: Page } ? Page
             : error is AmazonServiceException { StatusCode: > 0 } answer ? $"answers {(int)answer.StatusCode} {Explain(answer.ErrorCode ?? "", accessKey)}"
             : error is AmazonClientException { InnerException: null } ? "cannot be asked: Backups:S3Region and the AWS_ variables of this machine do not fit together. Set Backups:S3Endpoint."
             : "does not answer: the connection broke off. Check the network route from this machine.";
     }
+
+    /// <summary>Whether the server has no room, or a quota is used up. Ceph answers a quota with 403, and MinIO with 400.</summary>
+    public static bool IsFull(Exception error) => error
+        is AmazonServiceException { StatusCode: HttpStatusCode.InsufficientStorage }
+        or AmazonServiceException { ErrorCode: "QuotaExceeded" or "XMinioStorageFull" or "XMinioAdminBucketQuotaExceeded" };
+
+    /// <summary>Whether the object does not exist. Any other 404 is about the bucket, or comes from a proxy.</summary>
+    public static bool IsMissing(Exception error) => error is AmazonServiceException { ErrorCode: "NoSuchKey" };
+
+    /// <summary>Whether the server refuses one object. With wrong credentials or a wrong clock, it refuses every request.</summary>
+    public static bool IsRefused(Exception error) => error
+        is AmazonServiceException { ErrorCode: "InvalidObjectState" }
+        or AmazonServiceException
+        {
+            StatusCode: HttpStatusCode.Forbidden, ErrorCode: not ("InvalidAccessKeyId" or "SignatureDoesNotMatch" or "RequestTimeTooSkewed"),
+        };
 
     private static string Explain(string code, string accessKey) => code switch
     {
@@ -36,7 +58,7 @@ internal static partial class S3Failure
         "RequestTimeTooSkewed" => $"{code}. Set this machine's clock.",
         "AuthorizationHeaderMalformed" or "PermanentRedirect" or "IllegalLocationConstraintException" => $"{code}. Set Backups:S3Region to the region of the bucket.",
         "SecondLevelDomainForbidden" or "PathStyleDomainForbidden" or "VirtualHostDomainRequired" => $"{code}. Set Backups:S3PathStyle to false.",
-        "InvalidObjectState" => $"{code}. The backup was moved to an archive: restore it from the archive first.",
+        "InvalidObjectState" => $"{code}. The file was moved to an archive: restore it from the archive first.",
         _ when Word().IsMatch(code) && !code.Contains(accessKey, StringComparison.OrdinalIgnoreCase) && !accessKey.Contains(code, StringComparison.OrdinalIgnoreCase) =>
             $"{code}. Its documentation and its log say what that means.",
         _ => "and no code of S3's protocol. Check Backups:S3Endpoint, and whether a proxy answers in its place.",

@@ -38,19 +38,19 @@ internal sealed class S3Store : IBackupStore
     /// <summary>The time limit of a request that sends a part, or joins all parts, including the library's retries.</summary>
     internal TimeSpan PartTimeout { get; set; } = TimeSpan.FromMinutes(30);
 
-    public Task<IReadOnlyList<StoredBackup>> List(string cluster, CancellationToken cancellation) => Ask<IReadOnlyList<StoredBackup>>(async brief =>
+    public async Task<IReadOnlyList<StoredBackup>> List(string cluster, CancellationToken cancellation)
     {
         var backups = new List<StoredBackup>();
-        await foreach (var found in _client.Paginators.ListObjectsV2(new() { BucketName = _bucket, Prefix = $"{_prefix}{cluster}-" }).S3Objects.WithCancellation(brief))
+        foreach (var found in await ListObjects(KeyOf($"{cluster}-"), startAfter: null, cancellation))
         {
             if (NameOf(found.Key, cluster) is { } name)
             {
-                backups.Add(new(name, found.LastModified?.ToUniversalTime() ?? name.At));
+                backups.Add(new(name, found.Stored ?? name.At));
             }
         }
 
         return backups;
-    }, cancellation);
+    }
 
     public async Task Add(BackupName name, string file, CancellationToken cancellation)
     {
@@ -86,45 +86,91 @@ internal sealed class S3Store : IBackupStore
 
     public async IAsyncEnumerable<string> ListFolder(string folder, string after, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        var request = new ListObjectsV2Request { BucketName = _bucket, Prefix = KeyOf(folder), StartAfter = KeyOf(after) };
-        do
+        var startAfter = string.CompareOrdinal(after, folder) > 0 ? KeyOf(after) : null;
+        var names = (await ListObjects(KeyOf(folder), startAfter, cancellation))
+            .Select(found => found.Key[_prefix.Length..])
+            .Where(name => string.CompareOrdinal(name, after) > 0 && !name.EndsWith('/')); // consoles and gateways list folders as objects
+        foreach (var name in names.Order(StringComparer.Ordinal))
         {
-            var page = await Ask(brief => _client.ListObjectsV2Async(request, brief), cancellation); // each page has a time limit of its own
-            foreach (var found in page.S3Objects ?? [])
-            {
-                yield return found.Key[_prefix.Length..];
-            }
-
-            request.ContinuationToken = page.NextContinuationToken;
+            yield return name;
         }
-        while (request.ContinuationToken is not null);
     }
 
-    public Task<Stream> Open(string name, CancellationToken cancellation) =>
-        Ask<Stream>(async brief => new S3Download((await _client.GetObjectAsync(_bucket, KeyOf(name), brief)).ResponseStream, $"{_server} broke off while it sent {name}.", AnswerTimeout), cancellation);
+    public Task<Stream> Open(string name, CancellationToken cancellation) => Ask<Stream>(
+        async brief =>
+        {
+            try
+            {
+                var response = await _client.GetObjectAsync(_bucket, KeyOf(name), brief);
+                return new S3Download(response.ResponseStream, $"{_server} broke off while it sent {name}.", AnswerTimeout);
+            }
+            catch (Exception e) when (S3Failure.IsMissing(e))
+            {
+                throw new FileNotFoundException($"{_server} has no file {name}.", name);
+            }
+            catch (Exception e) when (S3Failure.IsRefused(e))
+            {
+                throw new UnauthorizedAccessException($"{_server}, asked for {name}, {S3Failure.Describe(e, _accessKey)}");
+            }
+        },
+        cancellation);
 
     public Task Remove(string name, CancellationToken cancellation) =>
         Ask(brief => _client.DeleteObjectAsync(_bucket, KeyOf(name), brief), cancellation);
 
-    public Task RemoveUnfinished(string cluster, DateTime before, CancellationToken cancellation) => Ask(async brief =>
+    public async Task RemoveUnfinished(string cluster, DateTime before, CancellationToken cancellation)
     {
+        var uploads = await S3Listing.ReadAll<Upload, Upload>(
+            _server, upload => $"{upload.Key} {upload.Id}", after => Ask(brief => ListUploads(cluster, after, brief), cancellation));
+        foreach (var upload in uploads.Where(upload => NameOf(upload.Key, cluster)?.At < before))
+        {
+            cancellation.ThrowIfCancellationRequested();
+            await Abort(upload.Key, upload.Id);
+        }
+    }
+
+    public void Dispose() => _client.Dispose();
+
+    /// <summary>Lists the objects whose keys have a prefix, in any order. Each page has a time limit of its own.</summary>
+    private Task<IReadOnlyCollection<ListedObject>> ListObjects(string prefix, string? startAfter, CancellationToken cancellation) =>
+        S3Listing.ReadAll<ListedObject, string>(_server, found => found.Key, async token =>
+        {
+            var request = new ListObjectsV2Request
+            {
+                BucketName = _bucket,
+                Prefix = prefix,
+                ContinuationToken = token,
+                StartAfter = token is null ? startAfter : null, // S3Proxy refuses both together
+            };
+            var page = await Ask(brief => _client.ListObjectsV2Async(request, brief), cancellation);
+            var objects = (page.S3Objects ?? [])
+                .Where(found => found.Key.StartsWith(prefix, StringComparison.Ordinal))
+                .Select(found => new ListedObject(found.Key, found.LastModified?.ToUniversalTime()));
+            return new(objects, page.IsTruncated, string.IsNullOrEmpty(page.NextContinuationToken) ? null : page.NextContinuationToken);
+        });
+
+    /// <summary>Requests one page of unfinished uploads.</summary>
+    private async Task<S3Page<Upload, Upload>> ListUploads(string cluster, Upload? after, CancellationToken cancellation)
+    {
+        var request = new ListMultipartUploadsRequest
+        {
+            BucketName = _bucket,
+            Prefix = KeyOf($"{cluster}-"),
+            KeyMarker = after?.Key,
+            UploadIdMarker = after?.Id,
+        };
         try
         {
-            var all = await _client.ListMultipartUploadsAsync(new ListMultipartUploadsRequest { BucketName = _bucket, Prefix = $"{_prefix}{cluster}-" }, brief);
-            foreach (var upload in (all.MultipartUploads ?? []).Where(upload => NameOf(upload.Key, cluster)?.At < before))
-            {
-                await Abort(upload.Key, upload.UploadId);
-            }
+            var page = await _client.ListMultipartUploadsAsync(request, cancellation);
+            var uploads = (page.MultipartUploads ?? []).Select(upload => new Upload(upload.Key, upload.UploadId));
+            return new(uploads, page.IsTruncated, string.IsNullOrEmpty(page.NextKeyMarker) ? null : new(page.NextKeyMarker, page.NextUploadIdMarker));
         }
         catch (AmazonS3Exception e) when (e.StatusCode == HttpStatusCode.Forbidden)
         {
             // The access key has no permission to list uploads. Then a lifecycle rule of the bucket has to remove them.
+            return new([], IsTruncated: false, Next: null);
         }
-
-        return true;
-    }, cancellation);
-
-    public void Dispose() => _client.Dispose();
+    }
 
     /// <summary>
     /// Sends the file in parts. Amazon's <c>TransferUtility</c> does that, too, but without MD5, in chunks, and with one time limit for all parts.
@@ -202,13 +248,22 @@ internal sealed class S3Store : IBackupStore
         {
             return await request(timer.Token);
         }
+        catch (Exception e) when (e is FileNotFoundException or UnauthorizedAccessException)
+        {
+            throw; // the request has explained it, or it is about a file on this machine
+        }
         catch (Exception e) when (e is not OperationCanceledException or { InnerException: TimeoutException })
         {
-            throw new IOException($"{_server} {S3Failure.Describe(e, _accessKey)}"); // without e, which may quote the server's response
+            var message = $"{_server} {S3Failure.Describe(e, _accessKey)}"; // without e, which may quote the server's response
+            throw S3Failure.IsFull(e) ? new PlaceFullException(message) : new IOException(message);
         }
         catch (OperationCanceledException e) when (!cancellation.IsCancellationRequested)
         {
             throw new IOException($"{_server} does not answer within {limit.Value.TotalSeconds} s.", e);
         }
     }
+
+    private sealed record ListedObject(string Key, DateTime? Stored);
+
+    private sealed record Upload(string Key, string Id);
 }

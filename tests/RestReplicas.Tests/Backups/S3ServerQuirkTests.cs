@@ -1,0 +1,206 @@
+using System.Collections.Specialized;
+using System.Web;
+using RestReplicas.Backups;
+
+namespace RestReplicas.Tests.Backups;
+
+/// <summary>Servers that answer differently from Amazon's, and that cannot be installed.</summary>
+public sealed class S3ServerQuirkTests : BackupTest
+{
+    private const string LogFolder = "log/shop/";
+    private const int PageSize = 1000;
+
+    private static readonly string[] Logs = [.. Enumerable.Range(0, 2100).Select(i => $"{LogFolder}a/{i:D4}")];
+
+    private static readonly BackupName[] Backups =
+        [.. Enumerable.Range(1, 2100).Select(i => new BackupName("shop", DateTime.UnixEpoch.AddDays(i), new(new(1), i), IsEncrypted: false))];
+
+    public enum Quirk
+    {
+        /// <summary>Storj. StartAfter follows the server's order.</summary>
+        Unsorted,
+
+        /// <summary>Baidu.</summary>
+        EmptyLastToken,
+
+        /// <summary>S3Proxy 3.</summary>
+        RefusesStartAfterBesideToken,
+        IgnoresStartAfter,
+        RepeatsLastToken,
+        RepeatsKeys,
+        EmptyPages,
+    }
+
+    public static TheoryData<Quirk> Quirks => [.. Enum.GetValues<Quirk>()];
+
+    [Theory, MemberData(nameof(Quirks))]
+    public async Task Lists_are_complete_and_have_each_name_once_in_order(Quirk quirk)
+    {
+        string[] keys = [.. Backups.Select(name => $"{name}"), LogFolder, $"{LogFolder}a/", .. Logs, "log/shop-eu/a/1"];
+        using var server = new S3Answers(request => ListObjects(quirk, keys, QueryOf(request)));
+        using var store = StoreOf(server);
+
+        Assert.Equal(Backups, (await Ends(store.List("shop", Cancelled))).Select(backup => backup.Name).OrderBy(name => name.At));
+        Assert.Equal(Logs, await ListFolder(store, after: LogFolder));
+
+        var later = await ListFolder(store, after: Logs[500]);
+        Assert.Equal(quirk == Quirk.Unsorted ? Logs[501..].Intersect(later) : Logs[501..], later);
+        Assert.NotEmpty(later);
+    }
+
+    [Fact]
+    public async Task A_token_that_stays_the_same_is_followed_while_it_brings_new_files()
+    {
+        var pages = new Queue<string[]>([Logs[..1000], Logs[..1000], Logs[1000..2000], Logs[2000..]]);
+        using var server = new S3Answers(_ => ObjectPage(pages.Dequeue(), isTruncated: pages.Count > 0, "same"));
+        using var store = StoreOf(server);
+
+        Assert.Equal(Logs, await ListFolder(store, after: LogFolder));
+    }
+
+    [Theory]
+    [InlineData("same", "pages do not end")]
+    [InlineData("", "gives no token")]
+    public async Task A_list_that_cannot_be_completed_is_an_error_and_not_a_shorter_list(string token, string reason)
+    {
+        using var server = new S3Answers(_ => ObjectPage(Logs[..10], isTruncated: true, token));
+        using var store = StoreOf(server);
+
+        Assert.Contains(reason, (await Assert.ThrowsAsync<IOException>(() => ListFolder(store, after: LogFolder))).Message, StringComparison.Ordinal);
+        Assert.Contains(reason, (await Assert.ThrowsAsync<IOException>(() => Ends(store.List("shop", Cancelled)))).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Empty_pages_with_new_tokens_are_not_followed_for_ever()
+    {
+        var requests = 0;
+        await Assert.ThrowsAsync<IOException>(() => S3Listing.ReadAll<string, string>(
+            "server", key => key, _ => Task.FromResult(new S3Page<string, string>([], IsTruncated: true, $"{++requests}"))));
+        Assert.Equal(1001, requests);
+    }
+
+    [Fact]
+    public async Task Unfinished_uploads_are_removed_from_every_page_once()
+    {
+        var aborted = new ConcurrentQueue<string>();
+        using var server = new S3Answers(request =>
+        {
+            var query = QueryOf(request);
+            if (request.StartsWith("DELETE", StringComparison.Ordinal))
+            {
+                aborted.Enqueue(query["uploadId"]!);
+                return S3Answers.Response(204, "");
+            }
+
+            return query["upload-id-marker"] switch
+            {
+                null => UploadPage([2099, 1], isTruncated: true, next: "first"),
+                "first" => UploadPage([], isTruncated: true, next: "second"),
+                _ => UploadPage([1, 0], isTruncated: false, next: "second"),
+            };
+        });
+        using var store = StoreOf(server);
+
+        await store.RemoveUnfinished("shop", Backups[2].At, Cancelled).WaitAsync(Eventually.Limit, Cancelled);
+
+        await Eventually.Holds(() => aborted.Count >= 2);
+        Assert.Equal(["u0", "u1"], aborted.Order());
+    }
+
+    [Theory]
+    [InlineData(404, "NoSuchKey", typeof(FileNotFoundException))]
+    [InlineData(403, "AccessDenied", typeof(UnauthorizedAccessException))]
+    [InlineData(403, "InvalidObjectState", typeof(UnauthorizedAccessException))]
+    [InlineData(404, "NoSuchBucket", typeof(IOException))]
+    [InlineData(403, "RequestTimeTooSkewed", typeof(IOException))]
+    public async Task A_missing_file_a_refused_file_and_a_failing_storage_are_told_apart(int status, string code, Type expected)
+    {
+        using var server = new S3Answers(_ => Error(status, code));
+        using var store = StoreOf(server);
+
+        var error = await Assert.ThrowsAsync(expected, () => store.Open(Logs[0], Cancelled));
+
+        Assert.StartsWith(server.Url, error.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(403, "QuotaExceeded")]
+    [InlineData(400, "XMinioAdminBucketQuotaExceeded")]
+    [InlineData(507, "XMinioStorageFull")]
+    [InlineData(507, "Unknown")]
+    public async Task A_full_bucket_is_reported_as_full(int status, string code)
+    {
+        using var server = new S3Answers(request => request.Contains("?uploads HTTP", StringComparison.Ordinal)
+            ? S3Answers.Response(200, "<InitiateMultipartUploadResult><UploadId>u1</UploadId></InitiateMultipartUploadResult>")
+            : Error(status, code));
+        using var store = StoreOf(server);
+
+        await Assert.ThrowsAsync<PlaceFullException>(() => store.AddSmall(Logs[0], [1], Cancelled));
+        await Assert.ThrowsAsync<PlaceFullException>(() => store.Add(Backups[0], Write("content", "content"), Cancelled));
+    }
+
+    private S3Store StoreOf(S3Answers server) =>
+        new("s3://backups", new() { S3Endpoint = server.Url, S3AccessKey = "nodes", S3SecretFile = Write("secret", "secret") });
+
+    private static Task<T> Ends<T>(Task<T> list) => list.WaitAsync(Eventually.Limit, Cancelled);
+
+    private static Task<List<string>> ListFolder(S3Store store, string after) =>
+        Ends(store.ListFolder(LogFolder, after, Cancelled).ToListAsync(Cancelled).AsTask());
+
+    private static NameValueCollection QueryOf(string request) => HttpUtility.ParseQueryString(request.Split(' ')[1].Split('?')[^1]);
+
+    /// <summary>A token is the offset of its page. A negative one stands for an empty page before that offset.</summary>
+    private static string ListObjects(Quirk quirk, string[] keys, NameValueCollection query)
+    {
+        var token = query["continuation-token"];
+        var startAfter = query["start-after"];
+        if (quirk == Quirk.RefusesStartAfterBesideToken && token is not null && startAfter is not null)
+        {
+            return Error(400, "InvalidArgument");
+        }
+
+        Func<string, string> rank = quirk == Quirk.Unsorted ? key => Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(key))) : key => key;
+        var all = keys.Where(key => key.StartsWith(query["prefix"]!, StringComparison.Ordinal)).OrderBy(rank, StringComparer.Ordinal).ToArray();
+        var offset = 0;
+        if (!string.IsNullOrEmpty(token))
+        {
+            offset = int.Parse(token, CultureInfo.InvariantCulture);
+        }
+        else if (startAfter is not null && quirk != Quirk.IgnoresStartAfter)
+        {
+            offset = all.Count(key => string.CompareOrdinal(rank(key), rank(startAfter)) <= 0);
+        }
+
+        if (offset < 0)
+        {
+            return ObjectPage([], isTruncated: true, $"{-offset}");
+        }
+
+        var end = Math.Min(offset + PageSize, all.Length);
+        var next = (quirk, end < all.Length) switch
+        {
+            (Quirk.EmptyPages, true) => $"{-end}",
+            (Quirk.RepeatsKeys, true) => $"{end - 10}",
+            (_, true) => $"{end}",
+            (Quirk.EmptyLastToken, false) => "",
+            (Quirk.RepeatsLastToken, false) => token,
+            _ => null,
+        };
+        return ObjectPage(all[offset..end], isTruncated: end < all.Length, next);
+    }
+
+    private static string ObjectPage(string[] keys, bool isTruncated, string? token) => S3Answers.Response(
+        200,
+        $"<ListBucketResult><IsTruncated>{(isTruncated ? "true" : "false")}</IsTruncated>"
+        + (token is null ? "" : $"<NextContinuationToken>{token}</NextContinuationToken>")
+        + $"{string.Concat(keys.Select(key => $"<Contents><Key>{key}</Key></Contents>"))}</ListBucketResult>");
+
+    private static string UploadPage(int[] backups, bool isTruncated, string next) => S3Answers.Response(
+        200,
+        $"<ListMultipartUploadsResult><IsTruncated>{(isTruncated ? "true" : "false")}</IsTruncated>"
+        + $"<NextKeyMarker>{Backups[1]}</NextKeyMarker><NextUploadIdMarker>{next}</NextUploadIdMarker>"
+        + string.Concat(backups.Select(i => $"<Upload><Key>{Backups[i]}</Key><UploadId>u{i}</UploadId></Upload>"))
+        + "</ListMultipartUploadsResult>");
+
+    private static string Error(int status, string code) => S3Answers.Response(status, $"<Error><Code>{code}</Code></Error>");
+}
