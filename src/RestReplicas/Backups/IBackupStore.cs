@@ -11,21 +11,30 @@ internal interface IBackupStore : IDisposable
     /// <summary>Lists the cluster's backups, and no other files.</summary>
     Task<IReadOnlyList<StoredBackup>> List(string cluster, CancellationToken cancellation);
 
+    /// <exception cref="PlaceFullException">The storage has no room.</exception>
     Task Add(BackupName name, string file, CancellationToken cancellation);
 
     /// <summary>Stores a small file, whose name can begin with folders.</summary>
+    /// <exception cref="PlaceFullException">The storage has no room.</exception>
     Task AddSmall(string name, byte[] content, CancellationToken cancellation);
 
     /// <summary>Lists the files in a folder and its subfolders, in ordinal order, beginning after the given name.</summary>
     /// <param name="folder">The folder's name, with a trailing slash. The folder need not exist.</param>
+    /// <param name="after">
+    /// The folder's name for a complete list. After a later name, files may be missing: some S3 servers continue in an order of their own.
+    /// </param>
     IAsyncEnumerable<string> ListFolder(string folder, string after, CancellationToken cancellation);
 
+    /// <exception cref="FileNotFoundException">The storage works, and has no such file.</exception>
+    /// <exception cref="UnauthorizedAccessException">The storage refuses this file: a permission is missing, or the file is archived.</exception>
     Task<Stream> Open(string name, CancellationToken cancellation);
 
+    /// <summary>Removes a file, if it exists, and its folder, if that is then empty.</summary>
     Task Remove(string name, CancellationToken cancellation);
 
     /// <summary>
-    /// Removes unfinished backups of the cluster that were begun before the given time. They were left by nodes that ended while writing them.
+    /// Removes the cluster's unfinished backups, log files and records that were begun before the given time. They were left by nodes that ended
+    /// while writing them.
     /// </summary>
     Task RemoveUnfinished(string cluster, DateTime before, CancellationToken cancellation);
 }

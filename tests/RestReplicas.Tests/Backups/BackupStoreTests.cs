@@ -43,6 +43,7 @@ public sealed class BackupStoreTests(CephServer ceph) : BackupTest
         }
 
         await store.Remove(name, Cancelled);
+        await Assert.ThrowsAsync<FileNotFoundException>(() => store.Open(name, Cancelled));
         Assert.Empty(await store.List("shop", Cancelled));
         Assert.Single(await store.List("shop-eu", Cancelled));
     }
@@ -112,7 +113,7 @@ public sealed class BackupStoreTests(CephServer ceph) : BackupTest
         var file = Path.Combine(Folder, "content");
         await File.WriteAllBytesAsync(file, new byte[9 << 20], Cancelled);
 
-        Assert.Contains("no room", (await Assert.ThrowsAsync<IOException>(() => store.Add(Name("shop", 1), file, Cancelled))).Message, StringComparison.Ordinal);
+        Assert.Contains("no room", (await Assert.ThrowsAsync<PlaceFullException>(() => store.Add(Name("shop", 1), file, Cancelled))).Message, StringComparison.Ordinal);
 
         Assert.Empty(Directory.GetFiles(disk.Path));
     }
