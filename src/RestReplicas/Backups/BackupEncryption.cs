@@ -18,12 +18,17 @@ internal static class BackupEncryption
     /// <returns>Null if backups are not encrypted.</returns>
     public static string? ReadKey(BackupOptions options) => options.KeyFile is { } file ? SecretFile.Read(file, MinKeyLength) : null;
 
-    /// <summary>Whether a file is encrypted. SQLite files begin with a letter; in OpenPGP files, the first bit is always set.</summary>
+    /// <summary>Whether a file is encrypted. SQLite files begin with a letter; in OpenPGP files, the first bit is set unless they are armored.</summary>
     public static bool IsEncrypted(string file)
     {
         using var stream = File.OpenRead(file);
-        return stream.ReadByte() >= 0x80;
+        using var watched = new WatchedStream(stream, CancellationToken.None);
+        var head = watched.Peek(EncryptedMessage.Armor.Length);
+        return head is [>= 0x80, ..] || head.SequenceEqual(EncryptedMessage.Armor);
     }
+
+    /// <summary>Whether an exception of <see cref="Decrypt"/>, or one that it has caused, means that another key may read the file.</summary>
+    public static bool IsWrongKey(Exception error) => error is WrongKeyException || (error.InnerException is { } cause && IsWrongKey(cause));
 
     /// <summary>Replaces a file with an encrypted copy, after checking that the copy can be decrypted.</summary>
     /// <returns>The encrypted file.</returns>
@@ -63,7 +68,10 @@ internal static class BackupEncryption
     }
 
     /// <param name="key">Null if the source is not encrypted.</param>
-    /// <exception cref="InvalidDataException">The key is wrong or the file damaged. Do not use what was already written.</exception>
+    /// <exception cref="InvalidDataException">
+    /// The key is wrong (<see cref="IsWrongKey"/>), the file is damaged, or its format is not supported. Do not use what was already written.
+    /// </exception>
+    /// <exception cref="IOException">The source or the target has failed.</exception>
     public static void Decrypt(Stream source, string? key, Stream target, CancellationToken cancellation)
     {
         if (key is null)
@@ -72,36 +80,9 @@ internal static class BackupEncryption
             return;
         }
 
-        try
-        {
-            var message = (new PgpObjectFactory(source).NextPgpObject() as PgpEncryptedDataList)?[0] as PgpPbeEncryptedData
-                ?? throw new InvalidDataException("It is damaged at its beginning, or was not encrypted with a passphrase.");
-            Copy(OpenContent(message, key), target, cancellation);
-            if (!message.Verify())
-            {
-                throw new InvalidDataException("It is damaged.");
-            }
-        }
-        catch (Exception e) when (IsCut(e) || e is PgpException or ArgumentException or InvalidOperationException)
-        {
-            throw new InvalidDataException(IsCut(e) ? "Its end is missing." : "It is damaged.", e);
-        }
+        using var message = new EncryptedMessage(source, cancellation);
+        message.Decrypt(key, target);
     }
-
-    private static Stream OpenContent(PgpPbeEncryptedData message, string key)
-    {
-        try
-        {
-            return ((PgpLiteralData)new PgpObjectFactory(message.GetDataStreamUtf8(key.ToCharArray())).NextPgpObject()).GetInputStream();
-        }
-        catch (Exception e) when (!IsCut(e))
-        {
-            // With the wrong key, the first decrypted bytes are random.
-            throw new InvalidDataException("It was encrypted with another key.", e);
-        }
-    }
-
-    private static bool IsCut(Exception e) => e is EndOfStreamException or { InnerException: EndOfStreamException };
 
     public static void Copy(Stream source, Stream target, CancellationToken cancellation)
     {

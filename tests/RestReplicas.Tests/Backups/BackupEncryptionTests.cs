@@ -1,4 +1,8 @@
+using Org.BouncyCastle.Bcpg;
+using Org.BouncyCastle.Bcpg.OpenPgp;
+using Org.BouncyCastle.Security;
 using RestReplicas.Backups;
+using RestReplicas.Tests.Storage;
 
 namespace RestReplicas.Tests.Backups;
 
@@ -47,6 +51,99 @@ public sealed class BackupEncryptionTests : FolderTest
         Assert.Contains("passphrase", Refusal([0xA3, 1, 2, 3, 4], Key), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("--compress-algo=none")]
+    [InlineData("--compress-algo=zip")]
+    [InlineData("--compress-algo=zlib")]
+    [InlineData("--compress-algo=bzip2")]
+    [InlineData("--armor")]
+    public void A_file_from_gpg_is_read_and_its_faults_are_told_apart(string option)
+    {
+        var encrypted = FromGpg(_content, "--symmetric", option);
+        var damaged = encrypted.ToArray();
+        damaged[200] = (byte)(damaged[200] == 'A' ? 'B' : 'A');
+
+        Assert.True(BackupEncryption.IsEncrypted(Path.Combine(Folder, "from-gpg")));
+        Assert.Equal(_content, Decrypted(encrypted, Key));
+        Assert.True(IsWrongKey(encrypted, "wrong horse battery staple"));
+        Assert.Equal("Its end is missing.", Refusal(encrypted[..100_000], Key));
+        Assert.Equal("It is damaged.", Refusal(damaged, Key));
+        Assert.False(IsWrongKey(damaged, Key));
+    }
+
+    [Fact]
+    public void A_file_that_unpacks_to_too_much_is_refused() =>
+        Assert.Contains("1100 times", Refusal(FromGpg(new byte[17 << 20], "--symmetric", "--compress-algo=bzip2"), Key), StringComparison.Ordinal);
+
+    /// <summary>The first packets of messages with LibrePGP's OCB, with the AEAD of RFC 9580, with Argon2, and for a public key.</summary>
+    [Theory]
+    [InlineData("8c4d0509020302", "AEAD")]
+    [InlineData("c340061e0702", "AEAD")]
+    [InlineData("c316040704", "Argon2")]
+    [InlineData("84120301020304050607080100200102030405d24001", "public key")]
+    public void A_format_that_cannot_be_read_is_named(string head, string format)
+    {
+        byte[] file = [.. Convert.FromHexString(head), .. _content];
+
+        Assert.Matches($"{format}.*gpg --decrypt", Refusal(file, Key));
+        Assert.False(IsWrongKey(file, Key));
+    }
+
+    /// <summary>Such a key yields the two bytes that are checked first, then arbitrary bytes, and a wrong checksum.</summary>
+    [Fact]
+    public void A_wrong_key_that_passes_the_quick_check_is_still_a_wrong_key()
+    {
+        for (var first = 0; first < 256; first++)
+        {
+            var file = WithPackets([(byte)first, .. Enumerable.Repeat((byte)0x9a, 100)]);
+            file[^1] ^= 1;
+            Assert.True(IsWrongKey(file, Key), $"{first}: {Refusal(file, Key)}");
+        }
+    }
+
+    [Fact]
+    public void Other_content_under_the_right_key_is_not_blamed_on_the_key() =>
+        Assert.StartsWith("The key is right", Refusal(WithPackets([0x90, 13, 3, 0, 8, 1, .. new byte[9]]), Key), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(30)]
+    [InlineData(600)]
+    [InlineData(100_000)]
+    public void A_storage_that_fails_is_blamed_neither_on_the_key_nor_on_the_file(int after)
+    {
+        using var source = new FailingAtEnd(Encrypted()[..after]);
+
+        Assert.Equal("broke off", Assert.Throws<IOException>(() => BackupEncryption.Decrypt(source, Key, Stream.Null, Cancelled)).Message);
+    }
+
+    private byte[] FromGpg(byte[] content, params string[] options)
+    {
+        var plain = Path.Combine(Folder, "plain");
+        var encrypted = Path.Combine(Folder, "from-gpg");
+        File.WriteAllBytes(plain, content);
+        string[] common = ["--homedir", Folder, "--no-autostart", "--quiet", "--batch", "--pinentry-mode", "loopback", "--s2k-count", "65536"];
+        Utility.Run("gpg", [.. common, "--passphrase", Key, "--output", encrypted, .. options, plain]);
+        return File.ReadAllBytes(encrypted);
+    }
+
+    /// <summary>Encrypts bytes in the place of the packet that has the content.</summary>
+    private static byte[] WithPackets(byte[] packets)
+    {
+        var message = new PgpEncryptedDataGenerator(SymmetricKeyAlgorithmTag.Aes256, withIntegrityPacket: true, new SecureRandom());
+        message.AddMethodUtf8(Key.ToCharArray(), HashAlgorithmTag.Sha256);
+        using var target = new MemoryStream();
+        using (var encrypted = message.Open(target, packets.Length))
+        {
+            encrypted.Write(packets);
+        }
+
+        return target.ToArray();
+    }
+
+    private static bool IsWrongKey(byte[] encrypted, string key) =>
+        BackupEncryption.IsWrongKey(Assert.Throws<InvalidDataException>(() => Decrypted(encrypted, key)));
+
     private byte[] Encrypted()
     {
         using var target = new MemoryStream();
@@ -62,4 +159,10 @@ public sealed class BackupEncryptionTests : FolderTest
     }
 
     private static string Refusal(byte[] encrypted, string key) => Assert.Throws<InvalidDataException>(() => Decrypted(encrypted, key)).Message;
+
+    private sealed class FailingAtEnd(byte[] content) : MemoryStream(content)
+    {
+        public override int Read(byte[] buffer, int offset, int count) =>
+            base.Read(buffer, offset, count) is > 0 and var read ? read : throw new IOException("broke off");
+    }
 }
