@@ -9,7 +9,6 @@ using RestReplicas.Benchmarks.Failover;
 using RestReplicas.Benchmarks.Growing;
 using RestReplicas.Benchmarks.Lists;
 using RestReplicas.Benchmarks.Neighbours;
-using RestReplicas.Benchmarks.Profiling;
 using RestReplicas.Benchmarks.Starting;
 using RestReplicas.Benchmarks.Ycsb;
 
@@ -33,7 +32,7 @@ internal static class CommandLine
 
         var root = new RootCommand("Benchmarks of RestReplicas, beside its peers, on this machine.")
         {
-            CompareCommand.Make(), StartCommand.Make(), ProfileCommand.Make(), GrowthCommand.Make(), CatchUpCommand.Make(), YcsbCommand.Make(),
+            CompareCommand.Make(), StartCommand.Make(), GrowthCommand.Make(), CatchUpCommand.Make(), YcsbCommand.Make(),
             FailoverCommand.Make(), ListsCommand.Make(), EnduranceCommand.Make(), ClientCommand.Make(), ClustersCommand.Make(),
         };
         foreach (var help in root.Options.OfType<HelpOption>())

@@ -13,8 +13,6 @@ internal static class Needed
 
     public static string H2Load => Find("h2load", "nghttp2-client", " Or leave etcd out: --without-etcd.");
 
-    public static string Perf => Find("perf", "linux-perf");
-
     /// <summary>The folder of the newest version's programs, which are not on the PATH.</summary>
     public static string Postgres =>
         Directory.Exists(PostgresVersions)

@@ -1,6 +1,5 @@
 using RestReplicas.Cluster.Tests;
 using RestReplicas.Cluster.Tests.Balancing;
-using RestReplicas.Cluster.Tests.Clients;
 using Xunit.Sdk;
 using Xunit.v3;
 
@@ -22,9 +21,8 @@ public sealed class TimeLimits
 public sealed class MostlyWaitingAttribute : Attribute;
 
 /// <summary>
-/// The tests that share a cluster take turns, and so the longest time together. They begin at once, and so does the longest class. Those that wait have others beside them
-/// that wait, too: beside those that keep both cores busy they would hold each other up. (xUnit starts the first ones first, and the rest in
-/// this order or in its reverse.)
+/// The longest class starts first. Tests that wait run beside others that wait, too: tests that keep both cores busy would delay them.
+/// (xUnit starts the first ones first, and the rest in this order or in its reverse.)
 /// </summary>
 public sealed class LongestFirst : ITestCollectionOrderer
 {
@@ -38,6 +36,6 @@ public sealed class LongestFirst : ITestCollectionOrderer
     private static int Rank(ITestCollection collection)
     {
         var name = collection.TestCollectionDisplayName;
-        return name is OutsideClients.Name or ToolCommands.Name || name.Contains(nameof(BalancerTests), StringComparison.Ordinal) ? 0 : Waiting.Any(w => name.Contains(w, StringComparison.Ordinal)) ? 2 : 1;
+        return name.Contains(nameof(BalancerTests), StringComparison.Ordinal) ? 0 : Waiting.Any(w => name.Contains(w, StringComparison.Ordinal)) ? 2 : 1;
     }
 }

@@ -10,16 +10,25 @@ internal static class TestMap
     /// <summary>What a class has not finished by then is too slow for a campaign.</summary>
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
 
-    private const string Processes = "RestReplicas.Cluster.Tests";
+    private const string Service = "RestReplicas.Tests";
+    private const string Cluster = "RestReplicas.Cluster.Tests";
+    private const string Clients = "RestReplicas.Clients.Tests";
+    private const string CommandLine = "RestReplicas.CommandLine.Tests";
+
+    private static readonly string[] Processes = [Cluster, Clients, CommandLine];
 
     /// <summary>Of the tests with processes, those of what the client and the tool do themselves, and of what nodes do when something fails.</summary>
-    private static readonly string[] Quick = [".Clients.DotNet.", ".Import.", ".Checking.", ".Faults.", ".Guarantees.", ".TraceTests", ".StopTests"];
+    private static readonly string[] Quick =
+        [".DotNet.", ".FailoverTests", ".Import.", ".Export.", ".Verification.", ".Faults.", ".TraceTests", ".StopTests"];
 
     /// <returns>The test projects for a folder.</returns>
-    public static string[] ProjectsOf(string folder) =>
-        folder.StartsWith("src/RestReplicas.Protocol", StringComparison.Ordinal) ? ["RestReplicas.Protocol.Tests"]
-        : folder.StartsWith("src/RestReplicas.", StringComparison.Ordinal) ? [Processes]
-        : ["RestReplicas.Tests", Processes];
+    public static string[] ProjectsOf(string folder) => folder.Split('/') switch
+    {
+        [_, "RestReplicas.Protocol", ..] => ["RestReplicas.Protocol.Tests"],
+        [_, "RestReplicas.Client", ..] => [Clients, CommandLine],
+        [_, "RestReplicas.Local", ..] => [CommandLine, Cluster],
+        _ => [Service, .. Processes],
+    };
 
     /// <param name="projects">The test projects to run.</param>
     public static async Task<IReadOnlyList<Test>> Make(IEnumerable<string> projects, MutatedBuild build, int processes)
@@ -33,7 +42,7 @@ internal static class TestMap
         foreach (var project in projects)
         {
             using var first = new TestProcess(project, build.Highest);
-            var names = (await first.Ask("list", Limit)).Lines.Single().Split(',').Where(name => project != Processes || Quick.Any(name.Contains));
+            var names = (await first.Ask("list", Limit)).Lines.Single().Split(',').Where(name => !Processes.Contains(project) || Quick.Any(name.Contains));
             var classes = new ConcurrentQueue<string>(names);
             Console.WriteLine($"Running {classes.Count} classes of {project}, to see what they reach");
             await Task.WhenAll(Enumerable.Range(0, processes).Select(_ => Map(project, build.Highest, classes, tests)));

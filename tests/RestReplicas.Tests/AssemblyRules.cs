@@ -24,5 +24,5 @@ public sealed class LongestFirst : ITestCollectionOrderer
         where T : ITestCollection =>
         [.. testCollections.OrderBy(collection => !IsLong(collection.TestCollectionDisplayName))];
 
-    private static bool IsLong(string name) => name is WebClusters.Name or CephServer.Name || name.Contains(nameof(HistoryProperties), StringComparison.Ordinal);
+    private static bool IsLong(string name) => name is WebClusters.Name or SharedCeph.Name || name.Contains(nameof(HistoryProperties), StringComparison.Ordinal);
 }

@@ -1,6 +1,5 @@
 using Microsoft.Playwright;
 using RestReplicas.Cluster.Tests.Campaigns;
-using RestReplicas.Cluster.Tests.Clients;
 using static Microsoft.Playwright.Assertions;
 using static RestReplicas.Cluster.Tests.Balancing.PlainClient;
 

@@ -1,5 +1,3 @@
-using RestReplicas.Tests.Backups;
-
 namespace RestReplicas.Cluster.Tests.Operations;
 
 /// <summary>The worst day: nothing is left but the place of the backups, the settings and the key.</summary>

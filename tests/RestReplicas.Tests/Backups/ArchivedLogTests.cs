@@ -5,7 +5,7 @@ using RestReplicas.Recovery;
 namespace RestReplicas.Tests.Backups;
 
 /// <summary>What <c>recover</c> makes of the backups and the log beside them.</summary>
-[Collection(CephServer.Name)]
+[Collection(SharedCeph.Name)]
 public sealed class ArchivedLogTests(CephServer ceph) : BackupTest
 {
     private int _restored;

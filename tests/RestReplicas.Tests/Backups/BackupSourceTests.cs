@@ -4,7 +4,7 @@ using RestReplicas.Recovery;
 namespace RestReplicas.Tests.Backups;
 
 /// <summary>What <c>recover --from</c> takes.</summary>
-[Collection(CephServer.Name)]
+[Collection(SharedCeph.Name)]
 public sealed class BackupSourceTests(CephServer ceph) : BackupTest
 {
     private const string Content = "the content of a backup";

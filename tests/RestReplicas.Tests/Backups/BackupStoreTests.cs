@@ -7,7 +7,7 @@ using RestReplicas.Tests.Storage.Disk;
 
 namespace RestReplicas.Tests.Backups;
 
-[Collection(CephServer.Name)]
+[Collection(SharedCeph.Name)]
 public sealed class BackupStoreTests(CephServer ceph) : BackupTest
 {
     private const long Part = 5L << 20; // servers take no smaller one before the last

@@ -1,0 +1,64 @@
+using Microsoft.Playwright;
+
+namespace RestReplicas.Clients.Tests;
+
+/// <summary>A test with a page of a browser, and with clusters of its own if it starts any.</summary>
+public abstract class BrowserTest : ClusterTest
+{
+    private protected Browser Browser { get; private set; } = null!;
+
+    private protected IPage Page { get; private set; } = null!;
+
+    /// <summary>Where pages of others are from.</summary>
+    private protected EmptySite Site { get; } = new();
+
+    public override async ValueTask InitializeAsync()
+    {
+        Browser = await Browser.Start();
+        Page = await Browser.NewPage();
+    }
+
+    public override async ValueTask DisposeAsync()
+    {
+        GC.SuppressFinalize(this);
+        await Browser.DisposeAsync();
+        await Site.DisposeAsync();
+        await base.DisposeAsync();
+    }
+
+    private protected ILocator Button(string name) => Page.GetByRole(AriaRole.Button, new() { Name = name, Exact = true });
+
+    /// <summary>An operation in Swagger UI, ready to be sent.</summary>
+    private protected async Task<ILocator> TryOut(string operation)
+    {
+        var block = Page.Locator($"#operations-{operation}");
+        await block.Locator(".opblock-summary-control").ClickAsync();
+        await block.GetByRole(AriaRole.Button, new() { Name = "Try it out" }).ClickAsync();
+        return block;
+    }
+
+    /// <summary>What the page can read of an answer.</summary>
+    private protected Task<string> Fetch(string method, string url, string? key = null) => Page.EvaluateAsync<string>(
+        """
+        async ([method, url, key]) => {
+          const body = method === 'PUT' ? '{"from":"a page"}' : undefined;
+          const headers = { ...(body && { 'Content-Type': 'application/json' }), ...(key && { 'X-Api-Key': key }) };
+          try {
+            const answer = await fetch(url, { method, body, headers });
+            return `${answer.status} ${await answer.text()}`;
+          } catch {
+            return 'nothing';
+          }
+        }
+        """,
+        new[] { method, url, key });
+
+    /// <summary>Lets nodes say something else of the cluster.</summary>
+    private protected Task ChangeStatus(Action<JsonNode> change) => Page.RouteAsync("**/cluster", async route =>
+    {
+        var answer = await route.FetchAsync();
+        var status = JsonNode.Parse(await answer.TextAsync())!;
+        change(status);
+        await route.FulfillAsync(new() { Response = answer, Body = status.ToJsonString() });
+    });
+}

@@ -1,0 +1,176 @@
+using Microsoft.Playwright;
+using static Microsoft.Playwright.Assertions;
+
+namespace RestReplicas.Clients.Tests.Dashboard;
+
+/// <summary>What the dashboard says of nodes that do not answer, and to those who may not ask.</summary>
+[Collection(OutsideClients.Name)]
+public sealed class DashboardStatusTests(ServedCluster served) : BrowserTest
+{
+    [Fact]
+    public async Task The_card_of_a_node_with_another_secret_says_so()
+    {
+        var cluster = await StartCluster(new() { Patient = true, Settings = { ["Cluster__Secret"] = "the secret of this cluster" } });
+        var leader = await cluster.Leader();
+        var odd = cluster.Nodes.First(node => node != leader);
+        await odd.Kill();
+        odd.Settings["Cluster__Secret"] = "a secret of another cluster";
+        odd.Start();
+        await odd.WaitUntilLive();
+        await Page.GotoAsync(leader.Url);
+
+        var card = Page.GetByLabel("Nodes").GetByRole(AriaRole.Listitem).Filter(new() { Has = Page.GetByRole(AriaRole.Heading, new() { Name = odd.Name }) });
+        await Expect(card).ToContainTextAsync("does not answer");
+        await Expect(card).ToContainTextAsync(new Regex($"last said: .*{odd.Name}.*Cluster:Secret"));
+        await Browser.Picture(Page, "another-secret");
+    }
+
+    [Fact]
+    public async Task While_a_document_cannot_be_saved_the_page_says_why()
+    {
+        var cluster = await StartCluster(new() { Patient = true });
+        var leader = await cluster.Leader();
+        await Page.GotoAsync($"{leader.Url}/#/new?collection=books");
+        await Task.WhenAll(cluster.Nodes.Where(node => node != leader).Select(node => node.Kill()));
+
+        await Button("Save").ClickAsync();
+
+        await Expect(Page.GetByText("Saving … No majority answers: nothing can be written.")).ToBeVisibleAsync();
+        await Browser.Picture(Page, "saving");
+    }
+
+    [Fact]
+    public async Task An_upgrade_can_be_ended_when_all_nodes_read_the_next_level()
+    {
+        var (leader, _) = await served.Roles();
+        await Page.GotoAsync(leader.Url);
+        var button = Button("End the upgrade");
+        await Expect(Page.GetByLabel("Nodes").GetByRole(AriaRole.Listitem).First).ToContainTextAsync(new Regex(@"Version\s*1\.0\.\d+\b(?!\+)"));
+        await Expect(button).ToBeHiddenAsync(); // a new cluster has the newest level
+
+        await ChangeStatus(status => (status["level"], status["nextLevel"]) = (1, 2));
+        await Expect(button).ToBeVisibleAsync();
+        await Browser.Picture(Page, "upgrade");
+        await button.ClickAsync();
+        await Expect(Page.Locator("#upgrade")).ToContainTextAsync(new Regex("level [0-9]+"));
+    }
+
+    [Fact]
+    public async Task The_card_of_a_node_says_when_the_last_backup_was_made_if_it_makes_any()
+    {
+        var (leader, _) = await served.Roles();
+        await ChangeStatus(status =>
+        {
+            status["nodes"]![0]!["backup"] = new JsonObject { ["name"] = "a.db", ["at"] = DateTime.UtcNow.AddHours(-47.5), ["checkedAt"] = DateTime.UtcNow.AddHours(-3.5), ["restorableUntil"] = DateTime.UtcNow.AddMinutes(-5.5) };
+            status["nodes"]![1]!["backup"] = new JsonObject();
+        });
+        await Page.GotoAsync(leader.Url);
+
+        var cards = Page.GetByLabel("Nodes").GetByRole(AriaRole.Listitem);
+        await Expect(cards.Nth(0)).ToContainTextAsync(new Regex(@"Last backup\s*47 hours ago\s*Last tried restore\s*3 hours ago\s*Could be restored up to\s*5 minutes ago"));
+        await Expect(cards.Nth(1)).ToContainTextAsync(new Regex(@"Last backup\s*none is known\s*Last tried restore\s*none yet"));
+        await Expect(cards.Nth(2).GetByText("Last backup")).ToBeHiddenAsync();
+        await Browser.Picture(Page, "last-backup");
+        foreach (var (word, explanation) in ((string, string)[])[("leader", "A learner copies and answers too"), ("Applied up to", "a term is the time of one leader"), ("Lease", "The lease is a key in Redis.")])
+        {
+            await Button(word).First.PressAsync("Enter");
+            await Expect(Page.GetByText(explanation)).ToBeVisibleAsync();
+            await Browser.Picture(Page, $"word-{word.Split(' ')[0]}");
+            await Page.Keyboard.PressAsync("Escape");
+        }
+    }
+
+    [Fact]
+    public async Task The_other_clusters_are_named_on_every_page_and_linked_if_that_leads_to_the_web()
+    {
+        var (leader, _) = await served.Roles();
+        await ChangeStatus(status => status["neighbours"] = JsonNode.Parse(
+            """
+            [{"name":"restreplicas-2","url":"http://127.0.0.1:8181","leader":"n2","leaderUrl":"http://127.0.0.1:8182"},
+             {"name":"<b>odd</b>","url":"javascript:alert(1)","leader":null,"leaderUrl":null}]
+            """));
+        await Page.RouteAsync(new Regex(@"/cluster/history(\?|$)"), route => route.FulfillAsync(new()
+        {
+            ContentType = "application/json",
+            Body = """{"node":"n1","items":[{"at":"2026-01-02T10:00:00.000Z","node":"n1","event":"transfer","to":"n2","why":"n1 leads 2 of the clusters."}]}""",
+        }));
+        await Page.GotoAsync($"{leader.Url}/#/data");
+
+        var line = Page.GetByText("This is restreplicas.");
+        await Expect(line).ToHaveTextAsync(new Regex("restreplicas-2 .*n2.*<b>odd</b>"));
+        Assert.Equal(["http://127.0.0.1:8182/#/data"], await line.Locator("a[href]").EvaluateAllAsync<string[]>("links => links.map(link => link.href)"));
+        await Browser.Picture(Page, "neighbours-data");
+        await Page.GetByRole(AriaRole.Link, new() { Name = "Cluster" }).ClickAsync();
+        await Expect(line).ToBeVisibleAsync();
+        await Expect(Page.GetByRole(AriaRole.Log)).ToContainTextAsync("n1 hands leadership over to n2. n1 leads 2 of the clusters.");
+        await Browser.Picture(Page, "neighbours");
+    }
+
+    /// <summary>A leader knows all voters, but no learner that was gone before it led. In a planned hand-over nobody leads for a moment.</summary>
+    [Fact]
+    public async Task Only_a_node_that_was_heard_answers_again_and_a_hand_over_is_no_outage()
+    {
+        const string History =
+            """
+            {"node":"n1","items":[
+              {"at":"2026-01-02T10:00:00.000Z","node":"n1","event":"status","leader":"n1","term":1,"voters":["n1","n2","n3"]},
+              {"at":"2026-01-02T10:01:00.000Z","node":"n1","event":"followers","silent":["n3","n4"]},
+              {"at":"2026-01-02T10:02:00.000Z","node":"n2","event":"status","leader":"n2","term":2,"voters":["n1","n2","n3"]},
+              {"at":"2026-01-02T10:03:00.000Z","node":"n2","event":"followers","silent":[]},
+              {"at":"2026-01-02T10:04:00.000Z","node":"n2","event":"followers","silent":["n5"]},
+              {"at":"2026-01-02T10:05:00.000Z","node":"n2","event":"followers","silent":[]},
+              {"at":"2026-01-02T10:06:00.000Z","node":"n2","event":"status","leader":null,"term":2},
+              {"at":"2026-01-02T10:06:00.300Z","node":"n3","event":"status","leader":"n3","term":3},
+              {"at":"2026-01-02T10:06:00.400Z","node":"n2","event":"status","leader":"n3","term":3},
+              {"at":"2026-01-02T10:07:00.000Z","node":"n2","event":"status","leader":null,"term":3},
+              {"at":"2026-01-02T10:08:00.000Z","node":"n2","event":"status","leader":"n3","term":3}]}
+            """;
+        var (leader, _) = await served.Roles();
+        await Page.RouteAsync(new Regex(@"/cluster/history(\?|$)"), route => route.FulfillAsync(new() { ContentType = "application/json", Body = History }));
+
+        await Page.GotoAsync(leader.Url);
+
+        var log = Page.GetByRole(AriaRole.Log);
+        foreach (var sentence in (string[])["n3 does not answer.", "n4 does not answer.", "n3 answers again.", "n5 answers again."])
+        {
+            await Expect(log).ToContainTextAsync(sentence);
+        }
+
+        await Expect(log).Not.ToContainTextAsync("n4 answers again.");
+        await Expect(log).ToContainTextAsync(new Regex(@"n2 hears n3 again\.\D*10:07:00\s*n2 hears no leader\.\D*10:06:00\s*n3 leads, in term 3\."));
+        await Expect(log.GetByText("hears no leader")).ToHaveCountAsync(1);
+    }
+
+    [Fact]
+    public async Task With_a_key_that_may_only_read_it_opens_on_the_documents()
+    {
+        var (leader, _) = await served.Roles();
+        await Page.RouteAsync(new Regex("^http://[^/]+/(v1|cluster)"), async route =>
+        {
+            var key = route.Request.Headers.GetValueOrDefault("x-api-key");
+            if (key == "reader" && new Uri(route.Request.Url).AbsolutePath.StartsWith("/v1", StringComparison.Ordinal))
+            {
+                await route.ContinueAsync();
+                return;
+            }
+
+            await route.FulfillAsync(key == "reader"
+                ? new() { Status = 403, ContentType = "application/problem+json", Body = """{"type":"key-refused","title":"That key may not do this.","detail":"It may read."}""" }
+                : new() { Status = 401, ContentType = "application/problem+json", Body = """{"type":"key-required","title":"No.","detail":"No key was sent."}""" });
+        });
+        await Page.GotoAsync(leader.Url);
+
+        await Expect(Page.GetByRole(AriaRole.Dialog)).ToContainTextAsync("No key was sent.");
+        await Page.GetByLabel("Key", new() { Exact = true }).FillAsync("raeder");
+        await Page.Keyboard.PressAsync("Enter");
+        await Expect(Page.GetByRole(AriaRole.Dialog)).ToContainTextAsync("That key is not valid");
+        await Page.GetByLabel("Key", new() { Exact = true }).FillAsync("reader");
+        await Page.Keyboard.PressAsync("Enter");
+
+        await Expect(Page.GetByRole(AriaRole.Link, new() { Name = "New document" })).ToBeVisibleAsync();
+        await Expect(Page.GetByText("That key may not do this.")).ToBeHiddenAsync();
+        await Browser.Picture(Page, "may-only-read");
+        await Page.GetByRole(AriaRole.Link, new() { Name = "Cluster" }).ClickAsync();
+        await Expect(Page.GetByText("That key may not do this.")).ToBeVisibleAsync();
+    }
+}

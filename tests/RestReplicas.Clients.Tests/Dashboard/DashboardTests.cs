@@ -1,0 +1,152 @@
+using Microsoft.Playwright;
+using static Microsoft.Playwright.Assertions;
+
+namespace RestReplicas.Clients.Tests.Dashboard;
+
+/// <summary>The page at <c>/</c>, in a browser.</summary>
+[Collection(OutsideClients.Name)]
+public sealed class DashboardTests(ServedCluster served) : BrowserTest
+{
+    [Fact]
+    public async Task It_says_who_leads_and_a_click_hands_leadership_over()
+    {
+        var (leader, follower) = await served.Roles();
+        await Page.GotoAsync(follower.Url);
+        await Expect(Verdict()).ToHaveTextAsync($"{leader.Name} leads.");
+
+        var asked = 0;
+        Page.Request += (_, request) => asked += request is { Method: "POST", RedirectedFrom: null } && request.Url.Contains("/cluster/transfer", StringComparison.Ordinal) ? 1 : 0;
+        await Button($"Let {follower.Name} lead").DblClickAsync();
+
+        await Expect(Verdict()).ToHaveTextAsync($"{follower.Name} leads.");
+        await Expect(Page.GetByRole(AriaRole.Log)).ToContainTextAsync($"{follower.Name} leads, in term");
+        Assert.Equal(1, asked);
+        await Expect(Page.GetByText("You cannot change the leader or the voters")).ToBeHiddenAsync();
+        await Browser.Picture(Page, "dashboard");
+        Assert.Empty(Browser.Complaints);
+    }
+
+    [Fact]
+    public async Task It_outlives_the_node_that_served_it()
+    {
+        var cluster = await StartCluster(new() { Patient = true });
+        var leader = await cluster.Leader();
+        await Page.GotoAsync(leader.Url);
+        await Expect(Verdict()).ToHaveTextAsync($"{leader.Name} leads.");
+
+        await leader.Kill();
+
+        var others = string.Join('|', cluster.Nodes.Except([leader]).Select(node => node.Name));
+        await Expect(Verdict()).ToHaveTextAsync(new Regex($"^({others}) leads\\.$"));
+        await Expect(Page.GetByRole(AriaRole.Status).First).ToContainTextAsync($"{leader.Name} does not answer; if one more fails, writes stop.");
+        await Expect(Page.GetByRole(AriaRole.Log)).ToContainTextAsync(new Regex($"({others}) leads, in term"));
+        await Expect(Page.GetByText($"Events of {leader.Name} are missing")).ToBeVisibleAsync();
+        await Browser.Picture(Page, "dashboard-after-a-failover");
+        Assert.All(Browser.Complaints, complaint => Assert.StartsWith("Failed to load resource: net::ERR_", complaint, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Behind_a_balancer_it_says_at_which_addresses_its_buttons_are()
+    {
+        var cluster = await StartCluster(new() { Patient = true, Settings = { ["Writes__OnFollower"] = "Forward" } });
+        await using var proxy = await HaproxyProcess.Start(cluster);
+
+        await Page.GotoAsync(proxy.Url);
+
+        var homes = Page.GetByText("Use a node's own address:");
+        await Expect(homes.GetByRole(AriaRole.Link)).ToHaveTextAsync(cluster.Nodes.Select(node => node.Url));
+        await Expect(Page.Locator(".actions button:visible")).ToHaveCountAsync(0);
+        await Browser.Picture(Page, "dashboard-behind-haproxy");
+
+        await homes.GetByRole(AriaRole.Link).First.ClickAsync();
+        await Expect(Button("Hand leadership over")).ToBeVisibleAsync();
+    }
+
+    [Fact]
+    public async Task What_a_node_says_is_text_whatever_is_in_it()
+    {
+        const string Markup = "<img src=/ onerror=alert(1)>";
+        var (leader, _) = await served.Roles();
+        await ChangeStatus(status => status["nodes"]![0]!["lastError"] = Markup);
+
+        await Page.GotoAsync(leader.Url);
+
+        await Expect(Page.GetByText($"Last error: {Markup}")).ToBeVisibleAsync();
+        Assert.Empty(Browser.Complaints);
+    }
+
+    [Fact]
+    public async Task Documents_are_found_edited_and_deleted_by_keyboard_and_keep_every_digit()
+    {
+        const string Document = """{"title":"<b>Edda</b>","isbn":12345678901234567890.10,"pages":300}""";
+        var (leader, follower) = await served.Roles();
+        const string Edda = "/v1/dashboard/edda";
+        await served.Put(Edda, Document);
+        await served.Put("/v1/dashboard/other", """{"title":"Other","pages":7}""");
+        await Page.GotoAsync($"{follower.Url}/#/data/dashboard");
+        await Expect(Page.GetByRole(AriaRole.Row)).ToHaveCountAsync(3);
+
+        await Page.GetByLabel("Member").FillAsync("pages");
+        await Page.GetByLabel("Comparison").SelectOptionAsync("gte");
+        await Page.GetByLabel("Value").FillAsync("100");
+        await Page.Keyboard.PressAsync("Enter");
+        await Expect(Page.GetByRole(AriaRole.Row)).ToHaveCountAsync(2);
+        await Expect(Page.GetByRole(AriaRole.Cell, new() { Name = "12345678901234567890.10" })).ToBeVisibleAsync();
+        await Expect(Page.GetByRole(AriaRole.Cell, new() { Name = "<b>Edda</b>" })).ToBeVisibleAsync();
+        await Expect(Page.GetByText($"Read from {follower.Name}, at most")).ToBeVisibleAsync();
+        await Browser.Picture(Page, "documents");
+
+        await Page.GetByRole(AriaRole.Link, new() { Name = "edda" }).PressAsync("Enter");
+        await Button("Edit").PressAsync("Enter");
+        var text = Page.GetByRole(AriaRole.Textbox, new() { Name = "Document" });
+        await text.FillAsync((await text.InputValueAsync()).Replace("300", "301", StringComparison.Ordinal));
+        await served.Put($"{Edda}?expires=2099-12-31T12:00:00Z", Document.Replace("Edda", "Saga", StringComparison.Ordinal));
+        await Page.Keyboard.PressAsync("Control+s");
+        await Expect(Page.GetByRole(AriaRole.Alert)).ToContainTextAsync("Somebody has changed this document meanwhile.");
+        await Expect(Page.Locator("mark")).ToHaveTextAsync(
+        [
+            """  "title": "<b>Edda</b>",""", """  "pages": 301""", """  "title": "<b>Saga</b>",""", """  "pages": 300""",
+        ]);
+        await Browser.Picture(Page, "conflict");
+        await Button("Save over it").PressAsync("Enter");
+        await Expect(Button("Edit")).ToBeVisibleAsync();
+        Assert.Equal(Document.Replace("300", "301", StringComparison.Ordinal), await leader.Http.GetStringAsync(Edda, TestContext.Current.CancellationToken));
+        await Expect(Page.GetByText(new Regex("Expires on .*(2099|2100)"))).ToBeVisibleAsync(); // as the other writer wanted it
+
+        await Button("Delete …").PressAsync("Enter");
+        await Button("Delete").PressAsync("Enter");
+        await Expect(Page.GetByRole(AriaRole.Row)).ToHaveCountAsync(2);
+        Assert.Equal(["Failed to load resource: the server responded with a status of 412 (Precondition Failed)"], Browser.Complaints);
+    }
+
+    [Fact]
+    public async Task It_shows_changes_as_they_happen_and_asks_for_a_key_where_one_is_needed()
+    {
+        var (leader, _) = await served.Roles();
+        await served.Put("/v1/live/first", """{"n":1}""");
+        await Page.RouteAsync(new Regex("^http://[^/]+/(v1|cluster)"), async route =>
+        {
+            if (route.Request.Headers.GetValueOrDefault("x-api-key") == "right")
+            {
+                await route.ContinueAsync();
+                return;
+            }
+
+            await route.FulfillAsync(new() { Status = 401, ContentType = "application/problem+json", Body = """{"title":"No.","detail":"Send a key."}""" });
+        });
+        await Page.GotoAsync($"{leader.Url}/#/data/live");
+
+        await Expect(Page.GetByRole(AriaRole.Dialog)).ToContainTextAsync("Send a key.");
+        foreach (var key in (string[])["wrong", "right"])
+        {
+            await Page.GetByLabel("Key", new() { Exact = true }).FillAsync(key);
+            await Page.Keyboard.PressAsync("Enter");
+        }
+
+        await Expect(Page.GetByRole(AriaRole.Row)).ToHaveCountAsync(2);
+        await served.Put("/v1/live/second", """{"n":2}""");
+        await Expect(Page.GetByRole(AriaRole.Row)).ToHaveCountAsync(3);
+    }
+
+    private ILocator Verdict() => Page.GetByRole(AriaRole.Status).First.GetByRole(AriaRole.Heading);
+}

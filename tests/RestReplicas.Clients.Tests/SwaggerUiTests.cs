@@ -1,0 +1,103 @@
+using Microsoft.Playwright;
+using static Microsoft.Playwright.Assertions;
+
+namespace RestReplicas.Clients.Tests;
+
+/// <summary>Swagger UI in a browser, asked of a follower.</summary>
+[Collection(OutsideClients.Name)]
+public sealed class SwaggerUiTests(ServedCluster cluster) : BrowserTest
+{
+    private readonly ConcurrentQueue<(int Status, string Url)> _answers = [];
+
+    /// <summary>One page for all of it: to show every operation is most of the work.</summary>
+    [Fact, Trait("Speed", "Slow")]
+    public async Task A_followers_page_shows_headers_of_the_leader_its_problems_and_what_it_says_to_operators()
+    {
+        var (leader, follower) = await cluster.Roles();
+        await Open(follower.Url);
+        await ADocumentIsStoredByTheLeaderAndThePageShowsItsHeaders(leader, follower);
+        await AListShowsItWithTheExamplesThatAreThere();
+        Assert.Empty(Browser.Complaints);
+        await AnErrorShowsItsProblem(follower);
+        await TheClusterCanBeChangedAcrossTheRedirect(leader, follower);
+        Assert.All(Browser.Complaints, complaint => Assert.Matches("status of (400|409)", complaint));
+    }
+
+    private async Task ADocumentIsStoredByTheLeaderAndThePageShowsItsHeaders(ReplicaProcess leader, ReplicaProcess follower)
+    {
+        var post = await TryOut("Documents-createDocument");
+
+        await post.Locator("tr[data-param-name=collection] input").FillAsync("shown");
+        await post.Locator("textarea.body-param__text").FillAsync("""{"title": "Edda"}""");
+        await post.Locator("button.execute").ClickAsync();
+
+        var answer = post.Locator(".live-responses-table .response").First;
+        await Expect(answer.Locator(".response-col_status")).ToContainTextAsync("201");
+        string[] headers =
+        [
+            "etag: \"", "location: /v1/shown/", "replica-acks: ", "replica-position: ", $"replica-node: {leader.Name}", "replica-role: leader",
+        ];
+        foreach (var header in headers)
+        {
+            await Expect(answer).ToContainTextAsync(header);
+        }
+
+        // A follower's redirect prints nothing unless curl follows it.
+        await Expect(post.Locator(".curl-command")).ToContainTextAsync(" -L");
+        await Browser.Picture(Page, "posted");
+        Assert.Contains((307, $"{follower.Url}/v1/shown?acks=majority"), _answers);
+        Assert.Contains((201, $"{leader.Url}/v1/shown?acks=majority"), _answers);
+    }
+
+    private async Task AListShowsItWithTheExamplesThatAreThere()
+    {
+        var list = await TryOut("Documents-listDocuments");
+        await list.Locator("tr[data-param-name=collection] input").FillAsync("shown");
+        await list.Locator("button.execute").ClickAsync();
+        await Expect(list.Locator(".live-responses-table .response").First).ToContainTextAsync("\"title\": \"Edda\"");
+    }
+
+    private async Task AnErrorShowsItsProblem(ReplicaProcess follower)
+    {
+        var put = await TryOut("Documents-putDocument");
+
+        await put.Locator("textarea.body-param__text").FillAsync("""{"title": "Edda", "title": "Heimskringla"}""");
+        await put.Locator("button.execute").ClickAsync();
+
+        var answer = put.Locator(".live-responses-table .response").First;
+        await Expect(answer.Locator(".response-col_status")).ToContainTextAsync("400");
+        foreach (var member in (string[])["\"type\": \"invalid-document\"", "\"outcome\": \"none\"", "\"path\": \"/title\""])
+        {
+            await Expect(answer).ToContainTextAsync(member);
+        }
+
+        await Browser.Picture(Page, "problem");
+        Assert.Contains((400, $"{follower.Url}/v1/books/edda?acks=majority"), _answers); // the path that the examples in the document make
+    }
+
+    /// <summary>The leader knows the pages of its followers.</summary>
+    private async Task TheClusterCanBeChangedAcrossTheRedirect(ReplicaProcess leader, ReplicaProcess follower)
+    {
+        var post = await TryOut("Cluster-transferLeadership");
+
+        await post.Locator("tr[data-param-name=to] input").FillAsync("n9");
+        await post.Locator("button.execute").ClickAsync();
+
+        var answer = post.Locator(".live-responses-table .response").First;
+        await Expect(answer).ToContainTextAsync("\"type\": \"refused\"");
+        Assert.Contains((307, $"{follower.Url}/cluster/transfer?to=n9"), _answers);
+        Assert.Contains((409, $"{leader.Url}/cluster/transfer?to=n9"), _answers);
+    }
+
+    /// <summary>With every operation in view, and all nodes to choose from.</summary>
+    private async Task Open(string node)
+    {
+        Page.Response += (_, response) => _answers.Enqueue((response.Status, response.Url));
+        await Page.GotoAsync($"{node}/swagger");
+        await Expect(Page.Locator(".servers option")).ToHaveCountAsync(1 + cluster.Urls.Count);
+        await Expect(Page.Locator(".opblock-get:visible").First).ToBeVisibleAsync();
+        await Expect(Page.Locator(":is(.opblock-head, .opblock-options):visible")).ToHaveCountAsync(0); // two rows of five, which say nothing new
+        await Expect(Page.GetByRole(AriaRole.Link, new() { Name = "Documents and cluster" })).ToHaveJSPropertyAsync("href", $"{node}/");
+        await Browser.Picture(Page, "overview");
+    }
+}

@@ -1,0 +1,85 @@
+using RestReplicas.Local.Export;
+
+namespace RestReplicas.CommandLine.Tests.Export;
+
+/// <summary>What <c>export --format postgresql</c> writes, taken by the real one.</summary>
+public sealed class PostgreSqlTests(PostgreSqlProcess database) : IClassFixture<PostgreSqlProcess>
+{
+    private static readonly DateTimeOffset Written = new(2026, 1, 31, 12, 30, 0, 123, TimeSpan.Zero);
+
+    private readonly List<string> _warnings = [];
+
+    [Fact]
+    public async Task Any_documents_are_there_with_their_values()
+    {
+        var seed = int.TryParse(Environment.GetEnvironmentVariable("SEED"), out var given) ? given : 1;
+        var random = new Random(seed);
+        var documents = Enumerable.Range(0, 300).Select(i => new ExportedDocument("Any-one", $"d{i:d3}", Encoding.UTF8.GetBytes(ExportRoundTripTests.Object(random, 0)), Written)).ToList();
+        await Take(documents);
+
+        var rows = (await database.Ask("""SELECT id, CASE jsonb_typeof(document) WHEN 'string' THEN document #>> '{}' ELSE document::text END FROM "Any-one" WHERE updated_at = '2026-01-31T12:30:00.123Z' AND expires_at IS NULL ORDER BY id""")).Output.Select(row => row.Split('\t', 2)).ToList();
+        Assert.Equal(documents.Select(d => d.Id), rows.Select(row => row[0]));
+        Assert.All(documents.Zip(rows), pair => Assert.True(
+            ExportRoundTripTests.AreEqual(pair.First.Body!, Encoding.UTF8.GetBytes(pair.Second[1])), $"SEED={seed}: {Encoding.UTF8.GetString(pair.First.Body!)} became {pair.Second[1]}"));
+    }
+
+    [Fact]
+    public async Task What_jsonb_refuses_is_there_as_text_and_named()
+    {
+        string[] refused = ["""{"a":"\u0000"}""", """{"\ud800":1}""", """{"a":["\udc00\ud800"]}""", """{"a":1e999999}""", """{"a":-1E-999999999999}""", $$"""{"a":{{new string('9', 200_000)}}}"""];
+        string[] taken = ["""{"a":"\\u0000 \ud83d\ude00\t"}""", """{"a":1e9999}""", "{\"a\"\t:1}", string.Concat(Enumerable.Repeat("{\"a\":", 1000)) + "1" + new string('}', 1000)];
+        await Take([.. refused.Concat(taken).Select((text, i) => new ExportedDocument("odd", i.ToString("d2", CultureInfo.InvariantCulture), Encoding.UTF8.GetBytes(text)))]);
+
+        Assert.Matches("^6 .* odd .*jsonb", Assert.Single(_warnings));
+        Assert.Equal(refused, (await database.Ask("SELECT document #>> '{}' FROM odd WHERE jsonb_typeof(document) = 'string' ORDER BY id")).Output);
+        Assert.Equal(["4"], (await database.Ask("SELECT count(*) FROM odd WHERE jsonb_typeof(document) = 'object'")).Output);
+    }
+
+    [Fact]
+    public async Task Changes_replace_and_delete_what_is_there()
+    {
+        await Take([new("spare", "a", "{}"u8.ToArray()), new("stock", "a", "{}"u8.ToArray()), new("stock", "b", "{}"u8.ToArray()), new("stock", "c", "{}"u8.ToArray())]);
+        await Take([new("spare", "a", null), new("stock", "a", null), new("stock", "b", """{"n":2}"""u8.ToArray(), Written, Written), new("stock", "d", "{}"u8.ToArray())], areChanges: true);
+        Assert.Equal(["b\t{\"n\": 2}\tt", "c\t{}\t", "d\t{}\t"], (await database.Ask("SELECT id, document, expires_at = '2026-01-31T12:30:00.123Z' FROM stock ORDER BY id")).Output);
+    }
+
+    /// <summary>As new collections have, one is called like a table of the script, and two differ only where PostgreSQL cuts names off.</summary>
+    [Fact]
+    public async Task What_is_new_since_an_export_gets_its_table_and_indexes_whatever_it_is_called()
+    {
+        var (one, other) = (new string('n', 63) + "1", new string('n', 63) + "2");
+        await Take([new("old", "a", "{}"u8.ToArray()), new(one, "a", """{"n":1}"""u8.ToArray())], ("by-n", "n"));
+        await Take([new("changes", "a", """{"n":3}"""u8.ToArray()), new(one, "a", """{"n":4}"""u8.ToArray()), new(other, "a", """{"n":5}"""u8.ToArray())], areChanges: true, ("by-n", "n"));
+        await Take([new("changes", "a", """{"n":6}"""u8.ToArray()), new("new", "a", "{}"u8.ToArray())], areChanges: true, ("by-n", "n"));
+
+        Assert.Equal(3, _warnings.Count);
+        Assert.Equal(_warnings[0], _warnings[1]);
+        var tables = _warnings.Skip(1).Select(said => said.Split('"')[1]).Prepend("changes");
+        Assert.Equal(["6", "4", "5"], (await database.Ask(string.Concat(tables.Select(name => $"SELECT document->'n' FROM \"{name}\";")))).Output);
+        Assert.Equal(["changes 2", "old 2"], (await database.Ask("SELECT tablename || ' ' || count(*) FROM pg_indexes WHERE tablename IN ('old', 'changes') GROUP BY tablename ORDER BY 1")).Output);
+    }
+
+    [Fact]
+    public async Task An_index_is_on_the_same_member_and_one_that_cannot_be_made_undoes_nothing()
+    {
+        var text = string.Concat(Enumerable.Range(0, 5000).Select(i => $"{i * 7919 % 10007}"));
+        await Take(
+            [new("books", "a", Encoding.UTF8.GetBytes($$$"""{"text":"{{{text}}}","by":{"it's":"Snorri"}}"""))],
+            ("by-text", "text"), ("by-name", "by.it's"), ("by-time", ".updatedAt"), ("by-tag", "tags[]"));
+        Assert.Equal(
+            ["(((document #> '{by,it''s}'::text[])))", "(id)", "(updated_at)"],
+            (await database.Ask("SELECT substring(indexdef from 'btree (.*)') FROM pg_indexes WHERE tablename = 'books' ORDER BY 1")).Output.Select(definition => definition.Replace(" COLLATE \"C\"", "", StringComparison.Ordinal)));
+        Assert.Matches(@"index.* books .*tags\[\]", Assert.Single(_warnings));
+    }
+
+    private Task Take(IReadOnlyList<ExportedDocument> documents, params (string Name, string Path)[] indexes) => Take(documents, areChanges: false, indexes);
+
+    private async Task Take(IReadOnlyList<ExportedDocument> documents, bool areChanges, params (string Name, string Path)[] indexes)
+    {
+        using var script = new MemoryStream();
+        var definitions = indexes.Select(i => new ExportedIndex(documents[0].Collection, i.Name, i.Path)).ToList();
+        Assert.Equal(documents.Count, ExportWriter.Write(script, ExportFormat.PostgreSql, () => documents, definitions, namesCollections: false, _warnings.Add, areChanges));
+        var (code, output) = await database.Ask(Encoding.UTF8.GetString(script.ToArray()));
+        Assert.True(code == 0, string.Join('\n', output));
+    }
+}

@@ -1,0 +1,90 @@
+using RestReplicas.Local.Import;
+
+namespace RestReplicas.CommandLine.Tests.Import;
+
+/// <summary>What a cell and a line become, whatever stands around them.</summary>
+public sealed class ColumnTests : FolderTest
+{
+    [Fact]
+    public void Different_texts_have_different_ids()
+    {
+        // With the characters of which escapes consist.
+        List<string> texts = [""];
+        for (var length = 1; length <= 4; length++)
+        {
+            texts.AddRange(texts.Where(t => t.Length == length - 1).SelectMany(_ => "A/~2F", (text, next) => text + next).ToList());
+        }
+
+        var ids = Reading.Entries("x.csv", Encoding.UTF8.GetBytes(string.Join('\n', texts.Skip(1).Prepend("id"))), new() { Id = "id" }).Select(e => Assert.IsType<InputEntry.Document>(e).Id);
+        Assert.Equal(texts.Count - 1, ids.Distinct().Count());
+    }
+
+    /// <summary>They tell which documents were imported before.</summary>
+    [Theory]
+    [InlineData("A/7", "A~2F7")]
+    [InlineData("é 😀", "~C3~A9~20~F0~9F~98~80")]
+    [InlineData("a~b%", "a~7Eb~25")]
+    [InlineData("_x", "~5Fx")]
+    [InlineData("..", "~2E.")]
+    [InlineData(".a_.-(!*')", "~2Ea_.-~28~21~2A~27~29")]
+    public void The_ids_of_texts_stay_the_same(string text, string id) =>
+        Assert.Equal(id, Assert.IsType<InputEntry.Document>(Assert.Single(Reading.Entries("x.ndjson", Encoding.UTF8.GetBytes($$"""{"id":"{{text}}"}"""), new() { Id = "id" }))).Id);
+
+    [Fact]
+    public void Empty_rows_are_no_records_but_empty_documents_of_an_export_are()
+    {
+        Assert.Equal(["""{"n":1}"""], Reading.Documents("x.csv", "id,n\n,1\n,\n"));
+        Assert.Equal(["""{"n":1}""", "{}"], Reading.Documents("x.csv", "_id,n\na,1\nb,\n"));
+    }
+
+    [Fact]
+    public void A_column_without_name_or_values_is_left_out_also_if_the_file_grows_meanwhile()
+    {
+        var path = Path.Combine(Folder, "x.csv");
+        File.WriteAllText(path, "a,,b\n1,,x\n");
+        using var file = new InputFile(path);
+        var records = RecordSources.Recognise(file, new());
+        File.AppendAllText(path, "2,y,z\n");
+        Assert.Equal("""{"a":2,"b":"z"}""", Encoding.UTF8.GetString(Assert.IsType<InputEntry.Document>(records.Read().Last()).Body.Span));
+    }
+
+    [Theory]
+    [InlineData("utf-8")]
+    [InlineData("utf-16")]
+    [InlineData("utf-16BE")]
+    [InlineData("utf-32")]
+    public void Encodings_are_known_by_their_mark(string name)
+    {
+        var encoding = Encoding.GetEncoding(name);
+        Assert.Equal(["""{"a":1,"b":"é😀"}"""], Reading.Documents("x.csv", [.. encoding.GetPreamble(), .. encoding.GetBytes("a,b\n1,é😀\n")]));
+    }
+
+    [Fact]
+    public void Lines_with_one_cell_are_records_only_if_the_user_says_so()
+    {
+        const string Text = "a,b\n1,x\n2\n";
+        Assert.IsType<InputEntry.Broken>(Reading.Entries("x.csv", Encoding.UTF8.GetBytes(Text))[1]);
+        Assert.Equal(["""{"a":1,"b":"x"}""", """{"a":2}"""], Reading.Documents("x.csv", Text, new() { AllowShortLines = true }));
+    }
+
+    [Fact]
+    public void Three_numbered_lines_do_not_end_with_a_total() =>
+        Assert.Equal(["""{"id":1,"a":"x"}""", """{"id":2,"a":"y"}""", """{"id":3}"""], Reading.Documents("x.csv", "id,a\n1,x\n2,y\n3,\n"));
+
+    [Fact]
+    public void Times_with_any_offset_are_turned_into_UTC()
+    {
+        var times = Enumerable.Range(-14 * 4, (14 * 8) + 1).Select(quarters => new DateTimeOffset(2024, 3, 1, 0, 30, 0, TimeSpan.FromMinutes(15 * quarters))).ToList();
+        Assert.Equal(
+            times.Select(t => $$"""{"t":"{{t.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture)}}"}"""),
+            Reading.Documents("x.csv", "t\n" + string.Concat(times.Select(t => t.ToString("yyyy-MM-dd HH:mm zzz\n", CultureInfo.InvariantCulture)))));
+    }
+
+    [Theory]
+    [InlineData("5 %|6 %", "5", "6")]
+    [InlineData("5 %|6", "\"5 %\"", "\"6\"")]
+    [InlineData("5 %|6 €", "\"5 %\"", "\"6 €\"")]
+    public void What_stands_beside_numbers_is_left_out_only_if_it_is_the_same_everywhere(string cells, params string[] values) => Assert.Equal(
+        values.Select(value => $$"""{"n":{{value}}}"""),
+        Reading.Documents("x.csv", "n\n" + cells.Replace('|', '\n')));
+}

@@ -1,0 +1,87 @@
+using RestReplicas.Local;
+
+namespace RestReplicas.CommandLine.Tests.Import;
+
+/// <summary>Files that are no plain UTF-8.</summary>
+public sealed class InputFileTests
+{
+    private const string West = "name;city\nMüller;Köln\nPeña;León\nGonçalves;São Paulo\n";
+
+    [Theory]
+    [InlineData("lines.ndjson.gz", """{"a":1}""")]
+    [InlineData("table.csv.gz", "a\n1\n")]
+    [InlineData("no-ending", """[{"a":1}]""")]
+    public void A_compressed_file_is_read_as_what_is_in_it(string name, string content) =>
+        Assert.Equal(["""{"a":1}"""], Reading.Documents(name, Reading.Gzip(content)));
+
+    [Theory]
+    [InlineData("D0CF11E0A1B11AE1", "old Excel")]
+    [InlineData("53514C69746520666F726D6174203300", "'recover'")]
+    [InlineData("255044462D312E34", "PDF")]
+    [InlineData("28B52FFD0458", "zstd")]
+    [InlineData("3C3F786D6C2076657273696F6E", "XML")]
+    [InlineData("89504E470D0A1A0A0000000D01FF", "no text")]
+    public void What_is_no_text_is_told_with_what_to_do(string start, string expected)
+    {
+        byte[] content = [.. Convert.FromHexString(start), .. Enumerable.Range(0, 500).Select(i => (byte)(i * 7))];
+        Assert.Contains(expected, Assert.Throws<UserErrorException>(() => Reading.Documents("some.csv", content)).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_workbook_with_a_password_says_so()
+    {
+        byte[] content = [0xd0, 0xcf, 0x11, 0xe0, .. new byte[100_000], .. Encoding.Unicode.GetBytes("EncryptedPackage"), .. new byte[64]];
+        Assert.Contains("password", Reading.Question("some.xlsx", content), StringComparison.Ordinal);
+    }
+
+    /// <summary>Programs call them CSV or Excel files.</summary>
+    [Theory]
+    [InlineData("<?xml version=\"1.0\"?>\n<a>1</a>\n")]
+    [InlineData("<!doctype html>\n<p>a, b</p>\n")]
+    [InlineData("\n<TABLE>\n<tr><td>a</td></tr>\n</TABLE>\n")]
+    public void Pages_and_xml_are_no_tables_in_any_encoding(string text)
+    {
+        foreach (var encoding in (Encoding[])[new UTF8Encoding(false), Encoding.UTF8, Encoding.Unicode])
+        {
+            Assert.Contains("as CSV", Reading.Question("some.csv", [.. encoding.Preamble, .. encoding.GetBytes(text)]), StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
+    public void A_table_without_separators_is_read_with_a_word()
+    {
+        Assert.Matches("one column.*--separator", Reading.Description("some.txt", "name   n\nlamp   3\n"));
+        Assert.Contains("'|'", Reading.Description("some.txt", "name|n\nlamp|3\n"), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("windows-1252", "Müller")]
+    [InlineData("windows-1250", "Müller, Öhm, Weiß")]
+    [InlineData("windows-1252", "20 °C, 5 €, „Zoë“")]
+    public void Where_the_likely_code_pages_agree_nobody_is_asked(string encoding, string text) => Assert.Equal(
+        [$$"""{"a":"{{text}}","b":1}"""],
+        Reading.Documents("some.csv", CodePagesEncodingProvider.Instance.GetEncoding(encoding)!.GetBytes($"a;b\n{text};1\n")));
+
+    [Theory]
+    [InlineData("windows-1252", West, "Peña")]
+    [InlineData("windows-1250", "Anna Müller\tKöln\nŁukasz Nowak\tŁódź\n", "Łukasz")]
+    [InlineData("windows-1251", "имя;город\nАнна;Москва\nЛев;Тверь\n", "имя")]
+    [InlineData("koi8-r", "имя;город\nАнна;Москва\nЛев;Тверь\n", "имя")]
+    [InlineData("ibm850", West, "Peña")]
+    [InlineData("macintosh", West, "Peña")]
+    [InlineData("shift_jis", "名前;市\n山田太郎;東京\nタナカ;大阪\n", "名前")]
+    public void The_right_code_page_is_taken_or_proposed_first(string encoding, string text, string expected)
+    {
+        var content = CodePagesEncodingProvider.Instance.GetEncoding(encoding)!.GetBytes(text);
+        try
+        {
+            Assert.Contains(expected, string.Concat(Reading.Documents("some.csv", content, new() { Header = 1 })), StringComparison.Ordinal);
+        }
+        catch (UserErrorException question)
+        {
+            var proposals = question.Message.Split('\n').Where(l => l.StartsWith("  --encoding", StringComparison.Ordinal)).ToList();
+            Assert.Contains(expected, proposals[0], StringComparison.Ordinal);
+            Assert.Equal(proposals.Count, proposals.Select(p => p[30..]).Distinct().Count());
+        }
+    }
+}

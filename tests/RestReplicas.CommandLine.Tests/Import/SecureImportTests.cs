@@ -1,0 +1,103 @@
+using System.Security.Cryptography.X509Certificates;
+using RestReplicas.Local;
+using RestReplicas.Local.Export;
+using RestReplicas.Local.Import;
+using Ports = RestReplicas.Harness.Networks.Ports;
+
+namespace RestReplicas.CommandLine.Tests.Import;
+
+/// <summary>Files go into a real cluster and come out equal. It asks for a key, and its certificates are private.</summary>
+public sealed class SecureImportTests : ClusterTest
+{
+    private static readonly string Key = ApiKeys.Of("data");
+
+    [Fact, Trait("Speed", "Slow")]
+    public async Task Files_come_out_as_they_went_in()
+    {
+        using var authority = new TestAuthority(Folder);
+        var cluster = await StartWithTls(authority);
+        var (leader, follower) = (await cluster.Leader(), (await cluster.Followers())[0]);
+
+        await Ten_forms_of_a_table_are_one(authority, leader.Settings["Node__PublicUrl"]!, follower.Settings["Node__PublicUrl"]!);
+        var trusted = new X509Certificate2Collection();
+        trusted.ImportFromPemFile(authority.File);
+        await Faults_of_connections_say_what_to_do(new(leader.Settings["Node__PublicUrl"]!), new(leader.Url), new(Key, trusted));
+        await Real_files_are_equal(new(Key, trusted), new(leader.Settings["Node__PublicUrl"]!), new(follower.Settings["Node__PublicUrl"]!));
+    }
+
+    private static async Task Faults_of_connections_say_what_to_do(Uri node, Uri plain, ClusterConnection connection)
+    {
+        Assert.Contains("--authority FILE", await Fault(node, connection with { Authorities = null }), StringComparison.Ordinal);
+        Assert.Contains("try https://", await Fault(new($"http://{node.Authority}"), connection), StringComparison.Ordinal);
+        Assert.Contains("try http://", await Fault(new($"https://{plain.Authority}"), connection), StringComparison.Ordinal);
+        Assert.Contains("--key-file", await Fault(node, connection with { Key = "wrong" }), StringComparison.Ordinal);
+
+        static async Task<string> Fault(Uri node, ClusterConnection connection) =>
+            (await Assert.ThrowsAsync<UserErrorException>(() => connection.Open(node, Cancelled))).Message;
+    }
+
+    private async Task Ten_forms_of_a_table_are_one(TestAuthority authority, string leader, string follower)
+    {
+        var files = TableTests.Forms.Select((form, i) => (Name: $"form{i}.csv", Text: form.Data.Item2)).ToList();
+        Assert.Equal(10, files.Count);
+        foreach (var (name, text) in files)
+        {
+            await File.WriteAllTextAsync(Path.Combine(Folder, name), text, Cancelled);
+        }
+
+        await File.WriteAllTextAsync(Path.Combine(Folder, "key"), Key + "\n", Cancelled);
+        var exported = Path.Combine(Folder, "stock.csv");
+
+        var imported = await Run([], ["import", .. files.Select(f => f.Name), "--to", follower, "--collection", "stock", "--id", "sku", "--key-file", "key", "--authority", authority.File]);
+        Assert.Matches(@"\b2 documents .*\b18 ", imported);
+        await Run(
+            new() { ["RESTREPLICAS_API_KEY"] = Key, ["RESTREPLICAS_AUTHORITY"] = authority.File },
+            ["export", "--from", leader, "--collection", "stock", "--format", "csv", "--output", exported]);
+
+        Assert.Equal(TableTests.Documents.Order(StringComparer.Ordinal), Reading.Documents("x.csv", await File.ReadAllBytesAsync(exported, Cancelled)).Order(StringComparer.Ordinal));
+    }
+
+    private async Task Real_files_are_equal(ClusterConnection connection, Uri leader, Uri follower)
+    {
+        var files = Directory.GetFiles("/usr/share/iso-codes/json", "iso_*.json");
+        Assert.Equal(8, files.Length);
+        foreach (var file in files)
+        {
+            var collection = Path.GetFileNameWithoutExtension(file);
+            Assert.Equal(0, await ImportRun.Run(new([file], leader, collection, new(), Replace: false, Strict: false, DryRun: false, connection)));
+            using var source = JsonDocument.Parse(await File.ReadAllBytesAsync(file, Cancelled));
+            var expected = source.RootElement.EnumerateObject().Single().Value.EnumerateArray().Select(Sorted).Order(StringComparer.Ordinal);
+            foreach (var format in Enum.GetValues<ExportFormat>().Except([ExportFormat.PostgreSql]))
+            {
+                var exported = Path.Combine(Folder, $"{collection}.{format}");
+                Assert.Equal(0, await new ExportRun(follower, collection, format, exported, connection).Run());
+                var entries = Reading.Entries($"x.{format}", await File.ReadAllBytesAsync(exported, Cancelled));
+                Assert.Equal(expected, entries.Select(e => Sorted(JsonElement.Parse(Assert.IsType<InputEntry.Document>(e).Body.Span))).Order(StringComparer.Ordinal));
+            }
+        }
+    }
+
+    /// <returns>What the command prints.</returns>
+    private Task<string> Run(Dictionary<string, string?> environment, string[] arguments) =>
+        Cli.Output([.. Cli.In(Folder), .. Cli.Local, .. arguments], environment: environment);
+
+    /// <summary>Beside the address that the harness knows, each node has one with TLS, which is its public one.</summary>
+    private async Task<TestCluster> StartWithTls(TestAuthority authority)
+    {
+        authority.Issue("node");
+        var cluster = PrepareCluster(new() { Patient = true, Settings = ApiKeys.Settings("data", "read,write") });
+        foreach (var (node, port) in cluster.Nodes.Zip(Ports.Free(cluster.Nodes.Count)))
+        {
+            node.Settings["Node__PublicUrl"] = string.Create(CultureInfo.InvariantCulture, $"https://127.0.0.1:{port}");
+            node.Settings["Node__PublicListen"] = $"{node.Url};{node.Settings["Node__PublicUrl"]}";
+            node.Settings["Tls__Certificate"] = authority.Certificate("node");
+            node.Settings["Tls__Key"] = authority.Key("node");
+        }
+
+        await cluster.Start();
+        return cluster;
+    }
+
+    private static string Sorted(JsonElement document) =>
+        string.Join(',', document.EnumerateObject().OrderBy(m => m.Name, StringComparer.Ordinal).Select(m => $"{m.Name}:{JsonSerializer.Serialize(m.Value)}"));
+}

@@ -1,0 +1,41 @@
+using RestReplicas.Local;
+using Ports = RestReplicas.Harness.Networks.Ports;
+
+namespace RestReplicas.CommandLine.Tests.Local;
+
+/// <summary>A local cluster in a folder that has files of others.</summary>
+public sealed class OwnFolderTests : FolderTest
+{
+    [Fact]
+    public void A_fresh_start_removes_all_replicas_of_larger_clusters_and_nothing_else()
+    {
+        foreach (var (directory, file) in new[] { ("n1", "lock"), ("n2", "lock"), ("n3", "lock"), ("n4", "lock"), ("n9", "lock"), ("n5", "mine"), ("notes", "lock"), ("n10", "lock"), ("restreplicas-2/n1", "lock") })
+        {
+            File.WriteAllText(Path.Combine(Directory.CreateDirectory(Path.Combine(Folder, directory)).FullName, file), "");
+        }
+
+        DataFolder.Open(new(Clusters: 2, Replicas: 3, Port: 8081, StartOptions.NoRedis, Folder, Fresh: true)).Dispose();
+        Assert.Equal(["n10", "n5", "notes", "restreplicas-2"], Directory.GetDirectories(Folder, "*", SearchOption.AllDirectories).Select(Path.GetFileName).Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
+    public void The_lease_is_in_the_Redis_that_is_named()
+    {
+        using var server = new TcpListener(IPAddress.Loopback, 0);
+        server.Start();
+        using var redis = LocalRedis.Prepare(new(Clusters: 1, Replicas: 3, Port: 8081, $"{server.LocalEndpoint}", Folder, Fresh: false));
+        Assert.Equal($"{server.LocalEndpoint}", redis.Address);
+    }
+
+    [Fact]
+    public async Task It_takes_no_settings_from_the_folder_no_Redis_if_asked_and_stops_in_order()
+    {
+        await File.WriteAllTextAsync(Path.Combine(Folder, "appsettings.json"), """{"Documents":{"MaxBytes":"those of another program"}}""", TestContext.Current.CancellationToken);
+        string[] command = ["--chdir", Folder, "--default-signal=INT", "Node__Rehearse=false", Programs.DotNet, Programs.Local, "--replicas", "1", "--redis", "none"];
+        await using var local = new ChildProcess("/usr/bin/env", [.. command, "--port", Ports.FreeForLocal().ToString(CultureInfo.InvariantCulture)]);
+        await local.WaitForLine("Ctrl-C");
+        Assert.Contains(local.Output, line => line.StartsWith("Redis: no Redis", StringComparison.Ordinal));
+        await local.Stop(Posix.SigInt);
+        Assert.Equal("Stopping.", local.Output[^1]);
+    }
+}

@@ -1,0 +1,143 @@
+using RestReplicas.Local.Verification;
+
+namespace RestReplicas.CommandLine.Tests.Verification;
+
+/// <summary>What clients were told, against all that was committed: every lie about a write is found, also one that nobody could read any more.</summary>
+public sealed class CommittedChangesTests
+{
+    private const int Seeds = 200;
+
+    [Fact]
+    public void Right_histories_fit_what_was_committed()
+    {
+        for (var seed = 0; seed < Seeds; seed++)
+        {
+            var (history, changes) = RightHistory.DrawAll(seed, 150);
+            Assert.True(Broken(changes, history) is [], $"seed {seed}: {Broken(changes, history).FirstOrDefault()}");
+        }
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_write_that_was_done_is_not_to_be_denied_whether_anybody_read_it_or_not(bool byItsCondition) => EachIsFound(
+        (history, changes, write) => (Replace(history, write, write with { Outcome = byItsCondition ? OperationOutcome.Declined : OperationOutcome.Never, Acknowledged = false, At = null }), changes), "certainly did not");
+
+    [Fact]
+    public void A_delete_that_was_done_is_not_to_be_denied()
+    {
+        var put = new Operation { Client = "c", Key = "k", Kind = OperationKind.Put, Value = "a", Sent = TimeSpan.Zero, Ended = TimeSpan.Zero, At = new(1, 1) };
+        var delete = put with { Kind = OperationKind.Delete, Value = null, At = null, Outcome = OperationOutcome.Unknown };
+        Change[] changes = [new(new(1, 1), "k", true, "a"), new(new(1, 2), "k", false, null)];
+        Assert.Empty(Broken(changes, [put, delete]));
+        Assert.Contains("certainly did not", Assert.Single(Broken(changes, [put, delete with { Outcome = OperationOutcome.Never }])), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_write_that_was_acknowledged_is_among_the_changes() => EachIsFound(
+        (history, changes, write) => (history, changes.FindAll(c => c.At != write.At)), "is not among the changes");
+
+    [Fact]
+    public void A_write_is_done_once() => EachIsFound(
+        (history, changes, write) => (history, [.. changes, changes.Find(c => c.At == write.At)! with { At = new(1, 9_999) }]), "happened twice");
+
+    [Fact]
+    public void A_write_is_where_its_client_was_told() => EachIsFound(
+        (history, changes, write) => (Replace(history, write, write with { At = new(1, 9_999) }), changes), "another position");
+
+    [Fact]
+    public void A_condition_held_when_the_write_was_done() => EachIsFound(
+        (history, changes, write) => (Replace(history, write, write with { IfValue = "what was never there" }), changes), "its condition did not hold");
+
+    [Fact]
+    public void A_read_sees_the_state_of_its_position()
+    {
+        for (var seed = 0; seed < Seeds; seed++)
+        {
+            var (history, changes) = RightHistory.DrawAll(seed, 60);
+            foreach (var read in history.Where(o => o.SawState))
+            {
+                var wrong = Replace(history, read, read with { Value = read.Value is null ? "v0" : null });
+                Assert.Contains("not the state at its position", Assert.Single(Broken(changes, wrong)), StringComparison.Ordinal);
+            }
+        }
+    }
+
+    [Fact]
+    public void A_write_is_declined_only_where_its_condition_does_not_hold_and_told_what_is_there()
+    {
+        var put = new Operation { Client = "c", Key = "k", Kind = OperationKind.Put, Value = "a", Sent = TimeSpan.Zero, Ended = TimeSpan.Zero, At = new(1, 1) };
+        var declined = put with { Value = "b", IfValue = "x", At = new(1, 2), Outcome = OperationOutcome.Declined, Existed = true, Current = new(1, 1) };
+        Change[] changes = [new(new(1, 1), "k", true, "a")];
+        Assert.Empty(Broken(changes, [put, declined]));
+        foreach (var lie in (Operation[])[declined with { IfValue = "a" }, declined with { Existed = false }, declined with { Current = new(1, 9) }])
+        {
+            Assert.Contains("declined", Assert.Single(Broken(changes, [put, lie])), StringComparison.Ordinal);
+        }
+
+        Assert.Contains("opposite", Assert.Single(Broken(changes, [put with { Existed = true }])), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_feed_is_read_at_every_node_and_what_it_repeats_is_found()
+    {
+        using var feed = new HttpClient(new Feed("1.5", "1.7", "1.6"));
+        var reader = new FeedReader([new("http://n1"), new("http://n2")], "c", feed);
+        await reader.Begin();
+        await reader.ReadThrough(new(1, 9));
+        Assert.Equal([new(1, 5), new(1, 7), new(1, 6)], reader.Changes.Select(c => c.At));
+        Assert.Matches("^n2 .*1.6.*1.7", Assert.Single(reader.Faults));
+        Assert.True(reader.IsWhole);
+    }
+
+    [Fact]
+    public async Task Changes_that_no_node_holds_any_more_are_no_fault()
+    {
+        using var trimmed = new HttpClient(new Feed());
+        var reader = new FeedReader([new("http://n1"), new("http://n2")], "c", trimmed);
+        await reader.Begin();
+        await reader.ReadThrough(new(1, 9));
+        Assert.False(reader.IsWhole);
+        Assert.Empty(reader.Faults);
+    }
+
+    private static List<string> Broken(IReadOnlyList<Change> changes, IReadOnlyList<Operation> history) => [.. new CommittedChanges(changes, history).FindViolations()];
+
+    private static List<Operation> Replace(List<Operation> history, Operation old, Operation wrong) => history.ConvertAll(o => ReferenceEquals(o, old) ? wrong : o);
+
+    /// <summary>For every put that was acknowledged, in many right histories. Of a delete, another one with an unknown outcome may be an excuse.</summary>
+    private static void EachIsFound(Func<List<Operation>, List<Change>, Operation, (List<Operation> History, List<Change> Changes)> lie, string sentence)
+    {
+        for (var seed = 0; seed < Seeds; seed++)
+        {
+            var (history, changes) = RightHistory.DrawAll(seed, 60);
+            foreach (var write in history.Where(o => o is { Acknowledged: true, Kind: OperationKind.Put }))
+            {
+                var (told, made) = lie(history, changes, write);
+                Assert.True(Broken(made, told).Exists(b => b.Contains(sentence, StringComparison.Ordinal)), $"seed {seed}: {write}");
+            }
+        }
+    }
+
+    /// <summary>First says where it begins, then a change a page; without any, that it no longer holds them.</summary>
+    private sealed class Feed(params string[] positions) : HttpMessageHandler
+    {
+        private int _asked;
+
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            var page = _asked++;
+            if (page > 0 && positions is [])
+            {
+                return Task.FromResult(new HttpResponseMessage(HttpStatusCode.Gone));
+            }
+
+            var (events, next) = page == 0 ? ("", "1.4")
+                : ($$$"""{"position":"{{{positions[page - 1]}}}","changes":[{"id":"k","kind":"deleted"}]}""", page == positions.Length ? "1.9" : positions[page - 1]);
+            return Task.FromResult(new HttpResponseMessage(HttpStatusCode.OK)
+            {
+                Content = new StringContent($$"""{"events":[{{events}}],"next":"{{next}}","more":true}"""),
+            });
+        }
+    }
+}

@@ -1,0 +1,105 @@
+using RestReplicas.Local.Verification;
+
+namespace RestReplicas.CommandLine.Tests.Verification;
+
+/// <summary>Every promise of a read, kept and broken.</summary>
+public sealed class ReadPromisesTests
+{
+    private static readonly HashSet<Position> NoneLost = [];
+
+    [Fact]
+    public void Right_histories_break_no_promise()
+    {
+        for (var seed = 0; seed < 200; seed++)
+        {
+            Assert.Empty(new ReadGuaranteeChecker(RightHistory.Draw(seed, 150), NoneLost).FindViolations());
+        }
+    }
+
+    [Fact]
+    public void A_state_without_a_write_acknowledged_before_the_bound_is_staler_than_it_says()
+    {
+        var write = Put("a", 5, sent: 0, ended: 10);
+        var read = Read(at: 4, sent: 30, ended: 31) with { Staleness = Moment(20.5) };
+        Assert.Empty(Broken(write, read));
+        Assert.Contains("staler than it says", Assert.Single(Broken(write, read with { Staleness = Moment(19.5) })), StringComparison.Ordinal);
+        Assert.Empty(Broken(write with { Acknowledged = false }, read with { Staleness = Moment(0) }));
+        Assert.Empty(Broken(write, read with { Staleness = null }));
+    }
+
+    [Fact]
+    public void A_bounded_read_is_within_its_bound()
+    {
+        var read = Read(at: 4, sent: 30, ended: 31) with { MaxStaleness = Moment(50) };
+        Assert.Empty(Broken(read with { Staleness = Moment(50) }));
+        Assert.Single(Broken(read with { Staleness = Moment(51) }));
+        Assert.Single(Broken(read with { Staleness = null }));
+    }
+
+    [Fact]
+    public void A_read_from_a_position_is_not_older_and_hides_no_loss()
+    {
+        var read = Read(at: 4, sent: 30, ended: 31) with { MinPosition = new(1, 4) };
+        Assert.Empty(Broken(read));
+        Assert.Single(Broken(read with { MinPosition = new(1, 5) }));
+        Assert.Single(new ReadGuaranteeChecker([read], new HashSet<Position> { new(1, 4) }).FindViolations());
+        var told = read with { Outcome = OperationOutcome.Never, ToldLost = true };
+        Assert.Single(Broken(told));
+        Assert.Empty(new ReadGuaranteeChecker([told], new HashSet<Position> { new(1, 4) }).FindViolations());
+    }
+
+    [Fact]
+    public void A_linearizable_read_lacks_nothing_that_was_acknowledged_or_seen_before_it_was_sent()
+    {
+        var read = Read(at: 4, sent: 30, ended: 31) with { Level = ReadConsistency.Linearizable };
+        Assert.Single(Broken(Put("a", 5, sent: 0, ended: 29), read));
+        Assert.Empty(Broken(Put("a", 5, sent: 0, ended: 30.5), read));
+        Assert.Single(Broken(Read(at: 5, sent: 0, ended: 29), read));
+    }
+
+    [Fact]
+    public void A_write_stands_behind_all_that_was_acknowledged_or_seen_before_it_was_sent()
+    {
+        var write = Put("b", 4, sent: 30, ended: 31);
+        Assert.Single(Broken(Put("a", 5, sent: 0, ended: 29), write));
+        Assert.Empty(Broken(Put("a", 5, sent: 0, ended: 30.5), write));
+        Assert.Single(Broken(Read(at: 4, sent: 0, ended: 29), write with { Outcome = OperationOutcome.Declined, Acknowledged = false }));
+        Assert.Empty(Broken(Read(at: 3, sent: 0, ended: 29), write));
+    }
+
+    [Fact]
+    public void A_position_names_one_state() =>
+        Assert.Single(Broken(Read(at: 5, sent: 0, ended: 1), Read(at: 5, sent: 0, ended: 1) with { At = new(2, 5) }));
+
+    [Fact]
+    public void A_right_history_with_one_state_taken_from_before_is_found_wrong()
+    {
+        var found = 0;
+        for (var seed = 0; seed < 200; seed++)
+        {
+            var history = RightHistory.Draw(seed, 150);
+            var read = history.FindLastIndex(o => o is { Kind: OperationKind.Read, Level: ReadConsistency.Linearizable });
+            var before = history.Where(o => o is { Acknowledged: true } && o.Ended < history[read].Sent).MaxBy(o => o.At!.Value.Index);
+            if (read < 0 || before is null)
+            {
+                continue;
+            }
+
+            history[read] = history[read] with { At = new(1, before.At!.Value.Index - 1), MinPosition = null };
+            Assert.NotEmpty(new ReadGuaranteeChecker(history, NoneLost).FindViolations());
+            found++;
+        }
+
+        Assert.True(found > 150, $"only {found}");
+    }
+
+    private static List<string> Broken(params Operation[] history) => [.. new ReadGuaranteeChecker(history, NoneLost).FindViolations()];
+
+    private static TimeSpan Moment(double at) => TimeSpan.FromMilliseconds(at);
+
+    private static Operation Put(string value, long index, double sent, double ended) =>
+        Read(index, sent, ended) with { Kind = OperationKind.Put, Value = value, Acknowledged = true };
+
+    private static Operation Read(long at, double sent, double ended) =>
+        new() { Client = "c", Key = "k", Kind = OperationKind.Read, At = new(1, at), Sent = Moment(sent), Ended = Moment(ended) };
+}

@@ -1,0 +1,49 @@
+namespace RestReplicas.Harness.Disks;
+
+/// <summary>A real file system of a few megabytes, and a file that fills it. Only root can mount one.</summary>
+internal sealed class SmallDisk : IDisposable
+{
+    private SmallDisk(string path) => Path = path;
+
+    public string Path { get; }
+
+    private string Filler => System.IO.Path.Combine(Path, "filler");
+
+    /// <summary>Null: this user, or this machine, mounts nothing.</summary>
+    public static SmallDisk? TryMount(int megabytes)
+    {
+        var path = Directory.CreateTempSubdirectory("disk-").FullName;
+        if (Environment.UserName == "root" && Utility.Run("mount", "-t", "tmpfs", "-o", $"size={megabytes}m", "restreplicas-test", path).ExitCode == 0)
+        {
+            return new(path);
+        }
+
+        Directory.Delete(path);
+        return null;
+    }
+
+    /// <summary>To the last byte.</summary>
+    public void Fill()
+    {
+        using var file = new FileStream(Filler, FileMode.Append, FileAccess.Write, FileShare.None, bufferSize: 0);
+        for (var chunk = new byte[1 << 20]; chunk.Length >= 512;)
+        {
+            try
+            {
+                file.Write(chunk);
+            }
+            catch (IOException)
+            {
+                chunk = new byte[chunk.Length / 2];
+            }
+        }
+    }
+
+    public void MakeRoom() => File.Delete(Filler);
+
+    public void Dispose()
+    {
+        Assert.Equal(0, Utility.Run("umount", "--lazy", Path).ExitCode);
+        Directory.Delete(Path);
+    }
+}

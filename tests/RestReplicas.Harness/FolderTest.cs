@@ -1,0 +1,29 @@
+namespace RestReplicas.Harness;
+
+/// <summary>A test with a folder of its own, which goes with it.</summary>
+public abstract class FolderTest : IAsyncDisposable
+{
+    private readonly Stack<object> _owned = [];
+
+    protected string Folder { get; } = Directory.CreateTempSubdirectory("restreplicas-").FullName;
+
+    public virtual async ValueTask DisposeAsync()
+    {
+        GC.SuppressFinalize(this);
+        foreach (var owned in _owned)
+        {
+            await ((owned as IAsyncDisposable)?.DisposeAsync() ?? default);
+            (owned as IDisposable)?.Dispose();
+        }
+
+        Directory.Delete(Folder, recursive: true);
+    }
+
+    /// <summary>It is disposed after the test and before the folder goes, the last one first.</summary>
+    protected T Own<T>(T disposable)
+        where T : class
+    {
+        _owned.Push(disposable);
+        return disposable;
+    }
+}

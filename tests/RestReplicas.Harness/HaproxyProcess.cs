@@ -1,0 +1,38 @@
+namespace RestReplicas.Harness;
+
+internal sealed partial class HaproxyProcess : Balancer
+{
+    private readonly string _resolvers = Path.GetTempFileName();
+
+    /// <summary>The variables of its file, which scripts take, too.</summary>
+    public IReadOnlyDictionary<string, string?> Environment { get; private set; } = new Dictionary<string, string?>();
+
+    /// <param name="configuration">The name of a file in compose/.</param>
+    /// <param name="names">Knows the nodes' names, and is asked again and again, as Docker's is; null: names of /etc/hosts, or addresses.</param>
+    /// <param name="others">More variables of its file, such as those of other clusters.</param>
+    public static async Task<HaproxyProcess> Start(
+        TestCluster cluster, string configuration = "haproxy.cfg", NameServer? names = null, IReadOnlyDictionary<string, string?>? others = null)
+    {
+        var proxy = new HaproxyProcess();
+        await File.WriteAllTextAsync(proxy._resolvers, names is null ? "" : $"resolvers test\n    nameserver test {names.Address}\n    hold valid 2s\n");
+        var composed = Options().Match(await File.ReadAllTextAsync(Configuration("compose.yaml"))).Groups[1].Value.Replace("resolvers system", "resolvers test", StringComparison.Ordinal);
+        var variables = proxy.Variables(
+            cluster,
+            (node, url) => names is not null ? string.Create(CultureInfo.InvariantCulture, $"{node.Name}:{url.Port} {composed}")
+                : url.Host == "127.0.0.1" ? string.Create(CultureInfo.InvariantCulture, $"ipv4@localhost:{url.Port}")
+                : url.Authority);
+        proxy.Environment = variables = variables.Concat(others ?? new Dictionary<string, string?>()).ToDictionary();
+        await proxy.Start(new ChildProcess(Programs.Installed("haproxy", "haproxy"), ["-db", "-f", Configuration(configuration), "-f", proxy._resolvers], variables));
+        return proxy;
+    }
+
+    public override async ValueTask DisposeAsync()
+    {
+        await base.DisposeAsync();
+        File.Delete(_resolvers);
+    }
+
+    /// <summary>What the composed HAProxy is told about names.</summary>
+    [GeneratedRegex("RESTREPLICAS_N1: n1:8081 (.+)")]
+    private static partial Regex Options();
+}

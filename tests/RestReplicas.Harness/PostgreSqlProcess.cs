@@ -1,0 +1,51 @@
+namespace RestReplicas.Harness;
+
+/// <summary>A real PostgreSQL with an empty database, which listens only in its own folder.</summary>
+public sealed class PostgreSqlProcess : IAsyncLifetime
+{
+    /// <summary>Debian's package makes it. The server refuses to run as root.</summary>
+    private const string Owner = "postgres";
+
+    private const string Versions = "/usr/lib/postgresql";
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("restreplicas-postgresql-").FullName;
+    private ChildProcess? _server;
+
+    private static string[] AsOwner => Environment.IsPrivilegedProcess ? ["setpriv", "--reuid", Owner, "--regid", Owner, "--clear-groups"] : [];
+
+    public async ValueTask InitializeAsync()
+    {
+        if (Environment.IsPrivilegedProcess)
+        {
+            await Cli.Output(["chown", Owner, _folder]);
+        }
+
+        string[] options = ["--username", Owner, "--auth", "trust", "--encoding", "UTF8", "--locale", "C", "--no-sync"];
+        await Cli.Output([.. AsOwner, Program("initdb"), "--pgdata", _folder + "/data", .. options]);
+        string[] command = [.. AsOwner, Program("postgres"), "-D", _folder + "/data", "-k", _folder, "-c", "listen_addresses=", "-c", "fsync=off"];
+        _server = new(command[0], command[1..]);
+        await Eventually.Holds(async () => (await Ask("SELECT 1")).Code == 0, () => string.Join('\n', _server.Output));
+    }
+
+    /// <summary>Has <c>psql</c> run a script, and returns what it prints: a line for each row, with tabs.</summary>
+    public async Task<(int Code, IReadOnlyList<string> Output)> Ask(string script)
+    {
+        var file = Path.Combine(_folder, "script.sql");
+        await File.WriteAllTextAsync(file, script);
+        await using var psql = new ChildProcess("psql", ["--host", _folder, "--username", Owner, "--no-psqlrc", "--quiet", "--tuples-only", "--no-align", "--field-separator", "\t", "--file", file]);
+        return (await psql.WaitForExit(), psql.Output);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _server!.Signal(Posix.SigInt); // ends its own processes, and removes the memory that they share
+        await _server.WaitForExit();
+        await _server.DisposeAsync();
+        Directory.Delete(_folder, recursive: true);
+    }
+
+    private static string Program(string name) =>
+        Directory.Exists(Versions) && Directory.GetDirectories(Versions).Select(version => Path.Combine(version, "bin", name)).Where(File.Exists).Max() is { } newest
+            ? newest
+            : throw new InvalidOperationException("PostgreSQL is not installed; tests/run installs it, or: apt-get install postgresql");
+}

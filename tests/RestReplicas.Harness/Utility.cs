@@ -1,0 +1,13 @@
+namespace RestReplicas.Harness;
+
+/// <summary>A program of the system, such as stat or mount.</summary>
+internal static class Utility
+{
+    public static (int ExitCode, string Output) Run(string program, params string[] arguments)
+    {
+        using var process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true })!;
+        var output = process.StandardOutput.ReadToEnd();
+        process.WaitForExit();
+        return (process.ExitCode, output);
+    }
+}

@@ -1,0 +1,23 @@
+namespace RestReplicas.Harness;
+
+/// <summary>
+/// Debian's libfaketime: another wall clock for one process. Its monotonic clocks, CLOCK_BOOTTIME among them, and its waits
+/// stay as they are.
+/// </summary>
+internal static class WallClock
+{
+    // Links are not followed: some lead back to where they are, and one who has not installed it would look for ever.
+    private static readonly string? Library = Directory.EnumerateFiles(
+        "/usr/lib", "libfaketime.so.1", new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint }).FirstOrDefault();
+
+    /// <summary>Whether the library is installed.</summary>
+    public static bool CanBeMoved => Library is not null;
+
+    public static void Set(ReplicaProcess node, TimeSpan offset)
+    {
+        node.Preload(Library ?? throw new InvalidOperationException("libfaketime is not installed; tests/run installs it, or: apt-get install faketime"));
+        node.Settings["FAKETIME"] = $"{(offset < TimeSpan.Zero ? "-" : "+")}{offset.Duration().TotalSeconds:0}";
+        node.Settings["FAKETIME_DONT_FAKE_MONOTONIC"] = "1";
+        node.Settings["FAKETIME_FORCE_MONOTONIC_FIX"] = "0"; // else waits end at once
+    }
+}
