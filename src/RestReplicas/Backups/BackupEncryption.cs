@@ -6,8 +6,8 @@ using RestReplicas.Storage.Disk;
 namespace RestReplicas.Backups;
 
 /// <summary>
-/// Encrypts backups as OpenPGP messages with AES-256 and a passphrase, which <c>gpg --decrypt</c> reads, too. A checksum inside shows whether
-/// anything was changed.
+/// Encrypts backups as OpenPGP messages with AES-256 and a passphrase, which <c>gpg --decrypt</c> reads, too. A checksum inside shows
+/// whether anything was changed.
 /// </summary>
 internal static class BackupEncryption
 {
@@ -18,7 +18,9 @@ internal static class BackupEncryption
     /// <returns>Null if backups are not encrypted.</returns>
     public static string? ReadKey(BackupOptions options) => options.KeyFile is { } file ? SecretFile.Read(file, MinKeyLength) : null;
 
-    /// <summary>Whether a file is encrypted. SQLite files begin with a letter; in OpenPGP files, the first bit is set unless they are armored.</summary>
+    /// <summary>
+    /// Whether a file is encrypted. SQLite files begin with a letter; in OpenPGP files, the first bit is set unless they are armored.
+    /// </summary>
     public static bool IsEncrypted(string file)
     {
         using var stream = File.OpenRead(file);
@@ -27,8 +29,11 @@ internal static class BackupEncryption
         return head is [>= 0x80, ..] || head.SequenceEqual(EncryptedMessage.Armor);
     }
 
-    /// <summary>Whether an exception of <see cref="Decrypt"/>, or one that it has caused, means that another key may read the file.</summary>
-    public static bool IsWrongKey(Exception error) => error is WrongKeyException || (error.InnerException is { } cause && IsWrongKey(cause));
+    /// <summary>
+    /// Whether an exception of <see cref="Decrypt"/>, or one that it has caused, means that another key may read the file.
+    /// </summary>
+    public static bool IsWrongKey(Exception error) =>
+        error is WrongKeyException || (error.InnerException is { } cause && IsWrongKey(cause));
 
     /// <summary>Replaces a file with an encrypted copy, after checking that the copy can be decrypted.</summary>
     /// <returns>The encrypted file.</returns>
@@ -69,7 +74,8 @@ internal static class BackupEncryption
 
     /// <param name="key">Null if the source is not encrypted.</param>
     /// <exception cref="InvalidDataException">
-    /// The key is wrong (<see cref="IsWrongKey"/>), the file is damaged, or its format is not supported. Do not use what was already written.
+    /// The key is wrong (<see cref="IsWrongKey"/>), the file is damaged, or its format is not supported.
+    /// Do not use what was already written.
     /// </exception>
     /// <exception cref="IOException">The source or the target has failed.</exception>
     public static void Decrypt(Stream source, string? key, Stream target, CancellationToken cancellation)

@@ -10,7 +10,9 @@ internal static class DirectoryFailure
     private const int DiskFullOnWindows = unchecked((int)0x80070070); // ERROR_DISK_FULL
     private const int QuotaExceededOnWindows = unchecked((int)0x8007050F); // ERROR_DISK_QUOTA_EXCEEDED
 
-    /// <summary>Runs work on a file or folder, and explains the errors of the operating system. A missing path is left to the caller.</summary>
+    /// <summary>
+    /// Runs work on a file or folder, and explains the errors of the operating system. A missing path is left to the caller.
+    /// </summary>
     /// <param name="action">What is done with the path, as in "cannot be read".</param>
     public static T Explain<T>(string path, string action, Func<T> work)
     {
@@ -24,7 +26,8 @@ internal static class DirectoryFailure
         }
         catch (IOException e) when (IsFull(e))
         {
-            throw new PlaceFullException($"'{path}' has no room: its disk is full, or a quota is used up. Free some, or lower Backups:Keep.", e);
+            throw new PlaceFullException(
+                $"'{path}' has no room: its disk is full, or a quota is used up. Free some, or lower Backups:Keep.", e);
         }
         catch (IOException e) when (e is not (FileNotFoundException or DirectoryNotFoundException))
         {
@@ -46,7 +49,8 @@ internal static class DirectoryFailure
         if (OperatingSystem.IsLinux() && NearestOwner(path) is var (owned, owner) && owner != EffectiveUser())
         {
             return $"'{owned}' belongs to user {owner}, and this process runs as user {EffectiveUser()}. "
-                + "Give the nodes' user the same number on all machines that share the directory, and make that user the owner of all files in it.";
+                + "Give the nodes' user the same number on all machines that share the directory, "
+                + "and make that user the owner of all files in it.";
         }
 
         return "Allow this process's user to read and write there.";

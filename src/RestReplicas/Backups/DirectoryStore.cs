@@ -5,8 +5,8 @@ using RestReplicas.Storage.Snapshots;
 namespace RestReplicas.Backups;
 
 /// <summary>
-/// Stores backups in a directory. Does not create the directory: if its disk is not mounted, backups would fill another disk. A file gets its final
-/// name only after it was synced and, if it is a backup, read back.
+/// Stores backups in a directory. Does not create the directory: if its disk is not mounted, backups would fill another disk. A file gets
+/// its final name only after it was synced and, if it is a backup, read back.
 /// </summary>
 internal sealed class DirectoryStore(string directory) : IBackupStore
 {
@@ -24,13 +24,16 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
         () => [.. Names(cluster, "").Select(name => new StoredBackup(name, WrittenAt(name))).Where(backup => backup.Stored != Missing)],
         cancellation);
 
-    public Task Add(BackupName name, string file, CancellationToken cancellation) => Run(() => Copy(file, PathOf(name), cancellation), cancellation);
+    public Task Add(BackupName name, string file, CancellationToken cancellation) =>
+        Run(() => Copy(file, PathOf(name), cancellation), cancellation);
 
     public Task AddSmall(string name, byte[] content, CancellationToken cancellation) => Run(() => Write(name, content), cancellation);
 
     public async IAsyncEnumerable<string> ListFolder(string folder, string after, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        var names = await Run(() => _tree.Files(folder, after).Where(name => !IsUnfinished(name)).Order(StringComparer.Ordinal).ToList(), cancellation);
+        var names = await Run(
+            () => _tree.Files(folder, after).Where(name => !IsUnfinished(name)).Order(StringComparer.Ordinal).ToList(),
+            cancellation);
         foreach (var name in names)
         {
             yield return name;
@@ -60,7 +63,8 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
     /// <summary>
     /// Runs the work on a thread of its own, because a network disk may never respond. A node that stops does not wait for the work.
     /// </summary>
-    private static Task<T> Run<T>(Func<T> work, CancellationToken cancellation) => LowPriorityThread.Run("backup", work).WaitAsync(cancellation);
+    private static Task<T> Run<T>(Func<T> work, CancellationToken cancellation) =>
+        LowPriorityThread.Run("backup", work).WaitAsync(cancellation);
 
     private static bool IsUnfinished(string name) => name.EndsWith(Unfinished, StringComparison.Ordinal);
 
@@ -174,8 +178,9 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
         }
 
         var unfinished = finished + Unfinished;
-        return DirectoryFailure.Explain(
-            directory, "written", () => Store(unfinished, finished, target => BackupEncryption.Copy(source, target, cancellation), Compare));
+        return DirectoryFailure.Explain(directory, "written", () => Store(unfinished, finished, CopyTo, Compare));
+
+        void CopyTo(Stream target) => BackupEncryption.Copy(source, target, cancellation);
 
         void Compare()
         {

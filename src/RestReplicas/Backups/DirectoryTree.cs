@@ -3,8 +3,9 @@ using System.IO.Enumeration;
 namespace RestReplicas.Backups;
 
 /// <summary>
-/// Reads the folders of a directory of backups. Only a folder that does not exist counts as empty; one that cannot be read causes an exception.
-/// <see cref="Directory.Exists"/> cannot tell the two apart. Names are relative to the directory, and those of folders end with a slash.
+/// Reads the folders of a directory of backups. Only a folder that does not exist counts as empty; one that cannot be read causes an
+/// exception. <see cref="Directory.Exists"/> cannot tell the two apart. Names are relative to the directory, and those of folders end with
+/// a slash.
 /// </summary>
 internal sealed class DirectoryTree(string directory)
 {
@@ -31,7 +32,8 @@ internal sealed class DirectoryTree(string directory)
     {
         if (directory.Length == 0 || !IsFolder(PathOf("")))
         {
-            throw new DirectoryNotFoundException($"There is no directory '{directory}'. Create it for this node's user, or mount its disk.");
+            throw new DirectoryNotFoundException(
+                $"There is no directory '{directory}'. Create it for this node's user, or mount its disk.");
         }
     }
 
@@ -99,9 +101,13 @@ internal sealed class DirectoryTree(string directory)
     {
         try
         {
-            return DirectoryFailure.Explain(path, "read", () => File.GetAttributes(path)).HasFlag(FileAttributes.Directory)
-                ? true
-                : throw new IOException($"'{path}' must be a folder, but is a file, or a link that leads to no folder. Move it away, or mount the link's disk.");
+            if (DirectoryFailure.Explain(path, "read", () => File.GetAttributes(path)).HasFlag(FileAttributes.Directory))
+            {
+                return true;
+            }
+
+            throw new IOException(
+                $"'{path}' must be a folder, but is a file, or a link that leads to no folder. Move it away, or mount the link's disk.");
         }
         catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
         {

@@ -5,8 +5,8 @@ using Org.BouncyCastle.Bcpg.OpenPgp;
 namespace RestReplicas.Backups;
 
 /// <summary>
-/// Reads an OpenPGP message with a passphrase (RFC 4880), as nodes and <c>gpg --symmetric</c> write it. Tells a wrong key, a damaged file, a format
-/// that is not supported and a failing storage apart.
+/// Reads an OpenPGP message with a passphrase (RFC 4880), as nodes and <c>gpg --symmetric</c> write it. Tells a wrong key, a damaged file,
+/// a format that is not supported and a failing storage apart.
 /// </summary>
 internal sealed class EncryptedMessage : IDisposable
 {
@@ -88,7 +88,9 @@ internal sealed class EncryptedMessage : IDisposable
         Func<InvalidDataException> refusal = tag == PacketTag.PublicKeyEncryptedSession ? PublicKey : NoPassphrase;
         var methods = Parse(() => (PgpEncryptedDataList)new PgpObjectFactory(_packets).NextPgpObject(), refusal);
         var message = methods.GetEncryptedDataObjects().OfType<PgpPbeEncryptedData>().FirstOrDefault() ?? throw refusal();
-        return message.IsIntegrityProtected() ? message : throw new InvalidDataException($"It has no checksum, so damage would not be noticed. {UseGpg}");
+        return message.IsIntegrityProtected()
+            ? message
+            : throw new InvalidDataException($"It has no checksum, so damage would not be noticed. {UseGpg}");
     }
 
     private Stream OpenContent(PgpPbeEncryptedData message, string key)
@@ -104,7 +106,9 @@ internal sealed class EncryptedMessage : IDisposable
         return (packet as PgpLiteralData)?.GetInputStream() ?? throw NoContent(message, WrongKey);
     }
 
-    /// <summary>Returns null unless the next packet is a file or compressed data. Other packets are not parsed, because they may be random.</summary>
+    /// <summary>
+    /// Returns null unless the next packet is a file or compressed data. Other packets are not parsed, because they may be random.
+    /// </summary>
     private PgpObject? NextContent(Stream source)
     {
         var packets = new WatchedStream(source, _cancellation);
@@ -114,13 +118,19 @@ internal sealed class EncryptedMessage : IDisposable
         }
 
         var packet = new PgpObjectFactory(packets).NextPgpObject();
-        return packet is PgpLiteralData { Format: 'b' or 't' or 'u' } or PgpCompressedData { Algorithm: <= CompressionAlgorithmTag.BZip2 } ? packet : null;
+        return packet switch
+        {
+            PgpLiteralData { Format: 'b' or 't' or 'u' } => packet,
+            PgpCompressedData { Algorithm: <= CompressionAlgorithmTag.BZip2 } => packet,
+            _ => null,
+        };
     }
 
     /// <summary>If the checksum is right, so are the key and the file, and only the content is not supported.</summary>
-    private InvalidDataException NoContent(PgpPbeEncryptedData message, Func<InvalidDataException> otherwise) => Parse(message.Verify, otherwise)
-        ? new($"The key is right, but it is signed or packed in a way that this program cannot read. {UseGpg}")
-        : Explain(otherwise);
+    private InvalidDataException NoContent(PgpPbeEncryptedData message, Func<InvalidDataException> otherwise) =>
+        Parse(message.Verify, otherwise)
+            ? new($"The key is right, but it is signed or packed in a way that this program cannot read. {UseGpg}")
+            : Explain(otherwise);
 
     /// <summary>Calls the library, which throws exceptions of many types for bytes that it does not expect.</summary>
     private T Parse<T>(Func<T> step, Func<InvalidDataException> refusal)
@@ -159,7 +169,8 @@ internal sealed class EncryptedMessage : IDisposable
 
     private static InvalidDataException NoPassphrase() => new("It is damaged at its beginning, or was not encrypted with a passphrase.");
 
-    private static InvalidDataException PublicKey() => new($"It was encrypted for a public key, and this program reads only passphrases. {UseGpg}");
+    private static InvalidDataException PublicKey() =>
+        new($"It was encrypted for a public key, and this program reads only passphrases. {UseGpg}");
 
     private static InvalidDataException WrongKey()
     {

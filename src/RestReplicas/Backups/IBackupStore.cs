@@ -26,15 +26,15 @@ internal interface IBackupStore : IDisposable
     IAsyncEnumerable<string> ListFolder(string folder, string after, CancellationToken cancellation);
 
     /// <exception cref="FileNotFoundException">The storage works, and has no such file.</exception>
-    /// <exception cref="UnauthorizedAccessException">The storage refuses this file: a permission is missing, or the file is archived.</exception>
+    /// <exception cref="UnauthorizedAccessException">A permission for this file is missing, or the file is archived.</exception>
     Task<Stream> Open(string name, CancellationToken cancellation);
 
     /// <summary>Removes a file, if it exists, and its folder, if that is then empty.</summary>
     Task Remove(string name, CancellationToken cancellation);
 
     /// <summary>
-    /// Removes the cluster's unfinished backups, log files and records that were begun before the given time. They were left by nodes that ended
-    /// while writing them.
+    /// Removes the cluster's unfinished backups, log files and records that were begun before the given time. They were left by nodes that
+    /// ended while writing them.
     /// </summary>
     Task RemoveUnfinished(string cluster, DateTime before, CancellationToken cancellation);
 }

@@ -4,8 +4,8 @@ using Amazon.Runtime;
 namespace RestReplicas.Backups;
 
 /// <summary>
-/// Says what a failed request means, and what to do. Some servers repeat the request in their response, with the access key and its signature. So
-/// messages contain nothing of a response but its status and its error code, and the code only if it is a single word.
+/// Says what a failed request means, and what to do. Some servers repeat the request in their response, with the access key and its
+/// signature. So messages contain nothing of a response but its status and its error code, and the code only if it is a single word.
 /// </summary>
 internal static partial class S3Failure
 {
@@ -21,16 +21,18 @@ internal static partial class S3Failure
             }
         }
 
-        if (IsFull(error))
+        return error switch
         {
-            var status = (int)((AmazonServiceException)error).StatusCode;
-            return $"answers {status}: it has no room, or a quota is used up. Free some, raise the quota, or lower Backups:Keep.";
-        }
-
-        return error is InvalidDataException { Message: Page } ? Page
-            : error is AmazonServiceException { StatusCode: > 0 } answer ? $"answers {(int)answer.StatusCode} {Explain(answer.ErrorCode ?? "", accessKey)}"
-            : error is AmazonClientException { InnerException: null } ? "cannot be asked: Backups:S3Region and the AWS_ variables of this machine do not fit together. Set Backups:S3Endpoint."
-            : "does not answer: the connection broke off. Check the network route from this machine.";
+            InvalidDataException { Message: Page } => Page,
+            AmazonServiceException answer when IsFull(answer) =>
+                $"answers {(int)answer.StatusCode}: it has no room, or a quota is used up. "
+                + "Free some, raise the quota, or lower Backups:Keep.",
+            AmazonServiceException { StatusCode: > 0 } answer =>
+                $"answers {(int)answer.StatusCode} {Explain(answer.ErrorCode ?? "", accessKey)}",
+            AmazonClientException { InnerException: null } =>
+                "cannot be asked: Backups:S3Region and the AWS_ variables of this machine do not fit together. Set Backups:S3Endpoint.",
+            _ => "does not answer: the connection broke off. Check the network route from this machine.",
+        };
     }
 
     /// <summary>Whether the server has no room, or a quota is used up. Ceph answers a quota with 403, and MinIO with 400.</summary>
@@ -46,7 +48,8 @@ internal static partial class S3Failure
         is AmazonServiceException { ErrorCode: "InvalidObjectState" }
         or AmazonServiceException
         {
-            StatusCode: HttpStatusCode.Forbidden, ErrorCode: not ("InvalidAccessKeyId" or "SignatureDoesNotMatch" or "RequestTimeTooSkewed"),
+            StatusCode: HttpStatusCode.Forbidden,
+            ErrorCode: not ("InvalidAccessKeyId" or "SignatureDoesNotMatch" or "RequestTimeTooSkewed"),
         };
 
     private static string Explain(string code, string accessKey) => code switch

@@ -7,12 +7,14 @@ internal sealed record S3Page<TItem, TToken>(IEnumerable<TItem> Items, bool? IsT
     where TToken : class;
 
 /// <summary>
-/// Reads all pages of a list, or throws: a part of a list would look like missing files. Servers differ in how they end a list, and may repeat items
-/// and tokens, or send empty pages.
+/// Reads all pages of a list, or throws: a part of a list would look like missing files. Servers differ in how they end a list, and may
+/// repeat items and tokens, or send empty pages.
 /// </summary>
 internal static class S3Listing
 {
-    /// <summary>The maximum number of consecutive pages without a new item. A bucket with many delete markers can send empty pages.</summary>
+    /// <summary>
+    /// The maximum number of consecutive pages without a new item. A bucket with many delete markers can send empty pages.
+    /// </summary>
     private const int MaxEmptyPages = 1000;
 
     /// <summary>The maximum number of those pages that have no new token either.</summary>

@@ -163,7 +163,8 @@ internal sealed class S3Store : IBackupStore
         {
             var page = await _client.ListMultipartUploadsAsync(request, cancellation);
             var uploads = (page.MultipartUploads ?? []).Select(upload => new Upload(upload.Key, upload.UploadId));
-            return new(uploads, page.IsTruncated, string.IsNullOrEmpty(page.NextKeyMarker) ? null : new(page.NextKeyMarker, page.NextUploadIdMarker));
+            var next = string.IsNullOrEmpty(page.NextKeyMarker) ? null : new Upload(page.NextKeyMarker, page.NextUploadIdMarker);
+            return new(uploads, page.IsTruncated, next);
         }
         catch (AmazonS3Exception e) when (e.StatusCode == HttpStatusCode.Forbidden)
         {

@@ -3,8 +3,8 @@ using Org.BouncyCastle.Utilities.IO;
 namespace RestReplicas.Backups;
 
 /// <summary>
-/// Records what happened while a stream was read. BouncyCastle throws the same exceptions for a damaged file, a file that was cut, and a storage
-/// that fails. Leaves the source open.
+/// Records what happened while a stream was read. BouncyCastle throws the same exceptions for a damaged file, a file that was cut, and a
+/// storage that fails. Leaves the source open.
 /// </summary>
 internal sealed class WatchedStream(Stream source, CancellationToken cancellation) : BaseInputStream
 {

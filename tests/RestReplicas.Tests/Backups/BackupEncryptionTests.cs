@@ -59,7 +59,7 @@ public sealed class BackupEncryptionTests : FolderTest
     [InlineData("--armor")]
     public void A_file_from_gpg_is_read_and_its_faults_are_told_apart(string option)
     {
-        var encrypted = FromGpg(_content, "--symmetric", option);
+        var encrypted = FromGpg(_content, option);
         var damaged = encrypted.ToArray();
         damaged[200] = (byte)(damaged[200] == 'A' ? 'B' : 'A');
 
@@ -72,8 +72,12 @@ public sealed class BackupEncryptionTests : FolderTest
     }
 
     [Fact]
-    public void A_file_that_unpacks_to_too_much_is_refused() =>
-        Assert.Contains("1100 times", Refusal(FromGpg(new byte[17 << 20], "--symmetric", "--compress-algo=bzip2"), Key), StringComparison.Ordinal);
+    public void A_file_that_unpacks_to_too_much_is_refused()
+    {
+        var encrypted = FromGpg(new byte[17 << 20], "--compress-algo=bzip2");
+
+        Assert.Contains("1100 times", Refusal(encrypted, Key), StringComparison.Ordinal);
+    }
 
     /// <summary>The first packets of messages with LibrePGP's OCB, with the AEAD of RFC 9580, with Argon2, and for a public key.</summary>
     [Theory]
@@ -114,16 +118,18 @@ public sealed class BackupEncryptionTests : FolderTest
     {
         using var source = new FailingAtEnd(Encrypted()[..after]);
 
-        Assert.Equal("broke off", Assert.Throws<IOException>(() => BackupEncryption.Decrypt(source, Key, Stream.Null, Cancelled)).Message);
+        var error = Assert.Throws<IOException>(() => BackupEncryption.Decrypt(source, Key, Stream.Null, Cancelled));
+
+        Assert.Equal("broke off", error.Message);
     }
 
-    private byte[] FromGpg(byte[] content, params string[] options)
+    private byte[] FromGpg(byte[] content, string option)
     {
         var plain = Path.Combine(Folder, "plain");
         var encrypted = Path.Combine(Folder, "from-gpg");
         File.WriteAllBytes(plain, content);
-        string[] common = ["--homedir", Folder, "--no-autostart", "--quiet", "--batch", "--pinentry-mode", "loopback", "--s2k-count", "65536"];
-        Utility.Run("gpg", [.. common, "--passphrase", Key, "--output", encrypted, .. options, plain]);
+        string[] common = ["--homedir", Folder, "--no-autostart", "--quiet", "--batch", "--pinentry-mode", "loopback"];
+        Utility.Run("gpg", [.. common, "--passphrase", Key, "--s2k-count", "65536", "--output", encrypted, option, "--symmetric", plain]);
         return File.ReadAllBytes(encrypted);
     }
 

@@ -29,7 +29,8 @@ public sealed class DirectoryStoreTests : BackupTest
         await Assert.ThrowsAsync<DirectoryNotFoundException>(() => store.Open("log/shop/a/1.log", Cancelled));
         await Assert.ThrowsAsync<DirectoryNotFoundException>(() => store.Remove("log/shop/a/1.log", Cancelled));
         await Assert.ThrowsAsync<DirectoryNotFoundException>(() => store.AddSmall("log/shop/a/1.log", [1], Cancelled));
-        await Assert.ThrowsAsync<DirectoryNotFoundException>(async () => await store.ListFolder(LogFolder, LogFolder, Cancelled).ToListAsync(Cancelled));
+        await Assert.ThrowsAsync<DirectoryNotFoundException>(
+            async () => await store.ListFolder(LogFolder, LogFolder, Cancelled).ToListAsync(Cancelled));
 
         Assert.Empty(Directory.GetFileSystemEntries(Folder));
     }
@@ -56,7 +57,8 @@ public sealed class DirectoryStoreTests : BackupTest
             [() => ListFolder(), () => Store.Open("log/shop/a/1.log", Cancelled), () => Store.AddSmall("log/shop/a/1.log", [1], Cancelled)];
         foreach (var request in requests)
         {
-            Assert.StartsWith($"'{path}' must be a folder", (await Assert.ThrowsAsync<IOException>(request)).Message, StringComparison.Ordinal);
+            var error = await Assert.ThrowsAsync<IOException>(request);
+            Assert.StartsWith($"'{path}' must be a folder", error.Message, StringComparison.Ordinal);
         }
     }
 
@@ -84,14 +86,16 @@ public sealed class DirectoryStoreTests : BackupTest
         foreach (var request in requests)
         {
             var error = await Assert.ThrowsAsync<UnauthorizedAccessException>(() => StartAsNobody(request));
-            Assert.Contains($"'{path}' belongs to user 4242, and this process runs as user 0.", error.Message, StringComparison.Ordinal);
+            var advice = $"'{path}' belongs to user 4242, and this process runs as user 0.";
+            Assert.Contains(advice, error.Message, StringComparison.Ordinal);
         }
     }
 
     [Fact]
     public async Task Every_name_can_be_the_start_of_a_list()
     {
-        string[] names = [.. ((string[])[".hidden", "a-b/1", "a.log", "a/1", "a/2", "a/b/1", "a0", "b/1"]).Select(name => LogFolder + name)];
+        string[] files = [".hidden", "a-b/1", "a.log", "a/1", "a/2", "a/b/1", "a0", "b/1"];
+        var names = files.Select(file => LogFolder + file).ToList();
         foreach (var name in names)
         {
             await Store.AddSmall(name, [1], Cancelled);
@@ -148,7 +152,8 @@ public sealed class DirectoryStoreTests : BackupTest
         for (var i = 0; i < 50; i++)
         {
             await Store.AddSmall($"log/shop/{i}/old.log", [1], Cancelled);
-            await Task.WhenAll(Store.Remove($"log/shop/{i}/old.log", Cancelled), Store.AddSmall($"log/shop/{i}/new.log", [1], Cancelled), ListFolder());
+            var removal = Store.Remove($"log/shop/{i}/old.log", Cancelled);
+            await Task.WhenAll(removal, Store.AddSmall($"log/shop/{i}/new.log", [1], Cancelled), ListFolder());
         }
 
         Assert.Equal(Enumerable.Range(0, 50).Select(i => $"log/shop/{i}/new.log").Order(StringComparer.Ordinal), await ListFolder());
@@ -181,7 +186,8 @@ public sealed class DirectoryStoreTests : BackupTest
         Assert.Empty(Directory.GetFiles(disk.Path, "*", SearchOption.AllDirectories));
     }
 
-    private Task<List<string>> ListFolder(string after = LogFolder) => Store.ListFolder(LogFolder, after, Cancelled).ToListAsync(Cancelled).AsTask();
+    private Task<List<string>> ListFolder(string after = LogFolder) =>
+        Store.ListFolder(LogFolder, after, Cancelled).ToListAsync(Cancelled).AsTask();
 
     /// <summary>Root may read everything. On Linux, each thread has its own user for files, and the store's thread inherits it.</summary>
     private static Task StartAsNobody(Func<Task> request)

@@ -13,7 +13,9 @@ public sealed class S3ServerQuirkTests : BackupTest
     private static readonly string[] Logs = [.. Enumerable.Range(0, 2100).Select(i => $"{LogFolder}a/{i:D4}")];
 
     private static readonly BackupName[] Backups =
-        [.. Enumerable.Range(1, 2100).Select(i => new BackupName("shop", DateTime.UnixEpoch.AddDays(i), new(new(1), i), IsEncrypted: false))];
+    [
+        .. Enumerable.Range(1, 2100).Select(i => new BackupName("shop", DateTime.UnixEpoch.AddDays(i), new(new(1), i), IsEncrypted: false)),
+    ];
 
     public enum Quirk
     {
@@ -66,8 +68,10 @@ public sealed class S3ServerQuirkTests : BackupTest
         using var server = new S3Answers(_ => ObjectPage(Logs[..10], isTruncated: true, token));
         using var store = StoreOf(server);
 
-        Assert.Contains(reason, (await Assert.ThrowsAsync<IOException>(() => ListFolder(store, after: LogFolder))).Message, StringComparison.Ordinal);
-        Assert.Contains(reason, (await Assert.ThrowsAsync<IOException>(() => Ends(store.List("shop", Cancelled)))).Message, StringComparison.Ordinal);
+        foreach (var list in (Func<Task>[])[() => ListFolder(store, after: LogFolder), () => Ends(store.List("shop", Cancelled))])
+        {
+            Assert.Contains(reason, (await Assert.ThrowsAsync<IOException>(list)).Message, StringComparison.Ordinal);
+        }
     }
 
     [Fact]
@@ -159,8 +163,9 @@ public sealed class S3ServerQuirkTests : BackupTest
             return Error(400, "InvalidArgument");
         }
 
-        Func<string, string> rank = quirk == Quirk.Unsorted ? key => Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(key))) : key => key;
-        var all = keys.Where(key => key.StartsWith(query["prefix"]!, StringComparison.Ordinal)).OrderBy(rank, StringComparer.Ordinal).ToArray();
+        string Rank(string key) => quirk == Quirk.Unsorted ? Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(key))) : key;
+        var prefix = query["prefix"]!;
+        var all = keys.Where(key => key.StartsWith(prefix, StringComparison.Ordinal)).OrderBy(Rank, StringComparer.Ordinal).ToArray();
         var offset = 0;
         if (!string.IsNullOrEmpty(token))
         {
@@ -168,7 +173,7 @@ public sealed class S3ServerQuirkTests : BackupTest
         }
         else if (startAfter is not null && quirk != Quirk.IgnoresStartAfter)
         {
-            offset = all.Count(key => string.CompareOrdinal(rank(key), rank(startAfter)) <= 0);
+            offset = all.Count(key => string.CompareOrdinal(Rank(key), Rank(startAfter)) <= 0);
         }
 
         if (offset < 0)
