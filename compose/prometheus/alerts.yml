@@ -51,7 +51,8 @@ groups:
 
       - alert: LogOverdue
         # The leader backs up the log every ten seconds (Backups:LogEvery). If it cannot, another replica does.
-        expr: time() - max by (job) (restreplicas_backup_restorable_timestamp_seconds) > 60
+        # The age is taken at the scrape: time() would add up to a scrape interval.
+        expr: min by (job) (timestamp(restreplicas_backup_restorable_timestamp_seconds) - restreplicas_backup_restorable_timestamp_seconds) > 60
         for: 1m
         annotations:
           summary: "A disaster would cost {{ $labels.job }} what was written in the last {{ $value | humanizeDuration }}. GET /cluster says why."

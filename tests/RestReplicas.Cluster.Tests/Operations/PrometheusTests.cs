@@ -85,6 +85,43 @@ public sealed class PrometheusTests : ClusterTest
         }
     }
 
+    /// <summary>At each scrape, the leader's time is 10 s old, and a follower's 110 s. One cluster's log stops after 5 minutes.</summary>
+    [Theory]
+    [InlineData(5)]
+    [InlineData(60)]
+    [InlineData(120)]
+    public async Task LogOverdue_is_raised_only_if_the_log_stops_however_seldom_replicas_are_scraped(int scrapeSeconds)
+    {
+        const string Metric = "restreplicas_backup_restorable_timestamp_seconds";
+        var scrapes = 1200 / scrapeSeconds;
+        var stopping = Enumerable.Range(0, scrapes + 1).Select(scrape => Math.Min((scrape * scrapeSeconds) - 10, 300));
+        var rules = Path.Combine(Folder, "rules.yml");
+        await File.WriteAllTextAsync(
+            rules,
+            $$"""
+            rule_files: ['{{Path.Combine(Programs.Repository, "compose", "alerts.yml")}}']
+            evaluation_interval: 59s # so that rules meet samples of every age
+            tests:
+              - interval: {{scrapeSeconds}}s
+                input_series:
+                  - { series: '{{Metric}}{job="healthy", instance="n1"}', values: '-10+{{scrapeSeconds}}x{{scrapes}}' }
+                  - { series: '{{Metric}}{job="healthy", instance="n2"}', values: '-110+{{scrapeSeconds}}x{{scrapes}}' }
+                  - { series: '{{Metric}}{job="stopped", instance="n1"}', values: '{{string.Join(' ', stopping)}}' }
+                promql_expr_test:
+                  - expr: count by (job) (count_over_time(ALERTS{alertname="LogOverdue"}[20m]))
+                    eval_time: 6m
+                    exp_samples: []
+                  - expr: count by (job) (count_over_time(ALERTS{alertname="LogOverdue", alertstate="firing"}[20m]))
+                    eval_time: 11m
+                    exp_samples: [{ labels: '{job="stopped"}', value: 1 }]
+            """,
+            Cancelled);
+
+        await using var promtool = new ChildProcess(Programs.Installed("promtool", "prometheus"), ["test", "rules", rules]);
+
+        Assert.True(await promtool.WaitForExit() == 0, string.Join('\n', promtool.Output));
+    }
+
     /// <summary>Every query of the dashboard, with its variables filled in as Grafana does for all nodes.</summary>
     private static IEnumerable<(string Panel, string Query)> Panels()
     {
