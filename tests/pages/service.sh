@@ -10,6 +10,7 @@ step "docs/install.md: the unit's command starts a node, as the service's user"
 page docs/deployment.md 'Running on machines' 1 >key
 RESTREPLICAS_API_KEY=$(<key) && export RESTREPLICAS_API_KEY
 page docs/install.md 'One node as a service' 1
+[[ $(id -u restreplicas):$(id -g restreplicas) == 1654:1654 ]]
 systemd-analyze verify /etc/systemd/system/restreplicas.service
 block docs/install.md 'One node as a service' 2 >/etc/restreplicas/appsettings.json
 block docs/install.md 'One node as a service' 3 >/etc/restreplicas/environment
@@ -47,6 +48,20 @@ here() { grep -v 'disk that is left'; }
 page docs/operations.md Recovery
 systemctl start restreplicas
 until_true 180 document
+
+step "docs/install.md: a user with another number gets the usual one, and the service keeps its data"
+systemctl stop restreplicas
+groupmod --gid 4243 restreplicas
+usermod --uid 4242 restreplicas
+chown -R 4242:4243 /var/{lib,cache}/restreplicas
+chgrp -R 4243 /etc/restreplicas
+install -d -o 4244 -m 700 /var/backups/restreplicas /var/backups/restreplicas/log
+systemctl start restreplicas
+until_true 180 document
+here() { cat; }
+page docs/install.md "The user's number"
+until_true 180 document
+[[ $(stat -c %u:%g /var/backups/restreplicas/log /etc/restreplicas/secret) == 1654:1654$'\n'0:1654 ]]
 
 step "docs/clusters.md: the same unit as a template runs a node of a second cluster, which names the first"
 cd "$clone"
