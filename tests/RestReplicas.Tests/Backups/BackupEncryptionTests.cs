@@ -2,7 +2,6 @@ using Org.BouncyCastle.Bcpg;
 using Org.BouncyCastle.Bcpg.OpenPgp;
 using Org.BouncyCastle.Security;
 using RestReplicas.Backups;
-using RestReplicas.Tests.Storage;
 
 namespace RestReplicas.Tests.Backups;
 

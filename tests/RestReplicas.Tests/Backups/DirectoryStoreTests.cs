@@ -1,7 +1,5 @@
 using System.Runtime.Versioning;
 using RestReplicas.Backups;
-using RestReplicas.Tests.Storage;
-using RestReplicas.Tests.Storage.Disk;
 
 namespace RestReplicas.Tests.Backups;
 
