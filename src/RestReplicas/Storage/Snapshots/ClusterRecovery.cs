@@ -1,7 +1,6 @@
 using Dapper;
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Log;
-using RestReplicas.Storage.State;
 
 namespace RestReplicas.Storage.Snapshots;
 
@@ -46,7 +45,7 @@ internal static class ClusterRecovery
             connection.Execute(
                 "INSERT INTO node (only, cluster_name, disk, term, starts, replacement) VALUES (1, @clusterName, zeroblob(0), 0, 0, 0) ON CONFLICT DO NOTHING",
                 new { clusterName });
-            Apply(connection, log ?? []);
+            LogReplay.Run(connection, log?.SelectMany(part => part) ?? []);
             var stored = StoreLoader.ReadLog(connection);
             var voters = stored.Configuration?.Voters ?? [];
             approve(voters);
@@ -55,27 +54,33 @@ internal static class ClusterRecovery
             recovered = new(cluster, term, stored.Log.Last, stored.Applied, stored.LastTimestamp, voters, stored.Configuration?.Cluster, CountExpired(connection, stored.LastTimestamp));
             transaction.Commit();
         });
+        Compact(database);
         return recovered;
     }
 
-    /// <param name="log">The entries after the last one of the backup, without gaps. Each part takes one transaction.</param>
-    private static void Apply(SqliteConnection connection, IEnumerable<IReadOnlyList<Entry>> log)
+    /// <summary>Replaces the file with a copy if most of it is unused, as after the log has deleted most documents.</summary>
+    private static void Compact(string database)
     {
-        connection.Execute("PRAGMA synchronous = OFF; PRAGMA wal_autocheckpoint = 10000"); // the file is synced when it is complete
-        var (table, state) = (new LogTable(connection), new StateMachine(connection));
-        foreach (var entries in log.Where(part => part.Count > 0))
+        var copy = database + ".compact";
+        try
         {
-            using var transaction = connection.BeginTransaction();
-            state.Begin();
-            foreach (var entry in entries)
+            using var connection = SqliteConnections.OpenWriter(database, create: false);
+            var size = DatabaseSize.Of(connection);
+            if (size.Unused <= size.Used)
             {
-                table.Append(entry);
-                state.Apply(entry);
+                return;
             }
 
-            state.Finish();
-            transaction.Commit();
+            SnapshotFile.Copy(connection, copy, () => { });
         }
+        catch (SqliteException e) when (DiskErrors.IsRefusedCopy(e))
+        {
+            File.Delete(copy); // the larger file works as well
+            return;
+        }
+
+        File.Move(copy, database, overwrite: true);
+        SnapshotInstaller.Finish(database, _ => { });
     }
 
     private static long CountExpired(SqliteConnection connection, long since) => Schema.LevelOf(connection) < ClusterLevel.Expiry ? 0

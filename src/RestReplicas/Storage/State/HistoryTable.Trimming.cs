@@ -65,9 +65,18 @@ internal sealed partial class HistoryTable
         _isDue = _bytes > most;
         if (_isDue)
         {
-            var (largest, (bytes, recent, _)) = _sizes.MaxBy(size => size.Value.Bytes);
-            var last = _searched[largest] = RemoveOldest(_searched.GetValueOrDefault(largest) + 1, long.MaxValue, largest);
-            AddSize(largest, last == 0 ? -bytes : 0, last == 0 ? -recent : 0, VersionTrail.IndexOf(last) + 1);
+            RemoveFromLargest();
+        }
+
+        WriteSizes();
+    }
+
+    /// <summary>Removes versions until the history takes at most this many bytes, however long that takes.</summary>
+    public void TrimTo(long bytes)
+    {
+        while (_bytes > bytes)
+        {
+            RemoveFromLargest();
         }
 
         WriteSizes();
@@ -113,6 +122,14 @@ internal sealed partial class HistoryTable
         connection.Execute("DELETE FROM forgotten WHERE number = @first; INSERT INTO forgotten SELECT @number WHERE @number > 0", new { first, number });
         WriteSizes();
         return first != 0;
+    }
+
+    /// <summary>Removes some of the oldest versions of the collection with the largest history.</summary>
+    private void RemoveFromLargest()
+    {
+        var (largest, (bytes, recent, _)) = _sizes.MaxBy(size => size.Value.Bytes);
+        var last = _searched[largest] = RemoveOldest(_searched.GetValueOrDefault(largest) + 1, long.MaxValue, largest);
+        AddSize(largest, last == 0 ? -bytes : 0, last == 0 ? -recent : 0, VersionTrail.IndexOf(last) + 1);
     }
 
     /// <summary>Removes the oldest versions with numbers in a range. Returns the last number that it has checked; 0 if there is none.</summary>
