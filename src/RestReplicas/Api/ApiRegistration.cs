@@ -64,7 +64,7 @@ public static class ApiRegistration
         var connections = app.ApplicationServices.GetRequiredService<ConnectionListenerFactory>();
         return app.Use((context, next) =>
         {
-            connections.AddCloseHeader(context);
+            connections.CloseWhenDraining(context.Response);
             if (context.Request.Path.StartsWithSegments("/v1"))
             {
                 ReplicaHeaders.Attach(context, node, session);

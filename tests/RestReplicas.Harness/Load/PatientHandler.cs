@@ -11,11 +11,23 @@ namespace RestReplicas.Harness.Load;
 /// connection just as a request comes over it.
 /// </param>
 internal sealed partial class PatientHandler(IReadOnlyList<Uri> addresses, bool repeats)
-    : DelegatingHandler(new ConnectErrorHandler(new() { AllowAutoRedirect = repeats, UseCookies = false, UseProxy = false }))
+    : DelegatingHandler(new ConnectErrorHandler(new()
+    {
+        AllowAutoRedirect = repeats,
+        UseCookies = false,
+        UseProxy = false,
+        PooledConnectionLifetime = ConnectionLifetime,
+    }))
 {
     private const string Key = "Idempotency-Key";
     private const int MostRefusals = 10;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>
+    /// Shorter than the time after which a stopping node closes idle connections. With HTTP/1.1, no server can answer a request that is sent just as
+    /// it closes the connection (RFC 9112 §9.5).
+    /// </summary>
+    private static readonly TimeSpan ConnectionLifetime = TimeSpan.FromMilliseconds(50);
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {

@@ -6,54 +6,96 @@ using RestReplicas.Api.Limits;
 namespace RestReplicas.Api.Hosting;
 
 /// <summary>
-/// Accepts connections, as many as their limit allows, and drains them on shutdown. Kestrel alone closes idle connections immediately. A request that
-/// is being sent on one is then lost, and its client cannot know whether it was executed. This class first stops accepting connections: a refused
-/// connection tells clients that nothing was done, and that they should use another node. For a short time, it then still serves requests on open
-/// connections and sends <c>Connection: close</c> with each response.
+/// Accepts connections, as many as their limit allows, and drains them on shutdown. Kestrel alone reads no further request once it stops. A request
+/// that is under way is then lost, and its client cannot know whether it was executed. This class first refuses new connections, which tells
+/// clients that nothing was done, and that they should use another node. For a short time, it then still serves requests on open connections
+/// and sends <c>Connection: close</c> with each response.
 /// </summary>
-public sealed class ConnectionListenerFactory(IOptions<SocketTransportOptions> options, LimitOptions limits, WriteOptions writes, ILoggerFactory logs)
-    : IConnectionListenerFactory
+public sealed class ConnectionListenerFactory : IConnectionListenerFactory
 {
     /// <summary>The time is longer than a busy client's pause between requests, but too short to delay a restart noticeably.</summary>
-    private static readonly TimeSpan DrainTime = TimeSpan.FromMilliseconds(300);
+    internal static readonly TimeSpan MinDrainTime = TimeSpan.FromMilliseconds(300);
 
-    private readonly SocketTransportFactory _sockets = new(options, logs);
+    /// <summary>The longest wait for expected requests. It leaves them half of <see cref="ShutdownTimeout.OfRequests"/>.</summary>
+    internal static readonly TimeSpan MaxDrainTime = TimeSpan.FromSeconds(2);
 
+    private static readonly TimeSpan DrainCheckInterval = TimeSpan.FromMilliseconds(20);
+
+    private readonly ConcurrentDictionary<EndPoint, Socket> _listenSockets = [];
+    private readonly SocketTransportFactory _transport;
+    private readonly Func<object, Task> _addCloseHeader;
     private volatile bool _isDraining;
 
-    public ConnectionLimit Clients { get; } = new(limits.Connections > 0 ? limits.Connections : OpenFiles.MaxConnections(writes.RelayConnections));
+    public ConnectionListenerFactory(IOptions<SocketTransportOptions> options, LimitOptions limits, WriteOptions writes, ILoggerFactory logs)
+    {
+        options.Value.CreateBoundListenSocket = CreateListenSocket;
+        _transport = new(options, logs);
+        _addCloseHeader = AddCloseHeader;
+        Clients = new(limits.Connections > 0 ? limits.Connections : OpenFiles.MaxConnections(writes.RelayConnections));
+    }
+
+    public ConnectionLimit Clients { get; }
 
     /// <summary>The connections of peers. These are few, so the limit is far above what they need.</summary>
     public ConnectionLimit Peers { get; } = new(OpenFiles.MaxPeerConnections());
 
-    public async ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default) =>
-        new Listener(this, Peers.HasListener(endpoint) ? Peers : Clients, await _sockets.BindAsync(endpoint, cancellationToken));
+    /// <summary>The clock that times the draining.</summary>
+    internal TimeProvider Time { get; set; } = TimeProvider.System;
 
-    /// <summary>Adds <c>Connection: close</c> once the node accepts no new connections. If it did so earlier, clients would reconnect to this node.</summary>
-    public void AddCloseHeader(HttpContext context)
+    public async ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default)
+    {
+        var listener = await _transport.BindAsync(endpoint, cancellationToken);
+        return new Listener(this, Peers.HasListener(endpoint) ? Peers : Clients, listener, new ListenSocket(_listenSockets[endpoint]));
+    }
+
+    /// <summary>
+    /// Adds <c>Connection: close</c> if the node refuses new connections when the response starts. If it did so earlier, clients would reconnect
+    /// to this node.
+    /// </summary>
+    public void CloseWhenDraining(HttpResponse response) => response.OnStarting(_addCloseHeader, response);
+
+    private Task AddCloseHeader(object response)
     {
         if (_isDraining)
         {
-            context.Response.OnStarting(() =>
-            {
-                context.Response.Headers.Connection = "close"; // set here, because clearing the response would remove an earlier value
-                return Task.CompletedTask;
-            });
+            ((HttpResponse)response).Headers.Connection = "close";
         }
+
+        return Task.CompletedTask;
     }
 
-    private sealed class Listener(ConnectionListenerFactory factory, ConnectionLimit limit, IConnectionListener sockets) : IConnectionListener
+    private Socket CreateListenSocket(EndPoint endpoint)
     {
-        public EndPoint EndPoint => sockets.EndPoint;
+        var socket = SocketTransportOptions.CreateDefaultBoundListenSocket(endpoint);
+        _listenSockets[endpoint] = socket;
+        return socket;
+    }
+
+    private async Task Drain(Func<bool> expectsRequests, CancellationToken cancellationToken)
+    {
+        var began = Time.GetTimestamp();
+        _isDraining = true;
+        while (!cancellationToken.IsCancellationRequested && !IsDrained(Time.GetElapsedTime(began)))
+        {
+            await Task.Delay(DrainCheckInterval, CancellationToken.None);
+        }
+
+        bool IsDrained(TimeSpan elapsed) => elapsed >= MaxDrainTime || (elapsed >= MinDrainTime && !expectsRequests());
+    }
+
+    private sealed class Listener(ConnectionListenerFactory factory, ConnectionLimit limit, IConnectionListener inner, ListenSocket socket)
+        : IConnectionListener
+    {
+        public EndPoint EndPoint => inner.EndPoint;
 
         public async ValueTask<ConnectionContext?> AcceptAsync(CancellationToken cancellationToken = default)
         {
-            while (limit.IsExhausted && !factory._isDraining)
+            while (limit.IsExhausted && !socket.IsClosed)
             {
                 await Task.Delay(1, cancellationToken); // until there is room, new connections wait in the kernel's queue
             }
 
-            var connection = await sockets.AcceptAsync(cancellationToken);
+            var connection = await inner.AcceptAsync(cancellationToken);
             if (connection is not null)
             {
                 limit.Accept();
@@ -62,13 +104,14 @@ public sealed class ConnectionListenerFactory(IOptions<SocketTransportOptions> o
             return connection;
         }
 
+        /// <summary>Kestrel closes idle connections when this has completed for all listeners.</summary>
         public async ValueTask UnbindAsync(CancellationToken cancellationToken = default)
         {
-            await sockets.UnbindAsync(cancellationToken);
-            factory._isDraining = true;
-            await Task.WhenAny(Task.Delay(DrainTime, cancellationToken));
+            socket.RefuseNewConnections();
+            await factory.Drain(() => socket.HasQueuedConnections || limit.ExpectsRequests, cancellationToken);
+            await inner.UnbindAsync(cancellationToken);
         }
 
-        public ValueTask DisposeAsync() => sockets.DisposeAsync();
+        public ValueTask DisposeAsync() => inner.DisposeAsync();
     }
 }

@@ -1,4 +1,6 @@
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
+using Microsoft.AspNetCore.Http.Features;
 
 namespace RestReplicas.Api.Hosting;
 
@@ -38,7 +40,10 @@ internal static class WrongProtocol
 
     private static async Task Check(ConnectionContext connection, ConnectionDelegate next, Func<ReadOnlySpan<byte>, bool> isRight, byte[] answer, TimeSpan limit)
     {
-        using var timeout = new CancellationTokenSource(limit);
+        // Kestrel reads no request once it has asked a connection to close. If the connection stayed open, its client would still send one.
+        var closing = connection.Features.GetRequiredFeature<IConnectionLifetimeNotificationFeature>().ConnectionClosedRequested;
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(closing);
+        timeout.CancelAfter(limit);
         try
         {
             var first = await connection.Transport.Input.ReadAsync(timeout.Token);

@@ -23,6 +23,18 @@ public sealed class ConnectionLimit(int most)
     /// <summary>Whether to pause accepting. A busy node closes connections slowly, and the process would crash if it ran out of file descriptors.</summary>
     public bool IsExhausted => Volatile.Read(ref _accepted) >= most + Spare;
 
+    /// <summary>Whether a request is expected on any connection, including those that were accepted and are not served yet.</summary>
+    public bool ExpectsRequests
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return Volatile.Read(ref _accepted) > _open.Count || _open.Any(connection => connection.ExpectsRequest);
+            }
+        }
+    }
+
     public void Accept() => Interlocked.Increment(ref _accepted);
 
     /// <summary>Must be the first middleware: a connection takes its descriptor before any TLS handshake.</summary>

@@ -35,6 +35,9 @@ public sealed class OpenConnection(ConnectionContext connection)
     /// </summary>
     public long? IdleSince => IsAuthenticated || Volatile.Read(ref _requests) > 0 ? null : Volatile.Read(ref _idleSince);
 
+    /// <summary>Whether a client has connected and not sent its first request yet, or has sent one that this node has not read yet.</summary>
+    public bool ExpectsRequest => !IsPeer && IdleSince is not null && (!IsUsed || HasUnreadBytes());
+
     /// <summary>Records whether a connection is in use (over HTTP/2, by several requests), and answers requests on a refused one.</summary>
     public static async Task Track(HttpContext context, RequestDelegate next)
     {
@@ -73,6 +76,18 @@ public sealed class OpenConnection(ConnectionContext connection)
         else
         {
             connection.Abort();
+        }
+    }
+
+    private bool HasUnreadBytes()
+    {
+        try
+        {
+            return connection.Features.GetRequiredFeature<IConnectionSocketFeature>().Socket.Available > 0;
+        }
+        catch (Exception e) when (e is ObjectDisposedException or SocketException)
+        {
+            return false; // the connection has just ended
         }
     }
 }

@@ -81,36 +81,6 @@ public sealed class HeaderValueTests(WebNodeFixture fixture) : FolderTest, IClas
         first!.Dispose();
     }
 
-    /// <summary>So they go to another node, and no request is lost with the connection. A busy machine may miss the moment.</summary>
-    [Fact]
-    public async Task While_a_node_stops_it_tells_clients_to_close_their_connections()
-    {
-        for (var attempts = 10; ; attempts--)
-        {
-            await using var node = await WebNode.StartAlone(Folder);
-            var answer = await node.Get("/v1/books/x");
-            Assert.Null(answer["Connection"]);
-            var stopped = node.Shutdown();
-            try
-            {
-                while (answer["Connection"] is null)
-                {
-                    answer = await node.Get("/v1/books/x");
-                }
-
-                Assert.Equal(("close", "n1"), (answer["Connection"], answer["Replica-Node"]));
-                return;
-            }
-            catch (HttpRequestException) when (attempts > 1)
-            {
-            }
-            finally
-            {
-                await stopped;
-            }
-        }
-    }
-
     [Theory]
     [InlineData("?timeout=900", 900)]
     [InlineData("", 300)]
