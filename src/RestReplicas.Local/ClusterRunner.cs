@@ -14,11 +14,6 @@ internal static class ClusterRunner
 
     public static async Task<int> Run(StartOptions options, CancellationToken stop)
     {
-        if (OperatingSystem.IsWindows())
-        {
-            throw new UserErrorException($"A local cluster needs Linux or macOS: run this in WSL, or single nodes with '{ProgramPaths.Command} {ServerCommand.Serve}'.");
-        }
-
         Ports.Check(options);
         using var folder = DataFolder.Open(options);
         using var redis = LocalRedis.Prepare(options);
@@ -74,7 +69,9 @@ internal static class ClusterRunner
         {
             foreach (var replica in cluster.Replicas.Where(r => r.Ended && reported.Add(r.ProcessId)))
             {
-                Console.WriteLine($"{replica.Member.Title} {replica.Ending}; {StateOfOthers(cluster)}. Its log: {replica.Member.Log}. To start it again, run this in another terminal, in this folder:");
+                Console.WriteLine(
+                    $"{replica.Member.Title} {replica.Ending}; {StateOfOthers(cluster)}. Its log: {replica.Member.Log}. "
+                    + $"To start it again, run this in {ShellSyntax.Current.OtherTerminal}, in this folder:");
                 Console.WriteLine($"  {StartCommand.LineFor(replica.Member)}");
             }
 

@@ -7,7 +7,7 @@ internal sealed class LocalCluster(ClusterPlan plan, IReadOnlyList<ClusterPlan> 
     /// <summary>A time without a leader is reported only if it lasts this long.</summary>
     private static readonly TimeSpan IgnoredGap = TimeSpan.FromSeconds(2);
 
-    private readonly HttpClient _http = new() { Timeout = TimeSpan.FromSeconds(1) };
+    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = TimeSpan.FromSeconds(1) };
     private DateTime _lastSeen = DateTime.UtcNow;
 
     public ClusterPlan Plan { get; } = plan;

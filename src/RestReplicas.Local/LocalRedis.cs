@@ -32,9 +32,8 @@ internal sealed record LocalRedis(string? Address, string Description, GarnetSer
             return new(null, "none, because Garnet does not run on this system: leaders are elected without a lease (--redis host:port names another)");
         }
 
-        // Garnet lets other processes bind the same port. Hold the port until Garnet listens, so that no second instance gets it.
+        // The system chooses a free port. It is held until just before Garnet binds it: on Windows, Garnet shares its port with no socket.
         using var held = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        held.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReuseAddress, true);
         held.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         var address = (IPEndPoint)held.LocalEndPoint!;
         var server = new GarnetServer(new GarnetServerOptions
@@ -46,6 +45,7 @@ internal sealed record LocalRedis(string? Address, string Description, GarnetSer
             DeviceFactoryCreator = new Tsavorite.core.NullNamedDeviceFactoryCreator(),
             QuietMode = true,
         });
+        held.Close();
         server.Start();
         return new(address.ToString(), $"Garnet, a compatible server, in this process, on port {address.Port}", server);
     }

@@ -3,15 +3,14 @@ using System.Diagnostics.CodeAnalysis;
 namespace RestReplicas.Local;
 
 /// <summary>
-/// A replica of the cluster on this machine: a second process of this program, with its output in a log file. The replica ends when this process ends
-/// or is killed, because its standard input ends then (see <see cref="ServerCommand.RunLocalReplica"/>).
+/// A replica of the cluster on this machine: a second process of this program, with its output in a log file. This process controls
+/// the replica through its standard input, because Windows has no signal for a single process
+/// (see <see cref="ServerCommand.RunLocalReplica"/>).
 /// </summary>
 internal sealed class LocalReplica : IDisposable
 {
     /// <summary>The argument that makes this program run as a replica.</summary>
     public const string Argument = "--local-replica";
-
-    private const int SigTerm = 15;
 
     /// <summary>More than a replica needs to transfer leadership and close its database.</summary>
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(15);
@@ -19,6 +18,8 @@ internal sealed class LocalReplica : IDisposable
     private readonly IReadOnlyDictionary<string, string> _settings;
     private readonly TextWriter _log;
     private Process _process;
+    private Task _copying = Task.CompletedTask;
+    private string _lastLine = "";
 
     public LocalReplica(Member member, IReadOnlyDictionary<string, string> settings)
     {
@@ -33,8 +34,8 @@ internal sealed class LocalReplica : IDisposable
 
     public bool Ended => _process.HasExited;
 
-    /// <summary>How the process ended, in words. Exit codes above 128 mean 128 + signal, as in a shell.</summary>
-    public string Ending => _process.ExitCode > 128
+    /// <summary>How the process ended, in words. Except on Windows, exit codes above 128 mean 128 + signal, as in a shell.</summary>
+    public string Ending => !OperatingSystem.IsWindows() && _process.ExitCode > 128
         ? $"was ended by signal {_process.ExitCode - 128}"
         : $"ended with exit code {_process.ExitCode}";
 
@@ -47,6 +48,8 @@ internal sealed class LocalReplica : IDisposable
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
+            StandardOutputEncoding = Encoding.UTF8,
+            StandardErrorEncoding = Encoding.UTF8,
         };
         // Pass settings in the environment: unlike arguments, it cannot be read by other users of the machine.
         foreach (var (key, value) in _settings)
@@ -54,26 +57,29 @@ internal sealed class LocalReplica : IDisposable
             startInfo.Environment[key] = value;
         }
 
-        var process = new Process { StartInfo = startInfo };
-        process.OutputDataReceived += Write;
-        process.ErrorDataReceived += Write;
-        process.Start();
-        process.BeginOutputReadLine();
-        process.BeginErrorReadLine();
-        _process = process;
+        _process = Process.Start(startInfo)!;
+        _copying = Task.WhenAll(StartCopying(_process.StandardOutput), StartCopying(_process.StandardError));
     }
 
     /// <summary>Waits until the process has ended, and returns the last line of its output: after a failed start, the reason.</summary>
     public string ReadLastLine()
     {
-        _process.WaitForExit(); // also waits until all output has been read
-        return File.ReadLines(Member.Log).LastOrDefault(line => !string.IsNullOrWhiteSpace(line), "").Trim();
+        _copying.Wait();
+        return _lastLine;
     }
 
     /// <summary>Requests a normal shutdown, and waits. <see cref="Dispose"/> kills a process that still runs.</summary>
     public async Task Stop()
     {
-        _ = Ended ? 0 : Signal(_process.Id, SigTerm);
+        try
+        {
+            await _process.StandardInput.WriteLineAsync();
+        }
+        catch (IOException)
+        {
+            // The replica has ended already: it was killed, or Ctrl-C has reached it, like every process of the terminal.
+        }
+
         await Task.WhenAny(_process.WaitForExitAsync(), Task.Delay(StopTimeout));
         if (!Ended)
         {
@@ -85,13 +91,29 @@ internal sealed class LocalReplica : IDisposable
     {
         _process.Kill();
         _process.WaitForExit();
+        _copying.Wait();
         _process.Dispose();
         _log.Dispose();
     }
 
-    /// <summary>Writes a line of output to the log. The event for the end of the output has no line.</summary>
-    private void Write(object sender, DataReceivedEventArgs line) => new MessageWriter(_log).Write(line.Data is { } text ? text + Environment.NewLine : "");
+    /// <summary>
+    /// Copies output to the log on a thread of its own. On Windows, even an asynchronous read of these pipes blocks a thread of the pool,
+    /// and too few would be left for Garnet and for the requests that find the leader.
+    /// </summary>
+    private Task StartCopying(StreamReader output) =>
+        Task.Factory.StartNew(() => Copy(output), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
-    [DllImport("libc", EntryPoint = "kill")]
-    private static extern int Signal(int process, int signal);
+    private void Copy(StreamReader output)
+    {
+        using var lines = output;
+        using var log = new MessageWriter(_log);
+        while (lines.ReadLine() is { } line)
+        {
+            log.Write(line + Environment.NewLine);
+            if (!string.IsNullOrWhiteSpace(line))
+            {
+                _lastLine = line.Trim();
+            }
+        }
+    }
 }

@@ -23,7 +23,8 @@ internal static class Ports
             {
                 throw new UserErrorException(error.SocketErrorCode == SocketError.AddressAlreadyInUse
                     ? $"Port {port} of 127.0.0.1, which {member.Title} needs for {use}, is taken by another program; choose others with --port."
-                    : $"Cannot listen on port {port} of 127.0.0.1, which {member.Title} needs for {use}: {error.Message.TrimEnd('.')}.");
+                    : $"Cannot listen on port {port} of 127.0.0.1, which {member.Title} needs for {use}: "
+                        + $"{error.Message.TrimEnd('.')}; choose others with --port.");
             }
         }
     }

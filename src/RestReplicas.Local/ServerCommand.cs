@@ -31,21 +31,32 @@ internal static class ServerCommand
     }
 
     /// <summary>
-    /// Runs a replica of the local cluster until its standard input ends, which happens when the process that started it ends. The replica reads no
-    /// settings from the current folder, which may belong to another program or to a node of a real cluster.
+    /// Runs a replica of the local cluster. A line on standard input requests a normal shutdown. The end of that input kills the replica,
+    /// because the process that started it has ended. The replica reads no settings from the current folder, which may belong to another
+    /// program or to a node of a real cluster.
     /// </summary>
     public static int RunLocalReplica()
     {
-        new Thread(() =>
-        {
-            Console.OpenStandardInput().CopyTo(Stream.Null);
-            Process.GetCurrentProcess().Kill();
-        })
-        {
-            IsBackground = true,
-        }.Start();
-        return Run([], Invocation.Direct);
+        // The log is in UTF-8. On Windows, .NET uses the console's code page, and Console.OutputEncoding would change the shell's, too.
+        Console.SetOut(new StreamWriter(Console.OpenStandardOutput()) { AutoFlush = true });
+        Console.SetError(new StreamWriter(Console.OpenStandardError()) { AutoFlush = true });
+
+        var stop = new CancellationTokenSource();
+        new Thread(() => WatchInput(stop)) { IsBackground = true }.Start();
+        return Run([], Invocation.Direct, stop.Token);
     }
 
-    private static int Run(string[] args, Invocation invocation) => RestReplicas.Program.Run(args, invocation).GetAwaiter().GetResult();
+    private static void WatchInput(CancellationTokenSource stop)
+    {
+        using var input = new StreamReader(Console.OpenStandardInput());
+        while (input.ReadLine() is not null)
+        {
+            _ = stop.CancelAsync(); // on another thread, so that this one sees the end of the input during the shutdown, too
+        }
+
+        Process.GetCurrentProcess().Kill();
+    }
+
+    private static int Run(string[] args, Invocation invocation, CancellationToken stop = default) =>
+        RestReplicas.Program.Run(args, invocation, stop).GetAwaiter().GetResult();
 }

@@ -20,8 +20,9 @@ internal static class StartCommand
     /// <summary>The command with which a user starts a replica again, from the folder in which the cluster was started.</summary>
     public static string LineFor(Member replica)
     {
-        var data = Path.GetDirectoryName(replica.Directory);
-        return $"{ProgramPaths.Command} start {replica.Name}{(data == Path.GetFullPath(CommandLine.DefaultData) ? "" : $" --data '{data}'")}";
+        var data = Path.GetDirectoryName(replica.Directory)!;
+        var command = $"{ProgramPaths.Command} start {replica.Name}";
+        return data == Path.GetFullPath(CommandLine.DefaultData) ? command : $"{command} --data {ShellSyntax.Current.Quote(data)}";
     }
 
     /// <summary>Starts a replica again if the command has created a file for it, and deletes the file.</summary>
@@ -47,7 +48,9 @@ internal static class StartCommand
         }
 
         var request = RequestFor(directory);
-        File.WriteAllText(request, "");
+
+        // The cluster's process may delete the file before it is closed here, which Windows allows only with FileShare.Delete.
+        File.OpenHandle(request, FileMode.Create, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete).Dispose();
         if (!SpinWait.SpinUntil(() => !File.Exists(request), StartTimeout))
         {
             File.Delete(request);

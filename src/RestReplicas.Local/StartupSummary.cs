@@ -32,23 +32,24 @@ internal static class StartupSummary
 
     private static string ToTry(LocalCluster cluster)
     {
+        var shell = ShellSyntax.Current;
         var leader = cluster.Leader!;
         var follower = cluster.Plan.Members.FirstOrDefault(m => m != leader) ?? leader;
         var other = cluster.Plan.Members.LastOrDefault(m => m != leader) ?? leader;
         var leading = cluster.Replicas.Single(r => r.Member == leader);
         return $$"""
-            {{leader.Name}} leads ({{leader.Url}}). Try, in another terminal:
+            {{leader.Name}} leads ({{leader.Url}}). Try, in {{shell.OtherTerminal}}:
 
               # send a write to a follower: it reaches the leader
-              curl -L -X PUT {{follower.Url}}/v1/books/edda -H 'Content-Type: application/json' -d '{"title":"Edda"}'
+              {{shell.Put($"{follower.Url}/v1/books/edda", """{"title":"Edda"}""")}}
               # read from another replica; the headers show how stale it may be
-              curl -i {{other.Url}}/v1/books/edda
+              {{shell.Curl}} -i {{other.Url}}/v1/books/edda
               # linearizable read: always the newest version, from any replica
-              curl -i '{{follower.Url}}/v1/books/edda?consistency=linearizable'
+              {{shell.Curl}} -i '{{follower.Url}}/v1/books/edda?consistency=linearizable'
               # the state of the cluster
-              curl {{leader.Url}}/cluster
+              {{shell.Curl}} {{leader.Url}}/cluster
               # what happens when the leader dies, and starts again
-              kill -9 {{leading.ProcessId}}
+              {{shell.Kill(leading.ProcessId)}}
               {{StartCommand.LineFor(leader)}}
 
             The state of the cluster, in a browser: {{leader.Url}}
@@ -58,15 +59,16 @@ internal static class StartupSummary
 
     private static string ToTry(IReadOnlyList<LocalCluster> clusters)
     {
+        var shell = ShellSyntax.Current;
         var (first, second) = (clusters[0].Plan.Members[0].Url, clusters[1].Plan.Members[0].Url);
         return $$"""
-            Each cluster has a leader and collections of its own. Try, in another terminal:
+            Each cluster has a leader and collections of its own. Try, in {{shell.OtherTerminal}}:
 
               # customers in one, orders in another
-              curl -L -X PUT {{first}}/v1/customers/egill -H 'Content-Type: application/json' -d '{"name":"Egill"}'
-              curl -L -X PUT {{second}}/v1/orders/1 -H 'Content-Type: application/json' -d '{"customer":"egill"}'
+              {{shell.Put($"{first}/v1/customers/egill", """{"name":"Egill"}""")}}
+              {{shell.Put($"{second}/v1/orders/1", """{"customer":"egill"}""")}}
               # their leaders: within minutes, they move to nodes with different names, which stand for different machines
-              curl {{first}}/cluster
+              {{shell.Curl}} {{first}}/cluster
 
             One address for all, from HAProxy: docs/balancers.md, "Several clusters".
 

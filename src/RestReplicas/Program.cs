@@ -18,7 +18,8 @@ public static class Program
 {
     public static Task<int> Main(string[] args) => Run(args, Invocation.Direct);
 
-    public static async Task<int> Run(string[] args, Invocation invocation)
+    /// <param name="stop">Stops a node, as SIGTERM does.</param>
+    public static async Task<int> Run(string[] args, Invocation invocation, CancellationToken stop = default)
     {
         try
         {
@@ -44,7 +45,7 @@ public static class Program
             await using var app = Build(args, invocation);
             FailoverWarmup.Start(app, builder => Compose(builder)); // in the background, once the node runs
             ShutdownTimeout.Start(app);
-            await app.RunAsync();
+            await app.RunAsync(stop);
             return Environment.ExitCode;
         }
         catch (OperationCanceledException)

@@ -34,7 +34,8 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile 
 
     private string Expired => _expired > 0 ? $"\n{_expired:N0} of the documents expired before this import: they disappear immediately." : "";
 
-    private string Deletion => $"curl -L -X DELETE '{options.Node!.AbsoluteUri.TrimEnd('/')}/v1/{options.Collection}?all=true&keep=indexes'";
+    private string Deletion =>
+        $"{ShellSyntax.Current.Curl} -L -X DELETE '{options.Node!.AbsoluteUri.TrimEnd('/')}/v1/{options.Collection}?all=true&keep=indexes'";
 
     /// <returns>The exit code.</returns>
     public static async Task<int> Run(ImportOptions options)

@@ -90,6 +90,21 @@ public sealed class LocalTests : FolderTest
     }
 
     [Fact]
+    public async Task It_finds_its_leader_behind_a_proxy_and_stops_in_order_without_a_replica_that_has_ended()
+    {
+        using var silentProxy = new TcpListener(IPAddress.Loopback, 0);
+        silentProxy.Start();
+        var environment = new Dictionary<string, string?> { ["http_proxy"] = $"http://{silentProxy.LocalEndpoint}", ["no_proxy"] = "" };
+        await using var local = Start(["--replicas", "1", "--redis", "none"], environment);
+        await local.WaitForLine("Ctrl-C");
+
+        Assert.Equal(0, Posix.Kill(ProcessOf(local, "n1"), Posix.SigKill));
+        await local.WaitForLine("n1 was ended by signal 9");
+        await local.Stop(Posix.SigInt);
+        Assert.Equal("Stopping.", local.Output[^1]);
+    }
+
+    [Fact]
     public async Task A_taken_port_is_one_sentence()
     {
         using var taken = new TcpListener(IPAddress.Loopback, _port + 1001);

@@ -37,5 +37,15 @@ public sealed class OwnFolderTests : FolderTest
         Assert.Contains(local.Output, line => line.StartsWith("Redis: no Redis", StringComparison.Ordinal));
         await local.Stop(Posix.SigInt);
         Assert.Equal("Stopping.", local.Output[^1]);
+        Assert.EndsWith(" Stopped", File.ReadLines(Path.Combine(Folder, "data", "n1.log")).Last(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_command_that_starts_a_replica_again_has_its_folder_as_one_argument()
+    {
+        const string data = "/home/O'Brien/my $data";
+        var line = StartCommand.LineFor(new Member("n2", "n2", 8082, 9082, $"{data}/n2"));
+        var lastArgument = await Cli.Output(["/bin/sh", "-c", $"for word in {line}; do :; done; echo \"$word\""]);
+        Assert.Equal(data, lastArgument);
     }
 }
