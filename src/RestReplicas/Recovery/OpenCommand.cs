@@ -1,3 +1,4 @@
+using RestReplicas.Api.Hosting;
 using RestReplicas.Configuration.Loading;
 using RestReplicas.Replication;
 
@@ -13,9 +14,10 @@ internal static class OpenCommand
     private const string Name = "opened";
 
     private const string Help = """
-        open: shows the state at a time, from a backup and the log after it, as a private replica on 127.0.0.1 until Ctrl-C.
+        open: shows the state at a time, from a backup and the log after it, as a read-only replica on 127.0.0.1 until Ctrl-C.
 
-        No cluster is contacted or changed. The state is in the folder for temporary files (TMPDIR), and every user of this machine can read it.
+        No cluster is contacted or changed. Every user of this machine can read the replica. Its data is in the folder for temporary
+        files (TMPDIR), not encrypted, until the command ends or its terminal is closed. After kill -9, the next 'open' removes the data.
 
           dotnet RestReplicas.dll open --from /mnt/backups --at 2026-12-22T18:26 --Backups:KeyFile=backup.key
 
@@ -32,27 +34,28 @@ internal static class OpenCommand
             return;
         }
 
-        var data = Directory.CreateTempSubdirectory("restreplicas-").FullName;
-        var signals = new[] { PosixSignal.SIGINT, PosixSignal.SIGTERM }.Select(signal => PosixSignalRegistration.Create(signal, _ => Directory.Delete(data, recursive: true))).ToList();
-        try
+        using var temporary = new TemporaryData();
+        temporary.RemoveAbandoned();
+        var arguments = RecoverArguments.Read([.. args, "--data", temporary.Data, "--name", Name], invocation);
+        var state = await RecoverCommand.Restore(arguments, Name, _ => { });
+        if (StandardOutput.IsClosed())
         {
-            var arguments = RecoverArguments.Read([.. args, "--data", data, "--name", Name], invocation);
-            var state = await RecoverCommand.Restore(arguments, Name, _ => { });
-            await using var app = Create(compose, data);
-            var node = app.Services.GetRequiredService<Node>();
-            node.StopsTime = true;
-            signals.ForEach(signal => signal.Dispose()); // from here on, they stop the replica
-            await app.StartAsync();
-            await node.WaitForStatus(status => status.Leads, TimeSpan.FromMinutes(1), app.Lifetime.ApplicationStopping);
-            Console.WriteLine(string.Create(
-                CultureInfo.InvariantCulture,
-                $"{node.Status.Address.PublicUrl} shows the state after {state.Last}, of {DateTimeOffset.FromUnixTimeMilliseconds(state.LastTimestamp):yyyy-MM-dd HH:mm:ss} UTC. Ctrl-C ends and removes it."));
-            await app.WaitForShutdownAsync();
+            throw new StartupException("The standard output is closed, so nobody can read the replica's address. It is not started.");
         }
-        finally
-        {
-            Directory.Delete(data, recursive: true);
-        }
+
+        await using var app = Create(compose, temporary.Data);
+        var node = app.Services.GetRequiredService<Node>();
+        node.StopsTime = true;
+        app.Use(ReadOnlyMiddleware.Serve);
+        ShutdownTimeout.Start(app);
+        temporary.StopOnSignal(app.Lifetime.StopApplication);
+        await app.StartAsync();
+        await node.WaitForStatus(status => status.Leads, TimeSpan.FromMinutes(1), app.Lifetime.ApplicationStopping);
+        var time = DateTimeOffset.FromUnixTimeMilliseconds(state.LastTimestamp);
+        Console.WriteLine(string.Create(
+            CultureInfo.InvariantCulture,
+            $"{node.Status.Address.PublicUrl} shows the state after {state.Last}, of {time:yyyy-MM-dd HH:mm:ss} UTC. Ctrl-C ends and removes it."));
+        await app.WaitForShutdownAsync();
     }
 
     private static WebApplication Create(Func<WebApplicationBuilder, WebApplication> compose, string data)

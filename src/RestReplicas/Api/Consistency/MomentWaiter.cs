@@ -25,6 +25,11 @@ internal static class MomentWaiter
             return reader.StateOf(position) is PositionState.Committed or PositionState.Forgotten ? null : new WriteResult.Unclear(".at", $"Nothing was written at {position}, as far as this cluster knows.");
         }
 
+        if (node.StopsTime && reader.Time < at.Time)
+        {
+            return new WriteResult.Unclear(".at", $"This replica's time stands still at {Rfc3339.Of(reader.Time)}. Read that state without .at.");
+        }
+
         while (reader.Time < at.Time)
         {
             var ahead = TimeSpan.FromMilliseconds(Math.Max(0, at.Time - node.Status.View.Time.At(node.Now.Clock)));

@@ -31,6 +31,14 @@ public static partial class Problems
     public static Problem MissingCollection(string key, string collection) =>
         KeyRefused($"The key '{key}' has no access to the collection '{collection}'.") with { Parameter = "collection" };
 
+    public static Problem ReadOnly() =>
+        new(
+            "read-only",
+            403,
+            "This replica takes no writes.",
+            "The command 'open' shows an earlier state here, and removes it when it ends, so a write would be lost. Nothing happened. "
+            + "Write to the cluster instead, or make a cluster of this state with 'recover'.");
+
     private static Problem KeyRefused(string why) =>
         new("key-refused", 403, "That key may not do this.", $"{why} Nothing happened. Use another key, or give this key more rights in the cluster's configuration.");
 }
