@@ -28,7 +28,7 @@ public sealed class BackupCreator(Node node, DataDirectory directory, StorageOpt
     /// <summary>When this node last read a whole backup back; null if it never did with this disk.</summary>
     public DateTime? LastCheck => File.Exists(_checked) ? File.GetLastWriteTimeUtc(_checked) : null;
 
-    /// <param name="files">The disk must have room for this many copies of the database.</param>
+    /// <param name="files">The disk must have room for this many files of the copy's size.</param>
     public async Task<BackupCopy> Create(int files, CancellationToken cancellation)
     {
         if (node.Status.Damage is not null)
@@ -39,7 +39,7 @@ public sealed class BackupCreator(Node node, DataDirectory directory, StorageOpt
         await _making.WaitAsync(cancellation);
         try
         {
-            return HasRoom(files) ? await LowPriorityThread.Run("backup", () => Copy(cancellation)) : new BackupCopy.DiskFull();
+            return await LowPriorityThread.Run("backup", () => Copy(files, cancellation));
         }
         finally
         {
@@ -52,9 +52,9 @@ public sealed class BackupCreator(Node node, DataDirectory directory, StorageOpt
     /// <exception cref="InvalidDataException">The backup cannot be restored.</exception>
     internal async Task Check(IBackupStore store, BackupName name, string? key, CancellationToken cancellation)
     {
-        if (!HasRoom(files: 1))
+        if (!await LowPriorityThread.Run("backup", () => HasRoom(files: 1)))
         {
-            throw new IOException("Its disk has no room for the check. Free as much space as its database takes.");
+            throw new IOException("Its disk has no room for the check. Free as much space as the backup takes.");
         }
 
         var file = Path.Combine(directory.Snapshots, $"check-{Guid.NewGuid():N}.db");
@@ -80,13 +80,22 @@ public sealed class BackupCreator(Node node, DataDirectory directory, StorageOpt
 
     public void Dispose() => _making.Dispose();
 
-    private bool HasRoom(int files) => directory.FreeBytes() >= (files * new FileInfo(directory.Database).Length) + storage.Reserve;
+    private bool HasRoom(int files)
+    {
+        using var connection = directory.OpenOn(SqliteConnections.OpenReader);
+        return CopySize.FitsWithoutHistory(connection, (directory.FreeBytes() - storage.Reserve) / files);
+    }
 
-    private BackupCopy Copy(CancellationToken cancellation)
+    private BackupCopy Copy(int files, CancellationToken cancellation)
     {
         var file = Path.Combine(directory.Snapshots, $"backup-{Guid.NewGuid():N}.db");
         try
         {
+            if (!HasRoom(files))
+            {
+                return new BackupCopy.DiskFull();
+            }
+
             cancellation.ThrowIfCancellationRequested();
             using (var connection = directory.OpenOn(SqliteConnections.OpenReader))
             {

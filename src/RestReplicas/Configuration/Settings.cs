@@ -31,7 +31,8 @@ public sealed record Settings(
         var reader = new SettingsReader(SettingsReader.WithoutLineEnds(configuration));
         var constructor = typeof(Settings).GetConstructors().Single();
         var settings = (Settings)constructor.Invoke([.. constructor.GetParameters().Select(section => reader.Section(section.ParameterType, section.Name!))]);
-        settings = settings with { Storage = settings.Storage with { History = settings.History } };
+        var backupCopies = settings.Backups is { To: not null, KeyFile: not null } ? 2 : 1;
+        settings = settings with { Storage = settings.Storage with { History = settings.History, BackupCopies = backupCopies } };
         reader.FindMisspelledSections();
 
         // Report only the first error of each key: an invalid value may also break a rule between settings.

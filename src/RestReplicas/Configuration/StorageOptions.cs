@@ -40,6 +40,9 @@ public sealed record StorageOptions
     /// <summary>The section <c>History</c>.</summary>
     internal HistoryOptions History { get; init; } = new();
 
+    /// <summary>The number of files that a scheduled backup has on the disk at the same time: 2 if it is encrypted.</summary>
+    internal int BackupCopies { get; init; } = 1;
+
     [Range(1L << 16, 1L << 30)]
     public long CheckBytesPerSecond { get; init; } = 128L << 10;
 }

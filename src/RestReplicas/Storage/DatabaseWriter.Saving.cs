@@ -31,7 +31,11 @@ public sealed partial class DatabaseWriter
                 callbacks.Report(new DiskSpace(low));
                 Wake(() => _storageLow = low);
             },
-            isShort => Wake(() => _stateMachine.History.IsShort = isShort));
+            (isShort, room) => Wake(() =>
+            {
+                _stateMachine.History.IsShort = isShort;
+                _stateMachine.History.Room = room;
+            }));
     }
 
     /// <summary>Does not wait. The caller limits how much is queued, and must not change the payloads. After a failure, saves are ignored.</summary>

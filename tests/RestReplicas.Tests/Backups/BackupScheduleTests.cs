@@ -1,6 +1,8 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using RestReplicas.Backups;
 using RestReplicas.Recovery;
+using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Snapshots;
 
 namespace RestReplicas.Tests.Backups;
 
@@ -216,7 +218,11 @@ public sealed class BackupScheduleTests : BackupTest
         Assert.IsType<BackupCopy.Damaged>(await node.Services.GetRequiredService<BackupCreator>().Create(files: 1, Cancelled));
 
         // For the copy, and for it again, encrypted.
-        static long Room(WebNode node) => (2 * new FileInfo(node.Data.Database).Length) + node.Services.GetRequiredService<StorageOptions>().Reserve;
+        static long Room(WebNode node)
+        {
+            using var connection = SqliteConnections.OpenReader(node.Data.Database);
+            return (2 * CopySize.WithoutHistory(connection)) + node.Services.GetRequiredService<StorageOptions>().Reserve;
+        }
     }
 
     /// <summary>Each day is a node's whole life. On one of them there was none.</summary>

@@ -9,7 +9,7 @@ namespace RestReplicas.Api.Cluster;
 
 /// <summary>
 /// Handles GET <c>/cluster/backup</c>. Several backups may be sent at the same time, so that a slow client does not block the others. Each needs disk
-/// space for a second database until it is sent.
+/// space for its file until it is sent.
 /// </summary>
 public sealed partial class BackupHandler(
     Node node, BackupCreator creator, ReadOptions reads, LimitOptions limits, ClientName clients, ILogger<BackupHandler> log)

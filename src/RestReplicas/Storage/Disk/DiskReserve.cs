@@ -16,11 +16,12 @@ internal sealed partial class DiskReserve : IDisposable
     private readonly string _file;
     private readonly long _bytes;
     private readonly long _maxDatabaseBytes;
+    private readonly HistoryRoom _historyRoom;
     private readonly ILogger _log;
     private readonly Lock _lock = new();
     private Func<(long Used, long History, long Free)> _database = () => default;
     private Action<bool>? _low;
-    private Action<bool>? _short;
+    private Action<bool, long>? _limitHistory;
     private Timer? _timer;
     private bool _isAllocated;
     private bool _wasLow;
@@ -30,6 +31,7 @@ internal sealed partial class DiskReserve : IDisposable
     {
         (_root, _freeBytes, _file, _log) = (directory.Root, directory.FreeBytes, Path.Combine(directory.Root, "reserve"), log);
         (_bytes, _maxDatabaseBytes) = (options.Reserve, options.MaxDatabaseBytes);
+        _historyRoom = new(options);
         _isAllocated = Allocate(_bytes);
     }
 
@@ -43,10 +45,15 @@ internal sealed partial class DiskReserve : IDisposable
     /// <param name="database">
     /// Returns the bytes that the database uses, the part of them that is history, and the free bytes in its file. History counts as free space.
     /// </param>
-    /// <param name="isShort">Called at each check: true if history must be removed, so that storage does not become low.</param>
-    public void Watch(Func<(long Used, long History, long Free)> database, Action<bool> low, Action<bool> isShort)
+    /// <param name="limitHistory">
+    /// Called at each check, with true if history must be removed so that storage does not become low, and with its <see cref="HistoryRoom"/>.
+    /// </param>
+    public void Watch(Func<(long Used, long History, long Free)> database, Action<bool> low, Action<bool, long> limitHistory)
     {
-        (_database, _low, _short, _wasLow) = (database, low, isShort, false);
+        _database = database;
+        _low = low;
+        _limitHistory = limitHistory;
+        _wasLow = false;
         Check();
         _timer = new(_ => Check(), null, CheckInterval, CheckInterval);
     }
@@ -98,7 +105,7 @@ internal sealed partial class DiskReserve : IDisposable
                 var database = _maxDatabaseBytes == 0 ? long.MaxValue : _maxDatabaseBytes - used;
                 _isAllocated = _isAllocated ? File.Exists(_file) : Math.Min(disk, database) >= 2 * _bytes && Allocate(2 * _bytes);
                 var free = Math.Min(disk + unused, database);
-                _short?.Invoke(!_isAllocated || free < 2 * _bytes);
+                _limitHistory?.Invoke(!_isAllocated || free < 2 * _bytes, _historyRoom.Measure(new(used, unused), history, disk));
                 Notify(!_isAllocated || free + history < _bytes);
             }
         }

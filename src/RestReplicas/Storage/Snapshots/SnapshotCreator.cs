@@ -100,10 +100,20 @@ public sealed partial class SnapshotCreator(DataDirectory directory, StorageOpti
     /// </summary>
     private void Copy(SqliteConnection connection, string file, CancellationToken cancellation)
     {
-        var (wal, bytes) = (new FileInfo(connection.DataSource + "-wal"), new FileInfo(connection.DataSource).Length);
-        var maxWal = Math.Max(bytes, 4 * options.MaxWalBytes);
-        CheckFreeSpace(bytes);
-        SnapshotFile.Copy(connection, file, () =>
+        var wal = new FileInfo(connection.DataSource + "-wal");
+        var maxWal = Math.Max(new FileInfo(connection.DataSource).Length, 4 * options.MaxWalBytes);
+        if (HasRoomForHistory(connection))
+        {
+            SnapshotFile.Copy(connection, file, Check);
+        }
+        else
+        {
+            CheckFreeSpace(CopySize.WithoutHistory(connection));
+            SnapshotFile.CopyWithoutHistory(connection, file, Check);
+            LogWithoutHistory(logger);
+        }
+
+        void Check()
         {
             cancellation.ThrowIfCancellationRequested();
             CheckFreeSpace(0);
@@ -112,7 +122,20 @@ public sealed partial class SnapshotCreator(DataDirectory directory, StorageOpti
             {
                 throw new IOException($"the WAL grew to {wal.Length} bytes during the copy");
             }
-        });
+        }
+    }
+
+    /// <summary>
+    /// Whether a snapshot with the history fits on the disk. It stays there until the next one, so it must also leave room for a backup, if a
+    /// snapshot without the history would.
+    /// </summary>
+    private bool HasRoomForHistory(SqliteConnection connection)
+    {
+        var room = directory.FreeBytes() - options.Reserve;
+        var withHistory = DatabaseSize.Of(connection).Used;
+        return withHistory <= room
+            && (CopySize.FitsWithoutHistory(connection, (room - withHistory) / options.BackupCopies)
+                || !CopySize.FitsWithoutHistory(connection, room / (options.BackupCopies + 1)));
     }
 
     /// <summary>A snapshot must not use the space reserved for other writes.</summary>
@@ -155,6 +178,9 @@ public sealed partial class SnapshotCreator(DataDirectory directory, StorageOpti
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Created a snapshot at {Position}: {Bytes} bytes, {Milliseconds} ms")]
     private static partial void LogCreated(ILogger logger, Position position, long bytes, long milliseconds);
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "The snapshot omits the history, because the disk has no room for it")]
+    private static partial void LogWithoutHistory(ILogger logger);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Could not create a snapshot: {Reason}")]
     private static partial void LogFailed(ILogger logger, string reason);

@@ -29,13 +29,18 @@ internal sealed partial class HistoryTable
     private bool _isDue;
 
     /// <summary>Whether there may be something to trim.</summary>
-    public bool IsDue => _isDue || (IsShort && _bytes > 0);
+    public bool IsDue => _isDue || _bytes > DiskLimit;
 
     /// <summary>The size of the whole history. Can be called from any thread.</summary>
     public long Bytes => Volatile.Read(ref _bytes);
 
     /// <summary>Whether the disk is short of space. The history is then removed, and nothing is added to it. Can be set from any thread.</summary>
     public bool IsShort { get; set; }
+
+    /// <summary>The size up to which the history leaves room for copies (<see cref="Disk.HistoryRoom"/>). Can be set from any thread.</summary>
+    public long Room { get; set; } = long.MaxValue;
+
+    private long DiskLimit => IsShort ? 0 : Room;
 
     /// <summary>Writes the changed sizes, once per transaction.</summary>
     public void WriteSizes()
@@ -56,7 +61,7 @@ internal sealed partial class HistoryTable
     {
         var before = Math.Min(now, removals.Hidden.Now) - (long)options.Keep.TotalMilliseconds;
         connection.Execute("DELETE FROM moments WHERE idx < (SELECT idx FROM moments WHERE timestamp < @before ORDER BY timestamp DESC, idx DESC LIMIT 1)", new { before });
-        var most = IsShort ? 0 : options.Bytes > 0 ? options.Bytes : Math.Max(others, 1L << 30);
+        var most = Math.Min(DiskLimit, options.Bytes > 0 ? options.Bytes : Math.Max(others, 1L << 30));
         if (RemoveForgotten() || RemoveOldest(0, VersionTrail.FirstNumber(connection.QuerySingle<long>("SELECT ifnull(min(idx), 0) FROM moments")), null) > 0)
         {
             return;
