@@ -51,10 +51,11 @@ internal static class OpenCommand
         temporary.StopOnSignal(app.Lifetime.StopApplication);
         await app.StartAsync();
         await node.WaitForStatus(status => status.Leads, TimeSpan.FromMinutes(1), app.Lifetime.ApplicationStopping);
+        var url = node.Status.Address.PublicUrl;
         var time = DateTimeOffset.FromUnixTimeMilliseconds(state.LastTimestamp);
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"{node.Status.Address.PublicUrl} shows the state after {state.Last}, of {time:yyyy-MM-dd HH:mm:ss} UTC. Ctrl-C ends and removes it."));
+            $"{url} shows the state after {state.Last}, of {time:yyyy-MM-dd HH:mm:ss} UTC. Ctrl-C ends and removes it."));
         await app.WaitForShutdownAsync();
     }
 

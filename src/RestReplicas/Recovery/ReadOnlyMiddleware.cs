@@ -4,7 +4,9 @@ using RestReplicas.Api.Past;
 
 namespace RestReplicas.Recovery;
 
-/// <summary>Refuses every request that could change the replica of <c>open</c>, because the change would be lost when the command ends.</summary>
+/// <summary>
+/// Refuses every request that could change the replica of <c>open</c>, because the change would be lost when the command ends.
+/// </summary>
 internal static class ReadOnlyMiddleware
 {
     public static Task Serve(HttpContext context, RequestDelegate next) =>
@@ -14,5 +16,6 @@ internal static class ReadOnlyMiddleware
 
     /// <summary>The preview of <c>_restore</c> is the only POST that reads.</summary>
     private static bool IsPreview(HttpContext context) =>
-        context.GetEndpoint()?.Metadata.Contains(PastDocs.Restore) == true && new QueryStringReader(context.Request).Text("preview") == "true";
+        context.GetEndpoint()?.Metadata.Contains(PastDocs.Restore) == true
+        && new QueryStringReader(context.Request).Text("preview") == "true";
 }

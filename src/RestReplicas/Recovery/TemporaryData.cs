@@ -3,8 +3,9 @@ using RestReplicas.Storage.Disk;
 namespace RestReplicas.Recovery;
 
 /// <summary>
-/// The data directory of one <c>open</c>, in the folder for temporary files. It holds documents that are not encrypted, so it is removed however the
-/// process ends. If the process is killed, the kernel releases a lock, and the next <c>open</c> removes the directory.
+/// The data directory of one <c>open</c>, in the folder for temporary files. It holds documents that are not encrypted, so it is
+/// removed however the process ends. If the process is killed, the kernel releases a lock, and the next <c>open</c> removes the
+/// directory.
 /// </summary>
 internal sealed class TemporaryData : IDisposable
 {
@@ -15,7 +16,8 @@ internal sealed class TemporaryData : IDisposable
     /// <summary>The removal is repeated if another thread has added a file meanwhile.</summary>
     private const int RemovalAttempts = 10;
 
-    private static readonly PosixSignal[] EndingSignals = [PosixSignal.SIGINT, PosixSignal.SIGTERM, PosixSignal.SIGHUP, PosixSignal.SIGQUIT];
+    private static readonly PosixSignal[] EndingSignals =
+        [PosixSignal.SIGINT, PosixSignal.SIGTERM, PosixSignal.SIGHUP, PosixSignal.SIGQUIT];
 
     private readonly Lock _lock = new();
     private readonly List<PosixSignalRegistration> _signals;
@@ -40,14 +42,16 @@ internal sealed class TemporaryData : IDisposable
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
                 Dispose();
-                throw new StartupException($"'{Path.GetTempPath()}' cannot be used for temporary files: {e.Message} Set TMPDIR to another folder.", e);
+                throw new StartupException($"'{Path.GetTempPath()}' cannot be used: {e.Message} Set TMPDIR to another folder.", e);
             }
         }
     }
 
     public string Data => Path.Combine(_root, DataName);
 
-    /// <summary>From now on, a signal calls <paramref name="stop"/> instead of ending the process. The caller then disposes this object.</summary>
+    /// <summary>
+    /// From now on, a signal calls <paramref name="stop"/> instead of ending the process. The caller then disposes this object.
+    /// </summary>
     public void StopOnSignal(Action stop) => _stop = stop;
 
     /// <summary>Removes the directories of this user's killed processes.</summary>
@@ -136,7 +140,7 @@ internal sealed class TemporaryData : IDisposable
             {
                 if (attempt == RemovalAttempts)
                 {
-                    Console.Error.WriteLine($"'{root}' has a copy of the documents, and cannot be removed: {e.Message} Delete it yourself.");
+                    Console.Error.WriteLine($"'{root}' holds documents, and cannot be removed: {e.Message} Delete it yourself.");
                     return;
                 }
             }

@@ -27,7 +27,8 @@ internal static class MomentWaiter
 
         if (node.StopsTime && reader.Time < at.Time)
         {
-            return new WriteResult.Unclear(".at", $"This replica's time stands still at {Rfc3339.Of(reader.Time)}. Read that state without .at.");
+            var stoppedAt = Rfc3339.Of(reader.Time);
+            return new WriteResult.Unclear(".at", $"This replica's time stands still at {stoppedAt}. Read that state without .at.");
         }
 
         while (reader.Time < at.Time)

@@ -2,7 +2,9 @@ using Dapper;
 
 namespace RestReplicas.Storage.Disk;
 
-/// <summary>The size of a database, including its WAL's changes. The file never shrinks: pages of deleted rows stay in it, and are used again.</summary>
+/// <summary>
+/// The size of a database, including its WAL's changes. The file never shrinks: pages of deleted rows stay in it, and are used again.
+/// </summary>
 /// <param name="Used">The bytes in pages that have content. A copy takes no more than that.</param>
 /// <param name="Unused">The bytes in free pages.</param>
 internal readonly record struct DatabaseSize(long Used, long Unused)

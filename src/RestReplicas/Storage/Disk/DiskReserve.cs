@@ -46,7 +46,8 @@ internal sealed partial class DiskReserve : IDisposable
     /// Returns the bytes that the database uses, the part of them that is history, and the free bytes in its file. History counts as free space.
     /// </param>
     /// <param name="limitHistory">
-    /// Called at each check, with true if history must be removed so that storage does not become low, and with its <see cref="HistoryRoom"/>.
+    /// Called at each check, with true if history must be removed so that storage does not become low, and with its
+    /// <see cref="HistoryRoom"/>.
     /// </param>
     public void Watch(Func<(long Used, long History, long Free)> database, Action<bool> low, Action<bool, long> limitHistory)
     {

@@ -1,14 +1,15 @@
 namespace RestReplicas.Storage.Disk;
 
 /// <summary>
-/// Limits the history, so that the disk has room for backups and snapshots. Removing history later would not help, because the file never shrinks. So
-/// the history may enlarge the file only while the disk has room for copies of the whole file, which the documents may fill one day.
+/// Limits the history, so that the disk has room for backups and snapshots. Removing history later would not help, because the file
+/// never shrinks. So the history may enlarge the file only while the disk has room for copies of the whole file, which the documents
+/// may fill one day.
 /// </summary>
 internal sealed class HistoryRoom(StorageOptions options)
 {
     /// <summary>
-    /// The size up to which the history may fill the file. It may use pages that the file already has, because removing it from there frees nothing
-    /// on the disk.
+    /// The size up to which the history may fill the file. It may use pages that the file already has, because removing it from there
+    /// frees nothing on the disk.
     /// </summary>
     private long _maxFileBytes = long.MaxValue;
 

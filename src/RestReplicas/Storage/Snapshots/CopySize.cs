@@ -4,12 +4,14 @@ using RestReplicas.Storage.Disk;
 namespace RestReplicas.Storage.Snapshots;
 
 /// <summary>
-/// Estimates the size of a copy without the history (<see cref="SnapshotFile.CopyWithoutHistory"/>). SQLite does not say how many pages a table has,
-/// so the estimate comes from the lengths of the rows. Like the copy, it reads beside the writer.
+/// Estimates the size of a copy without the history (<see cref="SnapshotFile.CopyWithoutHistory"/>). SQLite does not say how many pages
+/// a table has, so the estimate comes from the lengths of the rows. Like the copy, it reads beside the writer.
 /// </summary>
 internal static class CopySize
 {
-    /// <summary>The bytes of a row or index entry beside its columns: its place in the page, its length, its number and its header.</summary>
+    /// <summary>
+    /// The bytes of a row or index entry beside its columns: its place in the page, its length, its number and its header.
+    /// </summary>
     private const int RowOverhead = 12;
 
     private const int PageHeaderBytes = 8;
@@ -36,8 +38,8 @@ internal static class CopySize
         connection.Query<string>($"SELECT name FROM {(isIndex ? "pragma_index_info" : "pragma_table_info")}(@name)", new { name }).AsList();
 
     /// <summary>
-    /// A row fills whole pages, and its rest shares a page with other rests, without being split (https://sqlite.org/fileformat2.html#b_tree_pages).
-    /// So a rest of a little more than half a page takes a whole one.
+    /// A row fills whole pages, and its rest shares a page with other rests, without being split
+    /// (https://sqlite.org/fileformat2.html#b_tree_pages). So a rest of a little more than half a page takes a whole one.
     /// </summary>
     private static long OfRows(SqliteConnection connection, string table, List<string> columns, long pageSize)
     {

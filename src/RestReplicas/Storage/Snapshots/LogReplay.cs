@@ -12,8 +12,8 @@ namespace RestReplicas.Storage.Snapshots;
 internal sealed class LogReplay
 {
     /// <summary>
-    /// The size of the last entries, which stay in the file. Readers of the change feed continue from them, and the new cluster archives them
-    /// before the entry that created it.
+    /// The size of the last entries, which stay in the file. Readers of the change feed continue from them, and the new cluster
+    /// archives them before the entry that created it.
     /// </summary>
     private const long KeptLogBytes = 2 << 20;
 

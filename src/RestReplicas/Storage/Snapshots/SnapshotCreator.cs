@@ -126,8 +126,8 @@ public sealed partial class SnapshotCreator(DataDirectory directory, StorageOpti
     }
 
     /// <summary>
-    /// Whether a snapshot with the history fits on the disk. It stays there until the next one, so it must also leave room for a backup, if a
-    /// snapshot without the history would.
+    /// Whether a snapshot with the history fits on the disk. It stays there until the next one, so it must also leave room for a
+    /// backup, if a snapshot without the history would.
     /// </summary>
     private bool HasRoomForHistory(SqliteConnection connection)
     {

@@ -37,7 +37,9 @@ internal sealed partial class HistoryTable
     /// <summary>Whether the disk is short of space. The history is then removed, and nothing is added to it. Can be set from any thread.</summary>
     public bool IsShort { get; set; }
 
-    /// <summary>The size up to which the history leaves room for copies (<see cref="Disk.HistoryRoom"/>). Can be set from any thread.</summary>
+    /// <summary>
+    /// The size up to which the history leaves room for copies (<see cref="Disk.HistoryRoom"/>). Can be set from any thread.
+    /// </summary>
     public long Room { get; set; } = long.MaxValue;
 
     private long DiskLimit => IsShort ? 0 : Room;

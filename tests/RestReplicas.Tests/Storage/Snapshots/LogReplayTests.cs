@@ -12,7 +12,9 @@ public sealed class LogReplayTests : FolderTest
     private const int DocumentBytes = 20_000;
     private const long DataBytes = Documents * DocumentBytes;
 
-    /// <summary>The most that a file takes beside its documents: the end of the log, the history, and what is applied between two trims.</summary>
+    /// <summary>
+    /// The most that a file takes beside its documents: the end of the log, the history, and what is applied between two trims.
+    /// </summary>
     private const long MaxExtraBytes = 7 << 20;
 
     private readonly long _start = DateTimeOffset.UtcNow.AddHours(-1).ToUnixTimeMilliseconds();
@@ -64,8 +66,9 @@ public sealed class LogReplayTests : FolderTest
         var recovered = await Restore(Rewrites(rounds: 8), Path.Combine(Folder, "n1"), "restreplicas");
         var voters = WebNode.Voters(2);
         (string, string)[] limits = [("Storage:MaxDatabaseBytes", $"{20 << 20}"), ("Storage:Reserve", $"{1 << 20}")];
+        (string, string)[] archiving = [("Backups:To", backups), ("Backups:LogEvery", "00:00:00.2")];
 
-        await using var first = await WebNode.Start("n1", Folder, voters, [.. limits, ("Backups:To", backups), ("Backups:LogEvery", "00:00:00.2")]);
+        await using var first = await WebNode.Start("n1", Folder, voters, [.. limits, .. archiving]);
         await first.Until(status => status.Leads);
         (await first.Put("/v1/things/new", "{}")).Is(201);
 

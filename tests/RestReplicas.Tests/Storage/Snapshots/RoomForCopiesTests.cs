@@ -152,7 +152,8 @@ public sealed class RoomForCopiesTests : FolderTest
         {
             var body = Encoding.UTF8.GetBytes($"\"{new string((char)('a' + round), bytes)}\"");
             _time += 60_000;
-            await world.Run(new(null, [.. Enumerable.Range(0, documents).Select(i => new Change.Put("things", $"d{i}", null, body))]), _time);
+            var puts = Enumerable.Range(0, documents).Select(i => new Change.Put("things", $"d{i}", null, body));
+            await world.Run(new(null, [.. puts]), _time);
             await world.Trim(world.Applied[^1].Position.Index);
         }
     }
