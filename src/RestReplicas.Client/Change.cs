@@ -21,7 +21,8 @@ public enum ChangeKind
 /// <param name="Version">The document's version after the change.</param>
 /// <param name="UpdatedAt">The time when the change was made, by the cluster's clock.</param>
 /// <param name="Position">
-/// Pass it to <see cref="ReplicaCollection{T}.ChangesAsync"/> to continue after this change, and store it only when the change is processed. After a
-/// stop in the middle of a batch, the whole batch is returned again.
+/// Pass it to <see cref="ReplicaCollection{T}.ChangesAsync"/> to continue after this change, and store it only when the change is
+/// processed. After a stop in the middle of a batch, the whole batch is returned again.
 /// </param>
-public sealed record Change<T>(string Collection, string Id, ChangeKind Kind, T? Value, string Version, DateTimeOffset UpdatedAt, string Position);
+public sealed record Change<T>(
+    string Collection, string Id, ChangeKind Kind, T? Value, string Version, DateTimeOffset UpdatedAt, string Position);

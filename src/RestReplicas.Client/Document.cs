@@ -6,7 +6,9 @@ namespace RestReplicas.Client;
 /// <param name="Version">Changes with each write. Pass it as <c>ifVersion</c> to write only if the document has not changed since.</param>
 public sealed record Document<T>(string Id, T Value, string Version)
 {
-    /// <summary>The time when the document expires; null if never. Set for documents that were read, not for those that a write returns.</summary>
+    /// <summary>
+    /// The time when the document expires; null if never. Set for documents that were read, not for those that a write returns.
+    /// </summary>
     public DateTimeOffset? ExpiresAt { get; init; }
 
     /// <summary>The time when the document was written, by the cluster's clock. Set for documents of a list.</summary>

@@ -22,20 +22,36 @@ public sealed record DocumentGroup
     /// <summary>The greatest numbers, by path. Paths without any number are left out.</summary>
     public IReadOnlyDictionary<string, decimal> Max { get; init => field = value ?? NoNumbers; } = NoNumbers;
 
-    /// <summary>By path, the count of documents whose value is not a number or has more than 28 digits. Paths with a count of 0 are left out.</summary>
+    /// <summary>
+    /// By path, the count of documents whose value is not a number or has more than 28 digits. Paths with a count of 0 are left out.
+    /// </summary>
     public IReadOnlyDictionary<string, long> Skipped { get; init => field = value ?? NoCounts; } = NoCounts;
 
     /// <summary>Merges the groups of two pages, each in the order of their values.</summary>
     internal static List<DocumentGroup> Merge(IReadOnlyList<DocumentGroup> some, IReadOnlyList<DocumentGroup> others)
     {
         var merged = new List<DocumentGroup>(some.Count + others.Count);
-        for (var (i, j) = (0, 0); i < some.Count || j < others.Count;)
+        var i = 0;
+        var j = 0;
+        while (i < some.Count && j < others.Count)
         {
-            var order = i == some.Count ? 1 : j == others.Count ? -1 : Compare(some[i], others[j]);
-            merged.Add(order < 0 ? some[i] : order > 0 ? others[j] : Add(some[i], others[j]));
-            (i, j) = (order <= 0 ? i + 1 : i, order >= 0 ? j + 1 : j);
+            var order = Compare(some[i], others[j]);
+            if (order < 0)
+            {
+                merged.Add(some[i++]);
+            }
+            else if (order > 0)
+            {
+                merged.Add(others[j++]);
+            }
+            else
+            {
+                merged.Add(Add(some[i++], others[j++]));
+            }
         }
 
+        merged.AddRange(some.Skip(i));
+        merged.AddRange(others.Skip(j));
         return merged;
     }
 
@@ -49,19 +65,32 @@ public sealed record DocumentGroup
         Skipped = Join(a.Skipped, b.Skipped, (x, y) => x + y),
     };
 
-    private static Dictionary<string, TNumber> Join<TNumber>(IReadOnlyDictionary<string, TNumber> a, IReadOnlyDictionary<string, TNumber> b, Func<TNumber, TNumber, TNumber> join) =>
-        a.Concat(b).GroupBy(number => number.Key, number => number.Value).ToDictionary(numbers => numbers.Key, numbers => numbers.Aggregate(join));
+    private static Dictionary<string, TNumber> Join<TNumber>(
+        IReadOnlyDictionary<string, TNumber> a, IReadOnlyDictionary<string, TNumber> b, Func<TNumber, TNumber, TNumber> join) =>
+        a.Concat(b)
+            .GroupBy(number => number.Key, number => number.Value)
+            .ToDictionary(numbers => numbers.Key, numbers => numbers.Aggregate(join));
 
-    private static int Compare(DocumentGroup a, DocumentGroup b) => a.By.Select(value => Compare(value.Value, b.By[value.Key])).FirstOrDefault(order => order != 0);
+    private static int Compare(DocumentGroup a, DocumentGroup b) =>
+        a.By.Select(value => Compare(value.Value, b.By[value.Key])).FirstOrDefault(order => order != 0);
 
     /// <summary>Compares two values in the order that the cluster uses: null, false, true, numbers, texts by code points.</summary>
     private static int Compare(JsonElement a, JsonElement b) => (a.ValueKind, b.ValueKind) switch
     {
         (JsonValueKind.Number, JsonValueKind.Number) when a.TryGetDecimal(out var x) && b.TryGetDecimal(out var y) => x.CompareTo(y),
         (JsonValueKind.Number, JsonValueKind.Number) => a.GetDouble().CompareTo(b.GetDouble()),
-        (JsonValueKind.String, JsonValueKind.String) => System.Text.Encoding.UTF8.GetBytes(a.GetString()!).AsSpan().SequenceCompareTo(System.Text.Encoding.UTF8.GetBytes(b.GetString()!)),
+        (JsonValueKind.String, JsonValueKind.String) => Utf8Of(a).SequenceCompareTo(Utf8Of(b)),
         var (x, y) => Rank(x).CompareTo(Rank(y)),
     };
 
-    private static int Rank(JsonValueKind kind) => kind switch { JsonValueKind.Null => 0, JsonValueKind.False => 1, JsonValueKind.True => 2, JsonValueKind.Number => 3, _ => 4 };
+    private static ReadOnlySpan<byte> Utf8Of(JsonElement text) => Encoding.UTF8.GetBytes(text.GetString()!);
+
+    private static int Rank(JsonValueKind kind) => kind switch
+    {
+        JsonValueKind.Null => 0,
+        JsonValueKind.False => 1,
+        JsonValueKind.True => 2,
+        JsonValueKind.Number => 3,
+        _ => 4,
+    };
 }

@@ -4,8 +4,8 @@ using RestReplicas.Client.Json;
 namespace RestReplicas.Client;
 
 /// <summary>
-/// The filters and the order of a list, as in the URL: <c>"pages[gte]=100&amp;sort=-pages"</c>. Interpolated values are written as in the documents,
-/// and escaped: <c>$"title={title}&amp;soldAt[gte]={time}"</c>.
+/// The filters and the order of a list, as in the URL: <c>"pages[gte]=100&amp;sort=-pages"</c>. Interpolated values are written as in the
+/// documents, and escaped: <c>$"title={title}&amp;soldAt[gte]={time}"</c>.
 /// </summary>
 [InterpolatedStringHandler]
 public readonly struct ListQuery
@@ -27,8 +27,13 @@ public readonly struct ListQuery
     public void AppendLiteral(string value) => _parts!.Add((_, _) => value);
 
     /// <summary>Called by the compiler for an interpolated string. Without a format, the value is written as in a document.</summary>
-    public void AppendFormatted<T>(T value, string? format = null) => _parts!.Add((values, before) => Uri.EscapeDataString(
-        format is not null && value is IFormattable formattable ? formattable.ToString(format, CultureInfo.InvariantCulture) : values.Write(value, before)));
+    public void AppendFormatted<T>(T value, string? format = null) => _parts!.Add((values, before) =>
+    {
+        var text = format is not null && value is IFormattable formattable
+            ? formattable.ToString(format, CultureInfo.InvariantCulture)
+            : values.Write(value, before);
+        return Uri.EscapeDataString(text);
+    });
 
     /// <summary>Returns the query as in the URL, for documents with the default serializer options.</summary>
     public override string ToString() => ToString(Usual);

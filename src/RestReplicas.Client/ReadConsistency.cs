@@ -15,7 +15,9 @@ public readonly struct ReadConsistency
     /// <summary>The data of the node that answers: the quickest read, which may return older data than the read before.</summary>
     public static ReadConsistency Local { get; } = new("consistency=local");
 
-    /// <summary>The data includes every write that was acknowledged before the read began. A majority of the nodes must be available.</summary>
+    /// <summary>
+    /// The data includes every write that was acknowledged before the read began. A majority of the nodes must be available.
+    /// </summary>
     public static ReadConsistency Linearizable { get; } = new("consistency=linearizable");
 
     internal bool IsSession => _query is null;
@@ -24,13 +26,15 @@ public readonly struct ReadConsistency
     public static ReadConsistency MaxStaleness(TimeSpan time) =>
         new(string.Create(CultureInfo.InvariantCulture, $"maxStaleness={Math.Max(0, (long)time.TotalMilliseconds)}"));
 
-    /// <summary>The data includes the write that made this version, and all earlier ones. Use it to read another program's writes.</summary>
+    /// <summary>
+    /// The data includes the write that made this version, and all earlier ones. Use it to read another program's writes.
+    /// </summary>
     /// <param name="version">A <see cref="Document{T}.Version"/>, or the position of a batch or a change.</param>
     public static ReadConsistency AtLeast(string version) => new($"minPosition={Uri.EscapeDataString(version)}");
 
     /// <summary>
-    /// Reads the past: the documents as they were at the last stored moment before this time. A moment is stored every ten seconds, and before each
-    /// change of many documents.
+    /// Reads the past: the documents as they were at the last stored moment before this time. A moment is stored every ten seconds, and
+    /// before each change of many documents.
     /// </summary>
     /// <param name="time">A time that is not later than the cluster's clock.</param>
     public static ReadConsistency AsOf(DateTimeOffset time) => AsOf(WireFormat.Write(time));

@@ -20,7 +20,9 @@ public sealed class ReplicaBatch
     public ReplicaBatch Put<T>(ReplicaCollection<T> collection, string id, T document, string? ifVersion = null)
         where T : notnull => Write("put", collection.Name, id, collection.Format.Write(document).Span, ifVersion);
 
-    /// <summary>Stores a new document. If the id is taken, the whole batch fails with <see cref="System.Net.HttpStatusCode.PreconditionFailed"/>.</summary>
+    /// <summary>
+    /// Stores a new document. If the id is taken, the whole batch fails with <see cref="System.Net.HttpStatusCode.PreconditionFailed"/>.
+    /// </summary>
     /// <param name="collection">The document's collection.</param>
     /// <param name="id">The document's id.</param>
     /// <param name="document">A JSON object.</param>
@@ -32,10 +34,13 @@ public sealed class ReplicaBatch
     /// <param name="id">The document's id.</param>
     /// <param name="patch">An object is merged into the document (RFC 7396); an array is a JSON Patch (RFC 6902).</param>
     /// <param name="ifVersion">The version to change; null for any.</param>
-    public ReplicaBatch Patch<T>(ReplicaCollection<T> collection, string id, [StringSyntax(StringSyntaxAttribute.Json)] string patch, string? ifVersion = null)
+    public ReplicaBatch Patch<T>(
+        ReplicaCollection<T> collection, string id, [StringSyntax(StringSyntaxAttribute.Json)] string patch, string? ifVersion = null)
         where T : notnull => Write("patch", collection.Name, id, System.Text.Encoding.UTF8.GetBytes(patch), ifVersion);
 
-    /// <summary>Deletes a document. If there is none, the whole batch fails with <see cref="System.Net.HttpStatusCode.NotFound"/>.</summary>
+    /// <summary>
+    /// Deletes a document. If there is none, the whole batch fails with <see cref="System.Net.HttpStatusCode.NotFound"/>.
+    /// </summary>
     /// <param name="collection">The document's collection.</param>
     /// <param name="id">The document's id.</param>
     /// <param name="ifVersion">The version to delete; null for any.</param>

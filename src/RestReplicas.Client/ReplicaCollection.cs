@@ -8,8 +8,9 @@ namespace RestReplicas.Client;
 /// <summary>The documents of a collection.</summary>
 /// <remarks>
 /// Common parameters: with <c>ifVersion</c>, a write happens only if the document still has that version; otherwise it fails with a
-/// <see cref="ReplicaStoreException"/> of <see cref="HttpStatusCode.PreconditionFailed"/>. With the same <c>idempotencyKey</c>, the same call
-/// is applied only once within 24 hours, even after a restart of this program; without a key, this holds only for the call and its own retries.
+/// <see cref="ReplicaStoreException"/> of <see cref="HttpStatusCode.PreconditionFailed"/>. With the same <c>idempotencyKey</c>, the same
+/// call is applied only once within 24 hours, even after a restart of this program; without a key, this holds only for the call and its own
+/// retries.
 /// </remarks>
 [SuppressMessage("Naming", "CA1711", Justification = "Collection is the store's own term.")]
 public sealed class ReplicaCollection<T>
@@ -21,8 +22,13 @@ public sealed class ReplicaCollection<T>
     private readonly ReplicaStore _store;
     private readonly string _path;
 
-    internal ReplicaCollection(ReplicaStore store, string name, DocumentFormat<T> format) =>
-        (_store, _path, Name, Format) = (store, $"/v1/{Names.Check(name)}", name, format);
+    internal ReplicaCollection(ReplicaStore store, string name, DocumentFormat<T> format)
+    {
+        _store = store;
+        _path = $"/v1/{Names.Check(name)}";
+        Name = name;
+        Format = format;
+    }
 
     /// <summary>The collection's name.</summary>
     public string Name { get; }
@@ -42,16 +48,20 @@ public sealed class ReplicaCollection<T>
     /// <param name="ifVersion">The version to replace; null to write unconditionally.</param>
     /// <param name="idempotencyKey">Null to generate one.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    public Task<Document<T>> PutAsync(string id, T document, string? ifVersion = null, string? idempotencyKey = null, CancellationToken cancellationToken = default) =>
+    public Task<Document<T>> PutAsync(
+        string id, T document, string? ifVersion = null, string? idempotencyKey = null, CancellationToken cancellationToken = default) =>
         Put(id, document, ifVersion, ifAbsent: false, idempotencyKey, expires: null, _store.Deadline(), cancellationToken);
 
-    /// <summary>Stores a document that expires after <paramref name="lifetime"/>, such as a session. A later put without a lifetime makes it permanent.</summary>
+    /// <summary>
+    /// Stores a document that expires after <paramref name="lifetime"/>, such as a session. A later put without a lifetime makes it
+    /// permanent.
+    /// </summary>
     /// <param name="id">The document's id.</param>
     /// <param name="document">A JSON object.</param>
     /// <param name="lifetime">Rounded up to whole seconds.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     public Task<Document<T>> PutAsync(string id, T document, TimeSpan lifetime, CancellationToken cancellationToken = default) =>
-        Put(id, document, ifVersion: null, ifAbsent: false, idempotencyKey: null, $"{(long)Math.Ceiling(lifetime.TotalSeconds)}s", _store.Deadline(), cancellationToken);
+        Put(id, document, ifVersion: null, ifAbsent: false, idempotencyKey: null, ExpiryOf(lifetime), _store.Deadline(), cancellationToken);
 
     /// <summary>Stores a new document under a generated id.</summary>
     /// <param name="document">A JSON object.</param>
@@ -64,20 +74,23 @@ public sealed class ReplicaCollection<T>
     /// <param name="document">A JSON object.</param>
     /// <param name="idempotencyKey">Null to generate one.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    public Task<Document<T>> AddAsync(string id, T document, string? idempotencyKey = null, CancellationToken cancellationToken = default) =>
+    public Task<Document<T>> AddAsync(
+        string id, T document, string? idempotencyKey = null, CancellationToken cancellationToken = default) =>
         Put(id, document, ifVersion: null, ifAbsent: true, idempotencyKey, expires: null, _store.Deadline(), cancellationToken);
 
-    /// <summary>Stores a new document that expires, such as a lock. Fails with <see cref="HttpStatusCode.PreconditionFailed"/> if the id is taken.</summary>
+    /// <summary>
+    /// Stores a new document that expires, such as a lock. Fails with <see cref="HttpStatusCode.PreconditionFailed"/> if the id is taken.
+    /// </summary>
     /// <param name="id">The document's id.</param>
     /// <param name="document">A JSON object.</param>
     /// <param name="lifetime">Rounded up to whole seconds.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     public Task<Document<T>> AddAsync(string id, T document, TimeSpan lifetime, CancellationToken cancellationToken = default) =>
-        Put(id, document, ifVersion: null, ifAbsent: true, idempotencyKey: null, $"{(long)Math.Ceiling(lifetime.TotalSeconds)}s", _store.Deadline(), cancellationToken);
+        Put(id, document, ifVersion: null, ifAbsent: true, idempotencyKey: null, ExpiryOf(lifetime), _store.Deadline(), cancellationToken);
 
     /// <summary>
-    /// Reads the document, changes it and writes it. Starts again if another client has written it meanwhile, so no change is lost or made twice.
-    /// Keeps members that the type does not have, and the time of expiry.
+    /// Reads the document, changes it and writes it. Starts again if another client has written it meanwhile, so no change is lost or made
+    /// twice. Keeps members that the type does not have, and the time of expiry.
     /// </summary>
     /// <param name="id">The id of an existing document.</param>
     /// <param name="change">Returns the new content for the current one. May be called several times.</param>
@@ -96,7 +109,11 @@ public sealed class ReplicaCollection<T>
     /// <param name="idempotencyKey">Null to generate one.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     public async Task<string> PatchAsync(
-        string id, [StringSyntax(StringSyntaxAttribute.Json)] string patch, string? ifVersion = null, string? idempotencyKey = null, CancellationToken cancellationToken = default)
+        string id,
+        [StringSyntax(StringSyntaxAttribute.Json)] string patch,
+        string? ifVersion = null,
+        string? idempotencyKey = null,
+        CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(patch);
         var request = new Request(HttpMethod.Patch, PathOf(id))
@@ -115,28 +132,52 @@ public sealed class ReplicaCollection<T>
     /// <param name="ifVersion">The version to delete; null for any.</param>
     /// <param name="idempotencyKey">Null to generate one.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    public async Task<bool> DeleteAsync(string id, string? ifVersion = null, string? idempotencyKey = null, CancellationToken cancellationToken = default)
+    public async Task<bool> DeleteAsync(
+        string id, string? ifVersion = null, string? idempotencyKey = null, CancellationToken cancellationToken = default)
     {
-        var request = new Request(HttpMethod.Delete, PathOf(id)) { IdempotencyKey = idempotencyKey ?? Names.Create(), IfVersion = ifVersion, MayFindNothing = true };
+        var request = new Request(HttpMethod.Delete, PathOf(id))
+        {
+            IdempotencyKey = idempotencyKey ?? Names.Create(),
+            IfVersion = ifVersion,
+            MayFindNothing = true,
+        };
         var answer = await _store.Send(request, cancellationToken).ConfigureAwait(false);
-        return answer.IsSuccess || (!answer.SaysNotFound() && await GetAsync(id, cancellationToken: cancellationToken).ConfigureAwait(false) is not null
-            ? throw new ReplicaStoreException($"DELETE {request.Path} was answered 404, but not by a node of RestReplicas: the document still exists.", WriteOutcome.NotApplied) { StatusCode = answer.Status }
-            : false);
+        if (answer.IsSuccess)
+        {
+            return true;
+        }
+
+        if (answer.SaysNotFound())
+        {
+            return false;
+        }
+
+        // The 404 is from a proxy, so only a read can tell whether there is a document.
+        if (await GetAsync(id, cancellationToken: cancellationToken).ConfigureAwait(false) is null)
+        {
+            return false;
+        }
+
+        var message = $"DELETE {request.Path} was answered 404, but not by a node of RestReplicas: the document still exists.";
+        throw new ReplicaStoreException(message, WriteOutcome.NotApplied) { StatusCode = answer.Status };
     }
 
     /// <summary>
-    /// Returns the documents that match the query, page by page. Each document that does not change meanwhile is returned exactly once, also
-    /// when nodes fail.
+    /// Returns the documents that match the query, page by page. Each document that does not change meanwhile is returned exactly once,
+    /// also when nodes fail.
     /// </summary>
-    /// <param name="query">Filters and a sort: <c>"pages[gte]=100&amp;sort=-pages"</c>, or <c>$"title={title}"</c>, which escapes the value.</param>
+    /// <param name="query">
+    /// Filters and a sort: <c>"pages[gte]=100&amp;sort=-pages"</c>, or <c>$"title={title}"</c>, which escapes the value.
+    /// </param>
     /// <param name="consistency">How fresh the data must be. By default it includes everything that this store has written or read.</param>
     /// <param name="cancellationToken">Cancels the enumeration.</param>
-    public IAsyncEnumerable<Document<T>> ListAsync(ListQuery query = default, ReadConsistency consistency = default, CancellationToken cancellationToken = default) =>
+    public IAsyncEnumerable<Document<T>> ListAsync(
+        ListQuery query = default, ReadConsistency consistency = default, CancellationToken cancellationToken = default) =>
         List(new(HttpMethod.Get, _path) { Query = TextOf(query), Consistency = consistency }, id: null, cancellationToken);
 
     /// <summary>
-    /// Returns the stored versions of a document, the newest first, also if it was deleted. <see cref="Document{T}.Until"/> is the time when a version
-    /// was replaced. If several versions were written within ten seconds, possibly only one of them was stored.
+    /// Returns the stored versions of a document, the newest first, also if it was deleted. <see cref="Document{T}.Until"/> is the time
+    /// when a version was replaced. If several versions were written within ten seconds, possibly only one of them was stored.
     /// </summary>
     /// <param name="id">The id of the document.</param>
     /// <param name="cancellationToken">Cancels the enumeration.</param>
@@ -144,25 +185,36 @@ public sealed class ReplicaCollection<T>
         List(new(HttpMethod.Get, $"{PathOf(id)}/_versions"), id, cancellationToken);
 
     /// <summary>
-    /// Restores documents that existed at a time and were deleted later. They keep their ids. Without <paramref name="until"/>, nothing else changes.
+    /// Restores documents that existed at a time and were deleted later. They keep their ids. Without <paramref name="until"/>, nothing
+    /// else changes.
     /// </summary>
     /// <param name="time">A time before the mistake.</param>
-    /// <param name="query">Filters that select documents by their content at that time: <c>"arrival[prefix]=2027-08"</c>. By default all.</param>
+    /// <param name="query">
+    /// Filters that select documents by their content at that time: <c>"arrival[prefix]=2027-08"</c>. By default all.
+    /// </param>
     /// <param name="until">
-    /// A time after the mistake, to undo changes too: only documents that were deleted before this time are restored, and documents whose last change was
-    /// before it get their earlier content back.
+    /// A time after the mistake, to undo changes too: only documents that were deleted before this time are restored, and documents whose
+    /// last change was before it get their earlier content back.
     /// </param>
     /// <param name="idempotencyKey">With the same key, the cluster does this only once. Null to generate one.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     public async Task<RestoreResult> RestoreAsync(
-        DateTimeOffset time, ListQuery query = default, DateTimeOffset? until = null, string? idempotencyKey = null, CancellationToken cancellationToken = default)
+        DateTimeOffset time,
+        ListQuery query = default,
+        DateTimeOffset? until = null,
+        string? idempotencyKey = null,
+        CancellationToken cancellationToken = default)
     {
         var request = Restore(time, query, until) with { IdempotencyKey = idempotencyKey ?? Names.Create() };
-        var (restored, changed, next) = (0L, 0L, request);
-        while (next is not null)
+        var restored = 0L;
+        var changed = 0L;
+        for (var next = request; next is not null;)
         {
-            var answer = (await _store.Send(next, cancellationToken).ConfigureAwait(false)).Read(WireFormat.Default.RestoreAnswer);
-            (restored, changed, next) = (restored + answer.Restored, changed + answer.Changed, request.After(answer.Next));
+            var answer = await _store.Send(next, cancellationToken).ConfigureAwait(false);
+            var step = answer.Read(WireFormat.Default.RestoreAnswer);
+            restored += step.Restored;
+            changed += step.Changed;
+            next = request.After(step.Next);
         }
 
         return new(restored, changed);
@@ -178,34 +230,43 @@ public sealed class ReplicaCollection<T>
         List(Restore(time, query, until, "preview=true") with { IsPlain = true }, id: null, cancellationToken);
 
     /// <summary>Counts the matching documents and adds up their numbers, by group. Reads all pages of the result.</summary>
-    /// <param name="query">The paths to group by and to add up, and filters: <c>"group=soldAt[month],shop&amp;sum=price&amp;status=paid"</c>.</param>
+    /// <param name="query">
+    /// The paths to group by and to add up, and filters: <c>"group=soldAt[month],shop&amp;sum=price&amp;status=paid"</c>.
+    /// </param>
     /// <param name="consistency">How fresh the data must be. By default it includes everything that this store has written or read.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    /// <returns>The groups, in the order of their values. Without <c>group</c>, one group of all documents; none if no document matches.</returns>
-    public async Task<IReadOnlyList<DocumentGroup>> SummarizeAsync(ListQuery query, ReadConsistency consistency = default, CancellationToken cancellationToken = default)
+    /// <returns>
+    /// The groups, in the order of their values. Without <c>group</c>, one group of all documents; none if no document matches.
+    /// </returns>
+    public async Task<IReadOnlyList<DocumentGroup>> SummarizeAsync(
+        ListQuery query, ReadConsistency consistency = default, CancellationToken cancellationToken = default)
     {
         var request = new Request(HttpMethod.Get, $"{_path}/_summary") { Query = TextOf(query), Consistency = consistency };
         var groups = new List<DocumentGroup>();
         for (var next = request; next is not null;)
         {
-            var page = (await _store.Send(next, cancellationToken).ConfigureAwait(false)).Read(WireFormat.Default.SummaryPage);
-            (groups, next) = (DocumentGroup.Merge(groups, page.Items), request.After(page.Next));
+            var answer = await _store.Send(next, cancellationToken).ConfigureAwait(false);
+            var page = answer.Read(WireFormat.Default.SummaryPage);
+            groups = DocumentGroup.Merge(groups, page.Items);
+            next = request.After(page.Next);
         }
 
         return groups;
     }
 
     /// <summary>
-    /// Returns every change of the collection once and in order, and waits for the next one until it is cancelled. If a node fails, it continues
-    /// with another one. The documents of an emptied collection are returned as deleted within some seconds, possibly after later writes of others.
+    /// Returns every change of the collection once and in order, and waits for the next one until it is cancelled. If a node fails, it
+    /// continues with another one. The documents of an emptied collection are returned as deleted within some seconds, possibly after later
+    /// writes of others.
     /// </summary>
     /// <param name="since">
-    /// The <see cref="Change{T}.Position"/> of the last change that was seen; null for changes from now on, <c>"0"</c> for all from the beginning. If
-    /// the cluster no longer has these changes, the enumeration ends with <see cref="HttpStatusCode.Gone"/>. Then call
+    /// The <see cref="Change{T}.Position"/> of the last change that was seen; null for changes from now on, <c>"0"</c> for all from the
+    /// beginning. If the cluster no longer has these changes, the enumeration ends with <see cref="HttpStatusCode.Gone"/>. Then call
     /// <see cref="ReplicaStore.GetPositionAsync"/>, read all documents again, and continue from that position.
     /// </param>
     /// <param name="cancellationToken">Cancels the enumeration.</param>
-    public async IAsyncEnumerable<Change<T>> ChangesAsync(string? since = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    public async IAsyncEnumerable<Change<T>> ChangesAsync(
+        string? since = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         var position = since ?? await _store.GetPosition(_path, cancellationToken).ConfigureAwait(false);
         while (true)
@@ -220,7 +281,9 @@ public sealed class ReplicaCollection<T>
                     T? value;
                     try
                     {
-                        value = change.Document is { } document ? Read(change.Id, change.Version, committed.Position, document.Of(answer.Body)) : default;
+                        value = change.Document is { } document
+                            ? Read(change.Id, change.Version, committed.Position, document.Of(answer.Body))
+                            : default;
                     }
                     catch (UnreadableDocumentException unreadable)
                     {
@@ -229,11 +292,17 @@ public sealed class ReplicaCollection<T>
                         continue;
                     }
 
-                    var kind = change.Kind switch { "created" => ChangeKind.Created, "deleted" => ChangeKind.Deleted, _ => ChangeKind.Replaced };
-                    yield return new(change.Collection, change.Id, kind, value, change.Version, change.UpdatedAt, change == committed.Changes[^1] ? committed.Position : position);
+                    // Only the last change of a batch has the batch's position, so a reader that stops earlier gets the batch again.
+                    var continueFrom = change == committed.Changes[^1] ? committed.Position : position;
+                    yield return new(change.Collection, change.Id, KindOf(change), value, change.Version, change.UpdatedAt, continueFrom);
                 }
 
-                position = _store.OnUnreadable is null && first is not null ? throw first : committed.Position;
+                if (_store.OnUnreadable is null && first is not null)
+                {
+                    throw first;
+                }
+
+                position = committed.Position;
             }
 
             position = page.Next;
@@ -253,6 +322,18 @@ public sealed class ReplicaCollection<T>
         };
         await _store.Send(request, cancellationToken).ConfigureAwait(false);
     }
+
+    private static string ExpiryOf(TimeSpan lifetime) => $"{(long)Math.Ceiling(lifetime.TotalSeconds)}s";
+
+    private static ChangeKind KindOf(DocumentChange change) => change.Kind switch
+    {
+        "created" => ChangeKind.Created,
+        "deleted" => ChangeKind.Deleted,
+        _ => ChangeKind.Replaced,
+    };
+
+    private static bool IsVersionConflict(ReplicaStoreException refusal) =>
+        refusal is { StatusCode: HttpStatusCode.PreconditionFailed, Outcome: WriteOutcome.NotApplied };
 
     /// <summary>Returns the documents of all pages.</summary>
     /// <param name="id">The id of all items if they are versions of one document; otherwise null.</param>
@@ -282,10 +363,17 @@ public sealed class ReplicaCollection<T>
         }
     }
 
-    private Request Restore(DateTimeOffset time, ListQuery query, DateTimeOffset? until, string more = "") => new(HttpMethod.Post, $"{_path}/_restore")
+    private Request Restore(DateTimeOffset time, ListQuery query, DateTimeOffset? until, string more = "")
     {
-        Query = string.Join('&', new[] { ReadConsistency.AsOf(time).Query(null), until is { } end ? $".until={WireFormat.Write(end)}" : "", more, TextOf(query) }.Where(part => part is not "")),
-    };
+        string?[] parts =
+        [
+            ReadConsistency.AsOf(time).Query(null),
+            until is { } end ? $".until={WireFormat.Write(end)}" : "",
+            more,
+            TextOf(query),
+        ];
+        return new(HttpMethod.Post, $"{_path}/_restore") { Query = string.Join('&', parts.Where(part => part is not "")) };
+    }
 
     private string TextOf(ListQuery query) => query.ToString(Format.Values).TrimStart('?').Replace("#", "%23", StringComparison.Ordinal);
 
@@ -293,15 +381,23 @@ public sealed class ReplicaCollection<T>
     private async Task<Document<T>?> Get(
         string id, ReadConsistency consistency, List<JsonProperty>? unknown, Deadline deadline, CancellationToken cancelled)
     {
-        var request = new Request(HttpMethod.Get, PathOf(id)) { Consistency = consistency, PrefersLeader = unknown is not null, MayFindNothing = true };
+        var isForWrite = unknown is not null;
+        var request = new Request(HttpMethod.Get, PathOf(id))
+        {
+            Consistency = consistency,
+            PrefersLeader = isForWrite,
+            MayFindNothing = true,
+        };
         var answer = await _store.Send(request, deadline, cancelled).ConfigureAwait(false);
         if (answer.SaysNotFound())
         {
             return null;
         }
 
-        var document = answer.IsSuccess && answer.Version is { } version ? new ListItem(id, version, default, answer.ExpiresAt, new(0, answer.Body.Length)) : null;
-        if (document is not null && answer.SaysExpiry(isForWrite: unknown is not null))
+        var document = answer.IsSuccess && answer.Version is { } version
+            ? new ListItem(id, version, UpdatedAt: default, answer.ExpiresAt, new JsonRange(0, answer.Body.Length))
+            : null;
+        if (document is not null && answer.SaysExpiry(isForWrite))
         {
             return Read(document, answer, unknown);
         }
@@ -309,7 +405,8 @@ public sealed class ReplicaCollection<T>
         // The headers lack the version or the expiry, so get the document from a list, which has both in its body.
         try
         {
-            var list = await _store.Send(request with { Path = _path, Query = $".id=%22{Names.Check(id)}%22", MayFindNothing = false }, deadline, cancelled).ConfigureAwait(false);
+            var listRequest = request with { Path = _path, Query = $".id=%22{Names.Check(id)}%22", MayFindNothing = false };
+            var list = await _store.Send(listRequest, deadline, cancelled).ConfigureAwait(false);
             if (list.Read(WireFormat.Default.ListPage).Items is [var item])
             {
                 return Read(item, list, unknown);
@@ -325,25 +422,41 @@ public sealed class ReplicaCollection<T>
 
     private async Task<Document<T>> Update(string id, Func<T, T> change, Deadline deadline, CancellationToken cancelled)
     {
-        var (newest, unknown) = (default(ReadConsistency), new List<JsonProperty>());
+        var newest = ReadConsistency.Session;
+        var unknown = new List<JsonProperty>();
         while (true)
         {
-            var document = await Get(id, newest, unknown, deadline, cancelled).ConfigureAwait(false)
-                ?? throw new ReplicaStoreException($"There is no document '{id}' in '{Name}', so nothing was changed.", WriteOutcome.NotApplied) { StatusCode = HttpStatusCode.NotFound };
+            var document = await Get(id, newest, unknown, deadline, cancelled).ConfigureAwait(false);
+            if (document is null)
+            {
+                var message = $"There is no document '{id}' in '{Name}', so nothing was changed.";
+                throw new ReplicaStoreException(message, WriteOutcome.NotApplied) { StatusCode = HttpStatusCode.NotFound };
+            }
+
             try
             {
                 var expires = document.ExpiresAt is { } end ? WireFormat.Write(end) : null;
-                return await Put(id, change(document.Value), document.Version, ifAbsent: false, idempotencyKey: null, expires, deadline, cancelled, unknown).ConfigureAwait(false);
+                var changed = change(document.Value);
+                var put = Put(id, changed, document.Version, ifAbsent: false, idempotencyKey: null, expires, deadline, cancelled, unknown);
+                return await put.ConfigureAwait(false);
             }
-            catch (ReplicaStoreException refusal) when (refusal is { StatusCode: HttpStatusCode.PreconditionFailed, Outcome: WriteOutcome.NotApplied } && !deadline.IsOver)
+            catch (ReplicaStoreException refusal) when (IsVersionConflict(refusal) && !deadline.IsOver)
             {
-                newest = refusal.CurrentVersion is { } version ? ReadConsistency.AtLeast(version) : default; // a cache may still have the old version
+                // A cache may still have the old version.
+                newest = refusal.CurrentVersion is { } version ? ReadConsistency.AtLeast(version) : ReadConsistency.Session;
             }
         }
     }
 
     private async Task<Document<T>> Put(
-        string id, T document, string? ifVersion, bool ifAbsent, string? idempotencyKey, string? expires, Deadline deadline, CancellationToken cancelled,
+        string id,
+        T document,
+        string? ifVersion,
+        bool ifAbsent,
+        string? idempotencyKey,
+        string? expires,
+        Deadline deadline,
+        CancellationToken cancelled,
         List<JsonProperty>? unknown = null)
     {
         var request = new Request(HttpMethod.Put, PathOf(id))
@@ -364,7 +477,12 @@ public sealed class ReplicaCollection<T>
         var value = Read(item.Id, item.Version, position: null, json);
         unknown?.Clear();
         unknown?.AddRange(Format.FindUnknown(value, json));
-        return new(item.Id, value, item.Version) { ExpiresAt = item.ExpiresAt, UpdatedAt = item.UpdatedAt == default ? null : item.UpdatedAt, Until = item.Until };
+        return new(item.Id, value, item.Version)
+        {
+            ExpiresAt = item.ExpiresAt,
+            UpdatedAt = item.UpdatedAt == default ? null : item.UpdatedAt,
+            Until = item.Until,
+        };
     }
 
     private T Read(string id, string version, string? position, ReadOnlySpan<byte> json)

@@ -7,8 +7,8 @@ using RestReplicas.Client.Sending;
 namespace RestReplicas.Client;
 
 /// <summary>
-/// A cluster of RestReplicas. When a node dies, freezes or restarts, calls take longer but do not fail: other nodes are asked, and each write is
-/// applied only once. Use one instance for the whole program; it is thread-safe.
+/// A cluster of RestReplicas. When a node dies, freezes or restarts, calls take longer but do not fail: other nodes are asked, and each
+/// write is applied only once. Use one instance for the whole program; it is thread-safe.
 /// </summary>
 public sealed class ReplicaStore : IDisposable
 {
@@ -16,7 +16,9 @@ public sealed class ReplicaStore : IDisposable
     private readonly HttpClient? _ownHttp;
     private readonly RequestSender _sender;
 
-    /// <param name="nodes">The addresses of one or more nodes, separated by commas: <c>http://n1:8081,http://n2:8081,http://n3:8081</c>.</param>
+    /// <param name="nodes">
+    /// The addresses of one or more nodes, separated by commas: <c>http://n1:8081,http://n2:8081,http://n3:8081</c>.
+    /// </param>
     /// <param name="apiKey">The API key; null if the cluster has no keys.</param>
     public ReplicaStore(string nodes, string? apiKey = null)
         : this(new ReplicaStoreOptions { Nodes = nodes, ApiKey = apiKey })
@@ -53,23 +55,28 @@ public sealed class ReplicaStore : IDisposable
     public ReplicaBatch CreateBatch() => new(this);
 
     /// <summary>
-    /// Returns the cluster's current position. To copy all documents and then follow their changes, get it before you read the first document, and
-    /// pass it to <see cref="ReplicaCollection{T}.ChangesAsync"/>.
+    /// Returns the cluster's current position. To copy all documents and then follow their changes, get it before you read the first
+    /// document, and pass it to <see cref="ReplicaCollection{T}.ChangesAsync"/>.
     /// </summary>
     /// <param name="cancellationToken">Cancels the call.</param>
     public Task<string> GetPositionAsync(CancellationToken cancellationToken = default) => GetPosition("/v1", cancellationToken);
 
-    /// <param name="path">The path of a collection, which a load balancer may send to another cluster, or <c>/v1</c> for all collections.</param>
+    /// <param name="path">
+    /// The path of a collection, which a load balancer may send to another cluster, or <c>/v1</c> for all collections.
+    /// </param>
     internal async Task<string> GetPosition(string path, CancellationToken cancelled)
     {
-        var answer = await Send(new(HttpMethod.Get, $"{path}/_changes") { Query = "limit=1", IsPlain = true }, cancelled).ConfigureAwait(false);
+        var request = new Request(HttpMethod.Get, $"{path}/_changes") { Query = "limit=1", IsPlain = true };
+        var answer = await Send(request, cancelled).ConfigureAwait(false);
         return _sender.SeenPosition ?? answer.Read(WireFormat.Default.ChangePage).Next; // the node may be behind the newest position seen
     }
 
     /// <summary>Closes the connections, unless they belong to an <see cref="HttpClient"/> that was passed in.</summary>
     public void Dispose() => _ownHttp?.Dispose();
 
-    /// <summary>Creates a handler that does not follow redirects. <see cref="RequestSender"/> follows them, because they name the leader.</summary>
+    /// <summary>
+    /// Creates a handler that does not follow redirects. <see cref="RequestSender"/> follows them, because they name the leader.
+    /// </summary>
     internal static SocketsHttpHandler CreateHandler() => new()
     {
         AllowAutoRedirect = false,
@@ -100,5 +107,6 @@ public sealed class ReplicaStore : IDisposable
 
     internal Task<Answer> Send(Request request, CancellationToken cancelled) => _sender.Send(request, Deadline(), cancelled);
 
-    internal Task<Answer> Send(Request request, Deadline deadline, CancellationToken cancelled) => _sender.Send(request, deadline, cancelled);
+    internal Task<Answer> Send(Request request, Deadline deadline, CancellationToken cancelled) =>
+        _sender.Send(request, deadline, cancelled);
 }

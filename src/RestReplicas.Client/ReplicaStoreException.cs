@@ -21,7 +21,9 @@ public sealed class ReplicaStoreException : Exception
     /// <summary>Whether the write was applied. For reads, it is always <see cref="WriteOutcome.NotApplied"/>.</summary>
     public WriteOutcome Outcome { get; }
 
-    /// <summary>The status of the answer, such as <see cref="HttpStatusCode.PreconditionFailed"/>; null if there was none in time.</summary>
+    /// <summary>
+    /// The status of the answer, such as <see cref="HttpStatusCode.PreconditionFailed"/>; null if there was none in time.
+    /// </summary>
     public HttpStatusCode? StatusCode { get; internal init; }
 
     /// <summary>The problem's type, as listed in the API guide: <c>precondition-failed</c>.</summary>
@@ -34,7 +36,8 @@ public sealed class ReplicaStoreException : Exception
     public int? Operation { get; internal init; }
 
     /// <summary>
-    /// The write's key. To find out whether the write was applied, repeat the call with this <c>idempotencyKey</c>: it is applied only once.
+    /// The write's key. To find out whether the write was applied, repeat the call with this <c>idempotencyKey</c>: it is applied only
+    /// once.
     /// </summary>
     public string? IdempotencyKey { get; internal init; }
 

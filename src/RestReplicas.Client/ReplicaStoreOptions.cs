@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Text.Encodings.Web;
 using System.Text.Json.Serialization.Metadata;
 
@@ -7,7 +8,8 @@ namespace RestReplicas.Client;
 public sealed class ReplicaStoreOptions
 {
     /// <summary>
-    /// The addresses of one or more nodes, preferably all, separated by commas: <c>http://n1:8081,http://n2:8081</c>. The client discovers the other nodes.
+    /// The addresses of one or more nodes, preferably all, separated by commas: <c>http://n1:8081,http://n2:8081</c>. The client discovers
+    /// the other nodes.
     /// </summary>
     public string Nodes { get; set; } = "";
 
@@ -15,25 +17,27 @@ public sealed class ReplicaStoreOptions
     public string? ApiKey { get; set; }
 
     /// <summary>
-    /// How long a call may take, including retries. After that, it fails with a <see cref="ReplicaStoreException"/>. Default 30 s. A <see cref="CancellationToken"/> can end a call sooner.
+    /// How long a call may take, including retries. After that, it fails with a <see cref="ReplicaStoreException"/>. Default 30 s. A
+    /// <see cref="CancellationToken"/> can end a call sooner.
     /// </summary>
     public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// How long a node may be silent before another one is asked. Default 1 s. Requests with large bodies have a second more for each megabyte.
-    /// After a timeout, the next attempt has twice the time.
+    /// How long a node may be silent before another one is asked. Default 1 s. Requests with large bodies have a second more for each
+    /// megabyte. After a timeout, the next attempt has twice the time.
     /// </summary>
     public TimeSpan NodeTimeout { get; set; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// Called for each document in a list or a change that cannot be converted to its type; the enumeration then continues after it. If null, the
-    /// enumeration ends with that exception.
+    /// Called for each document in a list or a change that cannot be converted to its type; the enumeration then continues after it. If
+    /// null, the enumeration ends with that exception.
     /// </summary>
     public Action<UnreadableDocumentException>? OnUnreadable { get; set; }
 
     /// <summary>
     /// How documents are written and read: in camelCase by default. With native AOT or trimming, add your context here
-    /// (<c>TypeInfoResolverChain.Insert(0, MyContext.Default)</c>), or pass its types to <see cref="ReplicaStore.Collection{T}(string, JsonTypeInfo{T})"/>.
+    /// (<c>TypeInfoResolverChain.Insert(0, MyContext.Default)</c>), or pass its types to
+    /// <see cref="ReplicaStore.Collection{T}(string, JsonTypeInfo{T})"/>.
     /// </summary>
     public JsonSerializerOptions SerializerOptions { get; } = new(JsonSerializerDefaults.Web)
     {
@@ -41,7 +45,9 @@ public sealed class ReplicaStoreOptions
         TypeInfoResolver = JsonSerializer.IsReflectionEnabledByDefault ? Reflection() : JsonTypeInfoResolver.Combine(),
     };
 
-    [System.Diagnostics.CodeAnalysis.UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "Only called where reflection is enabled, which it is not in trimmed programs.")]
-    [System.Diagnostics.CodeAnalysis.UnconditionalSuppressMessage("AOT", "IL3050", Justification = "Only called where reflection is enabled, which it is not in native programs.")]
+    [UnconditionalSuppressMessage(
+        "Trimming", "IL2026", Justification = "Only called where reflection is enabled, which it is not in trimmed programs.")]
+    [UnconditionalSuppressMessage(
+        "AOT", "IL3050", Justification = "Only called where reflection is enabled, which it is not in native programs.")]
     private static DefaultJsonTypeInfoResolver Reflection() => new();
 }

@@ -42,8 +42,8 @@ public static class RestReplicasServiceCollectionExtensions
             .ConfigurePrimaryHttpMessageHandler(ReplicaStore.CreateHandler)
             .SetHandlerLifetime(Timeout.InfiniteTimeSpan) // the handler itself renews its connections
 
-            // Removes the resilience handler that project templates add to every client: it would keep asking a dead node, while the store asks
-            // another one.
+            // Removes the resilience handler that project templates add to every client: it would keep asking a dead node, while the store
+            // asks another one.
             .ConfigureAdditionalHttpMessageHandlers((handlers, _) =>
             {
                 foreach (var handler in handlers.Where(handler => handler.GetType().Name == "ResilienceHandler").ToList())
@@ -57,9 +57,17 @@ public static class RestReplicasServiceCollectionExtensions
     {
         options.Nodes = section[nameof(options.Nodes)] ?? options.Nodes;
         options.ApiKey = section[nameof(options.ApiKey)] ?? options.ApiKey;
-        options.Timeout = Time(nameof(options.Timeout)) ?? options.Timeout;
-        options.NodeTimeout = Time(nameof(options.NodeTimeout)) ?? options.NodeTimeout;
+        options.Timeout = ReadTime(section, nameof(options.Timeout)) ?? options.Timeout;
+        options.NodeTimeout = ReadTime(section, nameof(options.NodeTimeout)) ?? options.NodeTimeout;
+    }
 
-        TimeSpan? Time(string name) => section[name] is { } text ? DurationText.Read(text) ?? throw new FormatException($"{Section}:{name} {DurationText.Rule}") : null;
+    private static TimeSpan? ReadTime(IConfigurationSection section, string name)
+    {
+        if (section[name] is not { } text)
+        {
+            return null;
+        }
+
+        return DurationText.Read(text) ?? throw new FormatException($"{Section}:{name} {DurationText.Rule}");
     }
 }

@@ -1,16 +1,24 @@
 namespace RestReplicas.Client;
 
 /// <summary>
-/// A stored document cannot be converted to this program's type. To skip such documents, set <see cref="ReplicaStoreOptions.OnUnreadable"/>; a
-/// feed of changes can also continue from <see cref="Position"/>.
+/// A stored document cannot be converted to this program's type. To skip such documents, set
+/// <see cref="ReplicaStoreOptions.OnUnreadable"/>; a feed of changes can also continue from <see cref="Position"/>.
 /// </summary>
 public sealed class UnreadableDocumentException : JsonException
 {
     internal UnreadableDocumentException(string collection, string id, string version, string? position, Exception cause)
         : base(
-            $"The document '{id}' in '{collection}', version {version}{(position is null ? "" : $", changed at {position},")} does not fit its type: {cause.Message}",
-            (cause as JsonException)?.Path, (cause as JsonException)?.LineNumber, (cause as JsonException)?.BytePositionInLine, cause) =>
-        (Collection, Id, Version, Position) = (collection, id, version, position);
+            Describe(collection, id, version, position, cause),
+            (cause as JsonException)?.Path,
+            (cause as JsonException)?.LineNumber,
+            (cause as JsonException)?.BytePositionInLine,
+            cause)
+    {
+        Collection = collection;
+        Id = id;
+        Version = version;
+        Position = position;
+    }
 
     /// <summary>The document's collection.</summary>
     public string Collection { get; }
@@ -22,8 +30,14 @@ public sealed class UnreadableDocumentException : JsonException
     public string Version { get; }
 
     /// <summary>
-    /// For a change, the position from which <see cref="ReplicaCollection{T}.ChangesAsync"/> continues after it; otherwise null. If several documents
-    /// of one batch cannot be converted, this exception is for the first one, and all others of the batch have been returned.
+    /// For a change, the position from which <see cref="ReplicaCollection{T}.ChangesAsync"/> continues after it; otherwise null. If several
+    /// documents of one batch cannot be converted, this exception is for the first one, and all others of the batch have been returned.
     /// </summary>
     public string? Position { get; }
+
+    private static string Describe(string collection, string id, string version, string? position, Exception cause)
+    {
+        var changed = position is null ? "" : $", changed at {position},";
+        return $"The document '{id}' in '{collection}', version {version}{changed} does not fit its type: {cause.Message}";
+    }
 }

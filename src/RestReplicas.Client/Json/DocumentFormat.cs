@@ -10,9 +10,11 @@ internal sealed class DocumentFormat<T>(JsonSerializerOptions options, JsonTypeI
     private static readonly JsonReaderOptions Deep = new() { MaxDepth = 1024 };
 
     /// <exception cref="NotSupportedException">The options do not know the type.</exception>
-    public static DocumentFormat<T> Of(JsonSerializerOptions options) =>
-        new(options, default(T) is ReadOnlyMemory<byte> or JsonElement || typeof(T) == typeof(byte[]) ? null
-            : (JsonTypeInfo<T>)options.GetTypeInfo(typeof(T)));
+    public static DocumentFormat<T> Of(JsonSerializerOptions options)
+    {
+        var isRaw = default(T) is ReadOnlyMemory<byte> or JsonElement || typeof(T) == typeof(byte[]);
+        return new(options, isRaw ? null : (JsonTypeInfo<T>)options.GetTypeInfo(typeof(T)));
+    }
 
     /// <summary>Writes the values of filters on these documents.</summary>
     public ValueFormat Values => new(options, type);
@@ -52,15 +54,29 @@ internal sealed class DocumentFormat<T>(JsonSerializerOptions options, JsonTypeI
         return all.WrittenMemory;
     }
 
-    public T Read(ReadOnlySpan<byte> json) =>
-        typeof(T) == typeof(byte[]) ? (T)(object)json.ToArray()
-        : typeof(T) == typeof(ReadOnlyMemory<byte>) ? (T)(object)new ReadOnlyMemory<byte>(json.ToArray())
-        : typeof(T) == typeof(JsonElement) ? (T)(object)Parse(json)
-        : JsonSerializer.Deserialize(json, type!)!;
+    public T Read(ReadOnlySpan<byte> json)
+    {
+        if (typeof(T) == typeof(byte[]))
+        {
+            return (T)(object)json.ToArray();
+        }
+
+        if (typeof(T) == typeof(ReadOnlyMemory<byte>))
+        {
+            return (T)(object)new ReadOnlyMemory<byte>(json.ToArray());
+        }
+
+        if (typeof(T) == typeof(JsonElement))
+        {
+            return (T)(object)Parse(json);
+        }
+
+        return JsonSerializer.Deserialize(json, type!)!;
+    }
 
     /// <summary>
-    /// Returns the members that the document's type neither has nor keeps as extension data: another version of the program may have written them.
-    /// None if the type has a converter.
+    /// Returns the members that the document's type neither has nor keeps as extension data: another version of the program may have
+    /// written them. None if the type has a converter.
     /// </summary>
     public IEnumerable<JsonProperty> FindUnknown(T document, ReadOnlySpan<byte> json)
     {
@@ -69,7 +85,8 @@ internal sealed class DocumentFormat<T>(JsonSerializerOptions options, JsonTypeI
             return [];
         }
 
-        var names = actual.Properties.Select(property => property.Name).ToHashSet(options.PropertyNameCaseInsensitive ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal);
+        var comparer = options.PropertyNameCaseInsensitive ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal;
+        var names = actual.Properties.Select(property => property.Name).ToHashSet(comparer);
         var keepsOthers = actual.Properties.Any(property => property.IsExtensionData);
         return Parse(json).EnumerateObject().Where(member => !names.Contains(member.Name) && (!keepsOthers || member.Name.StartsWith('$')));
     }

@@ -1,6 +1,8 @@
 namespace RestReplicas.Client.Json;
 
-/// <summary>The position of a document in the body of an answer, so that the document is parsed only once, or never if returned as bytes.</summary>
+/// <summary>
+/// The position of a document in the body of an answer, so that the document is parsed only once, or never if returned as bytes.
+/// </summary>
 [JsonConverter(typeof(Converter))]
 internal readonly record struct JsonRange(int Start, int End)
 {
@@ -15,6 +17,7 @@ internal readonly record struct JsonRange(int Start, int End)
             return new(start, (int)reader.BytesConsumed);
         }
 
-        public override void Write(Utf8JsonWriter writer, JsonRange value, JsonSerializerOptions options) => throw new NotSupportedException();
+        public override void Write(Utf8JsonWriter writer, JsonRange value, JsonSerializerOptions options) =>
+            throw new NotSupportedException();
     }
 }

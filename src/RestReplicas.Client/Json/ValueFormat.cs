@@ -19,12 +19,11 @@ internal sealed class ValueFormat(JsonSerializerOptions options, JsonTypeInfo? d
         var json = new ArrayBufferWriter<byte>(64);
         using (var writer = new Utf8JsonWriter(json))
         {
-            if (FindConverter(parameter) is { } found && found.CanConvert(typeof(T))
-                && (found is JsonConverterFactory factory ? factory.CreateConverter(typeof(T), options) : found) is JsonConverter<T> converter)
+            if (FindConverter<T>(parameter) is { } converter)
             {
                 converter.Write(writer, value, options);
             }
-            else if (options.TryGetTypeInfo(typeof(T), out var type) || (type = WireFormat.Default.GetTypeInfo(typeof(T))) is not null)
+            else if (FindType<T>() is { } type)
             {
                 JsonSerializer.Serialize(writer, value, type);
             }
@@ -45,8 +44,28 @@ internal sealed class ValueFormat(JsonSerializerOptions options, JsonTypeInfo? d
         _ => value?.ToString() ?? "null",
     };
 
+    private JsonTypeInfo? FindType<T>() =>
+        options.TryGetTypeInfo(typeof(T), out var type) ? type : WireFormat.Default.GetTypeInfo(typeof(T));
+
+    /// <summary>Returns the filtered member's converter if it can write values of this type; otherwise null.</summary>
+    private JsonConverter<T>? FindConverter<T>(string filter)
+    {
+        var converter = FindMemberConverter(filter);
+        if (converter is null || !converter.CanConvert(typeof(T)))
+        {
+            return null;
+        }
+
+        if (converter is JsonConverterFactory factory)
+        {
+            converter = factory.CreateConverter(typeof(T), options);
+        }
+
+        return converter as JsonConverter<T>;
+    }
+
     /// <summary>Returns the converter that an attribute sets for the filtered member; null if there is none.</summary>
-    private JsonConverter? FindConverter(string filter)
+    private JsonConverter? FindMemberConverter(string filter)
     {
         JsonPropertyInfo? member = null;
         var type = documents;

@@ -5,12 +5,27 @@ namespace RestReplicas.Client.Json;
 /// <param name="Current">With <c>precondition-failed</c>, the version that was found.</param>
 /// <param name="Path">JSON Pointer to the invalid part of the body: <c>/operations/3/document</c>.</param>
 internal sealed record Problem(
-    string? Type = null, string? Detail = null, string? Outcome = null, string? Position = null, string? Current = null, int? Operation = null, string? Path = null)
+    string? Type = null,
+    string? Detail = null,
+    string? Outcome = null,
+    string? Position = null,
+    string? Current = null,
+    int? Operation = null,
+    string? Path = null)
 {
     /// <summary>The index of the refused operation. If the operation could not be read, only the path contains its index.</summary>
     [JsonIgnore]
-    public int? OperationAtFault =>
-        Operation ?? (Path?.Split('/') is ["", "operations", var number, ..] && int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var found) ? found : null);
+    public int? OperationAtFault => Operation ?? FindOperationInPath();
+
+    private int? FindOperationInPath()
+    {
+        if (Path?.Split('/') is not ["", "operations", var number, ..])
+        {
+            return null;
+        }
+
+        return int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var index) ? index : null;
+    }
 }
 
 internal sealed record IndexDefinition(string Path);
@@ -22,7 +37,8 @@ internal sealed record WriteAnswer(string Version);
 /// <param name="Next">The cursor of the next page; null on the last one.</param>
 internal sealed record ListPage(IReadOnlyList<ListItem> Items, string? Next);
 
-internal sealed record ListItem(string Id, string Version, DateTimeOffset UpdatedAt, DateTimeOffset? ExpiresAt, JsonRange Document, DateTimeOffset? Until = null);
+internal sealed record ListItem(
+    string Id, string Version, DateTimeOffset UpdatedAt, DateTimeOffset? ExpiresAt, JsonRange Document, DateTimeOffset? Until = null);
 
 /// <param name="Next">As for a list.</param>
 internal sealed record RestoreAnswer(long Restored, long Changed, string? Next);
@@ -32,15 +48,16 @@ internal sealed record SummaryPage(IReadOnlyList<DocumentGroup> Items, string? N
 
 /// <param name="Next">The position from which to continue.</param>
 /// <param name="Emptied">
-/// Collections that were emptied before these events; with <c>since=now</c>, those whose documents are not all reported as deleted yet. Null from a
-/// node of an earlier release.
+/// Collections that were emptied before these events; with <c>since=now</c>, those whose documents are not all reported as deleted yet.
+/// Null from a node of an earlier release.
 /// </param>
 internal sealed record ChangePage(IReadOnlyList<ChangeEvent> Events, string Next, IReadOnlyList<string>? Emptied = null);
 
 /// <param name="Changes">More than one for a batch.</param>
 internal sealed record ChangeEvent(string Position, IReadOnlyList<DocumentChange> Changes);
 
-internal sealed record DocumentChange(string Collection, string Id, string Kind, string Version, DateTimeOffset UpdatedAt, DateTimeOffset? ExpiresAt, JsonRange? Document);
+internal sealed record DocumentChange(
+    string Collection, string Id, string Kind, string Version, DateTimeOffset UpdatedAt, DateTimeOffset? ExpiresAt, JsonRange? Document);
 
 /// <summary>MaxDepth allows the deepest documents that a cluster can be configured to accept.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, MaxDepth = 1024)]
@@ -55,5 +72,6 @@ internal sealed record DocumentChange(string Collection, string Id, string Kind,
 internal sealed partial class WireFormat : JsonSerializerContext
 {
     /// <summary>Formats a time as the cluster does, without characters that a URL would have to escape.</summary>
-    public static string Write(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
+    public static string Write(DateTimeOffset time) =>
+        time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
 }

@@ -9,7 +9,9 @@ internal sealed class Answer
     /// <summary>Names the cluster that answered. Set by a load balancer that distributes collections over several clusters.</summary>
     public const string ClusterHeader = "Replica-Cluster";
 
-    /// <summary>The upper limit for <c>Retry-After</c>. A proxy may ask for an hour, although the node could answer other requests.</summary>
+    /// <summary>
+    /// The upper limit for <c>Retry-After</c>. A proxy may ask for an hour, although the node could answer other requests.
+    /// </summary>
     private static readonly TimeSpan LongestRetryAfter = TimeSpan.FromSeconds(10);
 
     private readonly bool _isPage;
@@ -22,9 +24,10 @@ internal sealed class Answer
         Position = Header(response, "Replica-Position");
         Cluster = Header(response, ClusterHeader);
         Location = response.Headers.Location;
-        RetryAfter = (int)Status == 429 && response.Headers.RetryAfter?.Delta is { } time ? (time < LongestRetryAfter ? time : LongestRetryAfter) : null;
+        RetryAfter = RetryAfterOf(response);
         Version = VersionOf(Header(response, "ETag"));
-        _isPage = response.Content.Headers.NonValidated.TryGetValues("Content-Type", out var type) && type.ToString().StartsWith("text/html", StringComparison.OrdinalIgnoreCase);
+        _isPage = response.Content.Headers.NonValidated.TryGetValues("Content-Type", out var type)
+            && type.ToString().StartsWith("text/html", StringComparison.OrdinalIgnoreCase);
         var expiry = Header(response, "Replica-Expires");
         ExpiresAt = DateTimeOffset.TryParse(expiry, CultureInfo.InvariantCulture, out var moment) ? moment : null;
         _saysExpiry = ExpiresAt is not null || expiry == "never";
@@ -67,9 +70,16 @@ internal sealed class Answer
         var expected = response.Content.Headers.ContentLength;
         var body = new ArrayBufferWriter<byte>();
         var stream = await response.Content.ReadAsStreamAsync(silence.Token).ConfigureAwait(false);
-        while (body.WrittenCount != expected
-            && await stream.ReadAsync(body.GetMemory((int)Math.Min(expected - body.WrittenCount ?? 4096, 1 << 20)), silence.Token).ConfigureAwait(false) is > 0 and var read)
+        while (body.WrittenCount != expected)
         {
+            var missing = (expected - body.WrittenCount) ?? 4096;
+            var buffer = body.GetMemory((int)Math.Min(missing, 1 << 20));
+            var read = await stream.ReadAsync(buffer, silence.Token).ConfigureAwait(false);
+            if (read == 0)
+            {
+                break;
+            }
+
             body.Advance(read);
             silence.CancelAfter(limit);
         }
@@ -78,12 +88,16 @@ internal sealed class Answer
         return answer;
     }
 
-    public TBody Read<TBody>(JsonTypeInfo<TBody> type) => JsonSerializer.Deserialize(Body.Span, type) ?? throw new JsonException("The answer is null.");
+    public TBody Read<TBody>(JsonTypeInfo<TBody> type) =>
+        JsonSerializer.Deserialize(Body.Span, type) ?? throw new JsonException("The answer is null.");
 
     /// <summary>
-    /// Whether the headers say when a document expires. They do not if a node of an earlier release answered, or a proxy removed some headers.
+    /// Whether the headers say when a document expires. They do not if a node of an earlier release answered, or a proxy removed some
+    /// headers.
     /// </summary>
-    /// <param name="isForWrite">Whether a write follows. Otherwise, a document without any header for its expiry is assumed never to expire.</param>
+    /// <param name="isForWrite">
+    /// Whether a write follows. Otherwise, a document without any header for its expiry is assumed never to expire.
+    /// </param>
     public bool SaysExpiry(bool isForWrite) => _saysExpiry || !(isForWrite || _mayExpire);
 
     /// <summary>Whether a node says that there is no such document. A 404 from a proxy does not count.</summary>
@@ -108,11 +122,28 @@ internal sealed class Answer
     private static string? Header(HttpResponseMessage response, string name) =>
         response.Headers.NonValidated.TryGetValues(name, out var values) ? values.ToString() : null;
 
-    /// <summary>Returns the version in an entity tag. The tag of a compressed document is weak, or has a suffix: <c>W/"7.1"</c>, <c>"7.1-gzip"</c>.</summary>
+    private static TimeSpan? RetryAfterOf(HttpResponseMessage response)
+    {
+        if (response.StatusCode != HttpStatusCode.TooManyRequests || response.Headers.RetryAfter?.Delta is not { } time)
+        {
+            return null;
+        }
+
+        return time < LongestRetryAfter ? time : LongestRetryAfter;
+    }
+
+    /// <summary>
+    /// Returns the version in an entity tag. The tag of a compressed document is weak, or has a suffix: <c>W/"7.1"</c>, <c>"7.1-gzip"</c>.
+    /// </summary>
     private static string? VersionOf(string? tag)
     {
         var text = tag.AsSpan().Trim("W/\"");
-        text = text.IndexOf('-') is >= 0 and var encoding ? text[..encoding] : text;
+        var suffix = text.IndexOf('-');
+        if (suffix >= 0)
+        {
+            text = text[..suffix];
+        }
+
         return text.IndexOf('.') > 0 && !text.ContainsAnyExceptInRange('.', '9') ? text.ToString() : null;
     }
 }

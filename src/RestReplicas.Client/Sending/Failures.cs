@@ -34,49 +34,66 @@ internal sealed class Failures(Request request)
         _count++;
         _error = error;
         _mayHaveHappened |= wasSent;
-        Reason = wasSilent ? $"{node} did not answer in time" : $"{node} closed the connection or cannot be reached ({(error.InnerException ?? error).Message})";
+        Reason = wasSilent
+            ? $"{node} did not answer in time"
+            : $"{node} closed the connection or cannot be reached ({(error.InnerException ?? error).Message})";
     }
 
     /// <summary>Adds a response after which another attempt may succeed.</summary>
     public void Add(Node node, Answer answer)
     {
         _count++;
-        (_error, Backoff) = (null, answer.IsRedirect ? TimeSpan.Zero : answer.RetryAfter ?? ShortBackoff);
+        _error = null;
         if (answer.IsRedirect)
         {
+            Backoff = TimeSpan.Zero;
             Reason = $"{node} says that the leader is at {answer.Location?.GetLeftPart(UriPartial.Authority)}, which does not answer";
             return;
         }
 
+        Backoff = answer.RetryAfter ?? ShortBackoff;
+        if (answer.Status == HttpStatusCode.InternalServerError)
+        {
+            _internalErrors++;
+        }
+
         var problem = answer.ReadProblem();
-        _internalErrors += answer.Status == HttpStatusCode.InternalServerError ? 1 : 0;
-        if (request.IsWrite && (problem.Outcome == "unknown" || (problem.Outcome is null && answer.Status is HttpStatusCode.BadGateway or HttpStatusCode.GatewayTimeout)))
+        var isLostByProxy = problem.Outcome is null && answer.Status is HttpStatusCode.BadGateway or HttpStatusCode.GatewayTimeout;
+        if (request.IsWrite && (problem.Outcome == "unknown" || isLostByProxy))
         {
             _mayHaveHappened = true;
             _position = problem.Position ?? _position;
         }
 
-        Reason = $"{node} answers {(int)answer.Status}: {problem.Detail ?? "the response is not from a node of RestReplicas, but perhaps from a proxy in front of one"}";
+        var detail = problem.Detail ?? "the response is not from a node of RestReplicas, but perhaps from a proxy in front of one";
+        Reason = $"{node} answers {(int)answer.Status}: {detail}";
     }
 
-    /// <summary>Waits before the next attempt: longer after each failure, hardly at all after the first if another node is available.</summary>
+    /// <summary>
+    /// Waits before the next attempt: longer after each failure, hardly at all after the first if another node is available.
+    /// </summary>
     public async Task Pause(Node next, Deadline deadline, CancellationToken cancelled)
     {
         var pause = PauseStep * Random.Shared.Next(Math.Min(_count, 24));
-        await Task.Delay(deadline.AtMost(pause > next.Backoff ? pause : next.Backoff), cancelled).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var time = deadline.AtMost(pause > next.Backoff ? pause : next.Backoff);
+        await Task.Delay(time, cancelled).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     /// <summary>Returns the exception for a response that will not change if the request is repeated.</summary>
     public ReplicaStoreException Refusal(Answer answer)
     {
-        // A refusal says nothing about earlier attempts, unless it has a position: then the write is in the log, and the refusal is the outcome of
-        // all attempts.
+        // A refusal says nothing about earlier attempts, unless it has a position: then the write is in the log, and the refusal is the
+        // outcome of all attempts.
         var problem = answer.ReadProblem();
         var isInDoubt = _mayHaveHappened && answer.Position is null;
-        return new(
-            (problem.Detail ?? $"{request.Method} {request.Path} was answered {(int)answer.Status}, but not by a node of RestReplicas.")
-            + (isInDoubt ? " An earlier attempt may have happened." : ""),
-            isInDoubt ? WriteOutcome.Unknown : WriteOutcome.NotApplied)
+        var message = problem.Detail
+            ?? $"{request.Method} {request.Path} was answered {(int)answer.Status}, but not by a node of RestReplicas.";
+        if (isInDoubt)
+        {
+            message += " An earlier attempt may have happened.";
+        }
+
+        return new(message, isInDoubt ? WriteOutcome.Unknown : WriteOutcome.NotApplied)
         {
             StatusCode = answer.Status,
             Problem = problem.Type,
@@ -90,9 +107,15 @@ internal sealed class Failures(Request request)
     /// <summary>Returns the exception for a request that has no time left, or is not repeated.</summary>
     public Exception GiveUp(CancellationToken cancelled)
     {
-        var outcome = !request.IsWrite ? "" : _mayHaveHappened ? " It may have happened: repeat it with the same idempotency key to find out." : " It did not happen.";
-        var failure = new ReplicaStoreException(
-            $"{request.Method} {request.Path} failed: {Reason.TrimEnd('.')}.{outcome}", _mayHaveHappened ? WriteOutcome.Unknown : WriteOutcome.NotApplied, _error)
+        var message = $"{request.Method} {request.Path} failed: {Reason.TrimEnd('.')}.";
+        if (request.IsWrite)
+        {
+            message += _mayHaveHappened
+                ? " It may have happened: repeat it with the same idempotency key to find out."
+                : " It did not happen.";
+        }
+
+        var failure = new ReplicaStoreException(message, _mayHaveHappened ? WriteOutcome.Unknown : WriteOutcome.NotApplied, _error)
         {
             IdempotencyKey = request.IdempotencyKey,
             Position = _position,

@@ -14,7 +14,17 @@ internal sealed class Node(string address)
     /// <summary>The position of the state in its last response.</summary>
     public Position? Position => _position;
 
-    public Position? RecordPosition(string? position) => position is null || position == _position?.Text ? _position : _position = Position.Parse(position);
+    public Position? RecordPosition(string? position)
+    {
+        if (position is null || position == _position?.Text)
+        {
+            return _position;
+        }
+
+        var parsed = Position.Parse(position);
+        _position = parsed;
+        return parsed;
+    }
 
     public void BackOff(TimeSpan time) => Volatile.Write(ref _backAt, Environment.TickCount64 + (long)time.TotalMilliseconds);
 

@@ -1,8 +1,8 @@
 namespace RestReplicas.Client.Sending;
 
 /// <summary>
-/// Asks a node for the addresses of all nodes. Nodes of earlier releases return such a list only for some API keys, so the addresses are read
-/// from the beginning of their OpenAPI document.
+/// Asks a node for the addresses of all nodes. Nodes of earlier releases return such a list only for some API keys, so the addresses are
+/// read from the beginning of their OpenAPI document.
 /// </summary>
 internal sealed class NodeFinder(HttpClient http, NodeList nodes, TimeSpan limit)
 {
@@ -10,7 +10,9 @@ internal sealed class NodeFinder(HttpClient http, NodeList nodes, TimeSpan limit
 
     private Node? _leader;
 
-    /// <summary>Updates the list of nodes in the background, at first and after each change of the leader: a node may have been replaced.</summary>
+    /// <summary>
+    /// Updates the list of nodes in the background, at first and after each change of the leader: a node may have been replaced.
+    /// </summary>
     public void Refresh(Node leader)
     {
         if (Interlocked.Exchange(ref _leader, leader) != leader)
@@ -37,12 +39,14 @@ internal sealed class NodeFinder(HttpClient http, NodeList nodes, TimeSpan limit
             var length = await body.ReadAtLeastAsync(head, HeadBytes, throwOnEndOfStream: false, time.Token).ConfigureAwait(false);
             nodes.Learn(node, ReadServers(head.AsSpan(0, length)));
         }
-        catch (Exception error) when (error is HttpRequestException or IOException or OperationCanceledException or JsonException or ObjectDisposedException)
+        catch (Exception error)
+            when (error is HttpRequestException or IOException or OperationCanceledException or JsonException or ObjectDisposedException)
         {
             // Use the known nodes until the leader changes.
         }
 
-        Task<HttpResponseMessage> Get(string name) => http.GetAsync($"{node}/swagger/v1/{name}", HttpCompletionOption.ResponseHeadersRead, time.Token);
+        Task<HttpResponseMessage> Get(string name) =>
+            http.GetAsync($"{node}/swagger/v1/{name}", HttpCompletionOption.ResponseHeadersRead, time.Token);
     }
 
     /// <summary>Reads <c>{"servers":[{"url":"http://n1:8081"}]}</c> from the beginning of a document.</summary>
@@ -50,8 +54,14 @@ internal sealed class NodeFinder(HttpClient http, NodeList nodes, TimeSpan limit
     {
         var urls = new List<string>();
         var reader = new Utf8JsonReader(head);
-        for (var isServer = false; reader.Read() && !(isServer && reader.TokenType == JsonTokenType.EndArray);)
+        var isServer = false;
+        while (reader.Read())
         {
+            if (isServer && reader.TokenType == JsonTokenType.EndArray)
+            {
+                break;
+            }
+
             if (reader.TokenType == JsonTokenType.PropertyName)
             {
                 isServer |= reader.ValueTextEquals("servers"u8);

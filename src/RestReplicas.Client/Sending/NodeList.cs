@@ -13,13 +13,23 @@ internal sealed class NodeList
     /// <exception cref="ArgumentException">There is no address, or one is not an absolute URL.</exception>
     public NodeList(string addresses)
     {
-        _configured =
-        [
-            .. addresses.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).Select(text => new Node(
-                Normalize(text) ?? throw new ArgumentException($"'{text}' is not a node's address, such as http://n1:8081. Separate several addresses by commas.", nameof(addresses)))),
-        ];
-        _nodes = _configured.Length > 0 ? _configured : throw new ArgumentException("Name at least one node of the cluster: http://n1:8081.", nameof(addresses));
-        _leader = _reader = _nodes[Random.Shared.Next(_nodes.Length)]; // spreads the reads of many clients
+        var nodes = new List<Node>();
+        foreach (var text in addresses.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
+        {
+            var address = Normalize(text) ?? throw new ArgumentException(
+                $"'{text}' is not a node's address, such as http://n1:8081. Separate several addresses by commas.", nameof(addresses));
+            nodes.Add(new Node(address));
+        }
+
+        if (nodes.Count == 0)
+        {
+            throw new ArgumentException("Name at least one node of the cluster: http://n1:8081.", nameof(addresses));
+        }
+
+        _configured = [.. nodes];
+        _nodes = _configured;
+        _reader = _nodes[Random.Shared.Next(_nodes.Length)]; // spreads the reads of many clients
+        _leader = _reader;
     }
 
     /// <summary>The last known leader; at first, a random node.</summary>
@@ -69,7 +79,8 @@ internal sealed class NodeList
             var known = Array.Find(_nodes, node => node.Address == address);
             if (known is null)
             {
-                _nodes = [.. _nodes, known = new Node(address)];
+                known = new Node(address);
+                _nodes = [.. _nodes, known];
             }
 
             SetLeader(known);
@@ -88,12 +99,20 @@ internal sealed class NodeList
         }
     }
 
-    /// <summary>A node with an https address must not lead to an http address: the API key and documents would be sent unencrypted.</summary>
+    /// <summary>
+    /// A node with an https address must not lead to an http address: the API key and documents would be sent unencrypted.
+    /// </summary>
     private static bool IsSafe(Node from, Uri to) =>
         to.Scheme == Uri.UriSchemeHttps || (to.Scheme == Uri.UriSchemeHttp && from.Address.StartsWith("http:", StringComparison.Ordinal));
 
-    private static string? Normalize(string text) =>
-        Uri.TryCreate(text, UriKind.Absolute, out var address) && (address.Scheme == Uri.UriSchemeHttp || address.Scheme == Uri.UriSchemeHttps)
-            ? address.GetLeftPart(UriPartial.Path).TrimEnd('/')
-            : null;
+    private static string? Normalize(string text)
+    {
+        if (!Uri.TryCreate(text, UriKind.Absolute, out var address))
+        {
+            return null;
+        }
+
+        var isHttp = address.Scheme == Uri.UriSchemeHttp || address.Scheme == Uri.UriSchemeHttps;
+        return isHttp ? address.GetLeftPart(UriPartial.Path).TrimEnd('/') : null;
+    }
 }

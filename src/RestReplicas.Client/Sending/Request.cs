@@ -47,12 +47,15 @@ internal sealed record Request(HttpMethod Method, string Path)
 
     /// <summary>Returns the same request for the next page or step; null if there is none.</summary>
     /// <param name="cursor">The member <c>next</c> of the answer.</param>
-    public Request? After(string? cursor) => cursor is null ? null : this with { Query = $"cursor={Uri.EscapeDataString(cursor)}&{Query}".TrimEnd('&') };
+    public Request? After(string? cursor) =>
+        cursor is null ? null : this with { Query = $"cursor={Uri.EscapeDataString(cursor)}&{Query}".TrimEnd('&') };
 
     /// <param name="timeout">The timeout for a small request.</param>
     public TimeSpan TimeoutOf(TimeSpan timeout) => timeout + Wait + TimeSpan.FromSeconds((double)Body.Length / BytesPerSecond);
 
-    /// <param name="minPosition">The position that the state must include for this store's session; null if the node is known to have it.</param>
+    /// <param name="minPosition">
+    /// The position that the state must include for this store's session; null if the node is known to have it.
+    /// </param>
     /// <param name="limit">The node's time limit.</param>
     public HttpRequestMessage CreateMessage(Node node, string? apiKey, string? minPosition, TimeSpan limit)
     {
@@ -85,8 +88,8 @@ internal sealed record Request(HttpMethod Method, string Path)
     }
 
     /// <summary>
-    /// Returns the query with a timeout below the limit. A node that waits for others, such as a leader without a majority, then still answers in
-    /// time, so a node that does not answer at all is unavailable and can be avoided for a while.
+    /// Returns the query with a timeout below the limit. A node that waits for others, such as a leader without a majority, then still
+    /// answers in time, so a node that does not answer at all is unavailable and can be avoided for a while.
     /// </summary>
     private string QueryFor(string? minPosition, TimeSpan limit)
     {
@@ -97,19 +100,22 @@ internal sealed record Request(HttpMethod Method, string Path)
         }
 
         var timeout = Math.Clamp((long)(limit.TotalMilliseconds * 0.8), 1, LongestTimeout);
-        return string.Create(CultureInfo.InvariantCulture, $"?timeout={timeout}{(consistency is null ? "" : "&")}{consistency}{(Query.Length == 0 ? "" : "&")}{Query}");
+        var beforeConsistency = consistency is null ? "" : "&";
+        var beforeQuery = Query.Length == 0 ? "" : "&";
+        return string.Create(CultureInfo.InvariantCulture, $"?timeout={timeout}{beforeConsistency}{consistency}{beforeQuery}{Query}");
     }
 }
 
 /// <summary>
-/// A body that records whether any part of the request may have been sent: it is not read before there is a connection. Writes without content have
-/// an empty body for that purpose.
+/// A body that records whether any part of the request may have been sent: it is not read before there is a connection. Writes without
+/// content have an empty body for that purpose.
 /// </summary>
 internal sealed class RequestBody(ReadOnlyMemory<byte> bytes) : HttpContent
 {
     public bool WasSent { get; private set; }
 
-    protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context) => SerializeToStreamAsync(stream, context, CancellationToken.None);
+    protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context) =>
+        SerializeToStreamAsync(stream, context, CancellationToken.None);
 
     protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context, CancellationToken cancellationToken)
     {

@@ -3,8 +3,8 @@ using Microsoft.Extensions.Logging;
 namespace RestReplicas.Client.Sending;
 
 /// <summary>
-/// Sends a request to one node after the other until one gives a final answer, or the deadline has passed. Writes have an idempotency key, so they
-/// are applied only once.
+/// Sends a request to one node after the other until one gives a final answer, or the deadline has passed. Writes have an idempotency key,
+/// so they are applied only once.
 /// </summary>
 internal sealed class RequestSender(HttpClient http, NodeList nodes, ReplicaStoreOptions options, ILogger log)
 {
@@ -28,7 +28,8 @@ internal sealed class RequestSender(HttpClient http, NodeList nodes, ReplicaStor
     {
         using var activity = Telemetry.Start(request);
         cancelled.ThrowIfCancellationRequested();
-        var (timeout, redirects) = (request.TimeoutOf(options.NodeTimeout), 0);
+        var timeout = request.TimeoutOf(options.NodeTimeout);
+        var redirects = 0;
         var node = Choose(request);
         var needed = request.ReadsOwnWrites ? _session.Seen : null;
         Failures? failures = null;
@@ -37,8 +38,10 @@ internal sealed class RequestSender(HttpClient http, NodeList nodes, ReplicaStor
             // Send the position only if the node is not known to have reached it: checking it costs the node as much as the read.
             var minPosition = Position.IsBefore(node.Position, needed) ? needed!.Text : null;
             var (answer, error, wasSent) = await Ask(node, request, minPosition, deadline.AtMost(timeout), cancelled).ConfigureAwait(false);
-            if (answer is { IsRedirect: true } && nodes.Find(node, answer.Location, request.Path) is { Backoff.Ticks: 0 } leader && redirects++ < MaxRedirects)
+            var leader = answer is { IsRedirect: true } ? nodes.Find(node, answer.Location, request.Path) : null;
+            if (leader is { Backoff.Ticks: 0 } && redirects < MaxRedirects)
             {
+                redirects++;
                 node = leader;
                 continue;
             }
@@ -60,7 +63,8 @@ internal sealed class RequestSender(HttpClient http, NodeList nodes, ReplicaStor
                     continue;
                 }
 
-                var (position, isFound) = (node.RecordPosition(answer.Position), answer.IsSuccess || (answer.Status == HttpStatusCode.NotFound && request.MayFindNothing));
+                var position = node.RecordPosition(answer.Position);
+                var isFound = answer.IsSuccess || (answer.Status == HttpStatusCode.NotFound && request.MayFindNothing);
                 if (isFound && minPosition is null && Position.IsBefore(position, needed))
                 {
                     continue; // the node was restarted, and is behind
@@ -69,7 +73,8 @@ internal sealed class RequestSender(HttpClient http, NodeList nodes, ReplicaStor
                 session.Add(position, request.IsWrite);
                 if (!isFound)
                 {
-                    throw Telemetry.Record(activity, (failures ?? new(request)).Refusal(answer));
+                    failures ??= new(request);
+                    throw Telemetry.Record(activity, failures.Refusal(answer));
                 }
 
                 if (request.IsWrite)
@@ -85,7 +90,10 @@ internal sealed class RequestSender(HttpClient http, NodeList nodes, ReplicaStor
             if (answer is null)
             {
                 failures.Add(node, error!, wasSent, options.NodeTimeout);
-                timeout *= error is OperationCanceledException && timeout < MaxTimeout ? 2 : 1; // the node may only be slow
+                if (error is OperationCanceledException && timeout < MaxTimeout)
+                {
+                    timeout *= 2; // the node may only be slow
+                }
             }
             else
             {
@@ -99,7 +107,8 @@ internal sealed class RequestSender(HttpClient http, NodeList nodes, ReplicaStor
 
             node.BackOff(failures.Backoff);
             log.Repeats(request.Method, request.Path, failures.Reason);
-            (node, redirects) = (Choose(request), 0);
+            node = Choose(request);
+            redirects = 0;
             await failures.Pause(node, deadline, cancelled).ConfigureAwait(false);
         }
     }
@@ -107,14 +116,16 @@ internal sealed class RequestSender(HttpClient http, NodeList nodes, ReplicaStor
     private Node Choose(Request request) => nodes.Choose(request.PrefersLeader || (request.ReadsOwnWrites && _session.HasJustWritten));
 
     /// <summary>Asks one node. Returns its answer, or the error and whether the node may have received any part of the request.</summary>
-    private async ValueTask<(Answer? Answer, Exception? Error, bool WasSent)> Ask(Node node, Request request, string? minPosition, TimeSpan limit, CancellationToken cancelled)
+    private async ValueTask<(Answer? Answer, Exception? Error, bool WasSent)> Ask(
+        Node node, Request request, string? minPosition, TimeSpan limit, CancellationToken cancelled)
     {
         using var message = request.CreateMessage(node, options.ApiKey?.Trim(), minPosition, limit);
         using var silence = CancellationTokenSource.CreateLinkedTokenSource(cancelled);
         silence.CancelAfter(limit);
         try
         {
-            using var response = await http.SendAsync(message, HttpCompletionOption.ResponseHeadersRead, silence.Token).ConfigureAwait(false);
+            using var response = await http.SendAsync(message, HttpCompletionOption.ResponseHeadersRead, silence.Token)
+                .ConfigureAwait(false);
             return (await Answer.Read(response, silence, limit).ConfigureAwait(false), null, true);
         }
         catch (Exception error) when (error is HttpRequestException or IOException or SocketException or OperationCanceledException)

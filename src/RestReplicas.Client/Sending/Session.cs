@@ -4,7 +4,8 @@ namespace RestReplicas.Client.Sending;
 internal sealed class Session
 {
     /// <summary>
-    /// Healthy followers receive a write within this time. Until then, reads go to the leader, because a follower would have to ask the leader anyway.
+    /// Healthy followers receive a write within this time. Until then, reads go to the leader, because a follower would have to ask the
+    /// leader anyway.
     /// </summary>
     private const int CatchUpMilliseconds = 100;
 

@@ -1,8 +1,8 @@
 namespace RestReplicas.Client.Sending;
 
 /// <summary>
-/// Runs this program's updates of a document one at a time: concurrent ones would make each other start again. Writes by other programs are detected
-/// by the document's version.
+/// Runs this program's updates of a document one at a time: concurrent ones would make each other start again. Writes by other programs are
+/// detected by the document's version.
 /// </summary>
 internal sealed class UpdateQueue
 {
