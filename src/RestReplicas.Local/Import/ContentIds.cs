@@ -1,8 +1,8 @@
 namespace RestReplicas.Local.Import;
 
 /// <summary>
-/// Makes the ids of documents from their content, so that the same file gives the same ids again, whatever the order of the members. Equal records,
-/// such as two sales of the same thing, stay separate documents: the second one gets an id that ends with -2.
+/// Makes the ids of documents from their content, so that the same file gives the same ids again, whatever the order of the members. Equal
+/// records, such as two sales of the same thing, stay separate documents: the second one gets an id that ends with -2.
 /// </summary>
 internal sealed class ContentIds
 {

@@ -2,7 +2,9 @@ using RestReplicas.Api.Http;
 
 namespace RestReplicas.Local.Import;
 
-/// <summary>Converts any text to an id. A character that ids cannot have is written as its UTF-8 bytes: <c>A/7</c> becomes <c>A~2F7</c>.</summary>
+/// <summary>
+/// Converts any text to an id. A character that ids cannot have is written as its UTF-8 bytes: <c>A/7</c> becomes <c>A~2F7</c>.
+/// </summary>
 internal static class DocumentId
 {
     /// <param name="document">The document, still with the text of the input as its id.</param>
@@ -13,11 +15,15 @@ internal static class DocumentId
     {
         if (string.IsNullOrEmpty(document.Id))
         {
-            return member is null ? document with { Id = null } : new InputEntry.Broken(document.Line, $"there is no id in {Printable.Of(member)}", raw.ToArray());
+            return member is null
+                ? document with { Id = null }
+                : new InputEntry.Broken(document.Line, $"there is no id in {Printable.Of(member)}", raw.ToArray());
         }
 
         var id = isExport && NameRules.CheckId(document.Id) is null ? document.Id : Encode(document.Id);
-        return NameRules.CheckId(id) is null ? document with { Id = id } : new InputEntry.Broken(document.Line, $"the id '{Printable.Of(document.Id)}' is too long", raw.ToArray());
+        return NameRules.CheckId(id) is null
+            ? document with { Id = id }
+            : new InputEntry.Broken(document.Line, $"the id '{Printable.Of(document.Id)}' is too long", raw.ToArray());
     }
 
     private static string Encode(string text)

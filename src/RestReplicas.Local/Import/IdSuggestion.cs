@@ -11,14 +11,22 @@ internal sealed partial class IdSuggestion
     /// <summary>If a member has more than this many words as values, all different, they count as codes, such as <c>EUR</c>.</summary>
     private const int Many = 100;
 
-    /// <summary>The candidates for the id, with their values: members that all documents so far have, each with a different value.</summary>
+    /// <summary>
+    /// The candidates for the id, with their values: members that all documents so far have, each with a different value.
+    /// </summary>
     private Dictionary<string, HashSet<string>>? _values;
 
     private string? _first;
     private string? _warning;
 
     /// <summary>Checks an id of the input for characters that only look like typed ones.</summary>
-    public void Add(string id) => _warning ??= id.Contains('~', StringComparison.Ordinal) ? Lookalikes.Warning(Uri.UnescapeDataString(id.Replace('~', '%'))) : null;
+    public void Add(string id)
+    {
+        if (_warning is null && id.Contains('~', StringComparison.Ordinal))
+        {
+            _warning = Lookalikes.Warning(Uri.UnescapeDataString(id.Replace('~', '%')));
+        }
+    }
 
     public void Add(ReadOnlyMemory<byte> document)
     {
@@ -40,12 +48,29 @@ internal sealed partial class IdSuggestion
     }
 
     /// <summary>Returns sentences for the user; nothing if there is nothing to suggest.</summary>
-    /// <param name="toDelete">The command that deletes the documents already stored with ids made from their content; null if there are none.</param>
-    public string Show(string? toDelete) =>
-        _warning is not null ? $"\n{_warning}"
-        : _values?.Where(IsId).OrderBy(m => !Names().IsMatch(m.Key)).FirstOrDefault() is not { Key: { } name, Value.Count: > 1 } ? ""
-        : $"\n{Printable.Of(name)} is different in each record. With --id {ColumnPlanner.Quoted(Printable.Of(name))}, a corrected file can be imported later with --replace, and replaces records instead of adding them."
-            + (toDelete is null ? "" : $"\nTo use it, delete all documents of the collection, and import the file again with --id:\n  {toDelete}");
+    /// <param name="toDelete">
+    /// The command that deletes the documents already stored with ids made from their content; null if there are none.
+    /// </param>
+    public string Show(string? toDelete)
+    {
+        if (_warning is not null)
+        {
+            return $"\n{_warning}";
+        }
+
+        var best = _values?.Where(IsId).OrderBy(m => !Names().IsMatch(m.Key)).FirstOrDefault();
+        if (best is not { Key: { } member, Value.Count: > 1 })
+        {
+            return "";
+        }
+
+        var name = Printable.Of(member);
+        var suggestion = $"\n{name} is different in each record. With --id {ColumnPlanner.Quoted(name)}, "
+            + "a corrected file can be imported later with --replace, and replaces records instead of adding them.";
+        return toDelete is null
+            ? suggestion
+            : $"{suggestion}\nTo use it, delete all documents of the collection, and import the file again with --id:\n  {toDelete}";
+    }
 
     /// <summary>Whether the value is a code or a whole number, not a sentence, a date or an amount.</summary>
     private static bool CanBeId(JsonElement value) =>
@@ -53,13 +78,23 @@ internal sealed partial class IdSuggestion
         && value.GetRawText() is { Length: <= MaxLength } text
         && text.AsSpan().IndexOfAny(" :.") < 0;
 
-    /// <summary>Whether the member is probably the id: by its name, by its values, or because it is the first one, as in many tables.</summary>
-    private bool IsId(KeyValuePair<string, HashSet<string>> member) =>
-        Names().IsMatch(member.Key) || member.Value.All(v => v.Any(char.IsAsciiDigit) ? member.Key == _first || v.Any(char.IsAsciiLetter) : member.Value.Count > Many);
+    /// <summary>
+    /// Whether the member is probably the id: by its name, by its values, or because it is the first one, as in many tables.
+    /// </summary>
+    private bool IsId(KeyValuePair<string, HashSet<string>> member)
+    {
+        return Names().IsMatch(member.Key) || member.Value.All(IsCode);
+
+        bool IsCode(string value) => value.Any(char.IsAsciiDigit)
+            ? member.Key == _first || value.Any(char.IsAsciiLetter)
+            : member.Value.Count > Many;
+    }
 
     /// <summary>Matches usual names of ids, but not of house, postal or telephone numbers, or of words that end in "id".</summary>
     [GeneratedRegex(
-        @"^(?!.*(zip|post|phon|fon|fax|mobil|hous|haus|paid$|valid$)).*((id|key|sku|ean|gtin|isbn|code|kode|c[oó]digo|codice|код|nr|number|nummer|num[eé]ro|n[uú]mero|номер|番号|编号|編號|번호)|(^|\P{L})(no|n[°º]|№|#))\.?$",
+        @"^(?!.*(zip|post|phon|fon|fax|mobil|hous|haus|paid$|valid$)).*"
+        + @"((id|key|sku|ean|gtin|isbn|code|kode|c[oó]digo|codice|код|nr|number|nummer|num[eé]ro|n[uú]mero|номер|番号|编号|編號|번호)"
+        + @"|(^|\P{L})(no|n[°º]|№|#))\.?$",
         RegexOptions.IgnoreCase)]
     private static partial Regex Names();
 }

@@ -4,14 +4,14 @@ using RestReplicas.Local.Import.Sending;
 namespace RestReplicas.Local.Import;
 
 /// <summary>
-/// Detects the formats of the files, and stores their documents. After an interruption, the same command reads the files from the beginning, because
-/// an id depends on equal records before it, and stores the missing documents.
+/// Detects the formats of the files, and stores their documents. After an interruption, the same command reads the files from the
+/// beginning, because an id depends on equal records before it, and stores the missing documents.
 /// </summary>
 internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile File, IRecordSource Records)> inputs)
 {
     /// <summary>
-    /// The maximum number of batches in progress. The cluster answers several batches at the same time. Unless more are in progress, it is then
-    /// idle while the next batches are read from the file.
+    /// The maximum number of batches in progress. The cluster answers several batches at the same time. Unless more are in progress, it is
+    /// then idle while the next batches are read from the file.
     /// </summary>
     private const int MaxBatches = 12;
 
@@ -32,7 +32,8 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile 
     private long _expired;
     private volatile bool _isInterrupted;
 
-    private string Expired => _expired > 0 ? $"\n{_expired:N0} of the documents expired before this import: they disappear immediately." : "";
+    private string Expired =>
+        _expired > 0 ? $"\n{_expired:N0} of the documents expired before this import: they disappear immediately." : "";
 
     private string Deletion =>
         $"{ShellSyntax.Current.Curl} -L -X DELETE '{options.Node!.AbsoluteUri.TrimEnd('/')}/v1/{options.Collection}?all=true&keep=indexes'";
@@ -50,7 +51,8 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile 
             {
                 var records = RecordSources.Recognise(file, options.Read);
                 inputs.Add((file, records));
-                ProgressBar.Say($"{file.Name}: {(file.Encoding is null ? "" : $"{file.Encoding}, ")}{records.Description}");
+                var encoding = file.Encoding is null ? "" : $"{file.Encoding}, ";
+                ProgressBar.Say($"{file.Name}: {encoding}{records.Description}");
             }
 
             var run = new ImportRun(options, inputs);
@@ -65,7 +67,8 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile 
     /// <summary>Prints the first documents, and reads the rest for broken lines.</summary>
     private int Show()
     {
-        var (documents, broken) = (0L, 0L);
+        var documents = 0L;
+        var broken = 0L;
         using var output = Console.OpenStandardOutput();
         foreach (var (file, entry) in Entries())
         {
@@ -78,12 +81,16 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile 
                 var id = IdOf(document);
                 if (documents++ < ShownDocuments)
                 {
-                    output.Write([.. Encoding.UTF8.GetBytes($$"""{"id":"{{id}}","document":"""), .. document.Body.IsEmpty ? "null"u8 : Printable.Json(document.Body).Span, .. "}\n"u8]);
+                    var start = Encoding.UTF8.GetBytes($$"""{"id":"{{id}}","document":""");
+                    var body = document.Body.IsEmpty ? "null"u8 : Printable.Json(document.Body).Span;
+                    output.Write([.. start, .. body, .. "}\n"u8]);
                 }
             }
         }
 
-        ProgressBar.Say($"{documents:N0} documents{(documents > ShownDocuments ? $", of which the first {ShownDocuments} are shown" : "")}; {broken:N0} lines are broken. Nothing was written.{Expired}{_suggestion.Show(toDelete: null)}");
+        var shown = documents > ShownDocuments ? $", of which the first {ShownDocuments} are shown" : "";
+        var summary = $"{documents:N0} documents{shown}; {broken:N0} lines are broken. Nothing was written.";
+        ProgressBar.Say(summary + Expired + _suggestion.Show(toDelete: null));
         return broken > 0 ? NotAllStored : 0;
     }
 
@@ -95,12 +102,15 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile 
         using var report = new ImportReport();
         try
         {
-            await ProgressBar.Show("Importing", () => inputs.Sum(i => i.Records.Count), () => report.Done, Task.Run(() => Send(store, report, stop.Token)));
+            var sending = Task.Run(() => Send(store, report, stop.Token));
+            await ProgressBar.Show("Importing", () => inputs.Sum(i => i.Records.Count), () => report.Done, sending);
         }
-        catch (Exception error) when (error is UserErrorException or ReplicaStoreException or IOException or OperationCanceledException or UnauthorizedAccessException)
+        catch (Exception error) when (error is UserErrorException or ReplicaStoreException or OperationCanceledException
+            or IOException or UnauthorizedAccessException)
         {
             var reason = error is OperationCanceledException ? "Interrupted." : error.Message;
-            throw new UserErrorException(report.Done == 0 ? reason : $"{reason}\n{report.Summary}\nIt is not finished. The same command stores the rest.");
+            var progress = report.Done == 0 ? "" : $"\n{report.Summary}\nIt is not finished. The same command stores the rest.";
+            throw new UserErrorException(reason + progress);
         }
 
         ProgressBar.Say(report.Summary + Expired + (report.HasStored ? _suggestion.Show(Deletion) : ""));
@@ -144,19 +154,34 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile 
     /// <summary>Fails if the same records were imported without --id: they have other ids, so they would be stored a second time.</summary>
     private async Task RefuseSecondCopies(ReplicaStore store, CancellationToken stop)
     {
-        var ids = new ContentIds();
-        var earlier = options.Read.Id is null || options.Collection is null ? []
-            : Entries().Select(e => e.Entry).OfType<InputEntry.Document>().Take(BatchSender.MaxIds).Select(d => ids.Next(d.Body)).ToList();
-        if (earlier.Count > 0 && await store.Collection<ReadOnlyMemory<byte>>(options.Collection!).ListAsync($".id[in]={string.Join(',', earlier)}", ReadConsistency.Linearizable, stop).AnyAsync(stop))
+        if (options.Read.Id is null || options.Collection is not { } name)
         {
-            throw new UserErrorException($"{options.Collection} has these records already, from an import without --id. With --id, they would be there twice. Nothing was written. Delete all documents of {options.Collection} first:\n  {Deletion}");
+            return;
+        }
+
+        var ids = new ContentIds();
+        var documents = Entries().Select(e => e.Entry).OfType<InputEntry.Document>();
+        var earlier = documents.Take(BatchSender.MaxIds).Select(d => ids.Next(d.Body)).ToList();
+        if (earlier.Count == 0)
+        {
+            return;
+        }
+
+        var collection = store.Collection<ReadOnlyMemory<byte>>(name);
+        var stored = collection.ListAsync($".id[in]={string.Join(',', earlier)}", ReadConsistency.Linearizable, stop);
+        if (await stored.AnyAsync(stop))
+        {
+            throw new UserErrorException(
+                $"{name} has these records already, from an import without --id. With --id, they would be there twice. "
+                + $"Nothing was written. Delete all documents of {name} first:\n  {Deletion}");
         }
     }
 
     /// <summary>Returns the documents of the input in batches. Also handles its other entries: indexes and broken lines.</summary>
     private async IAsyncEnumerable<List<Outgoing>> Batches(ImportReport report)
     {
-        var (batch, bytes) = (new List<Outgoing>(), 0L);
+        var batch = new List<Outgoing>();
+        var bytes = 0L;
         foreach (var ((file, records), entry) in Entries().TakeWhile(_ => !_isInterrupted))
         {
             switch (entry)
@@ -167,23 +192,18 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile 
                 case InputEntry.Broken broken when options.Strict:
                     throw new UserErrorException($"{file.Name}: line {broken.Line}: {broken.Reason}.");
                 case InputEntry.Broken broken:
-                    var keptIn = Path.GetFileNameWithoutExtension(file.Name) + ".rejected" + Path.GetExtension(file.Name).Replace(".xlsx", ".csv", StringComparison.OrdinalIgnoreCase);
-                    report.PutAside(file.Name, broken.Line, broken.Reason, keptIn, records.Heading, broken.Raw);
+                    report.PutAside(file.Name, broken.Line, broken.Reason, NameForRejected(file), records.Heading, broken.Raw);
                     break;
                 case InputEntry.Document read:
-                    var collection = read.Collection ?? options.Collection ?? throw new UserErrorException("Name the target collection with --collection.");
-                    // Step 7: every document has an id, the same one when the import is repeated.
-                    var document = new Outgoing(file.Name, read.Line, collection, IdOf(read), read.Body, read.ExpiresAt);
-                    if (document.Body.IsEmpty && !options.Replace)
-                    {
-                        throw new UserErrorException($"{file.Name}: line {read.Line} deletes a document, which needs --replace.");
-                    }
-
+                    var document = Prepare(file, read);
                     while (batch.Count >= MaxDocuments || bytes >= MaxBytes || !_underWay.TryAdd(document.Key, true))
                     {
                         yield return batch;
-                        await Task.Delay(batch.Count > 0 ? 0 : 1); // if an earlier record with this id is still being written, wait, so that this one is written after it
-                        (batch, bytes) = ([], 0);
+
+                        // If an earlier record with this id is still being written, wait, so that this one is written after it.
+                        await Task.Delay(batch.Count > 0 ? 0 : 1);
+                        batch = [];
+                        bytes = 0;
                     }
 
                     batch.Add(document);
@@ -195,6 +215,30 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile 
         yield return batch;
     }
 
+    private static string NameForRejected(InputFile file)
+    {
+        var extension = Path.GetExtension(file.Name).Replace(".xlsx", ".csv", StringComparison.OrdinalIgnoreCase);
+        return $"{Path.GetFileNameWithoutExtension(file.Name)}.rejected{extension}";
+    }
+
+    private Outgoing Prepare(InputFile file, InputEntry.Document read)
+    {
+        var collection = read.Collection ?? options.Collection;
+        if (collection is null)
+        {
+            throw new UserErrorException("Name the target collection with --collection.");
+        }
+
+        // Step 7: every document has an id, the same one when the import is repeated.
+        var document = new Outgoing(file.Name, read.Line, collection, IdOf(read), read.Body, read.ExpiresAt);
+        if (document.Body.IsEmpty && !options.Replace)
+        {
+            throw new UserErrorException($"{file.Name}: line {read.Line} deletes a document, which needs --replace.");
+        }
+
+        return document;
+    }
+
     private IEnumerable<((InputFile File, IRecordSource Records) Input, InputEntry Entry)> Entries() =>
         from input in inputs
         from entry in input.Records.Read()
@@ -203,7 +247,11 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile 
 
     private string IdOf(InputEntry.Document document)
     {
-        _expired += document.ExpiresAt <= DateTimeOffset.UtcNow ? 1 : 0;
+        if (document.ExpiresAt <= DateTimeOffset.UtcNow)
+        {
+            _expired++;
+        }
+
         if (document.Id is { } id)
         {
             _suggestion.Add(id);
@@ -214,11 +262,3 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile 
         return _ids.Next(document.Body);
     }
 }
-
-/// <summary>The validated options of <c>import</c>.</summary>
-/// <param name="Node">Null only with <paramref name="DryRun"/>.</param>
-/// <param name="Collection">Null: the input names the collections.</param>
-/// <param name="Replace">Whether existing documents with other content are replaced.</param>
-/// <param name="Strict">Whether the first broken line ends the import.</param>
-internal sealed record ImportOptions(
-    IReadOnlyList<string> Files, Uri? Node, string? Collection, InputOptions Read, bool Replace, bool Strict, bool DryRun, ClusterConnection Connection);

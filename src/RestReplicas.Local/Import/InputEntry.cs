@@ -8,7 +8,8 @@ internal abstract record InputEntry(long Line, string? Collection)
     /// <param name="Id">Null if it is to be made from the content.</param>
     /// <param name="Body">Empty if the document was deleted since an earlier export.</param>
     /// <param name="ExpiresAt">The time when the document expires; null if never.</param>
-    public sealed record Document(long Line, string? Collection, string? Id, ReadOnlyMemory<byte> Body, DateTimeOffset? ExpiresAt = null) : InputEntry(Line, Collection);
+    public sealed record Document(long Line, string? Collection, string? Id, ReadOnlyMemory<byte> Body, DateTimeOffset? ExpiresAt = null)
+        : InputEntry(Line, Collection);
 
     public sealed record Index(long Line, string? Collection, string Name, string Path) : InputEntry(Line, Collection);
 

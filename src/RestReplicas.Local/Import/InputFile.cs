@@ -4,8 +4,8 @@ using RestReplicas.Storage.Disk;
 namespace RestReplicas.Local.Import;
 
 /// <summary>
-/// A file to import, which is read several times. If that is not possible, or if the file is compressed, in another encoding or a workbook, a
-/// temporary file replaces it, so that the rest of the import reads only UTF-8.
+/// A file to import, which is read several times. If that is not possible, or if the file is compressed, in another encoding or a workbook,
+/// a temporary file replaces it, so that the rest of the import reads only UTF-8.
 /// </summary>
 /// <param name="path"><c>-</c> is standard input.</param>
 internal sealed class InputFile(string path) : IDisposable
@@ -45,7 +45,8 @@ internal sealed class InputFile(string path) : IDisposable
     /// <summary>Opens the file after the byte-order mark of UTF-8, if it has one.</summary>
     public FileStream Open()
     {
-        var stream = new FileStream(_copy ?? path, new FileStreamOptions { BufferSize = 0, Share = FileShare.ReadWrite | FileShare.Delete });
+        var options = new FileStreamOptions { BufferSize = 0, Share = FileShare.ReadWrite | FileShare.Delete };
+        var stream = new FileStream(_copy ?? path, options);
         var start = new byte[System.Text.Encoding.UTF8.Preamble.Length];
         stream.ReadAtLeast(start, start.Length, throwOnEndOfStream: false);
         stream.Position = System.Text.Encoding.UTF8.Preamble.SequenceEqual(start) ? start.Length : 0;
@@ -55,18 +56,22 @@ internal sealed class InputFile(string path) : IDisposable
     /// <summary>Replaces the content with that of a temporary file.</summary>
     public void Replace(Action<Stream> write)
     {
-        var (name, unused) = (Path.Combine(Path.GetTempPath(), $"restreplicas-{Path.GetRandomFileName()}"), default(string));
+        var name = Path.Combine(Path.GetTempPath(), $"restreplicas-{Path.GetRandomFileName()}");
+        string? unused = null;
         try
         {
             using var copy = PrivateFile.Create(name);
             unused = name;
             write(copy);
             copy.Flush();
-            (_copy, unused) = (name, _copy);
+            unused = _copy;
+            _copy = name;
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException && error.Message.Contains(name, StringComparison.Ordinal))
+        catch (Exception error)
+            when (error is IOException or UnauthorizedAccessException && error.Message.Contains(name, StringComparison.Ordinal))
         {
-            throw new UserErrorException($"it cannot be copied to a temporary file: {error.Message.TrimEnd('.')}. Set TMPDIR to another folder.");
+            throw new UserErrorException(
+                $"it cannot be copied to a temporary file: {error.Message.TrimEnd('.')}. Set TMPDIR to another folder.");
         }
         finally
         {

@@ -6,11 +6,13 @@ internal static class OtherFiles
     private const string Unpack = "Unpack it, and import what was in it.";
     private const string Open = "Open it in a spreadsheet, save that as CSV, and import it.";
     private const string Save = "Save its data as CSV or JSON with the program that wrote it, and import that.";
+    private const string RecoverOrExport =
+        "If 'backup' wrote it, 'recover' restores it. Otherwise, export each table as CSV: sqlite3 -header -csv FILE 'SELECT * FROM …'";
 
     private static readonly (byte[] Start, string What, string ToDo)[] Known =
     [
         ([0xd0, 0xcf, 0x11, 0xe0], "an old Excel workbook or another Office document", "Save it as CSV or .xlsx, and import that."),
-        ([.. "SQLite format 3\0"u8], "an SQLite database", "If 'backup' wrote it, 'recover' restores it. Otherwise, export each table as CSV: sqlite3 -header -csv FILE 'SELECT * FROM …'"),
+        ([.. "SQLite format 3\0"u8], "an SQLite database", RecoverOrExport),
         ([.. "%PDF"u8], "a PDF document", "Import the table that it was made from."),
         ([.. "PAR1"u8, 0x15], "a Parquet file", Save),
         ([0x28, 0xb5, 0x2f, 0xfd], "compressed by zstd", Unpack),
@@ -41,7 +43,8 @@ internal static class OtherFiles
     {
         if (start.IndexOfAnyInRange((byte)1, (byte)8) >= 0 || start.IndexOfAnyInRange((byte)14, (byte)25) >= 0)
         {
-            throw new UserErrorException($"it seems to contain no text. {Save} If it is text after all, name its encoding with --encoding.");
+            throw new UserErrorException(
+                $"it seems to contain no text. {Save} If it is text after all, name its encoding with --encoding.");
         }
     }
 }

@@ -39,10 +39,10 @@ internal static class RecordSources
             return new TableSource(file, options with { Separator = ',' }, sheet);
         }
 
-        // A workbook with a password is an Office document with this entry in its directory, which may be at the end of the file.
-        if (file.Start(4) is [0xd0, 0xcf, 0x11, 0xe0] && file.Start((int)Math.Min(file.Length, 1 << 28)).AsSpan().IndexOf(System.Text.Encoding.Unicode.GetBytes("EncryptedPackage")) >= 0)
+        if (HasPassword(file))
         {
-            throw new UserErrorException("it has a password. Open it in a spreadsheet, save it without the password or as CSV, and import that.");
+            throw new UserErrorException(
+                "it has a password. Open it in a spreadsheet, save it without the password or as CSV, and import that.");
         }
 
         TextEncoding.Convert(file, options.Encoding);
@@ -56,14 +56,33 @@ internal static class RecordSources
 
         var extension = Path.GetExtension(file.Name).ToLowerInvariant();
         var hasLines = LineExtensions.Contains(extension);
-        if (TableExtensions.Contains(extension) || (!hasLines && extension != ".json" && start[0] is not ((byte)'{' or (byte)'[' or (byte)'/')))
+        var isJson = hasLines || extension == ".json" || start[0] is (byte)'{' or (byte)'[' or (byte)'/';
+        if (TableExtensions.Contains(extension) || !isJson)
         {
             return new TableSource(file, options);
         }
 
-        // The file has one object a line if the first line is an object, and is not the last line.
-        var end = start.IndexOfAny((byte)'\n', (byte)'\r');
-        hasLines = start[0] != '[' && (hasLines || (end > 0 && !start[end..].Trim(Blank).IsEmpty && ExportedCell.IsJson(start[..end])));
+        hasLines = start[0] != '[' && (hasLines || IsFirstOfSeveralLinesJson(start));
         return hasLines ? new LineSource(file, options) : new WholeSource(file, options);
+    }
+
+    /// <summary>Whether the first line is JSON, and is not the last line. Then the file has one object a line.</summary>
+    private static bool IsFirstOfSeveralLinesJson(ReadOnlySpan<byte> start)
+    {
+        var end = start.IndexOfAny((byte)'\n', (byte)'\r');
+        return end > 0 && !start[end..].Trim(Blank).IsEmpty && ExportedCell.IsJson(start[..end]);
+    }
+
+    private static bool HasPassword(InputFile file)
+    {
+        if (file.Start(4) is not [0xd0, 0xcf, 0x11, 0xe0])
+        {
+            return false;
+        }
+
+        // A workbook with a password is an Office document with this entry in its directory, which may be at the end of the file.
+        var entry = System.Text.Encoding.Unicode.GetBytes("EncryptedPackage");
+        var content = file.Start((int)Math.Min(file.Length, 1 << 28));
+        return content.AsSpan().IndexOf(entry) >= 0;
     }
 }

@@ -16,7 +16,8 @@ internal static class TextEncoding
     {
         var sample = file.Start(SampleBytes);
         OtherFiles.Refuse(sample);
-        var encoding = Array.Find(Marked, e => sample.AsSpan().StartsWith(e.Preamble)) ?? (stated is null ? WithoutMark(sample) : Find(stated));
+        var encoding = Array.Find(Marked, e => sample.AsSpan().StartsWith(e.Preamble));
+        encoding ??= stated is null ? WithoutMark(sample) : Find(stated);
         if (encoding is null && !IsUtf8(file))
         {
             OtherFiles.RefuseUnlessText(sample);
@@ -43,7 +44,8 @@ internal static class TextEncoding
         }
         catch (ArgumentException)
         {
-            throw new UserErrorException($"--encoding does not know '{name}'. It takes names like utf-8, utf-16, windows-1252, shift_jis or gb18030.");
+            throw new UserErrorException(
+                $"--encoding does not know '{name}'. It takes names like utf-8, utf-16, windows-1252, shift_jis or gb18030.");
         }
     }
 
@@ -51,19 +53,32 @@ internal static class TextEncoding
     private static Encoding? WithoutMark(byte[] sample)
     {
         int[] zeros = [.. Enumerable.Range(0, 2).Select(side => sample.Where((b, i) => b == 0 && i % 2 == side).Count())];
-        return zeros.Min() > 0 || zeros.Max() <= sample.Length / 5 ? null : zeros[0] == 0 ? Encoding.Unicode : Encoding.BigEndianUnicode;
+        if (zeros.Min() > 0 || zeros.Max() <= sample.Length / 5)
+        {
+            return null;
+        }
+
+        return zeros[0] == 0 ? Encoding.Unicode : Encoding.BigEndianUnicode;
     }
 
     /// <summary>Whether a file is UTF-8. A few invalid characters are tolerated, because only their lines are rejected.</summary>
     private static bool IsUtf8(InputFile file)
     {
         const char invalid = '\uffff'; // occurs in no text
-        using var text = new StreamReader(
-            file.Open(), Encoding.GetEncoding("utf-8", EncoderFallback.ReplacementFallback, new DecoderReplacementFallback($"{invalid}")), detectEncodingFromByteOrderMarks: false, SampleBytes);
-        var (others, faults, buffer) = (0L, 0L, new char[SampleBytes]);
+        var utf8 = Encoding.GetEncoding("utf-8", EncoderFallback.ReplacementFallback, new DecoderReplacementFallback($"{invalid}"));
+        using var text = new StreamReader(file.Open(), utf8, detectEncodingFromByteOrderMarks: false, SampleBytes);
+        var others = 0L;
+        var faults = 0L;
+        var buffer = new char[SampleBytes];
         while (text.Read(buffer) is > 0 and var length)
         {
-            foreach (var c in Ascii.IsValid(buffer.AsSpan(0, length)) ? default : buffer.AsSpan(0, length))
+            var block = buffer.AsSpan(0, length);
+            if (Ascii.IsValid(block))
+            {
+                continue;
+            }
+
+            foreach (var c in block)
             {
                 others += c is > '\u007f' and not invalid ? 1 : 0;
                 faults += c == invalid ? 1 : 0;

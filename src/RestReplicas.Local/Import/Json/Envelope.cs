@@ -17,7 +17,9 @@ internal sealed record Envelope(string Id, string Document, params string[] Othe
     /// <returns>Null if the record is a document itself.</returns>
     public static Envelope? Recognise(ReadOnlyMemory<byte> record) => Array.Find(Known, e => e.Fits(record, out var isWhole) && isWhole);
 
-    /// <summary>Whether the record has only the members of this format, so that the import loses none. Also true for invalid JSON.</summary>
+    /// <summary>
+    /// Whether the record has only the members of this format, so that the import loses none. Also true for invalid JSON.
+    /// </summary>
     public bool Fits(ReadOnlyMemory<byte> record) => Fits(record, out _);
 
     private bool Fits(ReadOnlyMemory<byte> record, out bool isWhole)
@@ -26,9 +28,14 @@ internal sealed record Envelope(string Id, string Document, params string[] Othe
         try
         {
             using var json = JsonDocument.Parse(record, JsonRecord.Lenient);
-            var members = json.RootElement.ValueKind == JsonValueKind.Object ? json.RootElement.EnumerateObject().Select(m => (m.Name, m.Value.ValueKind)).ToList() : [];
-            isWhole = members.Contains(("index", JsonValueKind.Object)) || (members.Contains(("deleted", JsonValueKind.True)) && members.Contains((Document, JsonValueKind.Null)))
-                || (members.Contains((Id, JsonValueKind.String)) && members.Contains((Document, JsonValueKind.Object)));
+            var root = json.RootElement;
+            var members = root.ValueKind == JsonValueKind.Object
+                ? root.EnumerateObject().Select(m => (m.Name, m.Value.ValueKind)).ToList()
+                : [];
+            var isIndex = members.Contains(("index", JsonValueKind.Object));
+            var isDeletion = members.Contains(("deleted", JsonValueKind.True)) && members.Contains((Document, JsonValueKind.Null));
+            var isDocument = members.Contains((Id, JsonValueKind.String)) && members.Contains((Document, JsonValueKind.Object));
+            isWhole = isIndex || isDeletion || isDocument;
             return members.TrueForAll(m => m.Name == Id || m.Name == Document || Others.Contains(m.Name));
         }
         catch (JsonException)

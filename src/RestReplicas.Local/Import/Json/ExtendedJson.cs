@@ -1,8 +1,8 @@
 namespace RestReplicas.Local.Import.Json;
 
 /// <summary>
-/// Converts values that MongoDB writes as objects to plain ones: <c>{"$oid":"64b1…"}</c> becomes <c>"64b1…"</c>. Quotes within strings are escaped,
-/// so the patterns cannot match inside a string.
+/// Converts values that MongoDB writes as objects to plain ones: <c>{"$oid":"64b1…"}</c> becomes <c>"64b1…"</c>. Quotes within strings are
+/// escaped, so the patterns cannot match inside a string.
 /// </summary>
 internal static partial class ExtendedJson
 {
@@ -19,11 +19,15 @@ internal static partial class ExtendedJson
         return Encoding.UTF8.GetBytes(Text().Replace(Date().Replace(text, ToIso), "$1"));
     }
 
-    /// <summary>Converts dates from year 1 to 9999. .NET programs write the first or last moment of this range for a missing date.</summary>
+    /// <summary>
+    /// Converts dates from year 1 to 9999. .NET programs write the first or last moment of this range for a missing date.
+    /// </summary>
     private static string ToIso(Match date)
     {
         var time = long.Parse(date.Groups[1].ValueSpan, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture);
-        return time is >= -62_135_596_800_000 and <= 253_402_300_799_999 ? $"\"{DateTime.UnixEpoch.AddMilliseconds(time):yyyy-MM-ddTHH:mm:ss.FFF}Z\"" : date.Value;
+        return time is >= -62_135_596_800_000 and <= 253_402_300_799_999
+            ? $"\"{DateTime.UnixEpoch.AddMilliseconds(time):yyyy-MM-ddTHH:mm:ss.FFF}Z\""
+            : date.Value;
     }
 
     [GeneratedRegex("""\{\s*"\$number(?:Long|Int|Double|Decimal)"\s*:\s*"(-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?)"\s*\}""")]

@@ -6,7 +6,12 @@ namespace RestReplicas.Local.Import.Json;
 /// <param name="idMember">The member with the id, as the user names it.</param>
 internal sealed class JsonRecord(string? idMember, Envelope? envelope)
 {
-    public static readonly JsonDocumentOptions Lenient = new() { MaxDepth = 1024, AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip };
+    public static readonly JsonDocumentOptions Lenient = new()
+    {
+        MaxDepth = 1024,
+        AllowTrailingCommas = true,
+        CommentHandling = JsonCommentHandling.Skip,
+    };
 
     /// <param name="name">The id of the record, if it is outside the record.</param>
     public InputEntry Read(long line, ReadOnlyMemory<byte> record, string? name = null)
@@ -35,35 +40,64 @@ internal sealed class JsonRecord(string? idMember, Envelope? envelope)
         }
     }
 
-    public static string Reason(JsonException error) =>
-        error.Message is ['\'', 'N' or 'I', '\'', ..] ? "NaN, Infinity and the like are not JSON values; write null, or text in quotes"
-        : error.Message.Contains("any JSON tokens", StringComparison.Ordinal) ? "there is a comment and no value"
-        : error.Message.Split(" LineNumber:")[0].TrimEnd('.');
+    public static string Reason(JsonException error) => error.Message switch
+    {
+        ['\'', 'N' or 'I', '\'', ..] => "NaN, Infinity and the like are not JSON values; write null, or text in quotes",
+        var message when message.Contains("any JSON tokens", StringComparison.Ordinal) => "there is a comment and no value",
+        var message => message.Split(" LineNumber:")[0].TrimEnd('.'),
+    };
 
     private InputEntry Parse(long line, ReadOnlyMemory<byte> record, string? name)
     {
-        record = envelope == Envelope.Export ? record : ExtendedJson.Simplify(record);
+        var isExport = envelope == Envelope.Export;
+        record = isExport ? record : ExtendedJson.Simplify(record);
         using var json = JsonDocument.Parse(record, JsonText.Document);
         var root = json.RootElement;
         var document = envelope is null ? root : Member(root, envelope.Document);
-        var collection = envelope == Envelope.Export ? TextOf(Member(root, "collection")) : null;
-        if (envelope == Envelope.Export && Member(root, "index") is { ValueKind: JsonValueKind.Object } index && TextOf(Member(index, "name")) is { } indexName && TextOf(Member(index, "path")) is { } path)
+        var collection = isExport ? TextOf(Member(root, "collection")) : null;
+        if (isExport && ReadIndex(root, line, collection) is { } index)
         {
-            return new InputEntry.Index(line, collection, indexName, path);
+            return index;
         }
 
-        var isDeleted = envelope == Envelope.Export && Member(root, "deleted").ValueKind == JsonValueKind.True;
+        var isDeleted = isExport && Member(root, "deleted").ValueKind == JsonValueKind.True;
         if (document.ValueKind != JsonValueKind.Object && !isDeleted)
         {
             return new InputEntry.Broken(line, envelope is null ? "it is not a JSON object" : $"it has no {envelope.Document}", record);
         }
 
-        var isBeside = envelope is not null && (idMember is null || idMember == envelope.Id);
-        var id = isBeside ? TextOf(Member(root, envelope!.Id)) : idMember is null ? name : TextOf(Member(document, idMember));
-        var body = isDeleted ? default : envelope is null ? record : JsonMarshal.GetRawUtf8Value(document).ToArray();
-        DateTimeOffset? expires = envelope == Envelope.Export && Member(root, "expiresAt") is { ValueKind: JsonValueKind.String } time && time.TryGetDateTimeOffset(out var moment) ? moment : null;
-        return DocumentId.Assign(new(line, collection, id, body, expires), isBeside && envelope == Envelope.Export, idMember, record.Span);
+        var isIdBeside = envelope is not null && (idMember is null || idMember == envelope.Id);
+        var id = name;
+        if (isIdBeside)
+        {
+            id = TextOf(Member(root, envelope!.Id));
+        }
+        else if (idMember is not null)
+        {
+            id = TextOf(Member(document, idMember));
+        }
+
+        var body = ReadOnlyMemory<byte>.Empty;
+        if (!isDeleted)
+        {
+            body = envelope is null ? record : JsonMarshal.GetRawUtf8Value(document).ToArray();
+        }
+
+        var expires = isExport ? TimeOf(Member(root, "expiresAt")) : null;
+        return DocumentId.Assign(new(line, collection, id, body, expires), isIdBeside && isExport, idMember, record.Span);
     }
+
+    /// <summary>Returns null if the record defines no index.</summary>
+    private static InputEntry.Index? ReadIndex(JsonElement record, long line, string? collection)
+    {
+        var index = Member(record, "index");
+        return TextOf(Member(index, "name")) is { } name && TextOf(Member(index, "path")) is { } path
+            ? new InputEntry.Index(line, collection, name, path)
+            : null;
+    }
+
+    private static DateTimeOffset? TimeOf(JsonElement value) =>
+        value.ValueKind == JsonValueKind.String && value.TryGetDateTimeOffset(out var time) ? time : null;
 
     private static JsonElement Member(JsonElement value, string name) =>
         value.ValueKind == JsonValueKind.Object && value.TryGetProperty(name, out var member) ? member : default;

@@ -8,12 +8,17 @@ internal readonly record struct WalkedValue(long Line, string? Member, string? N
 {
     public bool IsObject => Bytes.Span[0] == '{';
 
-    /// <summary>Whether the member is an empty array or object (<see cref="Bytes"/> is empty then), or <c>null</c>, which some programs write instead.</summary>
+    /// <summary>
+    /// Whether the member is an empty array or object (<see cref="Bytes"/> is empty then), or <c>null</c>, which some programs write
+    /// instead.
+    /// </summary>
     public bool IsEmpty => Bytes.IsEmpty || (Depth < 2 && Bytes.Span.SequenceEqual("null"u8));
 }
 
 /// <summary>Reads a JSON text of any size in pieces: the elements of the outermost array, or the members of the outermost object.</summary>
-/// <param name="depth">The number of levels of objects and arrays to open: 0 returns outermost objects whole, 2 the content of their members.</param>
+/// <param name="depth">
+/// The number of levels of objects and arrays to open: 0 returns outermost objects whole, 2 the content of their members.
+/// </param>
 internal sealed class JsonWalker(Stream text, int depth) : IDisposable
 {
     private static readonly JsonReaderOptions Lenient = new()
@@ -83,7 +88,9 @@ internal sealed class JsonWalker(Stream text, int depth) : IDisposable
         switch (reader.TokenType)
         {
             case JsonTokenType.PropertyName:
-                (_names[1], _names[reader.CurrentDepth - 1]) = (null, reader.GetString());
+                var name = reader.GetString();
+                _names[1] = null;
+                _names[reader.CurrentDepth - 1] = name;
                 _isEmpty |= reader.CurrentDepth == 1;
                 return true;
             case JsonTokenType.EndArray or JsonTokenType.EndObject:
@@ -106,8 +113,9 @@ internal sealed class JsonWalker(Stream text, int depth) : IDisposable
 
         Roots += isRoot ? 1 : 0;
         _isEmpty = false;
-        _found = new(
-            _line + _buffer.AsSpan(_start, start).Count((byte)'\n'), _names[0], _names[1], reader.CurrentDepth, _buffer.AsSpan(_start + start, (int)reader.BytesConsumed - start).ToArray());
+        var line = _line + _buffer.AsSpan(_start, start).Count((byte)'\n');
+        var bytes = _buffer.AsSpan(_start + start, (int)reader.BytesConsumed - start).ToArray();
+        _found = new WalkedValue(line, _names[0], _names[1], reader.CurrentDepth, bytes);
         return true;
     }
 
@@ -119,7 +127,8 @@ internal sealed class JsonWalker(Stream text, int depth) : IDisposable
         }
 
         _buffer.AsSpan(_start, _end - _start).CopyTo(_buffer);
-        (_start, _end) = (0, _end - _start);
+        _end -= _start;
+        _start = 0;
         var read = text.Read(_buffer, _end, _buffer.Length - _end);
         _end += read;
         _isOver = read == 0;

@@ -37,7 +37,8 @@ internal sealed class LineSource : IRecordSource
             var bytes = Encoding.Latin1.GetBytes(line).AsMemory();
             if (bytes.Span.ContainsAnyExcept((byte)' ', (byte)'\t'))
             {
-                yield return (number, bytes.Span.StartsWith(Encoding.UTF8.Preamble) ? bytes[3..] : bytes); // joined files have byte-order marks in the middle
+                // Joined files have byte-order marks in the middle.
+                yield return (number, bytes.Span.StartsWith(Encoding.UTF8.Preamble) ? bytes[3..] : bytes);
             }
         }
     }

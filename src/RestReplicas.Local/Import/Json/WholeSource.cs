@@ -1,13 +1,16 @@
 namespace RestReplicas.Local.Import.Json;
 
-/// <summary>Reads records from one JSON text: an array, a sequence of objects, or an object whose member holds the records, as an array or by id.</summary>
+/// <summary>
+/// Reads records from one JSON text: an array, a sequence of objects, or an object whose member holds the records, as an array or by id.
+/// </summary>
 internal sealed class WholeSource : IRecordSource
 {
     /// <summary>The value of <c>--records</c> for an object whose own members are the records.</summary>
     private const string Itself = ".";
 
     /// <summary>The members that our nodes and CouchDB write beside the records of a page.</summary>
-    private static readonly string[] BesideRecords = ["next", "count", "countIsExact", "hint", "total_rows", "offset", "update_seq", "bookmark", "warning"];
+    private static readonly string[] BesideRecords =
+        ["next", "count", "countIsExact", "hint", "total_rows", "offset", "update_seq", "bookmark", "warning"];
 
     private readonly InputFile _file;
     private readonly JsonRecord _record;
@@ -26,33 +29,31 @@ internal sealed class WholeSource : IRecordSource
     {
         _file = file;
         using var walker = new JsonWalker(file.Open(), depth: 2);
-        var (members, empty) = (new Dictionary<string, Content>(), new List<string>());
-        foreach (var value in walker.Walk())
-        {
-            empty.AddRange(value.IsEmpty ? [value.Member ?? ""] : []);
-            var content = value.Bytes.IsEmpty ? null : members.GetValueOrDefault(value.Member ?? "") ?? (members[value.Member ?? ""] = new(value));
-            content?.Add(value);
-        }
-
-        var others = members.Keys.Except(empty).ToList();
-        var isEmptyList = empty.Count > 0 && (others.Count == 0 || (empty.Exists(name => name is "items" or "rows" or "docs") && others.TrueForAll(BesideRecords.Contains)));
-        var member = walker.IsArray ? "" : walker.Roots > 1 ? null : options.Records ?? (isEmptyList ? empty[0] : Choose(members));
+        var (members, empty) = Survey(walker);
+        var member = FindMember(walker, options, members, empty);
         var records = member is null ? null : members.GetValueOrDefault(member);
-        (_depth, Count, var what) = member switch
+        var form = member switch
         {
-            _ when walker.IsArray => (1, records?.Count ?? 0, "a JSON array"),
-            null when walker.Roots > 1 => (0, walker.Roots, "JSON objects, one after the other"),
-            not null when empty.Contains(member) => (2, 0, "an empty JSON list"),
-            null => (0, 1, "a JSON object" + (members.Count > 1 && members.Values.All(m => m.IsNamed) ? " (--records . takes its members as documents)" : "")),
-            Itself => (1, members.Count, "a JSON object of documents by their ids"),
-            _ when records is { IsOpened: true } => (2, records.Count, $"'{Printable.Of(member)}' in a JSON object{(records.IsNamed ? ", documents by their ids" : "")}"),
-            _ => throw new UserErrorException($"--records {member}: it has no records there. It has: {string.Join(", ", members.Keys.Select(Printable.Of))}."),
+            _ when walker.IsArray => new Form(1, records?.Count ?? 0, "a JSON array"),
+            null when walker.Roots > 1 => new Form(0, walker.Roots, "JSON objects, one after the other"),
+            not null when empty.Contains(member) => new Form(2, 0, "an empty JSON list"),
+            null when members.Count > 1 && members.Values.All(m => m.IsNamed) =>
+                new Form(0, 1, "a JSON object (--records . takes its members as documents)"),
+            null => new Form(0, 1, "a JSON object"),
+            Itself => new Form(1, members.Count, "a JSON object of documents by their ids"),
+            _ when records is { IsOpened: true, IsNamed: true } =>
+                new Form(2, records.Count, $"'{Printable.Of(member)}' in a JSON object, documents by their ids"),
+            _ when records is { IsOpened: true } => new Form(2, records.Count, $"'{Printable.Of(member)}' in a JSON object"),
+            _ => throw new UserErrorException(
+                $"--records {member}: it has no records there. It has: {string.Join(", ", members.Keys.Select(Printable.Of))}."),
         };
+        _depth = form.Depth;
         _member = _depth == 2 ? member : null;
         _isNamed = options.Id is null && (member == Itself || records?.IsNamed == true);
         var envelope = _isNamed ? null : records?.Envelope;
         _record = new(options.Id, envelope);
-        Description = $"{what}{(envelope == Envelope.Export ? ", written by 'export'" : "")}, {Count} records";
+        Count = form.Count;
+        Description = $"{form.Description}{(envelope == Envelope.Export ? ", written by 'export'" : "")}, {Count} records";
     }
 
     public string Description { get; }
@@ -68,16 +69,82 @@ internal sealed class WholeSource : IRecordSource
         }
     }
 
+    /// <summary>Reads the whole text. The outermost array counts as a member with an empty name.</summary>
+    /// <returns>The members that have values, and the names of those that are empty or null.</returns>
+    private static (Dictionary<string, Content> Members, List<string> Empty) Survey(JsonWalker walker)
+    {
+        var members = new Dictionary<string, Content>();
+        var empty = new List<string>();
+        foreach (var value in walker.Walk())
+        {
+            var name = value.Member ?? "";
+            if (value.IsEmpty)
+            {
+                empty.Add(name);
+            }
+
+            if (value.Bytes.IsEmpty)
+            {
+                continue;
+            }
+
+            if (!members.TryGetValue(name, out var content))
+            {
+                content = new Content(value);
+                members[name] = content;
+            }
+
+            content.Add(value);
+        }
+
+        return (members, empty);
+    }
+
+    /// <returns>The member that has the records; null if the outermost objects are documents themselves.</returns>
+    private static string? FindMember(JsonWalker walker, InputOptions options, Dictionary<string, Content> members, List<string> empty)
+    {
+        if (walker.IsArray)
+        {
+            return "";
+        }
+
+        if (walker.Roots > 1)
+        {
+            return null;
+        }
+
+        if (options.Records is { } stated)
+        {
+            return stated;
+        }
+
+        var others = members.Keys.Except(empty).ToList();
+        var isEmptyPage = empty.Exists(name => name is "items" or "rows" or "docs") && others.TrueForAll(BesideRecords.Contains);
+        var isEmptyList = empty.Count > 0 && (others.Count == 0 || isEmptyPage);
+        return isEmptyList ? empty[0] : Choose(members);
+    }
+
     /// <returns>The member that has the records; null if the object is a document itself.</returns>
     private static string? Choose(Dictionary<string, Content> members)
     {
         var areAll = members.Values.All(m => m.AreObjects);
         var possible = members.Where(m => m.Value.AreObjects && (areAll || !m.Value.IsNamed)).ToList();
-        return possible.Count == 0 ? null
-            : possible.Count == 1 && (areAll || possible[0].Value.Envelope is not null) ? possible[0].Key
-            : throw new UserErrorException($"it is one JSON object with {members.Count} members. Which of them has the records?"
-                + string.Concat(possible.Take(5).Select(m => $"\n  --records {Printable.Of(m.Key)}  has {m.Value.Count}")));
+        if (possible.Count == 0)
+        {
+            return null;
+        }
+
+        if (possible is [var only] && (areAll || only.Value.Envelope is not null))
+        {
+            return only.Key;
+        }
+
+        throw new UserErrorException($"it is one JSON object with {members.Count} members. Which of them has the records?"
+            + string.Concat(possible.Take(5).Select(m => $"\n  --records {Printable.Of(m.Key)}  has {m.Value.Count}")));
     }
+
+    /// <summary>Where the records are in the text, how many there are, and how that is described to the user.</summary>
+    private readonly record struct Form(int Depth, long Count, string Description);
 
     /// <summary>The content of a member of the outermost object, or of the outermost array.</summary>
     private sealed class Content(WalkedValue first)

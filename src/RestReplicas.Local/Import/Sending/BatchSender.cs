@@ -5,25 +5,28 @@ namespace RestReplicas.Local.Import.Sending;
 /// <summary>Stores batches. Each document is written only once, even if requests fail.</summary>
 internal sealed class BatchSender(ReplicaStore store, bool replaces, ImportReport report, CancellationToken stop)
 {
-    /// <summary>The maximum number of documents in one read: this many ids fit into a request even if they have the maximum length.</summary>
+    /// <summary>
+    /// The maximum number of documents in one read: this many ids fit into a request even if they have the maximum length.
+    /// </summary>
     public const int MaxIds = 50;
 
-    /// <summary>Whether most documents of the last batch existed already. Then the next batch is compared with the stored documents before it is written.</summary>
+    /// <summary>
+    /// Whether most documents of the last batch existed already. Then the next batch is compared with the stored documents before it is
+    /// written.
+    /// </summary>
     private volatile bool _mostExist;
 
     public async Task Send(IReadOnlyList<Outgoing> documents)
     {
-        documents = _mostExist && documents.Count > 0 ? await Compare(documents) : documents;
+        if (_mostExist && documents.Count > 0)
+        {
+            documents = await Compare(documents);
+        }
+
         while (documents.Count > 0)
         {
             // Step 8 of "The life of an import" (docs/development.md): documents that are already stored are not written again.
-            var batch = store.CreateBatch();
-            foreach (var document in documents)
-            {
-                _ = document.Body.IsEmpty ? batch.Write("delete", document.Collection, document.Id)
-                    : batch.Write("put", document.Collection, document.Id, document.Body.Span, document.Version, ifAbsent: document.Version is null, document.ExpiresAt);
-            }
-
+            var batch = CreateBatch(documents);
             try
             {
                 await batch.ExecuteAsync(cancellationToken: stop);
@@ -40,13 +43,33 @@ internal sealed class BatchSender(ReplicaStore store, bool replaces, ImportRepor
                 await Send([.. documents.Take(documents.Count / 2)]);
                 documents = [.. documents.Skip(documents.Count / 2)];
             }
-            catch (ReplicaStoreException refusal) when (
-                refusal.StatusCode is HttpStatusCode.BadRequest or HttpStatusCode.RequestEntityTooLarge or HttpStatusCode.UnprocessableEntity
-                && (refusal.Operation is not null || documents.Count == 1))
+            catch (ReplicaStoreException refusal) when (IsAboutContent(refusal) && (refusal.Operation is not null || documents.Count == 1))
             {
                 documents = Reject(documents, refusal.Operation ?? 0, refusal.Message);
             }
         }
+    }
+
+    private static bool IsAboutContent(ReplicaStoreException refusal) =>
+        refusal.StatusCode is HttpStatusCode.BadRequest or HttpStatusCode.RequestEntityTooLarge or HttpStatusCode.UnprocessableEntity;
+
+    private ReplicaBatch CreateBatch(IReadOnlyList<Outgoing> documents)
+    {
+        var batch = store.CreateBatch();
+        foreach (var document in documents)
+        {
+            if (document.Body.IsEmpty)
+            {
+                batch.Write("delete", document.Collection, document.Id);
+            }
+            else
+            {
+                var ifAbsent = document.Version is null;
+                batch.Write("put", document.Collection, document.Id, document.Body.Span, document.Version, ifAbsent, document.ExpiresAt);
+            }
+        }
+
+        return batch;
     }
 
     /// <summary>Compares the documents with those that exist already.</summary>
@@ -57,7 +80,8 @@ internal sealed class BatchSender(ReplicaStore store, bool replaces, ImportRepor
         foreach (var part in documents.GroupBy(d => d.Collection).SelectMany(collection => collection.Chunk(MaxIds)))
         {
             var collection = store.Collection<ReadOnlyMemory<byte>>(part[0].Collection);
-            await foreach (var stored in collection.ListAsync($".id[in]={string.Join(',', part.Select(d => d.Id))}", ReadConsistency.Linearizable, stop))
+            var ids = string.Join(',', part.Select(d => d.Id));
+            await foreach (var stored in collection.ListAsync($".id[in]={ids}", ReadConsistency.Linearizable, stop))
             {
                 found[(collection.Name, stored.Id)] = stored;
             }
@@ -92,8 +116,10 @@ internal sealed class BatchSender(ReplicaStore store, bool replaces, ImportRepor
     private List<Outgoing> Reject(IReadOnlyList<Outgoing> documents, int index, string reason)
     {
         var document = documents[index];
-        byte[] raw = [.. Encoding.ASCII.GetBytes($$"""{"collection":"{{document.Collection}}","id":"{{document.Id}}","document":"""), .. document.Body.Span, (byte)'}'];
-        report.PutAside(document.File, document.Line, reason.TrimEnd('.'), Path.GetFileNameWithoutExtension(document.File) + ".refused.ndjson", default, raw);
+        var start = Encoding.ASCII.GetBytes($$"""{"collection":"{{document.Collection}}","id":"{{document.Id}}","document":""");
+        byte[] raw = [.. start, .. document.Body.Span, (byte)'}'];
+        var keptIn = Path.GetFileNameWithoutExtension(document.File) + ".refused.ndjson";
+        report.PutAside(document.File, document.Line, reason.TrimEnd('.'), keptIn, heading: default, raw);
         return [.. documents.Where((_, i) => i != index)];
     }
 }

@@ -35,8 +35,11 @@ internal sealed class ImportReport : IDisposable
 
     public void AddUnchanged(int count) => Interlocked.Add(ref _unchanged, count);
 
-    public void AddDifferent(Outgoing document) =>
-        Show(Interlocked.Increment(ref _different), $"{document.File}: line {document.Line}: {document.Collection}/{document.Id} exists with other content");
+    public void AddDifferent(Outgoing document)
+    {
+        var number = Interlocked.Increment(ref _different);
+        Show(number, $"{document.File}: line {document.Line}: {document.Collection}/{document.Id} exists with other content");
+    }
 
     /// <param name="keptIn">The file for the rejected line.</param>
     /// <param name="heading">The first line of that file.</param>
@@ -51,7 +54,8 @@ internal sealed class ImportReport : IDisposable
                     // Fails if another import is writing to the file.
                 }
 
-                _kept[keptIn] = file = PrivateFile.Create(keptIn, bufferSize: 0); // no buffer, so that every counted line is in the file
+                file = PrivateFile.Create(keptIn, bufferSize: 0); // no buffer, so that every counted line is in the file
+                _kept[keptIn] = file;
                 file.Write(heading.Span);
             }
 

@@ -8,11 +8,25 @@ namespace RestReplicas.Local.Import.Sending;
 /// <param name="Body">Empty: the document is to be deleted.</param>
 /// <param name="ExpiresAt">The time when the document expires; null if never.</param>
 /// <param name="Version">The stored version to replace; null to write the document only if none is stored.</param>
-internal sealed record Outgoing(string File, long Line, string Collection, string Id, ReadOnlyMemory<byte> Body, DateTimeOffset? ExpiresAt = null, string? Version = null)
+internal sealed record Outgoing(
+    string File,
+    long Line,
+    string Collection,
+    string Id,
+    ReadOnlyMemory<byte> Body,
+    DateTimeOffset? ExpiresAt = null,
+    string? Version = null)
 {
     public (string Collection, string Id) Key => (Collection, Id);
 
-    public bool IsEqualTo(Document<ReadOnlyMemory<byte>> stored) =>
-        !Body.IsEmpty && stored.ExpiresAt?.ToUnixTimeMilliseconds() == ExpiresAt?.ToUnixTimeMilliseconds()
-        && (stored.Value.Span.SequenceEqual(Body.Span) || JsonEquality.AreEqual(RawJsonValue.Parse(stored.Value), RawJsonValue.Parse(Body)));
+    public bool IsEqualTo(Document<ReadOnlyMemory<byte>> stored)
+    {
+        if (Body.IsEmpty || stored.ExpiresAt?.ToUnixTimeMilliseconds() != ExpiresAt?.ToUnixTimeMilliseconds())
+        {
+            return false;
+        }
+
+        return stored.Value.Span.SequenceEqual(Body.Span)
+            || JsonEquality.AreEqual(RawJsonValue.Parse(stored.Value), RawJsonValue.Parse(Body));
+    }
 }

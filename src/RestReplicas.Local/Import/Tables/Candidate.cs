@@ -2,7 +2,9 @@ using System.Numerics;
 
 namespace RestReplicas.Local.Import.Tables;
 
-/// <summary>A kind that a column may have. Starts with all readers of the kind, and removes those that cannot read one of its cells.</summary>
+/// <summary>
+/// A kind that a column may have. Starts with all readers of the kind, and removes those that cannot read one of its cells.
+/// </summary>
 internal sealed class Candidate(ColumnKind kind)
 {
     private const int MaxExample = 40;
@@ -38,16 +40,21 @@ internal sealed class Candidate(ColumnKind kind)
     public IReadOnlyList<CellReader> Survivors => _survivors;
 
     /// <summary>Whether the values would lose information that the cells have.</summary>
-    public bool Loses =>
-        Doubts.HasFlag(Doubts.Loses) || (_units > 0 && (Unit is null || _units < Count))
-        || (_units == 0 && ((Doubts.HasFlag(Doubts.Spaced) && _decimals == 0) || (Doubts.HasFlag(Doubts.EndsWithZero) && BitOperations.PopCount(_decimals) > 1)));
+    public bool Loses => Doubts.HasFlag(Doubts.Loses) || (_units > 0 ? HasDifferentUnits : MayBePhoneNumbers || MayBeVersionNumbers);
+
+    private bool HasDifferentUnits => Unit is null || _units < Count;
+
+    private bool MayBePhoneNumbers => Doubts.HasFlag(Doubts.Spaced) && _decimals == 0;
+
+    private bool MayBeVersionNumbers => Doubts.HasFlag(Doubts.EndsWithZero) && BitOperations.PopCount(_decimals) > 1;
 
     /// <param name="json">Takes the value; at least <see cref="CellReader.MaxLength"/> bytes.</param>
     /// <returns>The length of the value; 0 if the cell is not of this kind.</returns>
     public int Read(ReadOnlySpan<byte> cell, long line, Span<byte> json)
     {
         var readers = CellReader.Of(kind);
-        var (first, second) = (readers[0].Read(cell, json), readers.Count > 1 ? readers[1].Read(cell, _other) : default);
+        var first = readers[0].Read(cell, json);
+        var second = readers.Count > 1 ? readers[1].Read(cell, _other) : default;
         var reading = first.Length > 0 ? first : second;
         if (reading.Length == 0)
         {
@@ -65,12 +72,17 @@ internal sealed class Candidate(ColumnKind kind)
             reading = reading with { Doubts = Doubts.None, Decimals = 0 };
         }
 
-        Doubtful = Doubtful.Line == 0 && (reading.Doubts != Doubts.None || reading.Unit is not null) ? (Shorten(cell), line) : Doubtful;
+        if (Doubtful.Line == 0 && (reading.Doubts != Doubts.None || reading.Unit is not null))
+        {
+            Doubtful = (Shorten(cell), line);
+        }
+
         Doubts |= reading.Doubts;
         _decimals |= reading.Decimals > 0 ? 1u << reading.Decimals : 0;
         if (reading.Unit is { } unit)
         {
-            Unit = _units++ == 0 || unit == Unit ? unit : null;
+            Unit = _units == 0 || unit == Unit ? unit : null;
+            _units++;
         }
 
         Add(cell, line);

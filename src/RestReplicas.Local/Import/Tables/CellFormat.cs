@@ -18,10 +18,14 @@ internal enum NumberMeaning
     Duration,
 }
 
-/// <summary>Determines from a cell's format what its number means. A date that is stored as a number differs from other numbers only in its format.</summary>
+/// <summary>
+/// Determines from a cell's format what its number means. A date that is stored as a number differs from other numbers only in its format.
+/// </summary>
 internal static partial class CellFormat
 {
-    /// <summary>A cell that is formatted as a time contains a number of days. Below this limit, it is a sum of hours; otherwise, a date with a time.</summary>
+    /// <summary>
+    /// A cell that is formatted as a time contains a number of days. Below this limit, it is a sum of hours; otherwise, a date with a time.
+    /// </summary>
     private const double MaxDaysOfHours = 1000;
 
     private const double AfterYear9999 = 2_958_466;
@@ -40,7 +44,9 @@ internal static partial class CellFormat
         },
         (46 or 79, _) => NumberMeaning.Duration,
         ((>= 18 and <= 21) or 45 or 47, _) => NumberMeaning.Time,
-        ((>= 14 and <= 17) or 22 or (>= 27 and <= 36) or (>= 50 and <= 58) or (>= 71 and <= 81), _) => NumberMeaning.Moment, // from 27 on in East Asia and Thailand
+
+        // The ids from 27 on are used in East Asia and Thailand.
+        ((>= 14 and <= 17) or 22 or (>= 27 and <= 36) or (>= 50 and <= 58) or (>= 71 and <= 81), _) => NumberMeaning.Moment,
         _ => NumberMeaning.Number,
     };
 
@@ -60,11 +66,13 @@ internal static partial class CellFormat
         }
 
         // Excel counts a 29 February 1900, which did not exist, as day 60.
-        var first = is1904 ? new DateTime(1904, 1, 1) : new DateTime(1899, 12, number < 60 ? 31 : 30);
+        var dayZero = new DateTime(1899, 12, number < 60 ? 31 : 30);
+        var first = is1904 ? new DateTime(1904, 1, 1) : dayZero;
         return (ColumnKind.Date, Write(first.AddSeconds(Math.Round(number * TimeSpan.SecondsPerDay))));
     }
 
-    public static string Write(DateTime moment) => moment.ToString(moment.TimeOfDay == default ? "yyyy-MM-dd" : "yyyy-MM-dd'T'HH:mm:ss", CultureInfo.InvariantCulture);
+    public static string Write(DateTime moment) =>
+        moment.ToString(moment.TimeOfDay == default ? "yyyy-MM-dd" : "yyyy-MM-dd'T'HH:mm:ss", CultureInfo.InvariantCulture);
 
     [GeneratedRegex(@"\[(h+|m+|s+)\]", RegexOptions.IgnoreCase)]
     private static partial Regex Elapsed();

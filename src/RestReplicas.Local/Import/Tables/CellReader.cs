@@ -10,7 +10,9 @@ internal abstract class CellReader
     private static readonly CellReader[] Booleans = [BooleanReader.Values];
     private static readonly CellReader[] Dates = [DateReader.DayFirst, DateReader.MonthFirst];
 
-    /// <summary>Returns the readers of a kind: two if cells can be ambiguous, such as <c>1.234</c> and <c>01/02/2024</c>; none for text.</summary>
+    /// <summary>
+    /// Returns the readers of a kind: two if cells can be ambiguous, such as <c>1.234</c> and <c>01/02/2024</c>; none for text.
+    /// </summary>
     public static IReadOnlyList<CellReader> Of(ColumnKind kind) => kind switch
     {
         ColumnKind.Number => Numbers,
@@ -53,7 +55,9 @@ internal enum Doubts
     /// <summary>The value loses information: <c>007</c>, <c>+49301234</c>, <c>3400-1-2</c>, or digits that programs do not keep.</summary>
     Loses = 1,
 
-    /// <summary>The value loses a trailing zero: <c>1.10</c>. Amounts do not need it, but beside a <c>1.9</c> it is a version number.</summary>
+    /// <summary>
+    /// The value loses a trailing zero: <c>1.10</c>. Amounts do not need it, but beside a <c>1.9</c> it is a version number.
+    /// </summary>
     EndsWithZero = 2,
 
     /// <summary>Groups of digits with ordinary spaces between them, as in phone numbers: <c>123 456</c>.</summary>

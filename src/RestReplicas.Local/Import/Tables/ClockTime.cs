@@ -15,18 +15,17 @@ internal readonly partial record struct ClockTime(TimeSpan Time, string Suffix)
     {
         var match = Pattern().Match(text);
         var word = string.Concat((match.Groups["before"].Value + match.Groups["after"].Value).Where(char.IsLetter)).ToUpperInvariant();
-        var (isMorning, isAfternoon) = (Mornings.Contains(word), Afternoons.Contains(word));
-        if (!TimeSpan.TryParseExact(match.Groups["clock"].Value, ["h\\:mm", "h\\:mm\\:ss"], CultureInfo.InvariantCulture, out var time)
-            || (isMorning || isAfternoon ? time.Hours is 0 or > 12 : !Others.Contains(word)))
+        if (!TimeSpan.TryParseExact(match.Groups["clock"].Value, ["h\\:mm", "h\\:mm\\:ss"], CultureInfo.InvariantCulture, out var clock)
+            || ToTimeOfDay(clock, word) is not { } time)
         {
             return null;
         }
 
-        time += isAfternoon && time.Hours < 12 ? TimeSpan.FromHours(12) : isMorning && time.Hours == 12 ? TimeSpan.FromHours(-12) : default;
         var offset = match.Groups["offset"].Value.Replace(":", "", StringComparison.Ordinal);
         if (offset.Length > 0)
         {
-            var (hours, minutes) = (int.Parse(offset.AsSpan(1, 2), CultureInfo.InvariantCulture), offset.Length > 3 ? int.Parse(offset.AsSpan(3), CultureInfo.InvariantCulture) : 0);
+            var hours = int.Parse(offset.AsSpan(1, 2), CultureInfo.InvariantCulture);
+            var minutes = offset.Length > 3 ? int.Parse(offset.AsSpan(3), CultureInfo.InvariantCulture) : 0;
             if (hours > 14 || minutes > 59)
             {
                 return null;
@@ -35,9 +34,31 @@ internal readonly partial record struct ClockTime(TimeSpan Time, string Suffix)
             time -= new TimeSpan(hours, minutes, 0) * (offset[0] == '+' ? 1 : -1);
         }
 
-        return new(time, match.Groups["fraction"].Value + (offset.Length > 0 || word is "Z" or "UTC" or "GMT" ? "Z" : ""));
+        var isUtc = offset.Length > 0 || word is "Z" or "UTC" or "GMT";
+        return new(time, match.Groups["fraction"].Value + (isUtc ? "Z" : ""));
     }
 
-    [GeneratedRegex(@"^(?<before>\p{L}{2} ?)?(?<clock>\d\d?:\d\d(:\d\d)?)(?<fraction>\.\d{1,7})?\s?((?<offset>[+\u2212-]\d\d(:?\d\d)?)|(?<after>[\p{L}.\s]*))$", RegexOptions.ExplicitCapture)]
+    /// <summary>Converts a time to 24 hours. Returns null if the word beside it is unknown, or does not fit its hour.</summary>
+    private static TimeSpan? ToTimeOfDay(TimeSpan clock, string word)
+    {
+        var isMorning = Mornings.Contains(word);
+        if (!isMorning && !Afternoons.Contains(word))
+        {
+            return Others.Contains(word) ? clock : null;
+        }
+
+        return clock.Hours switch
+        {
+            0 or > 12 => null,
+            12 when isMorning => clock - TimeSpan.FromHours(12),
+            < 12 when !isMorning => clock + TimeSpan.FromHours(12),
+            _ => clock,
+        };
+    }
+
+    [GeneratedRegex(
+        @"^(?<before>\p{L}{2} ?)?(?<clock>\d\d?:\d\d(:\d\d)?)(?<fraction>\.\d{1,7})?\s?"
+        + @"((?<offset>[+\u2212-]\d\d(:?\d\d)?)|(?<after>[\p{L}.\s]*))$",
+        RegexOptions.ExplicitCapture)]
     private static partial Regex Pattern();
 }

@@ -16,9 +16,12 @@ internal enum ColumnKind
 /// <param name="Note">A decision that the user may want to change, and the option for that.</param>
 internal sealed record Column(string Name, ColumnKind? Kind, IReadOnlyList<CellReader> Readers, string Note = "")
 {
+    private const string NoValueWords =
+        @"n/a na null (null) <null> \n none nil nan nat #n/a #nv #n/d #null! #value! #wert! #ref! #bezug! #div/0! #name? #num! #zahl! "
+        + "- -- --- – — . ? n.a. k.a. s/d n/d n.d.";
+
     /// <summary>Words that programs, spreadsheets and people write for a missing value. In a column of texts, they are texts.</summary>
-    public static readonly Utf8Words NoValue = new(
-        @"n/a na null (null) <null> \n none nil nan nat #n/a #nv #n/d #null! #value! #wert! #ref! #bezug! #div/0! #name? #num! #zahl! - -- --- – — . ? n.a. k.a. s/d n/d n.d.".Split(' '), StringComparer.OrdinalIgnoreCase);
+    public static readonly Utf8Words NoValue = new(NoValueWords.Split(' '), StringComparer.OrdinalIgnoreCase);
 
     private readonly JsonEncodedText _member = JsonEncodedText.Encode(Name, JsonText.Encoder);
 
@@ -44,9 +47,13 @@ internal sealed record Column(string Name, ColumnKind? Kind, IReadOnlyList<CellR
     public string? Convert(ReadOnlySpan<byte> cell)
     {
         Span<byte> value = stackalloc byte[CellReader.MaxLength];
-        return Read(cell, value) is > 0 and var length ? Encoding.ASCII.GetString(value[..length].Trim((byte)'"'))
-            : Kind is null or ColumnKind.Text ? Encoding.UTF8.GetString(TextOf(cell))
-            : null;
+        var length = Read(cell, value);
+        if (length > 0)
+        {
+            return Encoding.ASCII.GetString(value[..length].Trim((byte)'"'));
+        }
+
+        return Kind is null or ColumnKind.Text ? Encoding.UTF8.GetString(TextOf(cell)) : null;
     }
 
     /// <summary>Writes the member with a value that is either JSON or a text.</summary>
@@ -68,7 +75,8 @@ internal sealed record Column(string Name, ColumnKind? Kind, IReadOnlyList<CellR
         foreach (var reader in Kind == ColumnKind.Boolean ? BooleanReader.All : Readers)
         {
             var reading = reader.Read(cell, json);
-            if (reading.Length > 0 && (Kind is not null || ((reading.Doubts & (Doubts.Loses | Doubts.Spaced)) == 0 && reading.Unit is null)))
+            var isPlain = (reading.Doubts & (Doubts.Loses | Doubts.Spaced)) == 0 && reading.Unit is null;
+            if (reading.Length > 0 && (Kind is not null || isPlain))
             {
                 return reading.Length;
             }
@@ -78,9 +86,13 @@ internal sealed record Column(string Name, ColumnKind? Kind, IReadOnlyList<CellR
     }
 
     /// <summary>Removes the marks that make spreadsheets treat a cell as text: <c>'007</c>, <c>="007"</c>.</summary>
-    private ReadOnlySpan<byte> TextOf(ReadOnlySpan<byte> cell) =>
-        Kind is null ? cell
-        : cell is [(byte)'=', (byte)'"', .. var formula, (byte)'"'] && !formula.Contains((byte)'"') ? formula
-        : cell is [(byte)'\'', (>= (byte)'0' and <= (byte)'9') or (byte)'=' or (byte)'+' or (byte)'-' or (byte)'@', ..] && !cell[1..].Contains((byte)'\'') ? cell[1..]
-        : cell;
+    private ReadOnlySpan<byte> TextOf(ReadOnlySpan<byte> cell) => cell switch
+    {
+        _ when Kind is null => cell,
+        [(byte)'=', (byte)'"', .. var formula, (byte)'"'] when !formula.Contains((byte)'"') => formula,
+        [(byte)'\'', var first, ..] when BeginsNumberOrFormula(first) && !cell[1..].Contains((byte)'\'') => cell[1..],
+        _ => cell,
+    };
+
+    private static bool BeginsNumberOrFormula(byte first) => (char)first is (>= '0' and <= '9') or '=' or '+' or '-' or '@';
 }

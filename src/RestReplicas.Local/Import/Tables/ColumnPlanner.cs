@@ -8,26 +8,55 @@ internal sealed class ColumnPlanner(IReadOnlyList<ColumnSurvey> surveys, InputOp
     private readonly List<string> _questions = [];
     private readonly List<(string Text, long Line)> _strays = [];
 
-    /// <param name="isExport">Whether <c>export</c> wrote the table: each cell has its own kind, and a spreadsheet may have reformatted it.</param>
+    /// <param name="isExport">
+    /// Whether <c>export</c> wrote the table: each cell has its own kind, and a spreadsheet may have reformatted it.
+    /// </param>
     /// <exception cref="UserErrorException">Something is ambiguous.</exception>
     public IReadOnlyList<Column> Plan(bool isExport)
     {
         var stated = options.Types.ToDictionary(t => Find("--type", t.Key), t => t.Value);
-        IReadOnlyList<Column> columns = [.. surveys.Select((survey, i) =>
-            isExport ? new Column(survey.Name, null, [.. Enum.GetValues<ColumnKind>().SelectMany(kind => Readers(survey[kind], Printable.Of(survey.Name)))])
-            : Plan(survey, stated.TryGetValue(i, out var kind) ? kind : null))];
-        foreach (var line in _strays.GroupBy(s => s.Line).Where(g => g.Count() > 1 || _strays.Count == 1))
+        var columns = new List<Column>();
+        for (var i = 0; i < surveys.Count; i++)
         {
-            _questions.Add($"Line {line.Key} ({string.Join(", ", line.Take(3).Select(s => $"'{s.Text}'"))}) does not fit the others. If it is not a record: --skip {line.Key}, or if it has the names of the columns: --header {line.Key}");
+            ColumnKind? statedKind = stated.TryGetValue(i, out var kind) ? kind : null;
+            columns.Add(isExport ? PlanExported(surveys[i]) : Plan(surveys[i], statedKind));
         }
 
-        return _questions.Count == 0 ? columns : throw new UserErrorException(string.Join("\n", ["it can be read in several ways. Add the right options to the command:", .. _questions]));
+        foreach (var line in _strays.GroupBy(s => s.Line).Where(g => g.Count() > 1 || _strays.Count == 1))
+        {
+            var cells = string.Join(", ", line.Take(3).Select(s => $"'{s.Text}'"));
+            _questions.Add(
+                $"Line {line.Key} ({cells}) does not fit the others. If it is not a record: --skip {line.Key}, "
+                + $"or if it has the names of the columns: --header {line.Key}");
+        }
+
+        if (_questions.Count > 0)
+        {
+            throw new UserErrorException(
+                string.Join("\n", ["it can be read in several ways. Add the right options to the command:", .. _questions]));
+        }
+
+        return columns;
     }
 
     /// <summary>Returns the index of the column that the user names in an option.</summary>
-    public int Find(string option, string name) =>
-        surveys.ToList().FindIndex(s => string.Equals(s.Name.Trim(), name.Trim(), StringComparison.OrdinalIgnoreCase)) is >= 0 and var found ? found
-        : throw new UserErrorException($"{option} {name}: there is no such column. It has: {string.Join(", ", surveys.Select(s => Lookalikes.Show(s.Name)))}.");
+    public int Find(string option, string name)
+    {
+        var index = surveys.ToList().FindIndex(s => string.Equals(s.Name.Trim(), name.Trim(), StringComparison.OrdinalIgnoreCase));
+        if (index < 0)
+        {
+            var names = string.Join(", ", surveys.Select(s => Lookalikes.Show(s.Name)));
+            throw new UserErrorException($"{option} {name}: there is no such column. It has: {names}.");
+        }
+
+        return index;
+    }
+
+    private Column PlanExported(ColumnSurvey survey)
+    {
+        var readers = Enum.GetValues<ColumnKind>().SelectMany(kind => Readers(survey[kind], Printable.Of(survey.Name)));
+        return new(survey.Name, Kind: null, [.. readers]);
+    }
 
     private Column Plan(ColumnSurvey survey, ColumnKind? stated)
     {
@@ -53,34 +82,48 @@ internal sealed class ColumnPlanner(IReadOnlyList<ColumnSurvey> surveys, InputOp
     /// <summary>Returns a question for the user if a column may be of another kind than its likeliest one; otherwise null.</summary>
     private string? Check(ColumnSurvey survey, Candidate best, string name)
     {
-        var (kind, example, count) = (best.Kind, best.Example.Text, survey.Count - survey.Missing.Count);
+        var kind = best.Kind;
         if (kind == ColumnKind.Text)
         {
             return null;
         }
 
+        var count = survey.Count - survey.Missing.Count;
+        var allAsText = (ColumnKind.Text, "keeps all as text");
         if (best.Count < count)
         {
             var stray = survey.Candidates.Where(c => c != best && c.Count > 0).Select(c => c.Example).MinBy(e => e.Line);
-            _strays.AddRange(count - best.Count == 1 ? [stray] : []);
-            return Ask(name, $"'{stray.Text}' (line {stray.Line}) is not a {Word(kind)}, but {best.Count} of {count} are.", (kind, Convert(stray.Text, kind) is { } read ? $"reads {read}" : "puts such lines aside"), (ColumnKind.Text, "keeps all as text"))
-                + $"{Indent}--missing '{stray.Text}'  means that there is no value";
+            if (count - best.Count == 1)
+            {
+                _strays.Add(stray);
+            }
+
+            var cause = $"'{stray.Text}' (line {stray.Line}) is not a {Word(kind)}, but {best.Count} of {count} are.";
+            var effect = Convert(stray.Text, kind) is { } read ? $"reads {read}" : "puts such lines aside";
+            return Ask(name, cause, (kind, effect), allAsText) + $"{Indent}--missing '{stray.Text}'  means that there is no value";
         }
 
         if (best.Loses)
         {
             var (text, line) = best.Doubtful;
-            return Ask(name, $"'{text}' (line {line}) is text, and others are {Word(kind)}s.", (kind, $"reads {Convert(text, kind)}"), (ColumnKind.Text, "keeps all as text"));
+            var cause = $"'{text}' (line {line}) is text, and others are {Word(kind)}s.";
+            return Ask(name, cause, (kind, $"reads {Convert(text, kind)}"), allAsText);
         }
 
+        var example = best.Example.Text;
         return best switch
         {
-            { Unit: { } unit } when !NumberSurroundings.IsAmount(unit) =>
-                Ask(name, $"there is '{Printable.Of(unit)}' beside every number.", (kind, "leaves it out"), (ColumnKind.Text, $"keeps '{example}'")),
-            _ when best.Doubts.HasFlag(Doubts.Shortened) =>
-                Ask(name, $"a spreadsheet has shortened long numbers, such as '{example}'. Save them as text in the spreadsheet, or:", (kind, "reads the shortened numbers")),
+            { Unit: { } unit } when !NumberSurroundings.IsAmount(unit) => Ask(
+                name,
+                $"there is '{Printable.Of(unit)}' beside every number.",
+                (kind, "leaves it out"),
+                (ColumnKind.Text, $"keeps '{example}'")),
+            _ when best.Doubts.HasFlag(Doubts.Shortened) => Ask(
+                name,
+                $"a spreadsheet has shortened long numbers, such as '{example}'. Save them as text in the spreadsheet, or:",
+                (kind, "reads the shortened numbers")),
             { Kind: ColumnKind.Number, Survivors.Count: 0 } =>
-                Ask(name, "some numbers have a decimal point, others a decimal comma.", (kind, "reads each as it is written"), (ColumnKind.Text, "keeps all as text")),
+                Ask(name, "some numbers have a decimal point, others a decimal comma.", (kind, "reads each as it is written"), allAsText),
             _ when best.Doubts.HasFlag(Doubts.ShortYear) =>
                 Ask(name, $"'{example}' has no century.", (kind, $"reads {Convert(example, kind)}"), (ColumnKind.Text, "keeps it as text")),
             _ => null,
@@ -100,20 +143,27 @@ internal sealed class ColumnPlanner(IReadOnlyList<ColumnSurvey> surveys, InputOp
         var first = candidate.Survivors is [var only] ? only : stated ?? Convention(candidate.Kind);
         if (first is null)
         {
-            _questions.Add($"{name}: " + (candidate.Kind == ColumnKind.Number
-                ? $"'{example.Text}' (line {example.Line}) can be read in two ways.{Indent}--decimal point  1.234 is a little more than 1, and 1,234 is 1234{Indent}--decimal comma  the reverse"
-                : $"in '{example.Text}' (line {example.Line}), what comes first?{Indent}--dates day-first{Indent}--dates month-first"));
+            var cell = $"'{example.Text}' (line {example.Line})";
+            var question = candidate.Kind == ColumnKind.Number
+                ? $"{cell} can be read in two ways."
+                    + $"{Indent}--decimal point  1.234 is a little more than 1, and 1,234 is 1234{Indent}--decimal comma  the reverse"
+                : $"in {cell}, what comes first?{Indent}--dates day-first{Indent}--dates month-first";
+            _questions.Add($"{name}: {question}");
         }
 
         return first == readers[1] ? [.. readers.Reverse()] : readers;
     }
 
     /// <summary>
-    /// Returns the reader that fits all unambiguous columns, or null. One program wrote the file, so that reader should fit the others too. A decimal
-    /// comma does not count: in a file with prices like 1,50, a device may still have written 48.137.
+    /// Returns the reader that fits all unambiguous columns, or null. One program wrote the file, so that reader should fit the others too.
+    /// A decimal comma does not count: in a file with prices like 1,50, a device may still have written 48.137.
     /// </summary>
-    private CellReader? Convention(ColumnKind kind) =>
-        surveys.Select(s => s[kind]).Where(c => c.Survivors.Count == 1 && c.Unit is null).Select(c => c.Survivors[0]).Distinct().ToList() is [var only] && only != NumberReader.Comma ? only : null;
+    private CellReader? Convention(ColumnKind kind)
+    {
+        var unambiguous = surveys.Select(s => s[kind]).Where(c => c.Survivors.Count == 1 && c.Unit is null);
+        var readers = unambiguous.Select(c => c.Survivors[0]).Distinct().ToList();
+        return readers is [var only] && only != NumberReader.Comma ? only : null;
+    }
 
     private static string Ask(string name, string cause, params IEnumerable<(ColumnKind Kind, string Effect)> answers) =>
         $"{name}: {cause}" + string.Concat(answers.Select(a => $"{Indent}--type {Quoted(name)}={Word(a.Kind)}  {a.Effect}"));
@@ -123,11 +173,22 @@ internal sealed class ColumnPlanner(IReadOnlyList<ColumnSurvey> surveys, InputOp
 
     private static string Word(ColumnKind kind) => kind.ToString().ToLowerInvariant();
 
-    /// <summary>Returns a note if the numbers of a column may be dates. Some programs save dates as numbers, so only the user can tell.</summary>
-    private static string DayNote(ColumnSurvey survey) =>
-        survey.Likeliest == ColumnKind.Number && survey.AreDays && survey[ColumnKind.Number] is { Doubts: Doubts.None, Example.Text: var example } && Convert(example, ColumnKind.Date) is { } day
+    /// <summary>
+    /// Returns a note if the numbers of a column may be dates. Some programs save dates as numbers, so only the user can tell.
+    /// </summary>
+    private static string DayNote(ColumnSurvey survey)
+    {
+        var numbers = survey[ColumnKind.Number];
+        if (survey.Likeliest != ColumnKind.Number || !survey.AreDays || numbers.Doubts != Doubts.None)
+        {
+            return "";
+        }
+
+        return Convert(numbers.Example.Text, ColumnKind.Date) is { } day
             ? $"  (if it is a day: {day} with --type {Quoted(Printable.Of(survey.Name))}=date)"
             : "";
+    }
 
-    private static string? Convert(string cell, ColumnKind kind) => new Column("", kind, CellReader.Of(kind)).Convert(Encoding.UTF8.GetBytes(cell));
+    private static string? Convert(string cell, ColumnKind kind) =>
+        new Column("", kind, CellReader.Of(kind)).Convert(Encoding.UTF8.GetBytes(cell));
 }

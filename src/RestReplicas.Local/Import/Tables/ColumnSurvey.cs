@@ -30,9 +30,17 @@ internal sealed class ColumnSurvey(string name)
     /// <summary>Whether every number could stand for a date from 1921 to 2059.</summary>
     public bool AreDays { get; private set; } = true;
 
-    /// <summary>Whether the last number is the sum of those before it, except for rounding. 1, 2, 3 does not count: these are line numbers.</summary>
-    public bool EndsWithSum =>
-        this[ColumnKind.Number].Count is > 2 and var count && _last != 0 && _last != count && Math.Abs(_last - _sumBefore) <= Math.Abs(_last) * Rounding;
+    /// <summary>
+    /// Whether the last number is the sum of those before it, except for rounding. 1, 2, 3 does not count: these are line numbers.
+    /// </summary>
+    public bool EndsWithSum
+    {
+        get
+        {
+            var count = this[ColumnKind.Number].Count;
+            return count > 2 && _last != 0 && _last != count && Math.Abs(_last - _sumBefore) <= Math.Abs(_last) * Rounding;
+        }
+    }
 
     public Candidate this[ColumnKind kind] => Candidates[(int)kind];
 
@@ -46,7 +54,8 @@ internal sealed class ColumnSurvey(string name)
     /// <param name="kind">The kind according to the workbook.</param>
     public void Add(ReadOnlySpan<byte> cell, long line, ColumnKind? kind)
     {
-        (Count, LastLine) = (Count + 1, line);
+        Count++;
+        LastLine = line;
         _lastText.AsSpan().Clear();
         cell[..Math.Min(cell.Length, MaxLastText)].CopyTo(_lastText);
         if (Column.NoValue.Contains(cell))
@@ -55,24 +64,45 @@ internal sealed class ColumnSurvey(string name)
             return;
         }
 
-        _names += kind == ColumnKind.Text ? 1 : 0;
-        var isCertain = kind > ColumnKind.Text;
-        if (isCertain)
+        if (kind is { } certain and > ColumnKind.Text)
         {
-            this[kind!.Value].Add(cell, line, isCertain);
+            this[certain].Add(cell, line, isCertain: true);
+            if (certain == ColumnKind.Number)
+            {
+                AddNumber(cell);
+            }
+
+            return;
         }
 
+        _names += kind == ColumnKind.Text ? 1 : 0;
+        TryReaders(cell, line);
+    }
+
+    /// <summary>Adds a cell to the kinds whose readers can read it, or else to the texts.</summary>
+    private void TryReaders(ReadOnlySpan<byte> cell, long line)
+    {
         Span<byte> json = stackalloc byte[CellReader.MaxLength];
-        var number = kind == ColumnKind.Number ? cell : isCertain ? default : json[..this[ColumnKind.Number].Read(cell, line, json)];
-        if (number.Length > 0)
+        var length = this[ColumnKind.Number].Read(cell, line, json);
+        if (length > 0)
         {
-            var value = double.Parse(number, CultureInfo.InvariantCulture);
-            AreDays = AreDays && DateReader.DayOf(value) is { Year: > 1920 and < 2060 };
-            (_sumBefore, _last) = (_sumBefore + _last, value);
+            AddNumber(json[..length]);
+            return;
         }
-        else if (!isCertain && this[ColumnKind.Boolean].Read(cell, line, json) + this[ColumnKind.Date].Read(cell, line, json) == 0)
+
+        var isBoolean = this[ColumnKind.Boolean].Read(cell, line, json) > 0;
+        var isDate = this[ColumnKind.Date].Read(cell, line, json) > 0;
+        if (!isBoolean && !isDate)
         {
             this[ColumnKind.Text].Add(cell, line);
         }
+    }
+
+    private void AddNumber(ReadOnlySpan<byte> json)
+    {
+        var value = double.Parse(json, CultureInfo.InvariantCulture);
+        AreDays = AreDays && DateReader.DayOf(value) is { Year: > 1920 and < 2060 };
+        _sumBefore += _last;
+        _last = value;
     }
 }

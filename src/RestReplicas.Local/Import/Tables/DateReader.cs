@@ -14,20 +14,33 @@ internal sealed class DateReader(bool dayFirst) : CellReader
     private static readonly SearchValues<byte> Decimal = SearchValues.Create("0123456789."u8);
 
     /// <summary>The numbers of the months, by their names and by abbreviations with at least three letters.</summary>
-    private static readonly Dictionary<string, int> Months = new[]
-    {
-        "january januar janvier enero gennaio janeiro januari", "february februar février febrero febbraio fevereiro februari", "march märz mars marzo março maart mrt", "april avril abril aprile",
-        "may mai mayo maggio maio mei maj", "june juni juin junio giugno junho", "july juli juillet julio luglio julho", "august août agosto augustus augusti",
-        "september septembre septiembre settembre setembro", "october oktober octobre octubre ottobre outubro", "november novembre noviembre novembro", "december dezember décembre diciembre dicembre dezembro desember",
-    }
-        .SelectMany((names, month) => names.Split(' ').SelectMany(name => Enumerable.Range(3, name.Length - 2).Select(length => (Name: name[..length], Month: month + 1))))
-        .DistinctBy(m => m.Name).ToDictionary(m => m.Name, m => m.Month, StringComparer.OrdinalIgnoreCase);
+    private static readonly Dictionary<string, int> Months = NumberMonths(
+        "january januar janvier enero gennaio janeiro januari",
+        "february februar février febrero febbraio fevereiro februari",
+        "march märz mars marzo março maart mrt",
+        "april avril abril aprile",
+        "may mai mayo maggio maio mei maj",
+        "june juni juin junio giugno junho",
+        "july juli juillet julio luglio julho",
+        "august août agosto augustus augusti",
+        "september septembre septiembre settembre setembro",
+        "october oktober octobre octubre ottobre outubro",
+        "november novembre noviembre novembro",
+        "december dezember décembre diciembre dicembre dezembro desember");
 
-    /// <summary>Reads a date that is a number: <c>45322</c> days after 1899-12-30, as spreadsheets store dates, or <c>20240131</c>.</summary>
-    public static DateTime? DayOf(double number) =>
-        number is > LastYear and < 2_958_466 ? DateTime.FromOADate(number)
-        : DateTime.TryParseExact(number.ToString(CultureInfo.InvariantCulture), "yyyyMMdd", CultureInfo.InvariantCulture, DateTimeStyles.None, out var day) ? day
-        : null;
+    /// <summary>
+    /// Reads a date that is a number: <c>45322</c> days after 1899-12-30, as spreadsheets store dates, or <c>20240131</c>.
+    /// </summary>
+    public static DateTime? DayOf(double number)
+    {
+        if (number is > LastYear and < 2_958_466)
+        {
+            return DateTime.FromOADate(number);
+        }
+
+        var digits = number.ToString(CultureInfo.InvariantCulture);
+        return DateTime.TryParseExact(digits, "yyyyMMdd", CultureInfo.InvariantCulture, DateTimeStyles.None, out var day) ? day : null;
+    }
 
     public override Reading Read(ReadOnlySpan<byte> cell, Span<byte> json)
     {
@@ -40,13 +53,52 @@ internal sealed class DateReader(bool dayFirst) : CellReader
         ReadOnlySpan<char> text = buffer[..Encoding.UTF8.GetChars(cell, buffer)];
         if (ReadDay(ref text) is not { } day)
         {
-            return cell.IndexOfAnyExcept(Decimal) < 0 && double.TryParse(cell, CultureInfo.InvariantCulture, out var number) && DayOf(number) is { } counted ? Write(counted, json, counted.TimeOfDay > default(TimeSpan) ? "" : null) : default;
+            return ReadNumber(cell, json);
         }
 
         text = text.TrimStart(" T,");
-        return (text.IsEmpty ? default(ClockTime) : ClockTime.Read(text.ToString())) is { } time && day.Date.Ticks + time.Time.Ticks is >= 0 and < MaxTicks and var ticks
-            ? Write(new(ticks), json, text.IsEmpty ? null : time.Suffix) with { Doubts = day.Doubts }
-            : default;
+        if (text.IsEmpty)
+        {
+            return Write(day.Date, json, suffix: null) with { Doubts = day.Doubts };
+        }
+
+        if (ClockTime.Read(text.ToString()) is not { } time)
+        {
+            return default;
+        }
+
+        var ticks = day.Date.Ticks + time.Time.Ticks;
+        return ticks is >= 0 and < MaxTicks ? Write(new DateTime(ticks), json, time.Suffix) with { Doubts = day.Doubts } : default;
+    }
+
+    /// <param name="months">For each month, its names with spaces between them.</param>
+    private static Dictionary<string, int> NumberMonths(params string[] months)
+    {
+        var numbers = new Dictionary<string, int>(StringComparer.OrdinalIgnoreCase);
+        foreach (var (index, names) in months.Index())
+        {
+            foreach (var name in names.Split(' '))
+            {
+                for (var length = 3; length <= name.Length; length++)
+                {
+                    numbers.TryAdd(name[..length], index + 1);
+                }
+            }
+        }
+
+        return numbers;
+    }
+
+    private static Reading ReadNumber(ReadOnlySpan<byte> cell, Span<byte> json)
+    {
+        if (cell.ContainsAnyExcept(Decimal)
+            || !double.TryParse(cell, CultureInfo.InvariantCulture, out var number)
+            || DayOf(number) is not { } day)
+        {
+            return default;
+        }
+
+        return Write(day, json, suffix: day.TimeOfDay > TimeSpan.Zero ? "" : null);
     }
 
     /// <param name="suffix">The text after the seconds; null if there is no time.</param>
@@ -59,26 +111,47 @@ internal sealed class DateReader(bool dayFirst) : CellReader
 
     private (DateTime Date, Doubts Doubts)? ReadDay(ref ReadOnlySpan<char> text)
     {
-        Part a = Part.Take(ref text), b = Part.Take(ref text), c = Part.Take(ref text);
-        var isYearFirst = a.Digits == 4;
-        if ((a.Digits > 0 && b.Digits > 0 && a.Separator != '年' && (a.Separator != b.Separator || a.Separator is not ('.' or '/' or '-')))
-            || (isYearFirst && a.Value is < 1900 or > 2099 && (b.Digits == 1 || c.Digits == 1)))
+        var a = Part.Take(ref text);
+        var b = Part.Take(ref text);
+        var c = Part.Take(ref text);
+        var hasDateSeparators = a.Separator == '年' || (a.Separator == b.Separator && a.Separator is '.' or '/' or '-');
+        if (a.Digits > 0 && b.Digits > 0 && !hasDateSeparators)
         {
-            return null; // 3400-1-2 is the number of a part, but 2024-1-2 is a date
+            return null;
         }
 
-        text = !isYearFirst && text is ['г' or 'р', ..] ? text[1..].TrimStart('.') : text; // 31.01.2024 г. has the word for "year"
-        return isYearFirst ? Create(a, b, c)
-            : a.Digits > 0 && (b.Digits == 0 || a.Separator == '.' || dayFirst) ? Create(c, b, a)
-            : Create(c, a, b);
+        var isYearFirst = a.Digits == 4;
+        if (isYearFirst)
+        {
+            // 3400-1-2 is the number of a part, but 2024-1-2 is a date.
+            var isPartNumber = a.Value is < 1900 or > 2099 && (b.Digits == 1 || c.Digits == 1);
+            return isPartNumber ? null : Create(year: a, month: b, day: c);
+        }
+
+        if (text is ['г' or 'р', ..])
+        {
+            text = text[1..].TrimStart('.'); // 31.01.2024 г. has the word for "year"
+        }
+
+        var isDayFirst = a.Digits > 0 && (b.Digits == 0 || a.Separator == '.' || dayFirst);
+        return isDayFirst ? Create(year: c, month: b, day: a) : Create(year: c, month: a, day: b);
     }
 
     private static (DateTime Date, Doubts Doubts)? Create(Part year, Part month, Part day)
     {
+        if (year.Digits is not (2 or 4) || month.Digits > 2 || day.Digits is not (1 or 2))
+        {
+            return null;
+        }
+
         var full = year.Digits == 2 ? CultureInfo.InvariantCulture.Calendar.ToFourDigitYear(year.Value) : year.Value;
-        return year.Digits is 2 or 4 && month.Digits <= 2 && day.Digits is 1 or 2 && full > 0 && month.Value is >= 1 and <= 12 && day.Value >= 1 && day.Value <= DateTime.DaysInMonth(full, month.Value)
-            ? (new(full, month.Value, day.Value), year.Digits == 2 ? Doubts.ShortYear : Doubts.None)
-            : null;
+        var exists = full > 0 && month.Value is >= 1 and <= 12 && day.Value >= 1 && day.Value <= DateTime.DaysInMonth(full, month.Value);
+        if (!exists)
+        {
+            return null;
+        }
+
+        return (new DateTime(full, month.Value, day.Value), year.Digits == 2 ? Doubts.ShortYear : Doubts.None);
     }
 
     /// <summary>A number or the name of a month.</summary>
@@ -88,18 +161,24 @@ internal sealed class DateReader(bool dayFirst) : CellReader
     {
         public static Part Take(ref ReadOnlySpan<char> text)
         {
-            var (value, digits, letters) = (0, 0, 0);
+            var value = 0;
+            var digits = 0;
             while (digits < text.Length && digits < 5 && char.IsAsciiDigit(text[digits]))
             {
                 value = (value * 10) + text[digits++] - '0';
             }
 
+            var letters = 0;
             while (digits == 0 && letters < text.Length && char.IsLetter(text[letters]))
             {
                 letters++;
             }
 
-            _ = digits > 0 || Months.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(text[..letters], out value);
+            if (digits == 0 && Months.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(text[..letters], out var month))
+            {
+                value = month;
+            }
+
             var rest = text[(digits + letters)..];
             text = rest.TrimStart(" \u00a0\u202f.,/-年月日");
             var separator = rest[..^text.Length].Trim(" \u00a0\u202f") is [var sign, ..] ? sign : ' ';

@@ -1,8 +1,9 @@
 namespace RestReplicas.Local.Import.Tables;
 
 /// <summary>
-/// Writes and reads the cells of tables from <c>export</c>. Text is written unchanged, every other value as JSON. Text becomes a JSON string if a
-/// spreadsheet would run it as a formula, or change it when it saves the file: <c>"=1+1"</c>, <c>"007"</c>. Spreadsheets do not change cells that
+/// Writes and reads the cells of tables from <c>export</c>. Text is written unchanged, every other value as JSON. Text becomes a JSON
+/// string if a spreadsheet would run it as a formula, or change it when it saves the file: <c>"=1+1"</c>, <c>"007"</c>. Spreadsheets do not
+/// change cells that
 /// begin with a quote.
 /// </summary>
 internal static partial class ExportedCell
@@ -18,21 +19,32 @@ internal static partial class ExportedCell
     private static readonly SearchValues<byte> EnglishValue = SearchValues.Create("0123456789/:.,- APM"u8);
 
     /// <param name="value">Any JSON value.</param>
-    public static string Of(JsonElement value) => value.ValueKind == JsonValueKind.String ? OfText(value.GetString()!) : EscapeFormulas(Raw(value));
+    public static string Of(JsonElement value) =>
+        value.ValueKind == JsonValueKind.String ? OfText(value.GetString()!) : EscapeFormulas(Raw(value));
 
-    public static string OfText(string text) =>
-        StaysAsItIs(text) && !MayBecomeDate().IsMatch(text) && ReferenceEquals(Printable.Lines(text), text) ? text : EscapeFormulas(Quoted(text));
+    public static string OfText(string text)
+    {
+        var isSafe = StaysAsItIs(text) && !MayBecomeDate().IsMatch(text) && ReferenceEquals(Printable.Lines(text), text);
+        return isSafe ? text : EscapeFormulas(Quoted(text));
+    }
 
     /// <summary>A workbook's cells have types, so a text becomes JSON only if it could be misread, or if XML cannot hold it.</summary>
-    public static string OfWorkbookText(string text) =>
-        text.Length > 0 && text.Trim() == text && !text.StartsWith(IndexMark, StringComparison.Ordinal) && !NotForXml().IsMatch(text) && !IsJson(Encoding.UTF8.GetBytes(text)) ? text : Quoted(text);
+    public static string OfWorkbookText(string text)
+    {
+        var isSafe = text.Length > 0
+            && text.Trim() == text
+            && !text.StartsWith(IndexMark, StringComparison.Ordinal)
+            && !NotForXml().IsMatch(text)
+            && !IsJson(Encoding.UTF8.GetBytes(text));
+        return isSafe ? text : Quoted(text);
+    }
 
     /// <returns>A number if a cell can hold all its digits, a boolean, or else a text.</returns>
     public static object OfWorkbookValue(JsonElement value) => value.ValueKind switch
     {
         JsonValueKind.String => OfWorkbookText(value.GetString()!),
         JsonValueKind.True or JsonValueKind.False => value.GetBoolean(),
-        JsonValueKind.Number when value.TryGetDecimal(out var exact) && value.GetDouble() is var number && Math.Abs(number) is 0 or (> 1e-9 and < 1e15) && (decimal)number == exact => number,
+        JsonValueKind.Number when FitsIntoCell(value) => value.GetDouble(),
         _ => Raw(value),
     };
 
@@ -47,7 +59,13 @@ internal static partial class ExportedCell
     public static (string Name, string Path)? ReadIndex(ReadOnlySpan<byte> cell)
     {
         // A definition from a workbook may be a JSON string, so the mark may follow a quote. No id begins with the mark.
-        if (cell.IndexOf("_index "u8) is not (0 or 1) || ReadText(Encoding.UTF8.GetString(cell)) is not { Length: > 7 } text || !IsJson(Encoding.UTF8.GetBytes(text[IndexMark.Length..])))
+        if (cell.IndexOf("_index "u8) is not (0 or 1))
+        {
+            return null;
+        }
+
+        var text = ReadText(Encoding.UTF8.GetString(cell));
+        if (text.Length <= IndexMark.Length || !IsJson(Encoding.UTF8.GetBytes(text[IndexMark.Length..])))
         {
             return null;
         }
@@ -77,7 +95,7 @@ internal static partial class ExportedCell
 
     public static bool IsJson(ReadOnlySpan<byte> cell)
     {
-        if (cell.IsEmpty || (cell[0] is not ((byte)'"' or (byte)'{' or (byte)'[' or (byte)'-' or (byte)'t' or (byte)'f' or (byte)'n') && !char.IsAsciiDigit((char)cell[0])))
+        if (cell.IsEmpty || (char)cell[0] is not ('"' or '{' or '[' or '-' or 't' or 'f' or 'n' or (>= '0' and <= '9')))
         {
             return false;
         }
@@ -95,29 +113,56 @@ internal static partial class ExportedCell
         }
     }
 
-    /// <summary>Whether spreadsheets that separate cells by commas write values like this one: <c>TRUE</c>, <c>1/31/2024 1:05 PM</c>.</summary>
+    private static bool FitsIntoCell(JsonElement number)
+    {
+        if (!number.TryGetDecimal(out var exact))
+        {
+            return false;
+        }
+
+        var inCell = number.GetDouble();
+        return Math.Abs(inCell) is 0 or (> 1e-9 and < 1e15) && (decimal)inCell == exact;
+    }
+
+    /// <summary>
+    /// Whether spreadsheets that separate cells by commas write values like this one: <c>TRUE</c>, <c>1/31/2024 1:05 PM</c>.
+    /// </summary>
     private static bool IsEnglishValue(ReadOnlySpan<byte> cell) =>
-        Ascii.EqualsIgnoreCase(cell, "true"u8) || Ascii.EqualsIgnoreCase(cell, "false"u8) || (cell.IndexOfAnyExcept(EnglishValue) < 0 && cell[^1] != '-');
+        Ascii.EqualsIgnoreCase(cell, "true"u8)
+        || Ascii.EqualsIgnoreCase(cell, "false"u8)
+        || (cell.IndexOfAnyExcept(EnglishValue) < 0 && cell[^1] != '-');
 
     private static bool StaysAsItIs(string text)
     {
+        if (text.Length == 0 || text.Trim() != text || text[0] == '\ufeff' || text.Contains('\0', StringComparison.Ordinal))
+        {
+            return false;
+        }
+
         var utf8 = Encoding.UTF8.GetBytes(text);
+        if (IsFormula(text) || IsJson(utf8) || text.StartsWith(IndexMark, StringComparison.Ordinal))
+        {
+            return false;
+        }
+
         Span<byte> json = stackalloc byte[CellReader.MaxLength];
-        return text.Length > 0 && text.Trim() == text && text[0] != '\ufeff' && !text.Contains('\0', StringComparison.Ordinal) && !IsFormula(text) && !IsJson(utf8)
-            && !text.StartsWith(IndexMark, StringComparison.Ordinal)
-            && (CellReader.ReadAny(utf8, json) is not { Length: > 0 and var length } || json[..length].Trim((byte)'"').SequenceEqual(utf8));
+        var length = CellReader.ReadAny(utf8, json).Length;
+        return length == 0 || json[..length].Trim((byte)'"').SequenceEqual(utf8);
     }
 
-    private static string Raw(JsonElement value) => Printable.Lines(Encoding.UTF8.GetString(JsonText.Compact(JsonMarshal.GetRawUtf8Value(value))));
+    private static string Raw(JsonElement value) =>
+        Printable.Lines(Encoding.UTF8.GetString(JsonText.Compact(JsonMarshal.GetRawUtf8Value(value))));
 
     private static string Quoted(string text) => Printable.Lines($"\"{JsonEncodedText.Encode(text, JsonText.Encoder)}\"");
 
     /// <summary>
-    /// Matches text that a spreadsheet may take for a date: digits and separators, with at most one month's name, such as <c>8-10</c>, <c>3/10</c> or
-    /// <c>MARCH1</c>. Complete ISO dates do not match, because they are read back unchanged.
+    /// Matches text that a spreadsheet may take for a date: digits and separators, with at most one month's name, such as <c>8-10</c>,
+    /// <c>3/10</c> or <c>MARCH1</c>. Complete ISO dates do not match, because they are read back unchanged.
     /// </summary>
     [GeneratedRegex(
-        @"^(?=.*\d)(?!\d{4}-\d\d-\d\d([T ][\d:.]+Z?)?$)([\d\s./:,-]{0,30}((jan|ene|gen|f[eé][bv]|m[aä]r|ma[giy]|a[pb]r|avr|ju[ln]|jui|giu|lug|a[ug][go]|ao[uû]|sep|set|o[ckut]t|nov|de[cz]|d[ié]c)\p{L}{0,9})?[\d\s./:,-]{0,30}|[\d\s:]{1,12}[ap]m?)$",
+        @"^(?=.*\d)(?!\d{4}-\d\d-\d\d([T ][\d:.]+Z?)?$)([\d\s./:,-]{0,30}"
+        + @"((jan|ene|gen|f[eé][bv]|m[aä]r|ma[giy]|a[pb]r|avr|ju[ln]|jui|giu|lug|a[ug][go]|ao[uû]|sep|set|o[ckut]t|nov|de[cz]|d[ié]c)"
+        + @"\p{L}{0,9})?[\d\s./:,-]{0,30}|[\d\s:]{1,12}[ap]m?)$",
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex MayBecomeDate();
 
@@ -129,7 +174,9 @@ internal static partial class ExportedCell
     /// <summary>Escapes characters that would start a formula after another country's separator: <c>=</c> becomes <c>\u003d</c>.</summary>
     private static string EscapeFormulas(string text) => LaterFormula().Replace(text, Printable.Escape);
 
-    /// <summary>Matches one of <see cref="FormulaStarts"/> after a character at which the spreadsheets of some countries begin a new cell.</summary>
+    /// <summary>
+    /// Matches one of <see cref="FormulaStarts"/> after a character at which the spreadsheets of some countries begin a new cell.
+    /// </summary>
     [GeneratedRegex("""(?<=[;\t|\r\n]["' ]*)[=+@\t\r＝＋－＠-]""")]
     private static partial Regex LaterFormula();
 }

@@ -26,11 +26,24 @@ internal sealed partial class NumberReader(char sign) : CellReader
 
         var text = Ascii.IsValid(cell) ? cell : ToAscii(cell, ascii);
         var first = text.IndexOfAnyInRange((byte)'0', (byte)'9');
+        if (first < 0)
+        {
+            return default;
+        }
+
+        if (first > 0 && text[first - 1] == sign && (first == 1 || !char.IsAsciiLetter((char)text[first - 2])))
+        {
+            first--; // .5, but not Rs.5
+        }
+
         var end = text.LastIndexOfAnyInRange((byte)'0', (byte)'9') + 1;
-        first -= first > 0 && text[first - 1] == sign && (first == 1 || !char.IsAsciiLetter((char)text[first - 2])) ? 1 : 0; // .5, but not Rs.5
         var beside = default(NumberSurroundings);
-        return first < 0 || (text.Length > end - first && !NumberSurroundings.TryRead(text[..first], text[end..], out beside)) ? default
-            : ReadDigits(text[first..end], beside, json);
+        if (text.Length > end - first && !NumberSurroundings.TryRead(text[..first], text[end..], out beside))
+        {
+            return default;
+        }
+
+        return ReadDigits(text[first..end], beside, json);
     }
 
     private Reading ReadDigits(ReadOnlySpan<byte> text, NumberSurroundings beside, Span<byte> json)
@@ -42,8 +55,13 @@ internal sealed partial class NumberReader(char sign) : CellReader
         var whole = point < 0 ? text : text[..point];
         var fraction = point < 0 ? default : text[(point + 1)..];
         var separator = whole.IndexOfAnyExceptInRange((byte)'0', (byte)'9');
-        if (fraction.IndexOfAnyExceptInRange((byte)'0', (byte)'9') >= 0 || (separator >= 0 && (e > 0 || !HasGroups(whole, whole[separator])))
-            || (e > 0 && point < 0 && exponent is not [_, (byte)'+' or (byte)'-', ..]))
+        var hasWrongFraction = fraction.ContainsAnyExceptInRange((byte)'0', (byte)'9');
+        if (hasWrongFraction || (separator >= 0 && (e > 0 || !HasGroups(whole, whole[separator]))))
+        {
+            return default;
+        }
+
+        if (e > 0 && point < 0 && exponent is not [_, (byte)'+' or (byte)'-', ..])
         {
             return default; // programs write 1.25E+01 or 1.25E1, but 1E01 may be the name of a room
         }
@@ -71,13 +89,14 @@ internal sealed partial class NumberReader(char sign) : CellReader
         if (e > 0)
         {
             exponent.CopyTo(json[length..]);
-            if (!double.TryParse(json[..(length + exponent.Length)], NumberStyles.Float, CultureInfo.InvariantCulture, out var value) || !double.IsFinite(value))
+            var number = json[..(length + exponent.Length)];
+            if (!double.TryParse(number, NumberStyles.Float, CultureInfo.InvariantCulture, out var value) || !double.IsFinite(value))
             {
                 return default;
             }
 
             doubts |= value >= ShortenedFrom && length <= 7 ? Doubts.Shortened : 0;
-            _ = value is > 1e-9 and < 1e28 ? ((decimal)value).TryFormat(json, out length, default, CultureInfo.InvariantCulture) : value.TryFormat(json, out length, default, CultureInfo.InvariantCulture);
+            length = Format(value, json);
         }
 
         if (beside.IsNegative && json[..length] is not [(byte)'0'])
@@ -88,6 +107,22 @@ internal sealed partial class NumberReader(char sign) : CellReader
         }
 
         return new(length, doubts, e > 0 ? 0 : fraction.Length, beside.Unit);
+    }
+
+    /// <summary>Writes a number, without an exponent if a decimal can hold it. Returns the length.</summary>
+    private static int Format(double value, Span<byte> json)
+    {
+        int length;
+        if (value is > 1e-9 and < 1e28)
+        {
+            ((decimal)value).TryFormat(json, out length, default, CultureInfo.InvariantCulture);
+        }
+        else
+        {
+            value.TryFormat(json, out length, default, CultureInfo.InvariantCulture);
+        }
+
+        return length;
     }
 
     private bool HasGroups(ReadOnlySpan<byte> text, byte separator) =>

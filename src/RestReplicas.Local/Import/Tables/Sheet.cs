@@ -16,14 +16,16 @@ internal sealed class Sheet(WorkbookParts workbook, string part)
     private const int MaxColumns = 16_384;
 
     /// <summary>
-    /// The last row of each merged region with several rows, by the region's first cell. A sheet lists its regions after all rows, so only the second
-    /// reading can use them.
+    /// The last row of each merged region with several rows, by the region's first cell. A sheet lists its regions after all rows, so only
+    /// the second reading can use them.
     /// </summary>
     private readonly Dictionary<(long Row, int Column), long> _merged = [];
 
     private bool _hasPlaceholders;
 
-    /// <summary>Whether any formula in the sheet has a calculated value. If so, a zero in another formula's cell is a result too, not a placeholder.</summary>
+    /// <summary>
+    /// Whether any formula in the sheet has a calculated value. If so, a zero in another formula's cell is a result too, not a placeholder.
+    /// </summary>
     private bool _isCalculated;
 
     public bool HasMergedRows => _merged.Count > 0;
@@ -40,24 +42,27 @@ internal sealed class Sheet(WorkbookParts workbook, string part)
     public IEnumerable<(long Number, IReadOnlyList<SheetCell> Cells)> Read()
     {
         using var xml = workbook.Open(part);
-        var (row, column, isHidden, cells, open) = (0L, 0, false, new List<SheetCell>(), new Dictionary<int, (long Last, SheetCell Cell)>());
+        var row = 0L;
+        var column = 0;
+        var isHidden = false;
+        var cells = new List<SheetCell>();
+        var open = new Dictionary<int, (long Last, SheetCell Cell)>();
         HiddenRows = 0;
         while (xml.Read())
         {
             switch (xml.NodeType, xml.LocalName)
             {
                 case (XmlNodeType.Element, "col") when WorkbookParts.IsTrue(xml.GetAttribute("hidden")):
-                    var (first, last) = ((int)Number(xml, "min", 1), (int)Number(xml, "max", MaxColumns));
-                    HiddenColumns.UnionWith(Enumerable.Range(first, Math.Clamp(last - first + 1, 0, MaxColumns)));
+                    AddHiddenColumns(xml);
                     break;
                 case (XmlNodeType.Element, "row"):
-                    var number = Number(xml, "r", row + 1);
-                    (row, column, isHidden) = (number > row ? number : throw new InvalidDataException($"row {number} comes after row {row}"), 0, WorkbookParts.IsTrue(xml.GetAttribute("hidden")));
+                    row = ReadRowNumber(xml, row);
+                    column = 0;
+                    isHidden = WorkbookParts.IsTrue(xml.GetAttribute("hidden"));
                     cells.Clear();
                     break;
                 case (XmlNodeType.Element, "c"):
-                    var next = xml.GetAttribute("r") is { } place ? Place(place).Column : column + 1;
-                    column = next > column && next <= MaxColumns ? next : throw new InvalidDataException($"the cells of row {row} are out of order");
+                    column = ReadColumnNumber(xml, row, column);
                     var (kind, text) = ReadCell(xml);
                     if (!string.IsNullOrWhiteSpace(text))
                     {
@@ -70,8 +75,8 @@ internal sealed class Sheet(WorkbookParts workbook, string part)
                     Fill(row, cells, open);
                     yield return (row, cells);
                     break;
-                case (XmlNodeType.Element, "mergeCell") when xml.GetAttribute("ref")?.Split(':') is [var start, var end] && Place(end).Row > Place(start).Row:
-                    _merged[Place(start)] = Place(end).Row;
+                case (XmlNodeType.Element, "mergeCell"):
+                    AddMergedRegion(xml);
                     break;
             }
         }
@@ -81,10 +86,52 @@ internal sealed class Sheet(WorkbookParts workbook, string part)
     public static (long Row, int Column) Place(string name)
     {
         var letters = name.AsSpan().IndexOfAnyInRange('0', '9');
-        return (long.Parse(name.AsSpan(letters), CultureInfo.InvariantCulture), name[..letters].Aggregate(0, (number, letter) => (number * 26) + letter - 'A' + 1));
+        var row = long.Parse(name.AsSpan(letters), CultureInfo.InvariantCulture);
+        var column = name[..letters].Aggregate(0, (number, letter) => (number * 26) + letter - 'A' + 1);
+        return (row, column);
     }
 
-    private static long Number(XmlReader xml, string attribute, long otherwise) => long.TryParse(xml.GetAttribute(attribute), CultureInfo.InvariantCulture, out var number) ? number : otherwise;
+    private static long Number(XmlReader xml, string attribute, long otherwise) =>
+        long.TryParse(xml.GetAttribute(attribute), CultureInfo.InvariantCulture, out var number) ? number : otherwise;
+
+    private static long ReadRowNumber(XmlReader xml, long previous)
+    {
+        var row = Number(xml, "r", previous + 1);
+        return row > previous ? row : throw new InvalidDataException($"row {row} comes after row {previous}");
+    }
+
+    private static int ReadColumnNumber(XmlReader xml, long row, int previous)
+    {
+        var column = xml.GetAttribute("r") is { } place ? Place(place).Column : previous + 1;
+        if (column <= previous || column > MaxColumns)
+        {
+            throw new InvalidDataException($"the cells of row {row} are out of order");
+        }
+
+        return column;
+    }
+
+    /// <summary>Reads a date that is stored in ISO 8601 instead of as a number; null if the value is none.</summary>
+    private static DateTime? ReadIsoDate(string value) =>
+        value.Contains('-', StringComparison.Ordinal)
+        && DateTime.TryParse(value, CultureInfo.InvariantCulture, DateTimeStyles.RoundtripKind, out var date)
+            ? date
+            : null;
+
+    private void AddHiddenColumns(XmlReader xml)
+    {
+        var first = (int)Number(xml, "min", 1);
+        var last = (int)Number(xml, "max", MaxColumns);
+        HiddenColumns.UnionWith(Enumerable.Range(first, Math.Clamp(last - first + 1, 0, MaxColumns)));
+    }
+
+    private void AddMergedRegion(XmlReader xml)
+    {
+        if (xml.GetAttribute("ref")?.Split(':') is [var start, var end] && Place(end).Row > Place(start).Row)
+        {
+            _merged[Place(start)] = Place(end).Row;
+        }
+    }
 
     /// <summary>Copies the value of a merged region into each of its rows that has other cells.</summary>
     private void Fill(long row, List<SheetCell> cells, Dictionary<int, (long Last, SheetCell Cell)> open)
@@ -100,22 +147,29 @@ internal sealed class Sheet(WorkbookParts workbook, string part)
 
     private (ColumnKind? Kind, string Text) ReadCell(XmlReader xml)
     {
-        var (type, meaning) = (xml.GetAttribute("t"), workbook.Formats.ElementAtOrDefault((int)Number(xml, "s", 0)));
+        var type = xml.GetAttribute("t");
+        var meaning = workbook.Formats.ElementAtOrDefault((int)Number(xml, "s", 0));
         var (value, hasFormula) = WorkbookParts.ReadText(xml);
         ColumnKind? text = meaning == NumberMeaning.Text ? ColumnKind.Text : null;
         var isPlaceholder = hasFormula && (value == "0.0" || (value is "0" or "" && workbook.IsCalculatedWhenOpened));
         _hasPlaceholders |= isPlaceholder;
         _isCalculated |= hasFormula && !isPlaceholder && value.Length > 0;
+        if ((isPlaceholder && !_isCalculated) || (hasFormula && value.Length == 0 && type is null or "n"))
+        {
+            return (ColumnKind.Number, Encoding.UTF8.GetString(NotCalculated));
+        }
+
         return type switch
         {
-            _ when (isPlaceholder && !_isCalculated) || (hasFormula && value.Length == 0 && type is null or "n") => (ColumnKind.Number, Encoding.UTF8.GetString(NotCalculated)),
             "s" when value.Length > 0 => (text, workbook.Text(value)),
             "str" or "inlineStr" => (text, value),
             "b" => (ColumnKind.Boolean, WorkbookParts.IsTrue(value) ? "true" : "false"),
             "e" => default, // an error has no value
             _ when value.Length == 0 => default,
-            "d" when value.Contains('-', StringComparison.Ordinal) && DateTime.TryParse(value, CultureInfo.InvariantCulture, DateTimeStyles.RoundtripKind, out var moment) => (ColumnKind.Date, CellFormat.Write(moment)),
-            _ => double.TryParse(value, CultureInfo.InvariantCulture, out var number) ? CellFormat.Read(number, meaning, workbook.Is1904) : (null, value),
+            "d" when ReadIsoDate(value) is { } date => (ColumnKind.Date, CellFormat.Write(date)),
+            _ when double.TryParse(value, CultureInfo.InvariantCulture, out var number) =>
+                CellFormat.Read(number, meaning, workbook.Is1904),
+            _ => (null, value),
         };
     }
 }

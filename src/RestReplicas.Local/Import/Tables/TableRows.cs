@@ -3,15 +3,17 @@ using CsvHelper;
 namespace RestReplicas.Local.Import.Tables;
 
 /// <summary>
-/// Reads the rows of a table of separated values. A row with a misplaced quote is read again: first with backslashes that escape quotes, as some
-/// programs write them, then line by line, because an unclosed quote swallows all lines up to the next quote.
+/// Reads the rows of a table of separated values. A row with a misplaced quote is read again: first with backslashes that escape quotes, as
+/// some programs write them, then line by line, because an unclosed quote swallows all lines up to the next quote.
 /// </summary>
 internal sealed class TableRows : IDisposable
 {
     private const int MaxRowBytes = 64 * 1024 * 1024;
     private static readonly byte[] Blank = [.. " \t\r\n\0"u8];
 
-    /// <summary>The highest mark. A cell of a workbook begins with a mark if its kind is known: one byte, 1 + its <see cref="ColumnKind"/>.</summary>
+    /// <summary>
+    /// The highest mark. A cell of a workbook begins with a mark if its kind is known: one byte, 1 + its <see cref="ColumnKind"/>.
+    /// </summary>
     private const byte LastMark = 1 + (byte)ColumnKind.Date;
 
     private readonly bool _isSheet;
@@ -21,7 +23,12 @@ internal sealed class TableRows : IDisposable
     private CsvMalformedReason? _fault;
 
     /// <param name="separator">Null to detect it.</param>
-    public TableRows(InputFile file, char? separator) => (_isSheet, _rows) = (file.Encoding is null, _all = Create(file.Open(), separator));
+    public TableRows(InputFile file, char? separator)
+    {
+        _isSheet = file.Encoding is null;
+        _all = Create(file.Open(), separator);
+        _rows = _all;
+    }
 
     public char Separator => _all.Separator;
 
@@ -69,17 +76,26 @@ internal sealed class TableRows : IDisposable
         }
     }
 
-    /// <summary>Returns a workbook's cell as it is written to the table: with the mark of its kind, and in quotes, which keep spaces.</summary>
-    public static string Quote(ColumnKind? kind, string text) =>
-        $"\"{(kind is null && text[0] > LastMark ? "" : (char)(1 + (kind ?? ColumnKind.Text)))}{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
+    /// <summary>
+    /// Returns a workbook's cell as it is written to the table: with the mark of its kind, and in quotes, which keep spaces.
+    /// </summary>
+    public static string Quote(ColumnKind? kind, string text)
+    {
+        // A text that begins like a mark needs a real one before it.
+        var needsMark = kind is not null || text[0] <= LastMark;
+        var mark = needsMark ? ((char)(1 + (kind ?? ColumnKind.Text))).ToString() : "";
+        return $"\"{mark}{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
+    }
 
     /// <summary>Returns a cell with the white space around it, but without its mark.</summary>
     public ReadOnlySpan<byte> Exact(int column) => _rows.GetSpan(column)[(KindOf(column) is null ? 0 : 1)..];
 
     /// <summary>Returns the kind that a workbook gives for a cell; null if there is none.</summary>
-    public ColumnKind? KindOf(int column) => _isSheet && _rows.GetSpan(column) is [(> 0 and <= LastMark) and var mark, ..] ? (ColumnKind)(mark - 1) : null;
+    public ColumnKind? KindOf(int column) =>
+        _isSheet && _rows.GetSpan(column) is [(> 0 and <= LastMark) and var mark, ..] ? (ColumnKind)(mark - 1) : null;
 
-    public ReadOnlyMemory<byte> WithoutMarks(ReadOnlyMemory<byte> raw) => _isSheet ? raw.ToArray().Where(b => b is 0 or > LastMark).ToArray() : raw;
+    public ReadOnlyMemory<byte> WithoutMarks(ReadOnlyMemory<byte> raw) =>
+        _isSheet ? raw.ToArray().Where(b => b is 0 or > LastMark).ToArray() : raw;
 
     public string Text(int column) => Encoding.UTF8.GetString(this[column]);
 
@@ -112,7 +128,8 @@ internal sealed class TableRows : IDisposable
             }
 
             _rows.Dispose();
-            (_rows, _linesBefore) = (_all, 0);
+            _rows = _all;
+            _linesBefore = 0;
         }
 
         var line = _all.LineNumber;
@@ -125,7 +142,8 @@ internal sealed class TableRows : IDisposable
         }
         catch (CsvFormatException)
         {
-            throw new UserErrorException($"In line {line + 1} or after it, a quote is opened and not closed for {MaxRowBytes >> 20} MiB. Correct that line.");
+            throw new UserErrorException(
+                $"In line {line + 1} or after it, a quote is opened and not closed for {MaxRowBytes >> 20} MiB. Correct that line.");
         }
 
         var raw = _all.RawRecord.ToArray();
@@ -133,7 +151,9 @@ internal sealed class TableRows : IDisposable
         if (IsCorrect(unescaped) || raw.AsSpan().IndexOfAny((byte)'\n', (byte)'\r') >= 0)
         {
             _linesBefore = _all.LineNumber - 1;
-            _rows = _fault is null ? Create(new MemoryStream(unescaped), Separator) : Create(new MemoryStream(raw), Separator, allowLineBreaks: false);
+            _rows = _fault is null
+                ? Create(new MemoryStream(unescaped), Separator)
+                : Create(new MemoryStream(raw), Separator, allowLineBreaks: false);
             _fault = null;
             return _rows.Read();
         }
@@ -163,6 +183,12 @@ internal sealed class TableRows : IDisposable
             TrimWhitespace = separator != '\t',
             AllowLineBreaksInQuotes = allowLineBreaks,
             MaxRecordSize = MaxRowBytes,
-            OnMalformedRecord = malformed => _fault = malformed.Reason == CsvMalformedReason.StrayQuote ? _fault : malformed.Reason, // 5" is text
+            OnMalformedRecord = malformed =>
+            {
+                if (malformed.Reason != CsvMalformedReason.StrayQuote) // 5" is text
+                {
+                    _fault = malformed.Reason;
+                }
+            },
         });
 }

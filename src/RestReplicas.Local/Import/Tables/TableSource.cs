@@ -5,9 +5,8 @@ namespace RestReplicas.Local.Import.Tables;
 /// <summary>Reads documents from a table of separated values, such as CSV: a row becomes a document, and a filled cell a member.</summary>
 internal sealed class TableSource : IRecordSource
 {
-    private const int MaxDescribed = 40;
-
-    private static readonly string[] TotalWords = ["total", "sum", "summe", "gesamt", "totale", "somme", "suma", "totaal", "итого", "合计", "合計", "계"];
+    private static readonly string[] TotalWords =
+        ["total", "sum", "summe", "gesamt", "totale", "somme", "suma", "totaal", "итого", "合计", "合計", "계"];
 
     private readonly InputFile _file;
     private readonly InputOptions _options;
@@ -18,28 +17,35 @@ internal sealed class TableSource : IRecordSource
     private readonly int _idColumn;
     private readonly Utf8Words _missing;
     private long _shortLines;
+    private long _lastLine;
 
     /// <param name="sheet">The workbook's sheet that the table comes from; null for other files.</param>
     /// <exception cref="UserErrorException">Something is ambiguous.</exception>
     public TableSource(InputFile file, InputOptions options, Sheet? sheet = null)
     {
-        (_file, _options, _sheet) = (file, options, sheet);
+        _file = file;
+        _options = options;
+        _sheet = sheet;
         _missing = new([.. options.Missing], StringComparer.Ordinal);
 
         // Step 3 of "The life of an import" (docs/development.md): cells and names.
         _layout = TableLayout.Recognise(file, options);
-        _isExport = _layout.Names is [ExportedCell.IdColumn, ..];
+        _isExport = _layout.IsExport;
         var names = _isExport ? [.. _layout.Names.Select(ExportedCell.ReadText)] : _layout.Names;
 
         // Step 4: every reader tries every cell.
         var surveys = Survey(names);
+        RefuseTotal(surveys);
+        NameColumns(surveys);
 
         // Step 5: the readers that fit all cells of a column decide its kind. If they disagree about a value, the user must decide.
         var planner = new ColumnPlanner(surveys, options);
         _columns = planner.Plan(_isExport);
-        _idColumn = _isExport ? 0 : options.Id is { } id ? planner.Find("--id", id) : -1;
-        Heading = Encoding.UTF8.GetBytes(string.Join(_layout.Separator, surveys.Select(s => ExportedCell.Quote(s.Name, _layout.Separator))) + "\n");
-        Description = string.Join('\n', Describe(surveys).Concat(surveys.Select(s => Lookalikes.Warning(s.Name)).OfType<string>()));
+        _idColumn = FindIdColumn(planner);
+
+        var heading = string.Join(_layout.Separator, surveys.Select(s => ExportedCell.Quote(s.Name, _layout.Separator)));
+        Heading = Encoding.UTF8.GetBytes(heading + "\n");
+        Description = new TableDescription(surveys, _layout, options, sheet).Write(_columns, Count, _shortLines);
     }
 
     public string Description { get; }
@@ -56,22 +62,44 @@ internal sealed class TableSource : IRecordSource
         using var json = new Utf8JsonWriter(buffer, JsonText.Options);
         while (rows.Read())
         {
-            if (IsRecord(rows))
+            if (!IsRecord(rows))
             {
-                buffer.ResetWrittenCount();
-                json.Reset();
-                var entry = FaultOf(rows) is { } fault ? new InputEntry.Broken(rows.Line, fault, rows.Raw.ToArray()) : ReadRow(rows, json, buffer);
-                entry = entry is InputEntry.Broken broken ? broken with { Raw = rows.WithoutMarks(broken.Raw) } : entry;
-                if (_isExport || entry is not InputEntry.Document { Body.Length: 2 })
-                {
-                    yield return entry; // leaves out rows with nothing but signs for missing values, such as dashes
-                }
+                continue;
+            }
+
+            buffer.ResetWrittenCount();
+            json.Reset();
+            var entry = ReadRow(rows, json, buffer);
+            if (entry is InputEntry.Broken broken)
+            {
+                entry = broken with { Raw = rows.WithoutMarks(broken.Raw) };
+            }
+
+            if (_isExport || entry is not InputEntry.Document { Body.Length: 2 })
+            {
+                yield return entry; // leaves out rows with nothing but signs for missing values, such as dashes
             }
         }
     }
 
+    /// <summary>Returns -1 if no column has the ids.</summary>
+    private int FindIdColumn(ColumnPlanner planner)
+    {
+        if (_isExport)
+        {
+            return 0;
+        }
+
+        return _options.Id is { } id ? planner.Find("--id", id) : -1;
+    }
+
     private InputEntry ReadRow(TableRows rows, Utf8JsonWriter json, ArrayBufferWriter<byte> buffer)
     {
+        if (FaultOf(rows) is { } fault)
+        {
+            return new InputEntry.Broken(rows.Line, fault, rows.Raw.ToArray());
+        }
+
         if (_isExport && ExportedCell.ReadIndex(rows[0]) is { } index)
         {
             return new InputEntry.Index(rows.Line, null, index.Name, index.Path);
@@ -80,43 +108,76 @@ internal sealed class TableSource : IRecordSource
         json.WriteStartObject();
         for (var i = _isExport ? 1 : 0; i < _columns.Count; i++)
         {
-            var column = _columns[i];
-            var cell = rows[i];
-            if (cell.IsEmpty || _missing.Contains(cell) || (column.Name.Length == 0 && !_isExport))
+            if (!TryWriteCell(rows, i, json))
             {
-                continue;
-            }
-
-            if (_sheet is not null && (column.Kind ?? rows.KindOf(i) ?? ColumnKind.Text) is var kind && (kind == ColumnKind.Text || kind == rows.KindOf(i)))
-            {
-                // In an exported workbook, a text cell can contain the JSON of any value.
-                cell = kind == ColumnKind.Text ? rows.Exact(i) : cell;
-                column.Write(cell, kind is ColumnKind.Number or ColumnKind.Boolean || (column.Kind is null && ExportedCell.IsJson(cell)), json);
-            }
-            else if (column.Kind is null)
-            {
-                ExportedCell.Write(cell, column, _layout.Separator == ',', json);
-            }
-            else if (!column.TryWrite(cell, json))
-            {
-                return new InputEntry.Broken(rows.Line, $"{Printable.Of(column.Name)}: '{Printable.Of(rows.Text(i))}' is not a {column.KindName}", rows.Raw.ToArray());
+                var reason = $"{Printable.Of(_columns[i].Name)}: '{Printable.Of(rows.Text(i))}' is not a {_columns[i].KindName}";
+                return new InputEntry.Broken(rows.Line, reason, rows.Raw.ToArray());
             }
         }
 
         json.WriteEndObject();
         json.Flush();
-        var id = _idColumn < 0 ? null
-            : _isExport ? ExportedCell.ReadText(rows.Text(_idColumn))
-            : _sheet is not null && (_columns[_idColumn].Kind == ColumnKind.Text || _columns[_idColumn].Kind == rows.KindOf(_idColumn)) ? Encoding.UTF8.GetString(rows.Exact(_idColumn))
-            : _columns[_idColumn].Convert(rows[_idColumn]);
-        return DocumentId.Assign(new(rows.Line, null, id, buffer.WrittenSpan.ToArray()), _isExport, _idColumn < 0 || _isExport ? null : _layout.Names[_idColumn], rows.Raw);
+        var document = new InputEntry.Document(rows.Line, Collection: null, ReadId(rows), buffer.WrittenSpan.ToArray());
+        var idName = _idColumn < 0 || _isExport ? null : _layout.Names[_idColumn];
+        return DocumentId.Assign(document, _isExport, idName, rows.Raw);
+    }
+
+    /// <summary>Writes a cell as a member, unless it has no value. Returns false if the cell is not of its column's kind.</summary>
+    private bool TryWriteCell(TableRows rows, int index, Utf8JsonWriter json)
+    {
+        var column = _columns[index];
+        var cell = rows[index];
+        if (cell.IsEmpty || _missing.Contains(cell) || (column.Name.Length == 0 && !_isExport))
+        {
+            return true;
+        }
+
+        var marked = rows.KindOf(index);
+        var kind = column.Kind ?? marked.GetValueOrDefault(ColumnKind.Text);
+        if (_sheet is not null && (kind == ColumnKind.Text || kind == marked))
+        {
+            // In an exported workbook, a text cell can contain the JSON of any value.
+            cell = kind == ColumnKind.Text ? rows.Exact(index) : cell;
+            var isJson = kind is ColumnKind.Number or ColumnKind.Boolean || (column.Kind is null && ExportedCell.IsJson(cell));
+            column.Write(cell, isJson, json);
+            return true;
+        }
+
+        if (column.Kind is null)
+        {
+            ExportedCell.Write(cell, column, isAsWritten: _layout.Separator == ',', json);
+            return true;
+        }
+
+        return column.TryWrite(cell, json);
+    }
+
+    private string? ReadId(TableRows rows)
+    {
+        if (_idColumn < 0)
+        {
+            return null;
+        }
+
+        if (_isExport)
+        {
+            return ExportedCell.ReadText(rows.Text(_idColumn));
+        }
+
+        var column = _columns[_idColumn];
+        if (_sheet is not null && (column.Kind == ColumnKind.Text || column.Kind == rows.KindOf(_idColumn)))
+        {
+            return Encoding.UTF8.GetString(rows.Exact(_idColumn));
+        }
+
+        return column.Convert(rows[_idColumn]);
     }
 
     private bool IsRecord(TableRows rows) => rows.Line > _layout.LastAbove && _options.Skip?.Contains(rows.Line) != true;
 
     /// <summary>
-    /// Returns why a row cannot be read; null if it can. Cells may be missing at the end, where spreadsheets leave out empty ones. But a line with a
-    /// single cell instead of several is only a part of a record.
+    /// Returns why a row cannot be read; null if it can. Cells may be missing at the end, where spreadsheets leave out empty ones. But a
+    /// line with a single cell instead of several is only a part of a record.
     /// </summary>
     private string? FaultOf(TableRows rows) => rows switch
     {
@@ -131,7 +192,6 @@ internal sealed class TableSource : IRecordSource
     private List<ColumnSurvey> Survey(IReadOnlyList<string> names)
     {
         var surveys = names.Select(name => new ColumnSurvey(name)).ToList();
-        var last = 0L;
         using var rows = new TableRows(_file, _options.Separator);
         while (rows.Read())
         {
@@ -142,82 +202,87 @@ internal sealed class TableSource : IRecordSource
 
             Count++;
             _shortLines += rows.Count < surveys.Count ? 1 : 0;
-            if (FaultOf(rows) is not null)
+            if (FaultOf(rows) is null)
+            {
+                _lastLine = rows.Line;
+                SurveyRow(rows, surveys);
+            }
+        }
+
+        return surveys;
+    }
+
+    private void SurveyRow(TableRows rows, List<ColumnSurvey> surveys)
+    {
+        for (var i = 0; i < surveys.Count; i++)
+        {
+            var cell = rows[i];
+            if (cell.IsEmpty || _missing.Contains(cell))
             {
                 continue;
             }
 
-            last = rows.Line;
-            for (var i = 0; i < surveys.Count; i++)
+            var kind = rows.KindOf(i);
+            if (kind == ColumnKind.Number && cell.SequenceEqual(Sheet.NotCalculated))
             {
-                if (rows[i] is { IsEmpty: false } cell && !_missing.Contains(cell))
-                {
-                    var kind = rows.KindOf(i) is var known && known == ColumnKind.Number && cell.SequenceEqual(Sheet.NotCalculated) ? throw NotCalculated(names[i], last) : known;
-                    if (!(_isExport && (i == 0 || _sheet is not null || (_layout.Separator == ',' && ExportedCell.IsJson(cell)))))
-                    {
-                        surveys[i].Add(cell, last, kind);
-                    }
-                }
+                throw NotCalculated(surveys[i].Name, _lastLine);
+            }
+
+            var needsNoReader = _isExport && (i == 0 || _sheet is not null || (_layout.Separator == ',' && ExportedCell.IsJson(cell)));
+            if (!needsNoReader)
+            {
+                surveys[i].Add(cell, _lastLine, kind);
             }
         }
-
-        if (!_isExport && _options.Skip is null && IsTotal(surveys, last))
-        {
-            throw new UserErrorException($"line {last} ({string.Join(", ", surveys.Where(s => s.LastLine == last).Take(3).Select(s => s.Name))}) looks like a total of the lines above it.\n  --skip {last}  leaves it out\n  --skip none  imports it as a record");
-        }
-
-        for (var i = 0; i < surveys.Count; i++)
-        {
-            surveys[i].Name = surveys[i] is { Name: "", Count: > 0 } && !_isExport ? $"column{i + 1}" : surveys[i].Name;
-        }
-
-        return surveys.Skip(_isExport ? 1 : 0).Where(s => s.Name.Length > 0).GroupBy(s => s.Name).FirstOrDefault(g => g.Count() > 1) is { } twice
-            ? throw new UserErrorException($"{twice.Count()} columns are called '{Printable.Of(twice.Key)}'. Give each a name, in the header or with --columns{(_layout.HeaderLine > 0 ? $", and --skip {_layout.HeaderLine}" : "")}.")
-            : surveys;
     }
 
     private static UserErrorException NotCalculated(string column, long line) => new(
-        $"no program has calculated its formulas yet, such as that of '{Printable.Of(column)}' in line {line}. Open it in a spreadsheet and save it there, in LibreOffice after Ctrl+Shift+F9.\n  --missing =  imports the file without their values");
+        $"no program has calculated its formulas yet, such as that of '{Printable.Of(column)}' in line {line}. "
+        + "Open it in a spreadsheet and save it there, in LibreOffice after Ctrl+Shift+F9.\n"
+        + "  --missing =  imports the file without their values");
 
-    /// <summary>
-    /// Whether the last line is a total: one of its numbers is the sum of those above it, and the line has a word like "total", or lacks a value that
-    /// all other lines have.
-    /// </summary>
-    private bool IsTotal(List<ColumnSurvey> surveys, long last) =>
-        surveys.Exists(s => s.LastLine == last && s.EndsWithSum)
-        && surveys.Exists(s => s.LastLine == last ? TotalWords.Any(word => s.LastText.StartsWith(word, StringComparison.OrdinalIgnoreCase)) : s.Count == Count - 1);
-
-    private IEnumerable<string> Describe(List<ColumnSurvey> surveys)
+    /// <summary>Gives a name to each column that has values but no name.</summary>
+    /// <exception cref="UserErrorException">Several columns have the same name.</exception>
+    private void NameColumns(List<ColumnSurvey> surveys)
     {
-        var separator = _layout.Separator == '\t' ? "tabs" : $"'{_layout.Separator}'";
-        yield return (_sheet is not null ? "a sheet, " : surveys.Count == 1 ? "a table with one column (if it has more, name their separator with --separator), " : $"a table, separated by {separator}, ")
-            + (_isExport ? "written by 'export'" : _options.Columns is not null ? "names from --columns" + (_layout.LastAbove > 0 ? $", without the lines up to {_layout.LastAbove}" : "") : $"names in line {_layout.HeaderLine}")
-            + $", {Count} lines of data" + (_shortLines > 0 && _sheet is null ? $", {_shortLines} of them without the last cells" : "");
-        var width = Math.Min(surveys.Max(s => s.Name.Length), 30);
-        var columns = surveys.Zip(_columns).Where(c => c.First.Name.Length > 0 && !_isExport).ToList();
-        var described = columns.Where((c, i) => i < MaxDescribed || c.Second.Note.Length > 0).ToList();
-        foreach (var (survey, column) in described)
+        for (var i = 0; i < surveys.Count; i++)
         {
-            var example = survey.Candidates.Append(survey.Missing).Where(c => c.Count > 0).OrderBy(c => c.Kind != column.Kind).FirstOrDefault()?.Example.Text ?? "";
-            var read = column.Convert(Encoding.UTF8.GetBytes(example));
-            yield return $"  {Printable.Of(survey.Name).PadRight(width)}  {(survey.Count == 0 ? "(empty)" : column.KindName ?? survey.Likeliest.ToString().ToLowerInvariant()),-7}  {Printable.Of(example)}{(read == example || read is null ? "" : $" → {read}")}{column.Note}";
+            if (surveys[i] is { Name: "", Count: > 0 } && !_isExport)
+            {
+                surveys[i].Name = $"column{i + 1}";
+            }
         }
 
-        if (columns.Count > described.Count)
+        var named = surveys.Skip(_isExport ? 1 : 0).Where(s => s.Name.Length > 0);
+        if (named.GroupBy(s => s.Name).FirstOrDefault(g => g.Count() > 1) is { } twice)
         {
-            yield return $"  and {columns.Count - described.Count} more columns";
-        }
-
-        if (_sheet is { HasMergedRows: true })
-        {
-            yield return "Where cells are merged, each of their rows gets the value.";
-        }
-
-        var hidden = surveys.Where((s, i) => s.Name.Length > 0 && _sheet?.HiddenColumns.Contains(i + 1) == true).Select(s => $"the column '{Printable.Of(s.Name)}'")
-            .Concat(_sheet?.HiddenRows switch { null or 0 => [], 1 => ["1 row"], var rows => [$"{rows:N0} rows"] }).ToList();
-        if (hidden.Count > 0)
-        {
-            yield return $"Hidden in the workbook, but read like the rest: {string.Join(", ", hidden)}. If they should not be stored, delete them in the workbook.";
+            var skip = _layout.HeaderLine > 0 ? $", and --skip {_layout.HeaderLine}" : "";
+            throw new UserErrorException(
+                $"{twice.Count()} columns are called '{Printable.Of(twice.Key)}'. "
+                + $"Give each a name, in the header or with --columns{skip}.");
         }
     }
+
+    private void RefuseTotal(List<ColumnSurvey> surveys)
+    {
+        if (!_isExport && _options.Skip is null && EndsWithTotal(surveys))
+        {
+            var names = string.Join(", ", surveys.Where(s => s.LastLine == _lastLine).Take(3).Select(s => s.Name));
+            throw new UserErrorException(
+                $"line {_lastLine} ({names}) looks like a total of the lines above it.\n"
+                + $"  --skip {_lastLine}  leaves it out\n"
+                + "  --skip none  imports it as a record");
+        }
+    }
+
+    /// <summary>
+    /// Whether the last line is a total: one of its numbers is the sum of those above it, and the line has a word like "total", or lacks a
+    /// value that all other lines have.
+    /// </summary>
+    private bool EndsWithTotal(List<ColumnSurvey> surveys) =>
+        surveys.Exists(s => s.LastLine == _lastLine && s.EndsWithSum)
+        && surveys.Exists(s => s.LastLine == _lastLine ? BeginsWithTotalWord(s.LastText) : s.Count == Count - 1);
+
+    private static bool BeginsWithTotalWord(string text) =>
+        TotalWords.Any(word => text.StartsWith(word, StringComparison.OrdinalIgnoreCase));
 }

@@ -25,9 +25,12 @@ internal static class Workbook
 
             return source;
         }
-        catch (Exception error) when (error is XmlException or InvalidDataException or FormatException or OverflowException or ArgumentException)
+        catch (Exception error)
+            when (error is XmlException or InvalidDataException or FormatException or OverflowException or ArgumentException)
         {
-            throw new UserErrorException($"it cannot be read as an Excel workbook: {error.Message.TrimEnd('.')}. Open it in a spreadsheet and save it again, or save it as CSV.");
+            throw new UserErrorException(
+                $"it cannot be read as an Excel workbook: {error.Message.TrimEnd('.')}. "
+                + "Open it in a spreadsheet and save it again, or save it as CSV.");
         }
     }
 
@@ -35,13 +38,15 @@ internal static class Workbook
     private static void Write(Sheet sheet, Stream table)
     {
         using var writer = new StreamWriter(table, bufferSize: 64 * 1024, leaveOpen: true) { NewLine = "\n" };
-        var (line, empty) = (1L, 0L);
+        var line = 1L;
+        var empty = 0L;
         foreach (var (row, cells) in sheet.Read())
         {
             empty += row - line + cells[^1].Column - cells.Count;
             if (empty > MaxEmptyCells)
             {
-                throw new UserErrorException($"it has more than {MaxEmptyCells:N0} empty cells. Delete the values that are far from the table, or save it as CSV.");
+                throw new UserErrorException(
+                    $"it has more than {MaxEmptyCells:N0} empty cells. Delete the values that are far from the table, or save it as CSV.");
             }
 
             for (; line < row; line++)
@@ -66,12 +71,18 @@ internal static class Workbook
     {
         if (stated is not null)
         {
+            var names = string.Join(", ", workbook.Sheets.Select(s => $"'{Printable.Of(s.Name)}'"));
             return workbook.Sheets.FirstOrDefault(s => string.Equals(s.Name, stated, StringComparison.OrdinalIgnoreCase)).Part
-                ?? throw new UserErrorException($"--sheet {stated}: there is no such sheet. It has: {string.Join(", ", workbook.Sheets.Select(s => $"'{Printable.Of(s.Name)}'"))}.");
+                ?? throw new UserErrorException($"--sheet {stated}: there is no such sheet. It has: {names}.");
         }
 
         var filled = workbook.Sheets.Where(s => s.IsVisible && new Sheet(workbook, s.Part).Read().Any()).ToList();
-        return filled.Count == 1 ? filled[0].Part
-            : throw new UserErrorException(filled.Count == 0 ? "none of its sheets has a table." : "it has several sheets:" + string.Concat(filled.Select(s => $"\n  --sheet '{Printable.Of(s.Name)}'")));
+        return filled switch
+        {
+            [var only] => only.Part,
+            [] => throw new UserErrorException("none of its sheets has a table."),
+            _ => throw new UserErrorException(
+                "it has several sheets:" + string.Concat(filled.Select(s => $"\n  --sheet '{Printable.Of(s.Name)}'"))),
+        };
     }
 }

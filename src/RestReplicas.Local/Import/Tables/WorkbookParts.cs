@@ -24,7 +24,9 @@ internal sealed partial class WorkbookParts : IDisposable
     public WorkbookParts(InputFile file)
     {
         _zip = new(file.Open());
-        _parts = _zip.Entries.GroupBy(e => Normalize(e.FullName), StringComparer.OrdinalIgnoreCase).ToDictionary(g => g.Key, g => g.First(), StringComparer.OrdinalIgnoreCase);
+        _parts = _zip.Entries
+            .GroupBy(e => Normalize(e.FullName), StringComparer.OrdinalIgnoreCase)
+            .ToDictionary(g => g.Key, g => g.First(), StringComparer.OrdinalIgnoreCase);
         var size = _zip.Entries.Sum(entry => entry.Length);
         if (size > MaxBytes || size > Math.Max(file.Length * MaxRatio, 1 << 26))
         {
@@ -32,9 +34,11 @@ internal sealed partial class WorkbookParts : IDisposable
         }
 
         var main = Related("").FirstOrDefault(r => r.Type == "officeDocument").Part ?? "xl/workbook.xml";
-        if (!_parts.ContainsKey(main) || !main.EndsWith(".xml", StringComparison.OrdinalIgnoreCase) || Load(main) is not { Name.LocalName: "workbook" } workbook)
+        var isXmlPart = _parts.ContainsKey(main) && main.EndsWith(".xml", StringComparison.OrdinalIgnoreCase);
+        if (!isXmlPart || Load(main) is not { Name.LocalName: "workbook" } workbook)
         {
-            throw new UserErrorException("it is a ZIP archive, but contains no Excel workbook. Unpack it, or save the table as .xlsx or CSV.");
+            throw new UserErrorException(
+                "it is a ZIP archive, but contains no Excel workbook. Unpack it, or save the table as .xlsx or CSV.");
         }
 
         var related = Related(main).ToList();
@@ -67,7 +71,11 @@ internal sealed partial class WorkbookParts : IDisposable
     /// <summary>Reads the text or the value in an element, up to the element's end, without phonetic hints.</summary>
     public static (string Text, bool HasFormula) ReadText(XmlReader xml)
     {
-        var (depth, isEmpty, text, part, hasFormula) = (xml.Depth, xml.IsEmptyElement, "", "", false);
+        var depth = xml.Depth;
+        var isEmpty = xml.IsEmptyElement;
+        var text = "";
+        var part = "";
+        var hasFormula = false;
         while (!isEmpty && xml.Read() && xml.Depth > depth)
         {
             if (xml is { NodeType: XmlNodeType.Element, LocalName: "rPh" })
@@ -85,14 +93,32 @@ internal sealed partial class WorkbookParts : IDisposable
             }
         }
 
-        return (text.Contains("_x", StringComparison.Ordinal) ? Code().Replace(text, code => code.Groups[1] is { Length: > 0 } hex ? $"{(char)Convert.ToUInt16(hex.Value, 16)}" : "") : text, hasFormula);
+        return (Unescape(text), hasFormula);
     }
 
-    public string Text(string index) =>
-        int.Parse(index, CultureInfo.InvariantCulture) is var i && i < _textEnds.Count - 1 ? Encoding.UTF8.GetString(_texts.WrittenSpan[_textEnds[i].._textEnds[i + 1]]) : throw new InvalidDataException("a text is missing");
+    public string Text(string index)
+    {
+        var i = int.Parse(index, CultureInfo.InvariantCulture);
+        if (i >= _textEnds.Count - 1)
+        {
+            throw new InvalidDataException("a text is missing");
+        }
 
-    public XmlReader Open(string part, long maxLength = MaxBytes) =>
-        XmlReader.Create(_parts[part].Open(), new XmlReaderSettings { CheckCharacters = false, IgnoreComments = true, IgnoreProcessingInstructions = true, CloseInput = true, MaxCharactersInDocument = maxLength });
+        return Encoding.UTF8.GetString(_texts.WrittenSpan[_textEnds[i].._textEnds[i + 1]]);
+    }
+
+    public XmlReader Open(string part, long maxLength = MaxBytes)
+    {
+        var settings = new XmlReaderSettings
+        {
+            CheckCharacters = false,
+            IgnoreComments = true,
+            IgnoreProcessingInstructions = true,
+            CloseInput = true,
+            MaxCharactersInDocument = maxLength,
+        };
+        return XmlReader.Create(_parts[part].Open(), settings);
+    }
 
     public void Dispose() => _zip.Dispose();
 
@@ -102,15 +128,36 @@ internal sealed partial class WorkbookParts : IDisposable
 
     private static List<NumberMeaning> ReadFormats(XElement styles)
     {
-        var codes = Elements(styles, "numFmts").Elements().ToLookup(f => f.Attribute("numFmtId")?.Value, f => f.Attribute("formatCode")?.Value);
-        return [.. from format in Elements(styles, "cellXfs").Elements()
-                   let id = format.Attribute("numFmtId")?.Value
-                   select IsTrue(format.Attribute("quotePrefix")?.Value) ? NumberMeaning.Text : CellFormat.Of(int.TryParse(id, out var number) ? number : 0, codes[id].FirstOrDefault())];
+        var codes = Elements(styles, "numFmts").Elements()
+            .ToLookup(f => f.Attribute("numFmtId")?.Value, f => f.Attribute("formatCode")?.Value);
+        return [.. Elements(styles, "cellXfs").Elements().Select(MeaningOf)];
+
+        NumberMeaning MeaningOf(XElement format)
+        {
+            if (IsTrue(format.Attribute("quotePrefix")?.Value))
+            {
+                return NumberMeaning.Text;
+            }
+
+            var id = format.Attribute("numFmtId")?.Value;
+            return CellFormat.Of(int.TryParse(id, out var number) ? number : 0, codes[id].FirstOrDefault());
+        }
+    }
+
+    private static string Unescape(string text)
+    {
+        if (!text.Contains("_x", StringComparison.Ordinal))
+        {
+            return text;
+        }
+
+        return Code().Replace(text, code => code.Groups[1] is { Length: > 0 } hex ? $"{(char)Convert.ToUInt16(hex.Value, 16)}" : "");
     }
 
     /// <summary>
-    /// Matches escaped characters. <c>_x000D_</c> stands for a character that XML cannot contain, and <c>_x005F_</c> for an underscore before text
-    /// that only looks like an escape. Escaped surrogates (halves of emoji) are decoded even after <c>_x005F</c>: earlier exports wrote them, and
+    /// Matches escaped characters. <c>_x000D_</c> stands for a character that XML cannot contain, and <c>_x005F_</c> for an underscore
+    /// before text that only looks like an escape. Escaped surrogates (halves of emoji) are decoded even after <c>_x005F</c>: earlier
+    /// exports wrote them, and
     /// spreadsheet programs then escaped their underscore, as if they were text.
     /// </summary>
     [GeneratedRegex("_x005F(?=_xD[89A-F][0-9A-F]{2}_)|_x([0-9A-Fa-f]{4})_")]
@@ -129,7 +176,8 @@ internal sealed partial class WorkbookParts : IDisposable
         var relations = $"{folder}_rels/{part[folder.Length..]}.rels";
         return from relation in _parts.ContainsKey(relations) ? Load(relations).Elements() : []
                where relation.Attribute("TargetMode")?.Value != "External"
-               let path = Normalize(new Uri(new Uri("part://workbook/" + folder), relation.Attribute("Target")?.Value.Replace('\\', '/')).AbsolutePath)
+               let target = relation.Attribute("Target")?.Value.Replace('\\', '/')
+               let path = Normalize(new Uri(new Uri("part://workbook/" + folder), target).AbsolutePath)
                where _parts.ContainsKey(path)
                select (relation.Attribute("Id")?.Value, relation.Attribute("Type")?.Value.Split('/')[^1], path);
     }
