@@ -28,7 +28,10 @@ internal static class BackupCommand
 
     public static Command Create()
     {
-        var command = new CommandWithExamples("backup", "Copies the data of a running cluster to a file, and checks it.", Examples) { From, Output };
+        var command = new CommandWithExamples("backup", "Copies the data of a running cluster to a file, and checks it.", Examples)
+        {
+            From, Output,
+        };
         ClusterConnection.AddOptions(command);
         command.SetAction(async (parsed, stop) =>
         {

@@ -26,7 +26,9 @@ internal sealed class BackupDownload(HttpClient http, Uri node, string output)
         }
         catch (OperationCanceledException)
         {
-            throw new UserErrorException(stop.IsCancellationRequested ? "Stopped. No file was written." : $"{node} has stopped sending. No file was written; try another node.");
+            throw new UserErrorException(stop.IsCancellationRequested
+                ? "Stopped. No file was written."
+                : $"{node} has stopped sending. No file was written; try another node.");
         }
         catch (HttpRequestException error)
         {
@@ -41,7 +43,8 @@ internal sealed class BackupDownload(HttpClient http, Uri node, string output)
     /// <returns>Whether the backup is in a regular file, and the message for the user.</returns>
     private async Task<(bool IsFile, string Said)> Download(CancellationToken stop)
     {
-        using var named = Directory.Exists(output) ? null : new OutputFile(output); // fails before the download if the file cannot be written
+        // Fails before the download if the file cannot be written.
+        using var named = Directory.Exists(output) ? null : new OutputFile(output);
         using var response = await Request(stop);
         var name = Path.GetFullPath(named is null ? Path.Combine(output, SuggestedName(response)) : output);
         using var target = named ?? new OutputFile(name);
@@ -58,11 +61,14 @@ internal sealed class BackupDownload(HttpClient http, Uri node, string output)
         return (file == target, $"{name} has all writes up to {position} ({_received / 1e6:0.0#} MB), and is checked.");
     }
 
-    /// <summary>Requests the backup. Follows redirects from proxies with all credentials, and waits while the node sends other backups.</summary>
+    /// <summary>
+    /// Requests the backup. Follows redirects from proxies with all credentials, and waits while the node sends other backups.
+    /// </summary>
     private async Task<HttpResponseMessage> Request(CancellationToken stop)
     {
         var url = new Uri(node, "cluster/backup");
-        for (var redirects = 0; ;)
+        var redirects = 0;
+        while (true)
         {
             var response = await http.GetAsync(url, HttpCompletionOption.ResponseHeadersRead, stop);
             if (response.StatusCode == HttpStatusCode.OK)
@@ -72,12 +78,16 @@ internal sealed class BackupDownload(HttpClient http, Uri node, string output)
 
             using (response)
             {
-                if ((int)response.StatusCode is >= 300 and < 400 && response.Headers.Location is { } location && redirects++ < MaxRedirects)
+                if ((int)response.StatusCode is >= 300 and < 400 && response.Headers.Location is { } location && redirects < MaxRedirects)
                 {
+                    redirects++;
                     var next = new Uri(url, location);
-                    url = next.Scheme == url.Scheme || next.Scheme == Uri.UriSchemeHttps
-                        ? next
-                        : throw new UserErrorException($"{url} redirects to {next}, which is not encrypted. No file was written.");
+                    if (next.Scheme != url.Scheme && next.Scheme != Uri.UriSchemeHttps)
+                    {
+                        throw new UserErrorException($"{url} redirects to {next}, which is not encrypted. No file was written.");
+                    }
+
+                    url = next;
                 }
                 else if (response.StatusCode == HttpStatusCode.TooManyRequests)
                 {
@@ -85,7 +95,8 @@ internal sealed class BackupDownload(HttpClient http, Uri node, string output)
                 }
                 else
                 {
-                    throw new UserErrorException($"{url} answers {(int)response.StatusCode}: {await Reason(response, stop)} No file was written.");
+                    var reason = await Reason(response, stop);
+                    throw new UserErrorException($"{url} answers {(int)response.StatusCode}: {reason} No file was written.");
                 }
             }
         }

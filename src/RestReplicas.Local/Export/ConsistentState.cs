@@ -3,9 +3,9 @@ using Microsoft.Data.Sqlite;
 namespace RestReplicas.Local.Export;
 
 /// <summary>
-/// Builds one consistent state from pages that were read one after the other, and all changes since before the first page. For a changed document,
-/// the last change counts, because its page may be older or newer. The documents are in a temporary SQLite file without a name, so a killed run
-/// leaves no file behind.
+/// Builds one consistent state from pages that were read one after the other, and all changes since before the first page. For a changed
+/// document, the last change counts, because its page may be older or newer. The documents are in a temporary SQLite file without a name,
+/// so a killed run leaves no file behind.
 /// </summary>
 internal sealed class ConsistentState : IDisposable
 {
@@ -21,7 +21,8 @@ internal sealed class ConsistentState : IDisposable
         using var create = Command("""
             PRAGMA journal_mode = OFF;
             PRAGMA synchronous = OFF;
-            CREATE TABLE documents (collection TEXT, id TEXT, body BLOB, updated INTEGER, expires INTEGER, PRIMARY KEY (collection, id)) WITHOUT ROWID;
+            CREATE TABLE documents (
+                collection TEXT, id TEXT, body BLOB, updated INTEGER, expires INTEGER, PRIMARY KEY (collection, id)) WITHOUT ROWID;
             BEGIN
             """);
         create.ExecuteNonQuery();
@@ -29,7 +30,9 @@ internal sealed class ConsistentState : IDisposable
         _addChange = Command("INSERT OR REPLACE INTO documents VALUES ($collection, $id, $body, $updated, $expires)");
     }
 
-    /// <summary>Adds a document of a page, unless its collection was emptied: the page may be older than that, and later writes arrive as changes.</summary>
+    /// <summary>
+    /// Adds a document of a page, unless its collection was emptied: the page may be older than that, and later writes arrive as changes.
+    /// </summary>
     public void AddRead(ExportedDocument document)
     {
         if (!_emptied.Contains(document.Collection))
@@ -48,14 +51,17 @@ internal sealed class ConsistentState : IDisposable
         Delete("collection = $1", collection);
     }
 
-    /// <summary>Deletes the documents that had expired at the time of the last write. The cluster reports them as deleted only later.</summary>
+    /// <summary>
+    /// Deletes the documents that had expired at the time of the last write. The cluster reports them as deleted only later.
+    /// </summary>
     public void DeleteExpired() => Delete("expires <= (SELECT max(updated) FROM documents)", "");
 
     /// <summary>Returns the documents by collection and id, as they are after the last change. Can be read several times.</summary>
     /// <param name="withDeleted">Whether to include documents that were deleted by their last change.</param>
     public IEnumerable<ExportedDocument> Read(bool withDeleted = false)
     {
-        using var select = Command($"SELECT collection, id, body, updated, expires FROM documents {(withDeleted ? "" : "WHERE body IS NOT NULL")} ORDER BY collection, id");
+        var filter = withDeleted ? "" : "WHERE body IS NOT NULL";
+        using var select = Command($"SELECT collection, id, body, updated, expires FROM documents {filter} ORDER BY collection, id");
         using var rows = select.ExecuteReader();
         while (rows.Read())
         {

@@ -6,13 +6,15 @@ namespace RestReplicas.Local.Export;
 /// <summary>The command <c>export</c> with its options.</summary>
 internal static class ExportCommand
 {
-    private const string Examples = """
+    private const string EarlierState = "an earlier state (UTC, or with an offset)";
+
+    private const string Examples = $"""
         Examples:
           restreplicas export --from http://127.0.0.1:8081 --output backup.ndjson                            all collections
           restreplicas export --from http://127.0.0.1:8081 --collection books --output books.xlsx            for spreadsheets
           restreplicas export --from http://127.0.0.1:8081 --collection books | gzip > books.ndjson.gz
           restreplicas export --from http://127.0.0.1:8081 --since 7.48213 --output changes.ndjson           what changed since an export
-          restreplicas export --from http://127.0.0.1:8081 --at 2026-12-22T18:27 --output then.ndjson        an earlier state (UTC, or with an offset)
+          restreplicas export --from http://127.0.0.1:8081 --at 2026-12-22T18:27 --output then.ndjson        {EarlierState}
           restreplicas export --from http://127.0.0.1:8081 --format postgresql | psql shop                   a table for each collection
 
         The export is one consistent state, even while clients write, and includes index definitions. 'import' reads it.
@@ -24,7 +26,8 @@ internal static class ExportCommand
 
     private static readonly Option<ExportFormat?> Format = new("--format")
     {
-        Description = "One JSON object per line (ndjson), a JSON array (json), a table (csv), a workbook (xlsx) or a psql script (postgresql); by default ndjson, unless the file ends in .csv or .xlsx",
+        Description = "One JSON object per line (ndjson), a JSON array (json), a table (csv), a workbook (xlsx) "
+            + "or a psql script (postgresql); by default ndjson, unless the file ends in .csv or .xlsx",
         HelpName = "ndjson|csv|xlsx|json|postgresql",
         CustomParser = result =>
         {
@@ -37,24 +40,41 @@ internal static class ExportCommand
         },
     };
 
-    private static readonly Option<string?> Since = new("--since") { Description = "Only the changes and deletions after this position, which an earlier export printed", HelpName = "POSITION" };
-    private static readonly Option<string?> At = new("--at") { Description = "The documents as they were at this time, if the cluster still has that state", HelpName = "TIME" };
-    private static readonly Option<string?> Output = new("--output") { Description = "The file to write; by default, standard output", HelpName = "FILE" };
+    private static readonly Option<string?> Since = new("--since")
+    {
+        Description = "Only the changes and deletions after this position, which an earlier export printed",
+        HelpName = "POSITION",
+    };
+
+    private static readonly Option<string?> At = new("--at")
+    {
+        Description = "The documents as they were at this time, if the cluster still has that state",
+        HelpName = "TIME",
+    };
+
+    private static readonly Option<string?> Output = new("--output")
+    {
+        Description = "The file to write; by default, standard output",
+        HelpName = "FILE",
+    };
 
     public static Command Create()
     {
-        var command = new CommandWithExamples("export", "Writes the documents of a cluster into a file, as they are at one moment.", Examples) { Node, Collection, Since, At, Format, Output };
+        const string description = "Writes the documents of a cluster into a file, as they are at one moment.";
+        var command = new CommandWithExamples("export", description, Examples) { Node, Collection, Since, At, Format, Output };
         ClusterConnection.AddOptions(command);
-        command.SetAction(parsed => new ExportRun(
-            parsed.GetValue(Node)!,
-            ImportCommand.CheckCollection(parsed.GetValue(Collection)),
-            parsed.GetValue(Format) ?? FormatOf(parsed.GetValue(Output)),
-            parsed.GetValue(Output),
-            ClusterConnection.Of(parsed),
-            parsed.GetValue(Since),
-            parsed.GetValue(At)).Run().GetAwaiter().GetResult());
+        command.SetAction(parsed => CreateRun(parsed).Run().GetAwaiter().GetResult());
         return command;
     }
+
+    private static ExportRun CreateRun(ParseResult parsed) => new(
+        parsed.GetValue(Node)!,
+        ImportCommand.CheckCollection(parsed.GetValue(Collection)),
+        parsed.GetValue(Format) ?? FormatOf(parsed.GetValue(Output)),
+        parsed.GetValue(Output),
+        ClusterConnection.Of(parsed),
+        parsed.GetValue(Since),
+        parsed.GetValue(At));
 
     private static ExportFormat FormatOf(string? output) => Path.GetExtension(output)?.ToUpperInvariant() switch
     {

@@ -2,7 +2,9 @@ using RestReplicas.Local.Import.Tables;
 
 namespace RestReplicas.Local.Export;
 
-/// <summary>The documents of a collection as a table: the names of members, the definitions of indexes, then a row for each document.</summary>
+/// <summary>
+/// The documents of a collection as a table: the names of members, the definitions of indexes, then a row for each document.
+/// </summary>
 /// <param name="warn">Called with each warning about data that spreadsheets will not show.</param>
 internal sealed class ExportTable(Func<IEnumerable<ExportedDocument>> documents, IReadOnlyList<ExportedIndex> indexes, Action<string> warn)
 {
@@ -27,7 +29,8 @@ internal sealed class ExportTable(Func<IEnumerable<ExportedDocument>> documents,
         }
 
         // Without a byte-order mark, Excel reads UTF-8 as if it were an old code page.
-        using var writer = new StreamWriter(output, new UTF8Encoding(encoderShouldEmitUTF8Identifier: true), 64 * 1024, leaveOpen: true) { NewLine = "\r\n" };
+        var encoding = new UTF8Encoding(encoderShouldEmitUTF8Identifier: true);
+        using var writer = new StreamWriter(output, encoding, 64 * 1024, leaveOpen: true) { NewLine = "\r\n" };
         foreach (var row in Rows(ExportedCell.OfText, ExportedCell.Of))
         {
             writer.WriteLine(string.Join(',', row.Select(cell => ExportedCell.Quote((string)cell))));
@@ -42,12 +45,16 @@ internal sealed class ExportTable(Func<IEnumerable<ExportedDocument>> documents,
         Survey();
         if (_rows > MaxRows)
         {
-            throw new UserErrorException($"A workbook has at most {MaxRows:N0} rows, and this would have {_rows:N0}. Use --format csv or ndjson.");
+            throw new UserErrorException(
+                $"A workbook has at most {MaxRows:N0} rows, and this would have {_rows:N0}. Use --format csv or ndjson.");
         }
 
-        if (_rows * (_columns.Count + 1) is > MaxCells and var most)
+        var cells = _rows * (_columns.Count + 1);
+        if (cells > MaxCells)
         {
-            throw new UserErrorException($"The workbook would have {most:N0} cells, because the documents have {_columns.Count:N0} different members. Use --format ndjson.");
+            throw new UserErrorException(
+                $"The workbook would have {cells:N0} cells, because the documents have {_columns.Count:N0} different members. "
+                + "Use --format ndjson.");
         }
 
         WorkbookWriter.Write(output, Rows(ExportedCell.OfWorkbookText, ExportedCell.OfWorkbookValue));
@@ -67,7 +74,8 @@ internal sealed class ExportTable(Func<IEnumerable<ExportedDocument>> documents,
 
             if (_columns.Count >= MaxColumns)
             {
-                throw new UserErrorException($"The documents have more than {MaxColumns - 1} different members: too many for a table. Use --format ndjson.");
+                throw new UserErrorException(
+                    $"The documents have more than {MaxColumns - 1} different members: too many for a table. Use --format ndjson.");
             }
 
             _rows++;
@@ -110,7 +118,8 @@ internal sealed class ExportTable(Func<IEnumerable<ExportedDocument>> documents,
 
         if (tooLong > 0)
         {
-            warn($"{tooLong:N0} cells have more than {MaxCellLength:N0} characters. Excel cuts them off: do not import the file with --replace after Excel has saved it.");
+            warn($"{tooLong:N0} cells have more than {MaxCellLength:N0} characters. "
+                + "Excel cuts them off: do not import the file with --replace after Excel has saved it.");
         }
     }
 }

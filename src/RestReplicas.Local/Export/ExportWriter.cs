@@ -38,13 +38,15 @@ internal static class ExportWriter
         };
     }
 
-    private static long WriteJson(Stream output, IEnumerable<ExportedDocument> documents, IReadOnlyList<ExportedIndex> indexes, bool namesCollections, bool isArray)
+    private static long WriteJson(
+        Stream output, IEnumerable<ExportedDocument> documents, IReadOnlyList<ExportedIndex> indexes, bool namesCollections, bool isArray)
     {
         var separator = isArray ? "[\n" : "";
         foreach (var index in indexes)
         {
             WriteStart(index.Collection);
-            output.Write(Encoding.UTF8.GetBytes($"\"index\":{{\"name\":\"{index.Name}\",\"path\":\"{JsonEncodedText.Encode(index.Path, JsonText.Encoder)}\"}}}}"));
+            var path = JsonEncodedText.Encode(index.Path, JsonText.Encoder);
+            output.Write(Encoding.UTF8.GetBytes($"\"index\":{{\"name\":\"{index.Name}\",\"path\":\"{path}\"}}}}"));
         }
 
         var count = 0L;
@@ -53,11 +55,14 @@ internal static class ExportWriter
             WriteStart(document.Collection);
             output.Write(Encoding.ASCII.GetBytes($"\"id\":\"{document.Id}\",\"document\":"));
             output.Write(document.Body is { } body ? Printable.Json(body).Span : "null,\"deleted\":true"u8);
-            output.Write(Encoding.ASCII.GetBytes(document.ExpiresAt is { } time ? $",\"expiresAt\":\"{Rfc3339.Of(time.ToUnixTimeMilliseconds())}\"}}" : "}"));
+            var expiry = document.ExpiresAt is { } time ? $",\"expiresAt\":\"{Rfc3339.Of(time.ToUnixTimeMilliseconds())}\"" : "";
+            output.Write(Encoding.ASCII.GetBytes(expiry + "}"));
             count++;
         }
 
-        output.Write(Encoding.ASCII.GetBytes(isArray ? (separator.StartsWith('[') ? "[]\n" : "\n]\n") : separator));
+        var isEmpty = indexes.Count == 0 && count == 0;
+        var endOfArray = isEmpty ? "[]\n" : "\n]\n";
+        output.Write(Encoding.ASCII.GetBytes(isArray ? endOfArray : separator));
         return count;
 
         void WriteStart(string collection)

@@ -2,18 +2,23 @@ using RestReplicas.Queries;
 
 namespace RestReplicas.Local.Export;
 
-/// <summary>Writes a <c>psql</c> script: one transaction that creates and fills the tables. For changes, it creates only missing tables.</summary>
+/// <summary>
+/// Writes a <c>psql</c> script: one transaction that creates and fills the tables. For changes, it creates only missing tables.
+/// </summary>
 /// <param name="areChanges">Whether the documents are changes, which replace or delete documents of an earlier export.</param>
 /// <param name="warn">Called with each warning about data that PostgreSQL cannot store unchanged.</param>
 internal sealed class PostgreSqlScript(TextWriter script, bool areChanges, Action<string> warn)
 {
-    /// <summary>Documents with longer numbers are stored as strings. Sensible numbers are far shorter, and <c>numeric</c> can hold far more.</summary>
+    /// <summary>
+    /// Documents with longer numbers are stored as strings. Sensible numbers are far shorter, and <c>numeric</c> can hold far more.
+    /// </summary>
     private const int MaxDigits = 10_000;
 
     /// <summary>PostgreSQL truncates names after this many bytes. Names of collections are ASCII, so each character is one byte.</summary>
     private const int MaxName = 63;
 
-    private const string Columns = "(id text COLLATE \"C\" PRIMARY KEY, updated_at timestamptz NOT NULL, expires_at timestamptz, document jsonb NOT NULL)";
+    private const string Columns =
+        "(id text COLLATE \"C\" PRIMARY KEY, updated_at timestamptz NOT NULL, expires_at timestamptz, document jsonb NOT NULL)";
 
     /// <summary>The name of a temporary table. No collection can have this name.</summary>
     private const string Changes = "\"~changes\"";
@@ -24,14 +29,20 @@ internal sealed class PostgreSqlScript(TextWriter script, bool areChanges, Actio
     public long Write(IEnumerable<ExportedDocument> documents, IReadOnlyList<ExportedIndex> indexes)
     {
         // Without the first line, psql would execute the data as commands after an error.
-        script.WriteLine("\\set ON_ERROR_STOP on\nSET client_encoding = 'UTF8';\nSET standard_conforming_strings = on;\nSET client_min_messages = warning;\nBEGIN;");
-        var (count, current) = (0L, default(string));
+        script.WriteLine("\\set ON_ERROR_STOP on\n"
+            + "SET client_encoding = 'UTF8';\n"
+            + "SET standard_conforming_strings = on;\n"
+            + "SET client_min_messages = warning;\n"
+            + "BEGIN;");
+        var count = 0L;
+        string? current = null;
         foreach (var document in documents)
         {
             if (document.Collection != current)
             {
                 EndTable(current);
-                BeginTable(current = document.Collection);
+                current = document.Collection;
+                BeginTable(current);
             }
 
             script.WriteLine(Row(document));
@@ -44,23 +55,32 @@ internal sealed class PostgreSqlScript(TextWriter script, bool areChanges, Actio
         script.WriteLine("COMMIT;\n\\set ON_ERROR_STOP off");
         foreach (var table in indexes.GroupBy(i => i.Collection))
         {
-            // A table from an earlier export already has its indexes.
-            script.WriteLine(areChanges ? $"SELECT count(*) = 1 AS is_new FROM pg_index WHERE indrelid = to_regclass('\"{NameOf(table.Key)}\"') \\gset\n\\if :is_new" : "");
-            table.Select(i => Index(i.Collection, i.Path)).OfType<string>().ToList().ForEach(script.WriteLine);
-            script.WriteLine(areChanges ? "\\endif" : "");
+            WriteIndexes(table.Key, table);
         }
 
         foreach (var (table, documentsAsText) in _asText)
         {
-            warn($"{documentsAsText:N0} documents of {table} contain values that jsonb refuses: \\u0000, half a surrogate pair or a huge number. They are stored as strings: SELECT id, document #>> '{{}}' FROM \"{NameOf(table)}\" WHERE jsonb_typeof(document) = 'string';");
+            warn($"{documentsAsText:N0} documents of {table} contain values that jsonb refuses: "
+                + "\\u0000, half a surrogate pair or a huge number. They are stored as strings: "
+                + $"SELECT id, document #>> '{{}}' FROM \"{NameOf(table)}\" WHERE jsonb_typeof(document) = 'string';");
         }
 
         return count;
     }
 
-    /// <summary>Returns the name of a collection's table: the same in each export, and with a hash if PostgreSQL would truncate it.</summary>
-    private static string NameOf(string collection) =>
-        collection.Length <= MaxName ? collection : $"{collection[..48]}~{Convert.ToHexStringLower(SHA256.HashData(Encoding.ASCII.GetBytes(collection)))[..14]}";
+    /// <summary>
+    /// Returns the name of a collection's table: the same in each export, and with a hash if PostgreSQL would truncate it.
+    /// </summary>
+    private static string NameOf(string collection)
+    {
+        if (collection.Length <= MaxName)
+        {
+            return collection;
+        }
+
+        var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.ASCII.GetBytes(collection)));
+        return $"{collection[..48]}~{hash[..14]}";
+    }
 
     private void BeginTable(string collection)
     {
@@ -71,7 +91,9 @@ internal sealed class PostgreSqlScript(TextWriter script, bool areChanges, Actio
         }
 
         script.WriteLine(areChanges
-            ? $"CREATE TABLE IF NOT EXISTS \"{name}\" {Columns};\nCREATE TEMPORARY TABLE {Changes} (id text, updated_at timestamptz, expires_at timestamptz, document jsonb);\nCOPY {Changes} FROM stdin;"
+            ? $"CREATE TABLE IF NOT EXISTS \"{name}\" {Columns};\n"
+                + $"CREATE TEMPORARY TABLE {Changes} (id text, updated_at timestamptz, expires_at timestamptz, document jsonb);\n"
+                + $"COPY {Changes} FROM stdin;"
             : $"CREATE TABLE \"{name}\" {Columns};\nCOPY \"{name}\" FROM stdin;");
     }
 
@@ -82,9 +104,23 @@ internal sealed class PostgreSqlScript(TextWriter script, bool areChanges, Actio
             var name = NameOf(collection);
             script.WriteLine("\\.");
             script.WriteLine(areChanges
-                ? $"DELETE FROM \"{name}\" USING {Changes} WHERE \"{name}\".id = {Changes}.id;\nINSERT INTO \"{name}\" SELECT * FROM {Changes} WHERE document IS NOT NULL;\nDROP TABLE {Changes};"
+                ? $"DELETE FROM \"{name}\" USING {Changes} WHERE \"{name}\".id = {Changes}.id;\n"
+                    + $"INSERT INTO \"{name}\" SELECT * FROM {Changes} WHERE document IS NOT NULL;\n"
+                    + $"DROP TABLE {Changes};"
                 : "");
         }
+    }
+
+    private void WriteIndexes(string collection, IEnumerable<ExportedIndex> indexes)
+    {
+        // A table from an earlier export already has its indexes.
+        var name = NameOf(collection);
+        script.WriteLine(areChanges
+            ? $"SELECT count(*) = 1 AS is_new FROM pg_index WHERE indrelid = to_regclass('\"{name}\"') \\gset\n\\if :is_new"
+            : "");
+        var statements = indexes.Select(index => Index(collection, index.Path)).OfType<string>().ToList();
+        statements.ForEach(script.WriteLine);
+        script.WriteLine(areChanges ? "\\endif" : "");
     }
 
     private string Row(ExportedDocument document)
@@ -102,7 +138,9 @@ internal sealed class PostgreSqlScript(TextWriter script, bool areChanges, Actio
         static string Time(DateTimeOffset time) => Rfc3339.Of(time.ToUnixTimeMilliseconds());
     }
 
-    /// <summary>Whether <c>jsonb</c> accepts the document. It refuses some valid JSON, because it decodes escapes and stores numbers as decimals.</summary>
+    /// <summary>
+    /// Whether <c>jsonb</c> accepts the document. It refuses some valid JSON, because it decodes escapes and stores numbers as decimals.
+    /// </summary>
     private static bool IsTaken(ReadOnlySpan<byte> document)
     {
         var reader = new Utf8JsonReader(document, new JsonReaderOptions { MaxDepth = 1024 });
@@ -110,9 +148,7 @@ internal sealed class PostgreSqlScript(TextWriter script, bool areChanges, Actio
         {
             if (reader.TokenType is JsonTokenType.Number)
             {
-                var exponent = reader.ValueSpan.IndexOfAny((byte)'e', (byte)'E');
-                if (reader.ValueSpan.Length > MaxDigits
-                    || (exponent >= 0 && !(int.TryParse(reader.ValueSpan[(exponent + 1)..], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var power) && Math.Abs(power) <= MaxDigits)))
+                if (IsHuge(reader.ValueSpan))
                 {
                     return false;
                 }
@@ -124,6 +160,23 @@ internal sealed class PostgreSqlScript(TextWriter script, bool areChanges, Actio
         }
 
         return true;
+    }
+
+    private static bool IsHuge(ReadOnlySpan<byte> number)
+    {
+        if (number.Length > MaxDigits)
+        {
+            return true;
+        }
+
+        var exponent = number.IndexOfAny((byte)'e', (byte)'E');
+        if (exponent < 0)
+        {
+            return false;
+        }
+
+        return !int.TryParse(number[(exponent + 1)..], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var power)
+            || Math.Abs(power) > MaxDigits;
     }
 
     private static bool IsText(ref Utf8JsonReader reader)
@@ -138,7 +191,9 @@ internal sealed class PostgreSqlScript(TextWriter script, bool areChanges, Actio
         }
     }
 
-    /// <summary>Returns the statement that creates an index, for queries with the same expression; null if the path cannot be indexed.</summary>
+    /// <summary>
+    /// Returns the statement that creates an index, for queries with the same expression; null if the path cannot be indexed.
+    /// </summary>
     private string? Index(string collection, string path)
     {
         var table = NameOf(collection);
@@ -154,7 +209,10 @@ internal sealed class PostgreSqlScript(TextWriter script, bool areChanges, Actio
             return null;
         }
 
-        var names = string.Join(',', member.Names.Select(name => $"\"{name.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\""));
+        var names = string.Join(',', member.Names.Select(name => $"\"{Escape(name)}\""));
         return $"CREATE INDEX ON \"{table}\" ((document #> '{{{names.Replace("'", "''", StringComparison.Ordinal)}}}'));";
+
+        static string Escape(string name) =>
+            name.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal);
     }
 }

@@ -29,7 +29,9 @@ internal sealed class StateReader(ReplicaStore store, string? collection, Consis
     public async Task<string> ReadAll()
     {
         var position = since ?? at ?? await store.GetPositionAsync();
-        var counts = await CountDocuments(); // after this linearizable read, all reads of the store include the earlier writes, even on a follower
+
+        // After this linearizable read, all reads of the store include the earlier writes, even on a follower.
+        var counts = await CountDocuments();
         if (since is not null)
         {
             counts.Clear();
@@ -40,9 +42,10 @@ internal sealed class StateReader(ReplicaStore store, string? collection, Consis
         }
 
         Expected = counts.Values.Sum();
+        var consistency = at is null ? ReadConsistency.Session : ReadConsistency.AsOf(at);
         foreach (var name in counts.Keys)
         {
-            await foreach (var document in store.Collection<byte[]>(name).ListAsync($"limit={PageSize}", at is null ? default : ReadConsistency.AsOf(at)))
+            await foreach (var document in store.Collection<byte[]>(name).ListAsync($"limit={PageSize}", consistency))
             {
                 state.AddRead(new(name, document.Id, OneLine(document.Value), document.UpdatedAt ?? default, document.ExpiresAt));
                 if (Interlocked.Increment(ref _read) % PageSize == 0 && at is null)
@@ -57,34 +60,7 @@ internal sealed class StateReader(ReplicaStore store, string? collection, Consis
             return at; // there are no later changes to read, because a past state does not change
         }
 
-        for (var round = 1; ; round++, await Task.Delay(Pause))
-        {
-            var seen = Position.Parse(await store.GetPositionAsync());
-            var now = (await store.GetChanges(collection, "now", wait: default, CancellationToken.None)).Read(WireFormat.Default.ChangePage);
-            var end = Position.Parse(now.Next);
-            for (_wasEmptied = false; Position.IsBefore(Position.Parse(position), end);)
-            {
-                position = await ReadChanges(position);
-            }
-
-            // After a collection is emptied, the feed reports its documents as deleted later, one by one. An export of changes must wait for these deletes, because
-            // it does not know which documents the collection had.
-            if (!_wasEmptied && !Position.IsBefore(end, seen) && (since is null || now.Emptied is not { Count: > 0 }))
-            {
-                state.DeleteExpired();
-                if (_isUnsure || now.Emptied is null)
-                {
-                    ProgressBar.Say("A node of an earlier release has answered. If a collection was emptied (?all=true) in the last minutes, the export may still have its documents: export again.");
-                }
-
-                return position;
-            }
-
-            if (round == 40)
-            {
-                ProgressBar.Say($"Waiting until the cluster has reported all deleted documents of {string.Join(", ", now.Emptied ?? [])}.");
-            }
-        }
+        return await CatchUp(position);
     }
 
     public async Task<IReadOnlyList<ExportedIndex>> ReadIndexes(IEnumerable<string> collections)
@@ -93,7 +69,10 @@ internal sealed class StateReader(ReplicaStore store, string? collection, Consis
         foreach (var name in collections)
         {
             using var json = await Get($"/v1/{name}/_indexes");
-            indexes.AddRange(json.RootElement.GetProperty("indexes").EnumerateArray().Select(i => new ExportedIndex(name, i.GetProperty("name").GetString()!, i.GetProperty("path").GetString()!)));
+            foreach (var index in json.RootElement.GetProperty("indexes").EnumerateArray())
+            {
+                indexes.Add(new(name, index.GetProperty("name").GetString()!, index.GetProperty("path").GetString()!));
+            }
         }
 
         return indexes;
@@ -103,14 +82,61 @@ internal sealed class StateReader(ReplicaStore store, string? collection, Consis
     public async Task<SortedDictionary<string, long>> CountDocuments()
     {
         using var json = await Get("/v1", at);
-        var counts = json.RootElement.GetProperty("collections").EnumerateArray().ToDictionary(c => c.GetProperty("name").GetString()!, c => c.GetProperty("count") is { ValueKind: JsonValueKind.Number } count ? count.GetInt64() : 0);
+        var counts = json.RootElement.GetProperty("collections").EnumerateArray().ToDictionary(NameOf, CountOf);
         return new(counts.Where(count => collection is null || count.Key == collection).ToDictionary(), StringComparer.Ordinal);
+
+        static string NameOf(JsonElement item) => item.GetProperty("name").GetString()!;
+
+        static long CountOf(JsonElement item) =>
+            item.GetProperty("count") is { ValueKind: JsonValueKind.Number } count ? count.GetInt64() : 0;
     }
 
     private async Task<JsonDocument> Get(string path, string? moment = null)
     {
-        var answer = await store.Send(new Request(HttpMethod.Get, path) { Consistency = moment is null ? ReadConsistency.Linearizable : ReadConsistency.AsOf(moment) }, CancellationToken.None);
+        var consistency = moment is null ? ReadConsistency.Linearizable : ReadConsistency.AsOf(moment);
+        var answer = await store.Send(new Request(HttpMethod.Get, path) { Consistency = consistency }, CancellationToken.None);
         return JsonDocument.Parse(answer.Body);
+    }
+
+    /// <summary>Reads the changes after the last page, until the state is consistent.</summary>
+    /// <returns>The position of the state.</returns>
+    private async Task<string> CatchUp(string position)
+    {
+        for (var round = 1; ; round++)
+        {
+            var seen = Position.Parse(await store.GetPositionAsync());
+            var answer = await store.GetChanges(collection, "now", wait: default, CancellationToken.None);
+            var now = answer.Read(WireFormat.Default.ChangePage);
+            var end = Position.Parse(now.Next);
+            _wasEmptied = false;
+            while (Position.IsBefore(Position.Parse(position), end))
+            {
+                position = await ReadChanges(position);
+            }
+
+            // After a collection is emptied, the feed reports its documents as deleted later, one by one. An export of changes must wait
+            // for these deletes, because it does not know which documents the collection had.
+            var awaitsDeletes = since is not null && now.Emptied is { Count: > 0 };
+            if (!_wasEmptied && !Position.IsBefore(end, seen) && !awaitsDeletes)
+            {
+                state.DeleteExpired();
+                if (_isUnsure || now.Emptied is null)
+                {
+                    ProgressBar.Say(
+                        "A node of an earlier release has answered. If a collection was emptied (?all=true) in the last minutes, "
+                        + "the export may still have its documents: export again.");
+                }
+
+                return position;
+            }
+
+            if (round == 40)
+            {
+                ProgressBar.Say($"Waiting until the cluster has reported all deleted documents of {string.Join(", ", now.Emptied ?? [])}.");
+            }
+
+            await Task.Delay(Pause);
+        }
     }
 
     /// <summary>Reads changes until there are no more for now.</summary>
@@ -132,7 +158,8 @@ internal sealed class StateReader(ReplicaStore store, string? collection, Consis
 
                 foreach (var change in page.Events.SelectMany(committed => committed.Changes))
                 {
-                    state.AddChange(new(change.Collection, change.Id, change.Document is { } document ? OneLine(document.Of(answer.Body).ToArray()) : null, change.UpdatedAt, change.ExpiresAt));
+                    var body = change.Document is { } document ? OneLine(document.Of(answer.Body).ToArray()) : null;
+                    state.AddChange(new(change.Collection, change.Id, body, change.UpdatedAt, change.ExpiresAt));
                 }
 
                 position = page.Next;
@@ -144,9 +171,12 @@ internal sealed class StateReader(ReplicaStore store, string? collection, Consis
         }
         catch (ReplicaStoreException error) when (error.StatusCode == HttpStatusCode.Gone)
         {
-            throw new UserErrorException("The cluster no longer has all changes that this export needs. Export everything again when less is written, or raise Storage:LogWindowBytes.");
+            throw new UserErrorException(
+                "The cluster no longer has all changes that this export needs. "
+                + "Export everything again when less is written, or raise Storage:LogWindowBytes.");
         }
     }
 
-    private static byte[] OneLine(byte[] document) => document.AsSpan().ContainsAny((byte)'\n', (byte)'\r') ? JsonText.Compact(document) : document;
+    private static byte[] OneLine(byte[] document) =>
+        document.AsSpan().ContainsAny((byte)'\n', (byte)'\r') ? JsonText.Compact(document) : document;
 }

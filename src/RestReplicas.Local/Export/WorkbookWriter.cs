@@ -6,30 +6,63 @@ namespace RestReplicas.Local.Export;
 /// <summary>Writes an Excel workbook with one sheet, row by row. It has only what programs need to open it, and no styles.</summary>
 internal static partial class WorkbookWriter
 {
-    private const string Main = "http://schemas.openxmlformats.org/spreadsheetml/2006/main", Relations = "http://schemas.openxmlformats.org/officeDocument/2006/relationships";
-    private const string Package = "http://schemas.openxmlformats.org/package/2006", Type = "application/vnd.openxmlformats-";
+    private const string Main = "http://schemas.openxmlformats.org/spreadsheetml/2006/main";
+    private const string Relations = "http://schemas.openxmlformats.org/officeDocument/2006/relationships";
+    private const string Package = "http://schemas.openxmlformats.org/package/2006";
+    private const string Type = "application/vnd.openxmlformats-";
+
+    private const string ContentTypes =
+        $"""<Types xmlns="{Package}/content-types">"""
+        + $"""<Default Extension="rels" ContentType="{Type}package.relationships+xml"/>"""
+        + $"""<Default Extension="xml" ContentType="{Type}officedocument.spreadsheetml.worksheet+xml"/>"""
+        + $"""<Override PartName="/xl/workbook.xml" ContentType="{Type}officedocument.spreadsheetml.sheet.main+xml"/>"""
+        + "</Types>";
+
+    private const string Workbook =
+        $"""<workbook xmlns="{Main}" xmlns:r="{Relations}">"""
+        + "<bookViews><workbookView/></bookViews>"
+        + """<sheets><sheet name="Sheet1" sheetId="1" r:id="rId1"/></sheets>"""
+        + "</workbook>";
+
+    private const string SheetStart =
+        $"""<worksheet xmlns="{Main}">"""
+        + """<sheetViews><sheetView workbookViewId="0">"""
+        + """<pane ySplit="1" topLeftCell="A2" activePane="bottomLeft" state="frozen"/>"""
+        + "</sheetView></sheetViews>"
+        + "<sheetData>";
+
+    private const string SheetEnd = "</sheetData></worksheet>";
 
     /// <param name="rows">Numbers, booleans and texts; an empty text makes no cell.</param>
     public static void Write(Stream output, IEnumerable<object[]> rows)
     {
         using var zip = new ZipArchive(output, ZipArchiveMode.Create, leaveOpen: true);
-        Add("[Content_Types].xml", $"""<Types xmlns="{Package}/content-types"><Default Extension="rels" ContentType="{Type}package.relationships+xml"/><Default Extension="xml" ContentType="{Type}officedocument.spreadsheetml.worksheet+xml"/><Override PartName="/xl/workbook.xml" ContentType="{Type}officedocument.spreadsheetml.sheet.main+xml"/></Types>""");
-        Add("_rels/.rels", $"""<Relationships xmlns="{Package}/relationships"><Relationship Id="rId1" Type="{Relations}/officeDocument" Target="xl/workbook.xml"/></Relationships>""");
-        Add("xl/_rels/workbook.xml.rels", $"""<Relationships xmlns="{Package}/relationships"><Relationship Id="rId1" Type="{Relations}/worksheet" Target="worksheets/sheet1.xml"/></Relationships>""");
-        Add("xl/workbook.xml", $"""<workbook xmlns="{Main}" xmlns:r="{Relations}"><bookViews><workbookView/></bookViews><sheets><sheet name="Sheet1" sheetId="1" r:id="rId1"/></sheets></workbook>""");
-        Add("xl/worksheets/sheet1.xml", rows.Select((row, i) => $"<row>{string.Concat(row.Select((value, column) => value is "" ? "" : Cell($"{NameOf(column + 1)}{i + 1}", value)))}</row>")
-            .Prepend($"""<worksheet xmlns="{Main}"><sheetViews><sheetView workbookViewId="0"><pane ySplit="1" topLeftCell="A2" activePane="bottomLeft" state="frozen"/></sheetView></sheetViews><sheetData>""")
-            .Append("</sheetData></worksheet>"));
+        Add(zip, "[Content_Types].xml", ContentTypes);
+        Add(zip, "_rels/.rels", Relationship("officeDocument", "xl/workbook.xml"));
+        Add(zip, "xl/_rels/workbook.xml.rels", Relationship("worksheet", "worksheets/sheet1.xml"));
+        Add(zip, "xl/workbook.xml", Workbook);
+        Add(zip, "xl/worksheets/sheet1.xml", rows.Select((cells, i) => Row(i + 1, cells)).Prepend(SheetStart).Append(SheetEnd));
+    }
 
-        void Add(string part, params IEnumerable<string> xml)
+    private static void Add(ZipArchive zip, string part, params IEnumerable<string> xml)
+    {
+        using var text = new StreamWriter(zip.CreateEntry(part, CompressionLevel.Fastest).Open());
+        text.Write("""<?xml version="1.0" encoding="UTF-8" standalone="yes"?>""");
+        foreach (var piece in xml)
         {
-            using var text = new StreamWriter(zip.CreateEntry(part, CompressionLevel.Fastest).Open());
-            text.Write("""<?xml version="1.0" encoding="UTF-8" standalone="yes"?>""");
-            foreach (var piece in xml)
-            {
-                text.Write(piece);
-            }
+            text.Write(piece);
         }
+    }
+
+    private static string Relationship(string type, string target) =>
+        $"""<Relationships xmlns="{Package}/relationships">"""
+        + $"""<Relationship Id="rId1" Type="{Relations}/{type}" Target="{target}"/>"""
+        + "</Relationships>";
+
+    private static string Row(int number, object[] values)
+    {
+        var cells = values.Select((value, column) => value is "" ? "" : Cell($"{NameOf(column + 1)}{number}", value));
+        return $"<row>{string.Concat(cells)}</row>";
     }
 
     private static string Cell(string place, object value) => value switch

@@ -1,8 +1,8 @@
 namespace RestReplicas.Local.Verification;
 
 /// <summary>
-/// Compares the responses that clients got with all committed changes. The change feed also has writes that were overwritten before anybody read
-/// them. So it gives the exact state at every position, and every write and every read can be checked.
+/// Compares the responses that clients got with all committed changes. The change feed also has writes that were overwritten before anybody
+/// read them. So it gives the exact state at every position, and every write and every read can be checked.
 /// </summary>
 internal sealed class CommittedChanges(IReadOnlyList<Change> changes, IReadOnlyList<Operation> operations)
 {
@@ -10,7 +10,8 @@ internal sealed class CommittedChanges(IReadOnlyList<Change> changes, IReadOnlyL
 
     /// <summary>Finds the violations.</summary>
     /// <returns>A sentence for each of them.</returns>
-    public IEnumerable<string> FindViolations() => operations.GroupBy(o => o.Key).SelectMany(key => CheckWrites(key).Concat(CheckStates(key)));
+    public IEnumerable<string> FindViolations() =>
+        operations.GroupBy(o => o.Key).SelectMany(key => CheckWrites(key).Concat(CheckStates(key)));
 
     private IEnumerable<string> CheckWrites(IGrouping<string, Operation> key)
     {
@@ -21,10 +22,14 @@ internal sealed class CommittedChanges(IReadOnlyList<Change> changes, IReadOnlyL
         string? previous = null;
         foreach (var change in _changes[key.Key])
         {
-            var write = change.Value is { } value ? puts.GetValueOrDefault(value) : FindDelete(change.At, previous, deletes.Where(o => !matched.Contains(o)));
-            if (Violation(change, write, previous, write is not null && !matched.Add(write)) is { } violation)
+            var write = change.Value is { } value
+                ? puts.GetValueOrDefault(value)
+                : FindDelete(change.At, previous, deletes.Where(o => !matched.Contains(o)));
+            var isDuplicate = write is not null && !matched.Add(write);
+            if (Violation(change, write, previous, isDuplicate) is { } violation)
             {
-                yield return $"{violation}: {key.Key} at {change.At}, {(write is null ? $"{change.Value ?? "deleted"}" : $"{write}")}";
+                var what = write is null ? change.Value ?? "deleted" : write.ToString();
+                yield return $"{violation}: {key.Key} at {change.At}, {what}";
             }
 
             previous = change.Value;
@@ -37,8 +42,8 @@ internal sealed class CommittedChanges(IReadOnlyList<Change> changes, IReadOnlyL
     }
 
     /// <summary>
-    /// Finds the client's request for a committed delete. Deletes have no unique value, so the position identifies them. If no delete has that
-    /// position, one with an unknown outcome is taken: preferably one with a condition, because it matches fewer changes.
+    /// Finds the client's request for a committed delete. Deletes have no unique value, so the position identifies them. If no delete has
+    /// that position, one with an unknown outcome is taken: preferably one with a condition, because it matches fewer changes.
     /// </summary>
     private static Operation? FindDelete(Position at, string? previous, IEnumerable<Operation> unmatched) => unmatched
         .Where(o => o.At == at || (o is { Outcome: OperationOutcome.Unknown, At: null } && o.Fits(previous)))
@@ -47,23 +52,27 @@ internal sealed class CommittedChanges(IReadOnlyList<Change> changes, IReadOnlyL
     private static string? Violation(Change change, Operation? write, string? previous, bool isDuplicate) => write switch
     {
         null => "a change that no client made, or whose client was told that it certainly did not happen",
-        { Outcome: OperationOutcome.Never or OperationOutcome.Declined } => "a write happened although its client was told that it certainly did not",
+        { Outcome: OperationOutcome.Never or OperationOutcome.Declined } =>
+            "a write happened although its client was told that it certainly did not",
         _ when isDuplicate => "a write happened twice",
         { At: { } at } when at != change.At => "a write is committed at another position than the one its client was given",
         _ when change.IsNew != (change.Value is not null && previous is null) => "the feed gives the wrong kind of change",
         _ when !write.Fits(previous) => $"a write happened though its condition did not hold ({previous ?? "no document"} was there)",
-        { Existed: { } existed } when existed != previous is not null => $"the response to a write says the opposite of what was there ({previous ?? "no document"})",
+        { Existed: { } existed } when existed != (previous is not null) =>
+            $"the response to a write says the opposite of what was there ({previous ?? "no document"})",
         _ => null,
     };
 
     /// <summary>Checks the state of the document in the responses to reads, and to writes that changed nothing.</summary>
     private IEnumerable<string> CheckStates(IGrouping<string, Operation> key)
     {
-        foreach (var operation in key.Where(o => o.At is not null && (o.SawState || o is { Writes: true, Outcome: OperationOutcome.Declined })))
+        var showingState = key.Where(o => o.At is not null && (o.SawState || o is { Writes: true, Outcome: OperationOutcome.Declined }));
+        foreach (var operation in showingState)
         {
             var last = _changes[key.Key].LastOrDefault(c => c.At.Index <= operation.At!.Value.Index);
-            var (value, version) = (last?.Value, last?.Value is null ? default(Position?) : last.At);
-            if (operation.Writes && (operation.Fits(value) || (operation.Existed ?? value is not null) != value is not null || (operation.Current ?? version) != version))
+            var value = last?.Value;
+            var version = value is null ? null : last?.At;
+            if (operation.Writes && IsWronglyDeclined(operation, value, version))
             {
                 yield return $"a write was declined though {value ?? "no document"} was there: {operation}";
             }
@@ -73,4 +82,10 @@ internal sealed class CommittedChanges(IReadOnlyList<Change> changes, IReadOnlyL
             }
         }
     }
+
+    /// <summary>Whether the write's condition was true in this state, or its response describes another state.</summary>
+    private static bool IsWronglyDeclined(Operation write, string? value, Position? version) =>
+        write.Fits(value)
+        || (write.Existed is { } existed && existed != (value is not null))
+        || (write.Current is { } current && current != version);
 }

@@ -12,17 +12,31 @@ internal static class DigestComparison
         await Polling.Until(
             async () =>
             {
-                var nodes = JsonSerializer.Deserialize<Cluster>(await node.Http.GetStringAsync("cluster"), JsonSerializerOptions.Web)!.Nodes.Where(n => n.Digest is not null).ToList();
-                found =
-                [
-                    .. nodes.Where(n => n.Damage is not null).Select(n => $"{n.Name} says that its state is damaged: {n.Damage}"),
-                    .. nodes.GroupBy(n => (n.Digest!.Index, n.Digest.Version)).Where(g => g.DistinctBy(n => n.Digest!.Sum).Count() > 1)
-                        .Select(g => $"nodes hold different states at index {g.Key.Index}: {string.Join(", ", g.Select(n => $"{n.Name} {n.Digest!.Sum}"))}"),
-                ];
+                var cluster = JsonSerializer.Deserialize<Cluster>(await node.Http.GetStringAsync("cluster"), JsonSerializerOptions.Web)!;
+                var nodes = cluster.Nodes.Where(n => n.Digest is not null).ToList();
+                found = [.. Compare(nodes)];
                 return found.Count > 0 || nodes.DistinctBy(n => n.Digest!.Index).Count() <= 1;
             },
             Limit);
         return found;
+    }
+
+    /// <param name="nodes">The nodes that have a digest.</param>
+    private static IEnumerable<string> Compare(List<Node> nodes)
+    {
+        foreach (var node in nodes.Where(n => n.Damage is not null))
+        {
+            yield return $"{node.Name} says that its state is damaged: {node.Damage}";
+        }
+
+        foreach (var comparable in nodes.GroupBy(n => (n.Digest!.Index, n.Digest.Version)))
+        {
+            if (comparable.DistinctBy(n => n.Digest!.Sum).Count() > 1)
+            {
+                var sums = string.Join(", ", comparable.Select(n => $"{n.Name} {n.Digest!.Sum}"));
+                yield return $"nodes hold different states at index {comparable.Key.Index}: {sums}";
+            }
+        }
     }
 
     private sealed record Cluster(IReadOnlyList<Node> Nodes);

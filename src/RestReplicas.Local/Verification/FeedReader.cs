@@ -22,7 +22,9 @@ internal sealed class FeedReader(IReadOnlyList<Uri> nodes, string collection, Ht
     /// <summary>The violations of the feed's own guarantees.</summary>
     public List<string> Faults { get; } = [];
 
-    /// <summary>False if all nodes trimmed changes before they were read (<c>Storage:LogWindowBytes</c>). Then no change is checked.</summary>
+    /// <summary>
+    /// False if all nodes trimmed changes before they were read (<c>Storage:LogWindowBytes</c>). Then no change is checked.
+    /// </summary>
     public bool IsWhole => _goneResponses < nodes.Count;
 
     /// <summary>Gets the current position. The feed then contains everything that is written later.</summary>
@@ -33,7 +35,8 @@ internal sealed class FeedReader(IReadOnlyList<Uri> nodes, string collection, Ht
 
     /// <summary>Reads all changes up to a position. Do not call it while <see cref="Follow"/> runs.</summary>
     /// <exception cref="TimeoutException">No node returns the changes in time.</exception>
-    public Task ReadThrough(Position end) => ReadUntil(() => Position.Parse(_next).Index >= end.Index, Limit, $"returns the changes up to {end}");
+    public Task ReadThrough(Position end) =>
+        ReadUntil(() => Position.Parse(_next).Index >= end.Index, Limit, $"returns the changes up to {end}");
 
     private async Task ReadUntil(Func<bool> isDone, TimeSpan limit, string expectation)
     {
@@ -80,7 +83,11 @@ internal sealed class FeedReader(IReadOnlyList<Uri> nodes, string collection, Ht
                 Faults.Add($"{node.Authority} returns the change at {at} after the one at {last.At}: repeated, or out of order");
             }
 
-            Changes.AddRange(committed.Changes.Select(change => new Change(at, change.Id, change.Kind == "created", change.Document is { } range ? ValueOf(Encoding.UTF8.GetString(range.Of(body))) : null)));
+            foreach (var change in committed.Changes)
+            {
+                var value = change.Document is { } range ? ValueOf(Encoding.UTF8.GetString(range.Of(body))) : null;
+                Changes.Add(new Change(at, change.Id, IsNew: change.Kind == "created", value));
+            }
         }
 
         _next = page.Next;

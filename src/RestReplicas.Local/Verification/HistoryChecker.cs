@@ -3,7 +3,9 @@ namespace RestReplicas.Local.Verification;
 /// <summary>The result of all checks.</summary>
 /// <param name="History">All operations. Unknown outcomes are resolved where possible.</param>
 /// <param name="Lost">The number of writes that the nodes report as lost.</param>
-/// <param name="Changes">The number of changes in the feed; null if some were trimmed before they were read, so that none was checked.</param>
+/// <param name="Changes">
+/// The number of changes in the feed; null if some were trimmed before they were read, so that none was checked.
+/// </param>
 internal sealed record CheckResult(IReadOnlyList<string> Violations, IReadOnlyList<Operation> History, int Lost, int? Changes);
 
 /// <summary>Runs after all clients and faults: resolves unknown outcomes, reads every node's content, and runs all checks.</summary>
@@ -33,10 +35,16 @@ internal sealed class HistoryChecker(IReadOnlyList<Target> nodes, string collect
 
         // The final content of each node counts as one more linearizable read of each document.
         var keys = history.Select(o => o.Key).Concat(contents.SelectMany(content => content.Keys)).Distinct().ToList();
-        List<Operation> all = [.. history, .. nodes.Zip(contents).SelectMany(node => keys.Select(key => FinalRead(node.First, key, node.Second.GetValueOrDefault(key), end)))];
+        List<Operation> all = [.. history];
+        foreach (var (node, content) in nodes.Zip(contents))
+        {
+            all.AddRange(keys.Select(key => FinalRead(node, key, content.GetValueOrDefault(key), end)));
+        }
+
         IReadOnlyList<string> violations =
         [
-            .. lacking.Select(node => $"{node.Name} lacks the document {NodeContent.Last}, whose write was acknowledged when all clients had stopped"),
+            .. lacking.Select(node =>
+                $"{node.Name} lacks the document {NodeContent.Last}, whose write was acknowledged when all clients had stopped"),
             .. await FindUntraced(lost),
             .. await DigestComparison.Disagreements(nodes[0]),
             .. new ReadGuaranteeChecker(all, lost.Select(o => o.At!.Value).ToHashSet()).FindViolations(),
@@ -62,7 +70,8 @@ internal sealed class HistoryChecker(IReadOnlyList<Target> nodes, string collect
 
         if (states.Count != 1 || states.Keys.Single() is not ("committed" or "lost"))
         {
-            return write with { Wrong = $"after all clients have stopped, the nodes do not agree on its outcome: {string.Join(", ", states.Keys)}" };
+            var outcomes = string.Join(", ", states.Keys);
+            return write with { Wrong = $"after all clients have stopped, the nodes do not agree on its outcome: {outcomes}" };
         }
 
         var (state, details) = states.Single();
@@ -72,27 +81,40 @@ internal sealed class HistoryChecker(IReadOnlyList<Target> nodes, string collect
         }
 
         // The outcome may be missing, because it is trimmed with the log.
-        return (details.GetProperty("outcome") is { ValueKind: JsonValueKind.Object } outcome ? outcome.GetProperty("status").GetInt32() : 0) switch
+        var outcome = details.GetProperty("outcome");
+        var status = outcome.ValueKind == JsonValueKind.Object ? outcome.GetProperty("status").GetInt32() : 0;
+        return status switch
         {
-            _ when write.Outcome == OperationOutcome.Never => write with { Wrong = "it happened, though its client was told that it certainly did not" },
+            _ when write.Outcome == OperationOutcome.Never =>
+                write with { Wrong = "it happened, though its client was told that it certainly did not" },
             0 => write,
             200 or 201 or 204 => write with { Outcome = OperationOutcome.Done },
             404 or 412 => write with { Outcome = OperationOutcome.Declined },
-            var status => write with { Wrong = $"an outcome with status {status}" },
+            _ => write with { Wrong = $"an outcome with status {status}" },
         };
     }
 
     /// <summary>Finds the lost writes that are not in the rolled-back writes of any node, although their clients got a position.</summary>
     private async Task<IEnumerable<string>> FindUntraced(List<Operation> lost)
     {
-        var rolledBack = new HashSet<Position>();
-        foreach (var node in lost.Count == 0 ? [] : nodes)
+        if (lost.Count == 0)
         {
-            var response = JsonElement.Parse(await node.Http.GetStringAsync("cluster/rolled-back?limit=1000"));
-            rolledBack.UnionWith(response.GetProperty("items").EnumerateArray().Select(item => Position.Parse(item.GetProperty("position").GetString()!)));
+            return [];
         }
 
-        return lost.Where(write => !rolledBack.Contains(write.At!.Value) && !Untraceable(write)).Select(write => $"lost, but not in any node's rolled-back writes: {write}");
+        var rolledBack = new HashSet<Position>();
+        foreach (var node in nodes)
+        {
+            var response = JsonElement.Parse(await node.Http.GetStringAsync("cluster/rolled-back?limit=1000"));
+            foreach (var item in response.GetProperty("items").EnumerateArray())
+            {
+                rolledBack.Add(Position.Parse(item.GetProperty("position").GetString()!));
+            }
+        }
+
+        return lost
+            .Where(write => !rolledBack.Contains(write.At!.Value) && !Untraceable(write))
+            .Select(write => $"lost, but not in any node's rolled-back writes: {write}");
     }
 
     private Operation FinalRead(Target node, string key, StoredDocument? stored, Position end) => new()

@@ -19,21 +19,25 @@ internal static class NodeContent
     private static readonly TimeSpan CatchUpTimeout = TimeSpan.FromSeconds(20);
 
     /// <summary>
-    /// Reads the collection from every node, with everything that was written before. To do so, it writes one more document, and waits until each
-    /// node has reached that write's position. The content includes that document, unless the write was lost.
+    /// Reads the collection from every node, with everything that was written before. To do so, it writes one more document, and waits
+    /// until each node has reached that write's position. The content includes that document, unless the write was lost.
     /// </summary>
     /// <returns>The position of that write, and the content of each node.</returns>
-    public static async Task<(Position End, IReadOnlyList<Dictionary<string, StoredDocument>> Contents)> OfAll(IReadOnlyList<Target> nodes, string collection)
+    public static async Task<(Position End, IReadOnlyList<Dictionary<string, StoredDocument>> Contents)> OfAll(
+        IReadOnlyList<Target> nodes, string collection)
     {
         var options = new ReplicaStoreOptions { Nodes = string.Join(',', nodes.Select(n => n.Http.BaseAddress)), Timeout = CatchUpTimeout };
         using var store = new ReplicaStore(options, nodes[0].Http);
-        var position = (await store.Collection<byte[]>(collection).PutAsync(Last, Encoding.UTF8.GetBytes(ResponseParser.Document(Last)))).Version;
+        var written = await store.Collection<byte[]>(collection).PutAsync(Last, Encoding.UTF8.GetBytes(ResponseParser.Document(Last)));
+        var position = written.Version;
         var contents = new List<Dictionary<string, StoredDocument>>();
         foreach (var node in nodes)
         {
             if (!await Polling.Until(() => HasReached(node, $"v1/{collection}/{Last}?minPosition={position}"), CatchUpTimeout))
             {
-                throw new TimeoutException($"{node.Name} does not reach {position}, which was written when all clients had stopped (within {CatchUpTimeout.TotalSeconds:0} s).");
+                throw new TimeoutException(
+                    $"{node.Name} does not reach {position}, which was written when all clients had stopped "
+                    + $"(within {CatchUpTimeout.TotalSeconds:0} s).");
             }
 
             contents.Add(await Of(node, collection));

@@ -105,13 +105,27 @@ internal sealed record Operation
 
     public override string ToString()
     {
-        var condition = IfAbsent ? " if absent" : IfValue is { } value ? $" if {value}" : "";
-        var bounds = $"{(MaxStaleness is { } most ? $" within {most.TotalMilliseconds} ms" : "")}{(MinPosition is { } least ? $" from {least}" : "")}";
-        var what = Writes ? $"{Kind} {Value}{condition}"
-            : ToldLost ? $"{Level} read{bounds} = told that it is lost"
-            : $"{Level} read{bounds} = {Value ?? "nothing"} ({Version})";
+        var what = Writes ? DescribeWrite() : DescribeRead();
         var existed = Existed switch { true => ", existed", false => ", was absent", null => "" };
         var stale = !SawState ? "" : $", staleness {Staleness?.TotalMilliseconds.ToString("F0", null) ?? "unknown"} ms";
-        return $"[{Sent.TotalSeconds:F4} - {Ended.TotalSeconds:F4}] {Client} {Key}: {what}: {Outcome}{existed} at {At} by {Node}{stale}{(Current is { } c ? $", current {c}" : "")}{(Accepted ? ", accepted" : "")} {Wrong}";
+        var current = Current is { } version ? $", current {version}" : "";
+        var accepted = Accepted ? ", accepted" : "";
+        return $"[{Sent.TotalSeconds:F4} - {Ended.TotalSeconds:F4}] {Client} {Key}: {what}: "
+            + $"{Outcome}{existed} at {At} by {Node}{stale}{current}{accepted} {Wrong}";
+    }
+
+    private string DescribeWrite() => this switch
+    {
+        { IfAbsent: true } => $"{Kind} {Value} if absent",
+        { IfValue: { } expected } => $"{Kind} {Value} if {expected}",
+        _ => $"{Kind} {Value}",
+    };
+
+    private string DescribeRead()
+    {
+        var within = MaxStaleness is { } most ? $" within {most.TotalMilliseconds} ms" : "";
+        var from = MinPosition is { } least ? $" from {least}" : "";
+        var result = ToldLost ? "told that it is lost" : $"{Value ?? "nothing"} ({Version})";
+        return $"{Level} read{within}{from} = {result}";
     }
 }

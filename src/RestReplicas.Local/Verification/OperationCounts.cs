@@ -36,7 +36,8 @@ internal sealed class OperationCounts
         { ToldLost: true } => "told that the write was lost",
         { Writes: true, Outcome: OperationOutcome.Never } => operation.Accepted ? "accepted by a leader, and lost" : "refused",
         { Outcome: OperationOutcome.Never } => "no answer",
-        { Writes: true, Outcome: OperationOutcome.Done, Acknowledged: false } => operation.Accepted ? "accepted by a leader, and committed" : "found committed later",
+        { Writes: true, Outcome: OperationOutcome.Done, Acknowledged: false } =>
+            operation.Accepted ? "accepted by a leader, and committed" : "found committed later",
         { Writes: true, Outcome: OperationOutcome.Done } => "acknowledged",
         { Outcome: OperationOutcome.Done } => "answered",
         { Outcome: OperationOutcome.Declined } => "its condition did not hold",

@@ -4,7 +4,9 @@ namespace RestReplicas.Local.Verification;
 internal readonly record struct Position(long Term, long Index)
 {
     public static Position Parse(string text) =>
-        Client.Sending.Position.Parse(text) is { } parsed ? new(parsed.Term, parsed.Index) : throw new FormatException($"'{text}' is not a position.");
+        Client.Sending.Position.Parse(text) is { } parsed
+            ? new(parsed.Term, parsed.Index)
+            : throw new FormatException($"'{text}' is not a position.");
 
     public override string ToString() => $"{Term}.{Index}";
 }

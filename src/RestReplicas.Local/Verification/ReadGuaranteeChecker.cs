@@ -1,20 +1,25 @@
 namespace RestReplicas.Local.Verification;
 
 /// <summary>
-/// Checks the guarantees of each read at its consistency level (PROTOCOL.md, Reading), by the positions of reads and writes. The state at each
-/// position is checked by <see cref="CommittedChanges"/>. Both checks together show that the history is linearizable: the order of the log explains
-/// each response, and no operation precedes one that had ended before it was sent.
+/// Checks the guarantees of each read at its consistency level (PROTOCOL.md, Reading), by the positions of reads and writes. The state at
+/// each position is checked by <see cref="CommittedChanges"/>. Both checks together show that the history is linearizable: the order of the
+/// log explains each response, and no operation precedes one that had ended before it was sent.
 /// </summary>
 /// <param name="lost">The positions of writes that all nodes finally reported as lost.</param>
 internal sealed class ReadGuaranteeChecker(IReadOnlyList<Operation> operations, IReadOnlySet<Position> lost)
 {
     /// <summary>Acknowledged writes in the order in which they ended, each with the write of the highest index so far.</summary>
-    private readonly (TimeSpan Ended, Operation RunningMaximum)[] _acknowledged = RunningMaximum(operations.Where(o => o is { Writes: true, Acknowledged: true, At: not null }));
+    private readonly (TimeSpan Ended, Operation RunningMaximum)[] _acknowledged =
+        RunningMaximum(operations.Where(o => o is { Writes: true, Acknowledged: true, At: not null }));
 
     /// <summary>For each read, in the order in which they ended: when it ended, and the read with the highest index until then.</summary>
-    private readonly (TimeSpan Ended, Operation RunningMaximum)[] _readStates = RunningMaximum(operations.Where(o => o is { SawState: true, At: not null }));
+    private readonly (TimeSpan Ended, Operation RunningMaximum)[] _readStates =
+        RunningMaximum(operations.Where(o => o is { SawState: true, At: not null }));
 
     private IEnumerable<Operation> Reads => operations.Where(o => o is { SawState: true, At: not null });
+
+    private IEnumerable<Operation> CommittedWrites =>
+        operations.Where(o => o is { Writes: true, At: not null, Outcome: OperationOutcome.Done or OperationOutcome.Declined });
 
     /// <summary>Finds the violations.</summary>
     /// <returns>A sentence for each of them.</returns>
@@ -27,17 +32,21 @@ internal sealed class ReadGuaranteeChecker(IReadOnlyList<Operation> operations, 
            select $"staler than it says: {read} lacks {write}",
         .. Reads.Where(r => r.MaxStaleness is { } max && !(r.Staleness <= max)).Select(r => $"staler than asked for: {r}"),
         .. Reads.Where(r => r.MinPosition?.Index > r.At!.Value.Index).Select(r => $"older than the position asked for: {r}"),
-        .. Reads.Where(r => r.MinPosition is { } min && min.Index <= r.At!.Value.Index && lost.Contains(min)).Select(r => $"hides that {r.MinPosition} was lost: {r}"),
+        .. Reads.Where(HidesLostWrite).Select(r => $"hides that {r.MinPosition} was lost: {r}"),
         .. Reads.Where(r => r.Level == ReadConsistency.Linearizable).SelectMany(r => CheckOrder(r, r.At!.Value.Index)),
         .. operations.Where(o => o.ToldLost && !lost.Contains(o.MinPosition!.Value)).Select(o => $"reported as lost, but it is not: {o}"),
-        .. operations.Where(o => o is { Writes: true, At: not null, Outcome: OperationOutcome.Done or OperationOutcome.Declined }).SelectMany(write => CheckOrder(write, write.At!.Value.Index - 1)),
+        .. CommittedWrites.SelectMany(write => CheckOrder(write, write.At!.Value.Index - 1)),
         .. CheckTerms(),
     ];
+
+    private bool HidesLostWrite(Operation read) => read.MinPosition is { } min && min.Index <= read.At!.Value.Index && lost.Contains(min);
 
     /// <param name="highest">The highest index that may have been acknowledged or read before the operation was sent.</param>
     private IEnumerable<string> CheckOrder(Operation operation, long highest) =>
         new[] { HighestBefore(_acknowledged, operation.Sent), HighestBefore(_readStates, operation.Sent) }
-            .OfType<Operation>().Where(earlier => earlier.At!.Value.Index > highest).Select(earlier => $"not current: {operation} comes after {earlier}");
+            .OfType<Operation>()
+            .Where(earlier => earlier.At!.Value.Index > highest)
+            .Select(earlier => $"not current: {operation} comes after {earlier}");
 
     /// <summary>Committed entries have one term per index.</summary>
     private IEnumerable<string> CheckTerms() => operations
@@ -62,11 +71,19 @@ internal sealed class ReadGuaranteeChecker(IReadOnlyList<Operation> operations, 
     /// <summary>Returns the operation with the highest index among those that ended before a given time.</summary>
     private static Operation? HighestBefore((TimeSpan Ended, Operation RunningMaximum)[] sorted, TimeSpan moment)
     {
-        var (low, high) = (0, sorted.Length);
+        var low = 0;
+        var high = sorted.Length;
         while (low < high)
         {
             var middle = (low + high) / 2;
-            (low, high) = sorted[middle].Ended < moment ? (middle + 1, high) : (low, middle);
+            if (sorted[middle].Ended < moment)
+            {
+                low = middle + 1;
+            }
+            else
+            {
+                high = middle;
+            }
         }
 
         return low == 0 ? null : sorted[low - 1].RunningMaximum;

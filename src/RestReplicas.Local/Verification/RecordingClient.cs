@@ -7,7 +7,8 @@ namespace RestReplicas.Local.Verification;
 /// key. All attempts then count as one operation.
 /// </summary>
 /// <param name="keysAtOnce">The number of documents in use at a time. All clients use the same documents.</param>
-internal sealed class RecordingClient(string name, int seed, IReadOnlyList<Uri> nodes, string collection, int keysAtOnce, HttpClient http, Func<TimeSpan> clock)
+internal sealed class RecordingClient(
+    string name, int seed, IReadOnlyList<Uri> nodes, string collection, int keysAtOnce, HttpClient http, Func<TimeSpan> clock)
 {
     private const int MaxAttempts = 4;
     private const int MaxRedirects = 5;
@@ -66,8 +67,9 @@ internal sealed class RecordingClient(string name, int seed, IReadOnlyList<Uri> 
 
     /// <summary>Makes a write conditional on what this client last saw of the document.</summary>
     private Operation Conditional(Operation write) =>
-        _known.GetValueOrDefault(write.Key) is { Value: { } value, Version: var version } ? write with { IfValue = value, Current = version }
-        : write with { IfAbsent = write.Kind == OperationKind.Put };
+        _known.GetValueOrDefault(write.Key) is { Value: { } value, Version: var version }
+            ? write with { IfValue = value, Current = version }
+            : write with { IfAbsent = write.Kind == OperationKind.Put };
 
     private void Learn(Operation done)
     {
@@ -77,7 +79,7 @@ internal sealed class RecordingClient(string name, int seed, IReadOnlyList<Uri> 
             return;
         }
 
-        if (done.At is { } at && done.Outcome != OperationOutcome.Never && (_highest is not { } highest || at.Index > highest.Index || at.Term > highest.Term))
+        if (done.At is { } at && done.Outcome != OperationOutcome.Never && IsNewHighest(at))
         {
             _highest = at;
         }
@@ -91,6 +93,8 @@ internal sealed class RecordingClient(string name, int seed, IReadOnlyList<Uri> 
             _known.Remove(done.Key);
         }
     }
+
+    private bool IsNewHighest(Position at) => _highest is not { } highest || at.Index > highest.Index || at.Term > highest.Term;
 
     private async Task<Operation> WriteWithIdempotencyKey(Operation write)
     {
@@ -109,7 +113,7 @@ internal sealed class RecordingClient(string name, int seed, IReadOnlyList<Uri> 
     /// <param name="operation">A write that has <see cref="Operation.Current"/> replaces only that version.</param>
     private async Task<Operation> Send(Operation operation, string query, string? idempotencyKey = null)
     {
-        var timeout = !operation.Writes ? 1_500 : _sending.Next(2) == 0 ? 500 : 2_000;
+        var timeout = operation.Writes ? ChooseWriteTimeout() : 1_500;
         var uri = new Uri(nodes[_sending.Next(nodes.Count)], $"v1/{collection}/{operation.Key}?timeout={timeout}&{query}".TrimEnd('&'));
         var sent = operation with { Current = null };
         try
@@ -122,7 +126,8 @@ internal sealed class RecordingClient(string name, int seed, IReadOnlyList<Uri> 
                 using var response = await http.SendAsync(request);
                 if (response.StatusCode != HttpStatusCode.TemporaryRedirect)
                 {
-                    return (await (operation.Writes ? ResponseParser.OfWrite(sent, response) : ResponseParser.OfRead(sent, response))) with { Ended = clock() };
+                    var parsed = await (operation.Writes ? ResponseParser.OfWrite(sent, response) : ResponseParser.OfRead(sent, response));
+                    return parsed with { Ended = clock() };
                 }
 
                 uri = new Uri(uri, response.Headers.Location!);
@@ -137,13 +142,19 @@ internal sealed class RecordingClient(string name, int seed, IReadOnlyList<Uri> 
         return sent with { Outcome = OperationOutcome.Never, Ended = clock() }; // a redirected request has no effect
     }
 
+    private int ChooseWriteTimeout() => _sending.Next(2) == 0 ? 500 : 2_000;
+
     private HttpRequestMessage CreateRequest(Operation operation, string? idempotencyKey)
     {
         // Give deletes an empty body. HttpClient automatically repeats requests without a body when a connection breaks. If the repeated
         // request then finds no server, the write seems not to have been sent, although the first attempt took effect.
         var request = operation.Kind switch
         {
-            OperationKind.Put => new HttpRequestMessage { Method = HttpMethod.Put, Content = new StringContent(ResponseParser.Document(operation.Value), Encoding.UTF8, "application/json") },
+            OperationKind.Put => new HttpRequestMessage
+            {
+                Method = HttpMethod.Put,
+                Content = new StringContent(ResponseParser.Document(operation.Value), Encoding.UTF8, "application/json"),
+            },
             OperationKind.Delete => new HttpRequestMessage { Method = HttpMethod.Delete, Content = new ByteArrayContent([]) },
             _ => new HttpRequestMessage(),
         };

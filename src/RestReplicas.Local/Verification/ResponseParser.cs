@@ -19,8 +19,8 @@ internal static class ResponseParser
         }
 
         var problem = ReadProblem(response, text);
-        var at = (problem.Outcome is null ? Header(response, "Replica-Position") : problem.Position) is { } position ? Position.Parse(position) : default(Position?);
-        var current = problem.Current is { } version ? Position.Parse(version) : default(Position?);
+        var at = ParsePosition(problem.Outcome is null ? Header(response, "Replica-Position") : problem.Position);
+        var current = ParsePosition(problem.Current);
         return ((int)response.StatusCode, problem.Outcome) switch
         {
             (200 or 201, null) when write.Kind == OperationKind.Put && response.Headers.ETag is { } tag =>
@@ -28,7 +28,8 @@ internal static class ResponseParser
             (204, null) when write.Kind == OperationKind.Delete && at is not null => Done(write) with { Existed = true, At = at },
             (202, null) when at is not null => write with { Outcome = OperationOutcome.Unknown, Accepted = true, At = at },
             (412, "none") => write with { Outcome = OperationOutcome.Declined, Existed = current is not null, Current = current, At = at },
-            (404, "none") when write.Kind == OperationKind.Delete && problem.Type == "not-found" => write with { Outcome = OperationOutcome.Declined, Existed = false, At = at },
+            (404, "none") when write.Kind == OperationKind.Delete && problem.Type == "not-found" =>
+                write with { Outcome = OperationOutcome.Declined, Existed = false, At = at },
             (504, "committed") when at is not null => Done(write) with { At = at },
             (504, "unknown") => write with { Outcome = OperationOutcome.Unknown, At = at },
             (503 or 429 or 507, "none") => write with { Outcome = OperationOutcome.Never, At = at },
@@ -56,10 +57,11 @@ internal static class ResponseParser
                 return Wrong(read, response, text);
             }
 
+            var isKnown = double.TryParse(staleness, CultureInfo.InvariantCulture, out var seconds);
             return read with
             {
                 At = Position.Parse(position),
-                Staleness = double.TryParse(staleness, CultureInfo.InvariantCulture, out var seconds) ? TimeSpan.FromSeconds(seconds) : null,
+                Staleness = isKnown ? TimeSpan.FromSeconds(seconds) : null,
                 Version = found ? Position.Parse(response.Headers.ETag!.Tag.Trim('"')) : null,
                 Value = found ? Value(text) : null,
             };
@@ -68,7 +70,8 @@ internal static class ResponseParser
         return (int)response.StatusCode switch
         {
             503 or 504 => read with { Outcome = OperationOutcome.Never },
-            409 when read.MinPosition is not null && problem.Type == "write-lost" => read with { Outcome = OperationOutcome.Never, ToldLost = true },
+            409 when read.MinPosition is not null && problem.Type == "write-lost" =>
+                read with { Outcome = OperationOutcome.Never, ToldLost = true },
             _ => Wrong(read, response, text),
         };
     }
@@ -79,11 +82,18 @@ internal static class ResponseParser
 
     private static Operation Done(Operation write) => write with { Outcome = OperationOutcome.Done, Acknowledged = true };
 
-    private static Operation Wrong(Operation operation, HttpResponseMessage response, string text) =>
-        operation with { Outcome = operation.Writes ? OperationOutcome.Unknown : OperationOutcome.Never, Wrong = $"{(int)response.StatusCode} {text}" };
+    private static Operation Wrong(Operation operation, HttpResponseMessage response, string text) => operation with
+    {
+        Outcome = operation.Writes ? OperationOutcome.Unknown : OperationOutcome.Never,
+        Wrong = $"{(int)response.StatusCode} {text}",
+    };
+
+    private static Position? ParsePosition(string? text) => text is null ? null : Position.Parse(text);
 
     private static Problem ReadProblem(HttpResponseMessage response, string text) =>
-        response.Content.Headers.ContentType?.MediaType == "application/problem+json" ? JsonSerializer.Deserialize(text, WireFormat.Default.Problem)! : new();
+        response.Content.Headers.ContentType?.MediaType == "application/problem+json"
+            ? JsonSerializer.Deserialize(text, WireFormat.Default.Problem)!
+            : new();
 
     private static string? Header(HttpResponseMessage response, string name) =>
         response.Headers.TryGetValues(name, out var values) ? values.Single() : null;

@@ -3,7 +3,8 @@ namespace RestReplicas.Local.Verification;
 /// <summary>The report for the user: a table of operations and checks, and the result.</summary>
 /// <param name="result">Null if the checks could not run.</param>
 /// <param name="incomplete">Why the checks could not run.</param>
-internal sealed class VerificationReport(IReadOnlyList<Operation> history, CheckResult? result, string incomplete, IReadOnlyList<Target> nodes)
+internal sealed class VerificationReport(
+    IReadOnlyList<Operation> history, CheckResult? result, string incomplete, IReadOnlyList<Target> nodes)
 {
     private const int MaxShownViolations = 12;
     private const int MinCount = 10;
@@ -17,7 +18,9 @@ internal sealed class VerificationReport(IReadOnlyList<Operation> history, Check
             result is null ? incomplete.TrimEnd('.') : null,
             TooFew(history.Count(o => o.Acknowledged), "acknowledged writes"),
             TooFew(history.Count(o => o is { SawState: true, Level: ReadConsistency.Linearizable }), "linearizable reads"),
-            result is { Changes: null } ? "the feed no longer held all changes, so responses could not be compared with them (Storage:LogWindowBytes)" : null,
+            result is { Changes: null }
+                ? "the feed no longer held all changes, so responses could not be compared with them (Storage:LogWindowBytes)"
+                : null,
         }.OfType<string>(),
         .. history.GroupBy(OperationCounts.What)
             .Where(kind => kind.Count() >= MinCount && kind.All(o => o is { Outcome: OperationOutcome.Never, ToldLost: false }))
@@ -47,17 +50,29 @@ internal sealed class VerificationReport(IReadOnlyList<Operation> history, Check
         ];
     }
 
-    /// <summary>Puts one violation of each kind first: one fault can cause many wrong reads, which would hide the write that explains them.</summary>
+    /// <summary>
+    /// Puts one violation of each kind first: one fault can cause many wrong reads, which would hide the write that explains them.
+    /// </summary>
     private IEnumerable<string> OneOfEachKindFirst() => _violations
         .GroupBy(violation => violation.Split(": ")[0])
         .SelectMany(kind => kind.Select((violation, number) => (violation, number)))
         .OrderBy(v => v.number)
         .Select(v => v.violation);
 
-    private string Conclusion() =>
-        _violations.Count > 0 ? "VIOLATED: the cluster did not keep what it promises."
-        : _missingEvidence.Count > 0 ? $"NOT VERIFIED: no violation was found, but there is too little evidence: {string.Join("; ", _missingEvidence)}."
-        : "VERIFIED: every history is linearizable, every read kept its promise, and all nodes hold the same.";
+    private string Conclusion()
+    {
+        if (_violations.Count > 0)
+        {
+            return "VIOLATED: the cluster did not keep what it promises.";
+        }
+
+        if (_missingEvidence.Count > 0)
+        {
+            return $"NOT VERIFIED: no violation was found, but there is too little evidence: {string.Join("; ", _missingEvidence)}.";
+        }
+
+        return "VERIFIED: every history is linearizable, every read kept its promise, and all nodes hold the same.";
+    }
 
     private static string? TooFew(int count, string what) => count < MinCount ? $"only {count} {what}" : null;
 

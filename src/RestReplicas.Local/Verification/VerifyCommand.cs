@@ -29,12 +29,14 @@ internal static class VerifyCommand
         ],
     };
 
-    private static readonly Option<int> Seconds = CommandLine.IntegerOption("--seconds", "How long clients write and read", "N", 1, 86_400, 30);
+    private static readonly Option<int> Seconds =
+        CommandLine.IntegerOption("--seconds", "How long clients write and read", "N", 1, 86_400, 30);
 
-    private static readonly Option<int> Seed =
-        CommandLine.IntegerOption("--seed", "Repeats the random choices of an earlier run; the cluster's responses may differ", "S", 0, int.MaxValue, null);
+    private static readonly Option<int> Seed = CommandLine.IntegerOption(
+        "--seed", "Repeats the random choices of an earlier run; the cluster's responses may differ", "S", 0, int.MaxValue, null);
 
-    private static readonly Option<int> Concurrency = CommandLine.IntegerOption("--concurrency", "The number of concurrent clients", "N", 1, 256, 6);
+    private static readonly Option<int> Concurrency =
+        CommandLine.IntegerOption("--concurrency", "The number of concurrent clients", "N", 1, 256, 6);
 
     private static readonly Option<int> Keys =
         CommandLine.IntegerOption("--keys", "Documents in use at a time", "N", 1, 10_000, null);

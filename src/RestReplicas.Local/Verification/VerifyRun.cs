@@ -1,4 +1,5 @@
 using RestReplicas.Client;
+using Request = RestReplicas.Client.Sending.Request;
 
 namespace RestReplicas.Local.Verification;
 
@@ -19,15 +20,16 @@ internal sealed class VerifyRun(IReadOnlyList<Uri> urls, TimeSpan length, int se
     public async Task<int> Run(CancellationToken interrupted)
     {
         var nodes = await FindNodes();
-        Say($"Verifying {string.Join(", ", nodes.Select(n => n.Name))}: {concurrency} clients for {length.TotalSeconds} s, seed {seed}, collection {_collection}.");
+        var names = string.Join(", ", nodes.Select(n => n.Name));
+        Say($"Verifying {names}: {concurrency} clients for {length.TotalSeconds} s, seed {seed}, collection {_collection}.");
         using var http = connection.CreateClient(RequestTimeout);
-        var clients = Enumerable.Range(1, concurrency)
-            .Select(i => new RecordingClient($"c{i}", unchecked((seed * concurrency) + i), urls, _collection, keys, http, () => _clock.Elapsed))
-            .ToList();
+        var clients = Enumerable.Range(1, concurrency).Select(number => CreateClient(number, http)).ToList();
         var feed = new FeedReader(urls, _collection, http);
         await feed.Begin();
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(interrupted);
-        var running = Task.WhenAll(clients.Select(c => Task.Run(() => c.Run(stop.Token), CancellationToken.None)).Append(feed.Follow(stop.Token)));
+        var following = feed.Follow(stop.Token);
+        var sending = clients.Select(c => Task.Run(() => c.Run(stop.Token), CancellationToken.None));
+        var running = Task.WhenAll(sending.Append(following));
         stop.CancelAfter(length);
         while (await Task.WhenAny(running, Task.Delay(ReportEvery, CancellationToken.None)) != running)
         {
@@ -40,9 +42,13 @@ internal sealed class VerifyRun(IReadOnlyList<Uri> urls, TimeSpan length, int se
         var incomplete = "no write was acknowledged";
         try
         {
-            result = !history.Any(o => o.Acknowledged) ? null : await new HistoryChecker(nodes, _collection, feed, () => _clock.Elapsed).Judge(history);
+            if (history.Any(o => o.Acknowledged))
+            {
+                result = await new HistoryChecker(nodes, _collection, feed, () => _clock.Elapsed).Judge(history);
+            }
         }
-        catch (Exception error) when (error is TimeoutException or HttpRequestException or ReplicaStoreException or OperationCanceledException or IOException)
+        catch (Exception error)
+            when (error is TimeoutException or HttpRequestException or ReplicaStoreException or OperationCanceledException or IOException)
         {
             incomplete = error.Message;
         }
@@ -64,12 +70,19 @@ internal sealed class VerifyRun(IReadOnlyList<Uri> urls, TimeSpan length, int se
         foreach (var url in urls)
         {
             var address = url.AbsoluteUri.TrimEnd('/');
-            var (name, id) = await connection.Identify(url, RequestTimeout, CancellationToken.None)
-                ?? throw new UserErrorException($"{address} does not identify itself: it is not a node's address, or the key needs the scope 'monitor'.");
-            var cluster = id ?? throw new UserErrorException($"{name} at {address} belongs to no cluster yet: to create one, all voters must run at the same time.");
+            var (name, cluster) = await connection.Identify(url, RequestTimeout, CancellationToken.None)
+                ?? throw new UserErrorException(
+                    $"{address} does not identify itself: it is not a node's address, or the key needs the scope 'monitor'.");
+            if (cluster is null)
+            {
+                throw new UserErrorException(
+                    $"{name} at {address} belongs to no cluster yet: to create one, all voters must run at the same time.");
+            }
+
             if (found.Find(f => f.Cluster != cluster) is { Target: not null } other)
             {
-                throw new UserErrorException($"{other.Address} and {address} are nodes of different clusters ({other.Cluster} and {cluster}).");
+                throw new UserErrorException(
+                    $"{other.Address} and {address} are nodes of different clusters ({other.Cluster} and {cluster}).");
             }
 
             if (found.Find(f => f.Target.Name == name) is { Target: not null } first)
@@ -83,10 +96,17 @@ internal sealed class VerifyRun(IReadOnlyList<Uri> urls, TimeSpan length, int se
         return [.. found.Select(f => f.Target)];
     }
 
+    private RecordingClient CreateClient(int number, HttpClient http) =>
+        new($"c{number}", unchecked((seed * concurrency) + number), urls, _collection, keys, http, () => _clock.Elapsed);
+
     private void Report(List<RecordingClient> clients)
     {
         var seen = clients.SelectMany(c => c.Operations).ToList();
-        Say($"{_clock.Elapsed.TotalSeconds,4:F0} s: {seen.Count} operations, {seen.Count(o => o.Acknowledged)} writes acknowledged, {seen.Count(o => o is { Writes: true, Outcome: OperationOutcome.Unknown, Accepted: false })} in doubt, {seen.Count(o => o.Outcome == OperationOutcome.Never)} without effect or answer");
+        var acknowledged = seen.Count(o => o.Acknowledged);
+        var inDoubt = seen.Count(o => o is { Writes: true, Outcome: OperationOutcome.Unknown, Accepted: false });
+        var withoutEffect = seen.Count(o => o.Outcome == OperationOutcome.Never);
+        Say($"{_clock.Elapsed.TotalSeconds,4:F0} s: {seen.Count} operations, {acknowledged} writes acknowledged, "
+            + $"{inDoubt} in doubt, {withoutEffect} without effect or answer");
     }
 
     /// <summary>Deletes the documents that the clients wrote. If that fails, the user is told which collection to delete.</summary>
@@ -96,7 +116,8 @@ internal sealed class VerifyRun(IReadOnlyList<Uri> urls, TimeSpan length, int se
         try
         {
             using var store = await connection.Open(urls[0], timeout.Token);
-            await store.Send(new(HttpMethod.Delete, $"/v1/{_collection}") { Query = "all=true", IdempotencyKey = _collection }, timeout.Token);
+            var request = new Request(HttpMethod.Delete, $"/v1/{_collection}") { Query = "all=true", IdempotencyKey = _collection };
+            await store.Send(request, timeout.Token);
         }
         catch (Exception error) when (error is ReplicaStoreException or UserErrorException or OperationCanceledException)
         {

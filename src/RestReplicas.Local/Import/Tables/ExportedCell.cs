@@ -3,8 +3,7 @@ namespace RestReplicas.Local.Import.Tables;
 /// <summary>
 /// Writes and reads the cells of tables from <c>export</c>. Text is written unchanged, every other value as JSON. Text becomes a JSON
 /// string if a spreadsheet would run it as a formula, or change it when it saves the file: <c>"=1+1"</c>, <c>"007"</c>. Spreadsheets do not
-/// change cells that
-/// begin with a quote.
+/// change cells that begin with a quote.
 /// </summary>
 internal static partial class ExportedCell
 {

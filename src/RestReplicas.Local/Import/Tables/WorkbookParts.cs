@@ -157,8 +157,7 @@ internal sealed partial class WorkbookParts : IDisposable
     /// <summary>
     /// Matches escaped characters. <c>_x000D_</c> stands for a character that XML cannot contain, and <c>_x005F_</c> for an underscore
     /// before text that only looks like an escape. Escaped surrogates (halves of emoji) are decoded even after <c>_x005F</c>: earlier
-    /// exports wrote them, and
-    /// spreadsheet programs then escaped their underscore, as if they were text.
+    /// exports wrote them, and spreadsheet programs then escaped their underscore, as if they were text.
     /// </summary>
     [GeneratedRegex("_x005F(?=_xD[89A-F][0-9A-F]{2}_)|_x([0-9A-Fa-f]{4})_")]
     private static partial Regex Code();
