@@ -19,9 +19,23 @@ public sealed record AccessOptions
     public bool NeedsKey => Keys.Count > 0 || KeysFile is not null;
 
     /// <summary>Returns null if the text is neither an address, written in full, nor a network.</summary>
-    internal static IPNetwork? ReadNetwork(string text) =>
-        IPNetwork.TryParse(text, out var network) ? network
-        : IPAddress.TryParse(text, out var address) && (address.AddressFamily == AddressFamily.InterNetworkV6 || address.ToString() == text)
-            ? new(address, address.AddressFamily == AddressFamily.InterNetworkV6 ? 128 : 32)
-        : null;
+    internal static IPNetwork? ReadNetwork(string text)
+    {
+        if (IPNetwork.TryParse(text, out var network))
+        {
+            return network;
+        }
+
+        if (!IPAddress.TryParse(text, out var address))
+        {
+            return null;
+        }
+
+        if (address.AddressFamily == AddressFamily.InterNetworkV6)
+        {
+            return new IPNetwork(address, 128);
+        }
+
+        return address.ToString() == text ? new IPNetwork(address, 32) : null;
+    }
 }

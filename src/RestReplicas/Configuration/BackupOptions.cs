@@ -38,6 +38,8 @@ public sealed record BackupOptions
 
     public string? S3SecretFile { get; init; }
 
-    /// <summary>The delay between the attempts of two nodes to make a due backup, and before a node's next attempt after a failure.</summary>
+    /// <summary>
+    /// The delay between the attempts of two nodes to make a due backup, and before a node's next attempt after a failure.
+    /// </summary>
     internal TimeSpan Turn => Every / 8 < TimeSpan.FromMinutes(30) ? Every / 8 : TimeSpan.FromMinutes(30);
 }

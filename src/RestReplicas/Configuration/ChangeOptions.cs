@@ -2,7 +2,9 @@ using System.ComponentModel.DataAnnotations;
 
 namespace RestReplicas.Configuration;
 
-/// <summary>Section <c>Changes</c>: readers of the change feed. <see cref="StorageOptions.LogWindowBytes"/> sets how far back it goes.</summary>
+/// <summary>
+/// Section <c>Changes</c>: readers of the change feed. <see cref="StorageOptions.LogWindowBytes"/> sets how far back it goes.
+/// </summary>
 public sealed record ChangeOptions
 {
     [Range(1, 100_000)]

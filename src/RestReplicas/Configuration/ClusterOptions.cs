@@ -29,7 +29,8 @@ public sealed record ClusterOptions
 
     internal bool HasSecret => !string.IsNullOrEmpty(Secret) || SecretFile is not null;
 
-    internal IReadOnlyList<NodeName> VoterNames => [.. Voters.Keys.Select(name => new NodeName(name)).OrderBy(n => n.Value, StringComparer.Ordinal)];
+    internal IReadOnlyList<NodeName> VoterNames =>
+        [.. Voters.Keys.Select(name => new NodeName(name)).OrderBy(n => n.Value, StringComparer.Ordinal)];
 
     [EnumDataType(typeof(DiskReplacement))]
     public DiskReplacement ReplaceDisks { get; set; } = DiskReplacement.Automatic;
@@ -53,7 +54,9 @@ public enum DiskReplacement
     Manual,
 }
 
-/// <summary>How a node handles a related cluster: a restored copy of the node's cluster, or the original that the node's cluster was restored from.</summary>
+/// <summary>
+/// How a node handles a related cluster: a restored copy of the node's cluster, or the original that the node's cluster was restored from.
+/// </summary>
 public enum YieldToRelated
 {
     /// <summary>One of the two clusters accepts no writes, and its warnings say what to do.</summary>

@@ -3,8 +3,8 @@ using System.ComponentModel.DataAnnotations;
 namespace RestReplicas.Configuration;
 
 /// <summary>
-/// An entry of <c>Access:Keys</c> or of the file <c>Access:KeysFile</c>, under the key's name. A list is one comma-separated value, so that a later
-/// configuration source replaces the whole list.
+/// An entry of <c>Access:Keys</c> or of the file <c>Access:KeysFile</c>, under the key's name. A list is one comma-separated value, so that
+/// a later configuration source replaces the whole list.
 /// </summary>
 public sealed record KeyOptions
 {
@@ -33,11 +33,16 @@ public sealed record KeyOptions
     [RegularExpression($"^{Scope}(, ?{Scope})*$")]
     public string? Scopes { get; init; }
 
-    /// <summary>The key's collections: <c>orders,shop-*</c>; default: all. Null if the setting is empty: the key can then use none.</summary>
+    /// <summary>
+    /// The key's collections: <c>orders,shop-*</c>; default: all. Null if the setting is empty: the key can then use none.
+    /// </summary>
     [RegularExpression($"^{Collection}(, ?{Collection})*$")]
     public string? Collections { get; init => field = Split(value).Length == 0 ? null : value; } = AllCollections;
 
-    /// <summary>Finds the errors that validation attributes cannot express. An administrator's key must be for all collections, because a backup contains them.</summary>
+    /// <summary>
+    /// Finds the errors that validation attributes cannot express. An administrator's key must be for all collections, because a backup
+    /// contains them.
+    /// </summary>
     public static IEnumerable<string> FindErrors(IReadOnlyDictionary<string, KeyOptions> keys) =>
     [
         .. keys.Keys.Where(name => !IsName(name)).Select(name => $"{name} is not a key's name: {NameRule}."),
@@ -45,7 +50,9 @@ public sealed record KeyOptions
             .Select(key => $"{key.Key}:Collections cannot be combined with the scope admin, whose backups contain all collections."),
     ];
 
-    /// <summary>A sentence for each key with an empty list of collections. That is probably a mistake, such as a variable that is not set.</summary>
+    /// <summary>
+    /// A sentence for each key with an empty list of collections. That is probably a mistake, such as a variable that is not set.
+    /// </summary>
     public static IEnumerable<string> FindWithoutCollections(IReadOnlyDictionary<string, KeyOptions> keys) =>
         keys.Where(key => key.Value.Collections is null)
             .Select(key => $"{key.Key}:Collections names no collection: name those that the key may use, or write '*' for all.");
@@ -55,5 +62,6 @@ public sealed record KeyOptions
         && char.IsAsciiLetterOrDigit(text[0])
         && text.All(c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c is '_' or '-');
 
-    public static string[] Split(string? list) => (list ?? "").Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+    public static string[] Split(string? list) =>
+        (list ?? "").Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 }

@@ -5,30 +5,43 @@ namespace RestReplicas.Configuration;
 /// <summary>Reads an entry of <c>Lease:Redis</c>, and sets the client library's options for that server.</summary>
 internal static partial class RedisSettings
 {
-    private const string NoAddress = "is not a StackExchange.Redis configuration string with an address, nor redis://user:password@host:6379/0.";
+    private const string NoAddress =
+        "is not a StackExchange.Redis configuration string with an address, nor redis://user:password@host:6379/0.";
 
-    /// <summary>The timeout of a connection attempt, and the delay between two: long, so that a busy machine does not cause reconnects.</summary>
+    /// <summary>
+    /// The timeout of a connection attempt, and the delay between two: long, so that a busy machine does not cause reconnects.
+    /// </summary>
     private const int ConnectMilliseconds = 1000;
 
     /// <summary>
-    /// The timeout of calls that block a thread. It is short, because requests need the threads. Only RedLock.net makes such calls, to renew the
-    /// lease. This node renews the lease more often itself, so a call that is canceled early does no harm.
+    /// The timeout of calls that block a thread. It is short, because requests need the threads. Only RedLock.net makes such calls, to
+    /// renew the lease. This node renews the lease more often itself, so a call that is canceled early does no harm.
     /// </summary>
     private const int BlockingMilliseconds = 50;
 
     /// <summary>The interval at which the client library checks timeouts and reconnects.</summary>
     private static readonly TimeSpan Heartbeat = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Returns the end of a sentence that begins with the setting's name; null if the entry is valid. Does not repeat the entry.</summary>
+    /// <summary>
+    /// Returns the end of a sentence that begins with the setting's name; null if the entry is valid. Does not repeat the entry.
+    /// </summary>
     public static string? FindError(string? configuration)
     {
         try
         {
             var options = Parse(configuration ?? "");
-            return options.EndPoints.Count == 0 || options.EndPoints.Any(server => server is DnsEndPoint { Host: var host } && host.AsSpan().ContainsAny('@', '/')) ? NoAddress
-                : options.EndPoints.Count > 1 && options.ServiceName is null
-                    ? "names several servers. Give each an entry of its own, Lease:Redis:1 and so on. Commas separate the parts of an entry, so a password cannot contain one."
-                : null;
+            if (options.EndPoints.Count == 0 || options.EndPoints.Any(IsPartOfUrl))
+            {
+                return NoAddress;
+            }
+
+            if (options.EndPoints.Count > 1 && options.ServiceName is null)
+            {
+                return "names several servers. Give each an entry of its own, Lease:Redis:1 and so on. "
+                    + "Commas separate the parts of an entry, so a password cannot contain one.";
+            }
+
+            return null;
         }
         catch (ArgumentException)
         {
@@ -52,8 +65,8 @@ internal static partial class RedisSettings
         // Resolve names when connecting. Otherwise the library resolves them before it connects, and allows only SyncTimeout for that.
         options.ResolveDns = false;
 
-        // With 'sslProtocols', the library asks the authority for revoked certificates. That fails in a network without Internet access, so it is
-        // done only on request.
+        // With 'sslProtocols', the library asks the authority for revoked certificates. That fails in a network without Internet access, so
+        // it is done only on request.
         options.CheckCertificateRevocation &= configuration.Contains("checkCertificateRevocation", StringComparison.OrdinalIgnoreCase);
 
         // Do not queue calls for an unreachable server: it could grant a lease later that nobody waits for.
@@ -68,6 +81,8 @@ internal static partial class RedisSettings
     public static string Address(ConfigurationOptions options) =>
         string.Join(',', options.EndPoints).Replace("Unspecified/", "", StringComparison.Ordinal);
 
+    private static bool IsPartOfUrl(EndPoint server) => server is DnsEndPoint named && named.Host.AsSpan().ContainsAny('@', '/');
+
     /// <summary>Parses a URL, which the client library would treat as a host name, or a configuration string.</summary>
     private static ConfigurationOptions Parse(string configuration)
     {
@@ -79,15 +94,28 @@ internal static partial class RedisSettings
         var options = ConfigurationOptions.Parse(parts["server"].Value + parts["options"]);
         options.SetDefaultPorts(); // before TLS is turned on, because the library has another default port for TLS
         options.Ssl |= parts["tls"].Length > 0;
-        options.User = parts["user"].Length > 0 ? Uri.UnescapeDataString(parts["user"].Value) : options.User;
-        options.Password = parts["password"].Success ? Uri.UnescapeDataString(parts["password"].Value) : options.Password;
-        options.DefaultDatabase = parts["database"].Length > 0 ? int.Parse(parts["database"].ValueSpan, CultureInfo.InvariantCulture) : options.DefaultDatabase;
+        if (parts["user"].Length > 0)
+        {
+            options.User = Uri.UnescapeDataString(parts["user"].Value);
+        }
+
+        if (parts["password"].Success)
+        {
+            options.Password = Uri.UnescapeDataString(parts["password"].Value);
+        }
+
+        if (parts["database"].Length > 0)
+        {
+            options.DefaultDatabase = int.Parse(parts["database"].ValueSpan, CultureInfo.InvariantCulture);
+        }
+
         return options;
     }
 
     /// <summary>A URL as redis-cli reads it: a single value before the host is the password. Options may follow.</summary>
     [GeneratedRegex(
-        @"\A(redis|valkey)(?<tls>s?)://(((?<user>[^:,]*):)?(?<password>[^,]*)@)?(?<server>[^,/@]+)(/(?<database>[0-9]{0,9}))?(?<options>,.*)?\z",
+        @"\A(redis|valkey)(?<tls>s?)://(((?<user>[^:,]*):)?(?<password>[^,]*)@)?"
+        + @"(?<server>[^,/@]+)(/(?<database>[0-9]{0,9}))?(?<options>,.*)?\z",
         RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase)]
     private static partial Regex Url();
 }

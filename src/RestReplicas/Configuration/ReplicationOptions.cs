@@ -41,7 +41,9 @@ public sealed record ReplicationOptions
     [Range(1024 * 1024, 1024 * 1024 * 1024)]
     public int MessageBytes { get; set; } = 64 * 1024 * 1024;
 
-    /// <summary>The maximum size of a log entry, in bytes: a larger one could exceed the size of a message, and would reach no follower.</summary>
+    /// <summary>
+    /// The maximum size of a log entry, in bytes: a larger one could exceed the size of a message, and would reach no follower.
+    /// </summary>
     public int MaxEntryBytes => MessageBytes - BatchBytes;
 
     [Range(16, 100_000)]

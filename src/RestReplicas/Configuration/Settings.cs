@@ -3,8 +3,8 @@ using RestReplicas.Configuration.Loading;
 namespace RestReplicas.Configuration;
 
 /// <summary>
-/// All sections of the configuration, by their names. They are read and checked together before anything starts, so that one start reports every
-/// error. <c>appsettings.json</c> explains each setting to operators, with its range and default.
+/// All sections of the configuration, by their names. They are read and checked together before anything starts, so that one start reports
+/// every error. <c>appsettings.json</c> explains each setting to operators, with its range and default.
 /// </summary>
 public sealed record Settings(
     NodeOptions Node,
@@ -30,7 +30,8 @@ public sealed record Settings(
     {
         var reader = new SettingsReader(SettingsReader.WithoutLineEnds(configuration));
         var constructor = typeof(Settings).GetConstructors().Single();
-        var settings = (Settings)constructor.Invoke([.. constructor.GetParameters().Select(section => reader.Section(section.ParameterType, section.Name!))]);
+        var sections = constructor.GetParameters().Select(section => reader.Section(section.ParameterType, section.Name!));
+        var settings = (Settings)constructor.Invoke([.. sections]);
         var backupCopies = settings.Backups is { To: not null, KeyFile: not null } ? 2 : 1;
         settings = settings with { Storage = settings.Storage with { History = settings.History, BackupCopies = backupCopies } };
         reader.FindMisspelledSections();

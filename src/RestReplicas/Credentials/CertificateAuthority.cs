@@ -19,13 +19,14 @@ internal sealed class CertificateAuthority
 
     private X509Certificate2 LastRoot => _certificates.Where(IsRoot).MaxBy(c => c.NotAfter)!;
 
-    /// <summary>Reads a PEM file, now and whenever it changes. Throws <see cref="StartupException"/> with a sentence for the operator.</summary>
-    public static FileValue<CertificateAuthority> Load(string file) => new(
-        text => CertificateWithKey.ReadCertificates(text[0], file) is var certificates && certificates.Any(IsRoot) ? new CertificateAuthority(certificates)
-            : throw new StartupException($"'{file}' contains no root certificate, only intermediate ones. Add that of their authority ({certificates[0].Issuer})."),
-        file);
+    /// <summary>
+    /// Reads a PEM file, now and whenever it changes. Throws <see cref="StartupException"/> with a sentence for the operator.
+    /// </summary>
+    public static FileValue<CertificateAuthority> Load(string file) => new(text => Read(text[0], file), file);
 
-    /// <summary>Creates a policy that trusts only this authority. Single certificates cannot be revoked: replace the authority instead.</summary>
+    /// <summary>
+    /// Creates a policy that trusts only this authority. Single certificates cannot be revoked: replace the authority instead.
+    /// </summary>
     public X509ChainPolicy CreatePolicy()
     {
         var policy = new X509ChainPolicy
@@ -51,6 +52,18 @@ internal sealed class CertificateAuthority
         own.ChainPolicy.ApplicationPolicy.Add(ServerAuthentication);
         own.ChainPolicy.ExtraStore.AddRange(chain?.ChainPolicy.ExtraStore ?? []);
         return own.Build(shown);
+    }
+
+    private static CertificateAuthority Read(string pem, string file)
+    {
+        var certificates = CertificateWithKey.ReadCertificates(pem, file);
+        if (!certificates.Any(IsRoot))
+        {
+            throw new StartupException(
+                $"'{file}' contains no root certificate, only intermediate ones. Add that of their authority ({certificates[0].Issuer}).");
+        }
+
+        return new CertificateAuthority(certificates);
     }
 
     private static bool IsRoot(X509Certificate2 certificate) =>

@@ -25,8 +25,8 @@ internal sealed class CertificateWithKey
     public TimeSpan Lifetime { get; }
 
     /// <summary>
-    /// An intermediate certificate in the file that .NET does not send; null if it sends all. .NET sends the chain up to the first root that this
-    /// machine trusts, and omits a certificate that links this root to an older one.
+    /// An intermediate certificate in the file that .NET does not send; null if it sends all. .NET sends the chain up to the first root
+    /// that this machine trusts, and omits a certificate that links this root to an older one.
     /// </summary>
     public X509Certificate2? NotSent { get; }
 
@@ -41,9 +41,11 @@ internal sealed class CertificateWithKey
             throw new StartupException($"'{keyFile}' contains no private key in PEM format (-----BEGIN PRIVATE KEY-----).");
         }
 
-        if (key.Contains("BEGIN ENCRYPTED PRIVATE KEY", StringComparison.Ordinal) || key.Contains("Proc-Type: 4,ENCRYPTED", StringComparison.Ordinal))
+        if (key.Contains("BEGIN ENCRYPTED PRIVATE KEY", StringComparison.Ordinal)
+            || key.Contains("Proc-Type: 4,ENCRYPTED", StringComparison.Ordinal))
         {
-            throw new StartupException($"The private key in '{keyFile}' is encrypted. Decrypt it: openssl pkey -in '{keyFile}' -out key.pem");
+            throw new StartupException(
+                $"The private key in '{keyFile}' is encrypted. Decrypt it: openssl pkey -in '{keyFile}' -out key.pem");
         }
 
         foreach (var certificate in chain)
@@ -55,7 +57,9 @@ internal sealed class CertificateWithKey
             }
         }
 
-        throw new StartupException($"The private key in '{keyFile}' belongs to no certificate in '{certificateFile}', or is of a kind that .NET cannot use (RSA and ECDSA keys can be used).");
+        throw new StartupException(
+            $"The private key in '{keyFile}' belongs to no certificate in '{certificateFile}', "
+            + "or is of a kind that .NET cannot use (RSA and ECDSA keys can be used).");
     }
 
     /// <summary>Reads all certificates in a text. Throws <see cref="StartupException"/> if there is none, or one is incomplete.</summary>
@@ -71,10 +75,19 @@ internal sealed class CertificateWithKey
             throw new StartupException($"'{file}' contains a damaged certificate: {e.Message}", e);
         }
 
+        if (certificates.Count == 0)
+        {
+            throw new StartupException($"'{file}' contains no certificate in PEM format ({Marker}).");
+        }
+
         var begun = pem.Split(Marker).Length - 1;
-        return certificates.Count == 0 ? throw new StartupException($"'{file}' contains no certificate in PEM format ({Marker}).")
-            : certificates.Count < begun ? throw new StartupException($"'{file}' contains {begun} certificates, of which {begun - certificates.Count} cannot be read: the file is not complete.")
-            : certificates;
+        if (certificates.Count < begun)
+        {
+            throw new StartupException(
+                $"'{file}' contains {begun} certificates, of which {begun - certificates.Count} cannot be read: the file is not complete.");
+        }
+
+        return certificates;
     }
 
     /// <summary>Returns the certificate with its private key; null if the key belongs to another certificate.</summary>

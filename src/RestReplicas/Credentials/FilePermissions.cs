@@ -5,5 +5,7 @@ public static class FilePermissions
 {
     /// <summary>False on Windows, and for a path that does not exist: the code that needs the file reports that.</summary>
     public static bool AreOpenToOthers(string path) =>
-        !OperatingSystem.IsWindows() && Path.Exists(path) && (File.GetUnixFileMode(path) & (UnixFileMode.OtherRead | UnixFileMode.OtherExecute)) != 0;
+        !OperatingSystem.IsWindows()
+        && Path.Exists(path)
+        && (File.GetUnixFileMode(path) & (UnixFileMode.OtherRead | UnixFileMode.OtherExecute)) != 0;
 }

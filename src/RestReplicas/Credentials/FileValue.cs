@@ -1,8 +1,8 @@
 namespace RestReplicas.Credentials;
 
 /// <summary>
-/// A value that is read from files, and read again when their content changes. Several files are replaced one after the other, so new content is used
-/// only when two checks in a row have found the same content. Invalid content does not change the value.
+/// A value that is read from files, and read again when their content changes. Several files are replaced one after the other, so new
+/// content is used only when two checks in a row have found the same content. Invalid content does not change the value.
 /// </summary>
 internal sealed class FileValue<T>
     where T : class
@@ -15,11 +15,14 @@ internal sealed class FileValue<T>
     private string _judged;
     private volatile T _value;
 
-    /// <param name="read">Creates the value from the files' contents. Throws <see cref="StartupException"/> with a sentence for the operator.</param>
+    /// <param name="read">
+    /// Creates the value from the files' contents. Throws <see cref="StartupException"/> with a sentence for the operator.
+    /// </param>
     /// <exception cref="StartupException">The files cannot be used.</exception>
     public FileValue(Func<string[], T> read, params string[] paths)
     {
-        (_read, _paths) = (read, paths);
+        _read = read;
+        _paths = paths;
         var texts = ReadFiles();
         _seen = _judged = string.Join('\0', texts);
         _value = read(texts);

@@ -5,8 +5,8 @@ using System.Security.Cryptography.X509Certificates;
 namespace RestReplicas.Credentials;
 
 /// <summary>
-/// The credentials of this node, and those that it trusts: certificates, the authority of the peers' certificates, and the cluster's secret. They
-/// come from files that can be replaced while the node runs; new connections use the new content.
+/// The credentials of this node, and those that it trusts: certificates, the authority of the peers' certificates, and the cluster's
+/// secret. They come from files that can be replaced while the node runs; new connections use the new content.
 /// </summary>
 public sealed class NodeCredentials
 {
@@ -26,7 +26,9 @@ public sealed class NodeCredentials
     /// <exception cref="StartupException">A file cannot be used.</exception>
     public NodeCredentials(TlsOptions tls, ClusterOptions cluster, BackupOptions? backups = null)
     {
-        (_tls, _cluster, _backups) = (tls, cluster, backups);
+        _tls = tls;
+        _cluster = cluster;
+        _backups = backups;
         _forClients = Certificate(tls.Certificate, tls.Key);
         _forPeers = tls.PeerCertificate is null ? Certificate(tls.Certificate, tls.Key) : Certificate(tls.PeerCertificate, tls.PeerKey);
         _authority = tls.Authority is { } file ? CertificateAuthority.Load(file) : null;
@@ -65,7 +67,9 @@ public sealed class NodeCredentials
 
     /// <summary>Why the present content of some files is not in use, one sentence each.</summary>
     internal IEnumerable<string> Problems =>
-        ((string?[])[_forClients?.Problem, _forPeers?.Problem, _authority?.Problem, _secret?.Problem, _previousSecret?.Problem]).OfType<string>().Distinct();
+        new[] { _forClients?.Problem, _forPeers?.Problem, _authority?.Problem, _secret?.Problem, _previousSecret?.Problem }
+            .OfType<string>()
+            .Distinct();
 
     /// <summary>The TLS options for connections to peers; null without TLS. The same object until a file has changed.</summary>
     internal SslClientAuthenticationOptions? ToPeers => _toPeers;
@@ -92,22 +96,29 @@ public sealed class NodeCredentials
         },
     };
 
-    /// <summary>Why requests cannot be forwarded, if another node's certificate was refused. Null if the latest certificate was accepted.</summary>
+    /// <summary>
+    /// Why requests cannot be forwarded, if another node's certificate was refused. Null if the latest certificate was accepted.
+    /// </summary>
     internal string? ForwardingProblem { get; private set; }
 
     /// <summary>
-    /// A <see cref="RemoteCertificateValidationCallback"/> for another node's public URL: its certificate may come from the peers' authority or
-    /// from one that this machine trusts.
+    /// A <see cref="RemoteCertificateValidationCallback"/> for another node's public URL: its certificate may come from the peers'
+    /// authority or from one that this machine trusts.
     /// </summary>
     internal bool AcceptsPublic(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
     {
         var accepted = AcceptsNeighbour(sender, certificate, chain, errors);
         var host = ((SslStream)sender).TargetHostName;
-        ForwardingProblem = accepted ? null : $"Requests cannot be forwarded to {host}, which {CertificateErrors.Explain(certificate, chain, errors, host)}.";
+        ForwardingProblem = accepted
+            ? null
+            : $"Requests cannot be forwarded to {host}, which {CertificateErrors.Explain(certificate, chain, errors, host)}.";
         return accepted;
     }
 
-    /// <summary>Like <see cref="AcceptsPublic"/>, for neighbouring clusters. Sets no <see cref="ForwardingProblem"/>, because nothing is forwarded to them.</summary>
+    /// <summary>
+    /// Like <see cref="AcceptsPublic"/>, for neighbouring clusters. Sets no <see cref="ForwardingProblem"/>, because nothing is forwarded
+    /// to them.
+    /// </summary>
     internal bool AcceptsNeighbour(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors) =>
         _authority?.Value.AcceptsAlso(certificate, chain, errors) ?? errors == SslPolicyErrors.None;
 
@@ -129,21 +140,34 @@ public sealed class NodeCredentials
     internal IEnumerable<string> FindAdvice()
     {
         // Do not check files in containers, which get secrets with mode 444 and have no other users. .NET's images set this variable.
-        string?[] secrets = Environment.GetEnvironmentVariable("DOTNET_RUNNING_IN_CONTAINER") == "true" ? []
-            : [_cluster.SecretFile, _cluster.PreviousSecretFile, _tls.Key ?? _tls.Certificate, _tls.PeerKey ?? _tls.PeerCertificate, _backups?.KeyFile, _backups?.S3SecretFile];
+        var isInContainer = Environment.GetEnvironmentVariable("DOTNET_RUNNING_IN_CONTAINER") == "true";
+        var secrets = isInContainer ? [] : SecretFiles();
         foreach (var file in secrets.OfType<string>().Distinct().Where(FilePermissions.AreOpenToOthers))
         {
             yield return $"'{file}' contains a secret that other users of this machine can read: chmod o= '{file}'";
         }
 
-        foreach (var (file, certificate) in ((string?, CertificateWithKey?)[])[(_tls.Certificate, _forClients?.Value), (_tls.PeerCertificate, _forPeers?.Value)])
+        (string?, CertificateWithKey?)[] certificates = [(_tls.Certificate, _forClients?.Value), (_tls.PeerCertificate, _forPeers?.Value)];
+        foreach (var (file, certificate) in certificates)
         {
             if (file is not null && certificate?.NotSent is { } left)
             {
-                yield return $"'{file}' contains a certificate that is not sent ({left.Subject}, from {left.Issuer}), because this machine trusts a root without it. Clients and nodes that trust only {left.Issuer} refuse this node. For this process, set SSL_CERT_FILE and SSL_CERT_DIR to root certificates without {left.Subject}.";
+                yield return $"'{file}' contains a certificate that is not sent ({left.Subject}, from {left.Issuer}), "
+                    + $"because this machine trusts a root without it. Clients and nodes that trust only {left.Issuer} refuse this node. "
+                    + $"For this process, set SSL_CERT_FILE and SSL_CERT_DIR to root certificates without {left.Subject}.";
             }
         }
     }
+
+    private string?[] SecretFiles() =>
+    [
+        _cluster.SecretFile,
+        _cluster.PreviousSecretFile,
+        _tls.Key ?? _tls.Certificate,
+        _tls.PeerKey ?? _tls.PeerCertificate,
+        _backups?.KeyFile,
+        _backups?.S3SecretFile,
+    ];
 
     private SslClientAuthenticationOptions? CreateToPeers() => _forPeers is null || _authority is null ? null : new()
     {
@@ -154,13 +178,30 @@ public sealed class NodeCredentials
             : throw new AuthenticationException(CertificateErrors.Explain(shown, chain, errors, ((SslStream)sender).TargetHostName)),
     };
 
-    private static FileValue<CertificateWithKey>? Certificate(string? certificate, string? key) => certificate is null ? null
-        : key is null ? new(text => CertificateWithKey.Read(text[0], text[0], certificate, certificate), certificate)
-        : new(text => CertificateWithKey.Read(text[0], text[1], certificate, key), certificate, key);
+    private static FileValue<CertificateWithKey>? Certificate(string? certificate, string? key)
+    {
+        if (certificate is null)
+        {
+            return null;
+        }
 
-    /// <summary>Reads a secret from a file. Omits the line end after the secret, as shells do.</summary>
-    private static FileValue<string>? Secret(string? file, bool canBeEmpty) => file is null ? null : new(
-        text => text[0].TrimEnd('\r', '\n') is var secret && (secret.Length >= ClusterOptions.MinSecretLength || (canBeEmpty && secret.Length == 0)) ? secret
-            : throw new StartupException($"The secret in '{file}' must have at least {ClusterOptions.MinSecretLength} characters."),
-        file);
+        return key is null
+            ? new(text => CertificateWithKey.Read(text[0], text[0], certificate, certificate), certificate)
+            : new(text => CertificateWithKey.Read(text[0], text[1], certificate, key), certificate, key);
+    }
+
+    private static FileValue<string>? Secret(string? file, bool canBeEmpty) =>
+        file is null ? null : new(text => ReadSecret(text[0], file, canBeEmpty), file);
+
+    /// <summary>Reads a secret from the text of a file. Omits the line end after the secret, as shells do.</summary>
+    private static string ReadSecret(string text, string file, bool canBeEmpty)
+    {
+        var secret = text.TrimEnd('\r', '\n');
+        if (secret.Length >= ClusterOptions.MinSecretLength || (canBeEmpty && secret.Length == 0))
+        {
+            return secret;
+        }
+
+        throw new StartupException($"The secret in '{file}' must have at least {ClusterOptions.MinSecretLength} characters.");
+    }
 }

@@ -6,14 +6,17 @@ namespace RestReplicas.Lease;
 public sealed class LeaseClient : IAsyncDisposable
 {
     /// <summary>The calls that wait. There are few: a replica has at most one call in progress, and a release before it.</summary>
-    private readonly Channel<(LeaseCall Call, Action<LeaseAnswer>? Answer)> _calls = Channel.CreateUnbounded<(LeaseCall, Action<LeaseAnswer>?)>();
+    private readonly Channel<(LeaseCall Call, Action<LeaseAnswer>? Answer)> _calls =
+        Channel.CreateUnbounded<(LeaseCall, Action<LeaseAnswer>?)>();
+
     private readonly RedisLease _lease;
     private readonly TimeSpan _timeToLive;
     private readonly Task _executing;
 
     public LeaseClient(RedisLease lease, TimeSpan timeToLive)
     {
-        (_lease, _timeToLive) = (lease, timeToLive);
+        _lease = lease;
+        _timeToLive = timeToLive;
         _executing = Task.Run(ExecuteCalls);
     }
 
@@ -55,8 +58,8 @@ public sealed class LeaseClient : IAsyncDisposable
     }
 
     /// <summary>
-    /// Waits for the next call. Returns false if no more calls will come. If none arrives within the time to live, the replica has stopped: the lease
-    /// is then released, because RedLock.net would continue to renew it.
+    /// Waits for the next call. Returns false if no more calls will come. If none arrives within the time to live, the replica has stopped:
+    /// the lease is then released, because RedLock.net would continue to renew it.
     /// </summary>
     private async Task<bool> WaitForNext()
     {

@@ -9,8 +9,9 @@ internal sealed class LeaseMonitor : IAsyncDisposable
     private static readonly TimeSpan ConnectingInterval = TimeSpan.FromMilliseconds(250);
 
     /// <summary>
-    /// How long a warning about another cluster stays after that cluster last held the lease, as a multiple of <see cref="LeaseOptions.Ttl"/>. Two
-    /// clusters that compete for the lease hold it in turn, and the warning stays during this cluster's turns.
+    /// How long a warning about another cluster stays after that cluster last held the lease, as a multiple of
+    /// <see cref="LeaseOptions.Ttl"/>. Two clusters that compete for the lease hold it in turn, and the warning stays during this cluster's
+    /// turns.
     /// </summary>
     private const int WarningTtls = 5;
 
@@ -28,7 +29,11 @@ internal sealed class LeaseMonitor : IAsyncDisposable
     /// <param name="warn">Receives a topic and a problem that an operator should fix, or null if there is none.</param>
     public LeaseMonitor(RedisServer[] servers, LeaseOptions options, string lease, Func<string?> cluster, Action<string, string?> warn)
     {
-        (_servers, _options, _lease, _cluster, _warn) = (servers, options, lease, cluster, warn);
+        _servers = servers;
+        _options = options;
+        _lease = lease;
+        _cluster = cluster;
+        _warn = warn;
         _checking = Task.Run(CheckServers);
     }
 
@@ -49,11 +54,14 @@ internal sealed class LeaseMonitor : IAsyncDisposable
             _warn("lease", RefusalWarning());
             _warn("lease-certificate", CertificateWarning());
             _warn("lease-name", OtherClusterWarning());
-            await Task.Delay(Connected == _servers.Length ? Interval : ConnectingInterval, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var interval = Connected == _servers.Length ? Interval : ConnectingInterval;
+            await Task.Delay(interval, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
-    /// <summary>Keeps the first node of another cluster that held the lease, so that the warning does not change while the problem lasts.</summary>
+    /// <summary>
+    /// Keeps the first node of another cluster that held the lease, so that the warning does not change while the problem lasts.
+    /// </summary>
     private void RecordOtherCluster(LeaseHolder? holder)
     {
         if (holder is not null)
@@ -68,13 +76,19 @@ internal sealed class LeaseMonitor : IAsyncDisposable
     }
 
     private string? OtherClusterWarning() => _otherCluster is null ? null
-        : $"{_otherCluster.Node} of another cluster ({_otherCluster.Cluster}) holds the lease '{_lease}', for which this cluster ({_cluster()}) contends too: "
+        : $"{_otherCluster.Node} of another cluster ({_otherCluster.Cluster}) holds the lease '{_lease}', "
+        + $"for which this cluster ({_cluster()}) contends too: "
         + "they take it from each other. On all nodes of one of them, set another Cluster:Name; or, if that cluster already holds data, "
         + "another database of that Redis (Lease:Redis=…,defaultDatabase=1).";
 
-    private string? CertificateWarning() =>
-        _servers.Where(s => s.CertificateProblem is not null).Select(s => $"Redis {s.Address} {s.CertificateProblem}.").ToList()
-            is { Count: > 0 } problems ? string.Join(' ', problems) : null;
+    private string? CertificateWarning()
+    {
+        var problems = _servers
+            .Where(s => s.CertificateProblem is not null)
+            .Select(s => $"Redis {s.Address} {s.CertificateProblem}.")
+            .ToList();
+        return problems.Count > 0 ? string.Join(' ', problems) : null;
+    }
 
     private string? RefusalWarning()
     {
@@ -85,9 +99,18 @@ internal sealed class LeaseMonitor : IAsyncDisposable
         }
 
         var sentences = refusing.Select(s => $"Redis {s.Address} refuses the lease: {s.Refusal}. {RedisError.Remedy(s.Refusal!, _lease)}");
-        var consequence = refusing.Count <= (_servers.Length - 1) / 2 ? "The other servers are enough to elect a leader."
-            : _options.OnLoss == LeaseLoss.StepDown ? "Until then nobody can become leader (Lease:OnLoss is StepDown)."
+        return $"{string.Join(' ', sentences)} {Consequence(refusing.Count)}";
+    }
+
+    private string Consequence(int refusing)
+    {
+        if (refusing <= (_servers.Length - 1) / 2)
+        {
+            return "The other servers are enough to elect a leader.";
+        }
+
+        return _options.OnLoss == LeaseLoss.StepDown
+            ? "Until then nobody can become leader (Lease:OnLoss is StepDown)."
             : "Until then leaders are elected without a lease, which takes longer.";
-        return $"{string.Join(' ', sentences)} {consequence}";
     }
 }

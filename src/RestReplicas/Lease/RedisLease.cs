@@ -46,10 +46,18 @@ public sealed partial class RedisLease : IAsyncDisposable
         Action<string, string?> warn,
         ILogger logger)
     {
-        (_options, _name, _node, _clock, _cluster, _logger) = (options, name, node, clock, cluster, logger);
+        _options = options;
+        _name = name;
+        _node = node;
+        _clock = clock;
+        _cluster = cluster;
+        _logger = logger;
         var authority = options.Authority is { } file ? CertificateAuthority.Load(file).Value : null;
-        _servers = [.. options.Redis.Select(configuration => new RedisServer(configuration, name, options.CallLimit, authority, token => Heard(token, freed), logger))];
+        _servers = [.. options.Redis.Select(Connect)];
         _monitor = new(_servers, options, name, () => cluster()?.ToString(), warn);
+
+        RedisServer Connect(string configuration) =>
+            new(configuration, name, options.CallLimit, authority, token => Heard(token, freed), logger);
     }
 
     /// <summary>The number of connected servers.</summary>
@@ -152,7 +160,9 @@ public sealed partial class RedisLease : IAsyncDisposable
         await Task.WhenAll(_servers.Select(s => s.DisposeAsync().AsTask()));
     }
 
-    /// <summary>Acquires the lease with RedLock.net, which waits for every server until the connection's timeout. Null if that failed.</summary>
+    /// <summary>
+    /// Acquires the lease with RedLock.net, which waits for every server until the connection's timeout. Null if that failed.
+    /// </summary>
     private async Task<Granted?> Lock()
     {
         var validUntil = EndOfValidity;
@@ -160,7 +170,8 @@ public sealed partial class RedisLease : IAsyncDisposable
         {
             // Omit servers whose first connection attempt is still in progress: the others may be enough.
             var connections = _servers.Select(s => s.Connection).OfType<ConnectionMultiplexer>();
-            using var factory = RedLockFactory.Create([.. connections.Select(c => new RedLockMultiplexer(c) { RedisKeyFormat = "{0}" })], Once);
+            var multiplexers = connections.Select(c => new RedLockMultiplexer(c) { RedisKeyFormat = "{0}" }).ToList();
+            using var factory = RedLockFactory.Create(multiplexers, Once);
             var acquired = await factory.CreateLockAsync(_name, _options.Ttl);
             if (acquired.InstanceSummary.Acquired >= Majority && _clock() < validUntil)
             {
@@ -206,7 +217,9 @@ public sealed partial class RedisLease : IAsyncDisposable
         return leases;
     }
 
-    /// <summary>True if the token is certainly not on a majority of the servers, whatever is stored on the servers that did not answer.</summary>
+    /// <summary>
+    /// True if the token is certainly not on a majority of the servers, whatever is stored on the servers that did not answer.
+    /// </summary>
     private bool IsLost(string token, IReadOnlyList<StoredLease> leases) =>
         leases.Count(l => l.Token != token) > _servers.Length - Majority;
 
@@ -217,8 +230,9 @@ public sealed partial class RedisLease : IAsyncDisposable
     }
 
     /// <summary>
-    /// Releases the token on all servers, even after RedLock.net has done so, because RedLock.net does not retry a failed release. Returns when a
-    /// majority has released the token, or when all servers have answered or timed out. The remaining calls continue in the background.
+    /// Releases the token on all servers, even after RedLock.net has done so, because RedLock.net does not retry a failed release. Returns
+    /// when a majority has released the token, or when all servers have answered or timed out. The remaining calls continue in the
+    /// background.
     /// </summary>
     private async Task GiveBack(string token)
     {

@@ -6,14 +6,14 @@ using StackExchange.Redis;
 namespace RestReplicas.Lease;
 
 /// <summary>
-/// One of the independent Redis servers, with the operations that RedLock.net does not have. Most are short scripts. None throws: if the server is
-/// stopped, frozen or unreachable, they all report that there was no answer.
+/// One of the independent Redis servers, with the operations that RedLock.net does not have. Most are short scripts. None throws: if the
+/// server is stopped, frozen or unreachable, they all report that there was no answer.
 /// </summary>
 internal sealed partial class RedisServer : IAsyncDisposable
 {
     /// <summary>
-    /// Returns the token that the key has, and its time to live in milliseconds. It also writes, so that a read-only server is detected before the
-    /// lease is needed. 'keepttl' would keep the time to live more simply, but Redis 5 does not know it.
+    /// Returns the token that the key has, and its time to live in milliseconds. It also writes, so that a read-only server is detected
+    /// before the lease is needed. 'keepttl' would keep the time to live more simply, but Redis 5 does not know it.
     /// </summary>
     private const string ReadScript = """
         local held = redis.call('get', KEYS[1])
@@ -30,8 +30,8 @@ internal sealed partial class RedisServer : IAsyncDisposable
         """;
 
     /// <summary>
-    /// Renews the lease if the key has the given token, and sets the key if it is missing. Returns the same as <see cref="ReadScript"/>. 'pexpire'
-    /// needs no memory, so the current leader can renew the lease on a full server.
+    /// Renews the lease if the key has the given token, and sets the key if it is missing. Returns the same as <see cref="ReadScript"/>.
+    /// 'pexpire' needs no memory, so the current leader can renew the lease on a full server.
     /// </summary>
     private const string ExtendScript = """
         local held = redis.call('get', KEYS[1])
@@ -46,8 +46,8 @@ internal sealed partial class RedisServer : IAsyncDisposable
         """;
 
     /// <summary>
-    /// Deletes the key of the lease, or that of the record of its holder, if the value begins with the given token. Each key needs a call of its own,
-    /// because all keys of a script must be in one hash slot.
+    /// Deletes the key of the lease, or that of the record of its holder, if the value begins with the given token. Each key needs a call
+    /// of its own, because all keys of a script must be in one hash slot.
     /// </summary>
     private const string RemoveScript = """
         local found = redis.call('get', KEYS[1])
@@ -57,7 +57,9 @@ internal sealed partial class RedisServer : IAsyncDisposable
         return 0
         """;
 
-    /// <summary>How long after the start a missing connection is not logged: the first connection is slow, because its code must be compiled.</summary>
+    /// <summary>
+    /// How long after the start a missing connection is not logged: the first connection is slow, because its code must be compiled.
+    /// </summary>
     private static readonly TimeSpan StartupPeriod = TimeSpan.FromSeconds(5);
 
     private readonly RedisKey _key;
@@ -77,10 +79,15 @@ internal sealed partial class RedisServer : IAsyncDisposable
     /// <param name="limit">The timeout of every call.</param>
     /// <param name="authority">An authority to trust for TLS, in addition to the system's.</param>
     /// <param name="heard">Called with every event. Must not block.</param>
-    public RedisServer(string configuration, string lease, TimeSpan limit, CertificateAuthority? authority, Action<string> heard, ILogger logger)
+    public RedisServer(
+        string configuration, string lease, TimeSpan limit, CertificateAuthority? authority, Action<string> heard, ILogger logger)
     {
-        (_key, _holderKey, _events) = (lease, $"{lease}-holder", RedisChannel.Literal($"{lease}-events"));
-        (_limit, _heard, _logger) = (limit, heard, logger);
+        _key = lease;
+        _holderKey = $"{lease}-holder";
+        _events = RedisChannel.Literal($"{lease}-events");
+        _limit = limit;
+        _heard = heard;
+        _logger = logger;
         var options = RedisSettings.Read(configuration, limit);
         options.Tunnel = new RedisNameResolver();
         options.CertificateValidation += (sender, certificate, chain, errors) =>
@@ -106,7 +113,9 @@ internal sealed partial class RedisServer : IAsyncDisposable
     /// <summary>Whether the server responded to the last check, and sends events.</summary>
     public bool IsConnected => _connected == true;
 
-    /// <summary>Completes soon, even if no server is reached, or a Sentinel knows none. After that, the library reconnects automatically.</summary>
+    /// <summary>
+    /// Completes soon, even if no server is reached, or a Sentinel knows none. After that, the library reconnects automatically.
+    /// </summary>
     public Task<ConnectionMultiplexer> Connecting { get; }
 
     /// <summary>Null until <see cref="Connecting"/> is complete.</summary>
@@ -197,8 +206,8 @@ internal sealed partial class RedisServer : IAsyncDisposable
     }
 
     /// <summary>
-    /// Reads the error with which a member of a Redis Cluster redirects clients to the member that has the key. The client library follows the
-    /// redirection, and reports only a connection failure if the second member cannot be reached.
+    /// Reads the error with which a member of a Redis Cluster redirects clients to the member that has the key. The client library follows
+    /// the redirection, and reports only a connection failure if the second member cannot be reached.
     /// </summary>
     private async Task<string?> Redirection()
     {
@@ -219,8 +228,8 @@ internal sealed partial class RedisServer : IAsyncDisposable
     }
 
     /// <summary>
-    /// Reads the error that a server in protected mode, or with too many clients, sends to each new connection before it closes it. The client
-    /// library reports only that the connection was closed.
+    /// Reads the error that a server in protected mode, or with too many clients, sends to each new connection before it closes it. The
+    /// client library reports only that the connection was closed.
     /// </summary>
     private async Task<string?> ReadRejection(Exception failure)
     {
@@ -279,7 +288,8 @@ internal sealed partial class RedisServer : IAsyncDisposable
         }
     }
 
-    private static string Reason(Exception e) => (e.InnerException ?? e) is RedisConnectionException c ? c.FailureType.ToString() : e.GetType().Name;
+    private static string Reason(Exception e) =>
+        (e.InnerException ?? e) is RedisConnectionException c ? c.FailureType.ToString() : e.GetType().Name;
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Redis {Address}: connected.")]
     private static partial void Connected(ILogger logger, string address);

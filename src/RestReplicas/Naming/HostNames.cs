@@ -1,9 +1,9 @@
 namespace RestReplicas.Naming;
 
 /// <summary>
-/// Connects to hosts by name. If a DNS server does not respond, <c>getaddrinfo</c> blocks for 20 s and more. Docker's server does this for a
-/// container that has ended. .NET would then block thread-pool threads, which requests need. Here each lookup has a thread of its own, and the last
-/// known addresses are used meanwhile.
+/// Connects to hosts by name. If a DNS server does not respond, <c>getaddrinfo</c> blocks for 20 s and more. Docker's server does this for
+/// a container that has ended. .NET would then block thread-pool threads, which requests need. Here each lookup has a thread of its own,
+/// and the last known addresses are used meanwhile.
 /// </summary>
 public static class HostNames
 {
@@ -16,7 +16,9 @@ public static class HostNames
     public static async ValueTask<Stream> Connect(SocketsHttpConnectionContext context, CancellationToken cancellationToken) =>
         new NetworkStream(await Connect(context.DnsEndPoint, cancellationToken), ownsSocket: true);
 
-    /// <summary>Connects to a host. Tries its addresses one after the other. Throws the <see cref="SocketException"/> of the last one.</summary>
+    /// <summary>
+    /// Connects to a host. Tries its addresses one after the other. Throws the <see cref="SocketException"/> of the last one.
+    /// </summary>
     public static async Task<Socket> Connect(EndPoint host, CancellationToken cancellationToken)
     {
         var addresses = await Find(host, cancellationToken);
@@ -40,10 +42,22 @@ public static class HostNames
     }
 
     /// <summary>The addresses of a host, at least one. Throws a <see cref="SocketException"/> if it has none.</summary>
-    public static async ValueTask<EndPoint[]> Find(EndPoint host, CancellationToken cancellationToken) =>
-        host is not DnsEndPoint { Host: var name, Port: var port } ? [host]
-        : IPAddress.TryParse(name, out var address) ? [new IPEndPoint(address, port)]
-        : [.. (await Hosts.GetOrAdd(name, name => new(() => Dns.GetHostAddresses(name))).Addresses(cancellationToken)).Select(address => new IPEndPoint(address, port))];
+    public static async ValueTask<EndPoint[]> Find(EndPoint host, CancellationToken cancellationToken)
+    {
+        if (host is not DnsEndPoint { Host: var name, Port: var port })
+        {
+            return [host];
+        }
+
+        if (IPAddress.TryParse(name, out var literal))
+        {
+            return [new IPEndPoint(literal, port)];
+        }
+
+        var known = Hosts.GetOrAdd(name, name => new Host(() => Dns.GetHostAddresses(name)));
+        var addresses = await known.Addresses(cancellationToken);
+        return [.. addresses.Select(address => new IPEndPoint(address, port))];
+    }
 
     internal sealed class Host(Func<IPAddress[]> ask)
     {
@@ -58,7 +72,8 @@ public static class HostNames
             {
                 return await search.WaitAsync(_last is null ? Timeout.InfiniteTimeSpan : LookupTimeout, cancellationToken);
             }
-            catch (Exception e) when (_last is not null && e is TimeoutException or SocketException { SocketErrorCode: SocketError.TryAgain })
+            catch (Exception e)
+                when (_last is not null && e is TimeoutException or SocketException { SocketErrorCode: SocketError.TryAgain })
             {
                 return _last;
             }
@@ -69,8 +84,13 @@ public static class HostNames
         {
             lock (_searching)
             {
-                return _search = !_search.IsCompleted ? _search
-                    : Task.Factory.StartNew(() => _last = ask(), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+                if (_search.IsCompleted)
+                {
+                    _search = Task.Factory.StartNew(
+                        () => _last = ask(), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+                }
+
+                return _search;
             }
         }
     }

@@ -39,6 +39,8 @@ internal sealed partial class CollectorHandler(ILogger log) : DelegatingHandler(
         }
     }
 
-    [LoggerMessage(LogLevel.Warning, "Traces do not reach {Collector} (Traces:To): {Cause}. They are dropped until it accepts them; nothing else depends on it")]
+    [LoggerMessage(
+        LogLevel.Warning,
+        "Traces do not reach {Collector} (Traces:To): {Cause}. They are dropped until it accepts them; nothing else depends on it")]
     private static partial void LogLost(ILogger log, string collector, string cause);
 }

@@ -2,14 +2,14 @@ using RestReplicas.Storage.Disk;
 
 namespace RestReplicas.Telemetry;
 
-/// <param name="Number">The number of the event among all events of this process. Events of earlier processes have negative numbers, which are unique
-/// only within their file.</param>
+/// <param name="Number">The number of the event among all events of this process. Events of earlier processes have negative numbers, which
+/// are unique only within their file.</param>
 /// <param name="Json">The whole event as a JSON object on one line.</param>
 public readonly record struct PastEvent(long Number, string Name, DateTimeOffset At, ReadOnlyMemory<byte> Json);
 
 /// <summary>
-/// The latest events of one name, in memory and in a file of JSON lines. The file is written in the background, so a hanging disk does not block
-/// callers. New lines are not synced: a power failure may lose the last seconds, but no older events.
+/// The latest events of one name, in memory and in a file of JSON lines. The file is written in the background, so a hanging disk does not
+/// block callers. New lines are not synced: a power failure may lose the last seconds, but no older events.
 /// </summary>
 internal sealed class EventFile
 {
@@ -32,7 +32,8 @@ internal sealed class EventFile
     /// <param name="failed">Called when the file cannot be read or written.</param>
     public EventFile(string path, Action<string, Exception> failed)
     {
-        (_path, _failed) = (path, failed);
+        _path = path;
+        _failed = failed;
         try
         {
             Load();

@@ -3,9 +3,9 @@ using RestReplicas.Storage;
 namespace RestReplicas.Telemetry;
 
 /// <summary>
-/// The latest events of this node, for operators who ask later what happened. They are kept in <c>events/</c> in the data directory, with a file for
-/// each name, so that many events of one name do not displace those of another. Nothing depends on them: a damaged file or a full disk is only
-/// logged. Can be used from any thread.
+/// The latest events of this node, for operators who ask later what happened. They are kept in <c>events/</c> in the data directory, with a
+/// file for each name, so that many events of one name do not displace those of another. Nothing depends on them: a damaged file or a full
+/// disk is only logged. Can be used from any thread.
 /// </summary>
 public sealed partial class EventHistory : IDisposable
 {
@@ -35,7 +35,9 @@ public sealed partial class EventHistory : IDisposable
 
     public EventHistory(DataDirectory directory, NodeOptions node, TimeProvider time, ILogger<EventHistory> log)
     {
-        (_node, _time, _log) = (node.Name, time, log);
+        _node = node.Name;
+        _time = time;
+        _log = log;
         _files = Names.ToDictionary(name => name, name => new EventFile(Path.Combine(directory.Root, "events", $"{name}.jsonl"), Report));
     }
 
@@ -63,11 +65,25 @@ public sealed partial class EventHistory : IDisposable
     /// <param name="name">The name of the events; null for all.</param>
     /// <param name="limit">The maximum number of events of each name.</param>
     public IReadOnlyList<PastEvent> Latest(string? name, int limit) =>
-        [.. _files.Where(file => name is null || file.Key == name).SelectMany(file => file.Value.Latest(limit)).OrderByDescending(e => e.At).ThenByDescending(e => e.Number)];
+    [
+        .. _files
+            .Where(file => name is null || file.Key == name)
+            .SelectMany(file => file.Value.Latest(limit))
+            .OrderByDescending(e => e.At)
+            .ThenByDescending(e => e.Number),
+    ];
 
     /// <summary>Returns the events after the one with this number, in order.</summary>
-    public IReadOnlyList<PastEvent> After(long number) =>
-        number == Last ? [] : [.. _files.Values.SelectMany(file => file.Latest(EventFile.MaxEvents)).Where(e => e.Number > number).OrderBy(e => e.Number)];
+    public IReadOnlyList<PastEvent> After(long number)
+    {
+        if (number == Last)
+        {
+            return [];
+        }
+
+        var all = _files.Values.SelectMany(file => file.Latest(EventFile.MaxEvents));
+        return [.. all.Where(e => e.Number > number).OrderBy(e => e.Number)];
+    }
 
     /// <summary>How long a stopping node waits for its disk, which may hang.</summary>
     internal TimeSpan CloseTimeout { get; init; } = TimeSpan.FromSeconds(2);

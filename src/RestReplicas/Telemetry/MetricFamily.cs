@@ -12,10 +12,11 @@ internal sealed class MetricFamily
     private const int MaxSeries = 1000;
 
     /// <summary>
-    /// The upper bounds of buckets, in seconds, because every histogram here measures durations. ASP.NET Core suggests 5 ms as the lowest bound, but
-    /// most requests here are faster.
+    /// The upper bounds of buckets, in seconds, because every histogram here measures durations. ASP.NET Core suggests 5 ms as the lowest
+    /// bound, but most requests here are faster.
     /// </summary>
-    private static readonly double[] Bounds = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, double.PositiveInfinity];
+    private static readonly double[] Bounds =
+        [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, double.PositiveInfinity];
 
     /// <summary>The series by their labels, which are in Prometheus' format without the braces.</summary>
     private readonly Dictionary<string, Series> _series = [];
@@ -25,10 +26,12 @@ internal sealed class MetricFamily
     public MetricFamily(Instrument instrument)
     {
         _instrument = instrument;
-        var kind = instrument.GetType().Name;
-        _type = kind.StartsWith("Histogram", StringComparison.Ordinal) ? "histogram"
-            : kind.Contains("UpDown", StringComparison.Ordinal) || kind.Contains("Gauge", StringComparison.Ordinal) ? "gauge"
-            : "counter";
+        _type = instrument.GetType().Name switch
+        {
+            var kind when kind.StartsWith("Histogram", StringComparison.Ordinal) => "histogram",
+            var kind when kind.Contains("UpDown", StringComparison.Ordinal) || kind.Contains("Gauge", StringComparison.Ordinal) => "gauge",
+            _ => "counter",
+        };
         var unit = instrument.Unit switch { "s" => "_seconds", "By" => "_bytes", _ => "" };
         Name = instrument.Name.Replace('.', '_') + unit + (_type == "counter" ? "_total" : "");
     }
@@ -48,7 +51,8 @@ internal sealed class MetricFamily
                     return;
                 }
 
-                _series.Add(key, series = new());
+                series = new Series();
+                _series.Add(key, series);
             }
 
             series.Sum += value;
@@ -91,9 +95,11 @@ internal sealed class MetricFamily
                 }
 
                 var count = 0L;
+                var separator = labels.Length > 0 ? "," : "";
                 for (var i = 0; i < Bounds.Length; i++)
                 {
-                    WriteLine(text, "_bucket", $"{labels}{(labels.Length > 0 ? "," : "")}le=\"{Number(Bounds[i])}\"", count += series.Counts[i]);
+                    count += series.Counts[i];
+                    WriteLine(text, "_bucket", $"{labels}{separator}le=\"{Number(Bounds[i])}\"", count);
                 }
 
                 WriteLine(text, "_sum", labels, series.Sum);
@@ -110,7 +116,8 @@ internal sealed class MetricFamily
         var text = new StringBuilder();
         foreach (var (name, value) in labels)
         {
-            text.Append(text.Length > 0 ? "," : "").Append(name.Replace('.', '_')).Append("=\"").Append(Escape(value?.ToString()).Replace("\"", "\\\"", StringComparison.Ordinal)).Append('"');
+            var escaped = Escape(value?.ToString()).Replace("\"", "\\\"", StringComparison.Ordinal);
+            text.Append(text.Length > 0 ? "," : "").Append(name.Replace('.', '_')).Append("=\"").Append(escaped).Append('"');
         }
 
         return text.ToString();

@@ -19,7 +19,10 @@ internal static class NodeMetrics
         var meter = meters.Create(Name);
 
         Set("role", "The role of the node: 1 for the current one.", status => Roles.Select(role => (role, role == status.RoleName())));
-        Set("lease", "The state of the lease on this node: 1 for the current one. failsafe: the node leads although its lease is unknown or lost.", status => Enum.GetValues<LeaseState>().Select(state => (state.Word(), state == status.View.Lease.State)));
+        Set(
+            "lease",
+            "The state of the lease on this node: 1 for the current one. failsafe: the node leads although its lease is unknown or lost.",
+            status => Enum.GetValues<LeaseState>().Select(state => (state.Word(), state == status.View.Lease.State)));
         Set("trouble", "Problems of the node: 1 for each that it has.", status =>
         [
             ("damaged", status.Damage is not null), ("disputed", status.View.Disputed is not null),
@@ -29,33 +32,79 @@ internal static class NodeMetrics
         Gauge("serving", "1 if the node leads and accepts writes.", status => status.Leads ? 1 : 0);
         Gauge("term", "The current term, which rises with every election.", status => status.View.Term.Value);
         Gauge("voters", "The number of voters in the configuration in force.", status => status.View.Configuration?.Voters.Count);
-        Gauge("committed.index", "The last index that the node knows to be committed. Its rate is the rate of writes.", status => status.View.Commit);
+        Gauge(
+            "committed.index",
+            "The last index that the node knows to be committed. Its rate is the rate of writes.",
+            status => status.View.Commit);
         Gauge("applied.index", "The last index that readers see on this node.", status => status.Applied.Index);
-        Gauge("staleness", "The maximum staleness of reads on this node; missing while it is unknown.", status => status.View.Freshness?.Staleness(node.Now)?.TotalSeconds, "s");
+        Gauge(
+            "staleness",
+            "The maximum staleness of reads on this node; missing while it is unknown.",
+            status => status.View.Freshness?.Staleness(node.Now)?.TotalSeconds,
+            "s");
         Gauge("writes.waiting", "Writes that wait for their outcome; Replication:WriteQueue limits them.", _ => node.PendingWriteCount);
-        Observe("delay", "How long writes wait for this node's disk, and for a processor: medians over two seconds.", "s", "resource", status =>
-            [("disk", status.View.Machine.Disk.TotalSeconds), ("processor", status.View.Machine.Processor.TotalSeconds)]);
         Observe(
-            "certificate.remaining", "The time until a certificate expires: the one for clients, the one for peers if it differs, and their authority's.", "s", "certificate",
+            "delay",
+            "How long writes wait for this node's disk, and for a processor: medians over two seconds.",
+            "s",
+            "resource",
+            status => [("disk", status.View.Machine.Disk.TotalSeconds), ("processor", status.View.Machine.Processor.TotalSeconds)]);
+        Observe(
+            "certificate.remaining",
+            "The time until a certificate expires: the one for clients, the one for peers if it differs, and their authority's.",
+            "s",
+            "certificate",
             _ => credentials.Certificates.Select(c => (c.Name, (double?)(c.Expires - DateTime.UtcNow).TotalSeconds)));
 
-        Gauge("storage", "The size of the database file, without its write-ahead log.", _ => new FileInfo(directory.Database) is { Exists: true } file ? file.Length : null, "By");
-
-        Gauge("storage.free", "The free space on the data disk for this node's user.", _ => new DriveInfo(directory.Generation).AvailableFreeSpace, "By");
+        Gauge(
+            "storage",
+            "The size of the database file, without its write-ahead log.",
+            _ => new FileInfo(directory.Database) is { Exists: true } file ? file.Length : null,
+            "By");
+        Gauge(
+            "storage.free",
+            "The free space on the data disk for this node's user.",
+            _ => new DriveInfo(directory.Generation).AvailableFreeSpace,
+            "By");
 
         if (backups.Period is { } period)
         {
             Gauge("backup.interval", "The interval between backups (Backups:Every).", _ => period.TotalSeconds, "s");
-            Gauge("backup.success.timestamp", "When the newest backup in Backups:To was begun, in seconds since 1970; 0: none is known.", _ => node.Backup?.At is { } at ? (at - DateTime.UnixEpoch).TotalSeconds : 0, "s");
-            Gauge("backup.check.timestamp", "When this node last read a backup back and verified that it can be restored, in seconds since 1970; 0: not yet.", _ => !backups.Checks ? null : node.Backup?.CheckedAt is { } at ? (at - DateTime.UnixEpoch).TotalSeconds : 0, "s");
-            Gauge("backup.restorable.timestamp", "The time up to which all writes can be restored, as far as this node knows, in seconds since 1970; 0: unknown. Missing if the log is not archived.", _ => !backups.WritesLog ? null : node.RestorableUntil is { } until ? (until - DateTime.UnixEpoch).TotalSeconds : 0, "s");
-            meter.CreateObservableCounter("restreplicas.backup.failures", () => backups.Failures, null, "Backups that this node failed to make, and times that it could not list the backups in Backups:To.");
+            Gauge(
+                "backup.success.timestamp",
+                "When the newest backup in Backups:To was begun, in seconds since 1970; 0: none is known.",
+                _ => Timestamp(node.Backup?.At),
+                "s");
+            Gauge(
+                "backup.check.timestamp",
+                "When this node last read a backup back and verified that it can be restored, in seconds since 1970; 0: not yet.",
+                _ => backups.Checks ? Timestamp(node.Backup?.CheckedAt) : null,
+                "s");
+            Gauge(
+                "backup.restorable.timestamp",
+                "The time up to which all writes can be restored, as far as this node knows, in seconds since 1970; 0: unknown. "
+                    + "Missing if the log is not archived.",
+                _ => backups.WritesLog ? Timestamp(node.RestorableUntil) : null,
+                "s");
+            meter.CreateObservableCounter(
+                "restreplicas.backup.failures",
+                () => backups.Failures,
+                unit: null,
+                "Backups that this node failed to make, and times that it could not list the backups in Backups:To.");
         }
 
-        Followers("lag.entries", "On the leader: entries that a follower is not known to have on disk.", (status, f) => Math.Max(0, status.View.Last.Index - f.Match));
-        Followers("silence", "On the leader: the time since a follower's last response; missing before the first one.", (_, f) => f.LastAnswerAgo?.TotalSeconds, "s");
+        Followers(
+            "lag.entries",
+            "On the leader: entries that a follower is not known to have on disk.",
+            (status, f) => Math.Max(0, status.View.Last.Index - f.Match));
+        Followers(
+            "silence",
+            "On the leader: the time since a follower's last response; missing before the first one.",
+            (_, f) => f.LastAnswerAgo?.TotalSeconds,
+            "s");
 
-        var saves = meter.CreateHistogram<double>("restreplicas.save.duration", "s", "The duration of synced transactions, each with all writes that were queued.");
+        var saves = meter.CreateHistogram<double>(
+            "restreplicas.save.duration", "s", "The duration of synced transactions, each with all writes that were queued.");
         node.SaveCompleted = took => saves.Record(took.TotalSeconds);
 
         void Gauge(string name, string help, Func<NodeStatus, double?> value, string? unit = null) =>
@@ -65,9 +114,11 @@ internal static class NodeMetrics
             Observe(name, help, null, name, status => members(status).Select(m => (m.Member, (double?)(m.Is ? 1 : 0))));
 
         void Followers(string name, string help, Func<NodeStatus, FollowerView, double?> value, string? unit = null) =>
-            Observe($"follower.{name}", help, unit, "follower", status => status.View.Followers.Select(f => (f.Name.Value, value(status, f))));
+            Observe(
+                $"follower.{name}", help, unit, "follower", status => status.View.Followers.Select(f => (f.Name.Value, value(status, f))));
 
-        void Observe(string name, string help, string? unit, string? label, Func<NodeStatus, IEnumerable<(string Of, double? Value)>> values) =>
+        void Observe(
+            string name, string help, string? unit, string? label, Func<NodeStatus, IEnumerable<(string Of, double? Value)>> values) =>
             meter.CreateObservableGauge(
                 $"restreplicas.{name}",
                 () => values(node.Status)
@@ -76,4 +127,7 @@ internal static class NodeMetrics
                 unit,
                 help);
     }
+
+    /// <summary>Returns the seconds since 1970; 0 if there is no time.</summary>
+    private static double Timestamp(DateTime? time) => time is { } known ? (known - DateTime.UnixEpoch).TotalSeconds : 0;
 }

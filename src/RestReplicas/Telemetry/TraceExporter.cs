@@ -7,8 +7,8 @@ using RestReplicas.Tracing;
 namespace RestReplicas.Telemetry;
 
 /// <summary>
-/// Sends this node's spans to <c>Traces:To</c>, in the background. At most 2048 spans wait for the collector; further ones are dropped, and so are
-/// batches that it does not accept in time.
+/// Sends this node's spans to <c>Traces:To</c>, in the background. At most 2048 spans wait for the collector; further ones are dropped, and
+/// so are batches that it does not accept in time.
 /// </summary>
 internal sealed class TraceExporter : IDisposable
 {
@@ -35,7 +35,8 @@ internal sealed class TraceExporter : IDisposable
         _provider = Sdk.CreateTracerProviderBuilder()
             .AddSource(Spans.Source.Name)
             .SetSampler(new AlwaysOnSampler()) // requests that are not traced have no spans anyway
-            .ConfigureResource(resource => resource.AddService(cluster.Name, serviceVersion: ProductVersion.Version, serviceInstanceId: node.Name))
+            .ConfigureResource(resource =>
+                resource.AddService(cluster.Name, serviceVersion: ProductVersion.Version, serviceInstanceId: node.Name))
             .AddProcessor(new BatchActivityExportProcessor(Create(options), scheduledDelayMilliseconds: Delay))
             .Build();
     }
@@ -48,7 +49,8 @@ internal sealed class TraceExporter : IDisposable
         }
         catch (ArgumentException)
         {
-            throw new StartupException("OTEL_EXPORTER_OTLP_HEADERS must be name=value pairs, separated by commas: authorization=Bearer x,tenant=y.");
+            throw new StartupException(
+                "OTEL_EXPORTER_OTLP_HEADERS must be name=value pairs, separated by commas: authorization=Bearer x,tenant=y.");
         }
     }
 

@@ -8,7 +8,8 @@ public static class Spans
     public static readonly ActivitySource Source = new("RestReplicas");
 
     /// <summary>The span of the client's request in progress; null if the request is not traced.</summary>
-    internal static Activity? OfRequest => Source.HasListeners() && Activity.Current is { } current && current.Source == Source ? current : null;
+    internal static Activity? OfRequest =>
+        Source.HasListeners() && Activity.Current is { } current && current.Source == Source ? current : null;
 
     /// <summary>Starts a span for forwarding the request, and passes its id on, so that the other node's spans join the trace.</summary>
     public static Activity? Forward(HttpRequest request)

@@ -3,7 +3,10 @@ namespace RestReplicas.Tracing;
 /// <summary>The traced writes in a leader's log whose requests are in progress. Only the node's loop changes this list.</summary>
 public sealed class TracedWrites
 {
-    /// <summary>The maximum number of traced writes; further ones have no spans after step 2. This also limits the length of <see cref="BatchSpans.Header"/>.</summary>
+    /// <summary>
+    /// The maximum number of traced writes; further ones have no spans after step 2. This also limits the length of
+    /// <see cref="BatchSpans.Header"/>.
+    /// </summary>
     public const int Max = 16;
 
     private volatile WriteTrace[] _writes = [];
@@ -48,6 +51,6 @@ public sealed class TracedWrites
     }
 
     /// <summary>Returns the traced writes of a batch. Can be called from any thread.</summary>
-    internal IEnumerable<WriteTrace> In(AppendRequest batch) =>
-        _writes.Where(write => !write.IsOver && write.Position.Index > batch.Previous.Index && write.Position.Index <= batch.Previous.Index + batch.Entries.Count);
+    internal IEnumerable<WriteTrace> In(AppendRequest batch) => _writes.Where(write =>
+        !write.IsOver && write.Position.Index > batch.Previous.Index && write.Position.Index <= batch.Previous.Index + batch.Entries.Count);
 }

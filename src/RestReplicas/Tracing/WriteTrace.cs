@@ -1,8 +1,8 @@
 namespace RestReplicas.Tracing;
 
 /// <summary>
-/// Records when a traced write ended each step of "The life of a write" (PROTOCOL.md). Spans are created from these times when the request ends, so
-/// the node's loop only has to read the clock.
+/// Records when a traced write ended each step of "The life of a write" (PROTOCOL.md). Spans are created from these times when the request
+/// ends, so the node's loop only has to read the clock.
 /// </summary>
 public sealed class WriteTrace
 {
@@ -26,7 +26,9 @@ public sealed class WriteTrace
 
     internal bool IsOver { get; private set; }
 
-    /// <summary>Null if the request is not traced. If a request writes several times, as a patch may, only its last write has spans.</summary>
+    /// <summary>
+    /// Null if the request is not traced. If a request writes several times, as a patch may, only its last write has spans.
+    /// </summary>
     public static WriteTrace? Begin()
     {
         if (Spans.OfRequest is not { } request)
@@ -57,7 +59,8 @@ public sealed class WriteTrace
     public void End(string node)
     {
         IsOver = true;
-        var (saved, committed) = (_ended[4], _ended[6]);
+        var saved = _ended[4];
+        var committed = _ended[6];
         Add("1 valid", _request.StartTimeUtc, _ended[1]);
         Add("2 queued", _ended[1], _ended[2]);
         Add("3 position", _ended[2], _ended[3]);

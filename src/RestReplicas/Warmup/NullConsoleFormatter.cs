@@ -8,7 +8,8 @@ internal sealed class NullConsoleFormatter(IServiceProvider services) : ConsoleF
 {
     public const string InConfiguration = "unheard";
 
-    private readonly Lazy<ConsoleFormatter> _real = new(() => services.GetServices<ConsoleFormatter>().First(f => f.Name == ConsoleFormatterNames.Simple));
+    private readonly Lazy<ConsoleFormatter> _real = new(
+        () => services.GetServices<ConsoleFormatter>().First(f => f.Name == ConsoleFormatterNames.Simple));
 
     public override void Write<TState>(in LogEntry<TState> logEntry, IExternalScopeProvider? scopeProvider, TextWriter textWriter) =>
         _real.Value.Write(logEntry, scopeProvider, TextWriter.Null);

@@ -13,15 +13,17 @@ internal sealed class WarmupCluster : IAsyncDisposable
     private readonly List<WebApplication> _replicas;
 
     /// <summary>
-    /// Sockets that are bound but do not listen. They reserve the ports: the kernel does not assign them to a process that asks for any free port,
-    /// and on Linux the replicas can still listen on them.
+    /// Sockets that are bound but do not listen. They reserve the ports: the kernel does not assign them to a process that asks for any
+    /// free port, and on Linux the replicas can still listen on them.
     /// </summary>
     private readonly List<Socket> _ports = [.. Enumerable.Range(0, 2 * Voters).Select(_ => ReservePort())];
 
-    /// <param name="directory">The directory for all files. It is deleted first, because an earlier process may have ended during its warmup.</param>
+    /// <param name="directory">
+    /// The directory for all files. It is deleted first, because an earlier process may have ended during its warmup.
+    /// </param>
     /// <param name="clusterName">
-    /// The name of this node's cluster. The warmup's lease has the name of this cluster's lease as its prefix, because a Redis ACL may deny this node
-    /// all other keys.
+    /// The name of this node's cluster. The warmup's lease has the name of this cluster's lease as its prefix, because a Redis ACL may deny
+    /// this node all other keys.
     /// </param>
     /// <param name="compose">Builds a replica from its settings.</param>
     public WarmupCluster(string directory, string clusterName, LeaseOptions lease, Func<WebApplicationBuilder, WebApplication> compose)
@@ -60,12 +62,15 @@ internal sealed class WarmupCluster : IAsyncDisposable
         }))];
     }
 
-    public Task Start(CancellationToken cancellationToken) => Task.WhenAll(_replicas.Select(replica => replica.StartAsync(cancellationToken)));
+    public Task Start(CancellationToken cancellationToken) =>
+        Task.WhenAll(_replicas.Select(replica => replica.StartAsync(cancellationToken)));
 
     /// <summary>Waits until a leader accepts writes, and returns it.</summary>
     public async Task<WebApplication> WaitForLeader(CancellationToken cancellationToken)
     {
-        var serving = _replicas.Select(replica => NodeOf(replica).WaitForStatus(status => status.Leads, TimeSpan.FromMinutes(1), cancellationToken).AsTask()).ToList();
+        var serving = _replicas
+            .Select(replica => NodeOf(replica).WaitForStatus(status => status.Leads, TimeSpan.FromMinutes(1), cancellationToken).AsTask())
+            .ToList();
         return _replicas[serving.IndexOf(await Task.WhenAny(serving))];
     }
 
@@ -92,9 +97,11 @@ internal sealed class WarmupCluster : IAsyncDisposable
         }
     }
 
-    private static WebApplication CreateReplica(Func<WebApplicationBuilder, WebApplication> compose, LeaseOptions lease, Dictionary<string, string?> settings)
+    private static WebApplication CreateReplica(
+        Func<WebApplicationBuilder, WebApplication> compose, LeaseOptions lease, Dictionary<string, string?> settings)
     {
-        var builder = WebApplication.CreateBuilder(new WebApplicationOptions { Args = [SettingsRegistration.ReadOnce], ContentRootPath = AppContext.BaseDirectory });
+        var options = new WebApplicationOptions { Args = [SettingsRegistration.ReadOnce], ContentRootPath = AppContext.BaseDirectory };
+        var builder = WebApplication.CreateBuilder(options);
         builder.Services.AddSingleton(lease);
         builder.Configuration.Sources.Clear();
         builder.Configuration.AddInMemoryCollection(settings);

@@ -3,7 +3,8 @@ namespace RestReplicas.Configuration.Loading;
 /// <summary>Finds arguments that ASP.NET Core's command-line provider would ignore.</summary>
 public static class CommandLineValidator
 {
-    private const string Form = "settings are given as --Section:Key value or --Section:Key=value, and 'recover' and 'key create' are the only commands";
+    private const string Form =
+        "settings are given as --Section:Key value or --Section:Key=value, and 'recover' and 'key create' are the only commands";
 
     /// <summary>Settings of the .NET host, which tools pass.</summary>
     private static readonly string[] Host = ["environment", "contentRoot", "applicationName"];
@@ -19,16 +20,22 @@ public static class CommandLineValidator
             if (!key.StartsWith("--", StringComparison.Ordinal))
             {
                 yield return $"Argument {i + 1} belongs to no key: {Form}.";
+                continue;
             }
-            else if (!key.Contains(':', StringComparison.Ordinal) && !Host.Contains(key[2..], StringComparer.OrdinalIgnoreCase))
+
+            var isValueNext = end < 0 && i + 1 < arguments.Length && !arguments[i + 1].StartsWith("--", StringComparison.Ordinal);
+            if (!key.Contains(':', StringComparison.Ordinal) && !Host.Contains(key[2..], StringComparer.OrdinalIgnoreCase))
             {
                 yield return $"{key} is not a setting: {Form}.";
-                i += end < 0 && i + 1 < arguments.Length && !arguments[i + 1].StartsWith("--", StringComparison.Ordinal) ? 1 : 0;
             }
-            else if (end < 0 && (++i == arguments.Length || arguments[i].StartsWith("--", StringComparison.Ordinal)))
+            else if (end < 0 && !isValueNext)
             {
                 yield return $"{key} needs a value, after a space or '='.";
-                i--;
+            }
+
+            if (isValueNext)
+            {
+                i++;
             }
         }
     }

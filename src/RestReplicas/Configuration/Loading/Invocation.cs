@@ -6,7 +6,8 @@ namespace RestReplicas.Configuration.Loading;
 /// <param name="Program">The command that a shell runs, for the examples in the help.</param>
 /// <param name="Start">The command that starts a node.</param>
 /// <param name="SettingsFile">
-/// The operator's settings file, which need not exist. It overrides the one beside this program; the environment and the command line override both.
+/// The operator's settings file, which need not exist. It overrides the one beside this program; the environment and the command line
+/// override both.
 /// </param>
 public sealed record Invocation(string Program, string Start, string? SettingsFile)
 {
@@ -46,7 +47,8 @@ public sealed record Invocation(string Program, string Start, string? SettingsFi
             // Read the file only once. To watch it, .NET would watch the file's folder with all subfolders, perhaps including the data.
             var source = new JsonConfigurationSource { Path = Path.GetFullPath(SettingsFile), ReloadOnChange = false };
             source.ResolveFileProvider();
-            configuration.Sources.Insert(configuration.Sources.IndexOf(configuration.Sources.OfType<JsonConfigurationSource>().Last()) + 1, source);
+            var lastFile = configuration.Sources.OfType<JsonConfigurationSource>().Last();
+            configuration.Sources.Insert(configuration.Sources.IndexOf(lastFile) + 1, source);
         }
     }
 }

@@ -4,14 +4,16 @@ using Microsoft.Extensions.Logging.Console;
 namespace RestReplicas.Configuration.Loading;
 
 /// <summary>
-/// Wraps a plain-text formatter of .NET, and escapes control characters and those that change the direction of text. Log entries contain untrusted
-/// text: paths, names in certificates, messages of servers.
+/// Wraps a plain-text formatter of .NET, and escapes control characters and those that change the direction of text. Log entries contain
+/// untrusted text: paths, names in certificates, messages of servers.
 /// </summary>
 internal sealed class PrintableConsoleFormatter(string name, IServiceProvider services) : ConsoleFormatter(name)
 {
     private static readonly SearchValues<char> Escaped = SearchValues.Create(
     [
-        .. Enumerable.Range(0, 0xA0).Select(c => (char)c).Where(c => char.IsControl(c) && c != '\t' && !Environment.NewLine.Contains(c, StringComparison.Ordinal)),
+        .. Enumerable.Range(0, 0xA0)
+            .Select(c => (char)c)
+            .Where(c => char.IsControl(c) && c != '\t' && !Environment.NewLine.Contains(c, StringComparison.Ordinal)),
         '\u061C', '\u200E', '\u200F', '\u202A', '\u202B', '\u202C', '\u202D', '\u202E', '\u2066', '\u2067', '\u2068', '\u2069',
     ]);
 
@@ -27,15 +29,24 @@ internal sealed class PrintableConsoleFormatter(string name, IServiceProvider se
         }
     }
 
-    /// <summary>Appends the exception to the text, on a new line, so that it is escaped, too. Both formatters of .NET would write it there.</summary>
+    /// <summary>
+    /// Appends the exception to the text, on a new line, so that it is escaped, too. Both formatters of .NET would write it there.
+    /// </summary>
     public override void Write<TState>(in LogEntry<TState> logEntry, IExternalScopeProvider? scopeProvider, TextWriter textWriter)
     {
         var text = logEntry.Formatter(logEntry.State, logEntry.Exception);
-        text = logEntry.Exception is null ? text : string.Join(Environment.NewLine, ((string[])[text, logEntry.Exception.ToString()]).Where(part => part.Length > 0));
-        var entry = new LogEntry<string>(logEntry.LogLevel, logEntry.Category, logEntry.EventId, Escape(text), exception: null, (state, _) => state);
+        if (logEntry.Exception is { } exception)
+        {
+            string[] parts = [text, exception.ToString()];
+            text = string.Join(Environment.NewLine, parts.Where(part => part.Length > 0));
+        }
+
+        var entry = new LogEntry<string>(
+            logEntry.LogLevel, logEntry.Category, logEntry.EventId, Escape(text), exception: null, (state, _) => state);
         _real.Value.Write(entry, scopeProvider, textWriter);
     }
 
-    private static string Escape(string text) =>
-        text.AsSpan().ContainsAny(Escaped) ? string.Concat(text.Select(c => Escaped.Contains(c) ? $"\\u{(int)c:x4}" : c.ToString())) : text;
+    private static string Escape(string text) => text.AsSpan().ContainsAny(Escaped) ? string.Concat(text.Select(EscapeOne)) : text;
+
+    private static string EscapeOne(char c) => Escaped.Contains(c) ? $"\\u{(int)c:x4}" : c.ToString();
 }

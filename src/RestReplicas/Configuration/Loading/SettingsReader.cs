@@ -17,11 +17,20 @@ public sealed class SettingsReader(IConfiguration configuration)
 
     public IReadOnlyList<string> Errors => _errors;
 
-    /// <summary>Removes the carriage returns that Windows files leave in environment variables. Secrets stay unchanged: they must be equal on all nodes.</summary>
+    /// <summary>
+    /// Removes the carriage returns that Windows files leave in environment variables. Secrets stay unchanged: they must be equal on all
+    /// nodes.
+    /// </summary>
     public static IConfiguration WithoutLineEnds(IConfiguration configuration)
     {
-        configuration.AsEnumerable().Where(s => s.Value?.EndsWith('\r') == true && !s.Key.EndsWith("Secret", StringComparison.OrdinalIgnoreCase)).ToList()
-            .ForEach(s => configuration[s.Key] = s.Value!.TrimEnd('\r'));
+        var withLineEnd = configuration.AsEnumerable()
+            .Where(s => s.Value?.EndsWith('\r') == true && !s.Key.EndsWith("Secret", StringComparison.OrdinalIgnoreCase))
+            .ToList();
+        foreach (var (key, value) in withLineEnd)
+        {
+            configuration[key] = value!.TrimEnd('\r');
+        }
+
         return configuration;
     }
 
@@ -31,7 +40,9 @@ public sealed class SettingsReader(IConfiguration configuration)
         _sections.Add(name);
         var options = Activator.CreateInstance(type)!;
         var section = configuration.GetSection(name);
-        var properties = type.GetProperties().Where(p => p.SetMethod is not null).ToDictionary(p => p.Name, StringComparer.OrdinalIgnoreCase);
+        var properties = type.GetProperties()
+            .Where(p => p.SetMethod is not null)
+            .ToDictionary(p => p.Name, StringComparer.OrdinalIgnoreCase);
         foreach (var child in section.GetChildren())
         {
             if (properties.TryGetValue(child.Key, out var property))
@@ -40,7 +51,8 @@ public sealed class SettingsReader(IConfiguration configuration)
             }
             else
             {
-                Refuse($"{name}:{child.Key}", $"is not a setting.{SpellingSuggestion.Suggest(child.Key, properties.Keys, $" Did you mean {name}:{{0}}?")}");
+                var hint = SpellingSuggestion.Suggest(child.Key, properties.Keys, $" Did you mean {name}:{{0}}?");
+                Refuse($"{name}:{child.Key}", $"is not a setting.{hint}");
             }
         }
 
@@ -61,8 +73,8 @@ public sealed class SettingsReader(IConfiguration configuration)
     /// <summary>Call this after all sections are read. Otherwise a section with a misspelled name would be ignored.</summary>
     public void FindMisspelledSections()
     {
-        // An environment variable with '_' instead of '__', such as Access_KeysFile. Only those for Access are refused, because ignoring them would
-        // let everybody in; others may belong to other programs.
+        // An environment variable with '_' instead of '__', such as Access_KeysFile. Only those for Access are refused, because ignoring
+        // them would let everybody in; others may belong to other programs.
         foreach (var name in configuration.GetChildren().Select(c => c.Key).Where(IsMeantForAccess))
         {
             Refuse(name, $"is not a setting. Did you mean {name.Replace("_", "__", StringComparison.Ordinal)}?");
@@ -136,11 +148,16 @@ public sealed class SettingsReader(IConfiguration configuration)
 
         // Refuse an empty text: most often, a variable is not set. Using the default instead could let everybody in.
         var value = property.GetValue(options);
-        var broken = property.GetCustomAttributes<ValidationAttribute>().OrderByDescending(rule => rule is RequiredAttribute).FirstOrDefault(rule => !rule.IsValid(value));
+        var broken = property.GetCustomAttributes<ValidationAttribute>()
+            .OrderByDescending(rule => rule is RequiredAttribute)
+            .FirstOrDefault(rule => !rule.IsValid(value));
         if (broken is not null || value is "")
         {
             Refuse(key, broken is null ? Empty : Sentence(broken, value));
-            property.SetValue(options, property.GetValue(Activator.CreateInstance(options.GetType()))); // reset to the default, which breaks no rule between settings
+
+            // Reset to the default, which breaks no rule between settings.
+            var defaults = Activator.CreateInstance(options.GetType());
+            property.SetValue(options, property.GetValue(defaults));
         }
     }
 
@@ -157,10 +174,15 @@ public sealed class SettingsReader(IConfiguration configuration)
         _ => rule.FormatErrorMessage("It"),
     };
 
-    private static string Kind(Type type) =>
-        type.IsEnum ? $"one of {string.Join(", ", Enum.GetNames(type))}"
-        : type == typeof(bool) ? "true or false"
-        : "a whole number";
+    private static string Kind(Type type)
+    {
+        if (type.IsEnum)
+        {
+            return $"one of {string.Join(", ", Enum.GetNames(type))}";
+        }
+
+        return type == typeof(bool) ? "true or false" : "a whole number";
+    }
 
     private void Refuse(string key, string predicate) => _errors.Add($"{key} {predicate}");
 }

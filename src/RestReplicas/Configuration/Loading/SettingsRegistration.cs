@@ -5,8 +5,8 @@ namespace RestReplicas.Configuration.Loading;
 public static class SettingsRegistration
 {
     /// <summary>
-    /// A host argument that turns off the reloading of settings, which are read once. Watching their files needs an inotify instance, and if other
-    /// processes of the user have taken all (fs.inotify.max_user_instances), no node would start.
+    /// A host argument that turns off the reloading of settings, which are read once. Watching their files needs an inotify instance, and
+    /// if other processes of the user have taken all (fs.inotify.max_user_instances), no node would start.
     /// </summary>
     public const string ReadOnce = "--hostBuilder:reloadConfigOnChange=false";
 

@@ -9,7 +9,11 @@ public static class SpellingSuggestion
     /// <param name="hint">The text to return, with <c>{0}</c> for the suggested name.</param>
     public static string Suggest(string written, IEnumerable<string> known, string hint)
     {
-        var nearest = known.Where(name => Math.Abs(name.Length - written.Length) <= MaxDistance).Select(name => (Name: name, Distance: Distance(written, name))).DefaultIfEmpty().MinBy(guess => guess.Distance);
+        var nearest = known
+            .Where(name => Math.Abs(name.Length - written.Length) <= MaxDistance)
+            .Select(name => (Name: name, Distance: Distance(written, name)))
+            .DefaultIfEmpty()
+            .MinBy(guess => guess.Distance);
         return nearest.Name is not null && nearest.Distance <= Math.Min(MaxDistance, written.Length / 2)
             ? string.Format(CultureInfo.InvariantCulture, hint, nearest.Name)
             : "";
