@@ -32,11 +32,9 @@ public static class Program
                     Console.WriteLine(invocation.Help);
                     return 0;
                 case ["recover", .. var asked]:
-                    await RecoverCommand.Run(asked, invocation);
-                    return 0;
+                    return await RecoverCommand.Run(asked, invocation);
                 case ["open", .. var asked]:
-                    await OpenCommand.Run(asked, invocation, builder => Compose(builder));
-                    return 0;
+                    return await OpenCommand.Run(asked, invocation, builder => Compose(builder));
                 case ["key", .. var words]:
                     KeyCommand.Run(words, invocation, Console.Out, Console.Error);
                     return 0;

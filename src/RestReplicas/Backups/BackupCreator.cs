@@ -1,3 +1,4 @@
+using RestReplicas.Backups.Planning;
 using RestReplicas.Replication;
 using RestReplicas.Storage;
 using RestReplicas.Storage.Disk;
@@ -23,10 +24,6 @@ public abstract record BackupCopy
 public sealed class BackupCreator(Node node, DataDirectory directory, StorageOptions storage) : IDisposable
 {
     private readonly SemaphoreSlim _making = new(1);
-    private readonly string _checked = Path.Combine(directory.Root, "restored");
-
-    /// <summary>When this node last read a whole backup back; null if it never did with this disk.</summary>
-    public DateTime? LastCheck => File.Exists(_checked) ? File.GetLastWriteTimeUtc(_checked) : null;
 
     /// <param name="files">The disk must have room for this many files of the copy's size.</param>
     public async Task<BackupCopy> Create(int files, CancellationToken cancellation)
@@ -50,7 +47,7 @@ public sealed class BackupCreator(Node node, DataDirectory directory, StorageOpt
     /// <summary>Reads a backup back from its storage, and checks it as <c>recover</c> does.</summary>
     /// <exception cref="IOException">The backup cannot be read.</exception>
     /// <exception cref="InvalidDataException">The backup cannot be restored.</exception>
-    internal async Task Check(IBackupStore store, BackupName name, string? key, CancellationToken cancellation)
+    internal async Task<BackupContent> Check(IBackupStore store, BackupName name, string? key, CancellationToken cancellation)
     {
         if (!await LowPriorityThread.Run("backup", () => HasRoom(files: 1)))
         {
@@ -61,16 +58,16 @@ public sealed class BackupCreator(Node node, DataDirectory directory, StorageOpt
         try
         {
             await using var source = await store.Open(name, cancellation);
-            await LowPriorityThread.Run("backup", () =>
+            return await LowPriorityThread.Run("backup", () =>
             {
                 using (var target = PrivateFile.Create(file))
                 {
                     BackupEncryption.Decrypt(source, key, target, cancellation);
                 }
 
-                return SnapshotFile.Check(file);
+                SnapshotFile.Check(file);
+                return BackupContents.Read(file);
             }).WaitAsync(cancellation); // the backup may be on a network disk that never responds
-            await File.WriteAllTextAsync(_checked, $"{name}\n", cancellation);
         }
         finally
         {

@@ -6,9 +6,8 @@ public static class BackupRegistration
     {
         builder.Services
             .AddSingleton<BackupCreator>()
-            .AddSingleton<BackupSchedule>()
-            .AddHostedService(provider => provider.GetRequiredService<BackupSchedule>())
-            .AddHostedService<LogArchiver>();
+            .AddSingleton<ScheduledBackups>()
+            .AddHostedService(provider => provider.GetRequiredService<ScheduledBackups>());
         return builder;
     }
 }

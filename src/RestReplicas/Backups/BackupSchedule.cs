@@ -1,265 +1,225 @@
-using RestReplicas.Replication;
-using RestReplicas.Replication.Status;
-using RestReplicas.Storage.Disk;
+using RestReplicas.Backups.Planning;
 
 namespace RestReplicas.Backups;
 
 /// <summary>
-/// Makes a backup in every period that has none yet. The files in <see cref="BackupOptions.To"/> alone show whether a backup is due, so nodes need
-/// not remember or coordinate their backups. Followers take turns, and the leader comes last.
+/// Makes a backup in every period in which the cluster has none yet. The files in <see cref="BackupOptions.To"/> alone show whether one is
+/// due, so nodes need not remember or coordinate their backups. Followers take turns, and the leader comes last.
 /// </summary>
-public sealed partial class BackupSchedule(
-    BackupOptions options, ClusterOptions cluster, Node node, BackupCreator creator, TimeProvider time, ILogger<BackupSchedule> log) : BackgroundService
+internal sealed partial class BackupSchedule(
+    BackupOptions options, IBackupNode node, KnownPlace place, TimeProvider time, ILogger<BackupSchedule> log)
 {
-    private const string Topic = "backup", RestoreTopic = "restore", RemovalTopic = "old backups", KeyTopic = "backup key";
+    public const string Topic = "backup";
 
-    /// <summary>The longest time that writing a file can take. Older unfinished files were left by nodes that stopped.</summary>
-    private static readonly TimeSpan MaxDuration = TimeSpan.FromDays(2);
+    /// <summary>A node makes a backup only if its staleness is below this limit.</summary>
+    private static readonly TimeSpan MaxStaleness = TimeSpan.FromMinutes(1);
 
     /// <summary>The minimum time after a backup before a gap in the archived log causes another backup.</summary>
     private static readonly TimeSpan MinPause = TimeSpan.FromHours(1);
 
-    private readonly BackupOptions _options = CheckSecrets(options);
-    private DateTime? _turnAt;
+    /// <summary>The longest delay between the turns of two nodes after the key has changed.</summary>
+    private static readonly TimeSpan QuickTurn = TimeSpan.FromMinutes(1);
+
+    private readonly OtherClusters _others = new(options, node, place);
+    private readonly BackupIdentifier _identifier = new(options, node, place, time);
+    private readonly BackupCleaner _cleaner = new(options, node, place);
+    private long? _surveyedAt;
+    private HashSet<BackupName> _knownBackups = [];
+    private long? _newBackupAt;
+    private long? _dueSince;
+    private long? _failedAt;
     private long _failures;
-
-    /// <summary>The length of a period; null if this node makes no backups.</summary>
-    public TimeSpan? Period => _options.To is null ? null : _options.Every;
-
-    /// <summary>Whether nodes occasionally read back a backup that they have made, to check it.</summary>
-    public bool Checks => _options.CheckEvery > TimeSpan.Zero;
-
-    /// <summary>Whether nodes write the log beside the backups.</summary>
-    public bool WritesLog => _options.LogEvery > TimeSpan.Zero;
+    private bool _isPlaceAway;
 
     /// <summary>How often this node failed to make a backup, or to list the existing ones.</summary>
     public long Failures => Interlocked.Read(ref _failures);
 
-    /// <summary>A node makes a backup only if its staleness is below this limit.</summary>
-    internal TimeSpan MaxStaleness { get; init; } = TimeSpan.FromMinutes(1);
-
     private DateTime Now => time.GetUtcNow().UtcDateTime;
 
-    /// <summary>
-    /// The number of nodes that come before this one: followers in the order of their names, then learners, then the leader.
-    /// </summary>
-    internal static int TurnOf(NodeStatus status)
-    {
-        var view = status.View;
-        var followers = (view.Configuration?.Voters ?? []).Select(voter => voter.Name).Where(name => name != view.Leader).OrderBy(name => name.Value, StringComparer.Ordinal).ToList();
-        var turn = followers.IndexOf(status.Name);
-        return view.Role == Role.Leader ? view.Followers.Count
-            : turn >= 0 ? turn
-            : followers.Count;
-    }
+    private TimeSpan SurveyEvery => Shorter(options.Every / 10, TimeSpan.FromMinutes(2));
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    /// <summary>Lists the place if that is due, and does what the files there call for. It is cheap to call this often.</summary>
+    public async Task Poll(CancellationToken stop)
     {
-        node.Backup = _options.To is null ? null : new(null, null);
-        using var timer = new PeriodicTimer(_options.Every / 10 < TimeSpan.FromMinutes(1) ? _options.Every / 10 : TimeSpan.FromMinutes(1));
-        using var stop = stoppingToken.Register(timer.Dispose); // ends the loop without an exception, which the host might treat as a failure
-        while (_options.To is not null && !stoppingToken.IsCancellationRequested)
+        var isSurveyDue = HasPassed(_surveyedAt, SurveyEvery);
+        if (node.State is not { } state || (_isPlaceAway && !isSurveyDue))
         {
-            try
-            {
-                await WarnWhileWaiting(Poll(stoppingToken));
-            }
-            catch (Exception e) // no failure of a backup may stop the node
-            {
-                if (!stoppingToken.IsCancellationRequested)
-                {
-                    Interlocked.Increment(ref _failures);
-                    node.Warnings.Set(Topic, $"This node cannot make backups in {_options.To}: {e.Message}");
-                }
-            }
-
-            await timer.WaitForNextTickAsync(CancellationToken.None);
+            return;
         }
-    }
 
-    /// <summary>Waits for a poll, and sets a warning if it takes too long. A network disk may never respond, and a call to it cannot be cancelled.</summary>
-    private async Task WarnWhileWaiting(Task poll)
-    {
-        var limit = _options.Every < TimeSpan.FromDays(1) ? _options.Every : TimeSpan.FromDays(1);
         try
         {
-            await poll.WaitAsync(limit);
+            var key = node.ReadKey();
+            if (IsTurn(state, key) || isSurveyDue)
+            {
+                _surveyedAt = time.GetTimestamp();
+                await Visit(key, stop);
+            }
+
+            _isPlaceAway = false;
         }
-        catch (TimeoutException) when (!poll.IsCompleted)
+        catch (Exception e) when (!stop.IsCancellationRequested) // no failure of a backup may stop the node
         {
-            node.Warnings.Set(Topic, $"This node has been working on one backup in {_options.To} for longer than {limit}, and starts no other until that one has ended. Check that this machine can reach the storage.");
-            await poll;
+            _surveyedAt = time.GetTimestamp();
+            _isPlaceAway = true;
+            Fail(e);
         }
     }
 
-    /// <summary>Lists the existing backups, and makes one if it is due and this node's turn.</summary>
-    internal async Task Poll(CancellationToken stop)
+    private static TimeSpan Shorter(TimeSpan one, TimeSpan other) => one < other ? one : other;
+
+    private bool HasPassed(long? since, TimeSpan duration) => since is not { } start || time.GetElapsedTime(start) >= duration;
+
+    private async Task Visit(BackupKey key, CancellationToken stop)
     {
-        node.Warnings.Set(KeyTopic, _options.KeyFile is not { } key || SecretFile.IsSameForGpg(key) ? null
-            : $"gpg cannot decrypt backups with '{key}' as it is: it treats the file's Windows line end, or its byte order mark, as part of the passphrase. Save the file without them. For nodes, the passphrase stays the same.");
-        using var store = BackupStores.Open(_options.To!, _options);
-        if (!IsDue(await Find(store, stop)))
+        using var store = node.OpenStore();
+        await place.Survey(store, stop);
+        await _identifier.Identify(store, key, name => name.Period(options.Every) == PeriodNow, stop);
+        if (node.State is not { } state)
         {
-            _turnAt = null;
-            node.Warnings.Set(Topic, null);
             return;
+        }
+
+        Report(state);
+        await _others.RecordOwnState(store, state, stop);
+        if (IsTurn(state, key))
+        {
+            await TryBackup(store, state, key, stop);
+        }
+        else if (_failedAt is null)
+        {
+            node.Warn(Topic, null);
+        }
+
+        await _identifier.Identify(store, key, _ => true, stop);
+        if (await _cleaner.Clean(store, state.Id, key, stop))
+        {
+            _failedAt = null; // the place may have been full
+        }
+
+        await _others.WriteNoted(store, stop);
+        Report(state);
+    }
+
+    private long PeriodNow => Now.Ticks / options.Every.Ticks;
+
+    private bool IsTurn(BackupNodeState state, BackupKey key)
+    {
+        if (DelayOfDueBackup(state.Id, key) is not { } delay)
+        {
+            _dueSince = null;
+            _failedAt = null;
+            return false;
         }
 
         // A node whose state stays too old leaves the backup to others.
-        var status = await node.WaitForStatus(IsCurrent, MaxStaleness, stop);
-        var now = Now;
-        if (!IsCurrent(status) || now < (_turnAt ??= now + (_options.Turn * TurnOf(status))))
+        if (!(state.Staleness < MaxStaleness))
         {
+            return false;
+        }
+
+        _dueSince ??= time.GetTimestamp();
+        return HasPassed(_dueSince, delay * state.Turn) && HasPassed(_failedAt, options.Turn);
+    }
+
+    /// <summary>Returns the time between the turns of two nodes if a backup is due, and null otherwise.</summary>
+    private TimeSpan? DelayOfDueBackup(ClusterId id, BackupKey key)
+    {
+        var catalog = place.Backups;
+        if (catalog.Find(id) is not { Backups.Count: > 0 } own)
+        {
+            return options.Turn;
+        }
+
+        // After a change of the key, one key alone restores only from a backup that the log follows in that key.
+        var backups = own.Backups.Where(backup => backup.Record.Key == key.Fingerprint).ToList();
+        var hasGap = place.GapAt > backups.Find(backup => catalog.CanRead(backup.Name))?.Index;
+        if (backups is not [var newest, ..] || (hasGap && own.ChangedToKeyAfter(newest.Index + 1, key.Fingerprint)))
+        {
+            return Shorter(options.Turn, QuickTurn);
+        }
+
+        var isBroken = hasGap || !backups.Exists(backup => catalog.CanRead(backup.Name));
+        var mayRepair = isBroken && !(newest.Made + MinPause > Now);
+        var hasPeriod = backups.Exists(backup => backup.Name.Period(options.Every) == PeriodNow);
+
+        // After clocks were set back, the coming periods have backups already.
+        var isOverdue = HasPassed(_newBackupAt, options.Every + options.Turn);
+        return !hasPeriod || mayRepair || isOverdue ? options.Turn : null;
+    }
+
+    private async Task TryBackup(IBackupStore store, BackupNodeState state, BackupKey key, CancellationToken stop)
+    {
+        var begun = Now;
+        var isFirstOfPeriod = place.Backups.Find(state.Id)?.Backups.Any(backup => backup.Name.Period(options.Every) == PeriodNow) != true;
+        try
+        {
+            var made = await Make(store, begun, key, stop);
+            LogMade(log, made, options.To!, Now - begun);
+            _dueSince = null;
+            _failedAt = null;
+            node.Warn(Topic, null);
+            Report(state);
+            _cleaner.Request(made);
+        }
+        catch (Exception e) when (!stop.IsCancellationRequested)
+        {
+            _failedAt = time.GetTimestamp();
+            Fail(e);
+            _cleaner.Request(made: null);
             return;
         }
 
-        _turnAt = now + _options.Turn; // for the next attempt, if this one fails
-        var made = await Make(store, now, stop);
-        _turnAt = null;
-        node.Warnings.Set(Topic, null);
-        if (await CanRestore(store, made, stop))
+        if (isFirstOfPeriod)
         {
-            await RemoveOld(store, made, stop);
+            await _others.RecordSilence(store, state.Id, stop);
         }
-    }
-
-    /// <summary>
-    /// Whether a backup is due: the period has none, or the archived log has a gap after the newest backup. A gap causes at most one backup per
-    /// <see cref="MinPause"/>. A restored cluster makes its first backup immediately.
-    /// </summary>
-    private bool IsDue(IReadOnlyList<StoredBackup> backups)
-    {
-        var own = backups.FirstOrDefault(backup => backup.Name.Position.Index >= node.RestoredAt && node.Store?.PositionAt(backup.Name.Position.Index) == backup.Name.Position);
-        node.LogGap = own?.Name.Position.Index > node.LogGap ? null : node.LogGap;
-        return !backups.Any(backup => PeriodOf(backup) == Now.Ticks / _options.Every.Ticks) || (node.LogGap is not null && !(own?.Made(Now) + MinPause > Now));
-    }
-
-    private long PeriodOf(StoredBackup backup) => backup.Name.At.Ticks / _options.Every.Ticks;
-
-    private bool IsCurrent(NodeStatus status) => status.Leads || status.View.Freshness?.Staleness(node.Now) < MaxStaleness;
-
-    /// <returns>The cluster's backups, the newest first.</returns>
-    private async Task<IReadOnlyList<StoredBackup>> Find(IBackupStore store, CancellationToken stop)
-    {
-        var backups = StoredBackup.NewestFirst(await store.List(cluster.Name, stop), Now);
-        var newest = backups is [var first, ..] ? first : null;
-        node.Backup = new(newest?.Name.ToString(), newest?.Made(Now)) { CheckedAt = creator.LastCheck };
-        return backups;
     }
 
     /// <exception cref="IOException">No backup was made, for the reason in the message.</exception>
-    private async Task<BackupName> Make(IBackupStore store, DateTime now, CancellationToken stop)
+    private async Task<BackupName> Make(IBackupStore store, DateTime begun, BackupKey key, CancellationToken stop)
     {
-        var key = BackupEncryption.ReadKey(_options);
-        var copy = await creator.Create(files: key is null ? 1 : 2, stop);
-        if (copy is not BackupCopy.Made { File: var file, At: var position })
+        using var copy = await node.CopyState(key, stop);
+        var content = copy.Content;
+        var name = new BackupName(place.Name, begun, content.Position, key.Secret is not null);
+        while (place.Backups.Listing.Backups.Any(backup => backup.Name == name))
         {
-            throw new IOException(copy is BackupCopy.Damaged
-                ? "Its state is damaged. It is repaired automatically, and another node makes the backup."
-                : "Its disk has no room for a copy. Free as much space as its database takes.");
+            name = new(name.Cluster, name.At.AddSeconds(1), name.Position, name.IsEncrypted); // another key, or another new cluster
         }
 
+        var record = new BackupRecord(name, content.Id, content.LastWrite, key.Fingerprint, content.HasDocuments);
+        await place.Add(store, record, stop);
         try
         {
-            file = key is null ? file : await LowPriorityThread.Run("backup", () => BackupEncryption.Replace(file, key, stop));
-            var name = new BackupName(cluster.Name, now, position, key is not null);
-            await store.Add(name, file, stop);
-            LogMade(log, name, _options.To!, Now - now);
+            await place.Add(store, name, copy.File, stop);
             return name;
         }
-        finally
+        catch (PlaceFullException)
         {
-            File.Delete(file);
+            await store.Remove(record, stop); // otherwise each attempt would leave one
+            throw;
         }
     }
 
-    /// <summary>
-    /// Reads the new backup back if a check is due (<c>Backups:CheckEvery</c>). Returns false if it cannot be restored: older backups are then kept,
-    /// because they may be the only good ones.
-    /// </summary>
-    private async Task<bool> CanRestore(IBackupStore store, BackupName made, CancellationToken stop)
+    private void Fail(Exception e)
     {
-        if (!Checks || (creator.LastCheck is { } last && last <= Now && last + _options.CheckEvery > Now + _options.Every))
-        {
-            return true;
-        }
-
-        try
-        {
-            await CheckLog(store, made, stop);
-            await creator.Check(store, made, BackupEncryption.ReadKey(_options), stop);
-            node.Warnings.Set(RestoreTopic, null);
-            return true;
-        }
-        catch (Exception e) when (!stop.IsCancellationRequested)
-        {
-            node.Warnings.Set(RestoreTopic, $"This node cannot restore {made} from {_options.To}: {e.Message} It tries again with the next backup, and removes no older one until then.");
-            return false;
-        }
+        Interlocked.Increment(ref _failures);
+        node.Warn(Topic, $"This node cannot make backups in {options.To}: {e.Message}");
     }
 
-    /// <summary>Reads the log between the previous backup and the new one.</summary>
-    /// <exception cref="InvalidDataException">A part of it is missing or damaged.</exception>
-    private async Task CheckLog(IBackupStore store, BackupName made, CancellationToken stop)
+    private void Report(BackupNodeState state)
     {
-        var log = (await ArchivedLog.List(store, cluster.Name, BackupEncryption.ReadKey(_options), stop)).FirstOrDefault(log => log.Line == $"{node.Status.View.Configuration?.Cluster}");
-        if (log is not null && (await Find(store, stop)).Select(backup => backup.Name).FirstOrDefault(name => name != made) is { } previous)
+        var catalog = place.Backups;
+        var backups = catalog.Find(state.Id)?.Backups ?? [];
+        var names = backups.Select(backup => backup.Name).ToHashSet();
+        if (!names.IsSubsetOf(_knownBackups))
         {
-            await LowPriorityThread.Run("log", () => log.ReadAfter(Math.Max(previous.Position.Index, log.First - 1), DateTimeOffset.MaxValue).All(_ => !stop.IsCancellationRequested)).WaitAsync(stop);
-            if (log.Gap is { } gap)
-            {
-                throw new InvalidDataException($"The log after {previous} has a gap: {gap}");
-            }
-        }
-    }
-
-    private async Task RemoveOld(IBackupStore store, BackupName made, CancellationToken stop)
-    {
-        try
-        {
-            var backups = await Find(store, stop);
-            var old = backups.GroupBy(PeriodOf).Skip(_options.Keep).SelectMany(period => period).Where(backup => backup.Name != made).ToList();
-            foreach (var backup in old)
-            {
-                await store.Remove(backup.Name, stop);
-            }
-
-            await RemoveOldLogs(store, [.. backups.Except(old)], stop);
-            await store.RemoveUnfinished(cluster.Name, Now - MaxDuration, stop);
-            node.Warnings.Set(RemovalTopic, null);
-        }
-        catch (Exception e) when (!stop.IsCancellationRequested)
-        {
-            node.Warnings.Set(
-                RemovalTopic,
-                $"Backups are made, but this node cannot remove old ones from {_options.To}: {e.Message} Or let the storage remove them, and set Backups:Keep to 10000.");
-        }
-    }
-
-    /// <summary>Removes log files that no backup needs. Removes none if the storage itself is expected to remove old files.</summary>
-    private async Task RemoveOldLogs(IBackupStore store, IReadOnlyList<StoredBackup> backups, CancellationToken stop)
-    {
-        var (oldest, line, folder) = (backups.Min(backup => backup.Name.Position), $"{node.Status.View.Configuration?.Cluster}", LogFile.FolderOf(cluster.Name));
-        var abandoned = backups.Min(backup => backup.Made(Now)) - TimeSpan.FromDays(1);
-        await foreach (var name in store.ListFolder(folder, folder, stop))
-        {
-            if (_options.Keep < BackupOptions.MaxKeep && LogFile.Parse(name) is { } file && (file.Last < oldest || (file.Line != line && file.At < abandoned)))
-            {
-                await store.Remove(name, stop);
-            }
-        }
-    }
-
-    /// <summary>Throws <see cref="StartupException"/> if a secret cannot be read, so that the node does not start without it.</summary>
-    private static BackupOptions CheckSecrets(BackupOptions options)
-    {
-        if (options.To is { } place)
-        {
-            BackupStores.Open(place, options).Dispose();
-            _ = BackupEncryption.ReadKey(options);
+            _newBackupAt = time.GetTimestamp();
         }
 
-        return options;
+        _knownBackups = names;
+        node.ReportNewest(backups.FirstOrDefault(backup => catalog.CanRead(backup.Name)));
+        _others.Warn(state.Id);
     }
 
     [LoggerMessage(LogLevel.Information, "Made the backup {Name} in {Place}, in {Duration}")]

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using RestReplicas.Backups.Planning;
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Snapshots;
 
@@ -48,7 +49,7 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
         () =>
         {
             var backups = Names(cluster, Unfinished).Where(name => name.At < before).Select(name => name + Unfinished);
-            var small = _tree.Files(LogFile.FolderOf(cluster), after: "").Concat(_tree.Files($"records/{cluster}/", after: ""));
+            var small = _tree.Files(LogFile.FolderOf(cluster), after: "").Concat(_tree.Files(PlaceRecord.FolderOf(cluster), after: ""));
             return Delete(backups.Concat(small.Where(name => IsUnfinished(name) && WrittenAt(name) < before)));
         },
         cancellation);

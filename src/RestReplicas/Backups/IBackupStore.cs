@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using RestReplicas.Backups.Planning;
 
 namespace RestReplicas.Backups;
 

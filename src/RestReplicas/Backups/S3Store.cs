@@ -3,6 +3,7 @@ using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
 using Org.BouncyCastle.Crypto.Digests;
+using RestReplicas.Backups.Planning;
 
 namespace RestReplicas.Backups;
 

@@ -42,6 +42,10 @@ public sealed record PeerStatus(string Name) : NodeReport(Name)
     [JsonIgnore]
     public IReadOnlyList<ClusterId> RestoredFrom { get; init; } = [];
 
+    /// <summary>What <c>recover</c> stored when it created its cluster; null if the node does not know.</summary>
+    [JsonIgnore]
+    public string? Origin { get; init; }
+
     /// <summary>
     /// Time since the node last knew a leader of its cluster; null if it has known none since its start. In a restored cluster: zero if the cluster
     /// has ever had a leader, otherwise null.

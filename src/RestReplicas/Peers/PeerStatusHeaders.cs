@@ -12,6 +12,7 @@ public static class PeerStatusHeaders
     private const string VersionHeader = "Replica-Version";
     private const string LeaderAgoHeader = "Replica-Leader-Ago";
     private const string ReplacedByHeader = "Replica-Replaced-By";
+    private const string OriginHeader = "Replica-Origin";
     private const string WarningsHeader = "Replica-Warnings";
 
     /// <summary>The maximum length of the warnings, in characters. HTTP clients limit the size of headers.</summary>
@@ -24,6 +25,7 @@ public static class PeerStatusHeaders
         headers[PeerLevel.MaxLevelHeader] = PeerLevel.Text(status.MaxLevel);
         headers[PeerLevel.LogHeader] = PeerLevel.Text(status.Level);
         headers[RestoredFromHeader] = status.RestoredFrom.Count > 0 ? Join(status.RestoredFrom) : null;
+        headers[OriginHeader] = status.Origin;
         headers[LeaderAgoHeader] = status.LeaderAgo?.TotalMilliseconds.ToString("F0", CultureInfo.InvariantCulture);
         headers[ReplacedByHeader] = status.ReplacedBy?.ToString();
 
@@ -38,6 +40,7 @@ public static class PeerStatusHeaders
         MaxLevel = PeerLevel.Read(Value(headers, PeerLevel.MaxLevelHeader)),
         Level = PeerLevel.Read(Value(headers, PeerLevel.LogHeader)),
         RestoredFrom = ReadIds(Value(headers, RestoredFromHeader)),
+        Origin = Value(headers, OriginHeader),
         LeaderAgo = double.TryParse(Value(headers, LeaderAgoHeader), NumberStyles.None, CultureInfo.InvariantCulture, out var ago)
             ? TimeSpan.FromMilliseconds(Math.Min(ago, int.MaxValue))
             : null,

@@ -21,23 +21,31 @@ internal static class OpenCommand
 
           dotnet RestReplicas.dll open --from /mnt/backups --at 2026-12-22T18:26 --Backups:KeyFile=backup.key
 
-        --from, --at, --line and the settings are those of 'recover', whose --help explains them.
+        --from, --at, --line, --of, the settings and the exit codes are those of 'recover', whose --help explains them.
         """;
 
     /// <summary>Throws <see cref="Configuration.StartupException"/> with a sentence for the operator if it refuses.</summary>
     /// <param name="compose">Builds a replica from its settings.</param>
-    public static async Task Run(IReadOnlyList<string> args, Invocation invocation, Func<WebApplicationBuilder, WebApplication> compose)
+    /// <returns>The exit code.</returns>
+    public static async Task<int> Run(
+        IReadOnlyList<string> args, Invocation invocation, Func<WebApplicationBuilder, WebApplication> compose)
     {
         if (args.Contains("--help"))
         {
             Console.WriteLine(invocation.Adapt(Help));
-            return;
+            return 0;
         }
 
         using var temporary = new TemporaryData();
         temporary.RemoveAbandoned();
         var arguments = RecoverArguments.Read([.. args, "--data", temporary.Data, "--name", Name], invocation);
-        var state = await RecoverCommand.Restore(arguments, Name, _ => { });
+        var restored = await new RestoreSource(arguments, Name, _ => { }).Restore();
+        var state = restored.Data;
+        if (restored.Missing is { } missing)
+        {
+            await Console.Error.WriteLineAsync($"The state is incomplete: it ends at {state.Last}. {missing}");
+        }
+
         if (StandardOutput.IsClosed())
         {
             throw new StartupException("The standard output is closed, so nobody can read the replica's address. It is not started.");
@@ -57,6 +65,7 @@ internal static class OpenCommand
             CultureInfo.InvariantCulture,
             $"{url} shows the state after {state.Last}, of {time:yyyy-MM-dd HH:mm:ss} UTC. Ctrl-C ends and removes it."));
         await app.WaitForShutdownAsync();
+        return restored.ExitCode;
     }
 
     private static WebApplication Create(Func<WebApplicationBuilder, WebApplication> compose, string data)

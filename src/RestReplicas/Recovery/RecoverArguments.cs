@@ -1,3 +1,4 @@
+using RestReplicas.Backups;
 using RestReplicas.Configuration.Loading;
 
 namespace RestReplicas.Recovery;
@@ -8,14 +9,6 @@ namespace RestReplicas.Recovery;
 /// <param name="Force">Recover even if another voter may be running.</param>
 internal sealed record RecoverArguments(string Data, string? From, NodeName Name, bool Force, ClusterOptions Cluster, BackupOptions Backups)
 {
-    /// <summary>The time whose state is restored; null for the newest.</summary>
-    public DateTimeOffset? At { get; init; }
-
-    /// <summary>The cluster id whose log is restored; null for the most recently written log.</summary>
-    public string? Line { get; init; }
-
-    public DateTimeOffset Until => At ?? DateTimeOffset.MaxValue;
-
     public const string Help = """
         recover: creates a new cluster from one disk, when no majority of the disks is left, or from a backup.
 
@@ -26,83 +19,131 @@ internal sealed record RecoverArguments(string Data, string? From, NodeName Name
           --from FILE   a backup to restore instead of the directory's data; for a directory or s3://bucket/prefix, its newest backup
                         and the log after it
           --at TIME     with --from: the state at that time, 2026-12-22T18:26 (UTC) or 2026-12-22T18:26:30+01:00
-          --line ID     with --from: the log of that cluster, if several were restored from the same data
+          --line ID     with --from: the cluster id to restore, if several have their backups there; 'recover' lists them if it must ask
+          --of NAME     with --from: the Cluster:Name of the backups, to restore them under another name, as for a drill
           --name NAME   the node's name; default: Node:Name
           --force       recover even if another voter responds, or its address is unknown
           --help        shows this help
 
         Settings are read as a node reads them (appsettings.json, environment, --Section:Key=value): Cluster:Name and Cluster:Voters,
-        Backups:KeyFile for backups that are encrypted, and the S3 settings of section Backups for s3://.
+        the S3 settings of section Backups for s3://, and Backups:KeyFile. Give --Backups:KeyFile=FILE once for each further key.
+
+        The exit code is 0 if all was restored that was asked for, 3 if the data was restored and is incomplete, and 1 if nothing was.
 
           dotnet RestReplicas.dll recover --data /var/lib/restreplicas --name n1
           dotnet RestReplicas.dll recover --from backup.db --data /var/lib/restreplicas --name n1
           dotnet RestReplicas.dll recover --from /mnt/backups --data /var/lib/restreplicas --name n1 --Backups:KeyFile=backup.key
           dotnet RestReplicas.dll recover --from /mnt/backups --at 2026-12-22T18:26 --data /var/lib/restreplicas --name n1
+          dotnet RestReplicas.dll recover --from /mnt/backups --of restreplicas --Cluster:Name=drill --data drill --name n1 --force
         """;
+
+    private const string KeyFileSetting = "Backups:KeyFile";
+
+    /// <summary>The time whose state is restored; null for the newest.</summary>
+    public DateTimeOffset? At { get; init; }
+
+    /// <summary>The cluster id that is restored; null for the one that has taken the place of all others.</summary>
+    public ClusterId? Line { get; init; }
+
+    /// <summary>The name of the cluster that made the backups; null if it is that of the new cluster.</summary>
+    public string? Of { get; init; }
+
+    /// <summary>The key files on the command line. <see cref="Backups"/> has that of the settings file or the environment.</summary>
+    public IReadOnlyList<string> KeyFiles { get; init; } = [];
 
     /// <summary>Throws <see cref="StartupException"/> at the first error.</summary>
     public static RecoverArguments Read(IReadOnlyList<string> arguments, Invocation invocation)
     {
-        var (own, settings, force) = (new Dictionary<string, string>(), new List<string>(), false);
+        var own = new Dictionary<string, string>();
+        var overrides = new List<string>();
+        var keyFiles = new List<string>();
         for (var i = 0; i < arguments.Count; i++)
         {
-            var parts = arguments[i].Split('=', 2);
-            if (parts is ["--force"])
+            switch (arguments[i].Split('=', 2))
             {
-                force = true;
-            }
-            else if (parts[0] is "--data" or "--from" or "--name" or "--at" or "--line")
-            {
-                own[parts[0]] = parts.Length == 2 ? parts[1]
-                    : ++i < arguments.Count ? arguments[i]
-                    : throw new StartupException($"{parts[0]} needs a value. recover --help shows the options.");
-            }
-            else if (parts[0].StartsWith("--", StringComparison.Ordinal) && parts[0].Contains(':', StringComparison.Ordinal) && parts.Length == 2)
-            {
-                settings.Add(arguments[i]);
-            }
-            else
-            {
-                throw new StartupException($"'{arguments[i]}' is not an option of recover. recover --help shows them.");
+                case ["--force"]:
+                    own["--force"] = "";
+                    break;
+                case [var option, var value] when TakesValue(option):
+                    own[option] = value;
+                    break;
+                case [var option] when TakesValue(option):
+                    own[option] = ++i < arguments.Count
+                        ? arguments[i]
+                        : throw new StartupException($"{option} needs a value. recover --help shows the options.");
+                    break;
+                case [var setting, var file] when setting.Equals($"--{KeyFileSetting}", StringComparison.OrdinalIgnoreCase):
+                    keyFiles.Add(file);
+                    break;
+                case [['-', '-', .. var setting], _] when setting.Contains(':', StringComparison.Ordinal):
+                    overrides.Add(arguments[i]);
+                    break;
+                default:
+                    throw new StartupException($"'{arguments[i]}' is not an option of recover. recover --help shows them.");
             }
         }
 
         var configuration = new ConfigurationBuilder().AddJsonFile(Path.Combine(AppContext.BaseDirectory, "appsettings.json"));
         invocation.AddSettings(configuration);
-        return With(own, force, SettingsReader.WithoutLineEnds(configuration.AddEnvironmentVariables().AddCommandLine([.. settings]).Build()));
+        var settings = SettingsReader.WithoutLineEnds(configuration.AddEnvironmentVariables().AddCommandLine([.. overrides]).Build());
+        return With(own, settings) with { KeyFiles = keyFiles };
     }
 
-    private static RecoverArguments With(Dictionary<string, string> own, bool force, IConfiguration settings)
+    /// <summary>The keys at hand. If the command line names key files, the configured one need not exist on this machine.</summary>
+    public IEnumerable<string> ReadKeys()
+    {
+        var files = KeyFiles.Count == 0 || File.Exists(Backups.KeyFile) ? KeyFiles.Append(Backups.KeyFile) : KeyFiles;
+        return files.Where(file => !string.IsNullOrEmpty(file)).Select(file => SecretFile.Read(file!)).Distinct();
+    }
+
+    private static bool TakesValue(string option) => option is "--data" or "--from" or "--name" or "--at" or "--line" or "--of";
+
+    private static RecoverArguments With(Dictionary<string, string> own, IConfiguration settings)
     {
         var data = own.GetValueOrDefault("--data") ?? settings["Node:DataDirectory"];
         var name = own.GetValueOrDefault("--name") ?? settings["Node:Name"];
-        var at = own.GetValueOrDefault("--at");
-        var reader = new SettingsReader(settings);
-        var backups = (BackupOptions)reader.Section(typeof(BackupOptions), nameof(Settings.Backups));
         if (string.IsNullOrEmpty(data) || string.IsNullOrEmpty(name))
         {
             throw new StartupException("--data and --name are required: the node's data directory, and its name.");
         }
 
-        var error = at switch
+        if (!NodeName.IsValid(name))
         {
-            _ when !NodeName.IsValid(name) => $"'{name}' is not a node's name: a letter or digit, then letters, digits, '_', '-' or '.'.",
-            { } time when TimePeriod.Read(time) is null => $"'{time}' is not a time: 2026-12-22T18:26 (UTC), or 2026-12-22T18:26:30+01:00.",
-            _ when (at ?? own.GetValueOrDefault("--line")) is not null && !own.ContainsKey("--from") =>
-                "--at and --line need --from: the directory or bucket with the backups.",
-            _ => reader.Errors is [var first, ..] ? first : null,
+            throw new StartupException($"'{name}' is not a node's name: a letter or digit, then letters, digits, '_', '-' or '.'.");
+        }
+
+        var at = own.TryGetValue("--at", out var time) ? ReadTime(time) : (DateTimeOffset?)null;
+        if (!own.ContainsKey("--from") && own.Keys.Any(option => option is "--at" or "--line" or "--of"))
+        {
+            throw new StartupException("--at, --line and --of need --from: the directory or bucket with the backups.");
+        }
+
+        if (own.TryGetValue("--of", out var of) && !NodeName.IsValid(of))
+        {
+            throw new StartupException($"'{of}' is not a cluster's name. --of takes what the names of the backups begin with.");
+        }
+
+        var reader = new SettingsReader(settings);
+        var backups = (BackupOptions)reader.Section(typeof(BackupOptions), nameof(Settings.Backups));
+        if (reader.Errors is [var first, ..])
+        {
+            throw new StartupException(first);
+        }
+
+        var cluster = settings.GetSection(nameof(Settings.Cluster)).Get<ClusterOptions>() ?? new();
+        return new(data, own.GetValueOrDefault("--from"), new(name), own.ContainsKey("--force"), cluster, backups)
+        {
+            At = at,
+            Line = own.TryGetValue("--line", out var line) ? ReadId(line) : null,
+            Of = of,
         };
-        return error is not null ? throw new StartupException(error)
-            : new(
-                data,
-                own.GetValueOrDefault("--from"),
-                new(name),
-                force,
-                settings.GetSection(nameof(Settings.Cluster)).Get<ClusterOptions>() ?? new(),
-                backups)
-            {
-                At = at is null ? null : TimePeriod.Read(at)!.Value.From,
-                Line = own.GetValueOrDefault("--line"),
-            };
     }
+
+    private static DateTimeOffset ReadTime(string text) => TimePeriod.Read(text)?.From
+        ?? throw new StartupException($"'{text}' is not a time: 2026-12-22T18:26 (UTC), or 2026-12-22T18:26:30+01:00.");
+
+    private static ClusterId ReadId(string text) => Guid.TryParse(text, out var id)
+        ? new(id)
+        : throw new StartupException(
+            $"'{text}' is not a cluster id, which has 32 hexadecimal digits. Without --line, recover lists the ids.");
 }

@@ -14,13 +14,14 @@ internal static class RecoverCommand
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>Throws <see cref="StartupException"/> with a sentence for the operator if it refuses.</summary>
-    public static async Task Run(IReadOnlyList<string> args, Invocation? invocation = null)
+    /// <returns>The exit code.</returns>
+    public static async Task<int> Run(IReadOnlyList<string> args, Invocation? invocation = null)
     {
         invocation ??= Invocation.Direct;
         if (args.Contains("--help"))
         {
             Console.WriteLine(invocation.Adapt(RecoverArguments.Help));
-            return;
+            return 0;
         }
 
         var arguments = RecoverArguments.Read(args, invocation);
@@ -31,34 +32,21 @@ internal static class RecoverCommand
                 $"{string.Join(" and ", responding)} still {(responding.Count == 1 ? "answers" : "answer")}: stop all nodes first. Nothing was changed. (--force recovers anyway.)");
         }
 
-        foreach (var line in Report(arguments, await Restore(arguments, arguments.Cluster.Name, voters => RefuseUnknown(arguments, voters, invocation))))
+        var source = new RestoreSource(arguments, arguments.Cluster.Name, voters => RefuseUnknown(arguments, voters, invocation));
+        var restored = await source.Restore();
+        foreach (var line in Report(arguments, restored.Data))
         {
             Console.WriteLine(line);
         }
-    }
 
-    /// <param name="clusterName">The name of the new cluster, if it is restored from a backup.</param>
-    /// <param name="approve">Called with the voters in force. It can throw to cancel the recovery.</param>
-    internal static async Task<RecoveryResult> Restore(RecoverArguments arguments, string clusterName, Action<IReadOnlyList<Voter>> approve)
-    {
-        using var source = arguments.From is { } from ? await BackupSource.Open(from, arguments) : null;
-        var recovering = Task.Run(() => DataDirectory.Recover(
-            arguments.Data, source?.File, clusterName, arguments.Name, approve, arguments.Force, source?.Log));
-        try
+        if (restored.Missing is { } missing)
         {
-            await ProgressLine.Show("Copying and checking the data", recovering);
-        }
-        catch (StartupException e) when (e.InnerException is not null) // the data is damaged, and not refused for another reason
-        {
-            throw new StartupException(e.Message + source?.Otherwise, e);
+            await Console.Error.WriteLineAsync(
+                $"The restore is incomplete: it ends at {restored.Data.Last}. {missing} Start the node only if that state will do. "
+                + $"Otherwise mend the cause, empty '{arguments.Data}', and recover again.");
         }
 
-        if (source?.Gap is { } gap)
-        {
-            Console.WriteLine(gap);
-        }
-
-        return await recovering;
+        return restored.ExitCode;
     }
 
     /// <summary>The voters whose address accepts a connection: they may be running.</summary>

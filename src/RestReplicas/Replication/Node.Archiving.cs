@@ -11,13 +11,9 @@ public sealed partial class Node
     internal DateTime? RestorableUntil { get; set; }
 
     /// <summary>
-    /// The index of the last entry that is missing in the archived log, or of the entry that created this cluster from a backup. Later writes can be
-    /// restored only with a newer backup. Null if there is no gap, or if such a backup exists.
+    /// The facts that <c>recover</c> stored when it created this cluster; null if there are none, or they are not known here.
     /// </summary>
-    internal long? LogGap { get; set; }
-
-    /// <summary>The index of the entry that created this cluster from a backup; 0 if there is none, or if this disk got it from a leader.</summary>
-    internal long RestoredAt => _lineage?.RestoredAt ?? 0;
+    internal string? Origin => _related.LineageOf(Status.View.Configuration?.Cluster)?.Origin;
 
     /// <summary>Keeps the log after this index, as far as <c>Storage:LogBytes</c> and the disk allow.</summary>
     internal void KeepLogAfter(long index)

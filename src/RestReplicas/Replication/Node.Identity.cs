@@ -51,6 +51,7 @@ public sealed partial class Node
                 }
 
                 Warnings.Set("name", await _diskName.FindProblem(Status.View.Configuration, Status.Disk, _stopping.Token));
+                await _related.LearnOrigin(Status, _stopping.Token);
                 await _related.WaitForNextCheck(_stopping.Token);
             }
         }

@@ -148,7 +148,6 @@ public sealed partial class Node
         _writes ??= new(_name, _disk, _writeInbox);
         _writes.Disk = _disk;
         SetLineage(_related.LineageOf(state.Cluster));
-        LogGap ??= RestoredAt > 0 ? RestoredAt : null;
         _yieldReason ??= incarnation == 1 ? YieldReasonAtStart(state.Cluster) : null;
         _replica = new(ReplicaOptions(), state with { SaveFailed = saveFailed, Yields = _yieldReason }, Now);
         store.KeepAfter(Volatile.Read(ref _keepLogAfter));

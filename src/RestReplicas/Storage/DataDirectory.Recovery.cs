@@ -8,8 +8,7 @@ namespace RestReplicas.Storage;
 public sealed partial class DataDirectory
 {
     /// <summary>
-    /// Creates a directory into which a backup is unpacked before
-    /// <see cref="Recover(string, string, string, NodeName, Action{IReadOnlyList{Voter}}, bool, IEnumerable{IReadOnlyList{Entry}})"/>. A later start empties it.
+    /// Creates a directory into which a backup is unpacked before it is recovered. A later start empties it.
     /// </summary>
     /// <exception cref="StartupException">The data directory contains data, or cannot be used.</exception>
     internal static string CreateScratch(string path)
@@ -30,8 +29,16 @@ public sealed partial class DataDirectory
     /// <param name="from">A backup, which needs an empty directory; null to recover the data in the directory.</param>
     /// <param name="approve">Called with the voters in force. It can throw to cancel the recovery.</param>
     /// <param name="log">The archived log after the backup; null for none.</param>
+    /// <param name="origin">Returns the <see cref="ClusterLineage.Origin"/> of the new cluster.</param>
     internal static RecoveryResult Recover(
-        string path, string? from, string clusterName, NodeName name, Action<IReadOnlyList<Voter>> approve, bool force, IEnumerable<IReadOnlyList<Entry>>? log = null)
+        string path,
+        string? from,
+        string clusterName,
+        NodeName name,
+        Action<IReadOnlyList<Voter>> approve,
+        bool force,
+        IEnumerable<IReadOnlyList<Entry>>? log = null,
+        Func<RecoveryResult, string>? origin = null)
     {
         SqliteConnections.CheckLibrary();
         path = Path.GetFullPath(path);
@@ -48,7 +55,8 @@ public sealed partial class DataDirectory
             if (from is not null)
             {
                 RefuseData(path);
-                return Recover(path, "gen-1", database => ClusterRecovery.Recover(from, database, clusterName, name, approve, force, log));
+                return Recover(
+                    path, "gen-1", origin, database => ClusterRecovery.Recover(from, database, clusterName, name, approve, force, log));
             }
 
             var current = ReadCurrent(path) ?? throw new StartupException($"'{path}' contains no data. Use --from FILE to recover a backup.");
@@ -60,7 +68,11 @@ public sealed partial class DataDirectory
             }
 
             var source = Path.Combine(path, current, DatabaseName);
-            return Recover(path, Next(current), database => ClusterRecovery.Recover(source, database, clusterName, name, approve, force, log: null));
+            return Recover(
+                path,
+                Next(current),
+                origin,
+                database => ClusterRecovery.Recover(source, database, clusterName, name, approve, force, log: null));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or SqliteException or InvalidDataException)
         {
@@ -68,7 +80,8 @@ public sealed partial class DataDirectory
         }
     }
 
-    private static RecoveryResult Recover(string path, string generation, Func<string, RecoveryResult> fill)
+    private static RecoveryResult Recover(
+        string path, string generation, Func<RecoveryResult, string>? origin, Func<string, RecoveryResult> fill)
     {
         RecoveryResult recovered = null!;
         var pointer = CreateGeneration(path, generation, created =>
@@ -81,7 +94,13 @@ public sealed partial class DataDirectory
             // Written before the generation becomes current. Until then no disk belongs to the new cluster, and the file
             // is ignored.
             var earlier = ClusterLineage.Read(path) is { } known && known.Cluster == from ? known.RestoredFrom : [];
-            new ClusterLineage(recovered.Cluster) { RestoredFrom = [from, .. earlier], RestoredAt = recovered.Last.Index + 1 }.Write(path);
+            var lineage = new ClusterLineage(recovered.Cluster)
+            {
+                RestoredFrom = [from, .. earlier],
+                RestoredAt = recovered.Last.Index + 1,
+                Origin = origin?.Invoke(recovered),
+            };
+            lineage.Write(path);
         }
 
         DataDirectoryOwner.GiveAll(path);

@@ -36,6 +36,11 @@ public sealed partial class DatabaseWriter
         new(reader.Connection.QueryFirstOrDefault<long>("SELECT term FROM terms WHERE first <= @index ORDER BY first DESC LIMIT 1", new { index })), index));
 
     /// <summary>
+    /// The first index that the log has, including entries that are kept only for the archive. Can be called from any thread.
+    /// </summary>
+    public long FirstEntry() => _readers.Use(reader => reader.Connection.QuerySingle<long>("SELECT idx + 1 FROM base"));
+
+    /// <summary>
     /// Replaces an applied entry with an intact copy. Ignores a copy whose position is not in the log. The entry can come from any node: two entries
     /// with the same index and term are equal (PROTOCOL.md, Invariants).
     /// </summary>

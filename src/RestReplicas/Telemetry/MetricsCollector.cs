@@ -19,7 +19,7 @@ public sealed class MetricsCollector : IDisposable
     private readonly Lock _lock = new();
     private readonly MeterListener _listener = new();
 
-    public MetricsCollector(IMeterFactory meters, Node node, DataDirectory directory, NodeCredentials credentials, BackupSchedule backups)
+    public MetricsCollector(IMeterFactory meters, Node node, DataDirectory directory, NodeCredentials credentials, ScheduledBackups backups)
     {
         _listener.InstrumentPublished = (instrument, listener) =>
         {

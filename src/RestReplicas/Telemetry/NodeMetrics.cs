@@ -14,7 +14,8 @@ internal static class NodeMetrics
 
     private static readonly string[] Roles = ["leader", "follower", "learner"];
 
-    public static void Create(IMeterFactory meters, Node node, DataDirectory directory, NodeCredentials credentials, BackupSchedule backups)
+    public static void Create(
+        IMeterFactory meters, Node node, DataDirectory directory, NodeCredentials credentials, ScheduledBackups backups)
     {
         var meter = meters.Create(Name);
 

@@ -1,21 +1,17 @@
-using RestReplicas.Backups;
-using RestReplicas.Configuration.Loading;
 using RestReplicas.Recovery;
 
 namespace RestReplicas.Tests.Backups;
 
 /// <summary>What <c>recover</c> makes of the backups and the log beside them.</summary>
 [Collection(SharedCeph.Name)]
-public sealed class ArchivedLogTests(CephServer ceph) : BackupTest
+public sealed class ArchivedLogTests(CephServer ceph) : RestoreTest(ceph)
 {
-    private int _restored;
-
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Every_moment_is_restored_and_after_a_restore_the_line_that_goes_on(bool isBucket)
     {
-        (string, string)[] settings = [.. Settings(isBucket), ("Backups:Every", "00:00:10")]; // the log of a restored cluster begins with its first backup
+        (string, string)[] settings = Settings(isBucket);
         DateTimeOffset before;
         Digest? digest;
         string first;
@@ -31,7 +27,7 @@ public sealed class ArchivedLogTests(CephServer ceph) : BackupTest
             await IsLogged(node);
         }
 
-        await using (var mistaken = await Restore(settings))
+        await using (var mistaken = await Look(settings))
         {
             Assert.Equal((null, null, "3"), (mistaken.Body("a"), mistaken.Body("b"), mistaken.Body("c")));
         }
@@ -53,11 +49,11 @@ public sealed class ArchivedLogTests(CephServer ceph) : BackupTest
     }
 
     [Theory]
-    [InlineData("missing", "The entries 3 to 3 are in no file.")]
-    [InlineData("unfinished", "The entries 3 to 3 are in no file.")]
+    [InlineData("missing", "The entries 3 to 3 are in no log file.")]
+    [InlineData("unfinished", "The entries 3 to 3 are in no log file.")]
     [InlineData("cut", ".log.gpg cannot be read: Its end is missing.")]
     [InlineData("damaged", ".log.gpg cannot be read: It is damaged.")]
-    public async Task A_restore_ends_where_a_file_is_missing_or_damaged_and_names_it(string fault, string reason)
+    public async Task A_restore_ends_where_a_file_is_missing_or_damaged_names_it_and_exits_with_3(string fault, string reason)
     {
         var settings = Settings(isBucket: false);
         await using (var node = await WebNode.StartAlone(Folder, settings))
@@ -80,10 +76,10 @@ public sealed class ArchivedLogTests(CephServer ceph) : BackupTest
             await File.WriteAllBytesAsync(fault == "unfinished" ? $"{file}.1.part" : file, fault == "damaged" ? content : content[..^10], Cancelled);
         }
 
-        var arguments = RecoverArguments.Read(["--from", settings[0].Value, "--data", Path.Combine(Folder, "new"), "--name", "n1", .. settings.Select(s => $"--{s.Key}={s.Value}")], Invocation.Direct);
-        using var source = await BackupSource.Open(arguments.From!, arguments);
-        Assert.Equal(2, source.Log!.SelectMany(part => part).Last().Index);
-        Assert.Contains(reason, source.Gap, StringComparison.Ordinal);
+        var restored = await Recover(settings);
+        Assert.Equal(2, restored.Data.Last.Index);
+        Assert.Contains(reason, restored.Missing, StringComparison.Ordinal);
+        Assert.Equal(3, await RecoverCommand.Run(Arguments(settings)));
     }
 
     /// <summary>The log is kept for the storage, unless it becomes too long. Then only the next backup has what was trimmed.</summary>
@@ -107,11 +103,13 @@ public sealed class ArchivedLogTests(CephServer ceph) : BackupTest
             await Eventually.Holds(() => node.Status.Warnings.Any(warning => warning.Contains("cannot write the log", StringComparison.Ordinal)));
             Directory.Move(away, place);
             await Eventually.Holds(() => !node.Status.Warnings.Any(warning => warning.Contains("cannot write the log", StringComparison.Ordinal)));
-            Assert.Equal(hasGap, node.Node.LogGap is not null);
+            Assert.Equal(hasGap, node.Status.Warnings.Any(warning => warning.Contains("cannot be restored", StringComparison.Ordinal)));
         }
 
-        await using var restored = await Restore(settings);
-        Assert.Equal(!hasGap, restored.Body("7") is not null);
+        var restored = await Recover(settings);
+        await using var started = await WebNode.StartAlone(LastFolder);
+        Assert.Equal(hasGap ? 3 : 0, restored.ExitCode);
+        Assert.Equal(!hasGap, started.Body("7") is not null);
     }
 
     [Fact, Trait("Speed", "Slow")]
@@ -137,40 +135,9 @@ public sealed class ArchivedLogTests(CephServer ceph) : BackupTest
                 await (next == "slow" ? IsLogged(node) : Eventually.Holds(() => node.Status.Warnings.Any(warning => warning.Contains("cannot write the log", StringComparison.Ordinal))));
                 fault = "";
             }
-
-            Assert.Null(node.Node.LogGap);
         }
 
         await using var restored = await Restore(settings);
         Assert.All(["refuses", "breaks off", "slow"], id => Assert.NotNull(restored.Body(id)));
-    }
-
-    private (string Key, string Value)[] Settings(bool isBucket) =>
-    [
-        .. isBucket ? ceph.Settings($"log-{Guid.NewGuid():N}") : [("Backups:To", Directory.CreateDirectory(Path.Combine(Folder, "backups")).FullName)],
-        ("Backups:KeyFile", WriteKey()), ("Backups:LogEvery", "00:00:00.2"),
-    ];
-
-    private async Task<WebNode> Restore((string Key, string Value)[] settings, params string[] options)
-    {
-        var folder = Path.Combine(Folder, $"restored{_restored++}");
-        await RecoverCommand.Run(["--from", settings[0].Value, "--data", Path.Combine(folder, "n1"), "--name", "n1", "--force", .. options, .. settings.Select(s => $"--{s.Key}={s.Value}")]);
-        return await WebNode.StartAlone(folder, settings);
-    }
-
-    /// <summary>Waits until all that is applied is in the log beside the backups.</summary>
-    private static Task IsLogged(WebNode node)
-    {
-        var now = DateTime.UtcNow;
-        return Eventually.Holds(() => node.Node.RestorableUntil > now);
-    }
-
-    /// <summary>Returns a time that is after all earlier writes, and before all later ones.</summary>
-    private static async Task<DateTimeOffset> Pause()
-    {
-        await Task.Delay(50, Cancelled);
-        var now = DateTimeOffset.UtcNow;
-        await Task.Delay(50, Cancelled);
-        return now;
     }
 }

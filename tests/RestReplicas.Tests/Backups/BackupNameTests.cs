@@ -1,9 +1,12 @@
 using RestReplicas.Backups;
+using RestReplicas.Backups.Planning;
 
 namespace RestReplicas.Tests.Backups;
 
 public sealed class BackupNameTests
 {
+    private const string Id = "0123456789abcdef0123456789abcdef";
+
     [Theory]
     [InlineData("shop-20261221T030005Z-7.48213.db", "shop")]
     [InlineData("shop-20261221T030005Z-7.48213.db.gpg", "shop")]
@@ -26,25 +29,40 @@ public sealed class BackupNameTests
     public void Other_files_are_no_backups(string text) => Assert.Null(BackupName.Parse(text));
 
     [Fact]
-    public void The_newest_is_what_two_of_three_say_the_name_the_storage_and_the_last_write()
+    public void A_name_equals_the_one_that_is_listed_although_clocks_have_fractions_of_a_second()
     {
-        Func<int, (int Named, int Stored, int Written)>[] misleading =
-        [
-            i => (i == 4 ? 9999 : i, i, i), // a clock was ahead once
-            i => (i == 4 ? -9999 : i, i, i), // or behind
-            i => (i == 4 ? 9999 : i, i == 4 ? 9999 : i, i), // or ahead, and the storage is that node's own disk
-            i => (i == 4 ? 9999 : i, i, 0), // or ahead, and nothing was written for days
-            i => (i, i == 4 ? 9999 : i, 0), // or the storage's was
-            i => (i, 9 - i, i), // the files were copied
-            i => (i, i, i % 6), // the cluster was founded again under its old name
-        ];
-        var start = new DateTime(2026, 1, 1, 0, 0, 0, DateTimeKind.Utc);
-        foreach (var days in misleading)
-        {
-            var backups = Enumerable.Range(0, 10).Select(days)
-                .Select(d => new StoredBackup(new("a", start.AddDays(d.Named), new(new(1), d.Written), IsEncrypted: false), start.AddDays(d.Stored))).ToList();
+        var begun = new DateTime(2026, 12, 21, 3, 0, 5, 789, DateTimeKind.Utc);
+        var name = new BackupName("shop", begun, new(new(7), 48213), IsEncrypted: false);
+        Assert.Equal(name, BackupName.Parse("shop-20261221T030005Z-7.48213.db"));
+    }
 
-            Assert.Equal(Enumerable.Reverse(backups), StoredBackup.NewestFirst(backups.OrderBy(b => b.Name.ToString()), start.AddDays(10)));
+    /// <summary>These names are a file format: places hold them for years.</summary>
+    [Theory]
+    [InlineData("backup_20261221T030005000Z_7.48213_20261221T030004123Z_5f3a09c1_documents_made", typeof(BackupRecord))]
+    [InlineData("backup_20261221T030005000Z_1.1_20261221T030004123Z_plain_empty_found", typeof(BackupRecord))]
+    [InlineData("log_102_5f3a09c1", typeof(LogRecord))]
+    [InlineData($"origin_{Id}_7.48213_20261221T030004123Z", typeof(OriginRecord))]
+    [InlineData($"replaces_{Id}_48213_20261221T030005000Z", typeof(ReplacesRecord))]
+    [InlineData($"silent_{Id}_48213_20261221T030005000Z_2", typeof(SilentRecord))]
+    [InlineData("alive_20261221T030006000Z", typeof(AliveRecord))]
+    [InlineData("damaged_0123456789abcdef", typeof(DamagedRecord))]
+    public void A_record_is_read_from_its_name_and_a_changed_name_is_another_record_or_none(string fact, Type type)
+    {
+        var name = $"records/shop/{Id}/{fact}";
+        var record = PlaceRecord.Parse(name);
+        Assert.IsType(type, record);
+        Assert.Equal(name, record!.ToString());
+
+        var random = new Random(1);
+        for (var i = 0; i < 2000; i++)
+        {
+            var at = random.Next(name.Length);
+            var changed = name.Remove(at, random.Next(2)).Insert(at, random.GetString("_/.09TZa -", random.Next(3)));
+            Assert.Equal(changed, PlaceRecord.Parse(changed)?.ToString() ?? changed);
         }
     }
+
+    [Fact]
+    public void A_key_has_the_same_fingerprint_in_every_release() =>
+        Assert.Equal("7d393c6b", BackupKey.Of("correct horse battery staple").Fingerprint);
 }

@@ -1,5 +1,5 @@
-using Microsoft.Extensions.Logging.Abstractions;
 using RestReplicas.Backups;
+using RestReplicas.Backups.Planning;
 using RestReplicas.Recovery;
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Snapshots;
@@ -49,7 +49,7 @@ public sealed class BackupScheduleTests : BackupTest
 
         Assert.InRange((await store.List("restreplicas", Cancelled)).Count, 1, Kept + 2); // two nodes may have made one at the same time
         await RecoverCommand.Run(["--from", backups, "--data", Path.Combine(Folder, "n1"), "--name", "n1", "--force", $"--Backups:KeyFile={WriteKey("\r\n")}"]);
-        var before = StoredBackup.NewestFirst(await store.List("restreplicas", Cancelled), DateTime.UtcNow)[0].Name;
+        var before = (await store.List("restreplicas", Cancelled)).MaxBy(backup => backup.Name.Position)!.Name;
         await using var restored = await WebNode.StartAlone(Folder, settings);
         await Warns(restored, "gpg", "key'");
         foreach (var id in (string[])["before", "after", "large3", "last"])
@@ -60,39 +60,6 @@ public sealed class BackupScheduleTests : BackupTest
         await Eventually.Holds(
             async () => (await restored.Get("/cluster")).Json.GetProperty("nodes")[0].GetProperty("backup").GetProperty("name").GetString() is { } name
                 && BackupName.Parse(name)!.Position > before.Position);
-    }
-
-    [Fact]
-    public async Task The_first_follower_makes_it_at_once_and_the_leader_only_if_no_other_did_for_an_hour()
-    {
-        await using var cluster = await WebCluster.Start(3, WebCluster.Patient);
-        var leader = await cluster.Leader();
-        var time = new StoppedClock();
-
-        var follower = cluster.Nodes.Where(node => node != leader).MinBy(node => node.Name)!;
-        await Schedule(follower, "followers", TimeSpan.Zero).Poll(Cancelled); // behind the leader, it leaves it to others
-        Assert.Empty(Directory.GetFiles(Path.Combine(Folder, "followers")));
-        await Schedule(follower, "followers", TimeSpan.FromMinutes(1)).Poll(Cancelled);
-        Assert.Single(Directory.GetFiles(Path.Combine(Folder, "followers")));
-
-        var last = Schedule(leader, "leaders", TimeSpan.Zero);
-        foreach (var (minutes, backups) in ((int, int)[])[(0, 0), (59, 0), (1, 1), (0, 1)])
-        {
-            time.Now += TimeSpan.FromMinutes(minutes);
-            await last.Poll(Cancelled);
-            Assert.Equal(backups, Directory.GetFiles(Path.Combine(Folder, "leaders")).Length);
-        }
-
-        BackupSchedule Schedule(WebNode node, string folder, TimeSpan maxStaleness) => new(
-            new() { To = Directory.CreateDirectory(Path.Combine(Folder, folder)).FullName },
-            new(),
-            node.Node,
-            node.Services.GetRequiredService<BackupCreator>(),
-            time,
-            NullLogger<BackupSchedule>.Instance)
-        {
-            MaxStaleness = maxStaleness,
-        };
     }
 
     [Fact]
@@ -127,145 +94,81 @@ public sealed class BackupScheduleTests : BackupTest
     }
 
     [Fact]
-    public async Task Only_backups_of_this_cluster_are_removed_and_only_when_a_newer_one_is_there()
+    public async Task Backups_without_records_are_opened_and_only_those_of_this_cluster_are_removed()
     {
         string[] others = ["notes.txt", "other-20200101T000000Z-1.1.db", "restreplicas-eu-20200101T000000Z-1.1.db", "restreplicas.db"];
-        string[] old = ["restreplicas-20200101T000000Z-1.1.db", "restreplicas-20990102T000000Z-1.2.db", "restreplicas-20200103T000000Z-9.999.db.gpg"];
-        foreach (var name in others.Concat(old))
-        {
-            File.SetLastWriteTimeUtc(Write(name, name), DateTime.UtcNow.AddHours(-1));
-        }
+        Array.ForEach(others, name => Write(name, name));
+        var unreadable = Write("restreplicas-20200101T000000Z-1.1.db", "damaged");
+        var foreign = await StoreBackups("foreign", 2);
+        var own = await StoreBackups("own", 3, 4);
 
-        await using (var writing = await WebNode.StartAlone(Path.Combine(Folder, "data")))
+        await using var node = await WebNode.StartAlone(Path.Combine(Folder, "own"), ("Backups:To", Folder), ("Backups:Keep", "2"));
+        await Eventually.Holds(() => !File.Exists(own[0]));
+
+        string[] kept = [unreadable, foreign[0], own[1], Path.Combine(Folder, (await Backup(node)).GetProperty("name").GetString()!)];
+        Assert.Equal(kept.Concat(others.Select(name => Path.Combine(Folder, name))).Order(), Directory.GetFiles(Folder).Order());
+        await Warns(node, "cannot tell which cluster", Path.GetFileName(unreadable));
+
+        // Stores backups as release a5aa2d1 does, on some days of January 2020.
+        async Task<List<string>> StoreBackups(string data, params int[] days)
         {
-            foreach (var id in old) // the new backup has more writes than the first two
+            await using var writer = await WebNode.StartAlone(Path.Combine(Folder, data));
+            var files = new List<string>();
+            foreach (var day in days)
             {
-                (await writing.Put($"/v1/written/{id}", "{}")).Is(201);
+                await Put(writer, $"{day}");
+                var copy = (BackupCopy.Made)await writer.Services.GetRequiredService<BackupCreator>().Create(files: 1, Cancelled);
+                files.Add(Path.Combine(Folder, $"restreplicas-2020010{day}T000000Z-{copy.At}.db"));
+                File.Move(copy.File, files[^1]);
             }
+
+            return files;
         }
-
-        await using var node = await WebNode.StartAlone(Path.Combine(Folder, "data"), ("Backups:To", Folder), ("Backups:Keep", "2"));
-        await Eventually.Holds(() => !old[..2].Any(name => File.Exists(Path.Combine(Folder, name))));
-
-        var left = Directory.GetFiles(Folder).Select(Path.GetFileName).Except(others).Order(StringComparer.Ordinal).ToList();
-        Assert.Equal([old[2], left[^1]], left); // the last is the new one; neither that of 2099 is newer, nor that of an earlier cluster, which had more writes
-        Assert.Equal(left[^1], (await Backup(node)).GetProperty("name").GetString());
-        Assert.All(others, name => Assert.True(File.Exists(Path.Combine(Folder, name))));
     }
 
     [Fact]
-    public async Task A_restore_is_tried_now_and_then_and_while_that_fails_no_backup_is_removed()
+    public async Task The_check_reads_the_backup_back_and_notices_that_the_log_is_destroyed()
     {
-        await using var node = await WebNode.StartAlone(Path.Combine(Folder, "data"));
-        var (time, backups) = (new StoppedClock(), Directory.CreateDirectory(Path.Combine(Folder, "backups")).FullName);
-        using var schedule = new BackupSchedule(
-            new() { To = backups, Keep = 1, KeyFile = WriteKey() }, new(), node.Node, node.Services.GetRequiredService<BackupCreator>(), time, NullLogger<BackupSchedule>.Instance);
-        var written = node.Status.Applied;
-        await schedule.Poll(Cancelled);
-        var made = BackupName.Parse(Path.GetFileName(Assert.Single(Directory.GetFiles(backups))))!;
-        Assert.Equal(new BackupName("restreplicas", time.Now.UtcDateTime, made.Position, IsEncrypted: true).ToString(), made.ToString());
-        Assert.True(made.Position >= written && made.Position <= node.Status.Applied, "it has what was written");
-        var tried = (await Backup(node)).GetProperty("checkedAt").GetDateTime();
-        Assert.Equal(DateTime.UtcNow, tried, TimeSpan.FromMinutes(5));
+        var place = Directory.CreateDirectory(Path.Combine(Folder, "backups")).FullName;
+        (string, string)[] settings =
+        [
+            ("Backups:To", place), ("Backups:KeyFile", WriteKey()), ("Backups:Every", "00:00:01"), ("Backups:CheckEvery", "00:00:01"),
+            ("Backups:LogEvery", "00:00:00.1"),
+        ];
+        await using var node = await WebNode.StartAlone(Folder, settings);
+        await Eventually.Holds(async () => (await Backup(node)).GetProperty("checkedAt").ValueKind == JsonValueKind.String);
+        Assert.Equal(DateTime.UtcNow, (await Backup(node)).GetProperty("checkedAt").GetDateTime(), TimeSpan.FromMinutes(5));
 
-        time.Now += TimeSpan.FromDays(5);
-        node.Data.FreeBytes = () => Room(node) - 1;
-        Assert.Contains("no room", (await Assert.ThrowsAsync<IOException>(() => schedule.Poll(Cancelled))).Message, StringComparison.Ordinal);
-        node.Data.FreeBytes = () => Room(node);
-        await schedule.Poll(Cancelled); // so soon, it does not try again
-        Assert.Equal(made.ToString(), Path.GetFileName(Assert.Single(Directory.GetFiles(backups))));
-        time.Now += TimeSpan.FromHours(1);
-        await schedule.Poll(Cancelled);
-        Assert.NotEqual(made.ToString(), Path.GetFileName(Assert.Single(Directory.GetFiles(backups))));
-        Assert.Equal(tried, (await Backup(node)).GetProperty("checkedAt").GetDateTime());
-
-        File.SetLastWriteTimeUtc(Path.Combine(node.Data.Root, "restored"), time.Now.UtcDateTime.AddYears(1)); // by a clock that was wrong
-        time.Now += TimeSpan.FromDays(1);
-        await schedule.Poll(Cancelled);
-        tried = (await Backup(node)).GetProperty("checkedAt").GetDateTime();
-        Assert.Equal(DateTime.UtcNow, tried, TimeSpan.FromMinutes(5));
-
-        time.Now += TimeSpan.FromDays(2);
-        var asked = 0;
-        node.Data.FreeBytes = () => asked++ == 0 ? 1L << 40 : 0; // room for the backup, and none to read it back
-        await schedule.Poll(Cancelled);
-        await Warns(node, "restore restreplicas-", "no room");
-        Assert.Equal(2, Directory.GetFiles(backups).Length);
-
-        (time.Now, asked) = (time.Now.AddDays(1), 0);
-        node.Data.FreeBytes = () =>
+        await Eventually.Holds(async () =>
         {
-            if (asked++ == 1) // the new backup is about to be read back
+            await node.Write("a");
+            foreach (var file in Directory.EnumerateFiles(place, "*.log.gpg", SearchOption.AllDirectories))
             {
-                File.WriteAllText(Directory.GetFiles(backups).Max(StringComparer.Ordinal)!, "damaged");
+                await File.WriteAllTextAsync(file, "destroyed", Cancelled);
             }
 
-            return 1L << 40;
-        };
-        await schedule.Poll(Cancelled);
-        await schedule.Poll(Cancelled); // it tells what it finds
-        Assert.Equal((3, tried), (Directory.GetFiles(backups).Length, (await Backup(node)).GetProperty("checkedAt").GetDateTime()));
+            return node.Status.Warnings.Any(warning => warning.Names(["not the log after", ".log.gpg cannot be read"]));
+        });
+    }
 
-        time.Now += TimeSpan.FromDays(1);
-        await schedule.Poll(Cancelled);
-        await Eventually.Holds(() => node.Node.Status.Warnings.Count == 0);
-        Assert.Single(Directory.GetFiles(backups));
-        Assert.True((await Backup(node)).GetProperty("checkedAt").GetDateTime() > tried);
-        Assert.Empty(Directory.GetFiles(node.Data.Snapshots));
-
+    [Fact]
+    public async Task A_node_with_a_damaged_state_makes_no_copy()
+    {
+        await using var node = await WebNode.StartAlone(Folder);
         node.Node.ReportDamage("for a reason");
         await node.Until(status => status.Damage is not null);
         Assert.IsType<BackupCopy.Damaged>(await node.Services.GetRequiredService<BackupCreator>().Create(files: 1, Cancelled));
-
-        // For the copy, and for it again, encrypted.
-        static long Room(WebNode node)
-        {
-            using var connection = SqliteConnections.OpenReader(node.Data.Database);
-            return (2 * CopySize.WithoutHistory(connection)) + node.Services.GetRequiredService<StorageOptions>().Reserve;
-        }
-    }
-
-    /// <summary>Each day is a node's whole life. On one of them there was none.</summary>
-    [Fact]
-    public async Task A_week_leaves_one_backup_of_each_of_the_last_days_with_all_that_was_written_until_then()
-    {
-        await using var node = await WebNode.StartAlone(Path.Combine(Folder, "data"));
-        var (time, backups) = (new StoppedClock(), Directory.CreateDirectory(Path.Combine(Folder, "backups")).FullName);
-        List<(DateTimeOffset Day, Position Written)> days = [];
-        for (var day = new DateTimeOffset(2026, 12, 21, 0, 30, 0, TimeSpan.Zero); day.Day < 29; day = day.AddDays(1))
-        {
-            var written = await Put(node, $"{day.Day}");
-            if (day.Day == 25)
-            {
-                continue;
-            }
-
-            var entries = node.Node.Store!.ReadEntries(days.LastOrDefault().Written.Index + 1, written.Index, 1 << 20);
-            days.Add((day, written));
-            var log = Path.Combine(backups, $"{new LogFile("restreplicas", $"{node.Status.View.Configuration!.Cluster}", entries[0].Index, written, day.UtcDateTime, IsEncrypted: false)}");
-            Directory.CreateDirectory(Path.GetDirectoryName(log)!);
-            await File.WriteAllBytesAsync(log, LogFile.Encode(entries, key: null, Cancelled), Cancelled);
-            using var schedule = new BackupSchedule(
-                new() { To = backups, Keep = 3 }, new(), node.Node, node.Services.GetRequiredService<BackupCreator>(), time, NullLogger<BackupSchedule>.Instance);
-            foreach (var hours in (int[])[0, 5, 23])
-            {
-                time.Now = day.AddHours(hours);
-                await schedule.Poll(Cancelled);
-                var kept = Directory.GetFiles(backups).Order(StringComparer.Ordinal).Select(file => BackupName.Parse(Path.GetFileName(file))!).ToList();
-                Assert.Equal(days.TakeLast(3).Select(last => last.Day.UtcDateTime), kept.Select(backup => backup.At));
-                Assert.All(kept.Zip(days.TakeLast(3)), pair => Assert.True(pair.First.Position >= pair.Second.Written));
-                var logs = Directory.GetFiles(Path.GetDirectoryName(log)!).Select(file => LogFile.Parse(Path.GetRelativePath(backups, file))!.Last);
-                Assert.Equal(days.Select(one => one.Written).Where(last => last >= kept[0].Position), logs.Order());
-            }
-        }
     }
 
     [Theory]
     [InlineData("n1", 0)]
     [InlineData("n3", 1)]
     [InlineData("n4", 2)] // has no vote yet
-    public void Followers_come_in_the_order_of_their_names(string name, int turn) =>
-        Assert.Equal(turn, BackupSchedule.TurnOf(new(default, new(name), Views.Disk, null!, Views.Following(1, 1) with { Leader = new("n2") }, default, null, Draining: false, [])));
+    public void Followers_come_in_the_order_of_their_names(string name, int turn)
+    {
+        var view = Views.Following(1, 1) with { Leader = new("n2") };
+        Assert.Equal(turn, BackupNode.TurnOf(new(default, new(name), Views.Disk, null!, view, default, null, Draining: false, [])));
+    }
 
     [Theory]
     [InlineData("absent")]

@@ -1,8 +1,8 @@
 using System.Runtime.Versioning;
 using Amazon.S3;
 using Amazon.S3.Model;
-using Microsoft.Extensions.Logging.Abstractions;
 using RestReplicas.Backups;
+using RestReplicas.Backups.Planning;
 using RestReplicas.Tests.Storage.Disk;
 
 namespace RestReplicas.Tests.Backups;
@@ -220,7 +220,7 @@ public sealed class BackupStoreTests(CephServer ceph) : BackupTest
         var options = ceph.Options("") with { S3Endpoint = server.Url, S3AccessKey = Key };
         await using var node = await WebNode.StartAlone(Folder, ("Logging:LogLevel:RestReplicas", "Trace"));
         var log = node.Record();
-        using var schedule = new BackupSchedule(options, new(), node.Node, node.Services.GetRequiredService<BackupCreator>(), TimeProvider.System, NullLogger<BackupSchedule>.Instance);
+        using var schedule = ActivatorUtilities.CreateInstance<ScheduledBackups>(node.Services, options);
         await schedule.StartAsync(Cancelled);
         await Eventually.Holds(() => log.Text.Contains($"{server.Url} ", StringComparison.Ordinal) && node.Node.Status.Warnings.Count > 0);
         await schedule.StopAsync(Cancelled);
@@ -285,14 +285,19 @@ public sealed class BackupStoreTests(CephServer ceph) : BackupTest
         await using var node = await WebNode.StartAlone(
             Folder, [.. ceph.Settings("", bucket), ("Backups:S3AccessKey", key), ("Backups:Every", "00:00:02"), ("Backups:Keep", "1")]);
 
-        await Eventually.Holds(async () => (await owner.ListVersionsAsync(bucket, Cancelled)).Versions?.Count(version => version.IsDeleteMarker != true) >= 3);
+        await Eventually.Holds(async () =>
+        {
+            var versions = (await owner.ListVersionsAsync(bucket, "restreplicas-", Cancelled)).Versions;
+            return versions?.Count(version => version.IsDeleteMarker != true) >= 3;
+        });
         if (key == "writer")
         {
             await Eventually.Holds(() => node.Node.Status.Warnings.Any(IsAboutOldOnes));
         }
         else
         {
-            Assert.InRange((await owner.ListObjectsV2Async(new() { BucketName = bucket }, Cancelled)).S3Objects.Count, 1, 2);
+            var backups = await owner.ListObjectsV2Async(new() { BucketName = bucket, Prefix = "restreplicas-" }, Cancelled);
+            Assert.InRange(backups.S3Objects.Count, 1, 2);
         }
 
         Assert.Contains("\nrestreplicas_backup_failures_total 0\n", (await node.Get("/metrics")).Text, StringComparison.Ordinal);

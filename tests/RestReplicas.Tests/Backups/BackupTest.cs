@@ -7,6 +7,11 @@ public abstract class BackupTest : FolderTest
     protected string Write(string name, string text)
     {
         File.WriteAllText(Path.Combine(Folder, name), text);
+        if (!OperatingSystem.IsWindows())
+        {
+            File.SetUnixFileMode(Path.Combine(Folder, name), UnixFileMode.UserRead | UnixFileMode.UserWrite); // nodes warn of other secrets
+        }
+
         return Path.Combine(Folder, name);
     }
 

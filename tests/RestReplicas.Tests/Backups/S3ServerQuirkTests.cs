@@ -1,6 +1,7 @@
 using System.Collections.Specialized;
 using System.Web;
 using RestReplicas.Backups;
+using RestReplicas.Backups.Planning;
 
 namespace RestReplicas.Tests.Backups;
 

@@ -21,6 +21,7 @@ internal sealed class RelatedClusters(DataDirectory directory, PeerClient peers,
     private readonly Lock _writeLock = new();
     private volatile ClusterLineage? _lineage = ClusterLineage.Read(directory.Root);
     private ClusterId? _found;
+    private Term _askedForOriginIn;
 
     public bool Enabled => options.Yield == YieldToRelated.Automatic;
 
@@ -41,6 +42,7 @@ internal sealed class RelatedClusters(DataDirectory directory, PeerClient peers,
         {
             ClusterName = options.Name,
             RestoredFrom = lineage?.RestoredFrom ?? [],
+            Origin = lineage?.Origin,
             LeaderAgo = HasLed(status, lineage) is not { } led ? NodeClock.Elapsed - status.LeaderKnownAt : led ? TimeSpan.Zero : null,
             ReplacedBy = lineage?.ReplacedBy ?? _found,
         };
@@ -61,6 +63,31 @@ internal sealed class RelatedClusters(DataDirectory directory, PeerClient peers,
                 Save(new(cluster) { RestoredFrom = ids });
             }
         }
+    }
+
+    /// <summary>
+    /// Asks each leader of a restored cluster for what <c>recover</c> stored, until this node has it. A node that has a place of its own
+    /// for backups must record it there.
+    /// </summary>
+    public async Task LearnOrigin(NodeStatus status, CancellationToken stopping)
+    {
+        var view = status.View;
+        if (LineageOf(view.Configuration?.Cluster) is not { Origin: null, RestoredFrom.Count: > 0, Cluster: var cluster }
+            || view.Leader is not { } leader || leader == self || view.Term == _askedForOriginIn
+            || await peers.GetStatus(leader, Timeout, stopping) is not { } reply)
+        {
+            return;
+        }
+
+        lock (_writeLock)
+        {
+            if (reply.Origin is not null && reply.Cluster == cluster.ToString() && LineageOf(cluster) is { } lineage)
+            {
+                Save(lineage with { Origin = reply.Origin });
+            }
+        }
+
+        _askedForOriginIn = view.Term;
     }
 
     /// <summary>Reports that a peer has replied that it belongs to another cluster.</summary>

@@ -18,6 +18,12 @@ public sealed record ClusterLineage(ClusterId Cluster)
     /// </summary>
     public long RestoredAt { get; init; }
 
+    /// <summary>
+    /// What <c>recover</c> knew of the parent and saw among the backups, in the words of the records beside the backups. Null if an earlier
+    /// release restored the cluster, or this disk has not got it from a leader yet.
+    /// </summary>
+    public string? Origin { get; init; }
+
     /// <summary>The restored cluster that replaces this one. This disk then neither campaigns nor votes.</summary>
     public ClusterId? ReplacedBy { get; init; }
 
@@ -32,6 +38,7 @@ public sealed record ClusterLineage(ClusterId Cluster)
                 {
                     RestoredFrom = [.. wire.RestoredFrom.Select(id => new ClusterId(id))],
                     RestoredAt = wire.RestoredAt,
+                    Origin = wire.Origin,
                     ReplacedBy = wire.ReplacedBy is { } id ? new(id) : null,
                 }
                 : null;
@@ -45,7 +52,8 @@ public sealed record ClusterLineage(ClusterId Cluster)
     /// <summary>Writes the file. It is durable when this returns.</summary>
     public void Write(string root) => DurableFiles.Replace(
         Path.Combine(root, FileName),
-        JsonSerializer.SerializeToUtf8Bytes(new Wire(Cluster.Value, [.. RestoredFrom.Select(id => id.Value)], RestoredAt, ReplacedBy?.Value)));
+        JsonSerializer.SerializeToUtf8Bytes(
+            new Wire(Cluster.Value, [.. RestoredFrom.Select(id => id.Value)], RestoredAt, ReplacedBy?.Value, Origin)));
 
-    private sealed record Wire(Guid Cluster, Guid[] RestoredFrom, long RestoredAt, Guid? ReplacedBy);
+    private sealed record Wire(Guid Cluster, Guid[] RestoredFrom, long RestoredAt, Guid? ReplacedBy, string? Origin);
 }

@@ -1,4 +1,5 @@
 using RestReplicas.Backups;
+using RestReplicas.Backups.Planning;
 using RestReplicas.Storage;
 using RestReplicas.Storage.Snapshots;
 using static RestReplicas.Tests.Storage.StoreWorld;

@@ -1,4 +1,5 @@
 using RestReplicas.Backups;
+using RestReplicas.Backups.Planning;
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Snapshots;
 using static RestReplicas.Tests.Storage.StoreWorld;
@@ -55,8 +56,7 @@ public sealed class RoomForCopiesTests : FolderTest
         var name = new BackupName("test", DateTime.UtcNow, made.At, IsEncrypted: false);
         using var store = BackupStores.Open(Directory.CreateDirectory(Path.Combine(Folder, "backups")).FullName, new());
         await store.Add(name, made.File, Cancelled);
-        await creator.Check(store, name, key: null, Cancelled);
-        Assert.NotNull(creator.LastCheck);
+        Assert.Equal(made.At, (await creator.Check(store, name, key: null, Cancelled)).Position);
 
         node.Data.FreeBytes = () => Reserve + (RoomForOne / 2);
         (await node.Get("/cluster/backup")).IsProblem(507, "storage-full");

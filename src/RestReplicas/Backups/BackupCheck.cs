@@ -1,0 +1,111 @@
+using RestReplicas.Backups.Planning;
+
+namespace RestReplicas.Backups;
+
+/// <summary>Reads the newest backup back, and the log since the backup before it, as a restore does (<c>Backups:CheckEvery</c>).</summary>
+/// <param name="catalog">All files of the place.</param>
+/// <param name="archived">The index up to which the node knew the log to be archived, before the files were listed.</param>
+internal sealed class BackupCheck(
+    BackupOptions options, IBackupNode node, KnownPlace place, IBackupStore store, Catalog catalog, long archived)
+{
+    private const string Topic = "restore";
+
+    private bool IsDue => options.CheckEvery > TimeSpan.Zero
+        && !(node.LastCheck is { } last && last <= catalog.Now && last + options.CheckEvery > catalog.Now + options.Every);
+
+    /// <summary>Checks if that is due. Returns false if the backup cannot be read back.</summary>
+    /// <param name="made">The backup that this node has just made; null to check the newest one that its key reads.</param>
+    public async Task<bool> CanRestore(ArchivedCluster own, BackupName? made, BackupKey key, CancellationToken stop)
+    {
+        var backups = own.Backups.Where(backup => catalog.CanRead(backup.Name)).ToList();
+        var name = made ?? backups.Find(backup => backup.Record.Key == key.Fingerprint || !backup.Name.IsEncrypted)?.Name;
+        if (!IsDue || name is null)
+        {
+            return true;
+        }
+
+        try
+        {
+            await RecordDamage(own, name, () => node.OpenReader(store, key).ReadBackup(name, stop), stop);
+        }
+        catch (Exception e) when (!stop.IsCancellationRequested)
+        {
+            node.Warn(
+                Topic,
+                $"This node cannot restore {name} from {options.To}: {e.Message} It tries again with the next backup, and removes no "
+                + "older one until then, unless Backups:CheckEvery is 0.");
+            return false;
+        }
+
+        var previous = backups.SkipWhile(backup => backup.Name != name).Skip(1).FirstOrDefault()?.Name ?? name;
+        try
+        {
+            await CheckLog(own, previous, key, stop);
+            if (made is not null || name == own.Backups[0].Name) // after a damaged backup, the next one is checked, too
+            {
+                node.LastCheck = catalog.Now;
+                node.Warn(Topic, null);
+            }
+        }
+        catch (Exception e) when (!stop.IsCancellationRequested)
+        {
+            node.Warn(
+                Topic,
+                $"This node can restore {name} from {options.To}, but not the log after {previous}: {e.Message} Check that nothing else "
+                + "changes or removes files there. It checks again with the next backup.");
+        }
+
+        return true;
+    }
+
+    /// <exception cref="InvalidDataException">A part of the log is missing or damaged.</exception>
+    private async Task CheckLog(ArchivedCluster own, BackupName from, BackupKey key, CancellationToken stop)
+    {
+        if (options.LogEvery == TimeSpan.Zero || BeganAfter(own, from))
+        {
+            return;
+        }
+
+        var decision = RestorePlanner.Plan(catalog, new(options.To!, catalog.Now) { Line = own.Id, Backup = from });
+        var plan = decision as RestorePlan ?? throw new InvalidDataException(((RestoreRefusal)decision).Reason);
+        var reader = node.OpenReader(store, key);
+        foreach (var file in plan.Log.Select(part => part.File).Where(file => !own.HasOtherKey(file, key.Fingerprint)))
+        {
+            try
+            {
+                await RecordDamage(own, file, () => reader.ReadLog(file, stop), stop);
+            }
+            catch (Exception e) when (BackupErrors.IsAboutTheFile(e))
+            {
+                throw new InvalidDataException($"{file} cannot be read: {e.Message}", e);
+            }
+        }
+
+        // The leader may not have written the last entries of the new backup yet.
+        if (plan.Missing is { } missing && (plan.Reached.Index < archived || own.Logs.Any(file => file.Last.Index > plan.Reached.Index)))
+        {
+            throw new InvalidDataException(missing);
+        }
+    }
+
+    /// <summary>Whether the cluster began to archive its log only after that backup, as after an upgrade.</summary>
+    private static bool BeganAfter(ArchivedCluster own, BackupName backup) =>
+        own.Records.OfType<LogRecord>().Min(record => (long?)record.First) is { } first
+        && first > backup.Position.Index + 1
+        && own.Logs is [var oldest, ..]
+        && oldest.First == first;
+
+    /// <summary>Reads a file. If it is damaged, a record keeps all nodes from counting on it.</summary>
+    private async Task RecordDamage(ArchivedCluster own, PlaceFile file, Func<Task> read, CancellationToken stop)
+    {
+        try
+        {
+            await read();
+        }
+        catch (InvalidDataException)
+        {
+            await place.Note(new DamagedRecord(place.Name, own.Id, DamagedRecord.HashOf(file)), stop);
+            throw;
+        }
+    }
+}

@@ -1,0 +1,166 @@
+using RestReplicas.Backups.Planning;
+using RestReplicas.Replication;
+using RestReplicas.Replication.Status;
+using RestReplicas.Storage;
+using RestReplicas.Storage.Disk;
+
+namespace RestReplicas.Backups;
+
+/// <summary>The running node, as the schedule and the archiver see it.</summary>
+internal sealed class BackupNode(BackupOptions options, Node node, BackupCreator creator, DataDirectory directory) : IBackupNode
+{
+    private const string KeyTopic = "backup key";
+
+    /// <summary>The maximum size of a log file's payloads, unless it has a single entry.</summary>
+    private const int FileBytes = 8 << 20;
+
+    /// <summary>The time of this file is that of the last successful check.</summary>
+    private readonly string _checked = Path.Combine(directory.Root, "restored");
+    private volatile BackupKey _key = BackupKey.None;
+
+    public BackupNodeState? State
+    {
+        get
+        {
+            var status = node.Status;
+            if (status is not { Yields: null, View: { Configuration.Cluster: var id } view })
+            {
+                return null;
+            }
+
+            var staleness = status.Leads ? TimeSpan.Zero : view.Freshness?.Staleness(node.Now);
+            var hasLeader = status.Leads || status.LeaderElsewhere is not null;
+            return new(id, status.Applied.Index, status.Leads, hasLeader, staleness, TurnOf(status), node.Origin);
+        }
+    }
+
+    public DateTime? LastCheck
+    {
+        get => File.Exists(_checked) ? File.GetLastWriteTimeUtc(_checked) : null;
+        set
+        {
+            File.WriteAllBytes(_checked, []);
+            File.SetLastWriteTimeUtc(_checked, value!.Value);
+        }
+    }
+
+    /// <summary>
+    /// The number of nodes that come before this one: followers in the order of their names, then learners, then the leader.
+    /// </summary>
+    public static int TurnOf(NodeStatus status)
+    {
+        var view = status.View;
+        if (view.Role == Role.Leader)
+        {
+            return view.Followers.Count;
+        }
+
+        var followers = (view.Configuration?.Voters ?? []).Select(voter => voter.Name).Where(name => name != view.Leader)
+            .OrderBy(name => name.Value, StringComparer.Ordinal)
+            .ToList();
+        return followers.Contains(status.Name) ? followers.IndexOf(status.Name) : followers.Count;
+    }
+
+    public IBackupStore OpenStore() => BackupStores.Open(options.To!, options);
+
+    public BackupKey ReadKey()
+    {
+        var secret = BackupEncryption.ReadKey(options);
+        Warn(KeyTopic, options.KeyFile is not { } file || SecretFile.IsSameForGpg(file) ? null
+            : $"gpg cannot decrypt backups with '{file}' as it is: it treats the file's Windows line end, or its byte order mark, as "
+                + "part of the passphrase. Save the file without them. For nodes, the passphrase stays the same.");
+        var key = _key;
+        return key.Secret == secret ? key : _key = BackupKey.Of(secret);
+    }
+
+    public IBackupReader OpenReader(IBackupStore store, BackupKey key) => new Reader(creator, store, key);
+
+    public async Task<PreparedBackup> CopyState(BackupKey key, CancellationToken cancellation)
+    {
+        var copy = await creator.Create(files: key.Secret is null ? 1 : 2, cancellation);
+        if (copy is not BackupCopy.Made { File: var plain })
+        {
+            throw new IOException(copy is BackupCopy.Damaged
+                ? "Its state is damaged. It is repaired automatically, and another node makes the backup."
+                : "Its disk has no room for a copy. Free as much space as its documents take, or twice that with a key.");
+        }
+
+        try
+        {
+            return await LowPriorityThread.Run("backup", () =>
+            {
+                var content = BackupContents.Read(plain);
+                var file = key.Secret is null ? plain : BackupEncryption.Replace(plain, key.Secret, cancellation);
+                return new PreparedBackup(file, content, () => File.Delete(file));
+            });
+        }
+        catch
+        {
+            File.Delete(plain);
+            throw;
+        }
+    }
+
+    public Task<PreparedLog?> CopyLog(long first, long last, BackupKey key, CancellationToken cancellation) => LowPriorityThread.Run(
+        "log",
+        () =>
+        {
+            if (ReadEntries(first, last) is not [.., var end] entries)
+            {
+                return null;
+            }
+
+            var content = LogFormat.Encode(entries, key.Secret, cancellation);
+            return new PreparedLog(entries[0].Index, end.Position, Times.Of(end.Timestamp), content);
+        });
+
+    public bool HasApplied(Position position) =>
+        node.Store is not { } store || (position.Index <= node.Status.Applied.Index && store.PositionAt(position.Index) == position);
+
+    public void KeepLogAfter(long index) => node.KeepLogAfter(index);
+
+    public void Warn(string topic, string? sentence) => node.Warnings.Set(topic, sentence);
+
+    public void ReportNewest(KnownBackup? backup) => node.Backup = new(backup?.Name.ToString(), backup?.Made) { CheckedAt = LastCheck };
+
+    public void ReportRestorable(DateTime? until) => node.RestorableUntil = until;
+
+    private IReadOnlyList<Entry> ReadEntries(long first, long last)
+    {
+        var store = node.Store ?? throw new IOException("It is restarting from its database.");
+        try
+        {
+            while ((first = Math.Max(first, store.FirstEntry())) <= last)
+            {
+                var entries = store.ReadEntries(first, last, FileBytes);
+                if (entries.Count > 0 || store.FirstEntry() <= first) // otherwise they were trimmed just now
+                {
+                    return entries;
+                }
+            }
+
+            return [];
+        }
+        catch (DamagedEntryException damaged)
+        {
+            node.RepairEntry(damaged.Index);
+            throw;
+        }
+    }
+
+    private sealed class Reader(BackupCreator creator, IBackupStore store, BackupKey key) : IBackupReader
+    {
+        public Task<BackupContent> ReadBackup(BackupName name, CancellationToken cancellation) =>
+            creator.Check(store, name, SecretFor(name.IsEncrypted), cancellation);
+
+        public async Task<IReadOnlyList<Entry>> ReadLog(LogFile file, CancellationToken cancellation)
+        {
+            var secret = SecretFor(file.IsEncrypted);
+            await using var source = await store.Open(file, cancellation);
+            return await LowPriorityThread.Run("log", () => LogFormat.Decode(file, source, secret, cancellation)).WaitAsync(cancellation);
+        }
+
+        private string? SecretFor(bool isEncrypted) =>
+            isEncrypted ? key.Secret ?? throw new InvalidDataException("It is encrypted, and Backups:KeyFile is not set.") : null;
+    }
+}

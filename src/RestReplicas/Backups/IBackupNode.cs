@@ -1,0 +1,56 @@
+using RestReplicas.Backups.Planning;
+
+namespace RestReplicas.Backups;
+
+/// <summary>What the schedule and the archiver need of a node. A simulation runs them on nodes of its own.</summary>
+internal interface IBackupNode
+{
+    /// <summary>Null while the node belongs to no cluster, or yields to a related one. It then writes nothing to the place.</summary>
+    BackupNodeState? State { get; }
+
+    /// <summary>When this node last read a backup back and found that it can be restored; null if it never did with this disk.</summary>
+    DateTime? LastCheck { get; set; }
+
+    IBackupStore OpenStore();
+
+    /// <summary>Reads <c>Backups:KeyFile</c>, which can change while the node runs.</summary>
+    BackupKey ReadKey();
+
+    IBackupReader OpenReader(IBackupStore store, BackupKey key);
+
+    /// <exception cref="IOException">No copy was made, for the reason in the message.</exception>
+    Task<PreparedBackup> CopyState(BackupKey key, CancellationToken cancellation);
+
+    /// <summary>
+    /// Encodes the entries of a range that are not trimmed, or the first of them if they are many. Null if all are trimmed.
+    /// </summary>
+    Task<PreparedLog?> CopyLog(long first, long last, BackupKey key, CancellationToken cancellation);
+
+    /// <summary>Whether the node has applied the entry at this position. True if that cannot be said at the moment.</summary>
+    bool HasApplied(Position position);
+
+    /// <summary>Keeps the log after this index, as far as <c>Storage:LogBytes</c> and the disk allow.</summary>
+    void KeepLogAfter(long index);
+
+    /// <param name="sentence">Null ends the warning of that topic.</param>
+    void Warn(string topic, string? sentence);
+
+    void ReportNewest(KnownBackup? backup);
+
+    void ReportRestorable(DateTime? until);
+}
+
+/// <param name="Staleness">The node has applied all writes that were acknowledged so long ago. Null if that is unknown.</param>
+/// <param name="Turn">The number of nodes that come before this one when a backup is due.</param>
+/// <param name="Origin">The facts that <c>recover</c> stored for a restored cluster, with spaces between them.</param>
+internal sealed record BackupNodeState(
+    ClusterId Id, long Applied, bool Leads, bool HasLeader, TimeSpan? Staleness, int Turn, string? Origin);
+
+/// <summary>A backup on the node's disk, ready to be stored.</summary>
+internal sealed record PreparedBackup(string File, BackupContent Content, Action Delete) : IDisposable
+{
+    public void Dispose() => Delete();
+}
+
+/// <param name="At">When the last entry was written.</param>
+internal sealed record PreparedLog(long First, Position Last, DateTime At, byte[] Content);

@@ -1,0 +1,150 @@
+namespace RestReplicas.Backups.Planning;
+
+/// <summary>
+/// Finds the backup and the log files that restore one cluster. A log continues only a backup of its own cluster id, or of an ancestor up
+/// to the position where the two parted.
+/// </summary>
+internal static class RestorePath
+{
+    public static RestoreDecision Plan(Catalog catalog, ArchivedCluster cluster, RestoreRequest request)
+    {
+        var line = Line(catalog, cluster);
+        var backups = line.SelectMany(part => part.Cluster.Backups.Where(backup => backup.Index <= part.Through.Index)).ToList();
+        if (backups.Where(Fits).MaxBy(backup => backup.Index) is { } newest)
+        {
+            return Continue(catalog, line, newest, request);
+        }
+
+        // An earlier release recorded no parent, but began a restored cluster's log with the parent's entries. A backup is the parent's if
+        // its last entry is among them, with the same position and the same millisecond.
+        var foreign = cluster is { Origin: null, IsRestored: true } ? catalog.Clusters.Where(other => other != cluster) : [];
+        foreach (var backup in foreign.SelectMany(other => other.Backups).Where(Fits).OrderByDescending(backup => backup.Index))
+        {
+            if (cluster.Logs.FirstOrDefault(file => file.Covers(backup.Index) && catalog.CanRead(file)) is not { } file)
+            {
+                continue;
+            }
+
+            if (!catalog.Listing.OpenedLogs.TryGetValue(file, out var entries))
+            {
+                return new OpenFirst(file);
+            }
+
+            if (entries.Any(entry => entry.Position == backup.Name.Position && Times.Of(entry.Timestamp) == backup.Record.LastWrite))
+            {
+                return Continue(catalog, line, backup, request);
+            }
+        }
+
+        return Refusals.NoBackup(catalog, cluster, backups, request);
+
+        bool Fits(KnownBackup backup) =>
+            catalog.CanRead(backup.Name) && backup.Record.LastWrite <= request.Until && (request.Backup ?? backup.Name) == backup.Name;
+    }
+
+    /// <summary>Plans the log again, for the same cluster and backup, after a file has turned out to be unreadable.</summary>
+    public static RestorePlan Continue(Catalog catalog, RestorePlan plan, RestoreRequest request) =>
+        Continue(catalog, Line(catalog, catalog.Find(plan.Cluster)!), plan.Backup, request);
+
+    /// <summary>The cluster and its ancestors, each with the last of its positions that the cluster has.</summary>
+    private static List<LinePart> Line(Catalog catalog, ArchivedCluster cluster)
+    {
+        List<LinePart> line = [new(cluster, new(default, long.MaxValue))];
+        while (line[^1].Cluster.Origin is { } origin
+            && catalog.Find(origin.Parent) is { } parent
+            && !line.Exists(part => part.Cluster == parent))
+        {
+            line.Add(new(parent, Earlier(origin.Shared, line[^1].Through)));
+        }
+
+        return line;
+    }
+
+    private static RestorePlan Continue(Catalog catalog, List<LinePart> line, KnownBackup backup, RestoreRequest request)
+    {
+        var parts = line
+            .SelectMany(part => part.Cluster.Logs.Select(file => new LogPart(file, Earlier(file.Last, part.Through))))
+            .Where(part => part.Through.Index > backup.Index && part.File.First <= part.Through.Index)
+            .OrderBy(part => part.File.First)
+            .ThenByDescending(part => part.Through.Index)
+            .ToList();
+        var log = new List<LogPart>();
+        var reached = backup.Name.Position;
+        var reachedAt = backup.Record.LastWrite;
+        foreach (var part in parts.Where(part => catalog.CanRead(part.File)))
+        {
+            if (reachedAt > request.Until || part.File.First > reached.Index + 1)
+            {
+                break;
+            }
+
+            if (part.Through.Index > reached.Index)
+            {
+                log.Add(part);
+                reached = part.Through;
+                reachedAt = part.Through == part.File.Last ? part.File.At : reachedAt;
+            }
+        }
+
+        var plan = new RestorePlan(line[0].Cluster.Id, backup, log, reached, reachedAt, Missing: null);
+        return reachedAt > request.Until ? plan : plan with { Missing = FindMissing(catalog, line[0].Cluster, plan, parts, request) };
+    }
+
+    /// <summary>Looks for evidence that the cluster wrote more, in the time that was asked for, than the plan restores.</summary>
+    private static string? FindMissing(
+        Catalog catalog, ArchivedCluster cluster, RestorePlan plan, List<LogPart> parts, RestoreRequest request)
+    {
+        var next = plan.Reached.Index + 1;
+        var last = LastKnownIndex(catalog, cluster);
+        if (last >= next)
+        {
+            return WhyNoFile(catalog, cluster, parts, next, last) + LastWriteSentence(cluster, plan);
+        }
+
+        if (catalog.Unidentified.FirstOrDefault(name => !catalog.CanRead(name) && MayBeNewer(name, plan, request)) is { } unknown)
+        {
+            return $"{Refusals.CannotRead(catalog, unknown)} It may have later writes.";
+        }
+
+        if (cluster.Logs.Count == 0 && cluster.Records.OfType<LogRecord>().Any())
+        {
+            return $"The cluster wrote a log to {LogFile.FolderOf(plan.Backup.Name.Cluster, cluster.Id)}, and all its files are gone.";
+        }
+
+        var hasLog = plan.Log.Count > 0 || cluster.Logs.Any(file => file.Last.Index >= plan.Backup.Index);
+        return !hasLog && request.At >= plan.Backup.Name.At.AddSeconds(1)
+            ? $"There is no log after the backup, so what was written from then until {Times.Text(request.Until)} is unknown."
+            : null;
+    }
+
+    private static long LastKnownIndex(Catalog catalog, ArchivedCluster cluster) =>
+        catalog.SightingsOf(cluster.Id).Select(sighting => sighting.Seen.Index)
+            .Concat(cluster.Records.OfType<LogRecord>().Select(record => record.First))
+            .Append(cluster.Last.Index)
+            .Max();
+
+    private static string WhyNoFile(Catalog catalog, ArchivedCluster cluster, List<LogPart> parts, long next, long last)
+    {
+        var unreadable = parts.Where(part => part.File.Covers(next) && part.Through.Index >= next).Select(part => (PlaceFile)part.File)
+            .Concat(cluster.Backups.Where(backup => backup.Index >= next).Select(backup => backup.Name))
+            .FirstOrDefault(file => !catalog.CanRead(file));
+        if (unreadable is not null)
+        {
+            return Refusals.CannotRead(catalog, unreadable);
+        }
+
+        var end = parts.Where(part => part.File.First > next).Select(part => part.File.First - 1).DefaultIfEmpty(last).Min();
+        return string.Create(CultureInfo.InvariantCulture, $"The entries {next} to {end} are in no log file.");
+    }
+
+    private static string LastWriteSentence(ArchivedCluster cluster, RestorePlan plan) =>
+        cluster.Last.Index > plan.Reached.Index ? $" The cluster went on until {cluster.Last}, of {Times.Text(cluster.LastWrite)}." : "";
+
+    private static bool MayBeNewer(BackupName name, RestorePlan plan, RestoreRequest request) =>
+        name.At >= plan.Backup.Name.At && name.At <= request.Until
+        && (name.Position > plan.Reached || (name.Position < plan.Reached && name.At > plan.ReachedAt));
+
+    private static Position Earlier(Position one, Position other) => one.Index <= other.Index ? one : other;
+
+    private readonly record struct LinePart(ArchivedCluster Cluster, Position Through);
+}

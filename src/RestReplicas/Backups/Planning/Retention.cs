@@ -1,0 +1,92 @@
+namespace RestReplicas.Backups.Planning;
+
+/// <summary>Decides which files a cluster removes from its place. It does no IO.</summary>
+/// <param name="catalog">All files of the place. Only those that are damaged count as unreadable.</param>
+internal sealed class Retention(Catalog catalog, ArchivedCluster own, BackupOptions options)
+{
+    /// <summary>
+    /// The least number of its own backups during which another cluster must be silent before a cluster removes its files.
+    /// </summary>
+    private const int MinSilence = 14;
+
+    /// <summary>Whether the storage itself is expected to remove old files. Nodes may then have no permission to.</summary>
+    public static bool IsLeftToStorage(BackupOptions options) => options.Keep == BackupOptions.MaxKeep;
+
+    /// <summary>After how many of a cluster's backups the files of a silent cluster are old.</summary>
+    public static int MaxSilence(BackupOptions options) => IsLeftToStorage(options) ? MinSilence : Math.Max(MinSilence, options.Keep);
+
+    /// <summary>
+    /// The cluster's backups beyond <c>Backups:Keep</c>, which counts periods. Damaged backups do not count, and are old.
+    /// </summary>
+    /// <param name="made">The backup that was just made. It stays, even if a wrong clock makes it seem older than others.</param>
+    public IEnumerable<KnownBackup> OldBackups(BackupName? made)
+    {
+        var kept = own.Backups.Where(backup => catalog.CanRead(backup.Name))
+            .GroupBy(backup => backup.Name.Period(options.Every))
+            .Take(options.Keep)
+            .SelectMany(period => period)
+            .ToList();
+        return kept.Count == 0 ? [] : own.Backups.Except(kept).Where(backup => backup.Name != made);
+    }
+
+    /// <summary>The files to remove, in an order in which an interruption leaves every remaining backup with its log and records.</summary>
+    public IReadOnlyList<PlaceFile> OldFiles(BackupName? made)
+    {
+        var needed = catalog.Clusters.SelectMany(FilesOfNewestState).ToHashSet();
+        List<PlaceFile> old = [.. Before(own, OldBackups(made), needed)];
+        if (IsLeftToStorage(options))
+        {
+            return [.. old.OfType<BackupName>()];
+        }
+
+        // A silent cluster may be alive, so it keeps what restores its newest state.
+        foreach (var other in catalog.Clusters.Where(other => Succession.Silence(own, other) >= MaxSilence(options)))
+        {
+            var older = other.Backups.SkipWhile(backup => !needed.Contains(backup.Name));
+            old.AddRange(Before(other, older, needed));
+        }
+
+        var removed = old.ToHashSet();
+        return [.. old, .. catalog.Listing.Records.Where(record => IsOutdated(record, removed))];
+    }
+
+    /// <summary>Old backups, and the log files before the oldest backup that stays.</summary>
+    private static IEnumerable<PlaceFile> Before(ArchivedCluster cluster, IEnumerable<KnownBackup> old, HashSet<PlaceFile> needed)
+    {
+        var backups = old.Where(backup => !needed.Contains(backup.Name)).ToList();
+        var oldestKept = cluster.Backups.Except(backups).Min(backup => (long?)backup.Index);
+        var logs = cluster.Logs.Where(file => file.Last.Index < oldestKept && !needed.Contains(file));
+        return [.. backups.Select(backup => backup.Name), .. logs];
+    }
+
+    /// <summary>A restored cluster that has no backup yet needs its parent's files.</summary>
+    private IEnumerable<PlaceFile> FilesOfNewestState(ArchivedCluster cluster) =>
+        RestorePlanner.Plan(catalog, new(options.To!, catalog.Now) { Line = cluster.Id }) is RestorePlan plan
+            ? [plan.Backup.Name, .. plan.Log.Select(part => part.File)]
+            : [];
+
+    private bool IsOutdated(PlaceRecord record, HashSet<PlaceFile> removed) => record switch
+    {
+        BackupRecord backup when removed.Contains(backup.Name) => true,
+        _ when record.Id != own.Id => false,
+        BackupRecord backup => IsOfBackupThatIsGone(backup),
+        LogRecord log => IsBeforeAllLogFiles(log, own.Logs.FirstOrDefault(file => !removed.Contains(file))),
+        AliveRecord alive => alive.Stamp < own.Progress.Stamp,
+        SilentRecord silent => catalog.Find(silent.Other) is not { } other
+            || other.Progress.IsBeyond(silent.Seen)
+            || silent.Backups < Succession.Silence(own, other),
+        DamagedRecord damaged =>
+            !catalog.Listing.Unreadable.Keys.Any(file => !removed.Contains(file) && DamagedRecord.HashOf(file) == damaged.Hash),
+        _ => false,
+    };
+
+    /// <summary>A record is written before its backup, so a record that is newer than the oldest backup may be waiting for one.</summary>
+    private bool IsOfBackupThatIsGone(BackupRecord record) =>
+        !own.Backups.Any(backup => backup.Name == record.Name)
+        && own.Backups is [.., var oldest]
+        && (record.Name.Position.Index, record.Name.At).CompareTo((oldest.Index, oldest.Name.At)) < 0;
+
+    private bool IsBeforeAllLogFiles(LogRecord record, LogFile? oldest) => oldest is null
+        ? own.Backups.Count > 0 && record.First < own.Backups[^1].Index
+        : own.Records.OfType<LogRecord>().Any(later => record.First < later.First && later.First <= oldest.First);
+}

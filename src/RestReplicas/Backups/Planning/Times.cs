@@ -1,0 +1,21 @@
+namespace RestReplicas.Backups.Planning;
+
+/// <summary>Times of backups and log entries. All are in UTC.</summary>
+internal static class Times
+{
+    /// <summary>How much clocks that are right can differ.</summary>
+    public static readonly TimeSpan Tolerance = TimeSpan.FromMinutes(1);
+
+    /// <param name="timestamp">The timestamp of a log entry, in Unix milliseconds.</param>
+    public static DateTime Of(long timestamp) => DateTime.UnixEpoch.AddTicks(timestamp * TimeSpan.TicksPerMillisecond);
+
+    /// <summary>Drops what a name cannot hold, so that a time equals the one that is read from the name.</summary>
+    public static DateTime Truncate(DateTime time, long unitTicks) => time.AddTicks(-(time.Ticks % unitTicks));
+
+    public static DateTime Latest(IEnumerable<DateTime> times) => times.DefaultIfEmpty(DateTime.UnixEpoch).Max();
+
+    public static string Text(DateTime time) => time.ToString("yyyy-MM-dd HH:mm:ss 'UTC'", CultureInfo.InvariantCulture);
+
+    /// <summary>The time as <c>--at</c> takes it.</summary>
+    public static string Argument(DateTime time) => time.ToString("yyyy-MM-dd'T'HH:mm:ss.FFF'Z'", CultureInfo.InvariantCulture);
+}

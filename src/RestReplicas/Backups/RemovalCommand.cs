@@ -1,0 +1,27 @@
+using RestReplicas.Backups.Planning;
+
+namespace RestReplicas.Backups;
+
+/// <summary>The shell command with which an operator removes files that nodes leave alone.</summary>
+internal static class RemovalCommand
+{
+    /// <summary>Keeps a warning short. After the command has run, the warning names the next backups.</summary>
+    private const int MaxBackups = 16;
+
+    /// <param name="folders">Folders of the place, each with a trailing slash. They are named only with the last backups.</param>
+    public static string For(BackupOptions options, IReadOnlyList<string> folders, IReadOnlyList<BackupName> backups)
+    {
+        var files = backups.TakeLast(MaxBackups).Select(name => name.ToString());
+        folders = backups.Count <= MaxBackups ? folders : [];
+        if (!options.To!.StartsWith(BackupOptions.S3Scheme, StringComparison.Ordinal))
+        {
+            return $"cd {Quote(Path.GetFullPath(options.To))} && rm -rf {string.Join(' ', files.Concat(folders))}";
+        }
+
+        var patterns = files.Concat(folders.Select(folder => $"{folder}*")).Select(pattern => $"--include {Quote(pattern)}");
+        var endpoint = options.S3Endpoint is { } url ? $" --endpoint-url {Quote(url)}" : "";
+        return $"aws s3 rm {Quote($"{options.To.TrimEnd('/')}/")}{endpoint} --recursive --exclude '*' {string.Join(' ', patterns)}";
+    }
+
+    private static string Quote(string text) => $"'{text.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+}

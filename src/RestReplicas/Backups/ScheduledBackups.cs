@@ -1,0 +1,129 @@
+using RestReplicas.Replication;
+using RestReplicas.Storage;
+
+namespace RestReplicas.Backups;
+
+/// <summary>
+/// Runs the schedule and the archiver of a node, each in a loop of its own, so that a long backup does not delay the log.
+/// </summary>
+public sealed class ScheduledBackups : BackgroundService
+{
+    /// <summary>How often the schedule looks at the key and the clock. It lists the place less often.</summary>
+    private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
+
+    /// <summary>How long a stopping node waits for its last log file. Supervisors kill a process that takes too long to stop.</summary>
+    private static readonly TimeSpan LastWriteLimit = TimeSpan.FromSeconds(3);
+
+    /// <summary>The time after which a node warns that writing the log takes too long.</summary>
+    private static readonly TimeSpan LogLimit = TimeSpan.FromMinutes(5);
+
+    private readonly BackupOptions _options;
+    private readonly Node _node;
+    private readonly KnownPlace _place;
+    private readonly BackupSchedule _schedule;
+    private readonly LogArchiver _archiver;
+
+    /// <exception cref="StartupException">A secret cannot be read. The node does not start without it.</exception>
+    public ScheduledBackups(
+        BackupOptions options, ClusterOptions cluster, Node node, BackupCreator creator, DataDirectory directory, ILoggerFactory logs)
+    {
+        _options = options;
+        _node = node;
+        var own = new BackupNode(options, node, creator, directory);
+        _place = new(options, cluster, TimeProvider.System);
+        _schedule = new(options, own, _place, TimeProvider.System, logs.CreateLogger<BackupSchedule>());
+        _archiver = new(options, own, _place, TimeProvider.System);
+        if (options.To is not null)
+        {
+            own.OpenStore().Dispose();
+            _ = BackupEncryption.ReadKey(options);
+        }
+    }
+
+    /// <summary>The length of a period; null if this node makes no backups.</summary>
+    public TimeSpan? Period => _options.To is null ? null : _options.Every;
+
+    /// <summary>Whether nodes occasionally read back a backup that they have made, to check it.</summary>
+    public bool Checks => _options.CheckEvery > TimeSpan.Zero;
+
+    /// <summary>Whether nodes write the log beside the backups.</summary>
+    public bool WritesLog => _options.LogEvery > TimeSpan.Zero;
+
+    /// <summary>How often this node failed to make a backup, or to list the existing ones.</summary>
+    public long Failures => _schedule.Failures;
+
+    /// <summary>Archives the last writes. The node accepts no more by now, and closes its log afterwards.</summary>
+    public override async Task StopAsync(CancellationToken cancellationToken)
+    {
+        var isFirstCall = ExecuteTask is { IsCompleted: false };
+        using var limit = new CancellationTokenSource(LastWriteLimit);
+        await base.StopAsync(limit.Token);
+        if (!isFirstCall || _options.To is null || !WritesLog)
+        {
+            return;
+        }
+
+        try
+        {
+            await _archiver.Poll(isLast: true, limit.Token);
+        }
+        catch (Exception) when (limit.IsCancellationRequested)
+        {
+            _node.Warnings.Set(
+                LogArchiver.Topic, $"{_options.To} does not answer in time, so the last writes may be only on the nodes' disks.");
+        }
+    }
+
+    public override void Dispose()
+    {
+        base.Dispose();
+        _place.Dispose();
+    }
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        if (_options.To is null || !WritesLog)
+        {
+            _node.KeepLogAfter(long.MaxValue);
+        }
+
+        if (_options.To is null)
+        {
+            return;
+        }
+
+        _node.Backup = new(null, null);
+        await _node.WaitForStatus(status => status.Leads || status.LeaderElsewhere is not null, Tick, CancellationToken.None);
+        var backupLimit = _options.Every < TimeSpan.FromDays(1) ? _options.Every : TimeSpan.FromDays(1);
+        var tick = _options.Every / 10 < Tick ? _options.Every / 10 : Tick;
+        var backups = Repeat(_schedule.Poll, tick, BackupSchedule.Topic, backupLimit, stoppingToken);
+        var log = WritesLog
+            ? Repeat(stop => _archiver.Poll(isLast: false, stop), _options.LogEvery, LogArchiver.Topic, LogLimit, stoppingToken)
+            : Task.CompletedTask;
+        await Task.WhenAll(backups, log);
+    }
+
+    /// <summary>Polls until the node stops, and warns of a poll that takes too long. A network disk may never respond.</summary>
+    private async Task Repeat(Func<CancellationToken, Task> poll, TimeSpan interval, string topic, TimeSpan limit, CancellationToken stop)
+    {
+        using var timer = new PeriodicTimer(interval);
+        using var late = new Timer(_ => _node.Warnings.Set(
+            topic,
+            $"This node has been working on one {topic} file in {_options.To} for longer than {limit}, and starts no other until "
+            + "that one has ended. Check that this machine can reach the storage."));
+        try
+        {
+            do
+            {
+                late.Change(limit, Timeout.InfiniteTimeSpan);
+                await poll(stop);
+                late.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+            }
+            while (await timer.WaitForNextTickAsync(stop));
+        }
+        catch (Exception) when (stop.IsCancellationRequested)
+        {
+            // The host would treat an exception as a failure.
+        }
+    }
+}

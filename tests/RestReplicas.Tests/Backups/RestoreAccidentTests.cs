@@ -1,0 +1,204 @@
+using RestReplicas.Recovery;
+
+namespace RestReplicas.Tests.Backups;
+
+/// <summary>Accidents of operators, on real nodes. <c>Simulation/</c> has many more, and those that take weeks.</summary>
+[Collection(SharedCeph.Name)]
+public sealed class RestoreAccidentTests(CephServer ceph) : RestoreTest(ceph)
+{
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_cluster_that_is_created_again_has_its_own_backup_and_a_restore_asks_which_is_meant(bool isBucket)
+    {
+        var settings = Settings(isBucket);
+        var ids = new List<string>();
+        foreach (var name in (string[])["old", "new"])
+        {
+            await using var node = await WebNode.StartAlone(NewFolder(name), settings);
+            await Write(node, $"{name}1", $"{name}2");
+            ids.Add(IdOf(node));
+            await (name == "new" ? Warns(node, ids[0], $"--line {ids[1]}") : Task.CompletedTask);
+        }
+
+        Assert.True((await Refusal(settings)).Names([.. ids, "--line ID"]));
+        Assert.Equal("new1 new2", await RestoredIds(settings, "--line", ids[1]));
+        Assert.Equal("old1 old2", await RestoredIds(settings, "--line", ids[0]));
+    }
+
+    [Fact]
+    public async Task A_copy_beside_an_idle_original_removes_nothing_of_it_and_is_not_taken_for_it()
+    {
+        (string Key, string Value)[] settings = [.. Settings(), ("Backups:Every", "00:00:01"), ("Backups:Keep", "1")];
+        string real;
+        await using (var original = await WebNode.StartAlone(Folder, [.. settings, ("Backups:Every", "00:00:20")]))
+        {
+            await Write(original, "real");
+            real = IdOf(original);
+            await using var copy = await Restore(settings);
+            await Write(copy, "test");
+            var first = copy.Node.Backup!.Name!;
+            await Eventually.Holds(() => !File.Exists(Path.Combine(settings[0].Value, first)));
+            await copy.Shutdown();
+            await Warns(original, IdOf(copy), $"--line {real}");
+            await Eventually.Holds(async () => await Record.ExceptionAsync(() => Recover(settings)) is StartupException);
+        }
+
+        Assert.Equal("real", await RestoredIds(settings, "--line", real));
+    }
+
+    [Fact]
+    public async Task A_drill_under_another_name_restores_the_log_and_changes_nothing_for_the_real_cluster()
+    {
+        var settings = Settings();
+        await using (var real = await WebNode.StartAlone(Folder, settings))
+        {
+            await IsLogged(real);
+            await Write(real, "real");
+            Assert.Equal(0, await RecoverCommand.Run(Arguments(settings, "--Cluster:Name=drill", "--of", "restreplicas")));
+            await using var drill = await WebNode.StartAlone(LastFolder, [.. settings, ("Cluster:Name", "drill")]);
+            await Write(drill, "test");
+            Assert.Equal("real test", await Ids(drill));
+            Assert.Empty(drill.Status.Warnings);
+        }
+
+        Assert.Equal("real", await RestoredIds(settings));
+    }
+
+    [Fact]
+    public async Task A_second_attempt_with_a_later_time_gives_that_time_and_replaces_the_first()
+    {
+        var settings = Settings();
+        var times = new List<string>();
+        await using (var node = await WebNode.StartAlone(Folder, settings))
+        {
+            await IsLogged(node);
+            foreach (var id in (string[])["one", "two", "wrong"])
+            {
+                await Write(node, id);
+                times.Add($"{await Pause():O}");
+            }
+        }
+
+        foreach (var (at, expected) in times.Zip(["one", "one two"]))
+        {
+            await using var attempt = await Restore(settings, "--at", at);
+            await IsLogged(attempt);
+            Assert.Equal(expected, await Ids(attempt));
+            Assert.Empty(attempt.Status.Warnings);
+        }
+
+        Assert.Equal("one two", await RestoredIds(settings));
+    }
+
+    [Fact]
+    public async Task A_changed_key_causes_a_backup_and_both_keys_restore_the_time_before_it()
+    {
+        var settings = Settings();
+        var old = Write("old", await File.ReadAllTextAsync(settings[1].Value, Cancelled));
+        string before;
+        await using (var node = await WebNode.StartAlone(Folder, settings))
+        {
+            await IsLogged(node);
+            await Write(node, "before");
+            before = $"{await Pause():O}";
+            File.Move(Write("new", "another key of sixteen characters"), settings[1].Value, overwrite: true);
+            await Write(node, "with");
+            await Write(node, "without");
+        }
+
+        Assert.Equal("before with without", await RestoredIds(settings));
+        Assert.Contains("once for each key", await Refusal(settings, "--at", before), StringComparison.Ordinal);
+        Assert.Equal("before", await RestoredIds(settings, "--at", before, $"--Backups:KeyFile={old}"));
+        Assert.Contains("another key", (await Recover(settings[..1], $"--Backups:KeyFile={old}")).Missing, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Lost_log_files_are_noticed_and_written_again()
+    {
+        (string Key, string Value)[] settings = [.. Settings(), ("Backups:Every", "366.00:00:00")];
+        await using (var node = await WebNode.StartAlone(Folder, settings))
+        {
+            await IsLogged(node);
+            await Write(node, "one");
+            Array.ForEach(Directory.GetFiles(settings[0].Value, "*.log.gpg", SearchOption.AllDirectories), File.Delete);
+            await Write(node, "two");
+        }
+
+        Assert.Contains("are in no log file", (await Recover(settings)).Missing, StringComparison.Ordinal);
+        await using (var node = await WebNode.StartAlone(Folder, settings))
+        {
+            await Warns(node, "disappeared");
+            await IsLogged(node);
+        }
+
+        Assert.Equal("one two", await RestoredIds(settings));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Nodes_that_are_stopped_in_order_archive_the_last_writes(bool isBucket)
+    {
+        (string Key, string Value)[] settings = [.. Settings(isBucket), ("Backups:LogEvery", "01:00:00")];
+        await using (var node = await WebNode.StartAlone(Folder, settings))
+        {
+            await Eventually.Holds(() => node.Node.Backup?.At is not null);
+            await node.Write("last");
+            await node.Shutdown();
+        }
+
+        Assert.Equal("last", await RestoredIds(settings));
+    }
+
+    [Fact]
+    public async Task A_node_that_joins_a_restored_cluster_records_its_origin_in_a_place_of_its_own()
+    {
+        var settings = Settings();
+        await using (var node = await WebNode.StartAlone(Folder, settings))
+        {
+            await Write(node, "old");
+        }
+
+        (string Key, string Value)[] second = [("Backups:To", NewFolder("second")), .. settings[1..], ("Backups:Every", "00:00:02")];
+        foreach (var file in Directory.GetFiles(settings[0].Value, "*", SearchOption.AllDirectories))
+        {
+            var copy = Path.Combine(second[0].Value, Path.GetRelativePath(settings[0].Value, file));
+            Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
+            File.Copy(file, copy);
+        }
+
+        await Recover(settings);
+        var voters = WebNode.Voters(2);
+        await using (var leader = await WebNode.Start("n1", LastFolder, voters, settings))
+        await using (var learner = await WebNode.Start("n2", LastFolder, voters, second))
+        {
+            await leader.Until(status => status.Leads);
+            await leader.Write("new");
+            await IsLogged(learner);
+            await Eventually.Holds(() => Directory.EnumerateFiles(second[0].Value, "replaces_*", SearchOption.AllDirectories).Any());
+            Assert.Equal(leader.Node.Origin, learner.Node.Origin);
+        }
+
+        Assert.Equal("new old", await RestoredIds(second));
+    }
+
+    [Fact]
+    public async Task A_cluster_that_is_recovered_from_a_disk_replaces_its_parent()
+    {
+        var settings = Settings();
+        await using (var node = await WebNode.StartAlone(Folder, settings))
+        {
+            await Write(node, "old");
+        }
+
+        await RecoverCommand.Run(["--data", Path.Combine(Folder, "n1"), "--name", "n1", $"--Backups:To={settings[0].Value}"]);
+        await using (var node = await WebNode.StartAlone(Folder, settings))
+        {
+            await Write(node, "new");
+            Assert.Empty(node.Status.Warnings);
+        }
+
+        Assert.Equal("new old", await RestoredIds(settings));
+    }
+}
