@@ -1,0 +1,248 @@
+using RestReplicas.Backups.Planning;
+
+namespace RestReplicas.Tests.Backups.Simulation;
+
+/// <summary>Which cluster and which state a restore gives, with the exact answer for each case.</summary>
+public sealed class RestoreCaseTests
+{
+    private readonly SimSite _site = new(seed: 1);
+
+    private SimPlace Place => _site.Place;
+
+    [Fact]
+    public async Task A_cluster_that_is_created_again_is_taken_once_the_old_one_was_silent_during_two_backups()
+    {
+        var old = await Written(_site.Create(), 20);
+        old.Kill();
+        var created = await Written(_site.Create(), 60);
+        await Gives(created, 60, line: created);
+
+        await _site.PassDays(1);
+        await Refuses($"{old.Id}", $"{created.Id}", "--line ID");
+        Assert.Contains($"--line {created.Id}", Assert.Single(created.Nodes[0].Warnings).Value, StringComparison.Ordinal);
+
+        await _site.PassDays(1);
+        await Gives(created, 60);
+        Assert.Empty(created.Nodes[0].Warnings);
+    }
+
+    [Fact]
+    public async Task An_empty_cluster_that_started_by_itself_after_a_disaster_is_never_taken_unasked()
+    {
+        var lost = await Written(_site.Create(), 20);
+        lost.Kill();
+        _site.Create();
+        await _site.PassDays(30);
+
+        await Refuses("no documents");
+        await Gives(lost, 20, line: lost);
+    }
+
+    [Fact]
+    public async Task A_copy_that_runs_for_a_month_and_its_original_keep_their_own_backups()
+    {
+        var real = await Written(_site.Create(), 1);
+        var copy = _site.Start(await _site.Recover());
+        copy.Ahead = TimeSpan.FromHours(8);
+        for (var day = 0; day < 30; day++)
+        {
+            real.Write();
+            await _site.PassDays(1);
+        }
+
+        Assert.All([real, copy], cluster => Assert.Equal(14, Place.Backups.Count(file => file.Writer == cluster)));
+        await Refuses($"{real.Id}", $"{copy.Id}");
+        await Gives(real, 31, line: real);
+    }
+
+    [Fact]
+    public async Task An_idle_original_shows_that_a_drill_has_not_replaced_it()
+    {
+        var real = await Written(_site.Create(), 1);
+        var drill = await Written(_site.Start(await _site.Recover()), 1);
+        drill.Kill();
+        await Refuses($"{real.Id}", $"{drill.Id}");
+
+        await _site.PassDays(3);
+        await Gives(real, 1);
+    }
+
+    [Fact]
+    public async Task Old_disks_that_yield_to_the_restored_cluster_record_nothing()
+    {
+        var old = await Written(_site.Create(), 1);
+        old.Kill();
+        var restored = await Written(_site.Start(await _site.Recover()), 1);
+        old.Start();
+        old.Nodes[0].Yields = true;
+        await _site.Settle();
+
+        await Gives(restored, 2);
+    }
+
+    [Fact]
+    public async Task A_time_is_restored_from_the_cluster_that_was_alive_then()
+    {
+        var first = await Written(_site.Create(), 1);
+        var early = Place.Now;
+        await Written(first, 1);
+        var later = Place.Now;
+        await Written(first, 1);
+        first.Kill();
+        var attempt = await Written(_site.Start(await _site.Recover(early)), 10);
+        var during = Place.Now;
+        attempt.Kill();
+        await _site.Settle();
+
+        var second = await Written(_site.Start(await Gives(first, 2, later)), 100);
+        await Gives(second, 102);
+        await Gives(attempt, 11, during);
+        await Gives(first, 1, early);
+    }
+
+    [Fact]
+    public async Task A_restored_cluster_without_a_backup_continues_its_parents_up_to_where_they_parted()
+    {
+        var parent = await Written(_site.Create(), 0);
+        parent.Write(2);
+        var at = Place.Now;
+        await Written(parent, 5);
+        parent.Kill();
+        var child = _site.Start(await _site.Recover(at));
+        child.Nodes[0].Staleness = null; // it makes no backup
+        await Written(child, 10);
+
+        Assert.DoesNotContain(Place.Backups, file => file.Writer == child);
+        await Gives(child, 12);
+    }
+
+    [Fact]
+    public async Task A_log_that_is_dated_in_the_future_does_not_win_over_the_cluster_that_followed()
+    {
+        var old = _site.Create();
+        old.Ahead = TimeSpan.FromDays(400);
+        await Written(old, 5);
+        old.Kill();
+        var moved = await Written(_site.Create(), 30);
+        await Refuses($"{old.Id}", $"{moved.Id}");
+
+        await _site.PassDays(2);
+        await Gives(moved, 30);
+    }
+
+    [Fact]
+    public async Task While_the_log_is_ahead_of_the_clock_a_time_has_two_readings_and_each_can_be_restored()
+    {
+        var cluster = await Written(_site.Create(), 1);
+        cluster.Ahead = TimeSpan.FromDays(1);
+        await Written(cluster, 1);
+        await _site.Pass(TimeSpan.FromHours(1));
+        var at = Place.Now.AddMinutes(-30);
+        await Written(cluster, 1);
+
+        var refusal = await _site.Recover(at);
+        var readings = Regex.Matches(refusal.Message!, @"--from place/(\S+) --line \S+ --at (\S+)");
+        Assert.Equal(2, readings.Count);
+        foreach (var (reading, documents) in readings.Zip([1, 2]))
+        {
+            var time = DateTimeOffset.Parse(reading.Groups[2].Value, CultureInfo.InvariantCulture).UtcDateTime;
+            Assert.Equal(documents, (await _site.Recover(time, cluster, from: BackupName.Parse(reading.Groups[1].Value))).Documents);
+        }
+    }
+
+    [Fact]
+    public async Task A_record_that_names_the_wrong_cluster_does_not_put_a_log_on_a_foreign_backup()
+    {
+        var old = await Written(_site.Create(), 0);
+        old.Kill();
+        var created = await Written(_site.Create(), 0);
+        await Written(created, 3);
+        var backup = Place.Backups.Single(file => file.Writer == created);
+        Place.Files[backup.Name] = backup with { Content = Place.Backups.Single(file => file.Writer == old).Content };
+
+        Assert.Contains("no backup of the cluster", (await _site.Recover(line: created)).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_earlier_releases_restored_cluster_replaces_its_parent_and_its_log_continues_the_parents_backup()
+    {
+        var parent = await Written(_site.Create(isEarlierRelease: true), 0);
+        await Written(parent, 2);
+        var at = Place.Now;
+        await Written(parent, 1);
+        parent.Kill();
+        await _site.Settle();
+        var child = await Written(_site.Start(await _site.Recover(at), isEarlierRelease: true), 10);
+        await Gives(child, 12);
+        await Gives(parent, 2, at);
+
+        Place.Files.Remove(Place.Backups.Single(file => file.Writer == child).Name);
+        await Gives(child, 12);
+    }
+
+    [Fact]
+    public async Task An_earlier_releases_log_is_not_put_on_the_backup_of_the_cluster_before_it()
+    {
+        var old = await Written(_site.Create(isEarlierRelease: true), 20);
+        old.Kill();
+        var created = await Written(_site.Create(isEarlierRelease: true), 60);
+
+        await Refuses($"{old.Id}", $"{created.Id}");
+        Assert.Equal(1, (await _site.Recover(line: created)).ExitCode);
+
+        await _site.PassDays(1);
+        await Gives(created, 60);
+    }
+
+    [Fact]
+    public async Task Of_an_earlier_releases_backups_only_those_are_opened_that_are_needed()
+    {
+        var cluster = await Written(_site.Create(isEarlierRelease: true), 0);
+        await _site.PassDays(5);
+        var at = Place.Now;
+        await _site.PassDays(5);
+        await Written(cluster, 1);
+
+        Assert.Single((await Gives(cluster, 1)).Seen.Listing.OpenedBackups);
+        Assert.InRange((await Gives(cluster, 0, at)).Seen.Listing.OpenedBackups.Count, 1, 2);
+    }
+
+    [Fact]
+    public async Task Nodes_with_different_keys_promise_only_what_their_own_key_restores()
+    {
+        var cluster = await Written(_site.Create(nodes: 3, _site.NewKey()), 1);
+        cluster.Keys[1] = _site.NewKey();
+        await _site.Settle();
+        await Written(cluster, 1);
+        Assert.Equal([cluster.Count, cluster.Count - 1], cluster.Nodes.Take(2).Select(node => node.Promised));
+        Assert.Contains("the same Backups:KeyFile", Assert.Single(cluster.Nodes[1].Warnings).Value, StringComparison.Ordinal);
+
+        Array.Fill(cluster.Keys, cluster.Keys[1]);
+        await Written(cluster, 1);
+        await _site.Settle();
+        Assert.Equal(3, (await _site.Recover(keys: [cluster.Keys[0]])).Documents);
+        Assert.All(cluster.Nodes, node => Assert.Empty(node.Warnings));
+    }
+
+    private async Task<SimCluster> Written(SimCluster cluster, int documents)
+    {
+        cluster.Write(documents);
+        await _site.Settle();
+        return cluster;
+    }
+
+    private async Task<SimRestore> Gives(SimCluster cluster, int documents, DateTime? at = null, SimCluster? line = null)
+    {
+        var restore = await _site.Recover(at, line);
+        Assert.True(restore.ExitCode == 0, restore.Message);
+        Assert.Equal((cluster, documents), (restore.Cluster, restore.Documents));
+        return restore;
+    }
+
+    private async Task Refuses(params string[] facts)
+    {
+        var restore = await _site.Recover();
+        Assert.Equal(1, restore.ExitCode);
+        Assert.All(facts, fact => Assert.Contains(fact, restore.Message, StringComparison.Ordinal));
+    }
+}

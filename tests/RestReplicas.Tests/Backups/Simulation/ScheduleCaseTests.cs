@@ -1,0 +1,253 @@
+using RestReplicas.Backups.Planning;
+
+namespace RestReplicas.Tests.Backups.Simulation;
+
+/// <summary>When backups are made, checked and removed, over simulated days.</summary>
+public sealed class ScheduleCaseTests
+{
+    private readonly SimSite _site = new(seed: 1) { Options = new() { To = "place", Keep = 3 } };
+
+    private SimPlace Place => _site.Place;
+
+    private List<int> BackupDays => [.. Place.Backups.Select(file => file.Stored.Day).Order()];
+
+    [Theory]
+    [InlineData(0, 0)]
+    [InlineData(1, 30)]
+    [InlineData(2, 60)]
+    public async Task Followers_that_are_behind_leave_the_backup_to_the_next_node_and_the_leader_comes_last(int behind, int minutes)
+    {
+        var cluster = _site.Create(nodes: 3);
+        cluster.Nodes.Skip(1).Take(behind).ToList().ForEach(node => node.Staleness = TimeSpan.FromMinutes(1));
+        await _site.Settle(rounds: 1);
+        var due = Place.Now;
+        await _site.Settle(rounds: 35);
+
+        Assert.InRange((Assert.Single(Place.Backups).Stored - due).TotalMinutes, minutes, minutes + 2.1);
+    }
+
+    [Fact]
+    public async Task A_week_leaves_one_backup_of_each_of_the_last_days_and_the_log_from_the_oldest_on()
+    {
+        var cluster = _site.Create();
+        await WriteForDays(cluster, 5);
+        cluster.Kill();
+        await _site.PassDays(1);
+        cluster.Start();
+        await WriteForDays(cluster, 1);
+
+        Assert.Equal([10, 11, 12], BackupDays);
+        var oldest = Place.Backups.Min(file => file.Content!.Entries.Count);
+        Assert.True(Place.Logs.Select(file => (LogFile)file.Name).MinBy(file => file.First)!.Covers(oldest));
+        Assert.Equal(3 + 1, Place.Files.Values.Count(file => file.Name is PlaceRecord)); // one for each backup, and one for the log
+    }
+
+    [Fact]
+    public async Task A_new_backup_stays_although_a_wrong_clock_makes_it_the_oldest()
+    {
+        var cluster = _site.Create();
+        await _site.PassDays(4);
+        cluster.Ahead = TimeSpan.FromDays(-100);
+        await _site.Settle(rounds: 10);
+
+        Assert.Equal(4 + 1, cluster.BackupTimes.Count);
+        Assert.Contains(Place.Backups, file => file.Stored == cluster.BackupTimes[^1]);
+    }
+
+    [Fact]
+    public async Task After_clocks_are_set_back_days_that_seem_to_have_a_backup_get_one()
+    {
+        var cluster = _site.Create();
+        cluster.Options = cluster.Options with { Keep = 14 };
+        cluster.Start();
+        await WriteForDays(cluster, 8);
+        cluster.Ahead = TimeSpan.FromDays(-6);
+        await WriteForDays(cluster, 3);
+
+        Assert.True(cluster.BackupTimes[^1] > Place.Now.AddDays(-2));
+    }
+
+    [Fact]
+    public async Task A_lower_Keep_makes_room_in_a_full_place()
+    {
+        var cluster = _site.Create();
+        await WriteForDays(cluster, 4);
+        Place.Capacity = 3;
+        await WriteForDays(cluster, 1);
+        Assert.Contains("lower Backups:Keep", cluster.Nodes[0].Warnings["backup"], StringComparison.Ordinal);
+
+        cluster.Options = cluster.Options with { Keep = 1 };
+        cluster.Start();
+        await _site.Settle(rounds: 3);
+
+        Assert.Equal([Place.Now.Day], BackupDays);
+        Assert.Equal(cluster.Count, cluster.Nodes[0].Promised);
+        Assert.Empty(cluster.Nodes[0].Warnings);
+    }
+
+    [Fact]
+    public async Task A_restore_is_tried_each_week_and_while_that_fails_no_backup_is_removed()
+    {
+        var cluster = _site.Create();
+        var node = cluster.Nodes[0];
+        await _site.Settle();
+        var first = node.LastCheck;
+        await WriteForDays(cluster, 5);
+        Assert.Equal(first, node.LastCheck);
+
+        node.HasRoomForCheck = false;
+        await WriteForDays(cluster, 2);
+        Assert.Contains("no room", node.Warnings["restore"], StringComparison.Ordinal);
+        Assert.Equal(5, BackupDays.Count);
+
+        node.HasRoomForCheck = true;
+        await WriteForDays(cluster, 1);
+        Assert.Equal(Place.Now.Day, node.LastCheck?.Day);
+        Assert.Equal(3, BackupDays.Count);
+        Assert.Empty(node.Warnings);
+    }
+
+    [Fact]
+    public async Task Damaged_backups_are_not_reported_and_displace_no_good_ones()
+    {
+        var cluster = _site.Create();
+        await WriteForDays(cluster, 3);
+        var good = cluster.Nodes[0].Newest!.Name;
+        cluster.Nodes[0].LastCheck = Place.Now.AddYears(1); // by a clock that was wrong
+        Place.DamagesBackups = true;
+        await WriteForDays(cluster, 4);
+        cluster.Start();
+        await _site.Settle();
+
+        Assert.Equal(3, Place.Backups.Count(file => !file.IsDamaged));
+        Assert.Equal(good, cluster.Nodes[0].Newest!.Name);
+        Assert.Equal((0, 7), ((await _site.Recover()).ExitCode, (await _site.Recover()).Documents));
+    }
+
+    [Theory]
+    [InlineData(false, "are in no log file")]
+    [InlineData(true, "It is damaged")]
+    public async Task The_check_fails_if_the_log_is_destroyed(bool isDamaged, string reason)
+    {
+        var cluster = _site.Create();
+        await WriteForDays(cluster, 2);
+        cluster.Write(5);
+        await _site.Settle();
+        cluster.Nodes[0].LastCheck = null;
+        foreach (var file in Place.Logs.ToList())
+        {
+            file.IsDamaged = true;
+            if (!isDamaged)
+            {
+                Place.Files.Remove(file.Name);
+            }
+        }
+
+        await _site.PassDays(1);
+        Assert.Null(cluster.Nodes[0].LastCheck);
+        Assert.Contains(reason, cluster.Nodes[0].Warnings["restore"], StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false, "has written them again")]
+    [InlineData(true, "A backup within an hour")]
+    public async Task Lost_log_files_are_noticed_within_an_hour_and_replaced_by_the_log_or_a_backup(bool isTrimmed, string warning)
+    {
+        var cluster = _site.Create();
+        await _site.Settle();
+        cluster.Write(50);
+        await _site.Settle();
+        cluster.Trimmed = isTrimmed ? 45 : 0;
+        Place.Files.Remove(Place.Logs.Single(file => ((LogFile)file.Name).Covers(25)).Name);
+
+        Place.Now += TimeSpan.FromMinutes(45);
+        await _site.Settle();
+        Assert.Contains(warning, Assert.Single(cluster.Nodes[0].Warnings).Value, StringComparison.Ordinal);
+        Assert.Equal(isTrimmed ? 0 : cluster.Count, cluster.Nodes[0].Promised);
+
+        await _site.Pass(TimeSpan.FromMinutes(10));
+        Assert.Equal((0, 50), ((await _site.Recover()).ExitCode, (await _site.Recover()).Documents));
+        Assert.Equal(cluster.Count, cluster.Nodes[0].Promised);
+    }
+
+    [Fact]
+    public async Task A_silent_cluster_keeps_its_newest_backup_and_a_warning_has_the_command_that_removes_it()
+    {
+        var parent = _site.Create();
+        await WriteForDays(parent, 4);
+        parent.Write();
+        await parent.Stop();
+        var child = _site.Start(await _site.Recover());
+        await _site.Settle();
+        await _site.PassDays(13);
+        Assert.Equal(3, Place.Backups.Count(file => file.Writer == parent));
+        Assert.Empty(child.Nodes[0].Warnings);
+
+        await _site.PassDays(1);
+        var newest = Assert.Single(Place.Backups, file => file.Writer == parent);
+        Assert.Equal(5, (await _site.Recover(line: parent)).Documents);
+        var command = $"rm -rf {newest.Name} log/restreplicas/{parent.Id}/ records/restreplicas/{parent.Id}/";
+        Assert.EndsWith(command, Assert.Single(child.Nodes[0].Warnings).Value, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_follower_promises_only_the_time_up_to_which_it_has_heard_from_the_leader()
+    {
+        var cluster = _site.Create(nodes: 3);
+        await _site.Settle();
+        var heard = Place.Now;
+        cluster.Write();
+        cluster.Nodes[1].Staleness = TimeSpan.FromSeconds(121.01);
+        await _site.Settle(rounds: 1);
+
+        Assert.Equal(heard, cluster.Nodes[1].RestorableUntil);
+    }
+
+    [Fact]
+    public async Task A_leader_warns_if_the_log_under_its_id_has_entries_that_it_never_had()
+    {
+        var cluster = _site.Create();
+        await _site.Settle();
+        Place.Put(cluster, new LogFile(SimNode.Name, cluster.Id, 2, new(new(1), 9), Place.Now, IsEncrypted: false), content: null);
+        cluster.Start();
+        await _site.Settle();
+
+        Assert.Contains("recover --data", Assert.Single(cluster.Nodes[0].Warnings).Value, StringComparison.Ordinal);
+        Assert.Null(cluster.Nodes[0].RestorableUntil);
+    }
+
+    /// <summary>
+    /// Release a5aa2d1 lists the backups on each node and the log on each follower once a minute, and its leader writes a file every ten
+    /// seconds if there were writes.
+    /// </summary>
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(3, false)]
+    [InlineData(3, true)]
+    public async Task Nodes_send_at_most_a_fifth_more_requests_than_those_of_the_release_before(int nodes, bool isBusy)
+    {
+        const int Minutes = 180;
+        var cluster = _site.Create(nodes);
+        await _site.Settle();
+        var before = Place.Requests;
+        for (var tick = 0; tick < Minutes * 6; tick++)
+        {
+            cluster.Write(isBusy ? 1 : 0);
+            Place.Now += TimeSpan.FromSeconds(10);
+            await cluster.Poll();
+        }
+
+        var earlier = Minutes * (nodes + (nodes - 1) + (isBusy ? 6 : 0));
+        Assert.InRange(Place.Requests - before, earlier * 0.5, earlier * 1.2);
+    }
+
+    private async Task WriteForDays(SimCluster cluster, int days)
+    {
+        for (var day = 0; day < days; day++)
+        {
+            cluster.Write();
+            await _site.Settle();
+            await _site.PassDays(1);
+        }
+    }
+}

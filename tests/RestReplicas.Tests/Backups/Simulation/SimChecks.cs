@@ -1,0 +1,191 @@
+using RestReplicas.Backups;
+using RestReplicas.Backups.Planning;
+
+namespace RestReplicas.Tests.Backups.Simulation;
+
+/// <summary>The invariants of backups. They use the true histories and times, and nothing that the planner has concluded.</summary>
+internal sealed class SimChecks
+{
+    private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
+
+    private readonly SimSite _site;
+    private readonly Accidents _accidents;
+    private readonly Random _random;
+
+    /// <summary>The clusters that the operator has used, one after the other.</summary>
+    private readonly List<SimCluster> _used = [];
+
+    /// <summary>For each cluster, the most entries that were promised or restorable since files were last destroyed.</summary>
+    private readonly Dictionary<SimCluster, int> _safe = [];
+    private DateTime _destroyedAt = DateTime.MinValue;
+
+    public SimChecks(SimSite site, Accidents accidents, Random random)
+    {
+        _site = site;
+        _accidents = accidents;
+        _random = random;
+        site.Place.Removing = OthersKeepTheirNewestBackupAndLog;
+    }
+
+    private SimPlace Place => _site.Place;
+
+    public void Use(SimCluster cluster) => _used.Add(cluster);
+
+    public void FilesWereDestroyed()
+    {
+        _destroyedAt = Place.Now;
+        _safe.Clear();
+    }
+
+    public async Task CheckAll()
+    {
+        foreach (var cluster in _site.Clusters.Where(cluster => cluster.Runs && !cluster.IsEarlierRelease))
+        {
+            HasABackupOrAWarning(cluster);
+        }
+
+        if (Place.IsAway)
+        {
+            return;
+        }
+
+        await NewestStateIsOfTheUsedCluster();
+        await EarlierStateIsOfTheClusterUsedThen();
+        foreach (var cluster in _site.Clusters.Where(cluster => cluster.Runs || cluster == _used[^1]))
+        {
+            await NothingThatWasSafeIsLost(cluster);
+        }
+    }
+
+    public async Task CheckCleanStop(SimCluster cluster)
+    {
+        if (!cluster.IsEarlierRelease && (_accidents & (Accidents.LostFiles | Accidents.Outages | Accidents.EarlierRelease)) == 0)
+        {
+            Assert.True((await Recover(line: cluster)).History.Count == cluster.Count, "a clean stop archives the last writes");
+        }
+    }
+
+    public async Task CheckNewKey(SimCluster cluster)
+    {
+        if (cluster is { Runs: true, IsEarlierRelease: false } && (_accidents & (Accidents.LostFiles | Accidents.Outages)) == 0)
+        {
+            var restore = await Recover(line: cluster, keys: [cluster.Keys[0]]);
+            Assert.True(restore.History.Count == cluster.Count, $"minutes after a change, the new key restores all: {restore.Message}");
+        }
+    }
+
+    /// <summary>Every restore gives a prefix of the history of the cluster that it names, or refuses.</summary>
+    private async Task<SimRestore> Recover(DateTime? at = null, SimCluster? line = null, IReadOnlyCollection<BackupKey>? keys = null)
+    {
+        var restore = await _site.Recover(at, line, keys);
+        var history = restore.Cluster?.History ?? [];
+        Assert.True(
+            history.Take(restore.History.Count).SequenceEqual(restore.History, ReferenceEqualityComparer.Instance),
+            $"the restore is a prefix of the history of {restore.Cluster}");
+        Assert.True(restore.History is not [.., var last] || !(Times.Of(last.Timestamp) > at), "nothing after --at is restored");
+        return restore;
+    }
+
+    private async Task NewestStateIsOfTheUsedCluster()
+    {
+        var used = _used[^1];
+        var restore = await Recover();
+        if (restore is { ExitCode: 0, Cluster: { } chosen } && chosen != used)
+        {
+            Assert.True(CannotBeToldFrom(used, chosen), $"{chosen} is restored, and {used} is in use");
+        }
+
+        if ((_accidents & (Accidents.Copies | Accidents.LostFiles)) == 0 && !IsUnrecordedWithWrongClocks && Place.Backups.Any())
+        {
+            Assert.True(restore.Cluster is not null, $"without copies, nothing is refused: {restore.Message}");
+        }
+    }
+
+    /// <summary>Only times tell the clusters of an earlier release apart.</summary>
+    private bool IsUnrecordedWithWrongClocks => _accidents.HasFlag(Accidents.EarlierRelease | Accidents.WrongClocks);
+
+    /// <summary>Whether the used cluster has left no sign of life since the other one began, or during two of that one's backups.</summary>
+    private bool CannotBeToldFrom(SimCluster used, SimCluster other)
+    {
+        var lastSign = Place.Files.Values.Where(file => file.Writer == used && file.Name is BackupName or LogFile or AliveRecord)
+            .Max(file => (DateTime?)file.Stored);
+        var isSilent = lastSign is not { } last || last < other.Created || other.BackupTimes.Count(made => made > last) >= 2;
+        var lostItsSigns = _accidents.HasFlag(Accidents.LostFiles) && _destroyedAt > other.Created && other.Created > used.Created;
+        return isSilent || lostItsSigns || IsUnrecordedWithWrongClocks;
+    }
+
+    private async Task EarlierStateIsOfTheClusterUsedThen()
+    {
+        var at = Place.Now - TimeSpan.FromSeconds(_random.Next(_random.Next(2) == 0 ? 3600 : 20 * 86400));
+        var restore = await Recover(at);
+        var used = _used.LastOrDefault(cluster => cluster.Created < at);
+        var isUncertain = (_accidents & (Accidents.WrongClocks | Accidents.LostFiles | Accidents.Outages)) != 0 || _destroyedAt > at;
+        if (restore is not { ExitCode: 0, Cluster: { } chosen } || used is null || isUncertain)
+        {
+            return;
+        }
+
+        // A cluster is known from its first file on. The writes of its last seconds are lost with it.
+        var expected = used.Acknowledged.FindLastIndex(time => time <= at) + 1;
+        var isRight = chosen == used && restore.History.Count >= Math.Min(expected, used.Count - 1);
+        var isJustBegun = at < used.Created.AddMinutes(3);
+        Assert.True(
+            isRight || isJustBegun || (chosen != used && CannotBeToldFrom(used, chosen)),
+            $"--at {at:MM-dd HH:mm:ss} gives {restore.History.Count} entries of {chosen}, and not {expected} of {used}");
+    }
+
+    /// <summary>No removal takes what a cluster needs, and a restore reaches what its nodes have reported, with their key alone.</summary>
+    private async Task NothingThatWasSafeIsLost(SimCluster cluster)
+    {
+        var restore = await Recover(line: cluster);
+        var safe = _safe.GetValueOrDefault(cluster);
+        Assert.True(
+            restore.History.Count >= safe,
+            $"{cluster} is restored until {restore.History.Count}, and was until {safe}: {restore.Message}");
+
+        // Lost files are noticed within an hour, and damaged ones only by a check.
+        var hasDamage = Place.Files.Values.Any(file => file.IsDamaged && file.Content is not null);
+        _safe[cluster] = hasDamage ? 0 : restore.History.Count;
+        foreach (var node in cluster.Nodes.Where(node => !hasDamage && node.Promised > 0 && Place.Now > _destroyedAt + Hour))
+        {
+            var withKey = _accidents.HasFlag(Accidents.ChangedKeys) ? await Recover(line: cluster, keys: [node.ReadKey()]) : restore;
+            Assert.True(
+                withKey.History.Count >= node.Promised,
+                $"a node of {cluster} promises {node.Promised} entries, and {withKey.History.Count} are restored: {withKey.Message}");
+        }
+
+        if (cluster is { Runs: true, IsEarlierRelease: false } && (_accidents & ~Accidents.Copies & ~Accidents.WrongClocks) == 0)
+        {
+            Assert.True(
+                cluster.Nodes.TrueForAll(node => node.Promised == cluster.Count), $"the nodes of {cluster} report all as restorable");
+        }
+    }
+
+    private void HasABackupOrAWarning(SimCluster cluster)
+    {
+        var newest = Place.Backups.Where(file => file.Writer == cluster).MaxBy(file => file.Stored);
+        var periods = _accidents.HasFlag(Accidents.WrongClocks) ? 2 : 1;
+        var isRecent = newest?.Stored > Place.Now - (cluster.Options.Every * periods) - Hour
+            || newest?.Content!.Entries.Count == cluster.Count;
+
+        // A node that has just started cannot tell that clocks were set back.
+        var hasJustStarted = _accidents.HasFlag(Accidents.WrongClocks) && cluster.Started > Place.Now - (cluster.Options.Every * periods);
+        var warns = cluster.Nodes.Exists(node => node.Warnings.ContainsKey(BackupSchedule.Topic));
+        Assert.True(isRecent || hasJustStarted || warns, $"{cluster} has no backup of the last period, and no warning");
+    }
+
+    private void OthersKeepTheirNewestBackupAndLog(SimCluster remover, SimFile file)
+    {
+        if (file.Content is not { Owner: var owner, Entries: [.., var last] } || owner == remover)
+        {
+            return;
+        }
+
+        var backups = Place.Backups.Where(other => other.Writer == owner && other != file).ToList();
+        Assert.True(
+            backups.Exists(other => other.Content!.Entries.Count >= last.Index), $"{remover} removes {file.Name}, which {owner} needs");
+        Assert.True(
+            remover.BackupTimes.Count(made => made > owner.BackupTimes[^1]) >= 14 || _accidents.HasFlag(Accidents.WrongClocks),
+            $"{remover} removes {file.Name} although {owner} has not been silent");
+    }
+}

@@ -1,0 +1,147 @@
+using RestReplicas.Backups;
+using RestReplicas.Backups.Planning;
+
+namespace RestReplicas.Tests.Backups.Simulation;
+
+/// <summary>
+/// A cluster that is only its history. Entries are compared by reference, so no two histories can be mistaken for each other.
+/// </summary>
+internal sealed class SimCluster
+{
+    private static readonly byte[] Document = [1];
+
+    private readonly SimPlace _place;
+    private Entry[] _entries;
+    private Term _term;
+
+    /// <param name="restored">The history that it continues; empty for a new cluster.</param>
+    public SimCluster(SimPlace place, Random random, IReadOnlyList<Entry> restored)
+    {
+        _place = place;
+        _entries = [.. restored];
+        Count = restored.Count;
+        Id = new(new Guid(random.GetItems<byte>([.. Enumerable.Range(0, 256).Select(value => (byte)value)], 16)));
+        Created = place.Now;
+        Acknowledged.AddRange(restored.Select(_ => DateTime.MinValue));
+        _term = restored.Count == 0 ? default : new(restored[^1].Term.Value + ArchivedCluster.TermJump + random.Next());
+        Trimmed = Math.Max(0, Count - 5);
+    }
+
+    public ClusterId Id { get; }
+
+    /// <summary>The true time.</summary>
+    public DateTime Created { get; }
+
+    /// <summary>The true time of its last start.</summary>
+    public DateTime Started { get; private set; }
+
+    /// <summary>The true times of its backups, including removed ones.</summary>
+    public List<DateTime> BackupTimes { get; } = [];
+
+    public int Count { get; private set; }
+
+    public ArraySegment<Entry> History => new(_entries, 0, Count);
+
+    /// <summary>The true time of each entry.</summary>
+    public List<DateTime> Acknowledged { get; } = [];
+
+    /// <summary>The last index that the nodes' logs do not have.</summary>
+    public long Trimmed { get; set; }
+
+    public BackupOptions Options { get; set; } = new() { To = "place" };
+
+    /// <summary>By how much the clocks of its machines are ahead.</summary>
+    public TimeSpan Ahead { get; set; }
+
+    public string? Origin { get; set; }
+
+    /// <summary>Whether it runs release a5aa2d1, whose files <see cref="EarlierRelease"/> writes.</summary>
+    public bool IsEarlierRelease { get; set; }
+
+    /// <summary>The key in the file of each node.</summary>
+    public BackupKey[] Keys { get; set; } = [BackupKey.None];
+
+    /// <summary>The running nodes; none while the cluster is stopped.</summary>
+    public List<SimNode> Nodes { get; } = [];
+
+    public int Leader { get; set; }
+
+    public bool Runs => Nodes.Count > 0;
+
+    public DateTime Clock => _place.Now + Ahead;
+
+    public static BackupContent Describe(SimContent backup)
+    {
+        var entries = backup.Entries;
+        var runs = entries.Where(entry => entry.Payload.IsEmpty).Select(entry => (entry.Index, entry.Term));
+        var hasDocuments = entries.Any(entry => !entry.Payload.IsEmpty);
+        return new(backup.Owner.Id, new(runs, entries.Count), Times.Of(entries[^1].Timestamp), hasDocuments);
+    }
+
+    public void Start()
+    {
+        Started = _place.Now;
+        Nodes.Clear();
+        Nodes.AddRange(Keys.Select((_, number) => new SimNode(this, number, _place)));
+        Elect(Leader);
+    }
+
+    public void Elect(int leader)
+    {
+        Leader = leader;
+        _term = _term.Next;
+        Append([]);
+    }
+
+    public void Write(int documents = 1)
+    {
+        for (var i = 0; i < documents; i++)
+        {
+            _place.Now += TimeSpan.FromMilliseconds(10);
+            Append(Document);
+        }
+    }
+
+    /// <summary>Stops the nodes as SIGTERM does.</summary>
+    public async Task Stop()
+    {
+        foreach (var node in Nodes.Where(_ => !IsEarlierRelease))
+        {
+            await node.Archiver.Poll(isLast: true, CancellationToken.None);
+        }
+
+        Kill();
+    }
+
+    public void Kill() => Nodes.Clear();
+
+    public async Task Poll()
+    {
+        if (Runs && IsEarlierRelease)
+        {
+            EarlierRelease.Poll(this, _place);
+            return;
+        }
+
+        foreach (var node in Nodes)
+        {
+            await node.Schedule.Poll(CancellationToken.None);
+            await node.Archiver.Poll(isLast: false, CancellationToken.None);
+        }
+    }
+
+    public override string ToString() => Id.ToString()[..6];
+
+    private void Append(byte[] payload)
+    {
+        if (Count == _entries.Length)
+        {
+            Array.Resize(ref _entries, Math.Max(16, Count * 2)); // files keep the old array, whose entries never change
+        }
+
+        var timestamp = Math.Max(new DateTimeOffset(Clock).ToUnixTimeMilliseconds(), Count == 0 ? 0 : _entries[Count - 1].Timestamp + 1);
+        _entries[Count] = new(new(_term, Count + 1), EntryKind.Command, timestamp, payload, Checksum: 0);
+        Acknowledged.Add(_place.Now);
+        Count++;
+    }
+}

@@ -1,0 +1,127 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using RestReplicas.Backups;
+using RestReplicas.Backups.Planning;
+
+namespace RestReplicas.Tests.Backups.Simulation;
+
+/// <summary>A node with the schedule and the archiver that ship. It is also their clock.</summary>
+internal sealed class SimNode : TimeProvider, IBackupNode
+{
+    public const string Name = "restreplicas";
+
+    /// <summary>The most entries in a log file.</summary>
+    private const int FileEntries = 20;
+
+    private readonly SimCluster _cluster;
+    private readonly int _number;
+    private readonly SimPlace _place;
+
+    public SimNode(SimCluster cluster, int number, SimPlace place)
+    {
+        _cluster = cluster;
+        _number = number;
+        _place = place;
+        var known = new KnownPlace(cluster.Options, new(), this);
+        Schedule = new(cluster.Options, this, known, this, NullLogger<BackupSchedule>.Instance);
+        Archiver = new(cluster.Options, this, known, this);
+    }
+
+    public BackupSchedule Schedule { get; }
+
+    public LogArchiver Archiver { get; }
+
+    public Dictionary<string, string> Warnings { get; } = [];
+
+    public KnownBackup? Newest { get; private set; }
+
+    /// <summary>The number of entries that the node's latest <c>restorableUntil</c> promises; 0 if it reports none.</summary>
+    public int Promised { get; private set; }
+
+    public DateTime? RestorableUntil { get; private set; }
+
+    public long KeepsLogAfter { get; private set; }
+
+    public bool Yields { get; set; }
+
+    public TimeSpan? Staleness { get; set; } = TimeSpan.Zero;
+
+    public bool HasRoomForCheck { get; set; } = true;
+
+    public DateTime? LastCheck { get; set; }
+
+    public override long TimestampFrequency => TimeSpan.TicksPerSecond;
+
+    public BackupNodeState? State
+    {
+        get
+        {
+            var leads = _number == _cluster.Leader;
+            var followersBefore = _number > _cluster.Leader ? _number - 1 : _number;
+            var turn = leads ? _cluster.Keys.Length - 1 : followersBefore;
+            return Yields ? null : new(_cluster.Id, _cluster.Count, leads, HasLeader: true, Staleness, turn, _cluster.Origin);
+        }
+    }
+
+    public override DateTimeOffset GetUtcNow() => _cluster.Clock;
+
+    public override long GetTimestamp() => _place.Now.Ticks;
+
+    public IBackupStore OpenStore() => _place.Open(_cluster);
+
+    public BackupKey ReadKey() => _cluster.Keys[_number];
+
+    public IBackupReader OpenReader(IBackupStore store, BackupKey key) =>
+        HasRoomForCheck ? _place.Reader([key]) : new ReaderWithoutRoom();
+
+    public Task<PreparedBackup> CopyState(BackupKey key, CancellationToken cancellation)
+    {
+        var content = new SimContent(_cluster, _cluster.History, key);
+        return Task.FromResult(new PreparedBackup($"{_place.Prepare(content)}", SimCluster.Describe(content), Delete: () => { }));
+    }
+
+    public Task<PreparedLog?> CopyLog(long first, long last, BackupKey key, CancellationToken cancellation)
+    {
+        first = Math.Max(first, _cluster.Trimmed + 1);
+        if (first > last)
+        {
+            return Task.FromResult<PreparedLog?>(null);
+        }
+
+        var entries = _cluster.History.Slice((int)first - 1, (int)Math.Min(last - first + 1, FileEntries));
+        var content = BitConverter.GetBytes(_place.Prepare(new(_cluster, entries, key)));
+        return Task.FromResult<PreparedLog?>(new(first, entries[^1].Position, Times.Of(entries[^1].Timestamp), content));
+    }
+
+    public bool HasApplied(Position position) =>
+        position.Index <= _cluster.Count && _cluster.History[(int)position.Index - 1].Position == position;
+
+    public void KeepLogAfter(long index) => KeepsLogAfter = index;
+
+    public void Warn(string topic, string? sentence)
+    {
+        Warnings.Remove(topic);
+        if (sentence is not null)
+        {
+            Warnings[topic] = sentence;
+        }
+    }
+
+    public void ReportNewest(KnownBackup? backup) => Newest = backup;
+
+    public void ReportRestorable(DateTime? until)
+    {
+        // A report can repeat an earlier one, whose clock may have been another. It then promises no more than that one did.
+        var isNew = until is { } time && time == _cluster.Clock - Staleness;
+        var acknowledged = _cluster.Acknowledged.FindLastIndex(at => at <= until - _cluster.Ahead) + 1;
+        Promised = isNew ? acknowledged : Math.Min(acknowledged, Promised);
+        RestorableUntil = until;
+    }
+
+    private sealed class ReaderWithoutRoom : IBackupReader
+    {
+        public Task<BackupContent> ReadBackup(BackupName name, CancellationToken cancellation) =>
+            Task.FromException<BackupContent>(new IOException("Its disk has no room for the check."));
+
+        public Task<IReadOnlyList<Entry>> ReadLog(LogFile file, CancellationToken cancellation) => throw new NotSupportedException();
+    }
+}

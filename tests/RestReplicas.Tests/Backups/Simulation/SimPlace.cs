@@ -1,0 +1,182 @@
+using System.Runtime.CompilerServices;
+using RestReplicas.Backups;
+using RestReplicas.Backups.Planning;
+
+namespace RestReplicas.Tests.Backups.Simulation;
+
+/// <summary>The content of a file: a backup has all entries from the first on, a log file a range of them, and a record none.</summary>
+internal sealed record SimContent(SimCluster Owner, ArraySegment<Entry> Entries, BackupKey Key);
+
+/// <param name="Writer">The cluster that wrote it.</param>
+/// <param name="Stored">The true time.</param>
+internal sealed record SimFile(SimCluster Writer, SimContent? Content, DateTime Stored, PlaceFile Name)
+{
+    public bool IsDamaged { get; set; }
+}
+
+/// <summary>A directory or bucket in memory, with the faults of real ones. It also has the true time.</summary>
+internal sealed class SimPlace(Random random)
+{
+    private readonly List<SimContent> _prepared = [];
+
+    public DateTime Now { get; set; } = new(2026, 1, 5, 9, 0, 0, DateTimeKind.Utc);
+
+    public Dictionary<string, SimFile> Files { get; } = [];
+
+    public bool IsAway { get; set; }
+
+    public bool DamagesBackups { get; set; }
+
+    /// <summary>With so many backups the place is full, and takes no file.</summary>
+    public int Capacity { get; set; } = int.MaxValue;
+
+    /// <summary>Whether keys are listed in any order, so that a list that begins after a key has any part of them.</summary>
+    public bool IsUnsorted { get; init; }
+
+    /// <summary>The requests that S3 would have got, with a thousand keys in a page.</summary>
+    public long Requests { get; private set; }
+
+    /// <summary>Called before a cluster removes a file.</summary>
+    public Action<SimCluster, SimFile> Removing { get; set; } = (_, _) => { };
+
+    public IEnumerable<SimFile> Backups => Files.Values.Where(file => file.Name is BackupName);
+
+    public IEnumerable<SimFile> Logs => Files.Values.Where(file => file.Name is LogFile);
+
+    /// <summary>Returns a number that stands for the content on its way to the place.</summary>
+    public int Prepare(SimContent content)
+    {
+        _prepared.Add(content);
+        return _prepared.Count - 1;
+    }
+
+    public void Put(SimCluster writer, PlaceFile name, SimContent? content)
+    {
+        Request();
+        if (Capacity < int.MaxValue && Backups.Count() >= Capacity)
+        {
+            throw new PlaceFullException("It has no room. Free some, or lower Backups:Keep.");
+        }
+
+        Files[name] = new(writer, content, Now, name) { IsDamaged = DamagesBackups && name is BackupName };
+        if (name is BackupName)
+        {
+            writer.BackupTimes.Add(Now);
+        }
+    }
+
+    /// <param name="user">The cluster that uses the store; null for <c>recover</c>, which only reads.</param>
+    public IBackupStore Open(SimCluster? user) => new Store(this, user);
+
+    public IBackupReader Reader(IReadOnlyCollection<BackupKey> keys) => new SimReader(this, keys);
+
+    public SimContent Read(PlaceFile name, IReadOnlyCollection<BackupKey> keys)
+    {
+        Request();
+        return Files.GetValueOrDefault(name) switch
+        {
+            null => throw new FileNotFoundException("It does not exist."),
+            { Content.Key: { Secret: not null } key } when !keys.Contains(key) => throw new InvalidDataException("It has another key."),
+            { IsDamaged: true } => throw new InvalidDataException("It is damaged."),
+            var file => file.Content!,
+        };
+    }
+
+    private void Request(int keys = 0)
+    {
+        Requests += 1 + (keys / 1000);
+        if (IsAway)
+        {
+            throw new IOException("It does not answer.");
+        }
+    }
+
+    private List<string> ListFolder(string folder, string after)
+    {
+        var names = Files.Keys.Where(name => name.StartsWith(folder, StringComparison.Ordinal) && string.CompareOrdinal(name, after) > 0)
+            .Where(_ => !IsUnsorted || after == folder || random.Next(2) == 0)
+            .Order(StringComparer.Ordinal)
+            .ToList();
+        if (IsUnsorted)
+        {
+            random.Shuffle(CollectionsMarshal.AsSpan(names));
+        }
+
+        Request(names.Count);
+        return names;
+    }
+
+    private sealed class SimReader(SimPlace place, IReadOnlyCollection<BackupKey> keys) : IBackupReader
+    {
+        public Task<BackupContent> ReadBackup(BackupName name, CancellationToken cancellation) =>
+            Task.FromResult(SimCluster.Describe(place.Read(name, keys)));
+
+        public Task<IReadOnlyList<Entry>> ReadLog(LogFile file, CancellationToken cancellation) =>
+            Task.FromResult<IReadOnlyList<Entry>>(place.Read(file, keys).Entries);
+    }
+
+    private sealed class Store(SimPlace place, SimCluster? user) : IBackupStore
+    {
+        public Task<IReadOnlyList<StoredBackup>> List(string cluster, CancellationToken cancellation)
+        {
+            place.Request();
+            var backups = place.Backups.Select(file => new StoredBackup((BackupName)file.Name, file.Stored));
+            return Task.FromResult<IReadOnlyList<StoredBackup>>([.. backups]);
+        }
+
+        public Task Add(BackupName name, string file, CancellationToken cancellation)
+        {
+            place.Put(user!, name, place._prepared[int.Parse(file, CultureInfo.InvariantCulture)]);
+            return Task.CompletedTask;
+        }
+
+        public Task AddSmall(string name, byte[] content, CancellationToken cancellation)
+        {
+            if (LogFile.Parse(name) is { } log)
+            {
+                place.Put(user!, log, place._prepared[BitConverter.ToInt32(content)]);
+            }
+            else
+            {
+                place.Put(user!, PlaceRecord.Parse(name)!, content: null);
+            }
+
+            return Task.CompletedTask;
+        }
+
+        public async IAsyncEnumerable<string> ListFolder(
+            string folder, string after, [EnumeratorCancellation] CancellationToken cancellation)
+        {
+            foreach (var name in await Task.FromResult(place.ListFolder(folder, after)))
+            {
+                yield return name;
+            }
+        }
+
+        public Task<Stream> Open(string name, CancellationToken cancellation) =>
+            throw new NotSupportedException("Files are read as objects.");
+
+        public Task Remove(string name, CancellationToken cancellation)
+        {
+            place.Request();
+            if (place.Files.TryGetValue(name, out var file))
+            {
+                place.Removing(user!, file);
+                place.Files.Remove(name);
+            }
+
+            return Task.CompletedTask;
+        }
+
+        public Task RemoveUnfinished(string cluster, DateTime before, CancellationToken cancellation)
+        {
+            place.Request();
+            return Task.CompletedTask;
+        }
+
+        public void Dispose()
+        {
+            // It holds nothing open.
+        }
+    }
+}

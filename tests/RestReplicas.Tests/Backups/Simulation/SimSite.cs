@@ -1,0 +1,120 @@
+using RestReplicas.Backups;
+using RestReplicas.Backups.Planning;
+
+namespace RestReplicas.Tests.Backups.Simulation;
+
+/// <summary>What <c>recover</c> would leave.</summary>
+/// <param name="Cluster">The cluster that was chosen; null after a refusal.</param>
+/// <param name="Message">The refusal, or what is missing.</param>
+internal sealed record SimRestore(int ExitCode, SimCluster? Cluster, IReadOnlyList<Entry> History, string? Message, Catalog Seen)
+{
+    public int Documents => History.Count(entry => !entry.Payload.IsEmpty);
+}
+
+/// <summary>One place, the clusters that use it, and what an operator can do with them.</summary>
+internal sealed class SimSite(int seed, bool isUnsorted = false)
+{
+    /// <summary>A little more than nodes take to list the place again.</summary>
+    private static readonly TimeSpan Round = TimeSpan.FromSeconds(121);
+
+    private readonly Random _random = new(seed);
+
+    public SimPlace Place { get; } = new(new(seed)) { IsUnsorted = isUnsorted };
+
+    public List<SimCluster> Clusters { get; } = [];
+
+    /// <summary>All keys that were ever used.</summary>
+    public List<BackupKey> Keys { get; } = [];
+
+    /// <summary>The settings of new clusters.</summary>
+    public BackupOptions Options { get; set; } = new() { To = "place" };
+
+    public BackupKey NewKey()
+    {
+        Keys.Add(new($"secret{Keys.Count}", $"key{Keys.Count}"));
+        return Keys[^1];
+    }
+
+    public SimCluster Create(int nodes = 1, BackupKey? key = null, bool isEarlierRelease = false) =>
+        Start([], nodes, key, isEarlierRelease, _ => null);
+
+    /// <summary>Starts the cluster that <c>recover</c> has made.</summary>
+    public SimCluster Start(SimRestore restore, int nodes = 1, bool isEarlierRelease = false)
+    {
+        var parent = restore.Cluster!;
+        var shared = restore.History[^1].Position;
+        return Start(
+            restore.History,
+            nodes,
+            parent.Keys[0],
+            isEarlierRelease,
+            id => Succession.OriginOf(new(SimNode.Name, id, parent.Id, shared, Place.Now), restore.Seen));
+    }
+
+    /// <summary>Gives all running nodes the time to notice what others have written, and to answer it.</summary>
+    public async Task Settle(int rounds = 2)
+    {
+        for (var round = 0; round < rounds; round++)
+        {
+            Place.Now += Round;
+            foreach (var cluster in Clusters)
+            {
+                await cluster.Poll();
+            }
+        }
+    }
+
+    public async Task Pass(TimeSpan time)
+    {
+        Place.Now += time;
+        await Settle();
+    }
+
+    public async Task PassDays(int days)
+    {
+        for (var day = 0; day < days; day++)
+        {
+            await Pass(TimeSpan.FromDays(1));
+        }
+    }
+
+    /// <param name="keys">Null for all that were ever used.</param>
+    public async Task<SimRestore> Recover(
+        DateTime? at = null, SimCluster? line = null, IReadOnlyCollection<BackupKey>? keys = null, BackupName? from = null)
+    {
+        keys ??= Keys;
+        using var store = Place.Open(user: null);
+        var request = new RestoreRequest("place", Place.Now) { At = at, Line = line?.Id, Backup = from };
+        var restore = new PlaceRestore(await store.ListAll(SimNode.Name, CancellationToken.None), request, Place.Reader(keys));
+        var decision = await restore.Decide(CancellationToken.None);
+        if (decision is not RestorePlan plan)
+        {
+            return new(1, null, [], ((RestoreRefusal)decision).Reason, restore.Catalog);
+        }
+
+        List<Entry> history = [.. Place.Read(plan.Backup.Name, keys).Entries];
+        await foreach (var entries in restore.ReadLog(CancellationToken.None))
+        {
+            history.AddRange(entries);
+        }
+
+        var cluster = Clusters.Single(one => one.Id == plan.Cluster);
+        return new(restore.Missing is null ? 0 : 3, cluster, history, restore.Missing, restore.Catalog);
+    }
+
+    private SimCluster Start(
+        IReadOnlyList<Entry> history, int nodes, BackupKey? key, bool isEarlierRelease, Func<ClusterId, string?> origin)
+    {
+        var cluster = new SimCluster(Place, _random, history)
+        {
+            Options = Options,
+            IsEarlierRelease = isEarlierRelease,
+            Keys = [.. Enumerable.Repeat(key ?? BackupKey.None, nodes)],
+        };
+        cluster.Origin = isEarlierRelease ? null : origin(cluster.Id);
+        Clusters.Add(cluster);
+        Place.Now += TimeSpan.FromSeconds(1);
+        cluster.Start();
+        return cluster;
+    }
+}

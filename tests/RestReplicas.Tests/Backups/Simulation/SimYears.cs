@@ -1,0 +1,289 @@
+using RestReplicas.Backups;
+using RestReplicas.Backups.Planning;
+
+namespace RestReplicas.Tests.Backups.Simulation;
+
+/// <summary>The kinds of accident that one world has. Each excuses some outcomes, so most worlds have only a few.</summary>
+[Flags]
+internal enum Accidents
+{
+    None = 0,
+
+    /// <summary>Restored copies run beside their original, and clusters are created again under their old name.</summary>
+    Copies = 1,
+    WrongClocks = 2,
+
+    /// <summary>Files vanish or are damaged.</summary>
+    LostFiles = 4,
+
+    /// <summary>The place is full, or does not answer.</summary>
+    Outages = 8,
+    ChangedKeys = 16,
+    EarlierRelease = 32,
+}
+
+/// <summary>A random life of one place. <see cref="SimChecks"/> runs after every step.</summary>
+internal sealed class SimYears
+{
+    private readonly Random _random;
+    private readonly Accidents _accidents;
+    private readonly SimSite _site;
+    private readonly SimChecks _checks;
+    private readonly List<string> _story = [];
+    private readonly (int Weight, Accidents Needs, Func<Task> Step)[] _steps;
+    private SimCluster _used;
+
+    public SimYears(int seed)
+    {
+        _random = new(seed);
+        _accidents = (Accidents)(_random.Next(64) & (seed % 3 == 0 ? 63 : _random.Next(64) | _random.Next(64)));
+        _site = new(seed, isUnsorted: seed % 4 == 0) { Options = new() { To = "place", Keep = Pick([1, 2, 3, 14]) } };
+        _used = _site.Create(Nodes(), _random.Next(2) == 0 ? _site.NewKey() : null, _accidents.HasFlag(Accidents.EarlierRelease));
+        _checks = new(_site, _accidents, _random);
+        _checks.Use(_used);
+        _steps =
+        [
+            (30, Accidents.None, Write),
+            (30, Accidents.None, Wait),
+            (4, Accidents.None, StopOrStart),
+            (4, Accidents.None, FailOver),
+            (3, Accidents.None, LoseAndRestore),
+            (3, Accidents.None, RestoreEarlierState),
+            (1, Accidents.None, ChangeKeep),
+            (2, Accidents.None, RemoveLeftovers),
+            (3, Accidents.Copies, Copy),
+            (1, Accidents.Copies, CreateAgain),
+            (3, Accidents.Copies, EndCopy),
+            (3, Accidents.WrongClocks, SetClocks),
+            (4, Accidents.LostFiles, DestroyFiles),
+            (4, Accidents.Outages, Outage),
+            (4, Accidents.ChangedKeys, ChangeKey),
+            (1, Accidents.EarlierRelease, Upgrade),
+        ];
+    }
+
+    private SimPlace Place => _site.Place;
+
+    private List<SimCluster> Running => _site.Clusters.FindAll(cluster => cluster.Runs);
+
+    public string Story => $"{_accidents}; Keep {_site.Options.Keep}\n{string.Join('\n', _story.TakeLast(40))}\n"
+        + string.Join('\n', Place.Files.Keys.Order(StringComparer.Ordinal).Take(150));
+
+    public async Task Run(int weeks)
+    {
+        var steps = _steps.Where(step => _accidents.HasFlag(step.Needs))
+            .SelectMany(step => Enumerable.Repeat(step.Step, step.Weight))
+            .ToArray();
+        await _site.Settle();
+        for (var end = Place.Now.AddDays(7 * weeks); Place.Now < end;)
+        {
+            await Pick(steps)();
+            await _site.Settle();
+            await _checks.CheckAll();
+        }
+    }
+
+    private T Pick<T>(IReadOnlyList<T> values) => values[_random.Next(values.Count)];
+
+    private int Nodes() => _random.Next(4) == 0 ? 3 : 1;
+
+    private Task Tell(string what)
+    {
+        _story.Add($"{Place.Now:MM-dd HH:mm:ss} {what}");
+        return Task.CompletedTask;
+    }
+
+    private Task Write()
+    {
+        var writers = Running.FindAll(_ => _random.Next(4) > 0);
+        foreach (var cluster in writers)
+        {
+            cluster.Write(Pick([1, 1, 3, 30]));
+            var kept = cluster.Nodes.Min(node => node.KeepsLogAfter);
+            cluster.Trimmed = Math.Max(cluster.Trimmed, Math.Max(Math.Min(kept, cluster.Count - 10), cluster.Count - 40));
+        }
+
+        return Tell($"writes: {string.Join(", ", writers.Select(cluster => $"{cluster} to {cluster.Count}"))}");
+    }
+
+    private async Task Wait()
+    {
+        var hours = _random.Next(25) == 0 ? 400 : Pick([1, 5, 24, 24, 24, 24, 72, 72]);
+        await Tell($"{hours} hours pass");
+        for (; hours > 0; hours -= 24)
+        {
+            await _site.Pass(TimeSpan.FromHours(Math.Min(hours, 24)));
+        }
+    }
+
+    private async Task StopOrStart()
+    {
+        await Tell($"{_used} {(_used.Runs ? "stops" : "starts")}");
+        if (_used.Runs)
+        {
+            _used.Write();
+            await _used.Stop();
+            await _checks.CheckCleanStop(_used);
+        }
+
+        if (!_used.Runs && _random.Next(4) > 0)
+        {
+            _used.Start();
+        }
+    }
+
+    private Task FailOver()
+    {
+        Running.ForEach(cluster => cluster.Elect(_random.Next(cluster.Nodes.Count)));
+        return Tell("leaders change");
+    }
+
+    private Task LoseAndRestore()
+    {
+        if (_used.Runs)
+        {
+            _used.Write(_random.Next(2));
+        }
+
+        _used.Kill();
+        return Replace(at: null);
+    }
+
+    /// <summary>Also a second attempt, with a time that the first one left out.</summary>
+    private async Task RestoreEarlierState()
+    {
+        await _used.Stop();
+        await Replace(Place.Now - TimeSpan.FromMinutes(_random.Next(Pick([20, 3000]))));
+    }
+
+    private async Task Replace(DateTime? at)
+    {
+        Place.IsAway = false;
+        Place.Now += TimeSpan.FromMinutes(1);
+        var restore = await _site.Recover(at);
+        if (restore.Cluster is null || (at is null && restore.Cluster != _used))
+        {
+            restore = await _site.Recover(line: _used);
+        }
+
+        if (restore.Cluster is null)
+        {
+            await Tell($"{_used} cannot be restored, and is started again");
+            _used.Start();
+            return;
+        }
+
+        _used = _site.Start(restore, Nodes(), _used.IsEarlierRelease);
+        _checks.Use(_used);
+        await Tell($"{_used} replaces the cluster: {restore.Cluster} until {restore.History.Count} (--at {at:MM-dd HH:mm:ss})");
+    }
+
+    private async Task Copy()
+    {
+        if (!Place.IsAway && Running.Count < 3 && await _site.Recover(line: _used) is { Cluster: not null } restore)
+        {
+            var copy = _site.Start(restore, isEarlierRelease: _used.IsEarlierRelease);
+            await Tell($"{copy} is a copy of {_used} until {restore.History.Count}");
+        }
+    }
+
+    private Task EndCopy()
+    {
+        var copy = Running.Find(cluster => cluster != _used);
+        copy?.Kill();
+        return Tell($"the copy {copy} ends");
+    }
+
+    /// <summary>Also the move to a new cluster after clocks were wrong.</summary>
+    private Task CreateAgain()
+    {
+        _used.Kill();
+        _used = _site.Create(Nodes(), _used.Keys[0], _used.IsEarlierRelease);
+        _used.Write(3);
+        _checks.Use(_used);
+        return Tell($"{_used} is created");
+    }
+
+    private Task SetClocks()
+    {
+        var cluster = Running is { Count: > 0 } running ? Pick(running) : _used;
+        cluster.Ahead = cluster.Ahead != TimeSpan.Zero ? TimeSpan.Zero : TimeSpan.FromHours(Pick([-500, -30, 1, 30, 100, 9000]));
+        return Tell($"the clocks of {cluster} are {cluster.Ahead} ahead");
+    }
+
+    private Task DestroyFiles()
+    {
+        var recent = Place.Files.Values.OrderByDescending(file => file.Stored).Take(8).ToList();
+        var isDamage = _random.Next(3) == 0;
+        var files = _random.Next(5) == 0 ? [.. Place.Logs] : recent.FindAll(_ => _random.Next(5) == 0);
+        foreach (var file in files)
+        {
+            file.IsDamaged = true;
+            if (!isDamage)
+            {
+                Place.Files.Remove(file.Name);
+            }
+        }
+
+        _checks.FilesWereDestroyed();
+        return Tell($"{(isDamage ? "damaged" : "lost")}: {string.Join(", ", files.Take(8).Select(file => file.Name))}");
+    }
+
+    private Task Outage()
+    {
+        var isOver = Place.IsAway || Place.Capacity < int.MaxValue;
+        Place.IsAway = !isOver && _random.Next(2) == 0;
+        Place.Capacity = isOver || Place.IsAway ? int.MaxValue : Place.Backups.Count() + _random.Next(2);
+        return Tell($"away: {Place.IsAway}; room for {Place.Capacity} backups");
+    }
+
+    /// <summary>One node after the other gets the key.</summary>
+    private async Task ChangeKey()
+    {
+        var key = _random.Next(6) switch
+        {
+            0 => BackupKey.None,
+            1 when _site.Keys.Count > 0 => Pick(_site.Keys),
+            _ => _site.NewKey(),
+        };
+        await Tell($"{_used} gets the key {key}");
+        for (var node = 0; node < _used.Keys.Length; node++)
+        {
+            _used.Keys[node] = key;
+            _used.Write(_used.Runs ? 1 : 0);
+            await _site.Settle(rounds: 1);
+        }
+
+        await _site.Settle(rounds: 3);
+        await _checks.CheckNewKey(_used);
+    }
+
+    private Task ChangeKeep()
+    {
+        _used.Options = _used.Options with { Keep = Pick([1, 2, 3, 20]) };
+        _used.Start();
+        return Tell($"{_used} restarts with Keep {_used.Options.Keep}");
+    }
+
+    /// <summary>Does what the warning about a silent cluster advises.</summary>
+    private Task RemoveLeftovers()
+    {
+        var warning = _used.Nodes.FirstOrDefault()?.Warnings.Values
+            .FirstOrDefault(text => text.Contains("written nothing", StringComparison.Ordinal));
+        var paths = warning?.Split("rm -rf ")[1].Split(' ') ?? [];
+        foreach (var name in Place.Files.Keys.Where(name => paths.Any(path => name.StartsWith(path, StringComparison.Ordinal))).ToList())
+        {
+            Place.Files.Remove(name);
+            _checks.FilesWereDestroyed();
+        }
+
+        return Tell($"removed: {string.Join(' ', paths)}");
+    }
+
+    private Task Upgrade()
+    {
+        _used.IsEarlierRelease = false;
+        _used.Start();
+        return Tell($"{_used} is upgraded");
+    }
+}
