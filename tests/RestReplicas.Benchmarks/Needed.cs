@@ -20,7 +20,7 @@ internal static class Needed
             ? newest
             : throw Missing("PostgreSQL", "postgresql", " Its own service need not run. Or leave it out: --without-postgresql.");
 
-    private static string Find(string program, string package, string advice = "") => Shell.Find(program) ?? throw Missing(program, package, advice);
+    private static string Find(string program, string package, string advice = "") => Needs.Find(program) ?? throw Missing(program, package, advice);
 
     private static Refusal Missing(string program, string package, string advice) =>
         new($"{program} is not installed. On Debian: apt-get install {package}.{advice}");

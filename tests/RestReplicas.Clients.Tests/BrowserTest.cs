@@ -21,7 +21,11 @@ public abstract class BrowserTest : ClusterTest
     public override async ValueTask DisposeAsync()
     {
         GC.SuppressFinalize(this);
-        await Browser.DisposeAsync();
+        if (Browser is not null) // else the test was skipped
+        {
+            await Browser.DisposeAsync();
+        }
+
         await Site.DisposeAsync();
         await base.DisposeAsync();
     }

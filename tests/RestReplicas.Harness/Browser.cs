@@ -63,11 +63,12 @@ public sealed class Browser : IAsyncDisposable
 
     private static async Task<(IPlaywright Playwright, IBrowser Chromium)> Launch()
     {
+        var chromium = Needs.Program("chromium-headless-shell");
         SetDefaultExpectTimeout(Limit);
         var playwright = await Playwright.CreateAsync();
         return (playwright, await playwright.Chromium.LaunchAsync(new()
         {
-            ExecutablePath = Programs.Installed("chromium-headless-shell", "chromium-headless-shell"),
+            ExecutablePath = chromium,
             Args =
             [
                 "--no-sandbox", "--disable-gpu", "--in-process-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking",

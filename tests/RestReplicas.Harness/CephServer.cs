@@ -3,26 +3,29 @@ using System.Runtime.CompilerServices;
 namespace RestReplicas.Harness;
 
 /// <summary>A real server that speaks S3's protocol: Ceph, in a folder and processes of its own. It ends with this object, or with the test process.</summary>
-public sealed class CephServer : IAsyncLifetime
+public sealed class CephServer : SkippingFixture
 {
     private const string Secret = "secret-of-the-tests";
 
-    private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("ceph-");
+    private DirectoryInfo _directory = null!;
     private Process? _process;
     private string _url = "";
 
-    public async ValueTask InitializeAsync()
+    protected override void CheckNeeds() => Needs.Programs("radosgw", "ceph-mon", "ceph-osd", "/usr/bin/python3");
+
+    protected override async Task StartAsync()
     {
+        _directory = Directory.CreateTempSubdirectory("ceph-");
         await File.WriteAllTextAsync(Path.Combine(_directory.FullName, "secret"), Secret + "\n");
         _process = Process.Start(new ProcessStartInfo("/usr/bin/python3", [Path.Combine(ThisFolder(), "ceph-s3.py"), _directory.FullName, "nodes", Secret])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
         })!;
-        _url = await _process.StandardOutput.ReadLineAsync() ?? throw new InvalidOperationException("Ceph did not start. tests/run installs it, or: apt-get install radosgw ceph-mon ceph-osd");
+        _url = await _process.StandardOutput.ReadLineAsync() ?? throw new InvalidOperationException("Ceph did not start.");
     }
 
-    public async ValueTask DisposeAsync()
+    protected override async Task StopAsync()
     {
         _process!.StandardInput.Close();
         await _process.WaitForExitAsync();
@@ -33,7 +36,8 @@ public sealed class CephServer : IAsyncLifetime
     /// <summary>For backups in a folder of the bucket.</summary>
     public IReadOnlyList<(string Key, string Value)> Settings(string prefix, string bucket = "backups") =>
     [
-        ("Backups:To", $"s3://{bucket}/{prefix}"), ("Backups:S3Endpoint", _url), ("Backups:S3AccessKey", "nodes"), ("Backups:S3SecretFile", Path.Combine(_directory.FullName, "secret")),
+        ("Backups:To", $"s3://{bucket}/{prefix}"), ("Backups:S3Endpoint", Started(_url)),
+        ("Backups:S3AccessKey", "nodes"), ("Backups:S3SecretFile", Path.Combine(_directory.FullName, "secret")),
     ];
 
     private static string ThisFolder([CallerFilePath] string path = "") => Path.GetDirectoryName(path)!;

@@ -3,6 +3,7 @@ namespace RestReplicas.Harness;
 /// <summary>A real process and everything it prints.</summary>
 internal sealed class ChildProcess : IAsyncDisposable
 {
+    private readonly string _program;
     private readonly Process _process;
     private readonly Lock _lock = new();
     private readonly List<string> _lines = [];
@@ -12,7 +13,8 @@ internal sealed class ChildProcess : IAsyncDisposable
     /// <param name="log">Where its output goes, appended; null: only kept in memory.</param>
     public ChildProcess(string program, IEnumerable<string> arguments, IReadOnlyDictionary<string, string?>? environment = null, string? log = null)
     {
-        var start = new ProcessStartInfo(program)
+        _program = program;
+        var start = new ProcessStartInfo(Needs.Program(program))
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
@@ -71,7 +73,7 @@ internal sealed class ChildProcess : IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            throw new TimeoutException($"{_process.StartInfo.ArgumentList[2]} still runs after {(limit ?? Eventually.Limit).TotalSeconds} s. It printed:\n{string.Join('\n', Output)}");
+            throw new TimeoutException($"{_program} still runs after {(limit ?? Eventually.Limit).TotalSeconds} s. It printed:\n{string.Join('\n', Output)}");
         }
 
         return _process.ExitCode;

@@ -22,7 +22,7 @@ internal sealed partial class HaproxyProcess : Balancer
                 : url.Host == "127.0.0.1" ? string.Create(CultureInfo.InvariantCulture, $"ipv4@localhost:{url.Port}")
                 : url.Authority);
         proxy.Environment = variables = variables.Concat(others ?? new Dictionary<string, string?>()).ToDictionary();
-        await proxy.Start(new ChildProcess(Programs.Installed("haproxy", "haproxy"), ["-db", "-f", Configuration(configuration), "-f", proxy._resolvers], variables));
+        await proxy.Start(new ChildProcess(Needs.Program("haproxy"), ["-db", "-f", Configuration(configuration), "-f", proxy._resolvers], variables));
         return proxy;
     }
 

@@ -13,7 +13,7 @@ internal sealed class NameServer : IAsyncDisposable
     {
         Write(hosts);
         _process = new(
-            Programs.Installed("dnsmasq", "dnsmasq-base"),
+            Needs.Program("dnsmasq"),
             [
                 "--keep-in-foreground", $"--user={Environment.UserName}", "--conf-file=/dev/null", "--pid-file=", "--log-facility=-", "--log-queries", "--listen-address=127.0.0.1", "--bind-interfaces",
                 string.Create(CultureInfo.InvariantCulture, $"--port={_port}"), "--no-resolv", "--local=/#/", "--no-hosts", $"--addn-hosts={_hosts}",

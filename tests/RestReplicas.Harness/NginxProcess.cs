@@ -27,7 +27,7 @@ internal sealed partial class NginxProcess : Balancer
         var main = Path.Combine(proxy._folder, "nginx.conf");
         var page = await File.ReadAllTextAsync(Path.Combine(Programs.Repository, "docs", "balancers.md"));
         await File.WriteAllTextAsync(main, proxy.Main(PrefixedSite().Match(page).Groups[1].Value, settings));
-        await proxy.Start(new ChildProcess(Programs.Installed("nginx", "nginx-light"), ["-p", proxy._folder, "-c", main, "-e", "stderr"]));
+        await proxy.Start(new ChildProcess(Needs.Program("nginx"), ["-p", proxy._folder, "-c", main, "-e", "stderr"]));
         return proxy;
     }
 

@@ -12,17 +12,16 @@ internal static class NodeTool
         ["REDOCLY_SUPPRESS_UPDATE_NOTICE"] = "true",
     };
 
-    public static string Modules { get; } = Path.Combine(Programs.Repository, "tests", "node_modules");
+    public static string Modules => Needs.Installed(Path.Combine(Programs.Repository, "tests", "node_modules"), "tests/package.json");
 
     /// <param name="name">As npm links it.</param>
     /// <param name="folder">Where it works.</param>
     public static Task<(int Code, string Output)> Run(string name, string folder, params string[] arguments)
     {
-        var program = Path.Combine(Modules, ".bin", name);
-        Assert.True(File.Exists(program), $"{name} is not installed; tests/run installs it, or: (cd tests && npm ci)");
+        var program = Needs.Installed(Path.Combine(Modules, ".bin", name), name);
         return Node(folder, [program, .. arguments]);
     }
 
     public static Task<(int Code, string Output)> Node(string folder, params string[] arguments) =>
-        Cli.Run([.. Cli.In(folder), Programs.Installed("node", "nodejs"), .. arguments], Quiet);
+        Cli.Run([.. Cli.In(folder), Needs.Program("node"), .. arguments], Quiet);
 }

@@ -1,20 +1,23 @@
 namespace RestReplicas.Harness;
 
 /// <summary>A real PostgreSQL with an empty database, which listens only in its own folder.</summary>
-public sealed class PostgreSqlProcess : IAsyncLifetime
+public sealed class PostgreSqlProcess : SkippingFixture
 {
     /// <summary>Debian's package makes it. The server refuses to run as root.</summary>
     private const string Owner = "postgres";
 
     private const string Versions = "/usr/lib/postgresql";
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("restreplicas-postgresql-").FullName;
+    private string _folder = "";
     private ChildProcess? _server;
 
     private static string[] AsOwner => Environment.IsPrivilegedProcess ? ["setpriv", "--reuid", Owner, "--regid", Owner, "--clear-groups"] : [];
 
-    public async ValueTask InitializeAsync()
+    protected override void CheckNeeds() => Needs.Programs("psql", Program("initdb"), Program("postgres"));
+
+    protected override async Task StartAsync()
     {
+        _folder = Directory.CreateTempSubdirectory("restreplicas-postgresql-").FullName;
         if (Environment.IsPrivilegedProcess)
         {
             await Cli.Output(["chown", Owner, _folder]);
@@ -30,13 +33,13 @@ public sealed class PostgreSqlProcess : IAsyncLifetime
     /// <summary>Has <c>psql</c> run a script, and returns what it prints: a line for each row, with tabs.</summary>
     public async Task<(int Code, IReadOnlyList<string> Output)> Ask(string script)
     {
-        var file = Path.Combine(_folder, "script.sql");
+        var file = Path.Combine(Started(_folder), "script.sql");
         await File.WriteAllTextAsync(file, script);
         await using var psql = new ChildProcess("psql", ["--host", _folder, "--username", Owner, "--no-psqlrc", "--quiet", "--tuples-only", "--no-align", "--field-separator", "\t", "--file", file]);
         return (await psql.WaitForExit(), psql.Output);
     }
 
-    public async ValueTask DisposeAsync()
+    protected override async Task StopAsync()
     {
         _server!.Signal(Posix.SigInt); // ends its own processes, and removes the memory that they share
         await _server.WaitForExit();
@@ -47,5 +50,5 @@ public sealed class PostgreSqlProcess : IAsyncLifetime
     private static string Program(string name) =>
         Directory.Exists(Versions) && Directory.GetDirectories(Versions).Select(version => Path.Combine(version, "bin", name)).Where(File.Exists).Max() is { } newest
             ? newest
-            : throw new InvalidOperationException("PostgreSQL is not installed; tests/run installs it, or: apt-get install postgresql");
+            : throw Needs.NotInstalled("postgresql");
 }

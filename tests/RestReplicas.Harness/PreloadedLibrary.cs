@@ -14,7 +14,7 @@ internal sealed class PreloadedLibrary(string source)
         var library = Path.Combine(AppContext.BaseDirectory, Path.GetFileNameWithoutExtension(source) + ".so");
         var compiled = $"{library}.{Environment.ProcessId}";
         source = Path.Combine(Programs.Repository, "tests/RestReplicas.Harness", source);
-        await Shell.Do(Programs.Installed("gcc", "gcc"), $"-shared -fPIC -Wall -Wextra -Werror -O -o {compiled} {source} -ldl");
+        await Shell.Do(Needs.Program("gcc"), $"-shared -fPIC -Wall -Wextra -Werror -O -o {compiled} {source} -ldl");
         File.Move(compiled, library, overwrite: true); // another run may have it loaded
         return library;
     }

@@ -2,7 +2,7 @@ using System.Reflection;
 
 namespace RestReplicas.Harness;
 
-/// <summary>Where the programs are that the tests start.</summary>
+/// <summary>Where the programs of this build are. <see cref="Needs"/> finds all others.</summary>
 internal static class Programs
 {
     public static string DotNet { get; } =
@@ -13,14 +13,9 @@ internal static class Programs
 
     public static string Local => Built("RestReplicas.Local");
 
-    public static string Repository => Path.GetFullPath(Built("Repository"));
+    public static string Garnet => Built("RestReplicas.Harness.Garnet");
 
-    /// <summary>A Debian program; /usr/sbin need not be on the PATH.</summary>
-    public static string Installed(string name, string package) =>
-        $"{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin:/sbin".Split(':')
-            .Select(folder => Path.Combine(folder, name))
-            .FirstOrDefault(File.Exists)
-        ?? throw new InvalidOperationException($"{name} is not installed; tests/run installs it, or: apt-get install {package}");
+    public static string Repository => Path.GetFullPath(Built("Repository"));
 
     private static string Built(string key) =>
         typeof(Programs).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(a => a.Key == key).Value!;

@@ -1,11 +1,17 @@
 namespace RestReplicas.Harness;
 
-/// <summary>A real Redis that keeps nothing on disk, always on the same port: restarted, it is empty.</summary>
+/// <summary>
+/// A real Redis that keeps nothing on disk, always on the same port: restarted, it is empty. Where redis-server is not installed, Garnet
+/// stands in for it, and tests are skipped if they pass options or send commands for Redis's own administration.
+/// </summary>
 /// <param name="folder">For its log, and what it is asked to save.</param>
 /// <param name="options">More of its command line, for example <c>--requirepass x</c>.</param>
-internal sealed class RedisProcess(string host, int port, string folder, params string[] options) : IAsyncDisposable
+internal sealed partial class RedisProcess(string host, int port, string folder, params string[] options) : IAsyncDisposable
 {
-    private static readonly string Program = Programs.Installed("redis-server", "redis-server");
+    private const string Redis = "redis-server";
+
+    private static readonly string[] Administration = ["ACL ", "CLIENT ", "CONFIG ", "EVAL ", "SAVE"];
+
     private ChildProcess? _process;
     private bool _ownsFolder;
 
@@ -20,6 +26,11 @@ internal sealed class RedisProcess(string host, int port, string folder, params 
     /// <summary>One that runs, on a free port and in a folder of its own.</summary>
     public static async Task<RedisProcess> StartNew(params string[] options)
     {
+        if (options.Length > 0)
+        {
+            Needs.Program(Redis);
+        }
+
         var redis = new RedisProcess("127.0.0.1", Ports.Free(), Directory.CreateTempSubdirectory("redis-").FullName, options) { _ownsFolder = true };
         await redis.Start();
         return redis;
@@ -51,7 +62,10 @@ internal sealed class RedisProcess(string host, int port, string folder, params 
             "--port", port.ToString(CultureInfo.InvariantCulture), "--bind", host, "--protected-mode", "no", "--save", "", "--appendonly", "no",
             "--dir", folder, "--dbfilename", File, .. options,
         ];
-        _process = new ChildProcess(Program, arguments, log: Path.Combine(folder, string.Create(CultureInfo.InvariantCulture, $"redis{port}.log")));
+        var log = Path.Combine(folder, string.Create(CultureInfo.InvariantCulture, $"redis{port}.log"));
+        _process = Needs.Find(Redis) is null && options.Length == 0
+            ? new ChildProcess(Programs.DotNet, [Programs.Garnet, Address], log: log)
+            : new ChildProcess(Redis, arguments, log: log);
         await Eventually.Holds(
             async () =>
             {
@@ -62,7 +76,15 @@ internal sealed class RedisProcess(string host, int port, string folder, params 
     }
 
     /// <summary>One command, and the last line of its answer: a number, a string, empty for nil.</summary>
-    public async Task<string> Ask(string command) => await Try(command) ?? throw new InvalidOperationException($"Redis did not answer {command}");
+    public async Task<string> Ask(string command)
+    {
+        if (Administration.Any(word => command.StartsWith(word, StringComparison.Ordinal)))
+        {
+            Needs.Program(Redis);
+        }
+
+        return await Try(command) ?? throw new InvalidOperationException($"Redis did not answer {command}");
+    }
 
     /// <summary>Until the node of that name holds the lease.</summary>
     public async Task LeaseHeldBy(string node)
@@ -96,13 +118,24 @@ internal sealed class RedisProcess(string host, int port, string folder, params 
         }
     }
 
+    /// <summary>As an array of words, because Garnet reads no inline commands. Quotes keep words together.</summary>
+    private static byte[] Encode(string command)
+    {
+        var words = Word().Matches(command).Select(word => word.Value.Trim('"')).ToList();
+        var strings = words.Select(word => $"${Encoding.UTF8.GetByteCount(word)}\r\n{word}\r\n");
+        return Encoding.UTF8.GetBytes($"*{words.Count}\r\n{string.Concat(strings)}");
+    }
+
+    [GeneratedRegex("\"[^\"]*\"|[^ ]+")]
+    private static partial Regex Word();
+
     private async Task<string?> Try(string command)
     {
         try
         {
             using var client = new TcpClient();
             await client.ConnectAsync(host, port);
-            await client.GetStream().WriteAsync(Encoding.UTF8.GetBytes(command + "\r\n"));
+            await client.GetStream().WriteAsync(Encode(command));
             using var reader = new StreamReader(client.GetStream());
             var answer = await reader.ReadLineAsync();
             return answer is "$-1" ? ""

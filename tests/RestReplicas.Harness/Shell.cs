@@ -17,7 +17,7 @@ internal static class Shell
     {
         using var process = new Process
         {
-            StartInfo = new(program, arguments.Split(' '))
+            StartInfo = new(Needs.Program(program), arguments.Split(' '))
             {
                 RedirectStandardInput = true,
                 RedirectStandardOutput = true,
@@ -32,8 +32,4 @@ internal static class Shell
         await process.WaitForExitAsync(limit.Token);
         return (process.ExitCode, string.Concat(output).Trim());
     }
-
-    /// <summary>Null: not on this machine.</summary>
-    public static string? Find(string name) =>
-        $"{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin:/sbin".Split(':').Select(folder => Path.Combine(folder, name)).FirstOrDefault(File.Exists);
 }

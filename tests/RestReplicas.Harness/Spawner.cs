@@ -2,12 +2,13 @@ namespace RestReplicas.Harness;
 
 /// <summary>
 /// Starts processes that the kernel kills when the test run ends, however it ends (<c>setpriv --pdeathsig</c>). It does so
-/// at the end of the *thread* that started them, hence one thread that never ends.
+/// at the end of the *thread* that started them, hence one thread that never ends. Without setpriv, a run that is killed may leave
+/// processes behind.
 /// </summary>
 internal static class Spawner
 {
     private static readonly BlockingCollection<Action> Work = [];
-    private static readonly string SetPriv = Programs.Installed("setpriv", "util-linux");
+    private static readonly string? SetPriv = Needs.Find("setpriv");
 
     static Spawner() => new Thread(() =>
     {
@@ -22,10 +23,14 @@ internal static class Spawner
     public static void Start(Process process)
     {
         var start = process.StartInfo;
-        start.ArgumentList.Insert(0, start.FileName);
-        start.ArgumentList.Insert(0, "KILL");
-        start.ArgumentList.Insert(0, "--pdeathsig");
-        start.FileName = SetPriv;
+        if (SetPriv is not null)
+        {
+            start.ArgumentList.Insert(0, start.FileName);
+            start.ArgumentList.Insert(0, "KILL");
+            start.ArgumentList.Insert(0, "--pdeathsig");
+            start.FileName = SetPriv;
+        }
+
         var started = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         Work.Add(() =>
         {

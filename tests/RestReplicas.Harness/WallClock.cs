@@ -15,7 +15,7 @@ internal static class WallClock
 
     public static void Set(ReplicaProcess node, TimeSpan offset)
     {
-        node.Preload(Library ?? throw new InvalidOperationException("libfaketime is not installed; tests/run installs it, or: apt-get install faketime"));
+        node.Preload(Library ?? throw Needs.NotInstalled("faketime"));
         node.Settings["FAKETIME"] = $"{(offset < TimeSpan.Zero ? "-" : "+")}{offset.Duration().TotalSeconds:0}";
         node.Settings["FAKETIME_DONT_FAKE_MONOTONIC"] = "1";
         node.Settings["FAKETIME_FORCE_MONOTONIC_FIX"] = "0"; // else waits end at once

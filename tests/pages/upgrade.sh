@@ -9,7 +9,7 @@ if [[ $(git rev-parse --is-shallow-repository) == true ]]; then
 fi
 
 tests=tests/RestReplicas.Cluster.Tests
-dotnet build $tests --configuration Release --nologo --verbosity quiet -p:Crossgen=
+dotnet build $tests --configuration Release --nologo --verbosity quiet
 for released in 64a51db 22a29c6 ad9369c 6a089ff; do
     step "from $released, node by node under load: there, back, and to the new level"
     git worktree add --quiet --detach "/tmp/$released" "$released"

@@ -111,6 +111,6 @@ public sealed class DashboardPastTests(ServedCluster served) : BrowserTest
     {
         string[] body = json is null ? [] : ["-H", "Content-Type: application/json", "-d", json];
         string[] request = ["-X", method, "-H", "Prefer: count=exact", .. body, $"{node.Url}/v1/{path}"];
-        return await Cli.Output([Programs.Installed("curl", "curl"), "-gsSL", "--fail-with-body", .. request]);
+        return await Cli.Output([Needs.Program("curl"), "-gsSL", "--fail-with-body", .. request]);
     }
 }

@@ -1,28 +1,31 @@
 namespace RestReplicas.Cluster.Tests.Balancing;
 
 /// <summary>One cluster behind all balancers that compose/ has files for. HAProxy knows its nodes by name, as in containers.</summary>
-public sealed class BalancedCluster : IAsyncLifetime
+public sealed class BalancedCluster : SkippingFixture
 {
-    internal TestCluster Cluster { get; } = new(BalancerCampaign.Shape(testbed: null) with { Apart = true });
+    internal TestCluster Cluster { get => Started(field); private set; }
 
     /// <summary>The nodes' names and addresses.</summary>
     internal IEnumerable<(string Name, string Address)> Hosts => Cluster.Nodes.Select(node => (node.Name, new Uri(node.Url).Host));
 
-    internal NameServer Names { get; private set; } = null!;
+    internal NameServer Names { get => Started(field); private set; }
 
-    internal HaproxyProcess Haproxy { get; private set; } = null!;
+    internal HaproxyProcess Haproxy { get => Started(field); private set; }
 
-    internal NginxProcess Nginx { get; private set; } = null!;
+    internal NginxProcess Nginx { get => Started(field); private set; }
 
-    public async ValueTask InitializeAsync()
+    protected override void CheckNeeds() => Needs.Programs("haproxy", "nginx", "dnsmasq");
+
+    protected override async Task StartAsync()
     {
+        Cluster = new(BalancerCampaign.Shape(testbed: null) with { Apart = true });
         await Cluster.Start();
         Names = await NameServer.Start(Hosts);
         Haproxy = await HaproxyProcess.Start(Cluster, names: Names);
         Nginx = await NginxProcess.Start(Cluster);
     }
 
-    public async ValueTask DisposeAsync()
+    protected override async Task StopAsync()
     {
         await Nginx.DisposeAsync();
         await Haproxy.DisposeAsync();

@@ -31,7 +31,7 @@ public sealed class RedirectTests : ClusterTest
     {
         string[] request = ["-sS", "-X", "PUT", "-H", $"Idempotency-Key: {Guid.NewGuid()}", "-H", "Content-Type: application/json", "-d", "{}", "-o", "/dev/null", "-w", "status %{http_code}"];
         await using var curl = new ChildProcess(
-            Programs.Installed("curl", "curl"), [.. Options, .. request, string.Create(CultureInfo.InvariantCulture, $"{node.Url}/v1/written/{number}")]);
+            Needs.Program("curl"), [.. Options, .. request, string.Create(CultureInfo.InvariantCulture, $"{node.Url}/v1/written/{number}")]);
         var code = await curl.WaitForExit();
         return string.Create(CultureInfo.InvariantCulture, $"{string.Join('\n', curl.Output.SkipLast(1))}\nexit {code}, {curl.Output[^1]}");
     }

@@ -3,20 +3,26 @@ using System.Runtime.Versioning;
 namespace RestReplicas.Cluster.Tests.Balancing;
 
 /// <summary>Two clusters behind one HAProxy, and a map that says where collections are. The second one has a single node.</summary>
-public sealed class RoutedClusters : IAsyncLifetime
+public sealed class RoutedClusters : SkippingFixture
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("restreplicas-routed-").FullName;
+    private string _folder = "";
 
-    internal TestCluster First { get; } = new(BalancerCampaign.Shape(testbed: null) with { HasProxies = false, Patient = true });
+    internal TestCluster First { get => Started(field); private set; }
 
-    internal TestCluster Second { get; } = new(BalancerCampaign.Shape(testbed: null) with { HasProxies = false, Patient = true, Replicas = 1, RedisServers = 0 });
+    internal TestCluster Second { get => Started(field); private set; }
 
-    internal HaproxyProcess Haproxy { get; private set; } = null!;
+    internal HaproxyProcess Haproxy { get => Started(field); private set; }
 
-    internal string Map => Path.Combine(_folder, "clusters.map");
+    internal string Map => Path.Combine(Started(_folder), "clusters.map");
 
-    public async ValueTask InitializeAsync()
+    protected override void CheckNeeds() => Needs.Program("haproxy");
+
+    protected override async Task StartAsync()
     {
+        _folder = Directory.CreateTempSubdirectory("restreplicas-routed-").FullName;
+        var shape = BalancerCampaign.Shape(testbed: null) with { HasProxies = false, Patient = true };
+        First = new(shape);
+        Second = new(shape with { Replicas = 1, RedisServers = 0 });
         await Task.WhenAll(First.Start(), Second.Start());
         await File.WriteAllTextAsync(Map, "# comments stay\norders restreplicas-2\nprefix:log-audit- restreplicas\nprefix:log- restreplicas-2\nlog-old restreplicas\npre restreplicas-2\n");
         var node = new Uri(Second.Nodes[0].Url).Authority;
@@ -35,7 +41,8 @@ public sealed class RoutedClusters : IAsyncLifetime
     [UnsupportedOSPlatform("windows")]
     internal ChildProcess Move(string collection, string cluster, string before = "")
     {
-        var command = Path.Combine(_folder, "restreplicas");
+        Needs.Programs("bash", "curl", "socat");
+        var command = Path.Combine(Started(_folder), "restreplicas");
         File.WriteAllText(command, $"#!/bin/sh\n{before}\nexec '{Programs.DotNet}' '{Programs.Local}' \"$@\"\n");
         File.SetUnixFileMode(command, UnixFileMode.UserRead | UnixFileMode.UserExecute | UnixFileMode.UserWrite);
         return new(
@@ -47,7 +54,7 @@ public sealed class RoutedClusters : IAsyncLifetime
     /// <summary>Sends a request through HAProxy, with the path as it is.</summary>
     internal Task<Reply> Send(string method, string path, string? json = null) => PlainClient.Send(method, Haproxy.Url + path, json);
 
-    public async ValueTask DisposeAsync()
+    protected override async Task StopAsync()
     {
         await Haproxy.DisposeAsync();
         await First.End(showLogs: false);

@@ -42,6 +42,7 @@ public sealed class RoutingTests(RoutedClusters clusters) : IClassFixture<Routed
     [InlineData("log-audit-x", "restreplicas")]
     public async Task The_script_that_moves_collections_finds_them_where_HAProxy_does(string collection, string cluster)
     {
+        Needs.Programs("sed", "awk");
         var script = Path.Combine(Programs.Repository, "compose", "move-collection.sh");
         var line = $"eval \"$(sed -n '/^place()/,/^}}/p' '{script}')\"; collection={collection}; place";
         var place = await Cli.Output(["bash", "-c", line], environment: clusters.Haproxy.Environment);

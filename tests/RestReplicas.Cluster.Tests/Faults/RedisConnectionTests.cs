@@ -18,7 +18,7 @@ public sealed class RedisConnectionTests : ClusterTest
         var ports = Ports.Free(2);
         var (certificate, key) = Certificate(Folder);
         await using var redis = new ChildProcess(
-            Programs.Installed("redis-server", "redis-server"),
+            Needs.Program("redis-server"),
             [
                 "--bind", "127.0.0.1", "::1", "--port", Text(ports[0]), "--tls-port", Text(ports[1]), "--tls-auth-clients", "no",
                 "--tls-cert-file", certificate, "--tls-key-file", key, "--tls-ca-cert-file", certificate, "--save", "", "--dir", Folder,

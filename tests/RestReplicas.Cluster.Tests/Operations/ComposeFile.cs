@@ -7,7 +7,7 @@ internal static partial class ComposeFile
     public static async Task<Dictionary<string, Dictionary<string, string>>> Read(params string[] names)
     {
         var files = names.SelectMany(name => new[] { "-f", Path.Combine(Programs.Repository, "compose", name) });
-        var config = await Cli.Output([Programs.Installed("docker-compose", "docker-compose"), .. files, "config"]);
+        var config = await Cli.Output([Needs.Program("docker-compose"), .. files, "config"]);
         var services = new Dictionary<string, Dictionary<string, string>>();
         var (service, last) = (new Dictionary<string, string>(), "");
         foreach (var line in config.Split('\n').TakeWhile(line => line != "volumes:")) // services stand above them, and volumes have their names

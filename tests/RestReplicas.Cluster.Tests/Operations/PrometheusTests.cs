@@ -36,7 +36,7 @@ public sealed class PrometheusTests : ClusterTest
 
         await File.WriteAllTextAsync(configuration, text, Cancelled);
         await using var prometheus = new ChildProcess(
-            Programs.Installed("prometheus", "prometheus"),
+            Needs.Program("prometheus"),
             [$"--config.file={configuration}", $"--storage.tsdb.path={Path.Combine(Folder, "data")}", string.Create(CultureInfo.InvariantCulture, $"--web.listen-address=127.0.0.1:{port}")]);
         using var http = new HttpClient { BaseAddress = new($"http://127.0.0.1:{port}") };
 
@@ -117,7 +117,7 @@ public sealed class PrometheusTests : ClusterTest
             """,
             Cancelled);
 
-        await using var promtool = new ChildProcess(Programs.Installed("promtool", "prometheus"), ["test", "rules", rules]);
+        await using var promtool = new ChildProcess(Needs.Program("promtool"), ["test", "rules", rules]);
 
         Assert.True(await promtool.WaitForExit() == 0, string.Join('\n', promtool.Output));
     }

@@ -51,13 +51,9 @@ public sealed class ExportFileTests(ServedCluster served) : FolderTest
     [InlineData("$1 $2 key create shop --scopes read 2>&1 >full/out | tail -n 1", "*standard output*No space left on device")]
     public async Task What_cannot_be_written_is_one_sentence(string line, params string[] expected)
     {
+        Needs.Programs("sh", "cat", "ls", "tail");
         using var disk = SmallDisk.TryMount(megabytes: 1);
-        if (disk is null && line.Contains("full", StringComparison.Ordinal))
-        {
-            TestContext.Current.TestOutputHelper!.WriteLine("No file system could be mounted: nothing was tested.");
-            return;
-        }
-
+        Needs.Root(disk is not null || !line.Contains("full", StringComparison.Ordinal), "mount a file system");
         disk?.Fill();
         File.CreateSymbolicLink(Path.Combine(Folder, "full"), disk?.Path ?? "none");
         await Put("piped", new { n = 1 });

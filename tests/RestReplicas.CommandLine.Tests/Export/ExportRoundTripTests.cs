@@ -64,6 +64,7 @@ public sealed class ExportRoundTripTests : FolderTest
     [Fact]
     public async Task A_workbook_has_numbers_as_numbers_and_text_as_it_is()
     {
+        Needs.Installed("/usr/lib/python3/dist-packages/openpyxl", "python3-openpyxl");
         const string Read = "import json, openpyxl, sys; print(json.dumps([[c.value for c in row] for row in openpyxl.load_workbook(sys.argv[1]).active.rows], ensure_ascii=False))";
         var document = """{"n":12.5,"b":true,"code":"007","date":"8-10","sum":"=1+1","text":"42","long":12345678901234567890,"list":[1,"a"],"none":null,"lines":"a\nb","pos_x":"Kaffi 🙂 <𠮷田>","🎉":-1.5e-8}""";
         var file = Path.Combine(Folder, "some.xlsx");

@@ -59,7 +59,7 @@ public sealed class SecureImportTests : ClusterTest
 
     private async Task Real_files_are_equal(ClusterConnection connection, Uri leader, Uri follower)
     {
-        var files = Directory.GetFiles("/usr/share/iso-codes/json", "iso_*.json");
+        var files = Directory.GetFiles(Needs.Installed("/usr/share/iso-codes/json", "iso-codes"), "iso_*.json");
         Assert.Equal(8, files.Length);
         foreach (var file in files)
         {

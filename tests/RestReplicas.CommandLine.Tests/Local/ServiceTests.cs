@@ -12,6 +12,6 @@ public sealed class ServiceTests : FolderTest
         await File.WriteAllTextAsync(file, unit.Replace("/usr/local/bin/restreplicas", "/bin/true", StringComparison.Ordinal), TestContext.Current.CancellationToken);
 
         // An unknown key is only a warning, and the exit code 0.
-        Assert.Equal((0, ""), await Shell.Try(Programs.Installed("systemd-analyze", "systemd"), $"verify {file}"));
+        Assert.Equal((0, ""), await Shell.Try(Needs.Program("systemd-analyze"), $"verify {file}"));
     }
 }

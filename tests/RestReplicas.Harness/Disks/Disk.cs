@@ -21,7 +21,7 @@ internal sealed class Disk : IAsyncDisposable
     /// <returns>Null: this machine, or this user, cannot have one.</returns>
     public static async Task<Disk?> TryMake(string folder)
     {
-        if (Environment.UserName != "root" || Shell.Find("mkfs.ext4") is null || Shell.Find("fsfreeze") is null)
+        if (Environment.UserName != "root" || Needs.Find("mkfs.ext4") is null || Needs.Find("fsfreeze") is null)
         {
             return null;
         }

@@ -22,12 +22,12 @@ internal sealed class Namespaces : IAsyncDisposable
     /// <summary>Of the host, as members reach it.</summary>
     public string Here => _network + "254";
 
-    private static string Ip { get; } = Shell.Find("ip") ?? "ip";
+    private static string Ip { get; } = Needs.Find("ip") ?? "ip";
 
     /// <returns>Null: this machine, or this user, cannot have them.</returns>
     public static async Task<Namespaces?> TryLay(int members)
     {
-        if (Environment.UserName != "root" || Shell.Find("ip") is null || Shell.Find("nft") is null || Shell.Find("tc") is null)
+        if (Environment.UserName != "root" || Needs.Find("ip") is null || Needs.Find("nft") is null || Needs.Find("tc") is null)
         {
             return null;
         }
@@ -106,9 +106,9 @@ internal sealed class Namespaces : IAsyncDisposable
             await Shell.Do(Ip, $"-n {Space(member)} link set eth0 up");
         }
 
-        var (code, _) = await Shell.Try(Shell.Find("tc")!, $"-n {Space(0)} qdisc add dev eth0 root netem delay 1ms");
+        var (code, _) = await Shell.Try(Needs.Find("tc")!, $"-n {Space(0)} qdisc add dev eth0 root netem delay 1ms");
         _canDelay = code == 0;
-        await Shell.Try(Shell.Find("tc")!, $"-n {Space(0)} qdisc del dev eth0 root");
+        await Shell.Try(Needs.Find("tc")!, $"-n {Space(0)} qdisc del dev eth0 root");
     }
 
     /// <summary>All that a member does not hear, in whole or in part, in place of what it did not hear before.</summary>
@@ -127,7 +127,7 @@ internal sealed class Namespaces : IAsyncDisposable
     /// <summary>A queue of its own for each slow link out of a member.</summary>
     private async Task Slow(int from)
     {
-        var tc = Shell.Find("tc")!;
+        var tc = Needs.Find("tc")!;
         await Shell.Try(tc, $"-n {Space(from)} qdisc del dev eth0 root");
         var slow = _links.Where(l => l.Key.From == from && l.Value.Delay > TimeSpan.Zero).ToList();
         if (slow.Count == 0)

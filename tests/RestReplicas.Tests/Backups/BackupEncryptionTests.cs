@@ -24,7 +24,7 @@ public sealed class BackupEncryptionTests : FolderTest
         await File.WriteAllTextAsync(key, file, Cancelled);
         Assert.Equal((Key, isSame), (SecretFile.Read(key), SecretFile.IsSameForGpg(key)));
 
-        using var gpg = Process.Start("gpg", ["--homedir", Folder, "--no-autostart", "--quiet", "--batch", "--pinentry-mode", "loopback", "--passphrase-file", key, "--output", Path.Combine(Folder, "backup.db"), "--decrypt", encrypted]);
+        using var gpg = Process.Start(Needs.Program("gpg"), ["--homedir", Folder, "--no-autostart", "--quiet", "--batch", "--pinentry-mode", "loopback", "--passphrase-file", key, "--output", Path.Combine(Folder, "backup.db"), "--decrypt", encrypted]);
         await gpg.WaitForExitAsync(Cancelled);
 
         Assert.Equal(isSame, gpg.ExitCode == 0);

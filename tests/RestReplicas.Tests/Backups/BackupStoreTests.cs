@@ -108,7 +108,7 @@ public sealed class BackupStoreTests(CephServer ceph) : BackupTest
     public async Task A_disk_without_room_refuses_a_backup_and_keeps_nothing_of_it()
     {
         using var disk = SmallDisk.TryMount(megabytes: 8);
-        Assert.SkipWhen(disk is null, "Only root can mount a file system.");
+        Needs.Root(disk is not null, "mount a file system");
         using var store = new DirectoryStore(disk.Path);
         var file = Path.Combine(Folder, "content");
         await File.WriteAllBytesAsync(file, new byte[9 << 20], Cancelled);

@@ -67,7 +67,7 @@ public sealed class DirectoryStoreTests : BackupTest
     [InlineData("log/shop/a")]
     public async Task A_folder_of_another_user_is_reported_with_both_user_numbers(string name)
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess, "Only root can give files away.");
+        Needs.Root(OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess, "give files away");
         await Store.AddSmall("log/shop/a/1.log", [1], Cancelled);
         var path = Path.Combine(Folder, name);
         Utility.Run("chmod", "-R", "a+rwx", Folder);
@@ -176,7 +176,7 @@ public sealed class DirectoryStoreTests : BackupTest
     public async Task A_full_disk_is_reported_as_full_and_keeps_nothing_of_a_small_file()
     {
         using var disk = SmallDisk.TryMount(megabytes: 1);
-        Assert.SkipWhen(disk is null, "Only root can mount a file system.");
+        Needs.Root(disk is not null, "mount a file system");
         using var store = new DirectoryStore(disk.Path);
 
         await Assert.ThrowsAsync<PlaceFullException>(() => store.AddSmall("log/shop/a/1.log", new byte[2 << 20], Cancelled));

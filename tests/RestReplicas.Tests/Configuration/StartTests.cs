@@ -106,7 +106,7 @@ public sealed class StartTests : FolderTest
     /// <summary>The lines that a node writes before it ends with the exit code 1.</summary>
     private static async Task<string[]> Refusal(params string[] arguments)
     {
-        using var process = Process.Start(new ProcessStartInfo("dotnet", [Path.Combine(AppContext.BaseDirectory, "RestReplicas.dll"), .. arguments])
+        using var process = Process.Start(new ProcessStartInfo(Programs.DotNet, [Path.Combine(AppContext.BaseDirectory, "RestReplicas.dll"), .. arguments])
         {
             RedirectStandardError = true,
             RedirectStandardOutput = true,

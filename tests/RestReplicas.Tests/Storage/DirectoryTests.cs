@@ -123,7 +123,9 @@ public sealed class DirectoryTests : FolderTest
         {
             DataDirectory.Open(Root, "test").Dispose();
             File.SetUnixFileMode(Path.Combine(Root, "gen-1"), UnixFileMode.None);
-            Assert.Contains("gen-1", Refusal(), StringComparison.Ordinal);
+            var refusal = Refusal();
+            File.SetUnixFileMode(Path.Combine(Root, "gen-1"), (UnixFileMode)0b111_000_000); // else only root could remove it
+            Assert.Contains("gen-1", refusal, StringComparison.Ordinal);
             Assert.Empty(Directory.GetDirectories(Root, "damaged-*"));
         });
     }

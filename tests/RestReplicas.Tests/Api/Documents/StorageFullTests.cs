@@ -54,11 +54,7 @@ public class StorageFullTests
     public async Task A_backup_for_which_there_turns_out_to_be_no_room_is_refused_and_leaves_nothing_behind()
     {
         using var disk = SmallDisk.TryMount(megabytes: 32);
-        if (disk is null)
-        {
-            TestContext.Current.TestOutputHelper!.WriteLine("No file system could be mounted: nothing was tested.");
-            return;
-        }
+        Needs.Root(disk is not null, "mount a file system");
 
         await using var node = await WebNode.StartAlone(disk.Path, ("Storage:Reserve", "0"));
         (await node.Put("/v1/books/a", $$"""{"x":"{{new string('x', 1_000_000)}}"}""")).Is(201);

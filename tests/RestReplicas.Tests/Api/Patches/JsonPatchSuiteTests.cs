@@ -8,15 +8,12 @@ namespace RestReplicas.Tests.Api.Patches;
 /// </summary>
 public class JsonPatchSuiteTests
 {
-    private const string BesideTheClone = "../shared/data/json-patch-tests";
-
     [Theory]
     [InlineData("tests.json", 92)]
     [InlineData("spec_tests.json", 16)]
     public void Every_enabled_case_of_the_community_comes_out_as_it_says(string file, int least)
     {
-        var path = Path.Combine(Root().FullName, BesideTheClone, file);
-        Assert.SkipUnless(File.Exists(path), $"{BesideTheClone} is not there.");
+        var path = Path.Combine(Needs.Shared("data/json-patch-tests"), file);
 
         var wrong = new List<string>();
         var seen = 0;
@@ -46,16 +43,5 @@ public class JsonPatchSuiteTests
         var (result, fault) = Patched.Apply(document, patch);
         return fails ? fault is not null
             : result is not null && (expected is null || JsonEquality.AreEqual(Patched.Value(result), Patched.Value(expected)));
-    }
-
-    private static DirectoryInfo Root()
-    {
-        var directory = new DirectoryInfo(AppContext.BaseDirectory);
-        while (!File.Exists(Path.Combine(directory.FullName, "RestReplicas.sln")))
-        {
-            directory = directory.Parent!;
-        }
-
-        return directory;
     }
 }

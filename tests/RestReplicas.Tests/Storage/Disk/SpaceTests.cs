@@ -98,7 +98,7 @@ public sealed class SpaceTests
     public async Task A_full_file_system_is_low_and_takes_what_the_reserve_has_room_for()
     {
         using var disk = SmallDisk.TryMount(megabytes: 16);
-        Assert.SkipWhen(disk is null, "Only root can mount a file system.");
+        Needs.Root(disk is not null, "mount a file system");
         using var world = new StoreWorld(new() { Reserve = 2 << 20 }, root: Directory.CreateDirectory(Path.Combine(disk.Path, "store")).FullName);
         await world.Run(Put("a", "1"));
         disk.Fill();
@@ -123,7 +123,7 @@ public sealed class SpaceTests
     public async Task Under_a_quota_the_reserve_is_used_as_well_and_not_filled_again_before_there_is_room(bool joins)
     {
         using var disk = SmallDisk.TryMount(megabytes: 32);
-        Assert.SkipWhen(disk is null, "Only root can mount a file system.");
+        Needs.Root(disk is not null, "mount a file system");
         using var world = new StoreWorld(
             new() { Reserve = 4 << 20, JoinWalWrites = joins }, root: Directory.CreateDirectory(Path.Combine(disk.Path, "store")).FullName);
         world.Store.Dispose();
@@ -157,7 +157,7 @@ public sealed class SpaceTests
         await world.SaveAndApply([.. Enumerable.Range(1, 100).Select(i => Written(1, i, Put($"d{i}", new string('x', 50_000))))]);
         Assert.True(new FileInfo(world.Data.Database).Length < 1 << 20);
         Assert.True(AllocatedBytes(world.Data.Database) > 9 << 20);
-        Assert.SkipWhen(disk is null, "The room is taken. For the rest, only root can mount a file system.");
+        Needs.Root(disk is not null, "mount a file system");
 
         disk.Fill();
         world.Reopen();

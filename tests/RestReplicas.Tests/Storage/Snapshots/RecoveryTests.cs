@@ -148,7 +148,7 @@ public sealed class RecoveryTests : StoreTest, IAsyncLifetime
     [Fact]
     public async Task What_root_recovers_belongs_to_the_owner_of_the_directory()
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess, "Only root can give files away.");
+        Needs.Root(OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess, "give files away");
         World.Close();
         Utility.Run("chown", "4321:1234", World.Path);
         DataDirectory.Recover(World.Path, null, "test", new("n1"), _ => { }, force: false);

@@ -1,0 +1,47 @@
+using System.Diagnostics.CodeAnalysis;
+using Xunit.Sdk;
+
+namespace RestReplicas.Harness;
+
+/// <summary>
+/// Finds what a test needs beside the .NET SDK, and skips the test if this machine lacks it. <c>tests/run</c> looks for the words
+/// "is not installed" in the reasons, and does not pass with such a skip.
+/// </summary>
+internal static class Needs
+{
+    /// <summary>Returns the path of a program, or null. /usr/sbin need not be on the PATH.</summary>
+    public static string? Find(string name) =>
+        $"{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin:/sbin".Split(':')
+            .Select(folder => Path.Combine(folder, name))
+            .FirstOrDefault(File.Exists);
+
+    /// <summary>Returns the path of a program, which is given by its name or its path.</summary>
+    public static string Program(string name) => Find(name) ?? throw NotInstalled(name);
+
+    /// <summary>For the programs that a script starts.</summary>
+    public static void Programs(params string[] names)
+    {
+        foreach (var name in names)
+        {
+            Program(name);
+        }
+    }
+
+    /// <summary>Returns the path of a file or folder that a package installs.</summary>
+    public static string Installed(string path, string package) => Path.Exists(path) ? path : throw NotInstalled(package);
+
+    /// <summary>Returns the path of data that is not part of the repository, in the folder <c>shared</c> beside the clone.</summary>
+    public static string Shared(string name)
+    {
+        var path = Path.GetFullPath(Path.Combine(Harness.Programs.Repository, "..", "shared", name));
+        Assert.SkipUnless(Path.Exists(path), $"../shared/{name} is not there.");
+        return path;
+    }
+
+    /// <param name="has">Whether the test has what only root gets.</param>
+    /// <param name="action">What the test needs root for, such as "mount a file system".</param>
+    public static void Root([DoesNotReturnIf(false)] bool has, string action) => Assert.SkipUnless(has, $"Only root can {action}.");
+
+    /// <summary>Returns the exception that skips the test.</summary>
+    public static SkipException NotInstalled(string name) => SkipException.ForSkip($"{name} is not installed. tests/run installs it.");
+}

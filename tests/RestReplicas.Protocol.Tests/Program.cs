@@ -1,0 +1,17 @@
+using RestReplicas.Protocol.Tests;
+using Xunit.MicrosoftTestingPlatform;
+using Xunit.Runner.InProc.SystemConsole;
+
+if (!args.Any(argument => argument is "--server" or "--internal-msbuild-node"))
+{
+    return await ConsoleRunner.Run(args);
+}
+
+// The simulations only compute. `dotnet test` runs them beside tests that watch time limits, so they take what those leave.
+using var process = Process.GetCurrentProcess();
+if (process.PriorityClass == ProcessPriorityClass.Normal)
+{
+    process.PriorityClass = ProcessPriorityClass.BelowNormal;
+}
+
+return await TestPlatformTestFramework.RunAsync(args, SelfRegisteredExtensions.AddSelfRegisteredExtensions);
