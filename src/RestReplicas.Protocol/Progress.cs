@@ -55,6 +55,9 @@ internal sealed class Progress(NodeName name, long next, TimeSpan since, long di
     /// <summary>The time when the last reply arrived.</summary>
     public TimeSpan? AnsweredAt { get; private set; }
 
+    /// <summary>How long the last reply to a heartbeat took. Replies to batches do not count, because they wait for the disk.</summary>
+    public TimeSpan RoundTrip { get; private set; }
+
     /// <summary>The time of the last reply. If there was none yet, the time when this leader added the follower.</summary>
     public TimeSpan HeardAt => AnsweredAt ?? since;
 
@@ -130,6 +133,10 @@ internal sealed class Progress(NodeName name, long next, TimeSpan since, long di
         if (sent.Batch)
         {
             BatchUnderWay = false;
+        }
+        else
+        {
+            RoundTrip = now.Clock - sent.At.Clock;
         }
 
         if (Disk != response.Header.Disk)

@@ -21,13 +21,14 @@ public sealed partial class Replica
 
     /// <summary>
     /// Whether this node may campaign. Its disk must be in the configuration. If there is none yet, this node must be a configured
-    /// voter with an empty disk. Saving must work: no save hangs, and one has succeeded since the last failure.
+    /// voter with an empty disk. Saving must work: there is space, no save hangs, and one has succeeded since the last failure.
     /// </summary>
     private bool CanCampaign =>
         !_removed
         && _yieldReason is null
         && !_saveFailed
         && !SaveHangs
+        && !_outOfSpace
         && (_configurations.InForce is null
             ? IsEmpty && _options.Voters.Contains(_options.Name)
             : _configurations.MayVote(_options.Name, _disk, _commit));

@@ -2,8 +2,7 @@ namespace RestReplicas.Protocol;
 
 /// <summary>
 /// Damaged state (PROTOCOL.md, Damage). The leader compares the digests of all nodes. The digest of a majority is correct, and
-/// snapshots repair the other nodes. A repaired node keeps its log, term, vote and disk id, because its peers rely on them. This file also
-/// tracks disks that are low on space (PROTOCOL.md, Disks that fail).
+/// snapshots repair the other nodes. A repaired node keeps its log, term, vote and disk id, because its peers rely on them.
 /// </summary>
 public sealed partial class Replica
 {
@@ -11,17 +10,11 @@ public sealed partial class Replica
     private string? _damaged;
     private long _verifiedIndex;
     private long? _disputedIndex;
-    private bool _storageLow;
 
     /// <summary>On the leader: the damaged follower to repair now. There is one at a time.</summary>
     private Progress? FollowerToRepair => _followers.Values.FirstOrDefault(f => f.Damaged && IsRecent(f));
 
-    /// <summary>On the leader: a disk is low on space, and the healthy voters with enough space are not a majority. Only deletes are accepted.</summary>
-    private bool StorageFull => Serving && _configurations.InForce is { } configuration
-        && (_storageLow || _followers.Values.Any(f => f.StorageLow && IsHealthy(f)))
-        && configuration.Voters.Count(v => IsSelf(v) ? !_storageLow : _followers.GetValueOrDefault(v.Name) is { StorageLow: false } f && IsHealthy(f)) < configuration.Majority;
-
-    private StateReport Report => new(_applied, _damaged is not null, _storageLow, _digests.Mark, _digests.Latest);
+    private StateReport Report => new(_applied, _damaged is not null, StorageLow, _digests.Mark, _digests.Latest);
 
     private void RecordDigests(IReadOnlyList<StateDigest> digests)
     {

@@ -77,7 +77,7 @@ public sealed partial class Replica
     // Step 3 of PROTOCOL.md, The life of a write: append the commands and save them. Replicate sends them.
     private void OnPropose(Propose proposal)
     {
-        if (!Serving || _transfer is not null)
+        if (!Serving || HoldsWrites)
         {
             Emit(new NotProposed());
             return;
@@ -294,6 +294,7 @@ public sealed partial class Replica
             VerifyOwnDigest();
             CheckSnapshots();
             HandOverIfSick();
+            CheckNetwork();
             foreach (var follower in _followers.Values)
             {
                 follower.BackingOff = false;
@@ -336,6 +337,8 @@ public sealed partial class Replica
 
         _stepDownReason = _transfer?.MachineTrouble ?? why;
         _transfer = null;
+        _sickSince = null;
+        _networkSlowSince = null;
         _followers.Clear();
         _leader = null;
         _leaderAddress = null;

@@ -17,6 +17,9 @@ public sealed partial class Replica
     /// <summary>The longest time to stand back, as a multiple of <see cref="ReplicaOptions.StandBack"/>: a day, if that is ten minutes.</summary>
     private const int LongestStandBack = 144;
 
+    /// <summary>The time to stand back, divided by this, is the longest wait before a handover: five seconds for ten minutes.</summary>
+    private const int StandBackPerWait = 120;
+
     private readonly MedianDelay _diskDelay = new();
     private readonly MedianDelay _processorDelay = new();
     private TimeSpan? _slowSince;
@@ -34,12 +37,14 @@ public sealed partial class Replica
     private bool CanSucceed(Progress follower) =>
         IsHealthy(follower) && !follower.StorageLow && !NeedsSnapshot(follower) && _log.LastIndex - follower.Match <= MaxCatchUpGap;
 
-    /// <summary>Whether a follower is a good successor. Nodes of earlier releases do not report their speed, and count as quick.</summary>
-    private bool IsWell(Progress follower) =>
-        CanSucceed(follower) && follower.Machine is not { StandsBack: true } && !(follower.Machine?.Delay >= TolerableDelay);
+    /// <summary>Whether a follower can succeed, and is quick. Earlier releases do not report their speed, and count as quick.</summary>
+    private bool IsQuick(Progress follower) => CanSucceed(follower) && !(follower.Machine?.Delay >= TolerableDelay);
+
+    /// <summary>Whether a follower is a good successor.</summary>
+    private bool IsWell(Progress follower) => IsQuick(follower) && !StandsBack(follower);
 
     /// <summary>How long a write waits for this leader's machine; the maximum value if its disk is low on space.</summary>
-    private TimeSpan OwnDelay => _storageLow ? TimeSpan.MaxValue : Machine.Delay;
+    private TimeSpan OwnDelay => StorageLow ? TimeSpan.MaxValue : Machine.Delay;
 
     /// <summary>
     /// How long a write would wait for a follower's machine; the maximum value if the follower is not healthy or its disk is low on space. A node of
@@ -61,18 +66,22 @@ public sealed partial class Replica
         _slowSince = Machine.Delay < (IsSlow ? TolerableDelay / 2 : TolerableDelay) ? null : _slowSince ?? _now.Clock;
     }
 
+    /// <summary>The voter that this leader is going to hand over to; null if its machine is well, or no voter is much better off.</summary>
+    private Progress? Successor =>
+        OwnDelay >= TolerableDelay && Serving && _transfer is null && _now.Clock >= _nextHandoverAt ? FindQuickerLeader() : null;
+
     /// <summary>Hands over if this machine is slow or its disk full, and another voter is much better off. Runs with heartbeats.</summary>
     private void HandOverIfSick()
     {
-        var successor = OwnDelay >= TolerableDelay && Serving && _transfer is null && _now.Clock >= _nextHandoverAt ? FindQuickerLeader() : null;
+        var successor = Successor;
         _sickSince = successor is null ? null : _sickSince ?? _now.Clock;
-        if (successor is null || _now.Clock - _sickSince < MinSickness)
+        if (successor is null || _now.Clock - _sickSince < WaitBeforeHandover(successor))
         {
             return;
         }
 
         var isProcessor = Machine.Processor > Machine.Disk / 2; // an overloaded processor delays syncs, too
-        var why = (_storageLow
+        var why = (StorageLow
             ? $"The disk of {_options.Name} is nearly full."
             : $"Writes wait {Machine.Delay.TotalMilliseconds:0} ms for the {(isProcessor ? "processor" : "disk")} of {_options.Name}, and {DelayOf(successor).TotalMilliseconds:0} ms for {successor.Name}.")
             + (_campaignOrdered ? $" Leadership had been transferred to {_options.Name}." : "");
@@ -82,8 +91,15 @@ public sealed partial class Replica
     }
 
     /// <summary>
-    /// Finds the voter under which writes are quickest, if they are much quicker than here. A write waits for the leader and for the quickest
-    /// majority. So if no majority is quick, no other leader is better, and leadership stays.
+    /// If both nodes stand back, each may be slow only while it leads. Then the wait doubles with the time to stand back, so that
+    /// leadership goes round more and more slowly.
+    /// </summary>
+    private TimeSpan WaitBeforeHandover(Progress successor) =>
+        !StorageLow && Machine.StandsBack && StandsBack(successor) ? Longer(MinSickness, _standBack / StandBackPerWait) : MinSickness;
+
+    /// <summary>
+    /// Finds the voter under which writes are quickest, if they are much quicker than here; one that stands back only if there is no
+    /// other. A write waits for the leader and for the quickest majority. So if no majority is quick, leadership stays.
     /// </summary>
     private Progress? FindQuickerLeader()
     {
@@ -91,8 +107,10 @@ public sealed partial class Replica
         var majority = configuration.Voters
             .Select(voter => IsSelf(voter) ? OwnDelay : _followers.TryGetValue(voter.Name, out var follower) ? DelayOf(follower) : TimeSpan.MaxValue)
             .Order().ElementAt(configuration.Majority - 1);
-        var best = _followers.Values.Where(f => CanSucceed(f) && (_storageLow || f.Machine is not { StandsBack: true })).MinBy(DelayOf);
-        return best is not null && Longer(DelayOf(best), majority) <= Longer(OwnDelay, majority) / MinImprovement ? best : null;
+        var muchQuicker = Longer(OwnDelay, majority) / MinImprovement;
+        return _followers.Values
+            .Where(follower => CanSucceed(follower) && Longer(DelayOf(follower), majority) <= muchQuicker)
+            .MinBy(follower => (StandsBack(follower), DelayOf(follower)));
     }
 
     /// <summary>
@@ -104,6 +122,8 @@ public sealed partial class Replica
         _standBack = _standBack == TimeSpan.Zero ? _options.StandBack : TimeSpan.FromTicks(Math.Min(_standBack.Ticks * 2, _options.StandBack.Ticks * LongestStandBack));
         _standsBackUntil = _now.Clock + _standBack;
     }
+
+    private static bool StandsBack(Progress follower) => follower.Machine is { StandsBack: true };
 
     private static TimeSpan Longer(TimeSpan one, TimeSpan other) => one > other ? one : other;
 }

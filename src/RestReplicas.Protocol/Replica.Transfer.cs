@@ -8,7 +8,7 @@ public sealed partial class Replica
 
     private void OnTransfer(NodeName? to)
     {
-        var successor = _followers.Values.Where(f => (to is null || f.Name == to) && IsHealthy(f)).MaxBy(f => (IsWell(f), f.Match));
+        var successor = _followers.Values.Where(f => (to is null || f.Name == to) && IsHealthy(f)).MaxBy(RankAsSuccessor);
         var why = successor switch
         {
             _ when !Serving => "This node does not lead.",
@@ -33,16 +33,19 @@ public sealed partial class Replica
     }
 
     /// <summary>
-    /// A leader that is about to step down orders a healthy voter to campaign, so that nobody has to wait for an election timeout. It prefers good
-    /// successors (<see cref="IsWell"/>), and among them the one with the most entries.
+    /// A leader that is about to step down orders a healthy voter to campaign, so that nobody has to wait for an election timeout.
     /// </summary>
     private void OrderCampaign()
     {
-        if (_followers.Values.Where(IsHealthy).MaxBy(f => (IsWell(f), f.Match)) is { } best)
+        if (_followers.Values.Where(IsHealthy).MaxBy(RankAsSuccessor) is { } best)
         {
             SendTo(best.Name, new TransferRequest(Header, PositionAt(best.Match), best.Stamp!.Value, _options.ElectionSilence));
         }
     }
+
+    /// <summary>Good successors come first, then quick ones that stand back; among equals, the one with the most entries.</summary>
+    private (bool IsWell, bool IsQuick, long Match) RankAsSuccessor(Progress follower) =>
+        (IsWell(follower), IsQuick(follower), follower.Match);
 
     /// <summary>A follower can take over if it counts for majorities, has replied recently, and its state is not damaged.</summary>
     private bool IsHealthy(Progress follower) =>

@@ -33,14 +33,17 @@ public sealed partial class Replica
         Base: _log.Base,
         Damaged: _damaged,
         Disputed: _role == Role.Leader ? _disputedIndex : null,
-        Low: _storageLow,
+        Low: StorageLow,
         StorageFull: StorageFull,
         Level: _configurations.LevelAt(_role == Role.Leader ? Math.Max(_applied, _noopIndex) : _applied),
         Unreadable: _role != Role.Leader && _leaderLevel > _options.MaxLevel ? _leaderLevel : null,
         Time: _role == Role.Leader ? _nextTime : _time,
         Ahead: _role == Role.Leader ? _ahead : TimeSpan.Zero,
         Machine: Machine,
-        IsSlow: IsSlow);
+        IsSlow: IsSlow,
+        IsNetworkSlow: IsNetworkSlow,
+        HoldsWrites: HoldsWrites,
+        OutOfSpace: _outOfSpace);
 
     private FollowerView ViewOf(Progress follower) => new(
         follower.Name,

@@ -117,7 +117,8 @@ public sealed partial class Replica
             case SnapshotFetched fetched: OnFetched(fetched.Snapshot.Id, done: true); break;
             case SnapshotNotFetched not: OnFetched(not.Id, done: false); break;
             case StateDamaged damage: BecomeDamaged(damage.Why); break;
-            case DiskSpace space: _storageLow = space.Low; break;
+            case DiskSpace space: _belowReserve = space.Low; break;
+            case OutOfSpace space: OnOutOfSpace(space.IsOut); break;
             case Yield yields: OnYield(yields.Why); break;
             case LeaseAnswer answer: OnLeaseAnswer(answer); break;
             case LeaseFreed: RetryLeaseNow(); break;

@@ -80,6 +80,9 @@ public sealed record Yield(string? Why) : Input;
 /// <summary>Whether the disk has less free space than <c>Storage:Reserve</c> (PROTOCOL.md, Disks that fail).</summary>
 public sealed record DiskSpace(bool Low) : Input;
 
+/// <summary>Whether entries cannot be saved or applied for lack of space, even with the reserve (PROTOCOL.md, Disks that fail).</summary>
+public sealed record OutOfSpace(bool IsOut) : Input;
+
 /// <summary>The result of a <see cref="LeaseCall"/> (PROTOCOL.md, Two authorities).</summary>
 public abstract record LeaseAnswer : Input
 {

@@ -4,7 +4,7 @@ namespace RestReplicas.Protocol;
 /// <param name="Disk">How long it takes to sync entries to the disk.</param>
 /// <param name="Processor">How much later than planned the node's loop runs.</param>
 /// <param name="StandsBack">
-/// The node handed leadership over because its machine was slow or its disk full. For a while, it is not chosen as successor
+/// The node handed leadership over because its machine was slow or its disk full. For a while, it is the last choice as successor
 /// (<see cref="ReplicaOptions.StandBack"/>).
 /// </param>
 public readonly record struct MachineReport(TimeSpan Disk, TimeSpan Processor, bool StandsBack = false)

@@ -29,6 +29,9 @@ public sealed record ReplicaOptions
 
     public TimeSpan ElectionSilence { get; init; } = TimeSpan.FromMilliseconds(1000);
 
+    /// <summary>A network whose round trips take this long counts as slow.</summary>
+    public TimeSpan SlowRoundTrip => ElectionSilence / 10;
+
     public TimeSpan QuorumTimeout { get; init; } = TimeSpan.FromMilliseconds(800);
 
     public TimeSpan CampaignLimit { get; init; } = TimeSpan.FromMilliseconds(1000);
@@ -58,7 +61,8 @@ public sealed record ReplicaOptions
     public TimeSpan SaveLimit { get; init; } = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// How long a node is not chosen as successor after a handover because of its machine. Each such handover doubles the time, up to a limit.
+    /// How long a node is the last choice as successor after a handover because of its machine. Each such handover doubles the time, up
+    /// to a limit.
     /// </summary>
     public TimeSpan StandBack { get; init; } = TimeSpan.FromMinutes(10);
 }

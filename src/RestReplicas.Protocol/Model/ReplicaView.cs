@@ -21,9 +21,7 @@ public enum Role
 /// Why this replica does not lead: it yields (<see cref="Yield"/>), its last campaign failed, or it stepped down. Null if there is no reason. A
 /// failed campaign and a step-down are forgotten when a leader is heard.
 /// </param>
-/// <param name="TransferTo">
-/// On the leader: the node that leadership is being transferred to. Meanwhile proposals are refused, so keep them queued.
-/// </param>
+/// <param name="TransferTo">On the leader: the node that leadership is being transferred to.</param>
 /// <param name="LeaderOverdue">
 /// At least two heartbeats are missing. The leader may have failed, so let clients wait rather than redirect them to it.
 /// </param>
@@ -32,7 +30,7 @@ public enum Role
 /// <param name="Disputed">
 /// On the leader: an index at which the nodes' states differ, and no majority agrees on one. Otherwise null.
 /// </param>
-/// <param name="Low">This disk has less free space than <c>Storage:Reserve</c>.</param>
+/// <param name="Low">This disk has less free space than <c>Storage:Reserve</c>, or none.</param>
 /// <param name="Level">
 /// The <see cref="ClusterLevel"/> that writes may use: the level of the configuration at the last applied index or, on a leader that does not serve
 /// yet, at its noop.
@@ -43,6 +41,9 @@ public enum Role
 /// <param name="Machine">How quick this node's machine is.</param>
 /// <param name="IsSlow">This node's machine has been slow for so long that an operator should look at it.</param>
 /// <param name="StorageFull">On the leader: no majority of the voters answers and has enough disk space. Refuse all writes except deletes.</param>
+/// <param name="IsNetworkSlow">On the leader: writes have waited for the network for so long that an operator should look at it.</param>
+/// <param name="HoldsWrites">On the leader: it transfers leadership, or is about to. Proposals are refused, so keep them queued.</param>
+/// <param name="OutOfSpace">Entries cannot be saved or applied here until there is space, so writes that wait here get no outcome.</param>
 public sealed record ReplicaView(
     Role Role,
     Term Term,
@@ -71,7 +72,10 @@ public sealed record ReplicaView(
     ClusterTime Time = default,
     TimeSpan Ahead = default,
     MachineReport Machine = default,
-    bool IsSlow = false);
+    bool IsSlow = false,
+    bool IsNetworkSlow = false,
+    bool HoldsWrites = false,
+    bool OutOfSpace = false);
 
 /// <summary>
 /// An upper bound of a state's staleness: the state contains every write that was acknowledged at <c>majority</c> before

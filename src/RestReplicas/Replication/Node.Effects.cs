@@ -25,7 +25,9 @@ public sealed partial class Node
                 // Step 4: on its way to this node's disk.
                 _peers.Traces.Logged();
                 _tail.Take(save);
-                _store!.Enqueue(save);
+
+                // Votes and clients' writes do not wait for space. The restart after a failed save drops the entries in their way.
+                _store!.Enqueue(save, waitsForSpace: save.Hard is null && !View.Serving);
                 break;
             case Apply(var through): _store!.Apply(through); break;
             case Trim(var through): _store!.Trim(through); break;

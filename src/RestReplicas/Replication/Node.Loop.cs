@@ -30,7 +30,7 @@ public sealed partial class Node
 
     private ReplicaView View => _replica?.View ?? _lastView!;
 
-    private bool Proposes => !_draining && View is { Serving: true, TransferTo: null };
+    private bool Proposes => !_draining && View is { Serving: true, HoldsWrites: false };
 
     /// <summary>The time at which queued writes are proposed. Null if nothing is queued, or nothing can be proposed now.</summary>
     private TimeSpan? ProposesAt =>
@@ -74,6 +74,11 @@ public sealed partial class Node
         Propose();
         RequestReadIndex();
         _writes!.CompleteReady(View);
+        if (View.OutOfSpace)
+        {
+            _writes.GiveUpProposed();
+        }
+
         _reads.Applied(_applied.Index);
         if (isTick)
         {

@@ -13,6 +13,9 @@ public sealed partial class Node
     private TimeSpan? _restartedAt;
     private bool _saveFailed;
 
+    /// <summary>Why the last attempt to restart failed. The same reason is logged only once.</summary>
+    private string? _restartFailure;
+
     /// <summary>
     /// Stops the replica after a failed save, and starts a new one from the database, or from a new database with everything that could be read
     /// (PROTOCOL.md, Disks that fail). Nothing newer than the last successful save is trusted.
@@ -26,12 +29,33 @@ public sealed partial class Node
             return;
         }
 
-        _log.SaveFailed(cause);
+        if (DiskErrors.IsCausedByFullDisk(cause))
+        {
+            OnSaveFoundNoSpace();
+        }
+        else
+        {
+            _log.SaveFailed(cause);
+        }
+
         _saveFailed = true;
         _lastError = $"A save failed: {cause.Message}";
         StopReplica("a save failed");
         CloseStore(DiskErrors.IsFailure(cause) ? Rebuild : null);
         _restartAt = _restartedAt is { } last && last + RestartDelay > _now.Clock ? last + RestartDelay : _now.Clock;
+    }
+
+    private void OnSaveFoundNoSpace()
+    {
+        _log.SaveFoundNoSpace();
+        if (View is { Role: Role.Leader, Followers: [] })
+        {
+            _writes!.RefuseUnsaved(View.Saved);
+        }
+
+        // A leader orders its successor to campaign.
+        Step(new OutOfSpace(true));
+        _writes!.GiveUpProposed();
     }
 
     private void RestartWhenDue()
@@ -59,6 +83,7 @@ public sealed partial class Node
         {
             Open(_saveFailed);
             _saveFailed = false;
+            _restartFailure = null;
         }
         catch (StartupException e)
         {
@@ -74,7 +99,12 @@ public sealed partial class Node
 
     private void RestartFailed(StartupException e)
     {
-        _log.RestartFailed(e);
+        if (e.Message != _restartFailure)
+        {
+            _restartFailure = e.Message;
+            _log.RestartFailed(e.Message, DiskErrors.IsCausedByFullDisk(e) ? null : e);
+        }
+
         _lastError = e.Message;
         _restartAt = _now.Clock + RestartDelay;
     }

@@ -26,7 +26,8 @@ public sealed partial class Node
             CompareVoters(view);
             Warnings.Set("level", WarnOfLevels(view));
             Warnings.Set("clocks", WarnOfClocks(view.Ahead));
-            Warnings.Set("storage", view.Low ? WarnOfStorage() : null);
+            Warnings.Set("storage", WarnOfStorage(view));
+            Warnings.Set("network", view.IsNetworkSlow ? WarnOfNetwork() : null);
             Warnings.Set("machine", view.IsSlow ? SlowMachine : null);
             LogChanges(before, view);
         }
@@ -98,7 +99,29 @@ public sealed partial class Node
         : view.Followers.FirstOrDefault(follower => !follower.CanRead) is { } old ? $"{old.Name} has a release that does not read this cluster's level. It gets no data. Upgrade it."
         : null;
 
-    private string WarnOfStorage() =>
+    /// <summary>The leader cannot tell whether its own network is slow or everybody's: followers do not talk to each other.</summary>
+    private string WarnOfNetwork() =>
+        "The network is slow: messages from this leader to a majority of the voters and back take "
+        + $"{ReplicaOptions().SlowRoundTrip.TotalMilliseconds:0} ms or more, and every write waits for that. "
+        + "Leadership does not move for this reason. If only this machine's network is slow, choose another leader: "
+        + "POST /cluster/transfer. If the voters are far apart on purpose, set Replication:ElectionSilence to more than ten round trips.";
+
+    private string? WarnOfStorage(ReplicaView view) => view switch
+    {
+        { OutOfSpace: true } => WarnOfFullDisk(),
+        { Low: true } => WarnOfLowDisk(),
+        _ => null,
+    };
+
+    private string WarnOfFullDisk()
+    {
+        var limit = _storage.MaxDatabaseBytes >> 20;
+        var orLimit = _storage.MaxDatabaseBytes > 0 ? $", or the database has reached Storage:MaxDatabaseBytes, {limit} MiB" : "";
+        return $"'{_directory.Root}' has no space left, not even that of Storage:Reserve{orLimit}. "
+            + "This node falls behind, and cannot lead. It continues by itself when it has more space.";
+    }
+
+    private string WarnOfLowDisk() =>
         $"'{_directory.Root}' has less free space than Storage:Reserve, which is {_storage.Reserve >> 20} MiB"
         + (_storage.MaxDatabaseBytes > 0 ? $", or the database is closer than that to Storage:MaxDatabaseBytes, {_storage.MaxDatabaseBytes >> 20} MiB. " : ". ")
         + "If most voters are short of space, only deletes are accepted, and all other writes get 507. "

@@ -17,8 +17,11 @@ internal static partial class NodeLogMessages
     [LoggerMessage(5, LogLevel.Warning, "Restarted from the database: log through {Last}, applied through {Applied}")]
     public static partial void Restarted(this ILogger log, Position last, Position applied);
 
-    [LoggerMessage(7, LogLevel.Error, "Could not restart from the database; trying again")]
-    public static partial void RestartFailed(this ILogger log, Exception cause);
+    [LoggerMessage(7, LogLevel.Error, "Could not restart from the database; trying again every second. {Why}")]
+    public static partial void RestartFailed(this ILogger log, string why, Exception? cause);
+
+    [LoggerMessage(38, LogLevel.Warning, "A save found no space on the disk; restarting from the database")]
+    public static partial void SaveFoundNoSpace(this ILogger log);
 
     [LoggerMessage(20, LogLevel.Warning, "The disk failed to sync: the database was written anew, and is now in {Generation}")]
     public static partial void Rebuilt(this ILogger log, string generation);

@@ -15,6 +15,7 @@ public sealed class SnapshotFetcher(
 
     private CancellationTokenSource _cancel = new();
     private Task _fetching = Task.CompletedTask;
+    private bool _lacksSpace;
 
     /// <summary>
     /// Starts a download without waiting, and cancels one that is in progress. Reports <see cref="SnapshotFetched"/> or
@@ -54,6 +55,11 @@ public sealed class SnapshotFetcher(
                 File.Delete(other);
             }
 
+            if (!HasSpaceFor(order, file))
+            {
+                return false;
+            }
+
             await Receive(from, snapshot, file, cancellation);
             log.SnapshotReceived(snapshot.At, from, snapshot.Bytes, (long)time.GetElapsedTime(started).TotalMilliseconds);
             directory.Verify(snapshot, cancellation);
@@ -75,18 +81,28 @@ public sealed class SnapshotFetcher(
         return false;
     }
 
+    /// <summary>Logs a lack of space only when it begins, because the snapshot is offered again every few seconds.</summary>
+    private bool HasSpaceFor(FetchSnapshot order, string file)
+    {
+        var missing = order.Snapshot.Bytes - (File.Exists(file) ? new FileInfo(file).Length : 0);
+        var free = directory.FreeBytes();
+        var hasSpace = free >= missing + options.Reserve;
+        if (!hasSpace && !_lacksSpace)
+        {
+            var why = $"{missing} bytes are missing, but only {free} are free, of which {options.Reserve} are reserved";
+            log.SnapshotNotReceived(order.Snapshot.At, order.From, why);
+        }
+
+        _lacksSpace = !hasSpace;
+        return hasSpace;
+    }
+
     private async Task Receive(NodeName from, Snapshot snapshot, string file, CancellationToken cancellation)
     {
         await using var part = new FileStream(file, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, 0, FileOptions.Asynchronous);
         if (part.Length > snapshot.Bytes)
         {
             part.SetLength(0);
-        }
-
-        var free = directory.FreeBytes();
-        if (free < snapshot.Bytes - part.Length + options.Reserve)
-        {
-            throw new IOException($"{snapshot.Bytes - part.Length} bytes are missing, but only {free} are free, of which {options.Reserve} are reserved");
         }
 
         var loggedAt = time.GetTimestamp();

@@ -15,7 +15,7 @@ public sealed partial class DatabaseWriter
     private bool _diskFull;
 
     /// <summary>Whether the writer thread has index work to do, even if nothing is requested.</summary>
-    private bool BuildsIndexes => _hasIndexWork && !_storageLow && !_diskFull && !IsDamaged;
+    private bool BuildsIndexes => _hasIndexWork && !_storageLow && !_outOfSpace && !_diskFull && !IsDamaged;
 
     private void CheckIndexWork() => WithIndexes(() => _hasIndexWork = !IsDamaged && _stateMachine.Indexes.HasWork);
 

@@ -7,10 +7,17 @@ namespace RestReplicas.Storage;
 public sealed partial class DatabaseWriter
 {
     private readonly object _lock = new();
-    private List<Save> _queue = [];
+    private List<QueuedSave> _queue = [];
     private long _applyThrough;
     private bool _stopping;
     private Thread? _writer;
+
+    /// <summary>The last save whose removed commands were saved. A save runs again if it found no space.</summary>
+    private long _rolledBackTicket;
+
+    /// <summary>Whether entries can be applied or, if there was no space, it is time to try again.</summary>
+    private bool IsCommitDue =>
+        _outOfSpace ? !WaitsForSpace : !IsDamaged && Math.Min(_applyThrough, _log.LastIndex) > _stateMachine.LastIndex;
 
     /// <summary>Starts the writer thread and the state checker.</summary>
     public void Start(StoreCallbacks callbacks)
@@ -39,11 +46,12 @@ public sealed partial class DatabaseWriter
     }
 
     /// <summary>Does not wait. The caller limits how much is queued, and must not change the payloads. After a failure, saves are ignored.</summary>
-    public void Enqueue(Save save) => Wake(() =>
+    /// <param name="waitsForSpace">If the save finds no space, it is tried again until there is some. Otherwise the store fails.</param>
+    public void Enqueue(Save save, bool waitsForSpace = false) => Wake(() =>
     {
         if (!_stopping)
         {
-            _queue.Add(save);
+            _queue.Add(new(save, waitsForSpace));
         }
     });
 
@@ -69,7 +77,7 @@ public sealed partial class DatabaseWriter
             while (WaitForWork() is { } work)
             {
                 var applies = work.ApplyThrough > _stateMachine.LastIndex && !IsDamaged;
-                Commit(work.Saves, applies ? work.ApplyThrough : 0);
+                CommitWhatFits(work.Saves, applies ? work.ApplyThrough : 0);
                 if (work.TrimThrough > _log.Base)
                 {
                     TrimEntries(work.TrimThrough);
@@ -102,14 +110,13 @@ public sealed partial class DatabaseWriter
     /// Waits for work; returns null when the store stops. All parts are read under one lock, so that saves requested before
     /// an apply are written before it.
     /// </summary>
-    private (List<Save> Saves, long ApplyThrough, long TrimThrough, IEnumerable<Action> Requests)? WaitForWork()
+    private (List<QueuedSave> Saves, long ApplyThrough, long TrimThrough, IEnumerable<Action> Requests)? WaitForWork()
     {
         lock (_lock)
         {
-            while (!_stopping && _queue.Count == 0 && _requests.Count == 0 && !BuildsIndexes && !TrimsHistory && Trimmable <= _log.Base
-                && (IsDamaged || Math.Min(_applyThrough, _log.LastIndex) <= _stateMachine.LastIndex))
+            while (!_stopping && _queue.Count == 0 && _requests.Count == 0 && !BuildsIndexes && !TrimsHistory && !TrimsLog && !IsCommitDue)
             {
-                Monitor.Wait(_lock);
+                Monitor.Wait(_lock, _outOfSpace ? SpaceRetryMilliseconds : Timeout.Infinite);
             }
 
             if (_stopping)
@@ -117,7 +124,7 @@ public sealed partial class DatabaseWriter
                 return null;
             }
 
-            var work = (_queue, _applyThrough, Trimmable, _requests.Values);
+            var work = (_queue, _applyThrough, TrimsLog ? Trimmable : 0, _requests.Values);
             (_queue, _requests) = ([], []);
             return work;
         }
@@ -178,7 +185,12 @@ public sealed partial class DatabaseWriter
         if (save.RemoveFrom is { } from && from <= _log.LastIndex)
         {
             Ensure.That(from > _stateMachine.LastIndex, "what is applied is never removed (invariant 3)");
-            SaveRolledBack(from);
+            if (save.Ticket > _rolledBackTicket)
+            {
+                _rolledBackTicket = save.Ticket;
+                SaveRolledBack(from);
+            }
+
             _unapplied.RemoveAfter(from - 1);
             _log.RemoveFrom(from);
         }

@@ -18,11 +18,18 @@ public sealed partial class DatabaseWriter
         }
         catch (SqliteException e) when (DiskErrors.IsFull(e) && IsRolledBack && _reserve.Release())
         {
-            _log.Load();
-            _stateMachine.Load();
-            _unapplied.RemoveAfter(_log.LastIndex);
+            Reload();
             RunTransactionOnce(syncs, write);
         }
+    }
+
+    /// <summary>Makes what is in memory match the file again, after a rollback.</summary>
+    private void Reload()
+    {
+        _log.Load();
+        _stateMachine.Load();
+        _unapplied.RemoveAfter(_log.LastIndex);
+        _directory.Hidden = _stateMachine.Hidden;
     }
 
     private void RunTransactionOnce(bool syncs, Action write)

@@ -1,3 +1,5 @@
+using RestReplicas.Storage.Disk;
+
 namespace RestReplicas.Storage;
 
 // Trims the log in short transactions between saves.
@@ -10,12 +12,16 @@ public sealed partial class DatabaseWriter
     private const int TrimBatch = 64;
 
     private long _trimThrough;
+    private long _trimAgainAt;
     private long _keepAfter = long.MaxValue;
 
     /// <summary>The last index that may be trimmed. Unapplied entries stay, because an entry and its outcome are trimmed together.</summary>
     private long Trimmable => Math.Min(_trimThrough, _stateMachine.LastIndex) is var through && (through <= _keepAfter || _storageLow)
         ? through
         : Math.Max(_keepAfter, Math.Min(through, _logSizes.Bounds.Full));
+
+    /// <summary>Whether there are entries to trim. Trimming needs a little space itself, and pauses if it has found none.</summary>
+    private bool TrimsLog => Trimmable > _log.Base && Environment.TickCount64 >= _trimAgainAt;
 
     /// <summary>Keeps entries after this index while the disk is not low, up to <see cref="StorageOptions.LogBytes"/>.</summary>
     public void KeepAfter(long index) => Wake(() => _keepAfter = index);
@@ -47,6 +53,12 @@ public sealed partial class DatabaseWriter
         {
             _log.Load();
             OnDamaged(e.Message);
+            return;
+        }
+        catch (SqliteException e) when (DiskErrors.IsFull(e) && IsRolledBack)
+        {
+            Reload();
+            _trimAgainAt = Environment.TickCount64 + SpaceRetryMilliseconds;
             return;
         }
 

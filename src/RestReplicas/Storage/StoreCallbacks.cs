@@ -11,8 +11,8 @@ public sealed record StoreCallbacks
 
     /// <summary>
     /// Called with each input for the replica: <see cref="Saved"/> after each sync, in order; <see cref="LogBounds"/> at the start, and whenever they
-    /// change; <see cref="DiskSpace"/> whenever it changes; <see cref="StateDamaged"/> at most once. After that, entries are still saved, but no
-    /// longer applied.
+    /// change; <see cref="DiskSpace"/> and <see cref="OutOfSpace"/> whenever they change; <see cref="StateDamaged"/> at most once. After
+    /// that, entries are still saved, but no longer applied.
     /// </summary>
     public required Action<Input> Report { get; init; }
 

@@ -40,6 +40,49 @@ public sealed class SickLeaderTests : ClusterTest
         await Eventually.Holds(async () => await ProcessorDelay(sick) < 0.02); // followers go on measuring, so they recover
     }
 
+    /// <summary>A round trip is far above the limit of the warning, 400 ms here, and far below QuorumTimeout.</summary>
+    [Fact, Trait("Speed", "Slow")]
+    public async Task A_leader_warns_while_its_network_is_slow()
+    {
+        var cluster = PrepareCluster(new()
+        {
+            RedisServers = 0,
+            HasProxies = true,
+            Settings =
+            {
+                ["Replication__Heartbeat"] = "00:00:00.5",
+                ["Replication__QuorumTimeout"] = "00:00:03.5",
+                ["Replication__ElectionSilence"] = "00:00:04",
+            },
+        });
+        await cluster.Start();
+        await cluster.Leader();
+
+        SetDelay(TimeSpan.FromMilliseconds(500));
+        await Eventually.Holds(WarnsOfNetwork);
+        SetDelay(TimeSpan.Zero);
+        await Eventually.Holds(async () => !await WarnsOfNetwork());
+
+        // All links, because on a busy machine another node may come to lead.
+        void SetDelay(TimeSpan delay)
+        {
+            foreach (var from in cluster.Nodes)
+            {
+                foreach (var to in cluster.Nodes)
+                {
+                    cluster.Network.Set(from.Name, to.Name, new(Delay: delay));
+                }
+            }
+        }
+
+        async Task<bool> WarnsOfNetwork()
+        {
+            var leader = await cluster.Leader();
+            var picture = await leader.Http.GetStringAsync(new Uri("/cluster", UriKind.Relative), Cancelled);
+            return picture.Names("The network is slow", "400 ms", "POST /cluster/transfer");
+        }
+    }
+
     private static async Task<double> ProcessorDelay(ReplicaProcess node) => double.Parse(
         (await node.Http.GetStringAsync(new Uri("/metrics", UriKind.Relative), Cancelled)).Split("restreplicas_delay_seconds{resource=\"processor\"} ")[1].Split('\n')[0], CultureInfo.InvariantCulture);
 

@@ -7,6 +7,7 @@ namespace RestReplicas.Protocol.Tests.Rules;
 internal sealed partial class Bench
 {
     private readonly Dictionary<int, long> _held = [];
+    private readonly PriorityQueue<Send, TimeSpan> _underWay = new();
 
     /// <summary>The disks of those whose first one was lost.</summary>
     public Dictionary<int, int> Disks { get; } = [];
@@ -19,6 +20,9 @@ internal sealed partial class Bench
 
     /// <summary>The others whose disks are low on space.</summary>
     public HashSet<int> Low { get; } = [];
+
+    /// <summary>How many milliseconds the others' answers take, if they do not come immediately.</summary>
+    public Dictionary<int, int> RoundTrips { get; } = [];
 
     /// <summary>How late this node's ticks run.</summary>
     public TimeSpan Late { get; set; }
@@ -44,6 +48,11 @@ internal sealed partial class Bench
             Sleep(10);
             var ticked = Step(new Tick(Late));
             all.AddRange([.. ticked, .. CarryAll(ticked)]);
+            while (_underWay.TryPeek(out _, out var due) && due <= Now.Clock)
+            {
+                var answered = Take(_underWay.Dequeue());
+                all.AddRange([.. answered, .. CarryAll(answered)]);
+            }
         }
 
         return all;
@@ -86,9 +95,21 @@ internal sealed partial class Bench
         Save save when !DiskWaits => Step(new Saved(save.Ticket)),
         Apply apply when apply.Through > View.Applied => Apply(apply.Through),
         LeaseCall.Renew => Step(Granted()),
-        Send { Request: AppendRequest } send when !Silent.Contains(Peers.Number(send.To)) => Take(send),
+        Send { Request: AppendRequest } send when !Silent.Contains(Peers.Number(send.To)) => Deliver(send),
         _ => null,
     };
+
+    private List<Effect> Deliver(Send send)
+    {
+        var roundTrip = RoundTrips.GetValueOrDefault(Peers.Number(send.To));
+        if (roundTrip == 0)
+        {
+            return Take(send);
+        }
+
+        _underWay.Enqueue(send, Now.Clock + TimeSpan.FromMilliseconds(roundTrip));
+        return [];
+    }
 
     private List<Effect> Take(Send send)
     {

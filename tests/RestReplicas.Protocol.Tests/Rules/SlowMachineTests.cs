@@ -21,7 +21,11 @@ public sealed class SlowMachineTests : BenchTest
     [InlineData(300, "1 1 300 300", 0)]
     [InlineData(300, "1 300 300 300", 0)]
     [InlineData(300, "back 1", 3)]
-    [InlineData(300, "back back", 0)]
+    [InlineData(300, "back 50", 3)]
+    [InlineData(300, "back back", 2)]
+    [InlineData(300, "200 back 1 1", 4)]
+    [InlineData(300, "back 200", 0)]
+    [InlineData(300, "200 back back back", 3)]
     [InlineData(-1, "5 4", 3)]
     [InlineData(-1, "old full", 0)]
     [InlineData(-1, "full old", 0)]
@@ -117,6 +121,44 @@ public sealed class SlowMachineTests : BenchTest
         }
 
         Assert.Equal([10, 20], minutes);
+    }
+
+    [Fact]
+    public void If_all_stand_back_leadership_goes_round_more_slowly_each_time()
+    {
+        Be(2, "back");
+        Be(3, "back");
+        List<int> seconds = [];
+        for (var round = 0; round < 4; round++)
+        {
+            Bench.Late = TimeSpan.FromMilliseconds(80);
+            var tenths = 0;
+            while (tenths < 600 && !Bench.Live(100).Exists(effect => effect is HandsOver))
+            {
+                tenths++;
+            }
+
+            seconds.Add(tenths / 10);
+            Bench.Late = TimeSpan.Zero;
+            Bench.Ask(Peers.Heartbeat(2, Bench.View.Term.Value + 1));
+            Bench.Save();
+            Bench.Serve();
+            Bench.Live(11_000);
+        }
+
+        Assert.Equal([1, 6, 11, 21], seconds); // the first second makes the median
+    }
+
+    [Theory]
+    [InlineData("300")]
+    [InlineData("full")]
+    public void A_transfer_prefers_a_quick_voter_that_stands_back_to_a_sick_one(string sick)
+    {
+        Be(2, sick);
+        Be(3, "back");
+        Bench.Live(300);
+        Bench.Step(new TransferLeadership(null));
+        Assert.Equal(Peers.Name(3), Bench.View.TransferTo);
     }
 
     [Theory]

@@ -102,7 +102,7 @@ internal sealed partial class SimNode
 
     private void ApplySome()
     {
-        if (_applying || _state.Applied >= _applyThrough)
+        if (_applying || _outOfSpace || _state.Applied >= _applyThrough)
         {
             return;
         }

@@ -25,6 +25,7 @@ internal sealed partial class SimNode(World world, NodeName name, SimDisk disk, 
     private TimeSpan _frozenUntil;
     private long _applyThrough;
     private bool _applying;
+    private bool _outOfSpace;
     private long _numbers;
     private Term _ledTerm;
 
@@ -131,6 +132,13 @@ internal sealed partial class SimNode(World world, NodeName name, SimDisk disk, 
     }
 
     public bool IsLow { get; private set; }
+
+    /// <summary>From now on, nothing is applied.</summary>
+    public void RunOutOfSpace()
+    {
+        _outOfSpace = true;
+        Step(new OutOfSpace(true));
+    }
 
     public void Yields(bool yields)
     {

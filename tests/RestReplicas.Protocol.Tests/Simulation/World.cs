@@ -153,10 +153,11 @@ internal sealed class World
         }
 
         var alike = Dice.Chance(0.3);
-        Action<SimNode> sicken = Dice.Next(3) switch
+        Action<SimNode> sicken = Dice.Next(4) switch
         {
             0 => node => node.SyncDelay = TimeSpan.FromMilliseconds(alike ? 60 : 300),
             1 => node => node.TickDelay = TimeSpan.FromMilliseconds(60),
+            2 => node => node.RunOutOfSpace(),
             _ => node => node.SetLow(true),
         };
         (alike ? Nodes : [leader]).ForEach(sicken);

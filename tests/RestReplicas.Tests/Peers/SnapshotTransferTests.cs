@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using RestReplicas.Peers;
 using RestReplicas.Replication;
@@ -19,6 +20,7 @@ public sealed class SnapshotTransferTests : FolderTest, IAsyncLifetime
     private static readonly NodeName _peer = new("n1");
 
     private readonly Line _line = new();
+    private readonly RecordingLogger _log = new();
     private readonly List<IDisposable> _open = [];
     private WebNode _node = null!;
     private Snapshot _snapshot = null!;
@@ -156,6 +158,16 @@ public sealed class SnapshotTransferTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_lack_of_room_is_logged_once()
+    {
+        _directory.FreeBytes = () => 0;
+        await Fetch();
+        await Fetch();
+
+        Assert.Single(_log.Text.Split('\n'), line => line.Names("could not be fetched", "only 0 are free"));
+    }
+
+    [Fact]
     public async Task A_newer_order_ends_the_one_under_way()
     {
         _line.Hang = read => read >= 100_000;
@@ -209,7 +221,9 @@ public sealed class SnapshotTransferTests : FolderTest, IAsyncLifetime
             clock ?? TimeProvider.System,
             NullLogger<PeerClient>.Instance,
             () => new Channel(_line));
-        _fetcher = new(peers, _directory, new(), TimeProvider.System, NullLogger<SnapshotFetcher>.Instance);
+        var logs = new LoggerFactory([_log]);
+        _open.Add(logs);
+        _fetcher = new(peers, _directory, new(), TimeProvider.System, new Logger<SnapshotFetcher>(logs));
         _open.AddRange([_fetcher, peers, _directory]);
     }
 

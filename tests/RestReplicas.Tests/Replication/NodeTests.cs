@@ -126,7 +126,7 @@ public sealed class NodeTests : FolderTest
             }
         }
 
-        await full.Until(status => status.LastError.Names("save"));
+        await full.Until(status => status.View.OutOfSpace);
         await Eventually.Holds(
             async () => await (await cluster.AnyLeader()).Node.Write(
                 WebNode.Put("last", body), Acks.Majority, TimeSpan.FromSeconds(2), Cancelled) is WriteResult.Applied);

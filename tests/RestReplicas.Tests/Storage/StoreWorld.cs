@@ -26,6 +26,7 @@ internal sealed class StoreWorld : IDisposable
     private readonly bool _isChecked;
     private readonly ClusterId _cluster = new(Guid.NewGuid());
     private Exception? _failure;
+    private bool _isOutOfSpace;
     private long _ticket;
     private long _last;
 
@@ -71,6 +72,12 @@ internal sealed class StoreWorld : IDisposable
 
     /// <summary>Whether the disk is low, as far as the store has said.</summary>
     public bool IsLow => Locked(() => _space.LastOrDefault());
+
+    /// <summary>Whether entries wait for space, as far as the store has said.</summary>
+    public bool IsOutOfSpace => Locked(() => _isOutOfSpace);
+
+    /// <summary>Whether saves wait for space instead of failing, as those of a follower do.</summary>
+    public bool SavesWait { get; set; }
 
     public Exception? Failure => Locked(() => _failure);
 
@@ -162,7 +169,7 @@ internal sealed class StoreWorld : IDisposable
     public long Enqueue(HardState? hard, long? removeFrom, params Entry[] entries)
     {
         Locked(() => _asked.Add(++_ticket));
-        Store.Enqueue(new Save(_ticket, hard, removeFrom, entries));
+        Store.Enqueue(new Save(_ticket, hard, removeFrom, entries), SavesWait);
         return _ticket;
     }
 
@@ -312,6 +319,9 @@ internal sealed class StoreWorld : IDisposable
                 break;
             case DiskSpace(var low):
                 _space.Add(low);
+                break;
+            case OutOfSpace(var isOut):
+                _isOutOfSpace = isOut;
                 break;
             case StateDamaged(var why):
                 _damage.Add(why);

@@ -94,6 +94,9 @@ public sealed record WriteAnswer(Position At, int Status) : IResult
             case WriteResult.NotLeader:
                 return Problems.NoLeader("No leader was found in time, so nothing was written. Retry later.");
 
+            case WriteResult.Unknown(var position) { IsDiskFull: true }:
+                return Problems.OutcomeUnknown(position, "This node's disk became full, so it cannot save or apply the write.");
+
             case WriteResult.Unknown(var position):
                 return Problems.OutcomeUnknown(position, "The timeout expired before a majority had the write.");
 

@@ -81,6 +81,11 @@ public sealed class WriteCoordinator(Node node, WriteBudget budget, RepeatedWrit
             return Problems.NoLeader($"Nothing was written. {why}");
         }
 
+        if (result is WriteResult.NotLeader && node.Status is { LeaderElsewhere: null, View.OutOfSpace: true })
+        {
+            return Problems.NoLeader("Nothing was written. No leader was found, and this node cannot lead until its disk has space.");
+        }
+
         ReplicaHeaders.Of(context)?.Write(result);
         return WriteAnswer.Of(write, result);
     }

@@ -205,6 +205,24 @@ internal sealed class PendingWrites(NodeName self, DiskId disk, WriteInbox inbox
         }
     }
 
+    /// <summary>Refuses the writes after this index, for which the disk had no space. They must not have been sent to any node.</summary>
+    public void RefuseUnsaved(long saved)
+    {
+        foreach (var write in _proposed.Where(write => write.Position!.Value.Index > saved))
+        {
+            Complete(write, new WriteResult.StorageFull());
+        }
+    }
+
+    /// <summary>Completes the writes in the log, because this node cannot apply them until its disk has space. Other nodes may.</summary>
+    public void GiveUpProposed()
+    {
+        while (_proposed.TryDequeue(out var write))
+        {
+            Complete(write, new WriteResult.Unknown(write.Position) { IsDiskFull = true });
+        }
+    }
+
     /// <summary>Completes everything, because the node stops.</summary>
     public void CompleteAll(ReplicaView view)
     {

@@ -53,7 +53,7 @@ public abstract record WriteResult
     /// <summary>The filter selects more documents than its text suggests. Nothing was queued.</summary>
     public sealed record Unclear(string Filter, string Why) : WriteResult;
 
-    /// <summary>No majority of the voters answers and has free space. Nothing was queued. Deletes are still accepted.</summary>
+    /// <summary>No majority of the voters answers and has free space. Nothing was written. Deletes are still accepted.</summary>
     public sealed record StorageFull : WriteResult;
 
     /// <summary>The cluster must be raised to this level first, so that all nodes can read the write. Nothing was queued.</summary>
@@ -63,5 +63,9 @@ public abstract record WriteResult
     public sealed record Lost(Position Position) : WriteResult;
 
     /// <summary>The outcome is not known, usually after a timeout. If the write's position is known, the outcome can be looked up with it.</summary>
-    public sealed record Unknown(Position? Position) : WriteResult;
+    public sealed record Unknown(Position? Position) : WriteResult
+    {
+        /// <summary>Whether the reason is that this node has no space to save or apply the write.</summary>
+        public bool IsDiskFull { get; init; }
+    }
 }

@@ -16,6 +16,8 @@ internal static class DiskErrors
 
     public static bool IsFull(SqliteException e) => e.SqliteErrorCode == SQLITE_FULL || e.SqliteExtendedErrorCode == IndexCannotGrow;
 
+    public static bool IsCausedByFullDisk(Exception e) => e.GetBaseException() is SqliteException cause && IsFull(cause);
+
     /// <summary>True for failed reads, writes and syncs. After a failed sync the kernel may have dropped data, and reports that only once.</summary>
     public static bool IsFailure(Exception e) => e switch
     {

@@ -38,6 +38,13 @@ internal sealed partial class DiskReserve : IDisposable
     /// <summary>The current maximum size of the database, in bytes; 0 for no limit.</summary>
     public long DatabaseLimit => _maxDatabaseBytes == 0 ? 0 : Volatile.Read(ref _isAllocated) ? _maxDatabaseBytes - _bytes : _maxDatabaseBytes;
 
+    /// <summary>Whether a released reserve is not restored, because a transaction needs more space than there is beside it.</summary>
+    public bool StaysReleased
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>
     /// Checks immediately, and then regularly, whether storage is low, and calls <paramref name="low"/> when that changes. Before the first check,
     /// storage counts as sufficient.
@@ -104,7 +111,8 @@ internal sealed partial class DiskReserve : IDisposable
             {
                 var disk = _freeBytes();
                 var database = _maxDatabaseBytes == 0 ? long.MaxValue : _maxDatabaseBytes - used;
-                _isAllocated = _isAllocated ? File.Exists(_file) : Math.Min(disk, database) >= 2 * _bytes && Allocate(2 * _bytes);
+                var restores = !StaysReleased && Math.Min(disk, database) >= 2 * _bytes;
+                _isAllocated = _isAllocated ? File.Exists(_file) : restores && Allocate(2 * _bytes);
                 var free = Math.Min(disk + unused, database);
                 _limitHistory?.Invoke(!_isAllocated || free < 2 * _bytes, _historyRoom.Measure(new(used, unused), history, disk));
                 Notify(!_isAllocated || free + history < _bytes);

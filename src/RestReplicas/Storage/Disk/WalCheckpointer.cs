@@ -57,7 +57,7 @@ internal sealed class WalCheckpointer : IDisposable
             if (_done.Wait(pages < _maxPages ? TimeSpan.Zero : Timeout.InfiniteTimeSpan))
             {
                 _running = false;
-                Finish();
+                Finish(SQLITE_CHECKPOINT_RESTART);
             }
         }
         else if (pages >= _next)
@@ -65,6 +65,18 @@ internal sealed class WalCheckpointer : IDisposable
             _running = true;
             _requested.Release();
         }
+    }
+
+    /// <summary>Gives the space of the WAL back to the disk, unless readers need it. Runs on the writer thread.</summary>
+    public void Truncate()
+    {
+        if (_running)
+        {
+            _done.Wait();
+            _running = false;
+        }
+
+        Finish(SQLITE_CHECKPOINT_TRUNCATE);
     }
 
     public void Dispose()
@@ -98,7 +110,7 @@ internal sealed class WalCheckpointer : IDisposable
         }
     }
 
-    private void Finish()
+    private void Finish(int mode)
     {
         var (restarted, pages) = (false, PagesInWal());
         try
@@ -109,7 +121,7 @@ internal sealed class WalCheckpointer : IDisposable
                 throw failure;
             }
 
-            restarted = Checkpoint(_writer, SQLITE_CHECKPOINT_RESTART, out var left);
+            restarted = Checkpoint(_writer, mode, out var left);
             pages = left < 0 ? pages : left; // negative if another connection is running a checkpoint
         }
         catch (SqliteException e) when (DiskErrors.IsFull(e))

@@ -1,0 +1,98 @@
+using Microsoft.Data.Sqlite;
+using static RestReplicas.Tests.Storage.StoreWorld;
+
+namespace RestReplicas.Tests.Storage.Disk;
+
+/// <summary>A store that has no space left, not even a reserve, stays open and continues when there is some.</summary>
+public sealed class OutOfSpaceTests
+{
+    /// <summary>Space for three large documents or entries, but not for four.</summary>
+    private static readonly StorageOptions _small = new() { MaxDatabaseBytes = 3_600_000, Reserve = 0 };
+
+    private static readonly string _large = new('x', 1_000_000);
+
+    [Fact]
+    public async Task An_entry_is_applied_once_there_is_space_and_votes_are_saved_meanwhile()
+    {
+        using var world = new StoreWorld(_small);
+        await world.Run(Put("a", _large));
+        await world.Save(Written(1, 2, Put("b", _large)));
+        world.Store.Apply(2);
+        await Eventually.Holds(() => world.IsOutOfSpace || world.Failure is not null);
+
+        await world.Saves(world.Enqueue(new(new(2), world.State.Disk), null));
+        Assert.Null(world.Body("b"));
+
+        await world.Trim(1);
+        await Eventually.Holds(() => !world.IsOutOfSpace);
+        Assert.Equal(_large, world.Body("b"));
+        Assert.Equal([1, 2], world.Applied.Select(applied => applied.Position.Index));
+        Assert.Empty(world.Damage);
+    }
+
+    [Fact]
+    public async Task Saves_that_wait_for_space_are_done_in_order_and_what_they_remove_is_kept_once()
+    {
+        using var world = new StoreWorld(_small) { SavesWait = true };
+        await world.Run(Put("a", _large));
+        await world.Save(Written(1, 2, Put("rolled-back")));
+        world.Enqueue(null, removeFrom: 2, Written(2, 2, Put("b", _large + _large)));
+        var last = world.Enqueue(null, null, Noop(2, 3));
+        await Eventually.Holds(() => world.IsOutOfSpace || world.Failure is not null);
+        Assert.Equal(2, world.Saved.Count);
+
+        await world.Trim(1);
+        await world.Saves(last);
+        Assert.Single(Directory.GetFiles(world.Data.RolledBack));
+        Assert.Equal(new Position(new(2), 3), world.Reload().Log.Last);
+    }
+
+    [Fact]
+    public async Task The_store_fails_if_a_save_that_must_not_wait_is_behind_one_that_waits()
+    {
+        using var world = new StoreWorld(_small) { SavesWait = true };
+        await world.Run(Put("a", _large));
+        world.Enqueue(null, null, Written(1, 2, Put("b", _large + _large)));
+        await Eventually.Holds(() => world.IsOutOfSpace);
+
+        world.SavesWait = false;
+        world.Enqueue(new(new(2), world.State.Disk), null);
+
+        await Eventually.Holds(() => world.Failure is SqliteException);
+        Assert.Equal(1, world.Reload().Log.LastIndex);
+    }
+
+    [Fact]
+    public async Task A_transaction_that_needs_more_than_twice_the_reserve_gets_the_reserve_too()
+    {
+        using var world = new StoreWorld(new() { MaxDatabaseBytes = 3_600_000, Reserve = 1_000_000 });
+
+        await world.Save(Written(1, 1, Put("a", _large + _large + _large)));
+
+        Assert.False(world.IsOutOfSpace);
+    }
+
+    [Fact]
+    public async Task On_a_full_file_system_saving_applying_and_trimming_wait_for_space()
+    {
+        using var disk = SmallDisk.TryMount(megabytes: 32);
+        Assert.SkipWhen(disk is null, "Only root can mount a file system.");
+        var root = Directory.CreateDirectory(Path.Combine(disk.Path, "store")).FullName;
+        using var world = new StoreWorld(new() { Reserve = 1 << 20 }, root: root) { SavesWait = true };
+        await world.Run(Put("a", "1"));
+        disk.Fill();
+        var body = new string('x', 4_000_000);
+        world.Enqueue(null, null, Written(1, 2, Put("b", body)));
+        await Eventually.Holds(() => world.IsOutOfSpace || world.Failure is not null);
+        world.Store.Apply(2);
+        world.Store.Trim(1);
+        Assert.Equal("1", world.Body("a"));
+
+        disk.MakeRoom();
+
+        await world.ApplyThrough(2);
+        await world.Trim(1);
+        await Eventually.Holds(() => !world.IsOutOfSpace && !world.IsLow);
+        Assert.Equal(body, world.Body("b"));
+    }
+}
