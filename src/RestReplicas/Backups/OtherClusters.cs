@@ -56,9 +56,10 @@ internal sealed class OtherClusters(BackupOptions options, IBackupNode node, Kno
         var others = catalog.Clusters.Where(other => other != own).OrderByDescending(other => other.LastFile).ToList();
         if (others.Except(Succession.Predecessors(catalog, own)).FirstOrDefault() is { } rival)
         {
+            // No command that removes its files: this cluster may be the copy.
             return $"{options.To} also has files of the cluster {rival.Id}, with the same Cluster:Name, so a restore of this cluster needs "
-                + $"--line {own.Id}. If that one is a copy, give it another Backups:To. If it has ended, this warning ends after "
-                + $"{Succession.SilentBackups + 1} backups, or when you remove its files: {Removal(rival)}";
+                + $"--line {own.Id}. If one of them is a copy, give it another Backups:To. If the other one has ended, this warning ends "
+                + $"within {Succession.SilentBackups + 1} periods in which this cluster has documents.";
         }
 
         return others.Find(other => Succession.Silence(own, other) >= Retention.MaxSilence(options)) is { } silent

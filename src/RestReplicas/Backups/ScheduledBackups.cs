@@ -23,6 +23,9 @@ public sealed class ScheduledBackups : BackgroundService
     private readonly BackupSchedule _schedule;
     private readonly LogArchiver _archiver;
 
+    /// <summary>The archiver's loop; null if the log is not archived, or the last writes have been.</summary>
+    private Task? _archiving;
+
     /// <exception cref="StartupException">A secret cannot be read. The node does not start without it.</exception>
     public ScheduledBackups(
         BackupOptions options, ClusterOptions cluster, Node node, BackupCreator creator, DataDirectory directory, ILoggerFactory logs)
@@ -55,23 +58,14 @@ public sealed class ScheduledBackups : BackgroundService
     /// <summary>Archives the last writes. The node accepts no more by now, and closes its log afterwards.</summary>
     public override async Task StopAsync(CancellationToken cancellationToken)
     {
-        var isFirstCall = ExecuteTask is { IsCompleted: false };
+        await base.StopAsync(new CancellationToken(canceled: true)); // cancels both loops, and waits for neither
         using var limit = new CancellationTokenSource(LastWriteLimit);
-        await base.StopAsync(limit.Token);
-        if (!isFirstCall || _options.To is null || !WritesLog)
+        if (Interlocked.Exchange(ref _archiving, null) is { } archiving)
         {
-            return;
+            await ArchiveLastWrites(archiving, limit.Token);
         }
 
-        try
-        {
-            await _archiver.Poll(isLast: true, limit.Token);
-        }
-        catch (Exception) when (limit.IsCancellationRequested)
-        {
-            _node.Warnings.Set(
-                LogArchiver.Topic, $"{_options.To} does not answer in time, so the last writes may be only on the nodes' disks.");
-        }
+        await base.StopAsync(limit.Token);
     }
 
     public override void Dispose()
@@ -93,15 +87,37 @@ public sealed class ScheduledBackups : BackgroundService
         }
 
         _node.Backup = new(null, null);
-        await _node.WaitForStatus(status => status.Leads || status.LeaderElsewhere is not null, Tick, CancellationToken.None);
+        _archiving = WritesLog ? ArchiveLog(stoppingToken) : null;
+        await WaitForLeader();
         var backupLimit = _options.Every < TimeSpan.FromDays(1) ? _options.Every : TimeSpan.FromDays(1);
         var tick = _options.Every / 10 < Tick ? _options.Every / 10 : Tick;
         var backups = Repeat(_schedule.Poll, tick, BackupSchedule.Topic, backupLimit, stoppingToken);
-        var log = WritesLog
-            ? Repeat(stop => _archiver.Poll(isLast: false, stop), _options.LogEvery, LogArchiver.Topic, LogLimit, stoppingToken)
-            : Task.CompletedTask;
-        await Task.WhenAll(backups, log);
+        await Task.WhenAll(backups, _archiving ?? Task.CompletedTask);
     }
+
+    private async Task ArchiveLog(CancellationToken stop)
+    {
+        await WaitForLeader();
+        await Repeat(token => _archiver.Poll(isLast: false, token), _options.LogEvery, LogArchiver.Topic, LogLimit, stop);
+    }
+
+    private async Task ArchiveLastWrites(Task archiving, CancellationToken limit)
+    {
+        try
+        {
+            await archiving.WaitAsync(limit);
+            await _archiver.Poll(isLast: true, limit);
+        }
+        catch (Exception) when (limit.IsCancellationRequested)
+        {
+            _node.Warnings.Set(
+                LogArchiver.Topic, $"{_options.To} does not answer in time, so the last writes may be only on the nodes' disks.");
+        }
+    }
+
+    /// <summary>Waits briefly, so that the first poll of a new node finds something to do.</summary>
+    private async Task WaitForLeader() =>
+        await _node.WaitForStatus(status => status.Leads || status.LeaderElsewhere is not null, Tick, CancellationToken.None);
 
     /// <summary>Polls until the node stops, and warns of a poll that takes too long. A network disk may never respond.</summary>
     private async Task Repeat(Func<CancellationToken, Task> poll, TimeSpan interval, string topic, TimeSpan limit, CancellationToken stop)
