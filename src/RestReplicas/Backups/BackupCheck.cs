@@ -1,4 +1,5 @@
 using RestReplicas.Backups.Planning;
+using RestReplicas.Storage;
 
 namespace RestReplicas.Backups;
 
@@ -95,6 +96,10 @@ internal sealed class BackupCheck(
         && own.Logs is [var oldest, ..]
         && oldest.First == first;
 
+    /// <summary>The copy on this node's disk could not be read, or has a format that this release does not know.</summary>
+    private static bool IsThisNodesFault(InvalidDataException e) =>
+        e.InnerException is StartupException || (e.InnerException is SqliteException cause && DamageEvidence.Evidence(cause) is null);
+
     /// <summary>Reads a file. If it is damaged, a record keeps all nodes from counting on it.</summary>
     private async Task RecordDamage(ArchivedCluster own, PlaceFile file, Func<Task> read, CancellationToken stop)
     {
@@ -102,7 +107,7 @@ internal sealed class BackupCheck(
         {
             await read();
         }
-        catch (InvalidDataException)
+        catch (InvalidDataException e) when (!IsThisNodesFault(e))
         {
             await place.Note(new DamagedRecord(place.Name, own.Id, DamagedRecord.HashOf(file)), stop);
             throw;

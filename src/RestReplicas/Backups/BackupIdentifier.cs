@@ -52,8 +52,8 @@ internal sealed class BackupIdentifier(BackupOptions options, IBackupNode node, 
     private void Warn(List<BackupName> names) => node.Warn(
         Topic,
         names.Count == 0 ? null
-            : $"This node cannot tell which cluster made {names.Count} of the backups in {options.To}, so it neither counts nor removes "
-                + $"them. {names[0]}: {_failures[names[0]].Reason} If you do not need them: {RemovalCommand.For(options, [], names)}");
+            : $"This node cannot tell which cluster made {names.Count} of the backups in {options.To}, so it keeps them and their "
+                + $"log. {names[0]}: {_failures[names[0]].Reason} If you do not need them: {RemovalCommand.For(options, [], names)}");
 
     private sealed record Failure(string Reason, BackupKey Key, long At, bool IsFinal);
 }

@@ -204,7 +204,8 @@ internal sealed partial class BackupSchedule(
     private void Fail(Exception e)
     {
         Interlocked.Increment(ref _failures);
-        node.Warn(Topic, $"This node cannot make backups in {options.To}: {e.Message}");
+        var advice = e is PlaceFullException && node.State is { } state ? _others.AdviceForRoom(state.Id) : "";
+        node.Warn(Topic, $"This node cannot make backups in {options.To}: {e.Message}{advice}");
     }
 
     private void Report(BackupNodeState state)

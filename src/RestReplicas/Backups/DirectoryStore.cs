@@ -175,7 +175,8 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
         if (source.Length > free)
         {
             throw new PlaceFullException(
-                $"'{directory}' has no room: a backup takes {source.Length} bytes, and {free} are free. Free some, or lower Backups:Keep.");
+                $"'{directory}' has no room: a backup takes {source.Length} bytes, and {free} are free. "
+                + "Free some, or lower Backups:Keep and restart a node.");
         }
 
         var unfinished = finished + Unfinished;

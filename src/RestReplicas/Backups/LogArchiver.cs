@@ -198,7 +198,7 @@ internal sealed class LogArchiver(BackupOptions options, IBackupNode node, Known
         node.ReportRestorable(_restorable.AsOf);
 
         var needed = FirstNeeded(state.Id);
-        place.GapAt = plan is not null && reached < place.Archived ? reached + 1 : 0;
+        place.GapAt = plan?.Backup.Record.Id == state.Id && reached < place.Archived ? reached + 1 : 0;
         _lostAt = _lostAt > needed ? _lostAt : 0;
         node.Warn(GapTopic, isCloned ? ClonedWarning() : GapWarning());
         if (needed != long.MaxValue)

@@ -51,15 +51,36 @@ internal sealed class OtherClusters(BackupOptions options, IBackupNode node, Kno
         node.Warn(Topic, catalog.Find(id) is { } own ? Warning(catalog, own) : null);
     }
 
+    /// <summary>After a restore, the parent's backups take room that <c>Backups:Keep</c> does not free.</summary>
+    public string AdviceForRoom(ClusterId id)
+    {
+        var catalog = place.Backups;
+        var others = catalog.Clusters.Where(other => other.Id != id).ToList();
+        var ended = catalog.Find(id) is { } own ? Succession.Predecessors(catalog, own) : [];
+        List<BackupName> older = [.. ended.SelectMany(other => other.Backups.Skip(1)).Select(backup => backup.Name)];
+        if (older.Count > 0)
+        {
+            return " Backups:Keep does not count the backups of the clusters before this one. If their newest states are enough: "
+                + RemovalCommand.For(options, [], older);
+        }
+
+        var count = others.Sum(other => other.Backups.Count);
+        return count == 0 ? "" : $" {count} of the backups there are other clusters', and Backups:Keep does not count them.";
+    }
+
     private string? Warning(Catalog catalog, ArchivedCluster own)
     {
         var others = catalog.Clusters.Where(other => other != own).OrderByDescending(other => other.LastFile).ToList();
         if (others.Except(Succession.Predecessors(catalog, own)).FirstOrDefault() is { } rival)
         {
             // No command that removes its files: this cluster may be the copy.
+            var advice = own.IsRestored || own.IsKnownToHaveDocuments
+                ? "If one of them is a copy, give it another Backups:To. If the other one has ended, this warning ends within "
+                    + $"{Succession.SilentBackups + 1} periods."
+                : "This cluster began empty: if its nodes have lost their disks, stop them, empty their data directories, and restore the "
+                    + $"other one with 'recover --from {options.To} --line {rival.Id}'.";
             return $"{options.To} also has files of the cluster {rival.Id}, with the same Cluster:Name, so a restore of this cluster needs "
-                + $"--line {own.Id}. If one of them is a copy, give it another Backups:To. If the other one has ended, this warning ends "
-                + $"within {Succession.SilentBackups + 1} periods in which this cluster has documents.";
+                + $"--line {own.Id}. {advice}";
         }
 
         return others.Find(other => Succession.Silence(own, other) >= Retention.MaxSilence(options)) is { } silent

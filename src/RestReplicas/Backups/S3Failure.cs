@@ -26,7 +26,7 @@ internal static partial class S3Failure
             InvalidDataException { Message: Page } => Page,
             AmazonServiceException answer when IsFull(answer) =>
                 $"answers {(int)answer.StatusCode}: it has no room, or a quota is used up. "
-                + "Free some, raise the quota, or lower Backups:Keep.",
+                + "Free some, raise the quota, or lower Backups:Keep and restart a node.",
             AmazonServiceException { StatusCode: > 0 } answer =>
                 $"answers {(int)answer.StatusCode} {Explain(answer.ErrorCode ?? "", accessKey)}",
             AmazonClientException { InnerException: null } =>

@@ -95,10 +95,12 @@ internal sealed class RestoreSource(RecoverArguments arguments, string clusterNa
         using var unpacker = new BackupUnpacker(store, arguments);
         var listing = store.ListAll(cluster, CancellationToken.None);
         await ProgressLine.Show($"Listing {place}", listing);
-        if ((await listing).Backups.Count == 0)
+        if (await listing is { Backups.Count: 0, Logs: var logs })
         {
-            throw Refusal($"It has no backup of the cluster '{cluster}'. Set --Cluster:Name if the cluster has another name. To restore "
-                + "another cluster's backups under this name, as for a drill, add --of NAME.");
+            var advice = logs.Count > 0
+                ? "Its log is there, but is of no use without one. Copy a backup there, if you have one elsewhere."
+                : "Set --Cluster:Name if the cluster has another name. To restore it under this name, as for a drill, add --of NAME.";
+            throw Refusal($"It has no backup of the cluster '{cluster}'. {advice}");
         }
 
         var request = new RestoreRequest(place, _now) { At = arguments.At?.UtcDateTime, Line = arguments.Line, Backup = named };
@@ -140,6 +142,11 @@ internal sealed class RestoreSource(RecoverArguments arguments, string clusterNa
         foreach (var reason in reasons.Order(StringComparer.Ordinal).TakeLast(MaxLines))
         {
             Console.WriteLine(reason);
+        }
+
+        if (restore.Missing is null && catalog.Find(plan.Cluster)!.Logs.Count == 0)
+        {
+            Console.WriteLine("There is no log of that cluster, so what was written after the backup is not restored.");
         }
 
         var others = catalog.Clusters.Where(other => other.Id != plan.Cluster).OrderBy(other => other.LastWrite);

@@ -74,6 +74,10 @@ public sealed partial class DataDirectory
                 origin,
                 database => ClusterRecovery.Recover(source, database, clusterName, name, approve, force, log: null));
         }
+        catch (SqliteException e) when (e.SqliteErrorCode == SQLitePCL.raw.SQLITE_FULL)
+        {
+            throw new StartupException($"The disk of '{path}' has no room for the recovered data. Free some. Nothing was changed.", e);
+        }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or SqliteException or InvalidDataException)
         {
             throw new StartupException($"'{from ?? path}' cannot be recovered: {e.Message} Nothing was changed.", e);

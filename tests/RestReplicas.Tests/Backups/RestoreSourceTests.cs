@@ -1,3 +1,4 @@
+using RestReplicas.Configuration.Loading;
 using RestReplicas.Recovery;
 
 namespace RestReplicas.Tests.Backups;
@@ -38,6 +39,17 @@ public sealed class RestoreSourceTests(CephServer ceph) : RestoreTest(ceph)
 
         await File.WriteAllBytesAsync(file, (await File.ReadAllBytesAsync(file, Cancelled))[..^3], Cancelled);
         Assert.Contains("end is missing", await Refusal(settings), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("2026-12-22 18:26:30 UTC")]
+    [InlineData("20261222T182630Z")]
+    [InlineData("20261222T182630000Z")]
+    [InlineData("2026-12-22T19:26:30+01:00")]
+    public void A_time_can_be_copied_from_a_message_or_the_name_of_a_file(string at)
+    {
+        var arguments = RecoverArguments.Read(Arguments(Settings(), "--at", at), Invocation.Direct);
+        Assert.Equal(new DateTimeOffset(2026, 12, 22, 18, 26, 30, TimeSpan.Zero), arguments.At);
     }
 
     [Fact]

@@ -62,14 +62,20 @@ internal sealed class ArchivedCluster
     /// </summary>
     public DateTime FirstFile =>
         Backups.Select(backup => backup.Name.At)
-            .Concat(Logs.Where(file => Last.Term.Value - file.Last.Term.Value < TermJump).Select(file => file.At))
+            .Concat(Logs.Where(file => MayHave(file.Last)).Select(file => file.At))
             .DefaultIfEmpty(LastWrite)
             .Min();
 
     public DateTime LastFile => Times.Latest(Backups.Select(backup => backup.Name.At).Append(LastWrite));
 
-    /// <summary>When the cluster was created; null if that is unknown, because its oldest files were removed.</summary>
-    public DateTime? Created => Origin?.At ?? (IsFromEarlierRelease || Logs is [{ First: 1 }, ..] ? FirstFile : null);
+    /// <summary>When the cluster was created; null if that is unknown, because its oldest files may have been removed.</summary>
+    public DateTime? Created => Origin?.At ?? (Logs is [{ First: 1 }, ..] && !IsRestored ? FirstFile : null);
+
+    /// <summary>Also a guess for a cluster that only an earlier release has run: the time of its oldest file.</summary>
+    public DateTime? ProbablyCreated => Created ?? (Records.All(record => record is BackupRecord { IsFound: true }) ? FirstFile : null);
+
+    /// <summary>Whether a position can be one of the cluster's own, and not of a cluster before or after a restore.</summary>
+    public bool MayHave(Position position) => position <= Last && Last.Term.Value - position.Term.Value < TermJump;
 
     /// <summary>The fingerprint of the key of a log file that begins with this index; null if no record says it.</summary>
     public string? KeyOfLog(long first)

@@ -86,7 +86,7 @@ internal static class Refusals
     {
         var table = new StringBuilder("\n\n");
         AppendRow("cluster id", "restored from", "first write", "last write", "backups");
-        foreach (var cluster in clusters.OrderBy(cluster => cluster.Created))
+        foreach (var cluster in clusters.OrderBy(cluster => cluster.Created ?? cluster.FirstFile))
         {
             var parent = cluster.Origin?.Parent.ToString() ?? (cluster.IsRestored ? "not recorded" : "-");
             var first = cluster.Created is { } created ? Times.Text(created) : $"before {Times.Text(cluster.FirstFile)}";

@@ -61,10 +61,15 @@ internal static class RestorePlanner
             return Refusals.FutureTime(request, candidates);
         }
 
-        var existing = candidates.FindAll(cluster => !(cluster.Created > request.At)) is { Count: > 0 } then ? then : candidates;
+        var existing = candidates.FindAll(cluster => !(cluster.ProbablyCreated > request.At)) is { Count: > 0 } then ? then : candidates;
         if (existing.FindAll(cluster => IsTheOne(catalog, cluster, existing, request.At)) is not [var chosen])
         {
             return Refusals.SeveralClusters(existing, request);
+        }
+
+        if (chosen.LastFile < request.At && candidates.Except(existing).Any(later => MayBeOlderThanItsFiles(catalog, later)))
+        {
+            return Refusals.SeveralClusters(candidates, request);
         }
 
         if (IsInTheFuture(request, [chosen]))
@@ -75,6 +80,12 @@ internal static class RestorePlanner
         var isLogAhead = request is { At: not null, Backup: null } && chosen.LastWrite > request.Now + Times.Tolerance;
         return isLogAhead ? Refusals.LogAhead(catalog, chosen, request) : RestorePath.Plan(catalog, chosen, request);
     }
+
+    /// <summary>
+    /// An earlier release removes the files of all clusters by age. A later one, which writes records, leaves older ones of others.
+    /// </summary>
+    private static bool MayBeOlderThanItsFiles(Catalog catalog, ArchivedCluster cluster) =>
+        cluster.Created is null && catalog.Listing.Records.Count > 0;
 
     /// <summary>A named backup allows any time: scripts give one far in the future, to add the whole log to that backup.</summary>
     private static bool IsInTheFuture(RestoreRequest request, List<ArchivedCluster> clusters) =>

@@ -50,11 +50,15 @@ internal sealed class Retention(Catalog catalog, ArchivedCluster own, BackupOpti
         return [.. old, .. catalog.Listing.Records.Where(record => IsOutdated(record, removed))];
     }
 
-    /// <summary>Old backups, and the log files before the oldest backup that stays.</summary>
-    private static IEnumerable<PlaceFile> Before(ArchivedCluster cluster, IEnumerable<KnownBackup> old, HashSet<PlaceFile> needed)
+    /// <summary>
+    /// Old backups, and the log files before the oldest backup that stays. One that no node could open may be the cluster's.
+    /// </summary>
+    private IEnumerable<PlaceFile> Before(ArchivedCluster cluster, IEnumerable<KnownBackup> old, HashSet<PlaceFile> needed)
     {
         var backups = old.Where(backup => !needed.Contains(backup.Name)).ToList();
-        var oldestKept = cluster.Backups.Except(backups).Min(backup => (long?)backup.Index);
+        var unknown = catalog.Unidentified.Where(name => cluster.MayHave(name.Position));
+        var kept = cluster.Backups.Except(backups).Select(backup => backup.Name).Concat(unknown);
+        var oldestKept = kept.Min(name => (long?)name.Position.Index);
         var logs = cluster.Logs.Where(file => file.Last.Index < oldestKept && !needed.Contains(file));
         return [.. backups.Select(backup => backup.Name), .. logs];
     }

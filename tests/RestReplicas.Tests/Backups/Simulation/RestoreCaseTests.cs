@@ -31,9 +31,11 @@ public sealed class RestoreCaseTests
     {
         var lost = await Written(_site.Create(), 20);
         lost.Kill();
-        _site.Create();
+        var empty = _site.Create();
         await _site.PassDays(30);
 
+        var warning = Assert.Single(empty.Nodes[0].Warnings).Value;
+        Assert.EndsWith($"'recover --from place --line {lost.Id}'.", warning, StringComparison.Ordinal);
         await Refuses("no documents");
         await Gives(lost, 20, line: lost);
     }
@@ -113,6 +115,7 @@ public sealed class RestoreCaseTests
         await Written(child, 10);
 
         Assert.DoesNotContain(Place.Backups, file => file.Writer == child);
+        Assert.Empty(child.Nodes[0].Warnings);
         await Gives(child, 12);
     }
 
@@ -178,6 +181,43 @@ public sealed class RestoreCaseTests
 
         Place.Files.Remove(Place.Backups.Single(file => file.Writer == child).Name);
         await Gives(child, 12);
+    }
+
+    [Fact]
+    public async Task A_time_whose_files_an_upgraded_cluster_has_removed_is_not_restored_from_its_parent()
+    {
+        _site.Options = _site.Options with { Keep = 3 };
+        var parent = await Written(_site.Create(isEarlierRelease: true), 1);
+        parent.Kill();
+        var child = await Written(_site.Start(await _site.Recover(), isEarlierRelease: true), 1);
+        var at = Place.Now;
+        for (var day = 0; day < 4; day++)
+        {
+            await Written(child, 1);
+            await _site.PassDays(1);
+        }
+
+        await Gives(child, 2, at);
+        child.IsEarlierRelease = false;
+        child.Start();
+        await _site.Settle();
+
+        Assert.Contains("no earlier time can be restored", (await _site.Recover(at)).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Backups_that_an_upgraded_node_cannot_open_keep_their_log()
+    {
+        var cluster = await Written(_site.Create(key: _site.NewKey(), isEarlierRelease: true), 0);
+        await Written(cluster, 2);
+        var at = Place.Now;
+        await Written(cluster, 1);
+        cluster.IsEarlierRelease = false;
+        cluster.Keys[0] = _site.NewKey();
+        cluster.Start();
+        await _site.PassDays(2);
+
+        await Gives(cluster, 2, at);
     }
 
     [Fact]

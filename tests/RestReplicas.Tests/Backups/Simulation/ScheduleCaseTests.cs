@@ -86,6 +86,23 @@ public sealed class ScheduleCaseTests
     }
 
     [Fact]
+    public async Task If_the_parents_backups_fill_the_place_the_warning_has_the_command_that_makes_room()
+    {
+        var parent = _site.Create();
+        await WriteForDays(parent, 4);
+        await parent.Stop();
+        Place.Capacity = 5;
+        var child = _site.Start(await _site.Recover());
+        await WriteForDays(child, 2);
+
+        var named = child.Nodes[0].Warnings["backup"].Split("rm -rf ")[1].Split(' ');
+        Assert.Equal(2, named.Count(Place.Files.Remove));
+        await _site.Pass(TimeSpan.FromHours(1));
+        Assert.Equal(Place.Now.Day, child.BackupTimes[^1].Day);
+        Assert.Equal(4, (await _site.Recover(line: parent)).Documents);
+    }
+
+    [Fact]
     public async Task A_restore_is_tried_each_week_and_while_that_fails_no_backup_is_removed()
     {
         var cluster = _site.Create();

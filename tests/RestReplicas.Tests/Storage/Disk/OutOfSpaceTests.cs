@@ -76,7 +76,7 @@ public sealed class OutOfSpaceTests
     public async Task On_a_full_file_system_saving_applying_and_trimming_wait_for_space()
     {
         using var disk = SmallDisk.TryMount(megabytes: 32);
-        Assert.SkipWhen(disk is null, "Only root can mount a file system.");
+        Needs.Root(disk is not null, "mount a file system");
         var root = Directory.CreateDirectory(Path.Combine(disk.Path, "store")).FullName;
         using var world = new StoreWorld(new() { Reserve = 1 << 20 }, root: root) { SavesWait = true };
         await world.Run(Put("a", "1"));
