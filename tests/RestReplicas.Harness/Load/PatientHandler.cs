@@ -24,8 +24,8 @@ internal sealed partial class PatientHandler(IReadOnlyList<Uri> addresses, bool 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
     /// <summary>
-    /// Shorter than the time after which a stopping node closes idle connections. With HTTP/1.1, no server can answer a request that is sent just as
-    /// it closes the connection (RFC 9112 §9.5).
+    /// Shorter than the time after which a stopping node closes idle connections. With HTTP/1.1, no server can answer a request that is
+    /// sent just as it closes the connection (RFC 9112 §9.5).
     /// </summary>
     private static readonly TimeSpan ConnectionLifetime = TimeSpan.FromMilliseconds(50);
 

@@ -6,10 +6,10 @@ using RestReplicas.Api.Limits;
 namespace RestReplicas.Api.Hosting;
 
 /// <summary>
-/// Accepts connections, as many as their limit allows, and drains them on shutdown. Kestrel alone reads no further request once it stops. A request
-/// that is under way is then lost, and its client cannot know whether it was executed. This class first refuses new connections, which tells
-/// clients that nothing was done, and that they should use another node. For a short time, it then still serves requests on open connections
-/// and sends <c>Connection: close</c> with each response.
+/// Accepts connections, as many as their limit allows, and drains them on shutdown. Kestrel alone reads no further request once it stops. A
+/// request that is under way is then lost, and its client cannot know whether it was executed. This class first refuses new connections,
+/// which tells clients that nothing was done, and that they should use another node. For a short time, it then still serves requests on
+/// open connections and sends <c>Connection: close</c> with each response.
 /// </summary>
 public sealed class ConnectionListenerFactory : IConnectionListenerFactory
 {
@@ -26,7 +26,8 @@ public sealed class ConnectionListenerFactory : IConnectionListenerFactory
     private readonly Func<object, Task> _addCloseHeader;
     private volatile bool _isDraining;
 
-    public ConnectionListenerFactory(IOptions<SocketTransportOptions> options, LimitOptions limits, WriteOptions writes, ILoggerFactory logs)
+    public ConnectionListenerFactory(
+        IOptions<SocketTransportOptions> options, LimitOptions limits, WriteOptions writes, ILoggerFactory logs)
     {
         options.Value.CreateBoundListenSocket = CreateListenSocket;
         _transport = new(options, logs);
@@ -49,8 +50,8 @@ public sealed class ConnectionListenerFactory : IConnectionListenerFactory
     }
 
     /// <summary>
-    /// Adds <c>Connection: close</c> if the node refuses new connections when the response starts. If it did so earlier, clients would reconnect
-    /// to this node.
+    /// Adds <c>Connection: close</c> if the node refuses new connections when the response starts. If it did so earlier, clients would
+    /// reconnect to this node.
     /// </summary>
     public void CloseWhenDraining(HttpResponse response) => response.OnStarting(_addCloseHeader, response);
 

@@ -35,7 +35,9 @@ public sealed class OpenConnection(ConnectionContext connection)
     /// </summary>
     public long? IdleSince => IsAuthenticated || Volatile.Read(ref _requests) > 0 ? null : Volatile.Read(ref _idleSince);
 
-    /// <summary>Whether a client has connected and not sent its first request yet, or has sent one that this node has not read yet.</summary>
+    /// <summary>
+    /// Whether a client has connected and not sent its first request yet, or has sent one that this node has not read yet.
+    /// </summary>
     public bool ExpectsRequest => !IsPeer && IdleSince is not null && (!IsUsed || HasUnreadBytes());
 
     /// <summary>Records whether a connection is in use (over HTTP/2, by several requests), and answers requests on a refused one.</summary>

@@ -10,7 +10,9 @@ using RestReplicas.Api.Limits;
 
 namespace RestReplicas.Tests.Api.Hosting;
 
-/// <summary>A node that stops answers a request or refuses its connection. Otherwise the client cannot know whether a write happened.</summary>
+/// <summary>
+/// A node that stops answers a request or refuses its connection. Otherwise the client cannot know whether a write happened.
+/// </summary>
 public sealed class DrainingTests : FolderTest
 {
     private const string Probe = "HEAD /health/live HTTP/1.1\r\nHost: localhost\r\n\r\n";
