@@ -7,8 +7,8 @@
 #include <string.h>
 #include <unistd.h>
 
-/* As long as glibc waits, by default, for two name servers that are silent. */
-static const unsigned int silence = 20;
+/* Seconds. Longer than any test waits, so that a request that waits for the name fails. glibc would wait for 20. */
+static const unsigned int silence = 3600;
 
 int getaddrinfo(const char *name, const char *service, const struct addrinfo *hints, struct addrinfo **found)
 {

@@ -5,6 +5,25 @@ namespace RestReplicas.Tests.Naming;
 public sealed class HostNamesTests
 {
     [Fact]
+    public async Task A_silent_name_server_holds_one_thread_and_none_of_the_pool()
+    {
+        using var mayAnswer = new ManualResetEventSlim();
+        var lookupsOnPool = new ConcurrentQueue<bool>();
+        var host = new HostNames.Host(() =>
+        {
+            lookupsOnPool.Enqueue(Thread.CurrentThread.IsThreadPoolThread);
+            mayAnswer.Wait(Eventually.Limit);
+            return [IPAddress.Loopback];
+        });
+
+        var callers = Enumerable.Range(0, 20).Select(_ => host.Addresses(Cancelled)).ToList();
+        mayAnswer.Set();
+        await Task.WhenAll(callers);
+
+        Assert.Equal([false], lookupsOnPool);
+    }
+
+    [Fact]
     public async Task An_answer_that_comes_too_late_for_one_caller_is_there_for_the_next()
     {
         using var mayAnswer = new SemaphoreSlim(1);
