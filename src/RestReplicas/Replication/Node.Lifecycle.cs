@@ -18,6 +18,9 @@ public sealed partial class Node
     private CancellationTokenRegistration _drainsOnStopping;
     private int _incarnation;
 
+    /// <summary>Whether the node has stopped waiting for pending writes, so that its loop ends after the current iteration.</summary>
+    internal bool IsStopping => _stopping.IsCancellationRequested;
+
     /// <summary>Throws <see cref="StartupException"/>, with a message for the operator, if the node cannot start.</summary>
     public Task StartAsync(CancellationToken cancellationToken)
     {

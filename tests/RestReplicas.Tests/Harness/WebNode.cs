@@ -14,6 +14,15 @@ namespace RestReplicas.Tests.Harness;
 /// <summary>The whole program in this process, asked over real HTTP. The client follows no redirect.</summary>
 internal sealed class WebNode : IAsyncDisposable
 {
+    /// <summary>
+    /// Stands for a QuorumTimeout of minutes, which a cluster of one has anyway. As a real setting it would need an even longer
+    /// ElectionSilence, which delays the first election.
+    /// </summary>
+    public static readonly (string Key, string Value) KeepsLeading = (nameof(KeepsLeading), "");
+
+    /// <summary>For every node that is not told otherwise: no write and no save fails because the machine is busy for seconds.</summary>
+    private static readonly string[] TimeLimits = ["--Writes:TimeLimit=00:00:50", "--Replication:SaveLimit=00:00:30"];
+
     private readonly WebApplication _app;
     private readonly HttpClient _http;
 
@@ -58,11 +67,18 @@ internal sealed class WebNode : IAsyncDisposable
         [
             $"--Node:Name={name}", $"--Node:PublicUrl={url}", $"--Node:PeerUrl={voters.GetValueOrDefault(name) ?? $"http://127.0.0.1:{Ports.Free()}"}", $"--Node:DataDirectory={Path.Combine(directory, name)}",
             "--Logging:LogLevel:Default=None",
+            .. TimeLimits,
             .. voters.Select(v => $"--Cluster:Voters:{v.Key}={v.Value}"),
             .. (voters.Count > 1 ? WebCluster.Patient : []).Select(s => $"--{s.Key}={s.Value}"),
-            .. settings.Select(s => $"--{s.Key}={s.Value}"),
+            .. settings.Where(s => s != KeepsLeading).Select(s => $"--{s.Key}={s.Value}"),
         ];
         var app = Program.Build(args);
+        var isAlone = voters.Count == 1 && settings.All(setting => setting.Key != "Replication:QuorumTimeout");
+        if (isAlone || settings.Contains(KeepsLeading))
+        {
+            app.Services.GetRequiredService<ReplicationOptions>().QuorumTimeout = Eventually.Limit;
+        }
+
         app.Services.GetRequiredService<Node>().WallOffset = (long)ahead.TotalMilliseconds;
         try
         {

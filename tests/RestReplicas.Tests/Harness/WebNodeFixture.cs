@@ -3,15 +3,11 @@ namespace RestReplicas.Tests.Harness;
 /// <summary>One node that is a cluster of its own, for all tests of a class: each uses collections of its own.</summary>
 public class WebNodeFixture : IAsyncLifetime
 {
-    /// <summary>However slow the machine is, it leads, and answers what became of a write.</summary>
-    public static readonly IReadOnlyList<(string Key, string Value)> Patient =
-        [("Writes:TimeLimit", "00:00:50"), .. WebCluster.Patient];
-
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("restreplicas-");
 
     internal WebNode Node { get; private set; } = null!;
 
-    protected virtual (string Key, string Value)[] Settings => [.. Patient];
+    protected virtual (string Key, string Value)[] Settings => [];
 
     public async ValueTask InitializeAsync() => Node = await WebNode.StartAlone(_directory.FullName, Settings);
 

@@ -6,23 +6,20 @@ namespace RestReplicas.Tests.Replication;
 /// <summary>A node that stands still for a while, as on a machine that sleeps or a disk that hangs, while it is asked for things.</summary>
 public sealed class FrozenNodeTests : FolderTest, IAsyncLifetime
 {
-    private static readonly TimeSpan Limit = Eventually.Limit;
-
-    /// <summary>For what is to be answered at once.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Never = TimeSpan.FromDays(1);
 
     private WebNode _node = null!;
 
-    public async ValueTask InitializeAsync() => _node = Own(await WebNode.StartAlone(Folder));
+    public async ValueTask InitializeAsync() => _node = Own(await WebNode.StartAlone(Folder, ("Replication:QuorumTimeout", "00:00:00.8")));
 
     [Fact]
     public async Task Who_led_before_it_was_frozen_is_not_believed_to_lead_until_it_moves_again()
     {
         using var thaw = new ManualResetEventSlim();
-        await _node.Node.Freeze(() => thaw.Wait(Patience));
+        await _node.Node.Freeze(() => thaw.Wait(Eventually.Limit * 2));
         try
         {
-            await Eventually.Holds(() => !_node.Status.Leads, limit: Patience / 2);
+            await Eventually.Holds(() => !_node.Status.Leads);
         }
         finally
         {
@@ -32,32 +29,35 @@ public sealed class FrozenNodeTests : FolderTest, IAsyncLifetime
         await _node.Until(status => status.Leads);
     }
 
-    /// <summary>It is frozen for longer than a node that stops waits for what is under way.</summary>
+    /// <summary>
+    /// The node is frozen until its stop no longer waits for pending writes. The requests have no time limit that could end them.
+    /// </summary>
     [Fact]
     public async Task Whatever_a_node_was_asked_for_last_is_answered_before_it_is_gone()
     {
         var node = _node.Node;
-        await node.Freeze(() => Thread.Sleep(TimeSpan.FromSeconds(1)));
-        var write = node.Write(WebNode.Put("a", "{}"), Acks.Majority, Limit, Cancelled).AsTask();
-        var read = node.ConfirmRead(Limit, Cancelled);
+        await node.Freeze(() => SpinWait.SpinUntil(() => node.IsStopping, Eventually.Limit));
+        var write = node.Write(WebNode.Put("a", "{}"), Acks.Majority, Never, Cancelled).AsTask();
+        var read = node.ConfirmRead(Never, Cancelled);
         var transfer = node.Transfer(null, Cancelled).AsTask();
 
         await node.StopAsync(Cancelled);
 
-        Assert.IsType<WriteResult.NotLeader>(await write.WaitAsync(Patience, Cancelled));
-        Assert.Null(await read.WaitAsync(Patience, Cancelled));
-        Assert.IsType<TransferResult.Refused>(await transfer.WaitAsync(Patience, Cancelled));
+        Assert.IsType<WriteResult.NotLeader>(await write.WaitAsync(Eventually.Limit, Cancelled));
+        Assert.Null(await read.WaitAsync(Eventually.Limit, Cancelled));
+        Assert.IsType<TransferResult.Refused>(await transfer.WaitAsync(Eventually.Limit, Cancelled));
 
         // And who comes later does not wait at all.
-        Assert.IsType<WriteResult.NotLeader>(await node.Write(WebNode.Put("a", "{}"), Acks.Majority, Limit, Cancelled).AsTask().WaitAsync(Patience, Cancelled));
-        Assert.Null(await node.ConfirmRead(Limit, Cancelled).WaitAsync(Patience, Cancelled));
+        var later = node.Write(WebNode.Put("a", "{}"), Acks.Majority, Never, Cancelled).AsTask();
+        Assert.IsType<WriteResult.NotLeader>(await later.WaitAsync(Eventually.Limit, Cancelled));
+        Assert.Null(await node.ConfirmRead(Never, Cancelled).WaitAsync(Eventually.Limit, Cancelled));
     }
 
     [Fact]
     public async Task Who_waits_for_an_entry_is_told_when_it_is_applied_and_not_before()
     {
         var next = _node.Status.Applied.Index + 1;
-        var waiting = _node.Node.WaitForApplied(next, Limit, Cancelled).AsTask();
+        var waiting = _node.Node.WaitForApplied(next, Eventually.Limit, Cancelled).AsTask();
 
         var written = Assert.IsType<WriteResult.Applied>(await _node.Write("a"));
 

@@ -55,7 +55,7 @@ public sealed class FullNodeTests
     [Fact]
     public async Task A_single_node_refuses_a_write_that_it_could_not_save_and_takes_the_next()
     {
-        await using var cluster = WebCluster.Empty(1, [.. WebNodeFixture.Patient]);
+        await using var cluster = WebCluster.Empty(1, WebCluster.Patient);
         await cluster.Start("n1", Small(CannotSave));
         var node = await cluster.Leader();
 
@@ -68,7 +68,7 @@ public sealed class FullNodeTests
     [Fact]
     public async Task A_single_node_that_cannot_apply_a_write_says_why_it_takes_no_others()
     {
-        await using var cluster = WebCluster.Empty(1, [.. WebNodeFixture.Patient]);
+        await using var cluster = WebCluster.Empty(1, WebCluster.Patient);
         await cluster.Start("n1", Small(CannotApply));
         var node = await cluster.Leader();
         var log = node.Record();

@@ -2,17 +2,21 @@ using RestReplicas.Replication;
 
 namespace RestReplicas.Tests.Replication;
 
+/// <summary>The node looks at conditions itself, so one that takes its time holds it up. The methods return once it does.</summary>
 internal static class NodeFreezer
 {
-    /// <summary>The node looks at conditions itself, so one that takes its time holds it up. Returns once it does.</summary>
-    public static async Task Freeze(this Node node, Action hold)
+    /// <summary>Holds the node's own thread: not one that asks, nor one that brings a message.</summary>
+    public static Task Freeze(this Node node, Action hold) =>
+        node.FreezeWhen(() => !Thread.CurrentThread.IsThreadPoolThread && Thread.CurrentThread.Name is not null, hold);
+
+    /// <summary>Holds the first iteration of the loop after which the condition is true. It must be false at the call.</summary>
+    public static async Task FreezeWhen(this Node node, Func<bool> condition, Action hold)
     {
         var frozen = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         _ = node.WaitForStatus(
             _ =>
             {
-                // Not who asks, nor who brings something: the node's own thread.
-                if (Thread.CurrentThread.IsThreadPoolThread || Thread.CurrentThread.Name is null)
+                if (!condition())
                 {
                     return false;
                 }

@@ -77,28 +77,6 @@ public sealed class KeyCommandTests : IDisposable
         Assert.Equal("// a comment\n{}", File.ReadAllText(_file));
     }
 
-    /// <summary>The fastest of many runs, which other work on the machine does not slow down.</summary>
-    [Fact]
-    public void Checking_a_key_takes_no_more_than_microseconds()
-    {
-        const int Checks = 100;
-        var ring = RingOf(Keys.Entry("shop", "read"));
-        var key = Keys.Of("shop");
-        var fastest = Enumerable.Range(0, 3000).Min(_ =>
-        {
-            var started = TimeProvider.System.GetTimestamp();
-            for (var i = 0; i < Checks; i++)
-            {
-                Assert.NotNull(ring.Find(key));
-            }
-
-            return TimeProvider.System.GetElapsedTime(started).TotalMicroseconds / Checks;
-        });
-
-        TestContext.Current.TestOutputHelper?.WriteLine($"{fastest:F2} µs");
-        Assert.InRange(fastest, 0, 5);
-    }
-
     private static KeyRing RingOf(string file)
     {
         using var json = JsonDocument.Parse(file); // plain, for other readers

@@ -27,7 +27,8 @@ public sealed class KeyLifetimeTests : FolderTest
     [Fact]
     public async Task A_write_that_the_leader_has_may_happen_although_the_key_is_gone()
     {
-        await using var cluster = await WebCluster.Start(3, [.. WebCluster.Patient, ("Writes:OnFollower", "Forward"), .. Keys.Setting("shop", "read,write")]);
+        await using var cluster = await WebCluster.Start(
+            3, [("Writes:OnFollower", "Forward"), .. Keys.Setting("shop", "read,write")]);
         var (leader, follower) = (await cluster.Leader(), await cluster.Follower());
         await cluster.Stop(cluster.Nodes.First(node => node != leader && node != follower).Name);
 

@@ -7,7 +7,7 @@ public class LargeBatchTests
 
     private static readonly (string, string)[] Large =
     [
-        .. WebCluster.Patient, ("Documents:MaxBatchBytes", $"{Most}"), ("Replication:MessageBytes", $"{2 * Most}"), ("Replication:WriteQueueBytes", $"{2 * Most}"),
+        ("Documents:MaxBatchBytes", $"{Most}"), ("Replication:MessageBytes", $"{2 * Most}"), ("Replication:WriteQueueBytes", $"{2 * Most}"),
         ("Replication:BatchLimit", "00:01:00"), ("Writes:TimeLimit", "00:01:00"), ("Reads:TimeLimit", "00:01:00"),
     ];
 
@@ -20,7 +20,21 @@ public class LargeBatchTests
         var follower = await cluster.Follower();
         Assert.Equal(1_000_008, (await follower.Get("/v1/large/d39?consistency=linearizable")).Is(200).Bytes.Length);
 
-        (await leader.Post("/v1/_batch", Puts(51))).IsProblem(413, "too-large").Names("Documents:MaxBatchBytes");
+        // Only the head is sent: the server reads a refused body for a few seconds, and then resets the connection.
+        using var client = await leader.Connect(
+            $"POST /v1/_batch HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: {Most + 1}\r\n\r\n");
+        using var refusal = new StreamReader(client.GetStream());
+        Assert.StartsWith("HTTP/1.1 413 ", await refusal.ReadLineAsync(Cancelled), StringComparison.Ordinal);
+        var rest = "";
+        while (!rest.Contains("Documents:MaxBatchBytes", StringComparison.Ordinal))
+        {
+            var buffer = new char[4096];
+            var length = await refusal.ReadAsync(buffer, Cancelled);
+            Assert.True(length > 0, rest);
+            rest += new string(buffer, 0, length);
+        }
+
+        Assert.Contains("\"too-large\"", rest, StringComparison.Ordinal);
     }
 
     private static string Puts(int megabytes)

@@ -9,7 +9,8 @@ public class ChangeClusterTests
     [Fact]
     public async Task A_reader_goes_on_at_any_other_node_and_is_sent_to_the_leader_for_what_only_that_may_have()
     {
-        await using var cluster = await WebCluster.Start(3, ("Storage:LogWindowBytes", "65536"), ("Storage:LogBytes", "65536"), ("Changes:Heartbeat", "00:00:00.100"), ("Writes:TimeLimit", "00:00:50"));
+        await using var cluster = await WebCluster.Start(
+            3, ("Storage:LogWindowBytes", "65536"), ("Storage:LogBytes", "65536"), ("Changes:Heartbeat", "00:00:00.100"));
         var (leader, follower) = (await cluster.Leader(), await cluster.Follower());
         await GoesOnAnywhere(cluster, leader);
         await IsSentOnToWhatMayCome(leader, follower);

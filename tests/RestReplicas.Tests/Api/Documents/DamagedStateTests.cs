@@ -47,7 +47,7 @@ public class DamagedStateTests
         var node = await cluster.Leader();
         (await node.Put("/v1/books/edda", """{"title":"Edda"}""")).Is(201);
         Tamper(node);
-        var problem = (await node.Get("/v1/books/edda")).IsProblem(503, "damaged-state");
+        var problem = (await node.Get("/v1/books/edda?timeout=1000")).IsProblem(503, "damaged-state");
         Assert.DoesNotContain("Edda", problem.Text, StringComparison.Ordinal);
         Assert.Equal(0, (await node.Get("/cluster")).Is(200).Json.GetProperty("tolerates").GetInt32());
     }

@@ -42,7 +42,7 @@ public sealed class ExpiryTests : FolderTest, IAsyncLifetime
         var before = DateTimeOffset.UtcNow;
         (await _node.Put($"/v1/a/a?expires={life}", "{}")).Is(201);
         var expires = DateTimeOffset.Parse((await _node.Get("/v1/a/a"))["Expires"]!, CultureInfo.InvariantCulture);
-        Assert.InRange((expires - before).TotalSeconds, seconds - 1, seconds + 60);
+        Assert.InRange(expires.AddSeconds(-seconds), before.AddSeconds(-1), DateTimeOffset.UtcNow.AddSeconds(1));
     }
 
     [Theory]

@@ -7,15 +7,16 @@ public partial class ErrorTableTests
     [Fact]
     public async Task With_Forward_followers_forward_for_clients_that_cannot_reach_the_leader()
     {
-        await using var cluster = await WebCluster.Start(3, ("Writes:OnFollower", "Forward"), ("Reads:CatchUp", "00:00:10"));
+        await using var cluster = await WebCluster.Start(3, ("Writes:OnFollower", "Forward"));
         var (leader, follower) = (await cluster.Leader(), await cluster.Follower());
 
         var put = (await follower.Put("/v1/books/x?acks=all&timeout=50000", "{\"n\":1}")).Is(201);
 
         Assert.Equal((leader.Name, "3/3", $"1.1 {follower.Name}"), (put["Replica-Node"], put["Replica-Acks"], put["Via"]));
-        var asked = Stopwatch.StartNew();
-        Assert.Equal("{\"n\":1}", (await follower.Get("/v1/books/x?consistency=leader")).Is(200).Text);
-        Assert.InRange(asked.Elapsed.TotalSeconds, 0, 9.9); // a follower has nothing to catch up with
+
+        // A follower has nothing to catch up with for such a read. If it waited, the read would run out of time.
+        follower.Services.GetRequiredService<ReadOptions>().CatchUp = TimeSpan.FromHours(1);
+        Assert.Equal("{\"n\":1}", (await follower.Get("/v1/books/x?consistency=leader&timeout=50000")).Is(200).Text);
         Assert.Equal(follower.Name, (await follower.Get("/v1/books/x"))["Replica-Node"]);
         (await follower.Put("/v1/books/x?acks=most", "{}")).IsProblem(400, "invalid-request");
     }
@@ -24,32 +25,39 @@ public partial class ErrorTableTests
     [Fact]
     public async Task What_a_leader_has_broken_off_may_be_written_and_is_repeated_only_with_a_key()
     {
-        using var listener = new TcpListener(IPAddress.Loopback, Ports.Free());
-        listener.Start();
-        var heads = new ConcurrentQueue<string>();
-        var accepting = BreakOff(listener, heads);
-        var url = $"http://127.0.0.1:{((IPEndPoint)listener.LocalEndpoint).Port}";
-        await using var cluster = await WebCluster.Start(3, ("Node:PublicUrl", url), ("Writes:OnFollower", "Forward"));
+        await using var leader = new BreakingServer();
+        await using var cluster = await WebCluster.Start(3, ("Node:PublicUrl", leader.Url), ("Writes:OnFollower", "Forward"));
         var follower = await cluster.Follower();
 
-        foreach (var target in (string[])["?acks=leader", "?timeout=3000"])
-        {
-            foreach (var answer in await Task.WhenAll(follower.Put("/v1/books/x" + target, "{}"), follower.Send("DELETE", "/v1/books/x" + target), follower.Post("/v1/books" + target, "{}")))
+        // acks=leader takes no key, so each write is sent once.
+        Assert.All(await WriteThree(follower, "?acks=leader"), AssertUnknown);
+        Assert.Equal(["", "", ""], leader.Heads.Select(KeyOf));
+
+        // Each other write has a key of its own, and is repeated until its time is over. The time grows until it was enough for that.
+        var timeout = 250;
+        await Eventually.Holds(
+            async () =>
             {
-                answer.IsProblem(504, "outcome-unknown", "unknown");
-                Assert.Null(answer["Replica-Position"]);
-            }
-        }
+                timeout = Math.Min(timeout * 2, 60_000);
+                var query = $"?timeout={timeout}";
+                var answers = await WriteThree(follower, query);
+                var heads = leader.Heads.Where(head => head.Contains(query + " ", StringComparison.Ordinal));
+                var attempts = heads.CountBy(KeyOf).ToDictionary();
+                Assert.DoesNotContain("", attempts.Keys);
+                Assert.InRange(attempts.Count, 0, 3);
+                if (attempts.Values.Count(count => count > 1) < 3)
+                {
+                    return false;
+                }
+
+                Assert.All(answers, AssertUnknown);
+                return true;
+            });
 
         (await follower.Get("/v1/books/x?consistency=leader&timeout=500")).IsProblem(503, "no-leader");
-        var writes = heads.Where(head => !head.StartsWith("GET", StringComparison.Ordinal)).ToLookup(head => Key().Match(head).Value);
-        Assert.Equal(3, writes[""].Count()); // acks=leader takes none
-        Assert.Equal(4, writes.Count);
-        Assert.Contains(writes, attempts => attempts.Key.Length > 0 && attempts.Count() > 1); // a busy machine may have no time for a second one
 
         // Nobody listens there any more: nothing was sent, and nothing happened.
-        listener.Stop();
-        await accepting;
+        await leader.Stop();
         (await follower.Put("/v1/books/x?timeout=300", "{}")).IsProblem(503, "no-leader");
     }
 
@@ -71,33 +79,78 @@ public partial class ErrorTableTests
         Assert.True(Position.TryParse(answer.Headers.GetValues("Replica-Position").Single(), out var position) && position.Term > new Term(1));
     }
 
-    private static async Task BreakOff(TcpListener listener, ConcurrentQueue<string> heads)
+    private static Task<Answer[]> WriteThree(WebNode node, string query) => Task.WhenAll(
+        node.Put("/v1/books/x" + query, "{}"), node.Send("DELETE", "/v1/books/x" + query), node.Post("/v1/books" + query, "{}"));
+
+    private static void AssertUnknown(Answer answer)
     {
-        try
+        answer.IsProblem(504, "outcome-unknown", "unknown");
+        Assert.Null(answer["Replica-Position"]);
+    }
+
+    private static string KeyOf(string head) => Key().Match(head).Value;
+
+    [GeneratedRegex("Idempotency-Key: relay:.+")]
+    private static partial Regex Key();
+
+    /// <summary>Reads the beginning of each request, and closes its connection.</summary>
+    private sealed class BreakingServer : IAsyncDisposable
+    {
+        private readonly TcpListener _listener = new(IPAddress.Loopback, Ports.Free());
+        private readonly CancellationTokenSource _stop = new();
+        private readonly Task _accepting;
+
+        public BreakingServer()
         {
-            while (true)
-            {
-                _ = Serve(await listener.AcceptTcpClientAsync());
-            }
-        }
-        catch (Exception e) when (e is SocketException or ObjectDisposedException)
-        {
-            // Nobody listens any more.
+            _listener.Start();
+            Url = $"http://{_listener.LocalEndpoint}";
+            _accepting = Accept();
         }
 
-        async Task Serve(TcpClient client)
+        public string Url { get; }
+
+        public ConcurrentQueue<string> Heads { get; } = [];
+
+        /// <summary>Also closes connections that a client has opened and not used yet. A write could still be sent over them.</summary>
+        public async Task Stop()
+        {
+            await _stop.CancelAsync();
+            await _accepting;
+            _listener.Dispose();
+        }
+
+        public async ValueTask DisposeAsync()
+        {
+            await Stop();
+            _stop.Dispose();
+        }
+
+        private async Task Accept()
+        {
+            var serving = new List<Task>();
+            try
+            {
+                while (true)
+                {
+                    serving.Add(Serve(await _listener.AcceptTcpClientAsync(_stop.Token)));
+                }
+            }
+            catch (OperationCanceledException)
+            {
+                await Task.WhenAll(serving).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+        }
+
+        private async Task Serve(TcpClient client)
         {
             using (client)
             {
                 var buffer = new byte[4096];
-                if (await client.GetStream().ReadAsync(buffer) is > 0 and var read)
+                if (await client.GetStream().ReadAsync(buffer, _stop.Token) is > 0 and var read)
                 {
-                    heads.Enqueue(Encoding.ASCII.GetString(buffer, 0, read));
+                    Heads.Enqueue(Encoding.ASCII.GetString(buffer, 0, read));
                 }
             }
         }
     }
-
-    [GeneratedRegex("Idempotency-Key: relay:.+")]
-    private static partial Regex Key();
 }

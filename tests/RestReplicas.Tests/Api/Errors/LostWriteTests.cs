@@ -8,10 +8,10 @@ public sealed class LostWriteTests : FolderTest
     [Fact]
     public async Task A_lost_write_is_told_to_whoever_holds_its_position()
     {
-        await using var cluster = await WebCluster.Start(3, [.. MajorityLossTests.Patient, ("Sessions:Cookie", "true")]);
+        await using var cluster = await WebCluster.Start(3, WebNode.KeepsLeading, ("Sessions:Cookie", "true"));
         var old = await cluster.Leader();
         var (name, others) = (old.Name, cluster.Nodes.Where(node => node != old).Select(node => node.Name).ToArray());
-        await Task.WhenAll(others.Select(cluster.Kill)); // faster than they would stop: the leader steps down after some seconds
+        await Task.WhenAll(others.Select(cluster.Kill));
         var accepted = (await old.Put("/v1/books/x?acks=leader", "{\"n\":1.0}")).Is(202);
         var position = accepted["Replica-Position"]!;
         Assert.Equal("pending", (await old.Get($"/v1/_positions/{position}")).Member("state"));
@@ -55,6 +55,6 @@ public sealed class LostWriteTests : FolderTest
         (await node.Put("/v1/books/x", "{}")).Is(201);
         Assert.True(node.Node.Status.Applied.Term > before);
 
-        (await node.Get($"/v1/books/x?minPosition={new Position(before, 1_000_000)}&timeout=1000")).IsProblem(409, "write-lost");
+        (await node.Get($"/v1/books/x?minPosition={new Position(before, 1_000_000)}")).IsProblem(409, "write-lost");
     }
 }

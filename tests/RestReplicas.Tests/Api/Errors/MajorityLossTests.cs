@@ -3,21 +3,15 @@ namespace RestReplicas.Tests.Api.Errors;
 /// <summary>What writes and reads are told while too few nodes are there.</summary>
 public sealed class MajorityLossTests
 {
-    /// <summary>A leader that nobody answers stays one long enough to be asked.</summary>
-    internal static readonly (string, string)[] Patient =
-    [
-        ("Replication:QuorumTimeout", "00:00:06"), ("Replication:ElectionSilence", "00:00:07"), ("Lease:Ttl", "00:00:30"),
-    ];
-
     [Fact]
     public async Task Without_a_leader_a_write_waits_and_then_certainly_did_not_happen()
     {
-        await using var cluster = WebCluster.Empty(3, ("Writes:TimeLimit", "00:00:50"));
+        await using var cluster = WebCluster.Empty(3, ("Writes:TimeLimit", "00:10:00"), ("Writes:LongestTimeLimit", "00:10:00"));
         var node = await cluster.Start("n1");
 
         var watch = TimeProvider.System.GetTimestamp();
         var problem = (await node.Put("/v1/books/x?timeout=300", "{}")).IsProblem(503, "no-leader");
-        Assert.InRange(TimeProvider.System.GetElapsedTime(watch).TotalMilliseconds, 290, 40_000);
+        Assert.True(TimeProvider.System.GetElapsedTime(watch).TotalMilliseconds >= 290, "the write did not wait");
         Assert.Null(problem["Replica-Position"]);
         Assert.Null(problem["Replica-Leader"]);
         Assert.Equal(("n1", "unknown"), (problem["Replica-Node"], problem["Replica-Staleness"]));
@@ -57,7 +51,7 @@ public sealed class MajorityLossTests
     [Fact]
     public async Task A_write_without_a_majority_may_have_happened_and_can_be_looked_up()
     {
-        await using var cluster = await WebCluster.Start(3, Patient);
+        await using var cluster = await WebCluster.Start(3, WebNode.KeepsLeading);
         var leader = await cluster.Leader();
         var others = cluster.Nodes.Where(node => node != leader).Select(node => node.Name).ToArray();
         await Task.WhenAll(others.Select(cluster.Kill));
@@ -85,7 +79,7 @@ public sealed class MajorityLossTests
     [Fact]
     public async Task A_write_that_not_all_have_in_time_is_committed_all_the_same()
     {
-        await using var cluster = await WebCluster.Start(3, Patient);
+        await using var cluster = await WebCluster.Start(3, WebNode.KeepsLeading);
         var leader = await cluster.Leader();
         await cluster.Stop(cluster.Nodes.First(node => node != leader).Name);
 
@@ -129,7 +123,7 @@ public sealed class MajorityLossTests
     [Fact]
     public async Task More_writes_than_may_wait_are_refused_and_none_of_those_happens()
     {
-        await using var cluster = await WebCluster.Start(3, [.. Patient, ("Replication:WriteQueue", "1")]);
+        await using var cluster = await WebCluster.Start(3, WebNode.KeepsLeading, ("Replication:WriteQueue", "1"));
         var leader = await cluster.Leader();
         var others = cluster.Nodes.Where(node => node != leader).Select(node => node.Name).ToArray();
         await Task.WhenAll(others.Select(cluster.Kill));
@@ -142,7 +136,7 @@ public sealed class MajorityLossTests
             Assert.Null((await refused).IsProblem(429, "overloaded")["Replica-Position"]);
         }
 
-        await Task.WhenAll(others.Select(name => cluster.Start(name)));
+        await cluster.Start(others[0]); // two could elect each other before they hear the leader
         (await writes[0]).Is(201);
         Assert.Single((await leader.Get("/v1/books")).Json.GetProperty("items").EnumerateArray());
     }

@@ -86,14 +86,15 @@ public sealed class HeaderValueTests(WebNodeFixture fixture) : FolderTest, IClas
     [InlineData("", 300)]
     public async Task A_read_waits_as_long_as_it_may_and_no_longer(string query, int milliseconds)
     {
-        await using var node = await WebNode.StartAlone(Folder, ("Reads:TimeLimit", "00:00:00.300"), ("Reads:LongestTimeLimit", "00:00:50"));
+        await using var node = await WebNode.StartAlone(
+            Folder, ("Reads:TimeLimit", "00:00:00.300"), ("Reads:LongestTimeLimit", "00:10:00"));
         var term = node.Node.Status.View.Term.Value;
         var began = TimeProvider.System.GetTimestamp();
 
         (await node.Get($"/v1/books/x{query}{(query.Length == 0 ? '?' : '&')}minPosition={term}.999999")).IsProblem(504, "too-stale");
 
-        // A timer may be early by the clock's tick.
-        Assert.InRange(TimeProvider.System.GetElapsedTime(began).TotalMilliseconds, milliseconds - 20, 40_000);
+        // A timer may be early by the clock's tick. The client would not wait for the longest time limit.
+        Assert.True(TimeProvider.System.GetElapsedTime(began).TotalMilliseconds >= milliseconds - 20, "the read did not wait");
     }
 
     /// <summary>A body whose last byte does not come.</summary>

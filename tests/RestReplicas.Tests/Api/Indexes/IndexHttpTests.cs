@@ -115,7 +115,7 @@ public class IndexHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
     [Fact]
     public async Task Every_node_fills_its_own_and_a_sort_above_the_limit_waits_for_it()
     {
-        await using var cluster = await WebCluster.Start(3, ("Documents:MaxScan", "100"), ("Writes:TimeLimit", "00:00:50"));
+        await using var cluster = await WebCluster.Start(3, ("Documents:MaxScan", "100"));
         var leader = await cluster.Leader();
         for (var i = 0; i < 120; i++)
         {

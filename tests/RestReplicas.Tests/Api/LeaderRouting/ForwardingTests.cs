@@ -165,7 +165,7 @@ public sealed class ForwardingTests(ForwardingTests.Behind fixture) : IClassFixt
         internal WebCluster Cluster { get; private set; } = null!;
 
         public async ValueTask InitializeAsync() =>
-            Cluster = await WebCluster.Start(3, ("Writes:TimeLimit", "00:00:50"), ("Access:Proxies:0", "127.0.0.1"), ("Sessions:Cookie", "true"));
+            Cluster = await WebCluster.Start(3, ("Access:Proxies:0", "127.0.0.1"), ("Sessions:Cookie", "true"));
 
         public ValueTask DisposeAsync() => Cluster.DisposeAsync();
     }

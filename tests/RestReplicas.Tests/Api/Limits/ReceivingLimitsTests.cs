@@ -116,7 +116,8 @@ public sealed class ReceivingLimitsTests(ReceivingLimitsTests.SmallNode small) :
     {
         protected override (string Key, string Value)[] Settings =>
         [
-            .. Patient, ("Writes:BodyBytes", "2097152"), ("Documents:MaxBatchBytes", "1048576"), ("Documents:MaxPatchWork", (1 << 20).ToString(CultureInfo.InvariantCulture)),
+            ("Writes:BodyBytes", "2097152"), ("Documents:MaxBatchBytes", "1048576"),
+            ("Documents:MaxPatchWork", (1 << 20).ToString(CultureInfo.InvariantCulture)),
         ];
     }
 }

@@ -20,7 +20,7 @@ public sealed class LeaderSpreaderTests : FolderTest, IAsyncLifetime
         authority.Issue("tls");
         (string, string)[] tls = [("Tls:Certificate", authority.Certificate("tls")), ("Tls:Key", authority.Key("tls")), ("Tls:Authority", authority.File)];
         _neighbour = Own(await WebNode.StartAlone(Folder, [("Cluster:Name", "neighbour"), ("Node:PublicListen", $"https://127.0.0.1:{Ports.Free()}"), .. tls]));
-        _cluster = Own(await WebCluster.Start(3, [("Cluster:Neighbours:neighbour", _neighbour.Url), .. WebCluster.Patient, .. tls]));
+        _cluster = Own(await WebCluster.Start(3, [("Cluster:Neighbours:neighbour", _neighbour.Url), .. tls]));
     }
 
     [Fact]
@@ -66,13 +66,20 @@ public sealed class LeaderSpreaderTests : FolderTest, IAsyncLifetime
 
         // Who asked n1 for its leader finds it without n1, too, and after a while in which nobody answered.
         using var others = new NeighbourClusters(new() { Neighbours = { ["restreplicas"] = _cluster["n1"].Url } }, _cluster["n1"].Services.GetRequiredService<NodeCredentials>());
-        await others.Update(Cancelled);
+        await UpdateUntil(others, next);
         await _cluster.Stop("n1");
         await others.Update(new(canceled: true));
         Assert.Null(others.Known[0].Leader);
-        await others.Update(Cancelled);
-        Assert.Equal(next, others.Known[0].Leader);
+        await UpdateUntil(others, next);
     }
+
+    /// <summary>An update waits only briefly for each node.</summary>
+    private static Task UpdateUntil(NeighbourClusters clusters, string leader) => Eventually.Holds(
+        async () =>
+        {
+            await clusters.Update(Cancelled);
+            return clusters.Known[0].Leader == leader;
+        });
 
     private static LeaderSpreader Spreader(WebNode node)
     {

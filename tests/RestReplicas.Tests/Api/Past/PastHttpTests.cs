@@ -1,3 +1,5 @@
+using RestReplicas.Tests.Replication;
+
 namespace RestReplicas.Tests.Api.Past;
 
 /// <summary>What people do by mistake can be undone.</summary>
@@ -95,7 +97,7 @@ public sealed class PastHttpTests
     [Fact]
     public async Task Documents_are_restored_once_beside_others_who_write_and_through_a_killed_leader()
     {
-        await using var cluster = await WebCluster.Start(3);
+        await using var cluster = await WebCluster.Start(3, ("Writes:LongestTimeLimit", "00:05:00"));
         var leader = await cluster.Leader();
         for (var i = 0; i < 30; i++)
         {
@@ -126,9 +128,14 @@ public sealed class PastHttpTests
             }
         }, TestContext.Current.CancellationToken);
 
-        var path = $"/v1/bookings/_restore?.at={accident["Replica-At"]}&timeout=50000";
+        var path = $"/v1/bookings/_restore?.at={accident["Replica-At"]}&timeout=300000";
+        await Eventually.Holds(() => new_.Count > 0);
+        var node = leader.Node;
+        var midway = node.FreezeWhen(
+            () => leader.Reader.Collections().Collections is [{ Count: > 400 }],
+            () => SpinWait.SpinUntil(() => node.IsStopping, Eventually.Limit));
         var first = leader.Send("POST", path, ("Idempotency-Key", "once"));
-        await Eventually.Holds(() => leader.Reader.Collections().Collections is [{ Count: > 400 }]);
+        await midway;
         await cluster.Kill(leader.Name);
         await Assert.ThrowsAnyAsync<Exception>(async () => (await first).Is(200));
         Answer again;
@@ -143,7 +150,6 @@ public sealed class PastHttpTests
         Assert.Null(again.Member("next"));
         Assert.Equal(again.Text, (await leader.Send("POST", path, ("Idempotency-Key", "once"))).Is(200).Text);
         Assert.Equal("3000", (await leader.Get("/v1/bookings", ("Prefer", "count=exact"))).Member("count"));
-        Assert.NotEmpty(new_);
         foreach (var (id, version) in new_)
         {
             Assert.Equal(version, (await leader.Get($"/v1/bookings/{id}"))["ETag"]);

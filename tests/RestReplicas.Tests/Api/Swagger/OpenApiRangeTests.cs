@@ -65,7 +65,7 @@ public sealed class OpenApiRangeTests(WebNodeFixture fixture) : FolderTest, ICla
             Folder,
             ("Documents:MaxPageSize", "70"), ("Documents:PageSize", "70"), ("Documents:MaxBatchOperations", "7"), ("Documents:MaxPatchOperations", "8"),
             ("Changes:MaxPageSize", "90"), ("Changes:PageSize", "90"), ("Changes:LongestWait", "00:00:09"), ("Reads:LongestTimeLimit", "00:00:06"),
-            ("Writes:LongestTimeLimit", "00:00:07"), ("Sessions:Cookie", "true"));
+            ("Writes:LongestTimeLimit", "00:00:07"), ("Writes:TimeLimit", "00:00:05"), ("Sessions:Cookie", "true"));
         var description = await Description.Of(node);
 
         Assert.Equal(70, Most("GET /v1/{collection}", "limit"));

@@ -23,7 +23,7 @@ public class OpenApiTruthTests
         await using var cluster = await WebCluster.Start(
             3,
             [
-                .. WebCluster.Patient, ("Sessions:Cookie", "true"), ("Writes:OnFollower", onFollower), ("Documents:MaxScan", "100"),
+                ("Sessions:Cookie", "true"), ("Writes:OnFollower", onFollower), ("Documents:MaxScan", "100"),
                 ("Logging:LogLevel:RestReplicas.Cluster", "Information"), ("Logging:Console:LogLevel:Default", "None"),
             ]);
         var (leader, follower) = (await cluster.Leader(), await cluster.Follower());
@@ -133,7 +133,7 @@ public class OpenApiTruthTests
             await Ask(node, method, "/v1/_changes?since=0&limit=1", "", ("Accept", "text/event-stream"));
             await Ask(node, method, "/v1/_changes?since=x");
             await Ask(node, method, "/v1/_changes", "", ("Accept", "image/png"));
-            _slow.Add(Ask(node, method, "/v1/_changes?since=1.999999"));
+            _slow.Add(Ask(node, method, $"/v1/_changes?since={node.Status.View.Term}.999999"));
         }
     }
 

@@ -8,7 +8,7 @@ public sealed class ReportTests
     [Fact]
     public async Task Each_node_tells_its_peers_exactly_what_it_is()
     {
-        await using var cluster = await WebCluster.Start(3, WebCluster.Patient);
+        await using var cluster = await WebCluster.Start(3);
         var leader = await cluster.Leader();
         await leader.Until(status => status.View.Level == ClusterLevel.Newest); // no entry of its own follows
         var last = Assert.IsType<WriteResult.Applied>(await leader.Write("a", acks: Acks.All)).Position;
@@ -48,7 +48,7 @@ public sealed class ReportTests
                 Level = ClusterLevel.Newest,
             };
             Assert.Equal(last.Index, report.Digest!.Index);
-            Assert.InRange(report.LeaderAgo!.Value, TimeSpan.Zero, TimeSpan.FromSeconds(30));
+            Assert.InRange(report.LeaderAgo!.Value, TimeSpan.Zero, Eventually.Limit);
             var told = report with { StalenessMs = null, LeaderAgo = null, LastRefusal = null, Followers = [.. report.Followers.Select(follower => follower with { LastAnswerMs = null })] };
             Assert.Equivalent(expected, told, strict: true);
         }
