@@ -14,6 +14,8 @@ public sealed partial class ArchitectureTests
     private static readonly Dictionary<string, string[][]> Order = Line().Matches(File.ReadAllText(InRepository(Page))).ToDictionary(
         line => line.Groups["folder"].Value, line => line.Groups["order"].Value.Split(" → ").Select(group => group.Split(", ")).ToArray());
 
+    private static readonly Lazy<List<(string From, string To)>> AllUses = new(() => [.. ReadUses()]);
+
     [Fact]
     public void A_folder_uses_only_folders_to_its_right()
     {
@@ -21,22 +23,41 @@ public sealed partial class ArchitectureTests
         Assert.True(violations.Count == 0, $"{string.Join('\n', violations)}\n{Page} has the order.");
     }
 
+    [Fact]
+    public void Documents_know_nothing_of_HTTP()
+    {
+        var uses = AllUses.Value.Where(use => use.From.StartsWith("RestReplicas.Documents.", StringComparison.Ordinal)).ToList();
+        Assert.NotEmpty(uses);
+        Assert.DoesNotContain(uses, use => use.To.Split('.').Any(name => name is "AspNetCore" or "Http"));
+    }
+
+    [Fact]
+    public void Only_the_writer_of_documents_makes_commands_for_clients()
+    {
+        var users = AllUses.Value.Where(use => use.To == typeof(Command).FullName).Select(use => use.From.Split('.'));
+        var aboveReplication = users.Where(name => name[1] is "Api" or "Documents").Select(name => name[^1]).Distinct();
+        Assert.Equal(["DocumentWriter"], aboveReplication);
+    }
+
     [Theory]
     [InlineData("RestReplicas.Api.Http.EntityTags", "RestReplicas.Api.Errors.Problem", false)]
     [InlineData("RestReplicas.Api.Errors.Problem", "RestReplicas.Api.Http.EntityTags", true)]
     [InlineData("RestReplicas.Api.Documents.DocumentDocs", "RestReplicas.Api.Batches.*", true)]
-    [InlineData("RestReplicas.Storage.DatabaseWriter", "RestReplicas.Api.Json.RawJson", true)]
+    [InlineData("RestReplicas.Storage.DatabaseWriter", "RestReplicas.Api.Http.RawJson", true)]
     [InlineData("RestReplicas.Storage.Disk.DurableFiles", "RestReplicas.Storage.DataDirectory", false)]
     [InlineData("RestReplicas.Api.Errors.Problem", "RestReplicas.Program", true)]
     [InlineData("RestReplicas.Api.Errors.Problem", "RestReplicas.New.Type", true)]
     public void The_order_is_that_of_the_folders_in_which_two_names_part(string from, string to, bool isViolation) =>
         Assert.Equal(isViolation, FindViolation(from, to) is not null);
 
-    /// <summary>All but constants, which are copied into the types that use them.</summary>
     private static IEnumerable<(string From, string To)> CompiledUses() =>
+        AllUses.Value.Where(use => use.To.StartsWith("RestReplicas.", StringComparison.Ordinal));
+
+    /// <summary>All but constants, which are copied into the types that use them.</summary>
+    private static IEnumerable<(string From, string To)> ReadUses() =>
         from type in new ArchLoader().LoadAssembly(typeof(Program).Assembly).Build().Types
         from use in type.Dependencies
-        where type.FullName.StartsWith("RestReplicas.", StringComparison.Ordinal) && use.Target.FullName.StartsWith("RestReplicas.", StringComparison.Ordinal)
+        where type.FullName.StartsWith("RestReplicas.", StringComparison.Ordinal)
         select (type.FullName, use.Target.FullName);
 
     private static IEnumerable<(string From, string To)> Usings() =>

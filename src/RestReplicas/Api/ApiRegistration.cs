@@ -11,6 +11,9 @@ using RestReplicas.Api.Limits;
 using RestReplicas.Api.Lists;
 using RestReplicas.Api.Past;
 using RestReplicas.Api.Patches;
+using RestReplicas.Documents;
+using RestReplicas.Documents.Patches;
+using RestReplicas.Documents.Selections;
 using RestReplicas.Replication;
 
 namespace RestReplicas.Api;
@@ -34,21 +37,30 @@ public static class ApiRegistration
             .AddSingleton<PositionHandler>()
             .AddSingleton<ClientName>()
             .AddSingleton<WriteBudget>()
-            .AddSingleton(_ => new WorkThreads("large requests"))
             .AddSingleton<RequestBodyReader>()
             .AddSingleton<RepeatedWrites>()
             .AddSingleton<WriteCoordinator>()
             .AddSingleton<DocumentWriteHandler>()
             .AddSingleton<ChangeTail>()
             .AddSingleton<ChangeFeedHandler>()
-            .AddSingleton<PatchProposer>()
             .AddSingleton<PatchBodyReader>()
             .AddSingleton<ListThreadPool>()
             .AddSingleton<IndexHandler>()
             .AddSingleton<PastHandler>()
+            .AddSingleton<RestoreHandler>()
             .AddSingleton<BatchHandler>()
-            .AddSingleton<SelectionReader>()
             .AddSingleton<CollectionWriteHandler>();
+
+        // The layer below, which the handlers call.
+        builder.Services
+            .AddSingleton(_ => new WorkThreads("large requests"))
+            .AddSingleton<DocumentLocks>()
+            .AddSingleton<DocumentWriter>()
+            .AddSingleton<DocumentPatcher>()
+            .AddSingleton<MomentWaiter>()
+            .AddSingleton<ListRunner>(services => services.GetRequiredService<ListThreadPool>().TryRun)
+            .AddSingleton<SelectionReader>()
+            .AddSingleton<SelectionWriter>();
         return builder;
     }
 

@@ -46,7 +46,7 @@ public static class V1Endpoints
         v1.MapPost("/{collection}", writes.Post).WithMetadata(DocumentDocs.Post, KeyRequirement.Write);
         v1.MapDelete("/{collection}", Find<CollectionWriteHandler>().Delete).WithMetadata(CollectionDocs.Delete, KeyRequirement.Write);
         v1.MapPatch("/{collection}", Find<CollectionWriteHandler>().PatchMatching).WithMetadata(CollectionDocs.Patch, KeyRequirement.Write);
-        v1.MapPost("/{collection}/_restore", past.Restore).WithMetadata(PastDocs.Restore, KeyRequirement.Write);
+        v1.MapPost("/{collection}/_restore", Find<RestoreHandler>().Restore).WithMetadata(PastDocs.Restore, KeyRequirement.Write);
         v1.MapMethods("/{collection}/{id}/_versions", Read, past.Versions).WithMetadata(PastDocs.Versions, KeyRequirement.Read);
         v1.MapDelete("/{collection}/{id}/_versions", past.Forget).WithMetadata(PastDocs.Forget, KeyRequirement.Write);
         v1.MapMethods("/{collection}/_indexes", Read, indexes.List).WithMetadata(IndexDocs.List, KeyRequirement.Read);

@@ -45,5 +45,8 @@ public abstract record Change(string Collection, string Id, Condition? Condition
 /// <param name="Milliseconds">Since 1970; if <paramref name="IsRelative"/>, since the timestamp of the entry that writes the document.</param>
 public readonly record struct Expiry(long Milliseconds, bool IsRelative)
 {
+    /// <summary>Returns the expiry at a time in Unix milliseconds; null if there is no time.</summary>
+    public static Expiry? At(long? time) => time is { } milliseconds ? new Expiry(milliseconds, IsRelative: false) : null;
+
     public long From(long written) => IsRelative ? written + Milliseconds : Milliseconds;
 }

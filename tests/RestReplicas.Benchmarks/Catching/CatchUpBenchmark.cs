@@ -27,7 +27,7 @@ internal sealed class CatchUpBenchmark(CatchUpPlan plan)
         Console.WriteLine("Starting three replicas, and looking for their highest load");
         await using var ours = new Ours(new Loopback(), Directory.CreateDirectory(Path.Combine(plan.Out, "catchup-logs")).FullName);
         await ours.Begin(cancelled);
-        await ours.Fill(Documents.Keys, cancelled);
+        await ours.Fill(Samples.Keys, cancelled);
         var leader = await ours.Leader(cancelled);
         var follower = (leader + 1) % Testbed.Members;
         await Wrk.Drive(ours.Urls[leader], new(ours.Put), Connections, plan.Time, cancelled);
@@ -41,7 +41,7 @@ internal sealed class CatchUpBenchmark(CatchUpPlan plan)
         Console.WriteLine($"{highest.Throughput:N0} writes in a second; stopping a follower, and writing {plan.Entries:N0} times");
         ours.Process(follower).Signal(Posix.SigTerm);
         await ours.Ended(follower);
-        await ours.Write(plan.Entries, Documents.Keys, cancelled);
+        await ours.Write(plan.Entries, Samples.Keys, cancelled);
         if (plan.Who == CatchUpPlan.Wiped)
         {
             ours.Wipe(follower);
@@ -55,7 +55,7 @@ internal sealed class CatchUpBenchmark(CatchUpPlan plan)
     {
         using var enough = CancellationTokenSource.CreateLinkedTokenSource(cancelled);
         var pause = TimeSpan.FromSeconds(Connections / rate);
-        var load = Loops.Run(ours.Urls[leader], Connections, ours.RandomWrites(ours.Urls[leader], Documents.Keys), enough.Token, pause);
+        var load = Loops.Run(ours.Urls[leader], Connections, ours.RandomWrites(ours.Urls[leader], Samples.Keys), enough.Token, pause);
         Console.WriteLine($"Starting it again, under {rate:N0} writes in a second");
         var watch = Stopwatch.StartNew();
         ours.Start(follower);

@@ -55,7 +55,7 @@ internal sealed class CompareBenchmark(ComparePlan plan)
             after {plan.WarmUp.TotalSeconds:0} s to warm up; the others were up and idle. One more round, before these, was not
             counted: .NET compiles what is hot in the first half minute of load, in which there is about half as much of everything.
             Before all of them every document was written {ComparedStores.FirstWrites} times, on each cluster.
-            The generator is wrk (closed loops, random keys of {Documents.Keys:N0}, documents of {Documents.Bytes} bytes), but for gRPC and PostgreSQL;
+            The generator is wrk (closed loops, random keys of {Samples.Keys:N0}, documents of {Samples.Bytes} bytes), but for gRPC and PostgreSQL;
             it is on the same machine as all nodes. CPU is what all processes of a cluster took together, Redis included; of one dead or
             frozen, those that lived. Writes are answered when a majority has synced them: acks=majority here, the only way there.
             etcd is Debian's, default settings, one cluster that is spoken to in two ways: through its JSON gateway, by wrk; and by

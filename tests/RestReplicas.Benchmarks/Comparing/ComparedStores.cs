@@ -68,7 +68,7 @@ internal sealed class ComparedStores(string folder) : IAsyncDisposable
     private async Task Begin(Store store, StoreCluster cluster, CancellationToken cancelled)
     {
         var three = store switch { Store.Ours => "three replicas", Store.Etcd => "three etcd", _ => "three PostgreSQL" };
-        Console.WriteLine($"Starting {three} and writing {Documents.Keys:N0} documents {FirstWrites} times");
+        Console.WriteLine($"Starting {three} and writing {Samples.Keys:N0} documents {FirstWrites} times");
         _clusters[store] = cluster;
         await cluster.Begin(cancelled);
         await cluster.WriteAll(FirstWrites, cancelled);

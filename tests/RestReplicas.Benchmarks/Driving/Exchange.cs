@@ -24,7 +24,7 @@ internal sealed record Mix(Exchange Usual, Exchange? Rare = null, double RareSha
 }
 
 /// <summary>What is stored under the keys.</summary>
-internal static class Documents
+internal static class Samples
 {
     public const int Keys = 20_000;
     public const int Bytes = 200;

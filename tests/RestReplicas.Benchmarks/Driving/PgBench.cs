@@ -12,10 +12,10 @@ internal sealed record PgBench(double Writes, IReadOnlyDictionary<string, string
     private const int SlowSeconds = 3;
     private static readonly TimeSpan BeginLimit = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan EndLimit = TimeSpan.FromSeconds(10);
-    private static readonly string Document = Documents.OfLength(Documents.Bytes);
+    private static readonly string Document = Samples.OfLength(Samples.Bytes);
 
     /// <summary>Writes each document once.</summary>
-    public static string WriteAll { get; } = $"INSERT INTO bench SELECT key, '{Document}' FROM generate_series(0, {Text(Documents.Keys - 1)}) key {Replace}";
+    public static string WriteAll { get; } = $"INSERT INTO bench SELECT key, '{Document}' FROM generate_series(0, {Text(Samples.Keys - 1)}) key {Replace}";
 
     /// <summary>
     /// Each connection is a process of the server, which costs much to begin and to end. So the time begins when all have been at work for a moment,
@@ -29,7 +29,7 @@ internal sealed record PgBench(double Writes, IReadOnlyDictionary<string, string
         try
         {
             var (write, read, log) = (Path.Combine(folder, "write"), Path.Combine(folder, "read"), Path.Combine(folder, "log"));
-            var key = $"\\set id random(0, {Text(Documents.Keys - 1)})\n";
+            var key = $"\\set id random(0, {Text(Samples.Keys - 1)})\n";
             await File.WriteAllTextAsync(write, $"{key}INSERT INTO bench VALUES (:id, :document) {Replace};\n", cancelled);
             await File.WriteAllTextAsync(read, $"{key}SELECT document FROM bench WHERE id = :id{(check ? " \\gset found_" : ";")}\n", cancelled);
             var share = (int)Math.Round(Writes * 100);

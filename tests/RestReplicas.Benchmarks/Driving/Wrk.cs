@@ -62,7 +62,7 @@ internal static class Wrk
 
         local function written(text, digits)
           local all = {}
-          for n = 1, {{Text(Documents.Keys)}} do
+          for n = 1, {{Text(Samples.Keys)}} do
             all[n] = text:gsub("{{Exchange.Key}}", string.format("%0" .. digits .. "d", n - 1))
           end
           return all
@@ -78,8 +78,8 @@ internal static class Wrk
         end
 
         function request()
-          if rare and random() < share then return rare[random({{Text(Documents.Keys)}})] end
-          return usual[random({{Text(Documents.Keys)}})]
+          if rare and random() < share then return rare[random({{Text(Samples.Keys)}})] end
+          return usual[random({{Text(Samples.Keys)}})]
         end
 
         {{(check ? Check(mix) : "")}}

@@ -15,11 +15,11 @@ internal sealed class EnduranceBenchmark(EndurancePlan plan)
         var machine = Machine.InWords;
         var bytes = ((long)plan.LogMebibytes << 20).ToString(CultureInfo.InvariantCulture);
         var settings = new Dictionary<string, string?> { ["Storage__LogBytes"] = bytes, ["Storage__LogWindowBytes"] = bytes };
-        Console.WriteLine($"Starting three replicas and writing {Documents.Keys:N0} documents");
+        Console.WriteLine($"Starting three replicas and writing {Samples.Keys:N0} documents");
         var logs = Directory.CreateDirectory(Path.Combine(plan.Out, "endurance-logs")).FullName;
         await using var ours = new Ours(new Loopback(), logs, settings);
         await ours.Begin(cancelled);
-        await ours.Fill(Documents.Keys, cancelled);
+        await ours.Fill(Samples.Keys, cancelled);
 
         var samples = new List<EnduranceSample>();
         while (samples.Count < plan.Minutes)
@@ -58,7 +58,7 @@ internal sealed class EnduranceBenchmark(EndurancePlan plan)
                 Each(Most(part, s => s.Disk)));
         }
 
-        var words = $"{table}\n\n{Documents.Keys:N0} documents of {Documents.Bytes} bytes, {Connections} connections; a log of at most "
+        var words = $"{table}\n\n{Samples.Keys:N0} documents of {Samples.Bytes} bytes, {Connections} connections; a log of at most "
             + $"{plan.LogMebibytes} MiB. Seen after every minute. {machine}";
         var file = Path.Combine(plan.Out, "endurance.md");
         await File.WriteAllTextAsync(file, words + "\n", cancelled);

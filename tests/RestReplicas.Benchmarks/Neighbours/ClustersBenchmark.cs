@@ -40,7 +40,7 @@ internal sealed class ClustersBenchmark(ClustersPlan plan)
             for (var i = 0; i < _sides.Max(side => side.Clusters); i++)
             {
                 var name = string.Create(CultureInfo.InvariantCulture, $"restreplicas-{i + 1}");
-                Console.WriteLine($"Starting {name} and writing {Documents.Keys:N0} documents {FirstWrites} times");
+                Console.WriteLine($"Starting {name} and writing {Samples.Keys:N0} documents {FirstWrites} times");
                 clusters.Add(new(
                     new GroupedLoopback(machines),
                     Directory.CreateDirectory(Path.Combine(plan.Out, "clusters-logs", name)).FullName,
@@ -103,7 +103,7 @@ internal sealed class ClustersBenchmark(ClustersPlan plan)
 
             {machine}
 
-            The median of {plan.Rounds} rounds of {plan.Time.TotalSeconds:0} s, in turn, with documents of {Documents.Bytes} bytes. Three control groups stand for
+            The median of {plan.Rounds} rounds of {plan.Time.TotalSeconds:0} s, in turn, with documents of {Samples.Bytes} bytes. Three control groups stand for
             machines: each has {_processors:0.##} processors and one node of every cluster. Each machine leads one of the three clusters, the
             first one that which is written to alone. wrk and Redis are outside the groups; the disk is the same for all.
             """);

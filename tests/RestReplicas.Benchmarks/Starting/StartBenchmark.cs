@@ -61,7 +61,7 @@ internal sealed class StartBenchmark(StartPlan plan)
 
             {machine}
 
-            Medians of {plan.Rounds} new clusters of each, in turn, after one of each that is not counted. wrk writes documents of {Documents.Bytes} bytes over
+            Medians of {plan.Rounds} new clusters of each, in turn, after one of each that is not counted. wrk writes documents of {Samples.Bytes} bytes over
             {Connections} connections as soon as all three members serve. Each is started as its users would, and its program is there already:
 
                 dotnet run --project src/RestReplicas.Local

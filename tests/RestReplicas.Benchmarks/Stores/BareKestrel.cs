@@ -21,7 +21,7 @@ internal sealed class BareKestrel : IAsyncDisposable
 
     public int Process => _process.Id;
 
-    public static Exchange Get => new("GET", $"/v1/bench/{Exchange.Key}", null, KeyDigits: 9, Documents.Name);
+    public static Exchange Get => new("GET", $"/v1/bench/{Exchange.Key}", null, KeyDigits: 9, Samples.Name);
 
     /// <summary>With the garbage collector that web applications have by default, as our replicas do.</summary>
     public static async Task<BareKestrel> Begin(CancellationToken cancelled)
@@ -42,7 +42,7 @@ internal sealed class BareKestrel : IAsyncDisposable
         builder.Logging.ClearProviders();
         builder.WebHost.UseUrls(url);
         await using var app = builder.Build();
-        var answer = Encoding.UTF8.GetBytes(Documents.OfLength(Documents.Bytes));
+        var answer = Encoding.UTF8.GetBytes(Samples.OfLength(Samples.Bytes));
         app.Run(context =>
         {
             context.Response.ContentType = "application/json";

@@ -3,13 +3,13 @@ using System.Net.Http.Json;
 namespace RestReplicas.Benchmarks.Stores;
 
 /// <summary>Three etcd with default settings, spoken to through their own JSON gateway.</summary>
-internal sealed class Etcd(Testbed testbed, string logs, int documentBytes = Documents.Bytes) : HttpStore(testbed, logs)
+internal sealed class Etcd(Testbed testbed, string logs, int documentBytes = Samples.Bytes) : HttpStore(testbed, logs)
 {
     /// <summary>Digits are base64 as well: twelve of them are the nine bytes that a key of ours has.</summary>
     private const int KeyDigits = 12;
 
     public override Exchange Put { get; } =
-        new("POST", "/v3/kv/put", $$"""{"key":"{{Exchange.Key}}","value":"{{Base64(Documents.OfLength(documentBytes))}}"}""", KeyDigits);
+        new("POST", "/v3/kv/put", $$"""{"key":"{{Exchange.Key}}","value":"{{Base64(Samples.OfLength(documentBytes))}}"}""", KeyDigits);
 
     /// <summary>What a member has, is called serializable there.</summary>
     public override Exchange Get(bool linearizable) =>

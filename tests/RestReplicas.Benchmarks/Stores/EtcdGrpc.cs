@@ -17,13 +17,13 @@ internal static class EtcdGrpc
 
     public static GrpcCall Put { get; } = new(
         "/etcdserverpb.KV/Put",
-        [.. Field(Key, _written), .. Field(Value, Encoding.UTF8.GetBytes(Documents.OfLength(Documents.Bytes)))],
+        [.. Field(Key, _written), .. Field(Value, Encoding.UTF8.GetBytes(Samples.OfLength(Samples.Bytes)))],
         Proof: Range(_written, linearizable: true));
 
     public static GrpcCall Get(bool linearizable) => Range(_filled, linearizable);
 
     private static GrpcCall Range(byte[] key, bool linearizable) => new(
-        "/etcdserverpb.KV/Range", [.. Field(Key, key), Serializable, (byte)(linearizable ? 0 : 1)], Documents.Name);
+        "/etcdserverpb.KV/Range", [.. Field(Key, key), Serializable, (byte)(linearizable ? 0 : 1)], Samples.Name);
 
     private static byte[] Field(byte tag, byte[] value)
     {

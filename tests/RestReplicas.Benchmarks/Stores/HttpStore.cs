@@ -34,7 +34,7 @@ internal abstract class HttpStore(Testbed testbed, string logs) : StoreCluster(t
     public override ILoad Load(double writes, bool linearizable = false) =>
         writes == 1 ? new Mix(Put) : new Mix(Get(linearizable), writes > 0 ? Put : null, writes);
 
-    public override Task WriteAll(int times, CancellationToken cancelled) => Write(times * Documents.Keys, Documents.Keys, cancelled);
+    public override Task WriteAll(int times, CancellationToken cancelled) => Write(times * Samples.Keys, Samples.Keys, cancelled);
 
     /// <summary>Writes the documents with the first keys.</summary>
     public Task Fill(int keys, CancellationToken cancelled) => Write(keys, keys, cancelled);

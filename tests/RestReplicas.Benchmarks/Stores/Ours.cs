@@ -3,7 +3,7 @@ namespace RestReplicas.Benchmarks.Stores;
 /// <summary>Three replicas and one Redis.</summary>
 /// <param name="extra">More for the environment of its replicas.</param>
 internal class Ours(
-    Testbed testbed, string logs, IReadOnlyDictionary<string, string?>? extra = null, int documentBytes = Documents.Bytes)
+    Testbed testbed, string logs, IReadOnlyDictionary<string, string?>? extra = null, int documentBytes = Samples.Bytes)
     : HttpStore(testbed, logs)
 {
     private const int KeyDigits = 9;
@@ -23,10 +23,10 @@ internal class Ours(
     /// <summary>Redis too: without it, nobody would stand.</summary>
     public override IEnumerable<int> Processes => base.Processes.Append(_redisProcess!.Id);
 
-    public override Exchange Put { get; } = new("PUT", AnyDocument, Documents.OfLength(documentBytes), KeyDigits);
+    public override Exchange Put { get; } = new("PUT", AnyDocument, Samples.OfLength(documentBytes), KeyDigits);
 
     public override Exchange Get(bool linearizable) =>
-        new("GET", linearizable ? $"{AnyDocument}?consistency=linearizable" : AnyDocument, null, KeyDigits, Documents.Name);
+        new("GET", linearizable ? $"{AnyDocument}?consistency=linearizable" : AnyDocument, null, KeyDigits, Samples.Name);
 
     public override HttpRequestMessage Write(Uri member, string key, string value) =>
         new(HttpMethod.Put, new Uri(member, $"/v1/bench/{key}"))

@@ -1,4 +1,4 @@
-using RestReplicas.Api.Json;
+using RestReplicas.Documents.Json;
 using RestReplicas.Client;
 
 namespace RestReplicas.Local.Import.Sending;

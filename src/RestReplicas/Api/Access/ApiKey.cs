@@ -1,4 +1,5 @@
 using RestReplicas.Api.Errors;
+using RestReplicas.Documents;
 
 namespace RestReplicas.Api.Access;
 
@@ -24,6 +25,8 @@ public sealed class ApiKey : IDisposable
 
     /// <summary>Returns the key of a request; null if the settings have no keys, so that everything is allowed.</summary>
     public static ApiKey? Of(HttpContext context) => context.Features.Get<ApiKey>();
+
+    public static Caller CallerOf(HttpContext context) => Of(context) is { } key ? new Caller(key.Name, key.Revoked) : default;
 
     /// <summary>Whether the key is for all collections.</summary>
     public bool IncludesAll => _collections.Contains(KeyOptions.AllCollections);

@@ -2,8 +2,9 @@ using RestReplicas.Api.Access;
 using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
-using RestReplicas.Api.Limits;
-using RestReplicas.Api.Patches;
+using RestReplicas.Documents;
+using RestReplicas.Documents.Batches;
+using RestReplicas.Documents.Patches;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Storage.State;
 
@@ -16,7 +17,7 @@ public sealed class BatchHandler(
     DocumentReader reader,
     RequestBodyReader bodies,
     WorkThreads threads,
-    PatchProposer proposer,
+    DocumentPatcher patcher,
     DocumentOptions limits,
     WriteOptions options)
 {
@@ -50,7 +51,7 @@ public sealed class BatchHandler(
 
         // Step 1 of "The life of a write" (PROTOCOL.md): the request is valid. Patches become changes when the batch is
         // proposed.
-        var write = new BatchWriteRequest(operations, proposer, max, conditions);
+        var write = new BatchWriteRequest(new Batch(operations, max, patcher), conditions);
         return ApiKey.Of(context) is { } key && !key.Has(KeyScopes.Write) ? await Check(context, write) : await coordinator.Execute(context, write);
     }
 
@@ -60,13 +61,8 @@ public sealed class BatchHandler(
         var requirements = new ReadRequirements(ReadConsistency.Linearizable, MaxStaleness: null, MinPosition: null, write.Conditions.Timeout, OnlyIfCached: false);
         return reads.Serve(context, requirements, () =>
         {
-            var checks = write.Operations.Select(operation => operation.Change).ToList();
-            var (applied, versions) = reader.Versions(checks.Select(check => (check.Collection, check.Id)));
-            var refused = Enumerable.Range(0, checks.Count).Where(i => !Condition.Holds(checks[i].Condition, versions[i])).Cast<int?>().FirstOrDefault();
-            Outcome outcome = refused is { } number
-                ? new Outcome.PreconditionFailed(number, versions[number])
-                : new Outcome.Done([.. checks.Select(_ => ChangeResult.Checked)], [.. checks.Select(check => check.Id)]);
-            return (applied, WriteAnswer.Of(write, new WriteResult.Applied(applied, outcome, Acks: 0, Voters: 0)));
+            var result = write.Batch.Check(reader);
+            return (result.Position, WriteAnswer.Of(write, result));
         });
     }
 

@@ -1,6 +1,8 @@
 using RestReplicas.Api.Http;
-using RestReplicas.Api.Json;
-using RestReplicas.Api.Patches;
+using RestReplicas.Documents;
+using RestReplicas.Documents.Batches;
+using RestReplicas.Documents.Json;
+using RestReplicas.Documents.Patches;
 
 namespace RestReplicas.Api.Batches;
 
@@ -175,12 +177,4 @@ public sealed class BatchRequestReader(ReadOnlyMemory<byte> body, DocumentOption
         _error ??= new(detail, value, JsonPointer.Shorten(path));
         return default;
     }
-}
-
-/// <summary>A valid operation of a batch.</summary>
-/// <param name="Change">A put (also for a post, with a generated id), a delete or a check. For a patch, a put without a body.</param>
-/// <param name="Patch">Makes the body from the stored document; null if the change is complete.</param>
-public sealed record BatchOperation(Change Change, Patch? Patch = null)
-{
-    public DocumentName Name => new(Change.Collection, Change.Id);
 }

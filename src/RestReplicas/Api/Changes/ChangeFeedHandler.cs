@@ -5,6 +5,7 @@ using RestReplicas.Api.Limits;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Status;
 using RestReplicas.Storage.State;
+using RestReplicas.Timing;
 
 namespace RestReplicas.Api.Changes;
 

@@ -1,6 +1,5 @@
 using System.ComponentModel.DataAnnotations;
 using RestReplicas.Api.Http;
-using RestReplicas.Api.Json;
 using RestReplicas.Storage.Log;
 
 namespace RestReplicas.Api.Changes;

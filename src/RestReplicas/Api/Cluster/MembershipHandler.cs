@@ -3,6 +3,7 @@ using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.LeaderRouting;
 using RestReplicas.Replication;
+using RestReplicas.Timing;
 
 namespace RestReplicas.Api.Cluster;
 

@@ -1,5 +1,4 @@
 using RestReplicas.Api.Http;
-using RestReplicas.Api.Json;
 using RestReplicas.Storage;
 
 namespace RestReplicas.Api.Cluster;

@@ -4,79 +4,144 @@ using RestReplicas.Api.Documents;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Lists;
+using RestReplicas.Api.Lists.Hints;
 using RestReplicas.Api.Patches;
+using RestReplicas.Documents.Selections;
 using RestReplicas.Replication.Pending;
+using RestReplicas.Storage.State;
 
 namespace RestReplicas.Api.Collections;
 
 /// <summary>Handles DELETE and PATCH of all documents that match filters, and DELETE of a whole collection.</summary>
 public sealed class CollectionWriteHandler(
-    WriteCoordinator coordinator, SelectionReader reader, PatchProposer proposer, PatchBodyReader patches, DocumentOptions limits, WriteOptions options)
+    WriteCoordinator coordinator,
+    SelectionWriter selections,
+    DocumentReader reader,
+    PatchBodyReader patches,
+    DocumentOptions limits,
+    WriteOptions options)
 {
-    public async Task<IResult> Delete(string collection, HttpContext context)
+    public Task<IResult> Delete(string collection, HttpContext context)
     {
         var query = new QueryStringReader(context.Request);
-        if (query.OneOf("all", "true") is null || MaySelectAll(context.Request))
-        {
-            return await Change(collection, query, null, default, context);
-        }
-
-        var empty = new Change.DeleteAll(collection, KeepsIndexes: query.OneOf("keep", "indexes") is not null);
-        var conditions = WriteConditions.Read(query, options);
-        IdempotencyKey? key = null;
-        return (query.Finish() ?? Check(context, conditions.Acks)
-            ?? IdempotencyKeyHeader.Read(context.Request, $"/v1/{collection}?all&{empty.KeepsIndexes}", default, out key)) is { } problem
-            ? problem
-            : await coordinator.Execute(context, new CollectionEmptyRequest(empty, conditions with { Key = key }));
+        return query.OneOf("all", "true") is null || MaySelectAll(context.Request)
+            ? ChangeMatching(collection, query, new SelectionDelete(), body: default, context)
+            : Empty(collection, query, context);
     }
 
     public async Task<IResult> PatchMatching(string collection, HttpContext context)
     {
         var (patch, body, problem) = await patches.Read(context.Request);
-        return problem is not null ? problem : await Change(collection, new(context.Request), patch, body, context);
-    }
-
-    private async Task<IResult> Change(string collection, QueryStringReader query, Patch? patch, ReadOnlyMemory<byte> body, HttpContext context)
-    {
-        var conditions = WriteConditions.Read(query, options);
-        var isClear = MaySelectAll(context.Request) && query.OneOf("all", "true") is not null;
-        var isLimited = query.Text("limit") is not null;
-        var list = ListRequest.Read(query, collection, limits);
-        IdempotencyKey? key = null;
-        if ((query.Finish() ?? Check(context, conditions.Acks) ?? CheckSelection(list!, patch)
-            ?? ApiKey.Of(context)?.Check(KeyScopes.Read, collection) // the number of matches reveals what the documents contain
-            ?? IdempotencyKeyHeader.Read(context.Request, $"/v1/{collection}?{Convert.ToHexString(list!.QueryKey.Span)}", body, out key)) is { } problem)
+        if (problem is not null)
         {
             return problem;
         }
 
-        var most = isLimited ? list!.Query.Limits.Documents : int.MaxValue;
-        return await coordinator.Execute(context, new SelectionWriteRequest(list!, most, patch, isClear, conditions with { Key = key }, reader, proposer, limits.MaxPatchWork));
+        return await ChangeMatching(collection, new QueryStringReader(context.Request), new SelectionPatch(patch!, limits), body, context);
     }
 
-    /// <summary>Whether a filter also selects documents without its member. A misspelled name then selects all: all=true must confirm it.</summary>
-    private static bool MaySelectAll(HttpRequest request) =>
-        request.Query.Any(given => given.Key.EndsWith("[ne]", StringComparison.Ordinal) || (given.Key.EndsWith("[exists]", StringComparison.Ordinal) && given.Value == "false"));
+    /// <summary>Refuses the conditions and parameters that no change of several documents takes.</summary>
+    internal static Problem? CheckConditions(HttpContext context, Acks acks)
+    {
+        if (EntityTags.HeaderOfCondition(context.Request) is { } condition)
+        {
+            return Problems.InvalidRequest(condition, "Several documents have no common version. Use a batch, with a condition for each.");
+        }
 
-    internal static Problem? Check(HttpContext context, Acks acks) =>
-        EntityTags.HeaderOfCondition(context.Request) is { } condition ? Problems.InvalidRequest(condition, "Several documents have no common version. Use a batch, with a condition for each.")
-        : acks == Acks.Leader ? Problems.InvalidRequest("acks", "acks=leader responds before the outcome is known, so it cannot report the number of documents.")
-        : null;
+        if (acks == Acks.Leader)
+        {
+            return Problems.InvalidRequest(
+                "acks", "acks=leader responds before the outcome is known, so it cannot report the number of documents.");
+        }
+
+        return null;
+    }
+
+    /// <summary>Whether a filter also selects documents without its member. A misspelled name then selects all of them.</summary>
+    private static bool MaySelectAll(HttpRequest request) => request.Query.Any(given =>
+        given.Key.EndsWith("[ne]", StringComparison.Ordinal)
+        || (given.Key.EndsWith("[exists]", StringComparison.Ordinal) && given.Value == "false"));
 
     /// <summary>Refuses a request without filters: a URL whose id got lost (<c>/v1/books/</c>) must not delete all books.</summary>
-    private static Problem? CheckSelection(ListRequest list, Patch? patch) => list switch
+    private static Problem? CheckSelection(ListRequest list, SelectionOperation operation)
     {
-        { Query.Order.Paths.Count: > 0 } or { Fields: not null } =>
-            Problems.InvalidRequest("sort", "Documents are changed in the order of their ids, and are not returned."),
-        { Filters.Count: > 0 } => null,
-        _ when patch is null => Problems.InvalidRequest("query", "Select documents with filters, as in a list (author=Snorri), or the whole collection with all=true."),
-        _ => Problems.InvalidRequest("query", "Select documents with filters, as in a list: author=Snorri."),
-    };
+        if (list.Query.Order.Paths.Count > 0 || list.Fields is not null)
+        {
+            return Problems.InvalidRequest("sort", "Documents are changed in the order of their ids, and are not returned.");
+        }
+
+        if (list.Filters.Count > 0)
+        {
+            return null;
+        }
+
+        var advice = operation is SelectionDelete
+            ? "Select documents with filters, as in a list (author=Snorri), or the whole collection with all=true."
+            : "Select documents with filters, as in a list: author=Snorri.";
+        return Problems.InvalidRequest("query", advice);
+    }
+
+    private async Task<IResult> Empty(string collection, QueryStringReader query, HttpContext context)
+    {
+        var empty = new Change.DeleteAll(collection, KeepsIndexes: query.OneOf("keep", "indexes") is not null);
+        var conditions = WriteConditions.Read(query, options);
+        if ((query.Finish() ?? CheckConditions(context, conditions.Acks)) is { } problem)
+        {
+            return problem;
+        }
+
+        var path = $"/v1/{collection}?all&{empty.KeepsIndexes}";
+        if (IdempotencyKeyHeader.Read(context.Request, path, body: default, out var key) is { } keyProblem)
+        {
+            return keyProblem;
+        }
+
+        return await coordinator.Execute(context, new CollectionEmptyRequest(empty, conditions with { Key = key }));
+    }
+
+    private async Task<IResult> ChangeMatching(
+        string collection, QueryStringReader query, SelectionOperation operation, ReadOnlyMemory<byte> body, HttpContext context)
+    {
+        var conditions = WriteConditions.Read(query, options);
+        var meansAll = MaySelectAll(context.Request) && query.OneOf("all", "true") is not null;
+        var isLimited = query.Text("limit") is not null;
+        if (ListRequest.Read(query, collection, limits) is not { } list)
+        {
+            return query.Finish()!;
+        }
+
+        if ((CheckConditions(context, conditions.Acks) ?? CheckSelection(list, operation)) is { } problem)
+        {
+            return problem;
+        }
+
+        // The number of matches reveals what the documents contain.
+        if (ApiKey.Of(context)?.Check(KeyScopes.Read, collection) is { } forbidden)
+        {
+            return forbidden;
+        }
+
+        var path = $"/v1/{collection}?{Convert.ToHexString(list.QueryKey.Span)}";
+        if (IdempotencyKeyHeader.Read(context.Request, path, body, out var key) is { } keyProblem)
+        {
+            return keyProblem;
+        }
+
+        var selection = new Selection(list.Query, operation, isLimited ? list.Query.Limits.Documents : int.MaxValue)
+        {
+            CheckFilters = () => meansAll ? null : ListHints.OfSelection(list, (operation as SelectionPatch)?.Patch, reader, limits),
+        };
+        var write = new SelectionWriteRequest(selections, new SelectionProgress(selection), list.QueryKey, conditions with { Key = key });
+        return await coordinator.Execute(context, write);
+    }
 }
 
 /// <summary>Deletes all documents of a collection in one change, whose result is their number.</summary>
 internal sealed record CollectionEmptyRequest(Change.DeleteAll Empty, WriteConditions Conditions) : DocumentWriteRequest(Empty, Conditions)
 {
-    public override WriteAnswer Answer(WriteAnswer result) =>
-        new(result.At, StatusCodes.Status200OK) { Body = WriteAnswer.Json(new SelectionBody { Deleted = long.Parse(result.Id!, CultureInfo.InvariantCulture) }), Before = result.At };
+    public override WriteAnswer Answer(WriteAnswer result)
+    {
+        var body = new SelectionBody { Deleted = long.Parse(result.Id!, CultureInfo.InvariantCulture) };
+        return new(result.At, StatusCodes.Status200OK) { Body = WriteAnswer.Json(body), Before = result.At };
+    }
 }

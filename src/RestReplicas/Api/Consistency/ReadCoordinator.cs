@@ -1,12 +1,15 @@
+using RestReplicas.Api.Access;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.LeaderRouting;
+using RestReplicas.Documents;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Replication.Status;
 using RestReplicas.Storage;
 using RestReplicas.Storage.Past;
 using RestReplicas.Storage.State;
+using RestReplicas.Timing;
 
 namespace RestReplicas.Api.Consistency;
 
@@ -14,7 +17,8 @@ namespace RestReplicas.Api.Consistency;
 /// Ensures that a read meets its client's requirements ("Reading" in PROTOCOL.md). The staleness bound is computed before
 /// the state is read, so the state is at least as recent as the bound says.
 /// </summary>
-public sealed class ReadCoordinator(Node node, DocumentReader reader, SessionCookie session, ReadOptions options, LeaderRouter router)
+public sealed class ReadCoordinator(
+    Node node, DocumentReader reader, MomentWaiter moments, SessionCookie session, ReadOptions options, LeaderRouter router)
 {
     /// <summary>Serves a read that has no other parameters than its requirements.</summary>
     public Task<IResult> Serve(HttpContext context, Func<(Position Applied, IResult Answer)> read)
@@ -145,14 +149,17 @@ public sealed class ReadCoordinator(Node node, DocumentReader reader, SessionCoo
             }
         }
 
-        return node.Status is { Leads: true, Damage: null } ? await DecideAsLeader(requirements, deadline, cancelled) : new(new FallbackAnswer(WhyNot(requirements)));
+        return node.Status is { Leads: true, Damage: null }
+            ? await DecideAsLeader(requirements, ApiKey.CallerOf(context), deadline, cancelled)
+            : new(new FallbackAnswer(WhyNot(requirements)));
     }
 
     /// <summary>
     /// Decides on the leader, which cannot pass the read on to another node. It confirms a staleness bound with a majority, and waits for a required
     /// position that it has not applied yet. That position might not exist.
     /// </summary>
-    private async ValueTask<Decision> DecideAsLeader(ReadRequirements requirements, Deadline deadline, CancellationToken cancelled)
+    private async ValueTask<Decision> DecideAsLeader(
+        ReadRequirements requirements, Caller caller, Deadline deadline, CancellationToken cancelled)
     {
         if (requirements.MaxStaleness is not null && !(requirements = await Confirm(requirements, deadline, cancelled)).Confirmed)
         {
@@ -172,7 +179,7 @@ public sealed class ReadCoordinator(Node node, DocumentReader reader, SessionCoo
             return granted;
         }
 
-        if (requirements.At is { } at && await MomentWaiter.WaitFor(at, node, reader, deadline) is { } unknown)
+        if (requirements.At is { } at && await moments.WaitFor(at, caller, deadline) is { } unknown)
         {
             return new(unknown is WriteResult.Unclear(var parameter, var why) ? Problems.InvalidRequest(parameter, why) : NotConfirmed());
         }

@@ -1,6 +1,6 @@
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
-using RestReplicas.Api.Limits;
+using RestReplicas.Documents;
 using RestReplicas.Replication.Pending;
 
 namespace RestReplicas.Api.Consistency;

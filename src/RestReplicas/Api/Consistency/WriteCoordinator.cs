@@ -3,13 +3,15 @@ using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.LeaderRouting;
 using RestReplicas.Api.Limits;
+using RestReplicas.Documents;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Pending;
+using RestReplicas.Timing;
 
 namespace RestReplicas.Api.Consistency;
 
 /// <summary>Executes a write on this node, or routes it to the leader.</summary>
-public sealed class WriteCoordinator(Node node, WriteBudget budget, RepeatedWrites repeated, LeaderRouter router)
+public sealed class WriteCoordinator(Node node, DocumentWriter writer, WriteBudget budget, RepeatedWrites repeated, LeaderRouter router)
 {
     public async Task<IResult> Execute(HttpContext context, WriteRequest write)
     {
@@ -49,8 +51,8 @@ public sealed class WriteCoordinator(Node node, WriteBudget budget, RepeatedWrit
             }
             else
             {
-                // Not cancelled when the client disconnects, because the write may happen anyway. The time limit ends the wait.
-                var result = await write.Propose(node, claim, attempts.Deadline, ApiKey.Of(context)?.Revoked ?? CancellationToken.None);
+                var attempt = new WriteAttempt(ApiKey.CallerOf(context), write.Conditions.Key, write.Conditions.Acks, attempts.Deadline);
+                var result = await write.Propose(writer, attempt, claim);
                 answer = result is WriteResult.NotLeader or WriteResult.Lost && !attempts.AreOver ? null : AnswerTo(write, context, result, attempts);
             }
         }

@@ -1,7 +1,6 @@
 using RestReplicas.Api.Errors;
-using RestReplicas.Api.Http;
 using RestReplicas.Api.Limits;
-using RestReplicas.Replication;
+using RestReplicas.Documents;
 using RestReplicas.Replication.Pending;
 
 namespace RestReplicas.Api.Consistency;
@@ -15,10 +14,9 @@ public abstract record WriteRequest(WriteConditions Conditions)
     /// <summary>Whether a part of the request may have been written although the rest was refused.</summary>
     public virtual bool MayHaveWritten => false;
 
-    /// <summary>Proposes the write on this node. Returns <see cref="WriteResult.NotLeader"/> immediately if the node does not lead.</summary>
+    /// <summary>Proposes the write on this node. Returns <see cref="WriteResult.NotLeader"/> immediately if it does not lead.</summary>
     /// <param name="claim">The memory that the request has reserved. The size of the computed documents is added to it.</param>
-    /// <param name="cancelled">Cancels the wait for other patches of the same documents. A write that was proposed is not cancelled.</param>
-    public abstract ValueTask<WriteResult> Propose(Node node, WriteBudget.Claim claim, Deadline deadline, CancellationToken cancelled);
+    public abstract ValueTask<WriteResult> Propose(DocumentWriter writer, WriteAttempt attempt, WriteBudget.Claim claim);
 
     /// <summary>Completes the response to a write that was committed, or accepted (202).</summary>
     public abstract WriteAnswer Answer(WriteAnswer result);

@@ -99,23 +99,23 @@ public static class DocumentDocs
         Parameters = [Collection, Id, CommittedAcks, .. WriteParameters[1..], Expires, IfMatch, BodyCoding],
         Bodies =
         [
-            new(MergePatch.MediaType, "The patch: the members to change, or a list of operations.", """{"pages":301,"draft":null}"""),
+            new(PatchBodyReader.MergePatchType, "The patch: the members to change, or a list of operations.", """{"pages":301,"draft":null}"""),
             new(
-                JsonPatch.MediaType,
+                PatchBodyReader.JsonPatchType,
                 "The operations, which are applied atomically.",
                 """[{"op":"test","path":"/pages","value":300},{"op":"replace","path":"/pages","value":301}]""",
                 typeof(IReadOnlyList<object>),
                 limits => limits.Documents.MaxPatchOperations),
         ],
         Answers = [Written(200, "Changed.", WrittenExample, ETag, Preference)],
-        Headers = [new("Accept-Patch", "The supported media types, if the body could not be read.", $"{MergePatch.MediaType}, {JsonPatch.MediaType}, application/json", 400, 413, 415)],
+        Headers = [new("Accept-Patch", "The supported media types, if the body could not be read.", $"{PatchBodyReader.MergePatchType}, {PatchBodyReader.JsonPatchType}, application/json", 400, 413, 415)],
         Problems =
         [
             .. WriteProblems, Missing, Problems.InvalidPatch(new("'op' is one of: add, remove, replace, move, copy, test.", 8, "/0/op")),
             Problems.PatchFailed(new(new(7), 48100), new(PatchErrorKind.TestFailed, 0, "/pages")),
             Problems.PatchFailed(new(new(7), 48100), new(PatchErrorKind.TooLarge, 1, "/chapters/-")),
             .. BodyProblems[1..^1],
-            Problems.UnsupportedMediaType($"Send it with Content-Type: {MergePatch.MediaType} or {JsonPatch.MediaType}."),
+            Problems.UnsupportedMediaType($"Send it with Content-Type: {PatchBodyReader.MergePatchType} or {PatchBodyReader.JsonPatchType}."),
             Problems.Contended(Sample),
         ],
     };

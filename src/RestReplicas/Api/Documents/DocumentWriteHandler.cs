@@ -4,20 +4,28 @@ using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Limits;
 using RestReplicas.Api.Patches;
-using RestReplicas.Replication;
+using RestReplicas.Documents;
+using RestReplicas.Documents.Patches;
 using RestReplicas.Replication.Pending;
 
 namespace RestReplicas.Api.Documents;
 
-/// <summary>Step 1 of "The life of a write" (PROTOCOL.md): converts a request to a command. A patch is converted when it is proposed.</summary>
+/// <summary>Step 1 of "The life of a write" (PROTOCOL.md): converts a request to a change. A patch is applied when proposed.</summary>
 public sealed class DocumentWriteHandler(
-    WriteCoordinator coordinator, RequestBodyReader bodies, PatchBodyReader patches, PatchProposer proposer, WorkThreads threads, DocumentOptions limits, WriteOptions options)
+    WriteCoordinator coordinator,
+    RequestBodyReader bodies,
+    PatchBodyReader patches,
+    DocumentPatcher patcher,
+    WorkThreads threads,
+    DocumentOptions limits,
+    WriteOptions options)
 {
     public async Task<IResult> Post(string collection, HttpContext context)
     {
         if (EntityTags.HeaderOfCondition(context.Request) is { } condition)
         {
-            return Problems.InvalidRequest(condition, "A POST makes a new document, so there is no version to compare. PUT takes conditions.");
+            return Problems.InvalidRequest(
+                condition, "A POST makes a new document, so there is no version to compare. PUT takes conditions.");
         }
 
         // The id is generated once, so that every retry of the command uses the same id.
@@ -34,21 +42,35 @@ public sealed class DocumentWriteHandler(
             return patchProblem;
         }
 
-        var (problem, conditions) = await WriteConditions.Read(context.Request, $"/v1/{collection}/{id}", body, options, threads);
-        problem ??= conditions switch
+        var (fault, conditions) = await WriteConditions.Read(context.Request, $"/v1/{collection}/{id}", body, options, threads);
+        if ((fault ?? CheckPatchConditions(conditions)) is { } problem)
         {
-            { Condition: Condition.Absent } => Problems.InvalidRequest(HeaderNames.IfNoneMatch, "A PATCH changes an existing document. PUT creates one."),
-            { Acks: Acks.Leader } => Problems.InvalidRequest("acks", "acks=leader responds before the outcome is known, so it cannot be used with a patch."),
-            _ => null,
-        };
-        return problem is not null ? problem
-            : await coordinator.Execute(context, new PatchWriteRequest(new(collection, id, conditions.Condition, default, conditions.Expiry), patch!, proposer, conditions));
+            return problem;
+        }
+
+        var put = new Change.Put(collection, id, conditions.Condition, Body: default, conditions.Expiry);
+        return await coordinator.Execute(context, new PatchWriteRequest(new DocumentPatch(put, patch!, patcher), conditions));
     }
 
-    public async Task<IResult> Delete(string collection, string id, HttpContext context) =>
-        WriteConditions.Read(context.Request, $"/v1/{collection}/{id}", default, options, out var conditions) is { } problem
-            ? problem
-            : await coordinator.Execute(context, new DocumentWriteRequest(new Change.Delete(collection, id, conditions.Condition), conditions));
+    public async Task<IResult> Delete(string collection, string id, HttpContext context)
+    {
+        if (WriteConditions.Read(context.Request, $"/v1/{collection}/{id}", body: default, options, out var conditions) is { } problem)
+        {
+            return problem;
+        }
+
+        var delete = new Change.Delete(collection, id, conditions.Condition);
+        return await coordinator.Execute(context, new DocumentWriteRequest(delete, conditions));
+    }
+
+    private static Problem? CheckPatchConditions(WriteConditions conditions) => conditions switch
+    {
+        { Condition: Condition.Absent } =>
+            Problems.InvalidRequest(HeaderNames.IfNoneMatch, "A PATCH changes an existing document. PUT creates one."),
+        { Acks: Acks.Leader } =>
+            Problems.InvalidRequest("acks", "acks=leader responds before the outcome is known, so it cannot be used with a patch."),
+        _ => null,
+    };
 
     private async Task<IResult> Store(string collection, string id, string path, HttpContext context)
     {
@@ -59,9 +81,14 @@ public sealed class DocumentWriteHandler(
         }
 
         var (problem, conditions) = await WriteConditions.Read(context.Request, path, body.Bytes, options, threads);
+        if (problem is not null)
+        {
+            return problem;
+        }
+
+        var put = new Change.Put(collection, id, conditions.Condition, body.Bytes, conditions.Expiry);
         var hint = HttpMethods.IsPost(context.Request.Method) ? OwnIdHint.Of(collection, body.Bytes) : null;
-        return problem is not null ? problem
-            : await coordinator.Execute(context, new DocumentWriteRequest(new Change.Put(collection, id, conditions.Condition, body.Bytes, conditions.Expiry), conditions, hint));
+        return await coordinator.Execute(context, new DocumentWriteRequest(put, conditions, hint));
     }
 }
 
@@ -69,8 +96,8 @@ public sealed class DocumentWriteHandler(
 /// <param name="Hint">A hint at a possible mistake in the request; null if there is none.</param>
 public record DocumentWriteRequest(Change Change, WriteConditions Conditions, string? Hint = null) : WriteRequest(Conditions)
 {
-    public override ValueTask<WriteResult> Propose(Node node, WriteBudget.Claim claim, Deadline deadline, CancellationToken cancelled) =>
-        node.Write(new(Conditions.Key, [Change]), Conditions.Acks, deadline.Remaining, CancellationToken.None);
+    public override ValueTask<WriteResult> Propose(DocumentWriter writer, WriteAttempt attempt, WriteBudget.Claim claim) =>
+        writer.Write(attempt, [Change]);
 
     public override WriteAnswer Answer(WriteAnswer result) => result.ForDocument(
         Change is Change.PutIndex ? $"{Change.Collection}/_indexes" : Change.Collection,
@@ -83,24 +110,16 @@ public record DocumentWriteRequest(Change Change, WriteConditions Conditions, st
 }
 
 /// <summary>A patch of one document. Its change is computed again for every attempt.</summary>
-/// <param name="Put">The change without its body, which the patch computes.</param>
-public sealed record PatchWriteRequest(Change.Put Put, Patch Patch, PatchProposer Proposer, WriteConditions Conditions)
-    : WriteRequest(Conditions)
+public sealed record PatchWriteRequest(DocumentPatch Patch, WriteConditions Conditions) : WriteRequest(Conditions)
 {
-    private Change? _last;
-
     public override bool HasPatches => true;
 
-    private DocumentName Name => new(Put.Collection, Put.Id);
+    public override ValueTask<WriteResult> Propose(DocumentWriter writer, WriteAttempt attempt, WriteBudget.Claim claim) =>
+        writer.ComputeAndWrite(attempt, Patch, claim.TryResize);
 
-    public override ValueTask<WriteResult> Propose(Node node, WriteBudget.Claim claim, Deadline deadline, CancellationToken cancelled) =>
-        Proposer.Propose([Name], Compute, claim, Conditions.Acks, deadline, cancelled);
-
-    public override WriteAnswer Answer(WriteAnswer result) => result.ForDocument(
-        Put.Collection,
-        Put.Id,
-        Conditions,
-        !Conditions.WantsDocument ? null : result.Replayed ? Proposer.Read(Name, result.At) : (_last as Change.Put)?.Body);
-
-    private Command Compute(PatchBudget work) => new(Conditions.Key, [_last = Proposer.Compute(Put, Patch, work)]);
+    public override WriteAnswer Answer(WriteAnswer result)
+    {
+        var document = Conditions.WantsDocument ? Patch.WrittenDocument(result.At, result.Replayed) : null;
+        return result.ForDocument(Patch.Name.Collection, Patch.Name.Id, Conditions, document);
+    }
 }

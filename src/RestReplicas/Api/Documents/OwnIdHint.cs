@@ -1,5 +1,5 @@
 using RestReplicas.Api.Http;
-using RestReplicas.Api.Limits;
+using RestReplicas.Documents;
 
 namespace RestReplicas.Api.Documents;
 

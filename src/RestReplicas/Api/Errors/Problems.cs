@@ -1,5 +1,5 @@
 using System.Text.Encodings.Web;
-using RestReplicas.Api.Json;
+using RestReplicas.Documents.Json;
 using RestReplicas.Storage.Past;
 
 namespace RestReplicas.Api.Errors;

@@ -2,8 +2,9 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Options;
 using Microsoft.Net.Http.Headers;
 using RestReplicas.Api.Errors;
-using RestReplicas.Api.Json;
 using RestReplicas.Api.Limits;
+using RestReplicas.Documents;
+using RestReplicas.Documents.Json;
 using BadHttpRequestException = Microsoft.AspNetCore.Http.BadHttpRequestException;
 
 namespace RestReplicas.Api.Http;

@@ -2,7 +2,7 @@ using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Documents;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
-using RestReplicas.Api.Json;
+using RestReplicas.Documents.Json;
 using RestReplicas.Storage;
 using RestReplicas.Storage.State;
 

@@ -2,6 +2,7 @@ using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Status;
+using RestReplicas.Timing;
 using RestReplicas.Tracing;
 
 namespace RestReplicas.Api.LeaderRouting;

@@ -1,4 +1,5 @@
 using RestReplicas.Api.Errors;
+using RestReplicas.Documents;
 
 namespace RestReplicas.Api.Limits;
 
@@ -39,6 +40,9 @@ public sealed class WriteBudget
     {
         /// <summary>Reserves this much memory, instead of what the request had reserved before.</summary>
         public Problem? Resize(int bytes) => Hold(Budget._bytes, bytes, bytes > SmallBytes ? Budget._spare : 0);
+
+        /// <inheritdoc cref="MemoryReserver"/>
+        public bool TryResize(int bytes) => Resize(bytes) is null;
 
         /// <summary>Counts the request as one write, however often this is called.</summary>
         public Problem? Enter(bool hasPatches) => Hold(Budget._places, 1) ?? (hasPatches ? Hold(Budget._patches, 1) : null);

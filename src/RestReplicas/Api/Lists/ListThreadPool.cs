@@ -1,5 +1,6 @@
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Limits;
+using RestReplicas.Documents;
 
 namespace RestReplicas.Api.Lists;
 
@@ -27,6 +28,10 @@ public sealed class ListThreadPool(ReadOptions options, LimitOptions limits) : I
             _limit.Change(client, 1, 0);
         }
     }
+
+    /// <summary>Reads for no client in particular. Returns null if too many lists are queued or running.</summary>
+    public async ValueTask<T?> TryRun<T>(Func<T> read)
+        where T : class => (await Run(client: null, read)).Value;
 
     public void Dispose() => _threads.Dispose();
 }

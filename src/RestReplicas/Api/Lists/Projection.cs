@@ -1,4 +1,4 @@
-using RestReplicas.Api.Json;
+using RestReplicas.Documents.Json;
 
 namespace RestReplicas.Api.Lists;
 

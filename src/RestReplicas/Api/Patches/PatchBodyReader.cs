@@ -1,18 +1,23 @@
 using Microsoft.Net.Http.Headers;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
-using RestReplicas.Api.Json;
-using RestReplicas.Api.Limits;
+using RestReplicas.Documents;
+using RestReplicas.Documents.Json;
+using RestReplicas.Documents.Patches;
 
 namespace RestReplicas.Api.Patches;
 
 /// <summary>Reads a request body that is a merge patch or a JSON Patch.</summary>
 public sealed class PatchBodyReader(RequestBodyReader bodies, WorkThreads threads, DocumentOptions limits)
 {
+    public const string MergePatchType = "application/merge-patch+json";
+
+    public const string JsonPatchType = "application/json-patch+json";
+
     /// <summary>The JSON levels that a JSON Patch adds around its values.</summary>
     private const int JsonLevelsOfPatch = 2;
 
-    private static readonly string[] MediaTypes = [MergePatch.MediaType, JsonPatch.MediaType, RequestBodyReader.MediaType];
+    private static readonly string[] MediaTypes = [MergePatchType, JsonPatchType, RequestBodyReader.MediaType];
 
     public async ValueTask<(Patch? Patch, byte[] Body, Problem? Problem)> Read(HttpRequest request)
     {
@@ -41,7 +46,7 @@ public sealed class PatchBodyReader(RequestBodyReader bodies, WorkThreads thread
         // batch.
         var merges = type.Equals(RequestBodyReader.MediaType, StringComparison.OrdinalIgnoreCase)
             ? value.Kind == JsonValueKind.Object
-            : type.Equals(MergePatch.MediaType, StringComparison.OrdinalIgnoreCase);
+            : type.Equals(MergePatchType, StringComparison.OrdinalIgnoreCase);
         if (merges != (value.Kind == JsonValueKind.Object))
         {
             var detail = merges

@@ -1,11 +1,11 @@
 using Microsoft.AspNetCore.Http;
-using RestReplicas.Api.Collections;
-using RestReplicas.Api.Http;
 using RestReplicas.Api.Lists;
-using RestReplicas.Api.Patches;
+using RestReplicas.Documents;
+using RestReplicas.Documents.Selections;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Tests.Api.Consistency;
-using RestReplicas.Tests.Api.Patches;
+using RestReplicas.Tests.Documents.Patches;
+using RestReplicas.Timing;
 
 namespace RestReplicas.Tests.Api.Collections;
 
@@ -36,12 +36,12 @@ public sealed class CollectionWriteTests : FolderTest, IAsyncLifetime
 
         async Task Meet(string expected, Func<Task<Answer>> attempt)
         {
-            var (before, turn) = (_node.Status.Applied.Index, new TaskCompletionSource<(Command?, WriteResult?)>());
-            var first = _node.Services.GetRequiredService<PatchProposer>().Propose([new("books", "")], () => new(turn.Task), default, Acks.Majority, Deadline.After(Eventually.Limit), Cancelled);
+            var before = _node.Status.Applied.Index;
+            using var turn = new DocumentLock(_node.Services.GetRequiredService<DocumentLocks>(), [new("books", "")]);
+            Assert.True(await turn.Take(Deadline.After(Eventually.Limit), Cancelled));
             var attempts = new[] { attempt(), attempt() };
             await _node.Until(status => status.Applied.Index >= before + attempts.Length);
-            turn.SetResult((null, new WriteResult.Overloaded()));
-            await first;
+            turn.Dispose();
             Assert.All(await Task.WhenAll(attempts), answer => Assert.Equal(expected, answer.Text));
         }
     }
@@ -131,9 +131,10 @@ public sealed class CollectionWriteTests : FolderTest, IAsyncLifetime
         var list = ListRequest.Read(new(new DefaultHttpContext { Request = { QueryString = new("?even=true") } }.Request), "books", new())!;
         var limits = new DocumentOptions();
         var reader = _node.Services.GetRequiredService<SelectionReader>();
-        foreach (var patch in (Patch?[])[null, Patched.Read("""{"x":1}""")])
+        foreach (var operation in (SelectionOperation[])[new SelectionDelete(), new SelectionPatch(Patched.Read("""{"x":1}"""), limits)])
         {
-            var (step, _) = await reader.Read(list, new([], ""), 2, patch, new(limits.MaxPatchWork), last: null, isClear: true);
+            var selection = new Selection(list.Query, operation, MaxDocuments: 2);
+            var (step, _) = await reader.Read(selection, new(selection.Start, selection.MaxDocuments, new(limits.MaxPatchWork)));
             Assert.Equal(["b000", "b002"], step!.Changes.Select(change => change.Id));
             var changed = (await _node.Put("/v1/books/b002", """{"even":true,"new":1}""")).Is(200)["ETag"];
             var result = Assert.IsType<WriteResult.Applied>(await _node.Node.Write(new(null, step.Changes), Acks.Majority, Eventually.Limit, TestContext.Current.CancellationToken));

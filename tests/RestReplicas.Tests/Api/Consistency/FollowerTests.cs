@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Http;
 using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Limits;
+using RestReplicas.Documents;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Tests.Api.Http;
@@ -307,7 +308,7 @@ public sealed class FollowerTests(WebClusterFixture fixture) : IClassFixture<Web
     /// <summary>Its node led when it came, and was replaced before anybody else had it.</summary>
     private sealed record LostWrite() : WriteRequest(new WriteConditions(Acks.Majority, TimeSpan.FromSeconds(20)))
     {
-        public override ValueTask<WriteResult> Propose(Node node, WriteBudget.Claim claim, Deadline deadline, CancellationToken cancelled) =>
+        public override ValueTask<WriteResult> Propose(DocumentWriter writer, WriteAttempt attempt, WriteBudget.Claim claim) =>
             ValueTask.FromResult<WriteResult>(new WriteResult.Lost(new(new(1), 1)));
 
         public override WriteAnswer Answer(WriteAnswer result) => throw new InvalidOperationException("it was not done");

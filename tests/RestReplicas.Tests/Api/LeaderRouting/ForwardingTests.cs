@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Http;
-using RestReplicas.Api.Http;
 using RestReplicas.Api.LeaderRouting;
+using RestReplicas.Timing;
 
 namespace RestReplicas.Tests.Api.LeaderRouting;
 

@@ -7,6 +7,7 @@ using RestReplicas.Api.Access;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Limits;
+using RestReplicas.Documents;
 
 namespace RestReplicas.Tests.Api.Limits;
 

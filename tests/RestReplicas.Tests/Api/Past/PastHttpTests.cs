@@ -1,3 +1,4 @@
+using RestReplicas.Storage.Indexes;
 using RestReplicas.Tests.Replication;
 
 namespace RestReplicas.Tests.Api.Past;
@@ -72,6 +73,53 @@ public sealed class PastHttpTests
         (await node.Send("DELETE", "/v1/rooms/b02/_versions")).Is(204);
         Assert.Equal(1, (await node.Get("/v1/rooms/b02/_versions")).Is(200).Json.GetProperty("items").GetArrayLength());
         (await node.Get($"/v1/rooms/b02?.at={wrong["Replica-At"]}")).IsProblem(404, "not-found");
+    }
+
+    /// <summary>A refusal says that nothing was changed, so a request that has restored something leaves it to the next one.</summary>
+    [Theory]
+    [InlineData(3, 0, false)]
+    [InlineData(3, 0, true)]
+    [InlineData(3, 1, false)]
+    [InlineData(0, 1, true)]
+    public async Task An_index_that_cannot_be_restored_is_named_in_a_refusal(int documents, int freeIndexes, bool hasKey)
+    {
+        await using var cluster = await WebCluster.Start(1);
+        var node = await cluster.Leader();
+        for (var i = 0; i < documents; i++)
+        {
+            (await node.Put($"/v1/rooms/b{i}", "{}")).Is(201);
+        }
+
+        string[] deleted = ["a", "b"];
+        await CreateIndexes(deleted);
+        await Task.Delay(1100, Cancelled); // the past has a moment in each second
+        var accident = (await node.Send("DELETE", "/v1/rooms?all=true")).Is(200);
+        await CreateIndexes(Enumerable.Range(0, IndexTable.MaxIndexes - freeIndexes).Select(i => $"new{i}"));
+
+        var restore = $"/v1/rooms/_restore?.at={accident["Replica-At"]}";
+        (string, string)[] headers = hasKey ? [("Idempotency-Key", "cure")] : [];
+        var first = (await node.Send("POST", restore, headers)).Is(200);
+        Assert.Equal($"{documents}", first.Member("restored"));
+        Assert.NotNull(first.Member("next"));
+
+        var rest = $"{restore}&cursor={first.Member("next")}";
+        var refusal = await node.Send("POST", rest, headers);
+        refusal.IsProblem(409, "refused").Names($"index '{deleted[freeIndexes]}'", "16 indexes");
+        Assert.Equal("none", refusal.Member("outcome"));
+
+        (await node.Send("DELETE", "/v1/rooms/_indexes/new0")).Is(204);
+        (await node.Send("DELETE", "/v1/rooms/_indexes/new1")).Is(204);
+        Assert.Equal("""{"restored":0,"changed":0,"next":null}""", (await node.Send("POST", rest, headers)).Is(200).Text);
+        (await node.Get("/v1/rooms/_indexes/a")).Is(200);
+        (await node.Get("/v1/rooms/_indexes/b")).Is(200);
+
+        async Task CreateIndexes(IEnumerable<string> names)
+        {
+            foreach (var name in names)
+            {
+                (await node.Put($"/v1/rooms/_indexes/{name}", $$"""{"path":"{{name}}"}""")).Is(201);
+            }
+        }
     }
 
     [Fact]

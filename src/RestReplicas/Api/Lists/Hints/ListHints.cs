@@ -1,6 +1,7 @@
 using RestReplicas.Api.Access;
-using RestReplicas.Api.Patches;
 using RestReplicas.Configuration.Loading;
+using RestReplicas.Documents.Patches;
+using RestReplicas.Replication.Pending;
 using RestReplicas.Storage.Indexes;
 using RestReplicas.Storage.State;
 
@@ -41,7 +42,7 @@ internal static partial class ListHints
     /// Finds a filter that matches every document only because no document has the filtered member, and suggests what may have been meant. Returns null if
     /// there is none. A filter on a member that the patch sets is skipped: then the client does mean all documents.
     /// </summary>
-    public static (string Filter, string Why)? OfSelection(ListRequest list, Patch? patch, DocumentReader reader, DocumentOptions limits)
+    public static WriteResult.Unclear? OfSelection(ListRequest list, Patch? patch, DocumentReader reader, DocumentOptions limits)
     {
         foreach (var given in list.Filters)
         {
@@ -57,7 +58,7 @@ internal static partial class ListHints
                 if (reader.List(having, CancellationToken.None).Result is ListResult.Page { Items: [] } none)
                 {
                     var advice = Advice(path.Text, path, Sample(list, none, reader, CancellationToken.None));
-                    return (given.Name, $"{NoMember(path, none.Cost.Rows)}{advice} The filter would select all documents, so nothing was changed. If you mean all, add all=true.");
+                    return new(given.Name, $"{NoMember(path, none.Cost.Rows)}{advice} The filter would select all documents, so nothing was changed. If you mean all, add all=true.");
                 }
             }
         }

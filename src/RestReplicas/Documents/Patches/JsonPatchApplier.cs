@@ -1,0 +1,143 @@
+using RestReplicas.Documents.Json;
+
+namespace RestReplicas.Documents.Patches;
+
+/// <summary>Applies a JSON Patch. Checks the limits after every operation, so that repeated copies cannot exceed them even temporarily.</summary>
+/// <param name="maxDepth">The maximum number of levels. It must be small enough for recursion.</param>
+public sealed class JsonPatchApplier(long maxBytes, int maxDepth, PatchBudget work)
+{
+    private PatchErrorKind _fault;
+    private string _pointer = "";
+
+    /// <summary>Returns the new value, which need not be an object, or the error.</summary>
+    /// <exception cref="PatchBudgetException">The operations take too much work.</exception>
+    public (RawJsonValue? Result, PatchError? Fault) Apply(RawJsonValue document, IReadOnlyList<PatchOperation> operations)
+    {
+        var result = document;
+        for (var i = 0; i < operations.Count; i++)
+        {
+            _pointer = operations[i].Path.Text;
+            if (ApplyOperation(operations[i], result) is not { } next)
+            {
+                return (null, new(_fault, i, JsonPointer.Shorten(_pointer)));
+            }
+
+            result = next;
+        }
+
+        return (result, null);
+    }
+
+    /// <summary>Returns null and sets <see cref="_fault"/> if the operation fails.</summary>
+    private RawJsonValue? ApplyOperation(PatchOperation operation, RawJsonValue document)
+    {
+        var path = operation.Path;
+        switch (operation.Verb)
+        {
+            case PatchVerb.Test:
+                var found = Find(document, path);
+                work.Read(found is null ? 0 : operation.Value!.Size + found.Size);
+                return found is null ? null : JsonEquality.AreEqual(found, operation.Value!) ? document : Fail<RawJsonValue>(PatchErrorKind.TestFailed);
+            case PatchVerb.Copy:
+                return Find(document, operation.From!) is { } original ? Put(document, path, PatchVerb.Add, original) : null;
+            case PatchVerb.Move:
+                return Find(document, operation.From!) is not { } moved ? null
+                    : operation.From!.Text == path.Text ? document
+                    : Put(Edit(document, operation.From.Tokens, PatchVerb.Remove, null)!, path, PatchVerb.Add, moved);
+            case PatchVerb.Remove:
+                return Edit(document, path.Tokens, PatchVerb.Remove, null);
+            default:
+                return Put(document, path, operation.Verb, operation.Value!);
+        }
+    }
+
+    private RawJsonValue? Put(RawJsonValue document, JsonPointer path, PatchVerb verb, RawJsonValue value)
+    {
+        work.Read(value.IsEdited ? value.Size : 0); // the work to compute its depth
+        var edited = Edit(document, path.Tokens, verb, value);
+        return edited is null ? null
+            : edited.Size > maxBytes ? Fail<RawJsonValue>(PatchErrorKind.TooLarge)
+            : path.Tokens.Length + value.Depth > maxDepth ? Fail<RawJsonValue>(PatchErrorKind.TooDeep)
+            : edited;
+    }
+
+    /// <summary>Edits the value at the path. Returns null and sets <see cref="_fault"/> if that is not possible.</summary>
+    private RawJsonValue? Edit(RawJsonValue target, ReadOnlySpan<string> path, PatchVerb verb, RawJsonValue? value)
+    {
+        if (path.IsEmpty)
+        {
+            return value ?? Fail<RawJsonValue>(PatchErrorKind.WholeDocument);
+        }
+
+        var isLast = path.Length == 1;
+        if (Locate(target, path[0], isLast && verb == PatchVerb.Add) is not { } at)
+        {
+            return null;
+        }
+
+        var isNew = at == target.Members.Count || (isLast && verb == PatchVerb.Add && target.Kind == JsonValueKind.Array);
+        if (!isLast && (value = Edit(target.Members[at].Value, path[1..], verb, value)) is null)
+        {
+            return null;
+        }
+
+        work.Read(target.IsEdited ? 0 : target.Members.Count);
+        return isLast && verb == PatchVerb.Remove ? target.RemoveAt(at)
+            : isNew ? target.Insert(at, target.Kind == JsonValueKind.Object ? path[0] : null, value!)
+            : target.Set(at, value!);
+    }
+
+    private RawJsonValue? Find(RawJsonValue document, JsonPointer pointer)
+    {
+        var outer = _pointer;
+        _pointer = pointer.Text;
+        var found = document;
+        foreach (var token in pointer.Tokens)
+        {
+            if (Locate(found, token, adding: false) is not { } at)
+            {
+                return null;
+            }
+
+            found = found.Members[at].Value;
+        }
+
+        _pointer = outer;
+        return found;
+    }
+
+    /// <summary>Returns the index of an existing or new member or element. If there is none, sets <see cref="_fault"/> and returns null.</summary>
+    private int? Locate(RawJsonValue container, string token, bool adding)
+    {
+        if (container.IsContainer)
+        {
+            work.Read(container.UnreadBytes);
+            work.Visit(container.Members.Count);
+        }
+
+        if (container.Kind == JsonValueKind.Object)
+        {
+            var at = container.Find(token);
+            return at >= 0 ? at : adding ? container.Members.Count : Fail<int?>(PatchErrorKind.NoSuchMember);
+        }
+
+        if (container.Kind != JsonValueKind.Array)
+        {
+            return Fail<int?>(PatchErrorKind.NotAContainer);
+        }
+
+        var end = container.Members.Count;
+        if ((token == "-" ? end : JsonPointer.ReadIndex(token)) is not { } index)
+        {
+            return Fail<int?>(PatchErrorKind.NotAnIndex);
+        }
+
+        return index < end || (index == end && adding) ? index : Fail<int?>(PatchErrorKind.OutOfBounds);
+    }
+
+    private T? Fail<T>(PatchErrorKind fault)
+    {
+        _fault = fault;
+        return default;
+    }
+}

@@ -1,0 +1,18 @@
+using RestReplicas.Replication.Pending;
+
+namespace RestReplicas.Documents.Selections;
+
+/// <summary>The documents that match filters, and what is done to each of them.</summary>
+/// <param name="Query">The filters, in the order of ids. For <see cref="SelectionRestore"/>, it reads the past.</param>
+/// <param name="MaxDocuments">The maximum number of documents to change.</param>
+public sealed record Selection(ListQuery Query, SelectionOperation Operation, int MaxDocuments)
+{
+    /// <summary>
+    /// Returns a refusal if the filters select more than the client seems to mean; otherwise null. It is called on a thread for lists,
+    /// before the first step, and only if there are matches.
+    /// </summary>
+    public Func<WriteResult.Unclear?> CheckFilters { get; init; } = () => null;
+
+    /// <summary>The position after which the first document follows.</summary>
+    public ListPosition Start => Query.After ?? new ListPosition([], "");
+}

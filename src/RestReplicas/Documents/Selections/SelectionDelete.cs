@@ -1,0 +1,13 @@
+using RestReplicas.Documents.Patches;
+using RestReplicas.Storage;
+
+namespace RestReplicas.Documents.Selections;
+
+/// <summary>Deletes each document.</summary>
+public sealed class SelectionDelete : SelectionOperation
+{
+    public override bool WritesDocuments => false;
+
+    public override Decision Decide(string collection, StoredDocument document, PatchBudget work) =>
+        Decision.Write(new Change.Delete(collection, document.Id, new Condition.Unchanged(document.Version)));
+}

@@ -1,0 +1,35 @@
+using RestReplicas.Documents.Patches;
+using RestReplicas.Storage;
+
+namespace RestReplicas.Documents.Selections;
+
+/// <summary>What a request does to each document of a <see cref="Selection"/>. An instance belongs to one request.</summary>
+public abstract class SelectionOperation
+{
+    /// <summary>Whether the operation writes documents, so that the request counts among the patches of a node.</summary>
+    public abstract bool WritesDocuments { get; }
+
+    /// <summary>Reads what all documents of a step need.</summary>
+    public virtual void BeginStep()
+    {
+    }
+
+    /// <summary>Decides about one document. A change must require the version from which it was computed.</summary>
+    /// <exception cref="PatchBudgetException">The document takes more work than is left.</exception>
+    public abstract Decision Decide(string collection, StoredDocument document, PatchBudget work);
+
+    /// <summary>Returns the changes that follow the last document. Each gets a log entry of its own, and must be safe to repeat.</summary>
+    public virtual IEnumerable<Change> FinalChanges(ListQuery query) => [];
+
+    /// <summary>What happens to one document.</summary>
+    /// <param name="Change">Null if the document stays as it is.</param>
+    /// <param name="IsSkipped">Whether it stays although it is not as the client wants it. The response counts such documents.</param>
+    public readonly record struct Decision(Change? Change, bool IsSkipped)
+    {
+        public static Decision NothingToDo => new(Change: null, IsSkipped: false);
+
+        public static Decision Skip => new(Change: null, IsSkipped: true);
+
+        public static Decision Write(Change change) => new(change, IsSkipped: false);
+    }
+}

@@ -1,0 +1,141 @@
+using RestReplicas.Replication.Pending;
+
+namespace RestReplicas.Documents.Selections;
+
+/// <summary>
+/// How far a request has come with its selection. Each step has an idempotency key that is derived from the request's, so every
+/// attempt finds the steps that are done, on any leader.
+/// </summary>
+public sealed class SelectionProgress(Selection selection)
+{
+    /// <summary>A valid id, for a cursor that no document follows.</summary>
+    private const string AnyId = "0";
+
+    private IdempotencyKey? _requestKey;
+
+    /// <summary>The key of this part of the request. With another cursor or limit, a client's key stands for another part.</summary>
+    private IdempotencyKey? _partKey;
+
+    private ListPosition _position = selection.Start;
+    private bool _isComplete;
+
+    public Selection Selection => selection;
+
+    /// <summary>The position of the first step; null if there is none.</summary>
+    public Position? Began { get; private set; }
+
+    /// <summary>The number of steps that changed documents, including those of earlier attempts.</summary>
+    public int Steps { get; private set; }
+
+    /// <summary>The number of documents that were deleted, patched or restored.</summary>
+    public int Changed { get; private set; }
+
+    /// <summary>The number of documents that the operation skipped.</summary>
+    public int Skipped { get; private set; }
+
+    /// <summary>The position after which the remaining documents follow; null if nothing remains to do.</summary>
+    public ListPosition? Next => _isComplete ? null : _position;
+
+    /// <summary>The one of <see cref="SelectionOperation.FinalChanges"/> that ended the attempt; null if none did.</summary>
+    public Change? FailedFinalChange { get; private set; }
+
+    /// <summary>The result of the latest step that changed documents; null if there is none.</summary>
+    internal WriteResult? LatestStep { get; private set; }
+
+    /// <summary>Whether the client made the key. It may then retry a day later, when other documents match.</summary>
+    internal bool HasKeyOfClient => _requestKey is { Hash.IsRelays: false };
+
+    internal bool HasKeyOfRelay => _requestKey is { Hash.IsRelays: true };
+
+    /// <summary>
+    /// The key of the next step. The first step has the request's own key, which tells other nodes whether anything was written.
+    /// </summary>
+    internal IdempotencyKey? StepKey => _partKey is null || Steps == 0 ? _partKey : Derive(_partKey, $" {Steps}");
+
+    private string CursorPart => selection.Query.After is { } after ? $" after {after.Id}" : "";
+
+    /// <summary>Begins an attempt, which knows no step yet.</summary>
+    internal void Begin(IdempotencyKey? requestKey)
+    {
+        _requestKey = requestKey;
+        BeginPart(CursorPart);
+    }
+
+    /// <summary>Counts a step that this attempt has computed.</summary>
+    internal void Add(SelectionStep step, WriteResult.Applied result)
+    {
+        Skipped += step.Skipped;
+        _position = step.End;
+        _isComplete = step.IsLast;
+        if (step.Changes.Count > 0)
+        {
+            CountStep(result, result.Position, step.Changes.Count);
+        }
+    }
+
+    /// <summary>
+    /// Continues from what an earlier attempt stored under <see cref="StepKey"/>. Returns false if the request ends with this result:
+    /// it is no such replay, or the earlier attempt ended there.
+    /// </summary>
+    internal bool TryContinueAfter(WriteResult result)
+    {
+        if (result is not WriteResult.Applied { Outcome: Outcome.Replayed { First: Outcome.Done { Ids: [.., var lastId] ids } } replay })
+        {
+            return false;
+        }
+
+        if (StoredProgress.Parse(lastId) is not { } stored)
+        {
+            _position = new ListPosition([], lastId);
+            CountStep(result, replay.At, ids.Count);
+            return true;
+        }
+
+        if (stored.MaxDocuments != selection.MaxDocuments)
+        {
+            BeginPart($"{CursorPart} limit {selection.MaxDocuments}");
+            return true;
+        }
+
+        Skipped = stored.Skipped;
+        _position = new ListPosition([], stored.Next ?? "");
+        _isComplete = stored.Next is null;
+        return false;
+    }
+
+    /// <summary>Leaves a final change to the request that continues this one, which will find no more documents.</summary>
+    internal void FailAt(Change finalChange)
+    {
+        FailedFinalChange = finalChange;
+        _isComplete = false;
+        if (_position.Id.Length == 0)
+        {
+            _position = new ListPosition([], AnyId); // the selection has no documents at all
+        }
+    }
+
+    internal StoredProgress ToStored() => new(selection.MaxDocuments, Skipped, Next?.Id);
+
+    /// <summary>Each suffix contains a space, so no client can use the same key.</summary>
+    private static IdempotencyKey Derive(IdempotencyKey key, string suffix) => new(key.Owner, key.Value + suffix, () => key.Fingerprint);
+
+    private void BeginPart(string suffix)
+    {
+        _partKey = HasKeyOfClient && suffix.Length > 0 ? Derive(_requestKey!, suffix) : _requestKey;
+        _position = selection.Start;
+        _isComplete = false;
+        Steps = 0;
+        Changed = 0;
+        Skipped = 0;
+        LatestStep = null;
+        FailedFinalChange = null;
+    }
+
+    private void CountStep(WriteResult result, Position written, int documents)
+    {
+        Began ??= written;
+        LatestStep = result;
+        Steps++;
+        Changed += documents;
+    }
+}

@@ -1,0 +1,126 @@
+using RestReplicas.Documents.Patches;
+using RestReplicas.Replication.Pending;
+using RestReplicas.Storage;
+using RestReplicas.Storage.Indexes;
+using RestReplicas.Storage.State;
+using RestReplicas.Timing;
+
+namespace RestReplicas.Documents.Selections;
+
+/// <summary>
+/// Reads the documents of a selection and computes their changes, in steps. A step is one log entry and delays the writes behind it,
+/// so the number of its documents, their new size and the time to compute them are limited.
+/// </summary>
+public sealed class SelectionReader(DocumentReader reader, ListRunner runList, WorkThreads workers, DocumentOptions limits)
+{
+    private const int MaxDocuments = 200;
+
+    /// <summary>The name under which all steps together take turns with clients' request bodies.</summary>
+    private const string WorkerClient = "changes by filter";
+
+    private static readonly TimeSpan MaxTime = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>A step ends when its new documents have this size. With one more, it is still no larger than the largest batch.</summary>
+    private readonly int _maxBytes = Math.Min(1 << 20, limits.MaxBatchBytes - limits.MaxBytes);
+
+    /// <summary>Returns the next step, or the reason why there is none.</summary>
+    /// <exception cref="PatchBudgetException">The first document alone takes more work than is left.</exception>
+    public async ValueTask<(SelectionStep? Step, WriteResult? Refusal)> Read(Selection selection, StepBounds bounds)
+    {
+        if (await runList(() => FindMatches(selection, bounds)) is not { } matches)
+        {
+            return (null, new WriteResult.Overloaded());
+        }
+
+        if (matches.Refusal is not null)
+        {
+            return (null, matches.Refusal);
+        }
+
+        return (await workers.Run(() => Compute(selection, bounds, matches.Page), WorkerClient), null);
+    }
+
+    /// <summary>
+    /// Lists the documents that would be changed, as they were read: as many as the selection allows, or those that are found in time.
+    /// Returns null if too many lists are being read.
+    /// </summary>
+    public async ValueTask<ListResult.Page?> Preview(Selection selection, Deadline deadline)
+    {
+        var found = new List<StoredDocument>();
+        var work = new PatchBudget(limits.MaxPatchWork);
+        ListPosition? next = selection.Start;
+        do
+        {
+            var (step, _) = await Read(selection, new StepBounds(next, selection.MaxDocuments - found.Count, work));
+            if (step is null)
+            {
+                return null;
+            }
+
+            found.AddRange(step.Documents);
+            next = step.IsLast ? null : step.End;
+        }
+        while (next is not null && found.Count < selection.MaxDocuments && !deadline.IsOver);
+
+        var isAll = next is null && selection.Query.After is null;
+        return new ListResult.Page(found, next, new ListCost(found.Count, Index: null)) { Count = new(found.Count, IsExact: isAll) };
+    }
+
+    private Matches FindMatches(Selection selection, StepBounds bounds)
+    {
+        var documents = Math.Min(MaxDocuments, bounds.MaxDocuments);
+        var pageLimits = new ListLimits(documents, limits.MaxScan, limits.MaxScanBytes, PageBytes: limits.MaxBatchBytes / 2);
+        var query = selection.Query with { After = bounds.After, Limits = pageLimits };
+        var page = (ListResult.Page)reader.List(query, CancellationToken.None).Result;
+        return new Matches(page, bounds.IsFirst && page.Items.Count > 0 ? selection.CheckFilters() : null);
+    }
+
+    private SelectionStep Compute(Selection selection, StepBounds bounds, ListResult.Page page)
+    {
+        var started = Stopwatch.GetTimestamp();
+        var step = new SelectionStep(bounds.After);
+        selection.Operation.BeginStep();
+        foreach (var document in page.Items)
+        {
+            if (!step.IsEmpty && (step.Bytes > _maxBytes || Stopwatch.GetElapsedTime(started) > MaxTime))
+            {
+                return step;
+            }
+
+            try
+            {
+                var decision = document.Version > bounds.NewestVersion
+                    ? SelectionOperation.Decision.Skip
+                    : selection.Operation.Decide(selection.Query.Collection, document, bounds.Work);
+                step.Add(document, decision);
+            }
+            catch (PatchBudgetException) when (!step.IsEmpty)
+            {
+                return step; // the next step begins with this document, and ends the request
+            }
+        }
+
+        step.EndWith(page);
+        return step;
+    }
+}
+
+/// <summary>Where a step begins, and what it may do.</summary>
+/// <param name="After">The position after which its documents follow.</param>
+/// <param name="MaxDocuments">The number of documents that the request may still change.</param>
+/// <param name="Work">The work that the request's patches may still take.</param>
+public sealed record StepBounds(ListPosition After, int MaxDocuments, PatchBudget Work)
+{
+    /// <summary>Documents that were written after this position are skipped; null if none are.</summary>
+    public Position? NewestVersion { get; init; }
+
+    /// <summary>Whether nothing was changed yet, so that the filters are checked (<see cref="Selection.CheckFilters"/>).</summary>
+    public bool IsFirst { get; init; }
+}
+
+/// <summary>A page of a selection's documents.</summary>
+/// <param name="Refusal">The reason why they must not be changed; null if there is none.</param>
+public sealed record Matches(ListResult.Page Page, WriteResult? Refusal);
+
+/// <summary>Reads on one of the threads that all lists share. Returns null if too many lists are queued or running.</summary>
+public delegate ValueTask<Matches?> ListRunner(Func<Matches> read);

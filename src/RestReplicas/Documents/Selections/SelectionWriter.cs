@@ -1,0 +1,190 @@
+using RestReplicas.Documents.Patches;
+using RestReplicas.Replication;
+using RestReplicas.Replication.Pending;
+using RestReplicas.Timing;
+
+namespace RestReplicas.Documents.Selections;
+
+/// <summary>Changes the documents of a selection in the order of their ids, in atomic steps.</summary>
+public sealed class SelectionWriter(Node node, DocumentWriter writer, SelectionReader reader, MomentWaiter moments, DocumentOptions limits)
+{
+    /// <summary>
+    /// Makes one attempt. If it ends early after some steps, the result is that of the latest step, and the client continues at
+    /// <see cref="SelectionProgress.Next"/>.
+    /// </summary>
+    public async ValueTask<WriteResult> Write(WriteAttempt attempt, SelectionProgress progress, MemoryReserver reserve)
+    {
+        progress.Begin(attempt.Key);
+        if (progress.Selection.Query.At is { } at && await moments.WaitFor(at, attempt.Caller, attempt.Deadline) is { } notFinal)
+        {
+            return notFinal;
+        }
+
+        // Each of these returns null to go on, or the result with which the attempt ends.
+        return await FindEarlierSteps(attempt, progress)
+            ?? await WriteSteps(attempt, progress, reserve)
+            ?? await WriteFinalChanges(attempt, progress)
+            ?? await StoreProgress(attempt, progress)
+            ?? ResultSoFar(progress);
+    }
+
+    /// <summary>
+    /// Returns a check that reveals what is stored under a key. A known key replays its outcome. With a new key, the check fails as
+    /// stale, which is not stored, so the key stays unused.
+    /// </summary>
+    private static Change.Check Probe(Selection selection)
+    {
+        var anyVersion = new Position(new Term(1), 1);
+        return new Change.Check(selection.Query.Collection, StoredProgress.Prefix, new Condition.Unchanged(anyVersion));
+    }
+
+    /// <summary>Whether the next leader should get the request. With a relay's key, it knows the finished steps by their keys.</summary>
+    private static bool IsForNextLeader(WriteResult result, SelectionProgress progress) =>
+        result is WriteResult.NotLeader or WriteResult.Lost && (progress.LatestStep is null || progress.HasKeyOfRelay);
+
+    /// <summary>With a client's key, counts the steps of earlier requests, and finds how they ended.</summary>
+    private async ValueTask<WriteResult?> FindEarlierSteps(WriteAttempt attempt, SelectionProgress progress)
+    {
+        while (progress.HasKeyOfClient)
+        {
+            var result = await WriteAlone(attempt, progress.StepKey, Probe(progress.Selection));
+            if (result is WriteResult.Applied { Outcome: Outcome.Stale })
+            {
+                break;
+            }
+
+            if (!progress.TryContinueAfter(result))
+            {
+                return result;
+            }
+        }
+
+        return null;
+    }
+
+    private async ValueTask<WriteResult?> WriteSteps(WriteAttempt attempt, SelectionProgress progress, MemoryReserver reserve)
+    {
+        var selection = progress.Selection;
+        var start = progress.Next;
+        var work = new PatchBudget(limits.MaxPatchWork);
+        var lastStart = Deadline.After(attempt.Deadline.Remaining * 3 / 4); // leaves time for the last step and for the response
+
+        // A request that a client repeats leaves alone what was written after its earlier steps.
+        Position? newestVersion = progress.LatestStep is WriteResult.Applied { Outcome: Outcome.Replayed earlier } ? earlier.At : null;
+        while (progress.Changed < selection.MaxDocuments && progress.Next is { } next)
+        {
+            attempt.Caller.Revoked.ThrowIfCancellationRequested();
+            var bounds = new StepBounds(next, selection.MaxDocuments - progress.Changed, work)
+            {
+                NewestVersion = newestVersion,
+                IsFirst = progress.Steps == 0 && selection.Query.After is null,
+            };
+            var key = progress.StepKey;
+            var write = new StepWrite(node, reader, selection, bounds, key);
+            var result = await writer.ComputeAndWrite(attempt with { Key = key }, write, reserve);
+            if (result.IsRefused || result is WriteResult.Applied { Outcome: Outcome.Stale })
+            {
+                var hasAdvanced = progress.LatestStep is not null || next != start;
+                return hasAdvanced && !IsForNextLeader(result, progress) ? ResultSoFar(progress) : result;
+            }
+
+            if (result is WriteResult.Applied { Outcome: Outcome.Done } applied)
+            {
+                progress.Add(write.Step!, applied);
+            }
+            else if (!progress.TryContinueAfter(result))
+            {
+                return result;
+            }
+
+            if (lastStart.IsOver && progress.Next is not null)
+            {
+                return ResultSoFar(progress);
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>
+    /// A refusal says that nothing was changed. So a request that has changed something ends early instead, as between two steps, and
+    /// the request that continues it gets the refusal.
+    /// </summary>
+    private async ValueTask<WriteResult?> WriteFinalChanges(WriteAttempt attempt, SelectionProgress progress)
+    {
+        if (progress.Next is not null)
+        {
+            return null;
+        }
+
+        var hasWritten = progress.LatestStep is not null;
+        foreach (var change in progress.Selection.Operation.FinalChanges(progress.Selection.Query))
+        {
+            var result = await WriteAlone(attempt, key: null, change);
+            if (result is not WriteResult.Applied { Outcome: Outcome.Done })
+            {
+                progress.FailAt(change);
+                return hasWritten && !IsForNextLeader(result, progress) ? ResultSoFar(progress) : result;
+            }
+
+            hasWritten = true;
+        }
+
+        return null;
+    }
+
+    /// <summary>With a client's key, stores how the request ended.</summary>
+    private async ValueTask<WriteResult?> StoreProgress(WriteAttempt attempt, SelectionProgress progress)
+    {
+        if (!progress.HasKeyOfClient)
+        {
+            return null;
+        }
+
+        var check = new Change.Check(progress.Selection.Query.Collection, progress.ToStored().ToString(), new Condition.Absent());
+        var result = await WriteAlone(attempt, progress.StepKey, check);
+
+        // If neither a step nor the end is stored, a repeated request could not know that there was nothing to do.
+        return progress.LatestStep is null && result is not WriteResult.Applied ? result : null;
+    }
+
+    private ValueTask<WriteResult> WriteAlone(WriteAttempt attempt, IdempotencyKey? key, Change change) =>
+        writer.Write(attempt with { Key = key, Acks = Acks.Majority }, [change]);
+
+    private WriteResult ResultSoFar(SelectionProgress progress) => progress.LatestStep ?? NothingWritten(node);
+
+    private static WriteResult.Applied NothingWritten(Node node) => new(node.Status.Applied, new Outcome.Done([], []), Acks: 0, Voters: 0);
+
+    /// <summary>One step, which is computed again if one of its documents changes meanwhile.</summary>
+    private sealed class StepWrite(Node node, SelectionReader reader, Selection selection, StepBounds bounds, IdempotencyKey? key)
+        : ComputedWrite
+    {
+        private bool _hasProbed;
+
+        /// <summary>The step as it was computed last.</summary>
+        public SelectionStep? Step { get; private set; }
+
+        /// <summary>All steps in a collection share one lock.</summary>
+        public override IReadOnlyList<DocumentName> Locks => [new DocumentName(selection.Query.Collection, "")];
+
+        public override async ValueTask<Computation> Compute()
+        {
+            // An earlier or concurrent attempt has done this step, so a probe with the same key returns that attempt's outcome. It is
+            // sent only once: if the key has just been forgotten, the next call computes the step again.
+            if (!_hasProbed && key is not null && node.Knows(key))
+            {
+                _hasProbed = true;
+                return Computation.Of([Probe(selection)]);
+            }
+
+            var (step, refusal) = await reader.Read(selection, bounds);
+            if (step is null)
+            {
+                return Computation.Of(refusal!);
+            }
+
+            Step = step;
+            return step.Changes.Count > 0 ? Computation.Of(step.Changes) : Computation.Of(NothingWritten(node));
+        }
+    }
+}

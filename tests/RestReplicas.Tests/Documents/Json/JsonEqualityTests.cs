@@ -1,0 +1,65 @@
+using RestReplicas.Documents.Json;
+using RestReplicas.Tests.Documents.Patches;
+
+namespace RestReplicas.Tests.Documents.Json;
+
+public class JsonEqualityTests
+{
+    [Theory]
+    [InlineData("1", "1.0", true)]
+    [InlineData("1", "1e0", true)]
+    [InlineData("1", "0.1E+1", true)]
+    [InlineData("100", "1e2", true)]
+    [InlineData("0.00120", "12e-4", true)]
+    [InlineData("0", "-0", true)]
+    [InlineData("0.000", "0e999", true)]
+    [InlineData("-10.50", "-1.05e1", true)]
+    [InlineData("1e400", "10e399", true)]
+    [InlineData("1e-400", "0.1e-399", true)]
+    [InlineData("123456789012345678901234567890.5", "1234567890123456789012345678905e-1", true)]
+    [InlineData("1e007", "10000000", true)]
+    [InlineData("1e-000000000000000000000000000000", "1", true)]
+    [InlineData("-0e5", "0", true)]
+    [InlineData("1", "-1", false)]
+    [InlineData("1", "10", false)]
+    [InlineData("0.1", "0.01", false)]
+    [InlineData("12", "1.2", false)]
+    [InlineData("12", "121", false)]
+    [InlineData("9007199254740993", "9007199254740992", false)]
+    [InlineData("1e400", "1e401", false)]
+    [InlineData("1e400", "1e-400", false)]
+    [InlineData("0.1", "0.1000000000000000055511151231257827", false)]
+    [InlineData("1e100000000000000000000", "1e100000000000000000001", false)]
+    [InlineData("1e100000000000000000000", "1e-100000000000000000000", false)]
+    [InlineData("1e100000000000000000000", "1", false)]
+    public void Numbers_are_equal_by_what_they_are_worth_to_the_last_digit(string one, string other, bool equal)
+    {
+        Assert.Equal((equal, equal), (AreEqual(one, other), AreEqual(other, one)));
+    }
+
+    [Theory]
+    [InlineData("1e100000000000000000000", "1e100000000000000000000", true)]
+    [InlineData("[1e-3000000000]", "[1e-3000000000]", true)]
+    [InlineData("1e3000000000", "10e2999999999", false)]
+    [InlineData("""{"a":1e3000000000,"b":[1]}""", """{"b":[ 1.0 ],"\u0061":1e3000000000}""", true)]
+    public void With_an_exponent_beyond_32_bits_the_text_counts(string one, string other, bool equal) => Assert.Equal(equal, AreEqual(one, other));
+
+    [Theory]
+    [InlineData("\"\\u0041\\/\"", "\"A/\"", true)]
+    [InlineData("\"\\ud83d\\ude00\"", "\"😀\"", true)]
+    [InlineData("\"é\"", "\"e\u0301\"", false)]
+    [InlineData("[1,[2.0]]", "[ 1.0 , [ 2 ] ]", true)]
+    [InlineData("[1,2]", "[1]", false)]
+    [InlineData("""{"a":1,"b":[]}""", """{"b":[],"\u0061":1.0}""", true)]
+    [InlineData("""{"a":1}""", """{"b":1}""", false)]
+    [InlineData("{}", "[]", false)]
+    [InlineData("null", "false", false)]
+    [InlineData("true", "true", true)]
+    public void Other_values_are_equal_by_what_they_mean(string one, string other, bool equal) => Assert.Equal(equal, AreEqual(one, other));
+
+    [Fact]
+    public void An_object_that_has_a_key_twice_equals_none_that_has_two_keys() =>
+        Assert.False(JsonEquality.AreEqual(RawJsonValue.Parse("""{"a":1,"a":1}"""u8.ToArray()), RawJsonValue.Parse("""{"a":1,"b":1}"""u8.ToArray())));
+
+    private static bool AreEqual(string one, string other) => JsonEquality.AreEqual(Patched.Value(one), Patched.Value(other));
+}

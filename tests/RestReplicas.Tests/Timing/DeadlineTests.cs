@@ -1,0 +1,15 @@
+using RestReplicas.Timing;
+
+namespace RestReplicas.Tests.Timing;
+
+public sealed class DeadlineTests
+{
+    [Fact]
+    public void Of_two_limits_the_nearer_one_counts()
+    {
+        var deadline = Deadline.After(TimeSpan.FromMinutes(10));
+        Assert.Equal(TimeSpan.FromSeconds(1), deadline.AtMost(TimeSpan.FromSeconds(1)));
+        Assert.InRange(deadline.AtMost(TimeSpan.FromHours(1)), TimeSpan.FromMinutes(1), TimeSpan.FromMinutes(10));
+        Assert.Equal(TimeSpan.Zero, Deadline.After(TimeSpan.Zero).AtMost(TimeSpan.FromHours(1)));
+    }
+}
