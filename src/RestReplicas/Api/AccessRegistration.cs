@@ -15,34 +15,29 @@ public static class AccessRegistration
         builder.Services.AddHostedService(provider => provider.GetRequiredService<AccessGate>());
         builder.Services.AddHostedService(provider => provider.GetRequiredService<AccessLog>());
         builder.Services.AddHostedService<CredentialMonitor>();
-        builder.Services.AddSingleton<AccessGate>().AddSingleton<KeyRing>().AddSingleton<AccessLog>().AddSingleton<KeysFile>().AddSingleton<KeyMiddleware>();
+        builder.Services.AddSingleton<AccessGate>();
+        builder.Services.AddSingleton<KeyRing>();
+        builder.Services.AddSingleton<AccessLog>();
+        builder.Services.AddSingleton<KeysFile>();
+        builder.Services.AddSingleton<KeyMiddleware>();
         builder.Services.AddCors();
-        builder.Services.AddOptions<CorsOptions>().Configure<AccessOptions, AccessGate>((cors, access, gate) => cors.AddDefaultPolicy(policy =>
-        {
-            // After a redirect, the browser checks the CORS headers of the leader. All nodes must therefore have the same policy, without
-            // credentials. Each node answers preflight requests itself, because browsers do not follow redirects of these (Fetch).
-            _ = access.Origins.Count == 0 ? policy.AllowAnyOrigin() : policy.SetIsOriginAllowed(gate.Knows);
-            policy.AllowAnyHeader().AllowAnyMethod().WithExposedHeaders(
-            [
-                .. ReplicaHeaders.All, "Replica-Cluster", "ETag", "Location", "Link", "Last-Modified", "Age", "Retry-After", "Idempotency-Replayed",
-                "Preference-Applied", "X-Total-Count", "Server-Timing", "Content-Disposition", "Accept-Encoding", "Accept-Patch", "Allow", "Vary", "Via",
-            ])
-            .SetPreflightMaxAge(TimeSpan.FromHours(1));
-        }));
+        builder.Services.AddOptions<CorsOptions>().Configure<AccessOptions, AccessGate>(
+            (cors, access, gate) => cors.AddDefaultPolicy(policy => ConfigureCors(policy, access, gate)));
         return builder;
     }
 
     /// <summary>
-    /// Applies <c>X-Forwarded-For</c>, <c>-Proto</c>, <c>-Host</c> and <c>-Prefix</c> of the proxies in <c>Access:Proxies</c> to the request.
-    /// Everything after this reads the client's address, and the scheme, host and path base that the client used, from the request itself. Without
-    /// trusted proxies this adds nothing, and the headers are ignored.
+    /// Applies <c>X-Forwarded-For</c>, <c>-Proto</c>, <c>-Host</c> and <c>-Prefix</c> of the proxies in <c>Access:Proxies</c> to the
+    /// request. Everything after this reads the client's address, and the scheme, host and path base that the client used, from the request
+    /// itself. Without trusted proxies this adds nothing, and the headers are ignored.
     /// </summary>
     public static IApplicationBuilder UseTrustedProxies(this IApplicationBuilder app)
     {
         var proxies = app.ApplicationServices.GetRequiredService<AccessOptions>().ReadProxies();
         if (proxies.Count > 0)
         {
-            var options = new ForwardedHeadersOptions { ForwardedHeaders = ForwardedHeaders.All, ForwardLimit = null }; // any number of trusted proxies
+            // Any number of trusted proxies.
+            var options = new ForwardedHeadersOptions { ForwardedHeaders = ForwardedHeaders.All, ForwardLimit = null };
             options.KnownProxies.Clear(); // loopback is trusted by default
             options.KnownIPNetworks.Clear();
             proxies.ToList().ForEach(options.KnownIPNetworks.Add);
@@ -53,21 +48,24 @@ public static class AccessRegistration
     }
 
     /// <summary>
-    /// Adds the checks after CORS, so that a web page can read why its request was refused. A refused preflight gets no CORS headers, so the browser
-    /// does not send the request.
+    /// Adds the checks after CORS, so that a web page can read why its request was refused. A refused preflight gets no CORS headers, so
+    /// the browser does not send the request.
     /// </summary>
     public static WebApplication UseAccess(this WebApplication app)
     {
         var gate = app.Services.GetRequiredService<AccessGate>();
-        app.UseWhen(
-            context => context.Request.Headers.Origin.Count > 0 && !(PageRequests.IsPreflight(context.Request) && gate.Check(context.Request) is not null),
-            pages => pages.UseCors());
+        app.UseWhen(context => NeedsCors(context.Request, gate), pages => pages.UseCors());
         app.Use((context, next) => gate.Check(context.Request) is { } problem ? problem.ExecuteAsync(context) : next(context));
-        Warn(app.Services.GetRequiredService<Node>(), app.Services.GetRequiredService<NodeOptions>(), app.Services.GetRequiredService<AccessOptions>());
+        Warn(
+            app.Services.GetRequiredService<Node>(),
+            app.Services.GetRequiredService<NodeOptions>(),
+            app.Services.GetRequiredService<AccessOptions>());
         return app;
     }
 
-    /// <summary>Adds the check of keys, if the settings have any. Must come after routing, because routes define which scope they need.</summary>
+    /// <summary>
+    /// Adds the check of keys, if the settings have any. Must come after routing, because routes define which scope they need.
+    /// </summary>
     public static WebApplication UseKeys(this WebApplication app)
     {
         app.Services.GetRequiredService<KeysFile>().Load();
@@ -79,6 +77,33 @@ public static class AccessRegistration
         return app;
     }
 
+    /// <summary>
+    /// After a redirect, the browser checks the CORS headers of the leader. All nodes must therefore have the same policy, without
+    /// credentials. Each node answers preflight requests itself, because browsers do not follow redirects of these (Fetch).
+    /// </summary>
+    private static void ConfigureCors(CorsPolicyBuilder policy, AccessOptions access, AccessGate gate)
+    {
+        if (access.Origins.Count == 0)
+        {
+            policy.AllowAnyOrigin();
+        }
+        else
+        {
+            policy.SetIsOriginAllowed(gate.Knows);
+        }
+
+        string[] exposed =
+        [
+            .. ReplicaHeaders.All, "Replica-Cluster", "ETag", "Location", "Link", "Last-Modified", "Age", "Retry-After",
+            "Idempotency-Replayed", "Preference-Applied", "X-Total-Count", "Server-Timing", "Content-Disposition", "Accept-Encoding",
+            "Accept-Patch", "Allow", "Vary", "Via",
+        ];
+        policy.AllowAnyHeader().AllowAnyMethod().WithExposedHeaders(exposed).SetPreflightMaxAge(TimeSpan.FromHours(1));
+    }
+
+    private static bool NeedsCors(HttpRequest request, AccessGate gate) =>
+        request.Headers.Origin.Count > 0 && !(PageRequests.IsPreflight(request) && gate.Check(request) is not null);
+
     private static void Warn(Node node, NodeOptions options, AccessOptions access)
     {
         if (!access.NeedsKey && !options.PublicListener.Addresses.All(address => address.IsLoopback))
@@ -86,14 +111,17 @@ public static class AccessRegistration
             node.Warnings.Set(
                 "access",
                 $"Anyone who reaches {options.PublicListen ?? options.PublicUrl} can read and change everything: no key is required. "
-                + "Set Access:KeysFile or Access:Keys ('key create' makes a key), keep others away from that port, or listen on loopback only (Node:PublicListen).");
+                + "Set Access:KeysFile or Access:Keys ('key create' makes a key), keep others away from that port, "
+                + "or listen on loopback only (Node:PublicListen).");
         }
 
-        if (IPAddress.TryParse(new Uri(options.PublicUrl).DnsSafeHost, out var address) && (address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any)))
+        if (IPAddress.TryParse(new Uri(options.PublicUrl).DnsSafeHost, out var address)
+            && (address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any)))
         {
             node.Warnings.Set(
                 "public-url",
-                $"Clients are sent to {options.PublicUrl} when this node leads, but {address} is not a machine's address: it only means to listen on all addresses. "
+                $"Clients are sent to {options.PublicUrl} when this node leads, but {address} is not a machine's address: "
+                + "it only means to listen on all addresses. "
                 + "Set Node:PublicUrl to an address that clients reach, and Node:PublicListen to this one.");
         }
     }

@@ -65,8 +65,8 @@ public static class ApiRegistration
     }
 
     /// <summary>
-    /// Adds the <c>Replica-*</c> headers to every response under <c>/v1</c>, including errors and unknown routes. While the node stops, also adds
-    /// <c>Connection: close</c> to every response.
+    /// Adds the <c>Replica-*</c> headers to every response under <c>/v1</c>, including errors and unknown routes. While the node stops,
+    /// also adds <c>Connection: close</c> to every response.
     /// </summary>
     public static IApplicationBuilder UseReplicaHeaders(this IApplicationBuilder app)
     {

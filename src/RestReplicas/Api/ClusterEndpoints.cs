@@ -33,17 +33,22 @@ public static class ClusterEndpoints
         cluster.MapMethods("/events", Read, (HttpContext context, ClusterEventsHandler events) => events.Get(context))
             .WithMetadata(ClusterDocs.Events, KeyRequirement.Monitor, new NoParameters());
         cluster.MapMethods("/history", Read, ClusterEventHistoryHandler.Get).WithMetadata(ClusterDocs.History, KeyRequirement.Monitor);
-        cluster.MapPost("/transfer", (HttpContext context, MembershipHandler members) => members.Transfer(context)).WithMetadata(ClusterDocs.Transfer, KeyRequirement.Admin);
-        cluster.MapPut("/voters/{name}", (string name, HttpContext context, MembershipHandler members) => members.Change(name, votes: true, context))
-            .WithMetadata(ClusterDocs.AddVoter, KeyRequirement.Admin, new NoParameters());
-        cluster.MapDelete("/voters/{name}", (string name, HttpContext context, MembershipHandler members) => members.Change(name, votes: false, context))
-            .WithMetadata(ClusterDocs.RemoveVoter, KeyRequirement.Admin, new NoParameters());
+        cluster.MapPost("/transfer", (HttpContext context, MembershipHandler members) => members.Transfer(context))
+            .WithMetadata(ClusterDocs.Transfer, KeyRequirement.Admin);
+        cluster.MapPut("/voters/{name}", AddVoter).WithMetadata(ClusterDocs.AddVoter, KeyRequirement.Admin, new NoParameters());
+        cluster.MapDelete("/voters/{name}", RemoveVoter).WithMetadata(ClusterDocs.RemoveVoter, KeyRequirement.Admin, new NoParameters());
         cluster.MapPost("/level", (HttpContext context, MembershipHandler members) => members.RaiseLevel(context))
             .WithMetadata(ClusterDocs.Level, KeyRequirement.Admin, new NoParameters());
         cluster.MapGet("/backup", (HttpContext context, BackupHandler backups) => backups.Answer(context))
             .WithMetadata(ClusterDocs.Backup, KeyRequirement.Admin, new NoParameters());
         cluster.MapMethods("/rolled-back", Read, RolledBackHandler.Get).WithMetadata(ClusterDocs.RolledBack, KeyRequirement.Admin);
     }
+
+    private static Task<IResult> AddVoter(string name, HttpContext context, MembershipHandler members) =>
+        members.Change(name, votes: true, context);
+
+    private static Task<IResult> RemoveVoter(string name, HttpContext context, MembershipHandler members) =>
+        members.Change(name, votes: false, context);
 
     private static async Task<IResult> GetCluster(HttpContext context, ClusterStatusCollector collector)
     {

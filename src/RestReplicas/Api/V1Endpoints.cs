@@ -28,38 +28,94 @@ public static class V1Endpoints
     public static void MapDocuments(this IEndpointRouteBuilder routes)
     {
         var v1 = routes.MapGroup("/v1").WithTags("Documents");
-        var (documents, writes, indexes, summaries, past) = (Find<DocumentReadHandler>(), Find<DocumentWriteHandler>(), Find<IndexHandler>(), Find<SummaryHandler>(), Find<PastHandler>());
+        var services = routes.ServiceProvider;
+        MapStore(v1, services);
+        MapCollections(v1, services);
+        MapPast(v1, services);
+        MapIndexes(v1, services);
+        MapSingleDocuments(v1, services);
+        RefuseOtherMethods(v1);
+    }
 
-        // If the context is a handler's only parameter, the compiler converts the handler to a RequestDelegate, whose result is dropped. So such
-        // handlers take a service, too.
+    /// <summary>
+    /// Maps the routes without a collection. If the context is a handler's only parameter, the compiler converts the handler to a
+    /// <see cref="RequestDelegate"/>, whose result is dropped. So such handlers take a service, too.
+    /// </summary>
+    private static void MapStore(RouteGroupBuilder v1, IServiceProvider services)
+    {
+        var positions = services.GetRequiredService<PositionHandler>();
+
         v1.MapMethods("/", Read, (HttpContext context, DocumentReadHandler reads) => reads.Collections(context))
             .WithMetadata(DocumentDocs.Collections, KeyRequirement.Read);
-        v1.MapMethods("/_positions/{position}", Read, Find<PositionHandler>().Get).WithMetadata(DocumentDocs.Position, KeyRequirement.ReadOrWrite);
-        v1.MapPost("/_batch", (HttpContext context, BatchHandler batches) => batches.Post(context)).WithMetadata(BatchDocs.Post, KeyRequirement.ReadOrWrite);
-        v1.MapMethods("/_changes", Read, (HttpContext context, ChangeFeedHandler feed) => feed.Get(null, context)).WithMetadata(ChangeDocs.All, KeyRequirement.Read);
-        v1.MapMethods("/{collection}/_changes", Read, Find<ChangeFeedHandler>().Get).WithMetadata(ChangeDocs.OfCollection, KeyRequirement.Read);
-        v1.MapMethods("/{collection}", Read, Find<ListHandler>().List).WithMetadata(ListDocs.List, KeyRequirement.Read);
-        v1.MapMethods("/{collection}/_summary", Read, (string collection, HttpContext context) => context.Request.Path.Value!.TrimEnd('/').Split('/')[^1] is var id && id == "_summary"
-            ? summaries.Get(collection, context)
-            : documents.Get(collection, id, context)) // routing ignores case, and a document may be called _Summary
-            .WithMetadata(SummaryDocs.Get, KeyRequirement.Read);
+        v1.MapMethods("/_positions/{position}", Read, positions.Get)
+            .WithMetadata(DocumentDocs.Position, KeyRequirement.ReadOrWrite);
+        v1.MapPost("/_batch", (HttpContext context, BatchHandler batches) => batches.Post(context))
+            .WithMetadata(BatchDocs.Post, KeyRequirement.ReadOrWrite);
+        v1.MapMethods("/_changes", Read, (HttpContext context, ChangeFeedHandler feed) => feed.Get(collection: null, context))
+            .WithMetadata(ChangeDocs.All, KeyRequirement.Read);
+    }
+
+    private static void MapCollections(RouteGroupBuilder v1, IServiceProvider services)
+    {
+        var feed = services.GetRequiredService<ChangeFeedHandler>();
+        var lists = services.GetRequiredService<ListHandler>();
+        var summaries = services.GetRequiredService<SummaryHandler>();
+        var reads = services.GetRequiredService<DocumentReadHandler>();
+        var writes = services.GetRequiredService<DocumentWriteHandler>();
+        var collections = services.GetRequiredService<CollectionWriteHandler>();
+
+        v1.MapMethods("/{collection}/_changes", Read, feed.Get).WithMetadata(ChangeDocs.OfCollection, KeyRequirement.Read);
+        v1.MapMethods("/{collection}", Read, lists.List).WithMetadata(ListDocs.List, KeyRequirement.Read);
+        v1.MapMethods("/{collection}/_summary", Read, GetSummary).WithMetadata(SummaryDocs.Get, KeyRequirement.Read);
         v1.MapPost("/{collection}", writes.Post).WithMetadata(DocumentDocs.Post, KeyRequirement.Write);
-        v1.MapDelete("/{collection}", Find<CollectionWriteHandler>().Delete).WithMetadata(CollectionDocs.Delete, KeyRequirement.Write);
-        v1.MapPatch("/{collection}", Find<CollectionWriteHandler>().PatchMatching).WithMetadata(CollectionDocs.Patch, KeyRequirement.Write);
-        v1.MapPost("/{collection}/_restore", Find<RestoreHandler>().Restore).WithMetadata(PastDocs.Restore, KeyRequirement.Write);
+        v1.MapDelete("/{collection}", collections.Delete).WithMetadata(CollectionDocs.Delete, KeyRequirement.Write);
+        v1.MapPatch("/{collection}", collections.PatchMatching).WithMetadata(CollectionDocs.Patch, KeyRequirement.Write);
+
+        // Routing ignores case, and a document may be called _Summary.
+        Task<IResult> GetSummary(string collection, HttpContext context)
+        {
+            var lastSegment = context.Request.Path.Value!.TrimEnd('/').Split('/')[^1];
+            return lastSegment == "_summary" ? summaries.Get(collection, context) : reads.Get(collection, lastSegment, context);
+        }
+    }
+
+    private static void MapPast(RouteGroupBuilder v1, IServiceProvider services)
+    {
+        var restores = services.GetRequiredService<RestoreHandler>();
+        var past = services.GetRequiredService<PastHandler>();
+
+        v1.MapPost("/{collection}/_restore", restores.Restore).WithMetadata(PastDocs.Restore, KeyRequirement.Write);
         v1.MapMethods("/{collection}/{id}/_versions", Read, past.Versions).WithMetadata(PastDocs.Versions, KeyRequirement.Read);
         v1.MapDelete("/{collection}/{id}/_versions", past.Forget).WithMetadata(PastDocs.Forget, KeyRequirement.Write);
+    }
+
+    private static void MapIndexes(RouteGroupBuilder v1, IServiceProvider services)
+    {
+        var indexes = services.GetRequiredService<IndexHandler>();
+
         v1.MapMethods("/{collection}/_indexes", Read, indexes.List).WithMetadata(IndexDocs.List, KeyRequirement.Read);
         v1.MapMethods("/{collection}/_indexes/{name}", Read, indexes.Get).WithMetadata(IndexDocs.Get, KeyRequirement.Read);
         v1.MapPut("/{collection}/_indexes/{name}", indexes.Put).WithMetadata(IndexDocs.Put, KeyRequirement.Write);
         v1.MapDelete("/{collection}/_indexes/{name}", indexes.Delete).WithMetadata(IndexDocs.Delete, KeyRequirement.Write);
-        v1.MapMethods("/{collection}/{id}", Read, documents.Get).WithMetadata(DocumentDocs.Get, KeyRequirement.Read);
+    }
+
+    private static void MapSingleDocuments(RouteGroupBuilder v1, IServiceProvider services)
+    {
+        var reads = services.GetRequiredService<DocumentReadHandler>();
+        var writes = services.GetRequiredService<DocumentWriteHandler>();
+
+        v1.MapMethods("/{collection}/{id}", Read, reads.Get).WithMetadata(DocumentDocs.Get, KeyRequirement.Read);
         v1.MapPut("/{collection}/{id}", writes.Put).WithMetadata(DocumentDocs.Put, KeyRequirement.Write);
         v1.MapPatch("/{collection}/{id}", writes.Patch).WithMetadata(DocumentDocs.Patch, KeyRequirement.Write);
         v1.MapDelete("/{collection}/{id}", writes.Delete).WithMetadata(DocumentDocs.Delete, KeyRequirement.Write);
+    }
 
-        // Without these, another method on such a path would match a document route, and the response would list that
-        // route's methods.
+    /// <summary>
+    /// Without these routes, another method on a path of the service would match a document route, and the response would list that
+    /// route's methods.
+    /// </summary>
+    private static void RefuseOtherMethods(RouteGroupBuilder v1)
+    {
         foreach (var (route, allowed) in ServiceRoutes)
         {
             v1.Map(route, (HttpContext context) =>
@@ -68,8 +124,5 @@ public static class V1Endpoints
                 context.Response.Headers.Allow = allowed;
             }).ExcludeFromDescription();
         }
-
-        T Find<T>()
-            where T : notnull => routes.ServiceProvider.GetRequiredService<T>();
     }
 }

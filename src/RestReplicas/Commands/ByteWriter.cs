@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace RestReplicas.Commands;
 
 /// <summary>
-/// Writes the format that <see cref="ByteReader"/> reads. In stored data, numbers and lengths are LEB128 varints; in messages, they have a fixed size
-/// and little-endian order. Text and blobs follow their length.
+/// Writes the format that <see cref="ByteReader"/> reads. In stored data, numbers and lengths are LEB128 varints; in messages, they have a
+/// fixed size and little-endian order. Text and blobs follow their length.
 /// </summary>
 internal sealed class ByteWriter(int capacity = 64, bool isMessage = false)
 {

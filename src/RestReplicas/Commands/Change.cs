@@ -11,15 +11,18 @@ public abstract record Change(string Collection, string Id, Condition? Condition
     public sealed record Delete(string Collection, string Id, Condition? Condition) : Change(Collection, Id, Condition);
 
     /// <summary>Creates an index, or changes the path of an existing one. It must be the only change of its command.</summary>
-    /// <param name="NeedsMoreIndexPaths">Whether releases before <see cref="ClusterLevel.MoreIndexPaths"/> cannot parse the path. It is not written to the log.</param>
-    public sealed record PutIndex(string Collection, string Name, string Path, bool NeedsMoreIndexPaths = false) : Change(Collection, Name, null);
+    /// <param name="NeedsMoreIndexPaths">
+    /// Whether releases before <see cref="ClusterLevel.MoreIndexPaths"/> cannot parse the path. It is not written to the log.
+    /// </param>
+    public sealed record PutIndex(string Collection, string Name, string Path, bool NeedsMoreIndexPaths = false)
+        : Change(Collection, Name, null);
 
     /// <summary>It must be the only change of its command.</summary>
     public sealed record DeleteIndex(string Collection, string Name) : Change(Collection, Name, null);
 
     /// <summary>
-    /// Removes all documents of the collection, and its indexes unless <paramref name="KeepsIndexes"/>. The outcome contains the number of documents
-    /// in place of an id. Must be the only change of its command.
+    /// Removes all documents of the collection, and its indexes unless <paramref name="KeepsIndexes"/>. The outcome contains the number of
+    /// documents in place of an id. Must be the only change of its command.
     /// </summary>
     public sealed record DeleteAll(string Collection, bool KeepsIndexes) : Change(Collection, "", null);
 
@@ -34,15 +37,17 @@ public abstract record Change(string Collection, string Id, Condition? Condition
 
     /// <summary>Changes nothing. The command fails if the condition does not match.</summary>
     /// <param name="Refusal">
-    /// An error that the leader found in the version that the condition names: if the condition matches, the command fails with it. Null if there is
-    /// none.
+    /// An error that the leader found in the version that the condition names: if the condition matches, the command
+    /// fails with it. Null if there is none.
     /// </param>
     public sealed record Check(string Collection, string Id, Condition Condition, Refusal? Refusal = null)
         : Change(Collection, Id, Condition);
 }
 
 /// <summary>The time when a document expires.</summary>
-/// <param name="Milliseconds">Since 1970; if <paramref name="IsRelative"/>, since the timestamp of the entry that writes the document.</param>
+/// <param name="Milliseconds">
+/// Since 1970; if <paramref name="IsRelative"/>, since the timestamp of the entry that writes the document.
+/// </param>
 public readonly record struct Expiry(long Milliseconds, bool IsRelative)
 {
     /// <summary>Returns the expiry at a time in Unix milliseconds; null if there is no time.</summary>

@@ -1,8 +1,8 @@
 namespace RestReplicas.Commands;
 
 /// <summary>
-/// The changes of one log entry: a client's request, or the removal of hidden documents by the leader. Ids and bodies are already computed, so the
-/// outcome depends only on the entry and the state before it.
+/// The changes of one log entry: a client's request, or the removal of hidden documents by the leader. Ids and bodies are already computed,
+/// so the outcome depends only on the entry and the state before it.
 /// </summary>
 /// <param name="Key">Null if the request has no Idempotency-Key.</param>
 /// <param name="Changes">At least one, and at most one per document. All are applied, or none.</param>

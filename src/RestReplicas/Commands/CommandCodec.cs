@@ -48,15 +48,18 @@ public static class CommandCodec
     /// Throws <see cref="InvariantBrokenException"/> for a command without changes, or with two changes of one document.
     /// Nodes could apply such a command differently, so it must not reach the log.
     /// </summary>
-    /// <param name="hashesKey">Write only the hash of the key. Nodes below <see cref="ClusterLevel.KeysInMemory"/> cannot read that.</param>
+    /// <param name="hashesKey">
+    /// Write only the hash of the key. Nodes below <see cref="ClusterLevel.KeysInMemory"/> cannot read that.
+    /// </param>
     public static ReadOnlyMemory<byte> Encode(Command command, bool hashesKey = false)
     {
         Ensure.That(command.Changes.Count > 0, "a command changes or checks something");
         Ensure.That(
             command.Changes.Count == 1 || command.Changes.DistinctBy(c => (c.Collection, c.Id)).Count() == command.Changes.Count,
             "a command names a document at most once");
-        Ensure.That(
-            command.Changes.Count == 1 || !command.Changes.Any(c => c is Change.PutIndex or Change.DeleteIndex or Change.DeleteAll), "a change of a whole collection comes alone");
+        var changesCollection = command.Changes.Count > 1
+            && command.Changes.Any(change => change is Change.PutIndex or Change.DeleteIndex or Change.DeleteAll);
+        Ensure.That(!changesCollection, "a change of a whole collection comes alone");
         var writer = new ByteWriter(256 + command.Changes.Sum(change => (change as Change.Put)?.Body.Length ?? 0));
         writer.Byte(Format);
         Write(writer, command.Key, hashesKey);
@@ -88,7 +91,13 @@ public static class CommandCodec
 
     private static void Write(ByteWriter writer, IdempotencyKey? key, bool hashesKey)
     {
-        writer.Byte((byte)(key is null ? KeyTag.None : hashesKey ? KeyTag.Hash : KeyTag.Text));
+        var tag = key switch
+        {
+            null => KeyTag.None,
+            _ when hashesKey => KeyTag.Hash,
+            _ => KeyTag.Text,
+        };
+        writer.Byte((byte)tag);
         if (key is not null && hashesKey)
         {
             writer.Key(key.Hash);
@@ -111,7 +120,9 @@ public static class CommandCodec
 
     private static IdempotencyKey ReadText(ByteReader reader)
     {
-        var (owner, value, fingerprint) = (reader.Text(), reader.Text(), reader.Blob());
+        var owner = reader.Text();
+        var value = reader.Text();
+        var fingerprint = reader.Blob();
         return new(owner, value, () => fingerprint);
     }
 
@@ -162,11 +173,15 @@ public static class CommandCodec
     private static Change ReadChange(ByteReader reader)
     {
         var tag = (ChangeTag)reader.Byte();
-        var (collection, id, condition) = (reader.Text(), reader.Text(), ReadCondition(reader));
+        var collection = reader.Text();
+        var id = reader.Text();
+        var condition = ReadCondition(reader);
         return tag switch
         {
             ChangeTag.Put => new Change.Put(collection, id, condition, reader.Blob()),
-            ChangeTag.PutExpiring => new Change.Put(collection, id, condition, reader.Blob(), new Expiry(IsRelative: reader.Flag(), Milliseconds: reader.Natural())),
+            ChangeTag.PutExpiring =>
+                new Change.Put(
+                    collection, id, condition, reader.Blob(), new Expiry(IsRelative: reader.Flag(), Milliseconds: reader.Natural())),
             ChangeTag.DeleteAll => new Change.DeleteAll(collection, reader.Flag()),
             ChangeTag.RemoveHidden => new Change.RemoveHidden(collection, id, reader.Position()),
             ChangeTag.Delete => new Change.Delete(collection, id, condition),

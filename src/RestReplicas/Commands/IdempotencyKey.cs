@@ -7,24 +7,34 @@ namespace RestReplicas.Commands;
 public sealed class IdempotencyKey
 {
     /// <summary>
-    /// The prefix of keys that are made by relays: load balancers, and nodes that forward requests. It is followed by the time, in milliseconds or in
-    /// nginx's format, and a unique text: <c>relay:1766300000000-0198…</c>, <c>relay:1766300000.000-5d0e…</c>.
+    /// The prefix of keys that are made by relays: load balancers, and nodes that forward requests. It is followed by the time, in
+    /// milliseconds or in nginx's format, and a unique text: <c>relay:1766300000000-0198…</c>, <c>relay:1766300000.000-5d0e…</c>.
     /// </summary>
     public const string RelayPrefix = "relay:";
 
     private readonly Func<ReadOnlyMemory<byte>> _fingerprint;
 
     /// <param name="owner">A hash of the caller's credentials, so that callers do not share keys. Empty without credentials.</param>
-    /// <param name="fingerprint">Returns the SHA-256 of the request as the client sent it. A relay's key needs none, because it is new for each request.</param>
+    /// <param name="fingerprint">
+    /// Returns the SHA-256 of the request as the client sent it. A relay's key needs none, because it is new for each request.
+    /// </param>
     public IdempotencyKey(string owner, string value, Func<ReadOnlyMemory<byte>> fingerprint)
     {
-        (Owner, Value, _fingerprint) = (owner, value, fingerprint);
+        Owner = owner;
+        Value = value;
+        _fingerprint = fingerprint;
         var madeAt = TimeOf(value);
         Hash = new(HashOf(owner, value), madeAt is null ? FirstBytes(fingerprint().Span) : 0, madeAt ?? 0);
     }
 
     /// <summary>A key of which only the hash is known.</summary>
-    public IdempotencyKey(KeyHash hash) => (Owner, Value, _fingerprint, Hash) = ("", "", () => default, hash);
+    public IdempotencyKey(KeyHash hash)
+    {
+        Owner = "";
+        Value = "";
+        _fingerprint = () => default;
+        Hash = hash;
+    }
 
     public string Owner { get; }
 
@@ -61,9 +71,13 @@ public sealed class IdempotencyKey
     }
 }
 
-/// <summary>The hashed form of a key. From <see cref="Protocol.ClusterLevel.KeysInMemory"/> on, log entries contain only this form.</summary>
+/// <summary>
+/// The hashed form of a key. From <see cref="Protocol.ClusterLevel.KeysInMemory"/> on, log entries contain only this form.
+/// </summary>
 /// <param name="Name">A hash of owner and value.</param>
-/// <param name="Request">The first bytes of the fingerprint, which distinguish different requests with the same key; 0 for a relay's key.</param>
+/// <param name="Request">
+/// The first bytes of the fingerprint, which distinguish different requests with the same key; 0 for a relay's key.
+/// </param>
 /// <param name="MadeAt">The time when a relay made the key, in Unix milliseconds; 0 for a client's own key.</param>
 public readonly record struct KeyHash(UInt128 Name, long Request, long MadeAt)
 {

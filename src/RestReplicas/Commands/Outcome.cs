@@ -18,7 +18,10 @@ public abstract record Outcome
     /// <summary>Nothing was changed: change number <paramref name="Change"/> needs a document that does not exist.</summary>
     public sealed record NotFound(int Change) : Outcome;
 
-    /// <summary>Nothing was changed: the patch that is change number <paramref name="Change"/> cannot be applied to version <paramref name="Current"/>.</summary>
+    /// <summary>
+    /// Nothing was changed: the patch that is change number <paramref name="Change"/> cannot be applied to version
+    /// <paramref name="Current"/>.
+    /// </summary>
     public sealed record PatchFailed(int Change, Position Current, PatchError Error) : Outcome;
 
     /// <summary>

@@ -89,7 +89,9 @@ public static class OutcomeCodec
         }
     }
 
-    /// <param name="first">Whether to read the first outcome, which a replay contains. It is never a replay, so malformed bytes cannot overflow the stack.</param>
+    /// <param name="first">
+    /// Whether to read the first outcome, which a replay contains. It is never a replay, so malformed bytes cannot overflow the stack.
+    /// </param>
     private static Outcome Read(ByteReader reader, bool first) => (Tag)reader.Byte() switch
     {
         Tag.Done => ReadDone(reader),

@@ -26,5 +26,7 @@ public readonly record struct Computation(IReadOnlyList<Change> Changes, WriteRe
     public static Computation Of(WriteResult result) => new(Changes: [], result);
 }
 
-/// <summary>Reserves memory for a request's new documents, instead of what it had reserved before. Returns false if there is none.</summary>
+/// <summary>
+/// Reserves memory for a request's new documents, instead of what it had reserved before. Returns false if there is none.
+/// </summary>
 public delegate bool MemoryReserver(int bytes);

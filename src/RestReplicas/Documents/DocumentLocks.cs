@@ -18,8 +18,16 @@ public sealed class DocumentLocks
         lock (_locks)
         {
             var (known, users) = _locks.GetValueOrDefault(document);
-            _locks[document] = (known ??= new(1), users + more);
-            _ = users + more == 0 && _locks.Remove(document);
+            known ??= new SemaphoreSlim(1);
+            if (users + more == 0)
+            {
+                _locks.Remove(document);
+            }
+            else
+            {
+                _locks[document] = (known, users + more);
+            }
+
             return known;
         }
     }

@@ -1,9 +1,9 @@
 namespace RestReplicas.Documents;
 
 /// <summary>
-/// Dedicated threads, one per processor, for client requests that take much processor time: large bodies, patches of large documents, and long lists.
-/// They keep this work off the thread pool, which also serves the other nodes. Known clients take turns, so that one with much work does not delay
-/// the others.
+/// Dedicated threads, one per processor, for client requests that take much processor time: large bodies, patches of large documents, and
+/// long lists. They keep this work off the thread pool, which also serves the other nodes. Known clients take turns, so that one with much
+/// work does not delay the others.
 /// </summary>
 public sealed class WorkThreads : IDisposable
 {

@@ -8,13 +8,14 @@ public sealed partial record Filter
     private static readonly KeyRange Texts = new([(byte)ValueKey.Kind.String], [(byte)ValueKey.Kind.Array]);
 
     /// <summary>
-    /// Parses <c>path=value</c> or <c>path[operator]=value</c>. Both can have several paths: <c>[path,path][operator]=value</c>. Returns null if the
-    /// filter is not valid; <paramref name="error"/> says why.
+    /// Parses <c>path=value</c> or <c>path[operator]=value</c>. Both can have several paths: <c>[path,path][operator]=value</c>. Returns
+    /// null if the filter is not valid; <paramref name="error"/> says why.
     /// </summary>
     /// <param name="value">At least one character.</param>
     public static Filter? Parse(string name, string value, out string error)
     {
-        if (name is not ['[', ..] || IndexOf(name, ']', 1) is var end && (end == name.Length || MemberPath.SplitList(name[1..end]) is not [_, _, ..]))
+        var end = name is ['[', ..] ? IndexOf(name, ']', 1) : name.Length;
+        if (end == name.Length || MemberPath.SplitList(name[1..end]) is not [_, _, ..])
         {
             return ParseOne(name, value, out error);
         }
@@ -56,9 +57,13 @@ public sealed partial record Filter
             case "[prefix]" when HasText(path, out error):
                 return FilterValue.ReadText(value, out error) is { } prefix ? Of(path, [new(prefix, [.. prefix, byte.MaxValue])]) : null;
             case "[contains]" when HasText(path, out error):
-                return FilterValue.ReadText(value, out error) is { } part ? Containing(path, part, FilterValue.Read(path, value, out _)!) : null;
+                return FilterValue.ReadText(value, out error) is { } part
+                    ? Containing(path, part, FilterValue.Read(path, value, out _)!)
+                    : null;
             case "[like]" when HasText(path, out error):
-                return FilterValue.ReadText(value, out error) is { } like ? Liking(path, FoldedText.Of(Encoding.UTF8.GetString(ValueKey.TextOf(like))), out error) : null;
+                return FilterValue.ReadText(value, out error) is { } like
+                    ? Liking(path, FoldedText.Of(Encoding.UTF8.GetString(ValueKey.TextOf(like))), out error)
+                    : null;
             case "[prefix]" or "[contains]" or "[like]":
                 return null;
             case "[exists]":
@@ -79,10 +84,15 @@ public sealed partial record Filter
         new(path, path.IsEach ? [.. ranges, .. ranges.Select(range => range.OfMembers())] : ranges);
 
     /// <summary>Matches texts that contain the given part, and arrays that have one of the given members.</summary>
-    private static Filter Containing(MemberPath path, byte[] part, List<KeyRange> members) =>
-        (path.IsEach ? Of(path, [Texts]) : new Filter(path.Each, [Texts, .. members.Select(member => member.OfMembers())])) with { Part = part[1..] };
+    private static Filter Containing(MemberPath path, byte[] part, List<KeyRange> members)
+    {
+        var texts = path.IsEach ? Of(path, [Texts]) : new Filter(path.Each, [Texts, .. members.Select(member => member.OfMembers())]);
+        return texts with { Part = part[1..] };
+    }
 
-    /// <summary>Matches texts, also as members of arrays, whose folded form contains the given folded part (<see cref="FoldedText"/>).</summary>
+    /// <summary>
+    /// Matches texts, also as members of arrays, whose folded form contains the given folded part (<see cref="FoldedText"/>).
+    /// </summary>
     private static Filter? Liking(MemberPath path, string part, out string error)
     {
         error = "'like' takes a part of a text.";
@@ -91,7 +101,9 @@ public sealed partial record Filter
 
     private static bool HasText(MemberPath path, out string error)
     {
-        error = path.Equals(MemberPath.UpdatedAt) ? TimePeriod.Rule : "'.version' is not a text: compare it with eq, in, gt, gte, lt or lte.";
+        error = path.Equals(MemberPath.UpdatedAt)
+            ? TimePeriod.Rule
+            : "'.version' is not a text: compare it with eq, in, gt, gte, lt or lte.";
         return !path.Equals(MemberPath.UpdatedAt) && !path.Equals(MemberPath.Version);
     }
 

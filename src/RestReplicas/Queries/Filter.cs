@@ -6,10 +6,14 @@ public sealed partial record Filter(MemberPath Path, IReadOnlyList<KeyRange> Ran
 {
     public const string Operators = "eq, ne, gt, gte, lt, lte, in, prefix, contains, like, exists";
 
-    /// <summary>For <c>contains</c>, the substring that a text must have; otherwise null. It is not checked for exact matches of array members.</summary>
+    /// <summary>
+    /// For <c>contains</c>, the substring that a text must have; otherwise null. It is not checked for exact matches of array members.
+    /// </summary>
     public byte[]? Part { get; init; }
 
-    /// <summary>The folded text that the folded value must contain (<see cref="FoldedText"/>); null if there is no such condition.</summary>
+    /// <summary>
+    /// The folded text that the folded value must contain (<see cref="FoldedText"/>); null if there is no such condition.
+    /// </summary>
     public string? Like { get; init; }
 
     /// <summary>An alternative: a document matches if it meets either condition.</summary>
@@ -24,7 +28,9 @@ public sealed partial record Filter(MemberPath Path, IReadOnlyList<KeyRange> Ran
     /// <summary>Whether documents without a member at the path match.</summary>
     public bool HoldsWithoutMember => Path.Names.Count > 0 && IsTrue(new("", default, 0, "{}"u8));
 
-    /// <summary>Returns the same filter for a state of <see cref="Protocol.ClusterLevel.Moments"/> or above, which compares times as moments.</summary>
+    /// <summary>
+    /// Returns the same filter for a state of <see cref="Protocol.ClusterLevel.Moments"/> or above, which compares times as moments.
+    /// </summary>
     public Filter WithMoments()
     {
         var ranges = Path.Names.Count == 0 ? Ranges : [.. Ranges.Select(range => range.WithMoments())];

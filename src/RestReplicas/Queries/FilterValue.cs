@@ -8,8 +8,8 @@ internal static partial class FilterValue
     private const string NotAString = "A value that begins with a double quote is a JSON string: \"1\\u00bd\".";
 
     /// <summary>
-    /// Unquoted <c>10</c> matches the number 10 and the string "10"; the same holds for true, false and null. Text in double quotes matches that
-    /// string only. Returns null if the value is not valid for the path; <paramref name="error"/> says why.
+    /// Unquoted <c>10</c> matches the number 10 and the string "10"; the same holds for true, false and null. Text in double quotes matches
+    /// that string only. Returns null if the value is not valid for the path; <paramref name="error"/> says why.
     /// </summary>
     public static List<KeyRange>? Read(MemberPath path, ReadOnlySpan<char> value, out string error)
     {
@@ -47,7 +47,8 @@ internal static partial class FilterValue
     public static List<KeyRange>? ReadList(MemberPath path, string list, out string error)
     {
         var items = Items().Match(list).Groups["item"].Captures;
-        error = items.Count == 0 ? "'in' takes values separated by commas. A value that is empty or contains a comma must be in double quotes."
+        error = items.Count == 0
+            ? "'in' takes values separated by commas. A value that is empty or contains a comma must be in double quotes."
             : $"'in' takes at most {MaxValues} values.";
         if (items.Count is 0 or > MaxValues)
         {
@@ -74,8 +75,11 @@ internal static partial class FilterValue
         return ranges;
     }
 
-    /// <summary>Matches values in double quotes, which may contain commas and escaped quotes, and other values up to the next comma.</summary>
-    [GeneratedRegex("""^((?<item> *"([^"\\]|\\.)*" *|(?! *")[^,]+)(,(?!\z)|\z))+\z""", RegexOptions.ExplicitCapture | RegexOptions.Singleline)]
+    /// <summary>
+    /// Matches values in double quotes, which may contain commas and escaped quotes, and other values up to the next comma.
+    /// </summary>
+    [GeneratedRegex(
+        """^((?<item> *"([^"\\]|\\.)*" *|(?! *")[^,]+)(,(?!\z)|\z))+\z""", RegexOptions.ExplicitCapture | RegexOptions.Singleline),]
     private static partial Regex Items();
 
     /// <summary>Returns null unless the text is one JSON scalar, without whitespace around it.</summary>

@@ -17,8 +17,10 @@ public readonly record struct KeyRange(byte[] From, byte[] To)
     /// <summary>The range of the same values as members of arrays.</summary>
     public KeyRange OfMembers() => new(ValueKey.OfMember(From), ValueKey.OfMember(To));
 
-    /// <summary>Returns the range, with moments (<see cref="MomentKey"/>) instead of bounds that are times. The range of a prefix, which ends with the greatest byte,
-    /// is returned unchanged.</summary>
+    /// <summary>
+    /// Returns the range, with moments (<see cref="MomentKey"/>) instead of bounds that are times. The range of a prefix, which ends with
+    /// the greatest byte, is returned unchanged.
+    /// </summary>
     public KeyRange WithMoments() => To is [.., byte.MaxValue] ? this : new(MomentKey.OfBound(From), MomentKey.OfBound(To));
 
     /// <summary>Returns the ranges of the keys that both lists contain.</summary>
@@ -26,12 +28,14 @@ public readonly record struct KeyRange(byte[] From, byte[] To)
     [
         .. from a in some
            from b in others
-           let both = new KeyRange(Bytes.Compare(a.From, b.From) > 0 ? a.From : b.From, Bytes.Compare(a.To, b.To) < 0 ? a.To : b.To)
+           let both = new KeyRange(Max(a.From, b.From), Min(a.To, b.To))
            where Bytes.Compare(both.From, both.To) < 0
            select both
     ];
 
-    /// <summary>Sorts and merges ranges. Cuts their bounds to the length of index keys, so the result can contain a few more keys.</summary>
+    /// <summary>
+    /// Sorts and merges ranges. Cuts their bounds to the length of index keys, so the result can contain a few more keys.
+    /// </summary>
     public static IReadOnlyList<KeyRange> Cut(IEnumerable<KeyRange> ranges)
     {
         var merged = new List<KeyRange>();
@@ -52,4 +56,8 @@ public readonly record struct KeyRange(byte[] From, byte[] To)
 
     private static KeyRange Cut(KeyRange range) => new(
         ValueKey.Cut(range.From), range.To.Length <= ValueKey.MaxLength ? range.To : ValueKey.Next(ValueKey.Cut(range.To)));
+
+    private static byte[] Max(byte[] one, byte[] other) => Bytes.Compare(one, other) > 0 ? one : other;
+
+    private static byte[] Min(byte[] one, byte[] other) => Bytes.Compare(one, other) < 0 ? one : other;
 }

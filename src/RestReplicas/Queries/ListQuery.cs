@@ -18,14 +18,17 @@ public sealed record ListQuery(string Collection, IReadOnlyList<Filter> Filters,
     public string? VersionsOf { get; init; }
 
     /// <summary>Returns the same query for a state of <see cref="Protocol.ClusterLevel.Moments"/> or above.</summary>
-    public ListQuery WithMoments() => this with { Filters = [.. Filters.Select(filter => filter.WithMoments())], Order = Order with { HasMoments = true } };
+    public ListQuery WithMoments() =>
+        this with { Filters = [.. Filters.Select(filter => filter.WithMoments())], Order = Order with { HasMoments = true } };
 }
 
 /// <param name="Documents">Maximum number of documents on a page.</param>
 /// <param name="Rows">Maximum number of documents read to fill a page.</param>
 /// <param name="Bytes">Maximum size of the bodies read to fill a page, in bytes.</param>
-/// <param name="PageBytes">Maximum size of the bodies on a page, in bytes. It applies only if it is below the limit in the settings. A page has at
-/// least one document.</param>
+/// <param name="PageBytes">
+/// Maximum size of the bodies on a page, in bytes. It applies only if it is below the limit in the settings. A page
+/// has at least one document.
+/// </param>
 public sealed record ListLimits(int Documents, int Rows, long Bytes, long PageBytes = long.MaxValue);
 
 /// <summary>The position of a document in a list.</summary>
@@ -61,9 +64,12 @@ public sealed record ListOrder(IReadOnlyList<SortPath> Paths) : IComparer<ListPo
         return new(keys, document.Id);
     }
 
-    /// <summary>Whether the position belongs to this order. False if the cluster's level was raised since the previous page, and times now sort differently.</summary>
+    /// <summary>
+    /// Whether the position belongs to this order. False if the cluster's level was raised since the previous page,
+    /// and times now sort differently.
+    /// </summary>
     public bool Includes(ListPosition position) =>
-        position.Keys.Zip(Paths).All(by => by.Second.Path.Names.Count == 0 || (HasMoments ? MomentKey.Of(by.First) == by.First : ValueKey.TextOf(by.First) is not [_, _, _, _, (byte)'-', .., 0]));
+        position.Keys.Zip(Paths).All(by => by.Second.Path.Names.Count == 0 || IsKeyOfThisOrder(by.First));
 
     public int Compare(ListPosition? x, ListPosition? y)
     {
@@ -78,4 +84,8 @@ public sealed record ListOrder(IReadOnlyList<SortPath> Paths) : IComparer<ListPo
         var byId = string.CompareOrdinal(x!.Id, y!.Id);
         return IsDescending ? -byId : byId;
     }
+
+    /// <summary>Whether a time in the key has the form by which this order sorts: converted to UTC, or as it was written.</summary>
+    private bool IsKeyOfThisOrder(byte[] key) =>
+        HasMoments ? MomentKey.Of(key) == key : ValueKey.TextOf(key) is not [_, _, _, _, (byte)'-', .., 0];
 }

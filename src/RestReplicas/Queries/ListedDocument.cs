@@ -6,7 +6,8 @@ public readonly ref struct ListedDocument(string id, Position version, long upda
 {
     /// <summary>
     /// The maximum size of an array for which an index has a key for each member. A larger array has a single key,
-    /// <see cref="ValueKey.ManyMembers"/>, so that a write adds few keys. Every filter that uses the index also reads the documents with this key.
+    /// <see cref="ValueKey.ManyMembers"/>, so that a write adds few keys. Every filter that uses the index also reads
+    /// the documents with this key.
     /// </summary>
     private const int MaxMembers = 32;
 
@@ -15,11 +16,13 @@ public readonly ref struct ListedDocument(string id, Position version, long upda
     public string Id => id;
 
     /// <summary>The key of the value at a path.</summary>
-    public byte[] KeyAt(MemberPath path) =>
-        path.Names.Count > 0 ? ValueKey.Of(_body, path)
-        : path == MemberPath.Id ? ValueKey.OfString(Encoding.UTF8.GetBytes(id))
-        : path == MemberPath.Version ? ValueKey.OfVersion(version)
-        : ValueKey.OfTime(updatedAt);
+    public byte[] KeyAt(MemberPath path) => path switch
+    {
+        { Names.Count: > 0 } => ValueKey.Of(_body, path),
+        _ when path == MemberPath.Id => ValueKey.OfString(Encoding.UTF8.GetBytes(id)),
+        _ when path == MemberPath.Version => ValueKey.OfVersion(version),
+        _ => ValueKey.OfTime(updatedAt),
+    };
 
     /// <summary>The number at a path, as it was written; empty if there is none.</summary>
     public ReadOnlySpan<byte> NumberAt(MemberPath path) => path.Names.Count > 0 ? ValueKey.NumberAt(_body, path) : default;
@@ -45,6 +48,11 @@ public readonly ref struct ListedDocument(string id, Position version, long upda
         }
 
         var keys = ValueKey.OfEach(_body, path, MaxMembers + 1);
-        return keys.Count > MaxMembers ? [ValueKey.ManyMembers] : [.. keys.Select(key => ValueKey.Cut(hasMoments ? MomentKey.Of(key) : key)).Distinct(ValueKey.Comparer)];
+        if (keys.Count > MaxMembers)
+        {
+            return [ValueKey.ManyMembers];
+        }
+
+        return [.. keys.Select(key => ValueKey.Cut(hasMoments ? MomentKey.Of(key) : key)).Distinct(ValueKey.Comparer)];
     }
 }

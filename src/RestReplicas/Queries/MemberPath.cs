@@ -1,9 +1,9 @@
 namespace RestReplicas.Queries;
 
 /// <summary>
-/// The path of a value in a document: member names separated by dots, as in <c>customer.country</c>. In an array, a whole number is a zero-based
-/// index. A backslash escapes the next character: <c>a\.b</c> is one name. A path that ends with <c>[]</c> leads to each element of an array. A path
-/// that begins with a dot leads to the document's id, version or time of change.
+/// The path of a value in a document: member names separated by dots, as in <c>customer.country</c>. In an array, a whole number is a
+/// zero-based index. A backslash escapes the next character: <c>a\.b</c> is one name. A path that ends with <c>[]</c> leads to each element
+/// of an array. A path that begins with a dot leads to the document's id, version or time of change.
 /// </summary>
 public sealed partial class MemberPath : IEquatable<MemberPath>
 {
@@ -31,7 +31,9 @@ public sealed partial class MemberPath : IEquatable<MemberPath>
     /// <summary>The names of the members; empty for a value that is not in the document's body, such as its id.</summary>
     public IReadOnlyList<string> Names { get; }
 
-    /// <summary>Whether the path leads to each element of an array. A value that is not an array is treated as an array with this one element.</summary>
+    /// <summary>
+    /// Whether the path leads to each element of an array. A value that is not an array is treated as an array with this one element.
+    /// </summary>
     public bool IsEach { get; }
 
     /// <summary>Whether releases before <see cref="ClusterLevel.MoreIndexPaths"/> cannot parse the path.</summary>
@@ -70,7 +72,8 @@ public sealed partial class MemberPath : IEquatable<MemberPath>
 
     private static List<string> Split(string text, char separator)
     {
-        var (parts, start) = (new List<string>(), 0);
+        var parts = new List<string>();
+        var start = 0;
         for (var i = 0; i < text.Length; i++)
         {
             if (text[i] == '\\')
@@ -107,7 +110,8 @@ public sealed partial class MemberPath : IEquatable<MemberPath>
     /// <summary>A name for an index on the path: <c>by-customer-country</c>.</summary>
     public string SuggestIndexName()
     {
-        var words = new string([.. Text.Select(c => char.IsAsciiLetterOrDigit(c) ? c : ' ')]).Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        var words = new string([.. Text.Select(c => char.IsAsciiLetterOrDigit(c) ? c : ' ')])
+            .Split(' ', StringSplitOptions.RemoveEmptyEntries);
         var name = string.Join('-', words.Prepend("by"));
         return name.Length > MaxIndexName ? name[..MaxIndexName] : name;
     }

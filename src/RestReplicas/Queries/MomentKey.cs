@@ -1,9 +1,9 @@
 namespace RestReplicas.Queries;
 
 /// <summary>
-/// Compares times in RFC 3339 format with <c>Z</c> or an offset as moments, from <see cref="Protocol.ClusterLevel.Moments"/> on. The key of a moment is
-/// its text in UTC without <c>Z</c> and trailing zeros, followed by a zero byte. So moments and all other texts have one common order:
-/// <c>2026-12-22</c>, <c>2026-12-22T00:00:00Z</c>, <c>2026-12-22T01:00:00.5+01:00</c>, <c>2026-12-23</c>.
+/// Compares times in RFC 3339 format with <c>Z</c> or an offset as moments, from <see cref="Protocol.ClusterLevel.Moments"/> on. The key of
+/// a moment is its text in UTC without <c>Z</c> and trailing zeros, followed by a zero byte. So moments and all other texts have one common
+/// order: <c>2026-12-22</c>, <c>2026-12-22T00:00:00Z</c>, <c>2026-12-22T01:00:00.5+01:00</c>, <c>2026-12-23</c>.
 /// </summary>
 internal static class MomentKey
 {
@@ -17,18 +17,24 @@ internal static class MomentKey
     /// <summary>The keys of texts that begin with a digit. Only these can be times.</summary>
     public static readonly KeyRange Candidates = new(ValueKey.OfString("0"u8), ValueKey.OfString(":"u8));
 
-    /// <summary>Converts the key of a value, or of an array's member, to the key of its moment. Returns the key unchanged if the value is not a time.</summary>
+    /// <summary>
+    /// Converts the key of a value, or of an array's member, to the key of its moment. Returns the key unchanged if
+    /// the value is not a time.
+    /// </summary>
     public static byte[] Of(byte[] key)
     {
         var start = key is [(byte)ValueKey.Kind.Array, ..] ? 2 : 1;
-        if (key.Length <= start + MinuteLength || key.Length > start + MaxLength || key[start - 1] != (byte)ValueKey.Kind.String || key[start + 4] != '-')
+        var hasLengthOfTime = key.Length > start + MinuteLength && key.Length <= start + MaxLength;
+        if (!hasLengthOfTime || key[start - 1] != (byte)ValueKey.Kind.String || key[start + 4] != '-')
         {
             return key;
         }
 
         ReadOnlySpan<byte> text = key.AsSpan(start);
         var zone = text[^(text[^1] is (byte)'Z' or (byte)'z' ? 1 : 6)..];
-        if (text.Length - zone.Length < MinuteLength || ReadMinute(text, zone) is not { } minute || ReadSeconds(text[MinuteLength..^zone.Length], text[10]) is not { } seconds)
+        if (text.Length - zone.Length < MinuteLength
+            || ReadMinute(text, zone) is not { } minute
+            || ReadSeconds(text[MinuteLength..^zone.Length], text[10]) is not { } seconds)
         {
             return key;
         }
@@ -41,8 +47,8 @@ internal static class MomentKey
     }
 
     /// <summary>
-    /// Like <see cref="Of"/>, for the bound of a range, which may be the key that follows a value's key. Reads a space before an offset as a <c>+</c>
-    /// that was not encoded in the URL.
+    /// Like <see cref="Of"/>, for the bound of a range, which may be the key that follows a value's key. Reads a space before an offset as
+    /// a <c>+</c> that was not encoded in the URL.
     /// </summary>
     public static byte[] OfBound(byte[] key)
     {
@@ -54,10 +60,17 @@ internal static class MomentKey
         }
 
         var moment = Of(text);
-        return moment == text ? key : isNext ? ValueKey.Next(moment) : moment;
+        if (moment == text)
+        {
+            return key;
+        }
+
+        return isNext ? ValueKey.Next(moment) : moment;
     }
 
-    /// <summary>Returns the range extended by a day at each end, because the text of a time and its moment in UTC can sort up to a day apart.</summary>
+    /// <summary>
+    /// Returns the range extended by a day at each end, because the text of a time and its moment in UTC can sort up to a day apart.
+    /// </summary>
     public static IEnumerable<KeyRange> WithDays(KeyRange range) => [range, .. DaysAt(range.From, 10), .. DaysAt(range.To, int.MaxValue)];
 
     /// <summary>Returns a key that is below the keys of all later times, whatever their offset.</summary>
@@ -72,7 +85,9 @@ internal static class MomentKey
         where text is not null
         select new KeyRange(text, [.. text, byte.MaxValue]);
 
-    /// <summary>Returns the number of the first day whose text is not below the key's text; negative if the key's text does not begin with a digit.</summary>
+    /// <summary>
+    /// Returns the number of the first day whose text is not below the key's text; negative if the key's text does not begin with a digit.
+    /// </summary>
     /// <param name="length">The length of the text to compare.</param>
     private static int FirstDay(byte[] key, int length)
     {
@@ -83,45 +98,84 @@ internal static class MomentKey
         }
 
         text = text[..Math.Min(text.Length, length)];
-        var (first, end) = (0, DateOnly.MaxValue.DayNumber + 1);
+        var first = 0;
+        var end = DateOnly.MaxValue.DayNumber + 1;
         while (first < end)
         {
             var middle = (first + end) / 2;
-            (first, end) = OfDay([], middle).AsSpan().SequenceCompareTo(text) < 0 ? (middle + 1, end) : (first, middle);
+            if (OfDay([], middle).AsSpan().SequenceCompareTo(text) < 0)
+            {
+                first = middle + 1;
+            }
+            else
+            {
+                end = middle;
+            }
         }
 
         return first;
     }
 
     /// <summary>Returns the key of a day's text, with the type of another key; null if there is no such day.</summary>
-    private static byte[]? OfDay(byte[] kind, int day) => day < 0 || day > DateOnly.MaxValue.DayNumber ? null
-        : [.. kind.AsSpan(0, kind is [] ? 0 : kind[0] == (byte)ValueKey.Kind.Array ? 2 : 1), .. Encoding.ASCII.GetBytes(DateOnly.FromDayNumber(day).ToString("yyyy-MM-dd", CultureInfo.InvariantCulture))];
+    private static byte[]? OfDay(byte[] kind, int day)
+    {
+        if (day < 0 || day > DateOnly.MaxValue.DayNumber)
+        {
+            return null;
+        }
+
+        var kindLength = kind switch
+        {
+            [] => 0,
+            [(byte)ValueKey.Kind.Array, ..] => 2,
+            _ => 1,
+        };
+        var text = DateOnly.FromDayNumber(day).ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
+        return [.. kind.AsSpan(0, kindLength), .. Encoding.ASCII.GetBytes(text)];
+    }
 
     /// <summary>Parses the time down to the minute, and converts it to UTC; null if the text has another format.</summary>
     private static DateTime? ReadMinute(ReadOnlySpan<byte> text, ReadOnlySpan<byte> zone)
     {
-        var (year, month, day) = ((Digits(text) * 100) + Digits(text[2..]), Digits(text[5..]), Digits(text[8..]));
-        var (hour, minute, offset) = (Digits(text[11..]), Digits(text[14..]), zone.Length == 1 ? 0 : (Digits(zone[1..]) * 60) + Digits(zone[4..]));
-        var isTime = text[7] == '-' && text[10] is (byte)'T' or (byte)'t' or (byte)' ' && text[13] == ':'
-            && year is > 0 and < 10_000 && month is > 0 and <= 12 && day > 0 && day <= DateTime.DaysInMonth(year, month) && hour < 24 && minute < 60
-            && (zone.Length == 1 || (zone[0] is (byte)'+' or (byte)'-' && zone[3] == ':' && offset < 24 * 60 && Digits(zone[4..]) < 60));
-        var time = isTime ? new DateTime(year, month, day, hour, minute, 0).Ticks - ((zone[0] == '-' ? -offset : offset) * TimeSpan.TicksPerMinute) : -1;
+        var year = (Digits(text) * 100) + Digits(text[2..]);
+        var month = Digits(text[5..]);
+        var day = Digits(text[8..]);
+        var hour = Digits(text[11..]);
+        var minute = Digits(text[14..]);
+        var offset = zone.Length == 1 ? 0 : (Digits(zone[1..]) * 60) + Digits(zone[4..]);
+        var hasSeparators = text[7] == '-' && text[10] is (byte)'T' or (byte)'t' or (byte)' ' && text[13] == ':';
+        var isDay = year is > 0 and < 10_000 && month is > 0 and <= 12 && day > 0 && day <= DateTime.DaysInMonth(year, month);
+        var isZone = zone.Length == 1
+            || (zone[0] is (byte)'+' or (byte)'-' && zone[3] == ':' && offset < 24 * 60 && Digits(zone[4..]) < 60);
+        if (!hasSeparators || !isDay || hour >= 24 || minute >= 60 || !isZone)
+        {
+            return null;
+        }
+
+        var minutesAhead = zone[0] == '-' ? -offset : offset;
+        var time = new DateTime(year, month, day, hour, minute, 0).Ticks - (minutesAhead * TimeSpan.TicksPerMinute);
         return time < 0 || time > DateTime.MaxValue.Ticks ? null : new(time);
     }
 
-    /// <summary>Returns the seconds in canonical form: <c>:07.5</c> for <c>:07.500</c>, and <c>:00</c> for an empty text. Null if the format is invalid.</summary>
+    /// <summary>
+    /// Returns the seconds in canonical form: <c>:07.5</c> for <c>:07.500</c>, and <c>:00</c> for an empty text. Null
+    /// if the format is invalid.
+    /// </summary>
     /// <param name="separator">
-    /// The character between date and time. If it is a space, seconds are required: <c>2026-12-22 10:00-11:00</c> is a range, not a time with an offset.
+    /// The character between date and time. If it is a space, seconds are required: <c>2026-12-22 10:00-11:00</c> is
+    /// a range, not a time with an offset.
     /// </param>
     private static byte[]? ReadSeconds(ReadOnlySpan<byte> text, byte separator) => text.Length switch
     {
         0 => separator == ' ' ? null : ":00"u8.ToArray(),
         _ when text.Length < 3 || text[0] != ':' || Digits(text[1..]) > 60 => null, // 60 is a leap second
         3 => text.ToArray(),
-        > 4 when text[3] == '.' && !text[4..].ContainsAnyExceptInRange((byte)'0', (byte)'9') => text.TrimEnd((byte)'0').TrimEnd((byte)'.').ToArray(),
+        > 4 when text[3] == '.' && !text[4..].ContainsAnyExceptInRange((byte)'0', (byte)'9') =>
+            text.TrimEnd((byte)'0').TrimEnd((byte)'.').ToArray(),
         _ => null,
     };
 
     /// <summary>Parses two digits. Returns a number above 99 if they are not digits.</summary>
-    private static int Digits(ReadOnlySpan<byte> text) => char.IsAsciiDigit((char)text[0]) && char.IsAsciiDigit((char)text[1]) ? ((text[0] - '0') * 10) + text[1] - '0' : 10_000;
+    private static int Digits(ReadOnlySpan<byte> text) =>
+        char.IsAsciiDigit((char)text[0]) && char.IsAsciiDigit((char)text[1]) ? ((text[0] - '0') * 10) + text[1] - '0' : 10_000;
 }

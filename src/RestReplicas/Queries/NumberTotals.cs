@@ -24,7 +24,8 @@ public sealed class NumberTotals
         get
         {
             var digits = BigInteger.Abs(_digits).ToString(CultureInfo.InvariantCulture).PadLeft(_scale + 1, '0');
-            return (_digits.Sign < 0 ? "-" : "") + (_scale == 0 ? digits : $"{digits[..^_scale]}.{digits[^_scale..]}");
+            var sign = _digits.Sign < 0 ? "-" : "";
+            return _scale == 0 ? sign + digits : $"{sign}{digits[..^_scale]}.{digits[^_scale..]}";
         }
     }
 
@@ -32,18 +33,23 @@ public sealed class NumberTotals
     /// <param name="number">As JSON; empty if there is none.</param>
     public void Add(ReadOnlySpan<byte> number)
     {
-        var (mantissa, exponent) = (number.IndexOfAny((byte)'e', (byte)'E') is >= 0 and var end ? end : number.Length, 0);
-        if (number.IsEmpty || (mantissa < number.Length && !int.TryParse(number[(mantissa + 1)..], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out exponent))
-            || exponent is < -MaxDigits or > MaxDigits || mantissa + Math.Abs(exponent) > MaxDigits)
+        var mantissa = number.IndexOfAny((byte)'e', (byte)'E') is >= 0 and var end ? end : number.Length;
+        var exponent = 0;
+        var isExponentValid = mantissa == number.Length
+            || int.TryParse(number[(mantissa + 1)..], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out exponent);
+        if (number.IsEmpty || !isExponentValid || exponent is < -MaxDigits or > MaxDigits || mantissa + Math.Abs(exponent) > MaxDigits)
         {
             return;
         }
 
         var value = decimal.Parse(number, NumberStyles.Float, CultureInfo.InvariantCulture);
-        (Count, Least, Greatest) = (Count + 1, Math.Min(Least, value), Math.Max(Greatest, value));
+        Count++;
+        Least = Math.Min(Least, value);
+        Greatest = Math.Max(Greatest, value);
         if (value.Scale > _scale)
         {
-            (_digits, _scale) = (_digits * BigInteger.Pow(10, value.Scale - _scale), value.Scale);
+            _digits = _digits * BigInteger.Pow(10, value.Scale - _scale);
+            _scale = value.Scale;
         }
 
         var parts = decimal.GetBits(value);

@@ -82,7 +82,9 @@ public sealed class SummaryGroup(IReadOnlyList<byte[]> keys, IReadOnlyList<JsonE
 }
 
 /// <summary>A path whose values define groups.</summary>
-/// <param name="TimeLength">The number of characters of a time to group by, such as 4 for its year; null to group by whole values of any type.</param>
+/// <param name="TimeLength">
+/// The number of characters of a time to group by, such as 4 for its year; null to group by whole values of any type.
+/// </param>
 public sealed record GroupPath(MemberPath Path, int? TimeLength)
 {
     /// <summary>
@@ -97,9 +99,13 @@ public sealed record GroupPath(MemberPath Path, int? TimeLength)
             key = ValueKey.OfString(Encoding.UTF8.GetBytes(Rfc3339.Of(BinaryPrimitives.ReadInt64BigEndian(key.AsSpan(1)))));
         }
 
-        return TimeLength is { } length ? IsTime(ValueKey.TextOf(key), length) ? key[..(1 + length)] : [(byte)ValueKey.Kind.Null]
-            : (ValueKey.Kind)key[0] is ValueKey.Kind.Missing or ValueKey.Kind.Array or ValueKey.Kind.Object ? [(byte)ValueKey.Kind.Null]
-            : key;
+        if (TimeLength is { } length)
+        {
+            return IsTime(ValueKey.TextOf(key), length) ? key[..(1 + length)] : [(byte)ValueKey.Kind.Null];
+        }
+
+        var hasNoGroup = (ValueKey.Kind)key[0] is ValueKey.Kind.Missing or ValueKey.Kind.Array or ValueKey.Kind.Object;
+        return hasNoGroup ? [(byte)ValueKey.Kind.Null] : key;
     }
 
     private static bool IsTime(ReadOnlySpan<byte> text, int length)

@@ -1,13 +1,14 @@
 namespace RestReplicas.Queries;
 
 /// <summary>
-/// The period that a time in a filter means: a year, month, day, minute, second or millisecond. So <c>lte=2026-01-31</c> includes that whole day. A
-/// time without an offset is UTC. Unix time can be in seconds or milliseconds.
+/// The period that a time in a filter means: a year, month, day, minute, second or millisecond. So <c>lte=2026-01-31</c> includes that
+/// whole day. A time without an offset is UTC. Unix time can be in seconds or milliseconds.
 /// </summary>
 internal static class TimePeriod
 {
     public const string Rule =
-        "'.updatedAt' is compared with a time, or with the first part of one: 2026-11-21T20:00:00.000Z, 2026-11-21, 2026-11. A + in a URL is written %2B.";
+        "'.updatedAt' is compared with a time, or with the first part of one: 2026-11-21T20:00:00.000Z, 2026-11-21, 2026-11. "
+        + "A + in a URL is written %2B.";
 
     private static readonly (string Format, Func<DateTimeOffset, DateTimeOffset> End)[] Formats =
     [
@@ -21,7 +22,9 @@ internal static class TimePeriod
 
     /// <summary>Returns the range of the period's keys, or null if the text is not a time.</summary>
     public static KeyRange? Parse(string text) =>
-        Read(text) is var (from, end) ? new(ValueKey.OfTime(from.ToUnixTimeMilliseconds()), ValueKey.OfTime(end.ToUnixTimeMilliseconds())) : null;
+        Read(text) is var (from, end)
+            ? new(ValueKey.OfTime(from.ToUnixTimeMilliseconds()), ValueKey.OfTime(end.ToUnixTimeMilliseconds()))
+            : null;
 
     /// <summary>Returns the beginning and the end of the period, or null if the text is not a time.</summary>
     public static (DateTimeOffset From, DateTimeOffset End)? Read(string text)
@@ -39,7 +42,8 @@ internal static class TimePeriod
 
         foreach (var (format, end) in Formats)
         {
-            if (DateTimeOffset.TryParseExact(written, format, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var from) && from.Year < 9999)
+            if (DateTimeOffset.TryParseExact(written, format, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var from)
+                && from.Year < 9999)
             {
                 return (from, end(from));
             }

@@ -148,7 +148,9 @@ public static class ValueKey
     /// <summary>The key of a value as a member of an array.</summary>
     public static byte[] OfMember(ReadOnlySpan<byte> key) => [(byte)Kind.Array, .. key];
 
-    /// <summary>Returns the text that a key contains, if it is the key of a string or of a string in an array; empty for other values.</summary>
+    /// <summary>
+    /// Returns the text that a key contains, if it is the key of a string or of a string in an array; empty for other values.
+    /// </summary>
     public static ReadOnlySpan<byte> TextOf(ReadOnlySpan<byte> key)
     {
         var value = key is [(byte)Kind.Array, .. var member] ? member : key;
@@ -195,7 +197,8 @@ public static class ValueKey
         exponent += (point < 0 ? digits.Length : point) - zeros;
         digits = digits[zeros..].TrimEnd((byte)'0');
         var key = new byte[2 + sizeof(long) + ((digits.Length + 1) / 2) + 1];
-        (key[0], key[1]) = ((byte)Kind.Number, (byte)(isNegative ? Sign.Negative : Sign.Positive));
+        key[0] = (byte)Kind.Number;
+        key[1] = (byte)(isNegative ? Sign.Negative : Sign.Positive);
         var size = key.AsSpan(2);
         BinaryPrimitives.WriteInt64BigEndian(size, exponent ^ long.MinValue);
         for (var i = 0; i < digits.Length; i += 2)

@@ -13,19 +13,34 @@ public sealed class AccessGate(AccessOptions access, NodeOptions options, Node n
 {
     private readonly List<OriginPattern> _origins = [.. access.Origins.Select(OriginPattern.Parse).OfType<OriginPattern>()];
 
-    /// <summary>The allowed hosts, in Punycode as in requests. The host of the public URL is always allowed, because redirects use it.</summary>
+    /// <summary>
+    /// The allowed hosts, in Punycode as in requests. The host of the public URL is always allowed, because redirects use it.
+    /// </summary>
     private readonly List<StringSegment> _hosts =
         [.. access.Hosts.Append(new Uri(options.PublicUrl).Host).Select(host => new StringSegment(new HostString(host).ToUriComponent()))];
 
-    /// <summary>The origins of all nodes seen since the start, by public URL. None is removed: pages stay open after a node has stopped.</summary>
+    /// <summary>
+    /// The origins of all nodes seen since the start, by public URL. None is removed: pages stay open after a node has stopped.
+    /// </summary>
     private readonly ConcurrentDictionary<string, WebOrigin?> _nodes = new();
 
     /// <summary>Returns the reason to refuse the request; null if it is allowed.</summary>
-    public Problem? Check(HttpRequest request) =>
-        request.Path.StartsWithSegments("/health") ? null // load balancers use their own host names
-        : !IsAllowedHost(request.Headers.Host.ToString()) ? Problems.ForeignHost(request.Headers.Host.ToString(), options.PublicUrl)
-        : PageRequests.NeedsOriginCheck(request, access) && IsForeign(request) ? Problems.ForeignPage(request.Headers.Origin, options.PublicUrl)
-        : null;
+    public Problem? Check(HttpRequest request)
+    {
+        if (request.Path.StartsWithSegments("/health"))
+        {
+            return null; // load balancers use their own host names
+        }
+
+        var host = request.Headers.Host.ToString();
+        if (!IsAllowedHost(host))
+        {
+            return Problems.ForeignHost(host, options.PublicUrl);
+        }
+
+        var isRefused = PageRequests.NeedsOriginCheck(request, access) && IsForeign(request);
+        return isRefused ? Problems.ForeignPage(request.Headers.Origin, options.PublicUrl) : null;
+    }
 
     /// <summary>Whether the origin belongs to a node or is allowed by the settings.</summary>
     public bool Knows(string? origin) =>
@@ -36,7 +51,8 @@ public sealed class AccessGate(AccessOptions access, NodeOptions options, Node n
     private ICollection<WebOrigin?> FindNodes()
     {
         var status = node.Status;
-        foreach (var address in status.View.Followers.Select(follower => follower.Address).Append(status.View.LeaderAddress).Append(status.Address)) // only the leader has a list of followers
+        var followers = status.View.Followers.Select(follower => follower.Address); // only the leader has a list of followers
+        foreach (var address in followers.Append(status.View.LeaderAddress).Append(status.Address))
         {
             if (address is not null)
             {
@@ -50,8 +66,14 @@ public sealed class AccessGate(AccessOptions access, NodeOptions options, Node n
     /// <summary>Requests without a host are allowed: only HTTP/1.0 permits them, which no browser uses.</summary>
     private bool IsAllowedHost(string host) => access.Hosts.Count == 0 || host.Length == 0 || HostString.MatchesAny(host, _hosts);
 
-    private bool IsForeign(HttpRequest request) =>
-        request.Headers.Origin.Count > 0
-            ? !PageRequests.IsOwn(request) && !Knows(request.Headers.Origin)
-            : request.Headers[PageRequests.Site] == "cross-site" && (PageRequests.IsAdministrative(request) || !PageRequests.IsFollowedLink(request));
+    private bool IsForeign(HttpRequest request)
+    {
+        if (request.Headers.Origin.Count > 0)
+        {
+            return !PageRequests.IsOwn(request) && !Knows(request.Headers.Origin);
+        }
+
+        var isCrossSite = request.Headers[PageRequests.Site] == "cross-site";
+        return isCrossSite && (PageRequests.IsAdministrative(request) || !PageRequests.IsFollowedLink(request));
+    }
 }

@@ -4,8 +4,8 @@ using RestReplicas.Timing;
 namespace RestReplicas.Api.Access;
 
 /// <summary>
-/// Records who did what, in the log and as events named <c>access</c>. Records contain the names of keys, never the keys. Refusals are summed up once
-/// a minute, because anybody can cause them.
+/// Records who did what, in the log and as events named <c>access</c>. Records contain the names of keys, never the keys. Refusals are
+/// summed up once a minute, because anybody can cause them.
 /// </summary>
 public sealed partial class AccessLog(EventHistory history, ILogger<AccessLog> log) : PollingService(TimeSpan.FromMinutes(1))
 {
@@ -38,7 +38,8 @@ public sealed partial class AccessLog(EventHistory history, ILogger<AccessLog> l
     /// <summary>Records the refusals since the last call, as one sum for each key.</summary>
     protected internal override Task Poll(CancellationToken stopping)
     {
-        var refused = _refusals.Keys.Order(StringComparer.Ordinal).ToDictionary(key => key, key => _refusals.TryRemove(key, out var count) ? count : 0);
+        var refused = _refusals.Keys.Order(StringComparer.Ordinal)
+            .ToDictionary(key => key, key => _refusals.TryRemove(key, out var count) ? count : 0);
         if (refused.Count > 0)
         {
             LogRefused(log, string.Join(", ", refused.Select(refusal => $"{refusal.Value} with {refusal.Key}")));

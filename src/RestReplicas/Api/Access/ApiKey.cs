@@ -13,7 +13,8 @@ public sealed class ApiKey : IDisposable
     public ApiKey(string name, KeyOptions options)
     {
         Name = name;
-        _scopes = KeyOptions.Split(options.Scopes).Aggregate(KeyScopes.None, (all, scope) => all | Enum.Parse<KeyScopes>(scope, ignoreCase: true));
+        _scopes = KeyOptions.Split(options.Scopes)
+            .Aggregate(KeyScopes.None, (all, scope) => all | Enum.Parse<KeyScopes>(scope, ignoreCase: true));
         _collections = KeyOptions.Split(options.Collections);
         Revoked = _revocation.Token;
     }
@@ -36,10 +37,15 @@ public sealed class ApiKey : IDisposable
     public bool Includes(string collection) => Array.Exists(_collections, pattern => Matches(pattern, collection));
 
     /// <summary>Returns a problem if the key has none of the scopes, or is not for the collection. Otherwise returns null.</summary>
-    public Problem? Check(KeyScopes scopes, string? collection) =>
-        !Has(scopes) ? Problems.MissingScope(Name, scopes.ToWords())
-        : collection is not null && !Includes(collection) ? Problems.MissingCollection(Name, collection)
-        : null;
+    public Problem? Check(KeyScopes scopes, string? collection)
+    {
+        if (!Has(scopes))
+        {
+            return Problems.MissingScope(Name, scopes.ToWords());
+        }
+
+        return collection is null || Includes(collection) ? null : Problems.MissingCollection(Name, collection);
+    }
 
     /// <summary>Revokes the key.</summary>
     public void Dispose()
@@ -66,10 +72,13 @@ public enum KeyScopes
 public static class KeyScopesExtensions
 {
     /// <summary>Returns the scopes in the words of the settings: <c>read or write</c>.</summary>
-    public static string ToWords(this KeyScopes scopes) => scopes.ToString().ToLowerInvariant().Replace(", ", " or ", StringComparison.Ordinal);
+    public static string ToWords(this KeyScopes scopes) =>
+        scopes.ToString().ToLowerInvariant().Replace(", ", " or ", StringComparison.Ordinal);
 }
 
-/// <summary>Metadata of a route: requests need a key with one of the scopes, and with access to the route's collection if it has one.</summary>
+/// <summary>
+/// Metadata of a route: requests need a key with one of the scopes, and with access to the route's collection if it has one.
+/// </summary>
 public sealed record KeyRequirement(KeyScopes Scopes)
 {
     public static readonly KeyRequirement Read = new(KeyScopes.Read);

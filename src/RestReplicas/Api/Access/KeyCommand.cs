@@ -22,12 +22,18 @@ internal static class KeyCommand
           dotnet RestReplicas.dll key create prometheus --scopes monitor --file /etc/restreplicas/keys.json
         """;
 
-    private static readonly JsonSerializerOptions Readable = new() { WriteIndented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+    private static readonly JsonSerializerOptions Readable = new()
+    {
+        WriteIndented = true,
+        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+    };
 
     /// <summary>Ignores case, as nodes do. Otherwise "collections" in an entry would be lost when the entry gets a new API key.</summary>
     private static readonly JsonNodeOptions LikeSettings = new() { PropertyNameCaseInsensitive = true };
 
-    /// <summary>Creates a key. If that fails, changes nothing, and throws <see cref="StartupException"/> with a message for the operator.</summary>
+    /// <summary>
+    /// Creates a key. If that fails, changes nothing, and throws <see cref="StartupException"/> with a message for the operator.
+    /// </summary>
     public static void Run(string[] arguments, Invocation invocation, TextWriter output, TextWriter error)
     {
         if (arguments.Length == 0 || arguments.Contains("--help"))
@@ -38,7 +44,8 @@ internal static class KeyCommand
 
         if (arguments is not ["create", var name, .. var options] || !KeyOptions.IsName(name))
         {
-            throw new StartupException($"Usage: key create NAME --scopes read,write. A name is {KeyOptions.NameRule}. key --help shows more.");
+            throw new StartupException(
+                $"Usage: key create NAME --scopes read,write. A name is {KeyOptions.NameRule}. key --help shows more.");
         }
 
         var own = Read(options);
@@ -59,11 +66,14 @@ internal static class KeyCommand
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new StartupException($"{file} cannot be changed, so there is no new key: {e.Message} Without --file, the entry is printed, to be added by hand.", e);
+            throw new StartupException(
+                $"{file} cannot be changed, so there is no new key: {e.Message} Without --file, the entry is printed, to be added by hand.",
+                e);
         }
 
         error.WriteLine(file is null
-            ? $"Add this to Access:Keys in appsettings.json, or to the file that Access:KeysFile names, on every node:\n\n{keys.ToJsonString(Readable)[1..^1].Trim('\n')}\n"
+            ? "Add this to Access:Keys in appsettings.json, or to the file that Access:KeysFile names, "
+                + $"on every node:\n\n{keys.ToJsonString(Readable)[1..^1].Trim('\n')}\n"
             : $"{file} has the entry '{name}' now. Nodes that use this file as Access:KeysFile accept the key within a second.");
         error.WriteLine("The key, which is not shown again:\n");
         output.WriteLine(key);
@@ -81,8 +91,13 @@ internal static class KeyCommand
             }
 
             // An empty value usually comes from a variable that is not set.
-            own[parts[0]] = (parts.Length == 2 ? parts[1] : options.ElementAtOrDefault(++i)) is { Length: > 0 } value ? value
-                : throw new StartupException($"{parts[0]} needs a value. key --help shows the options.");
+            var value = parts.Length == 2 ? parts[1] : options.ElementAtOrDefault(++i);
+            if (string.IsNullOrEmpty(value))
+            {
+                throw new StartupException($"{parts[0]} needs a value. key --help shows the options.");
+            }
+
+            own[parts[0]] = value;
         }
 
         return own;
@@ -92,7 +107,8 @@ internal static class KeyCommand
     {
         try
         {
-            return JsonNode.Parse(File.ReadAllBytes(file), LikeSettings) as JsonObject ?? throw new StartupException($"{file} is not a JSON object of keys.");
+            return JsonNode.Parse(File.ReadAllBytes(file), LikeSettings) as JsonObject
+                ?? throw new StartupException($"{file} is not a JSON object of keys.");
         }
         catch (JsonException e)
         {

@@ -25,8 +25,11 @@ internal sealed class KeyLifetime(IHttpRequestLifetimeFeature connection, ApiKey
         set => _ended = value;
     }
 
-    public static void Begin(HttpContext context, ApiKey key) =>
-        context.Features.Set<IHttpRequestLifetimeFeature>(new KeyLifetime(context.Features.GetRequiredFeature<IHttpRequestLifetimeFeature>(), key, context));
+    public static void Begin(HttpContext context, ApiKey key)
+    {
+        var lifetime = context.Features.GetRequiredFeature<IHttpRequestLifetimeFeature>();
+        context.Features.Set<IHttpRequestLifetimeFeature>(new KeyLifetime(lifetime, key, context));
+    }
 
     public void Abort() => connection.Abort();
 }

@@ -3,7 +3,9 @@ using RestReplicas.Credentials;
 
 namespace RestReplicas.Api.Access;
 
-/// <summary>Fills the <see cref="KeyRing"/> from the settings and from <c>Access:KeysFile</c>, which may change while the node runs.</summary>
+/// <summary>
+/// Fills the <see cref="KeyRing"/> from the settings and from <c>Access:KeysFile</c>, which may change while the node runs.
+/// </summary>
 public sealed class KeysFile(AccessOptions access, KeyRing ring, AccessLog log)
 {
     private readonly string _source = $"Access:KeysFile ({access.KeysFile})";
@@ -21,7 +23,9 @@ public sealed class KeysFile(AccessOptions access, KeyRing ring, AccessLog log)
         ring.Replace(_file is null ? access.Keys : access.Keys.Concat(_file.Value));
     }
 
-    /// <summary>Reloads a changed file. A key with an empty list of collections can use none. After other errors, the old keys stay valid.</summary>
+    /// <summary>
+    /// Reloads a changed file. A key with an empty list of collections can use none. After other errors, the old keys stay valid.
+    /// </summary>
     /// <returns>The error in the file; null if there is none.</returns>
     public string? Refresh()
     {
@@ -35,9 +39,13 @@ public sealed class KeysFile(AccessOptions access, KeyRing ring, AccessLog log)
             log.Changed(changes);
         }
 
-        return _file.Problem is { } problem ? $"{problem.Split(Environment.NewLine)[0]} The previous keys are still valid."
-            : KeyOptions.FindWithoutCollections(_file.Value).FirstOrDefault() is { } error ? $"{_source}: {error} Until then, the key can use no collection."
-            : null;
+        if (_file.Problem is { } problem)
+        {
+            return $"{problem.Split(Environment.NewLine)[0]} The previous keys are still valid.";
+        }
+
+        var error = KeyOptions.FindWithoutCollections(_file.Value).FirstOrDefault();
+        return error is null ? null : $"{_source}: {error} Until then, the key can use no collection.";
     }
 
     /// <summary>Parses the keys of a file. Throws <see cref="StartupException"/> with a line for each error.</summary>

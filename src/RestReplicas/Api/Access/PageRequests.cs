@@ -9,7 +9,9 @@ public static class PageRequests
     /// <summary>With <c>Access:Origins</c>, every request needs the check; otherwise only those that change or copy the cluster.</summary>
     public static bool NeedsOriginCheck(HttpRequest request, AccessOptions access) => access.Origins.Count > 0 || IsAdministrative(request);
 
-    /// <summary>Whether the request changes the cluster or copies all its data. Ignores case and a trailing slash, as routing does.</summary>
+    /// <summary>
+    /// Whether the request changes the cluster or copies all its data. Ignores case and a trailing slash, as routing does.
+    /// </summary>
     public static bool IsAdministrative(HttpRequest request)
     {
         var method = IsPreflight(request) ? request.Headers.AccessControlRequestMethod.ToString() : request.Method;
@@ -22,15 +24,19 @@ public static class PageRequests
         HttpMethods.IsOptions(request.Method) && request.Headers.Origin.Count > 0 && request.Headers.AccessControlRequestMethod.Count > 0;
 
     /// <summary>
-    /// Whether the page has the same origin as the request. Without Sec-Fetch-Site this compares hosts and ports only, because a proxy may terminate
-    /// TLS. That comparison fails if a proxy changes <c>Host</c>.
+    /// Whether the page has the same origin as the request. Without Sec-Fetch-Site this compares hosts and ports only, because a proxy may
+    /// terminate TLS. That comparison fails if a proxy changes <c>Host</c>.
     /// </summary>
     public static bool IsOwn(HttpRequest request) =>
         request.Headers[Site] == "same-origin"
         || (WebOrigin.Parse(request.Headers.Origin) is { } page
             && WebOrigin.Parse($"{page.Scheme}://{request.Headers.Host}") == page);
 
-    /// <summary>Whether the user only follows a link. Most such requests are harmless: the page with the link cannot read the response.</summary>
+    /// <summary>
+    /// Whether the user only follows a link. Most such requests are harmless: the page with the link cannot read the response.
+    /// </summary>
     public static bool IsFollowedLink(HttpRequest request) =>
-        HttpMethods.IsGet(request.Method) && request.Headers["Sec-Fetch-Mode"] == "navigate" && request.Headers["Sec-Fetch-Dest"] == "document";
+        HttpMethods.IsGet(request.Method)
+            && request.Headers["Sec-Fetch-Mode"] == "navigate"
+            && request.Headers["Sec-Fetch-Dest"] == "document";
 }

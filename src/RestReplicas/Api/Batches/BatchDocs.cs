@@ -14,9 +14,10 @@ public static class BatchDocs
     public static readonly RouteDocs Post = new(
         "runBatch",
         "Change several documents atomically",
-        "Runs operations on any collections: put, post, patch (an object is a merge patch, an array a JSON Patch), delete, and check, which changes nothing. "
-        + "'ifMatch' is a version, or * for any; put and check also take 'ifNoneMatch': *. Each document may occur only once. "
-        + "If one operation fails, nothing is changed. In the problem, 'operation' is its index, from 0, and 'path' points to it in the body.")
+        "Runs operations on any collections: put, post, patch (an object is a merge patch, an array a JSON Patch), delete, and check, "
+        + "which changes nothing. 'ifMatch' is a version, or * for any; put and check also take 'ifNoneMatch': *. "
+        + "Each document may occur only once. If one operation fails, nothing is changed. "
+        + "In the problem, 'operation' is its index, from 0, and 'path' points to it in the body.")
     {
         Parameters = [.. SharedDocs.WriteParameters, SharedDocs.BodyCoding],
         Bodies =
@@ -49,17 +50,29 @@ public static class BatchDocs
                 typeof(BatchBody),
                 SharedDocs.Preference,
                 SharedDocs.AtHeader),
-            SharedDocs.Accepted("""{"position":"7.48213","results":[{"status":202,"collection":"books","id":"edda","version":"7.48213"}]}""", SharedDocs.Preference)
-                with
-            { Schema = typeof(BatchBody) },
+            SharedDocs.Accepted(
+                """{"position":"7.48213","results":[{"status":202,"collection":"books","id":"edda","version":"7.48213"}]}""",
+                SharedDocs.Preference) with
+            {
+                Schema = typeof(BatchBody),
+            },
         ],
         Problems =
         [
             .. SharedDocs.WriteProblems,
             .. SharedDocs.BodyProblems[1..],
-            Problems.InvalidBatch(new("'put' takes only these members: op, collection, id, document, ifMatch, ifNoneMatch, expires.", 92, "/operations/0/ifmatch")),
+            Problems.InvalidBatch(
+                new(
+                    "'put' takes only these members: op, collection, id, document, ifMatch, ifNoneMatch, expires.",
+                    92,
+                    "/operations/0/ifmatch")),
             SharedDocs.Missing with { Operation = 3, Path = "/operations/3" },
-            Problems.PatchFailed(Seen, new(PatchErrorKind.TestFailed, 0, "/loans")) with { Operation = 2, Path = "/operations/2/patch/0", Target = "/loans" },
+            Problems.PatchFailed(Seen, new(PatchErrorKind.TestFailed, 0, "/loans")) with
+            {
+                Operation = 2,
+                Path = "/operations/2/patch/0",
+                Target = "/loans",
+            },
             Problems.PatchFailed(Seen, new(PatchErrorKind.TooLarge, 0, "")) with { Operation = 2, Path = "/operations/2", Target = "" },
             Problems.Contended(SharedDocs.Sample),
         ],

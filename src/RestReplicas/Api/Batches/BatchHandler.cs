@@ -52,13 +52,17 @@ public sealed class BatchHandler(
         // Step 1 of "The life of a write" (PROTOCOL.md): the request is valid. Patches become changes when the batch is
         // proposed.
         var write = new BatchWriteRequest(new Batch(operations, max, patcher), conditions);
-        return ApiKey.Of(context) is { } key && !key.Has(KeyScopes.Write) ? await Check(context, write) : await coordinator.Execute(context, write);
+        var isReadOnly = ApiKey.Of(context) is { } key && !key.Has(KeyScopes.Write);
+        return isReadOnly ? await Check(context, write) : await coordinator.Execute(context, write);
     }
 
-    /// <summary>Answers a batch of checks for a read-only key. Nothing is written, not even to the log: a leader confirms the state instead.</summary>
+    /// <summary>
+    /// Answers a batch of checks for a read-only key. Nothing is written, not even to the log: a leader confirms the state instead.
+    /// </summary>
     private Task<IResult> Check(HttpContext context, BatchWriteRequest write)
     {
-        var requirements = new ReadRequirements(ReadConsistency.Linearizable, MaxStaleness: null, MinPosition: null, write.Conditions.Timeout, OnlyIfCached: false);
+        var requirements = new ReadRequirements(
+            ReadConsistency.Linearizable, MaxStaleness: null, MinPosition: null, write.Conditions.Timeout, OnlyIfCached: false);
         return reads.Serve(context, requirements, () =>
         {
             var result = write.Batch.Check(reader);
@@ -88,7 +92,8 @@ public sealed class BatchHandler(
         {
             { } header => Problems.InvalidRequest(header, "Put conditions into the operations, as \"ifMatch\" and \"ifNoneMatch\"."),
             null when conditions.Acks == Acks.Leader && !operations.All(o => o is { Patch: null, Change.Condition: null }) =>
-                Problems.InvalidRequest("acks", "acks=leader responds before the outcome is known, so it cannot be used with conditions or patches."),
+                Problems.InvalidRequest(
+                    "acks", "acks=leader responds before the outcome is known, so it cannot be used with conditions or patches."),
             _ => null,
         };
 }

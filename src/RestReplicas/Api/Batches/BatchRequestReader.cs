@@ -15,7 +15,9 @@ public sealed class BatchRequestReader(ReadOnlyMemory<byte> body, DocumentOption
 {
     private const string Example = """{"operations": [{"op": "put", "collection": "books", "id": "edda", "document": {}}]}""";
 
-    /// <summary>The JSON levels around a value in a JSON Patch: batch, operations, operation, patch, patch operation. Documents have three.</summary>
+    /// <summary>
+    /// The JSON levels around a value in a JSON Patch: batch, operations, operation, patch, patch operation. Documents have three.
+    /// </summary>
     private const int JsonLevelsOfBatch = 5;
 
     private static readonly Dictionary<string, string[]> MembersOf = new(StringComparer.Ordinal)
@@ -36,7 +38,11 @@ public sealed class BatchRequestReader(ReadOnlyMemory<byte> body, DocumentOption
     public (IReadOnlyList<BatchOperation> Operations, ValidationError? Fault) Read()
     {
         _error = DocumentValidator.FindFault(body.Span, limits.MaxDepth + JsonLevelsOfBatch, anyRoot: true);
-        _ = _error is null && ReadAll(RawJsonValue.Parse(body));
+        if (_error is null)
+        {
+            ReadAll(RawJsonValue.Parse(body));
+        }
+
         return (_operations, _error);
     }
 
@@ -56,7 +62,8 @@ public sealed class BatchRequestReader(ReadOnlyMemory<byte> body, DocumentOption
         var max = limits.MaxBatchOperations;
         if (operations.FirstMembers(max + 1) is var first && first.Count > max)
         {
-            return Refuse<bool>($"A batch has at most {max} operations here (Documents:MaxBatchOperations).", first[max].Value, $"/operations/{max}");
+            return Refuse<bool>(
+                $"A batch has at most {max} operations here (Documents:MaxBatchOperations).", first[max].Value, $"/operations/{max}");
         }
 
         if (operations.Members.Count == 0)
@@ -77,7 +84,8 @@ public sealed class BatchRequestReader(ReadOnlyMemory<byte> body, DocumentOption
             if (!named.Add(operation!.Name))
             {
                 return Refuse<bool>(
-                    "The batch names this document twice. A batch is applied as a whole, so two changes of one document would have no order.",
+                    "The batch names this document twice. "
+                    + "A batch is applied as a whole, so two changes of one document would have no order.",
                     member.Value,
                     $"{at}/id");
             }
@@ -97,7 +105,8 @@ public sealed class BatchRequestReader(ReadOnlyMemory<byte> body, DocumentOption
 
         if (operation.Kind != JsonValueKind.Object || Text(operation, "op") is not { } op || !MembersOf.TryGetValue(op, out var known))
         {
-            return Refuse<BatchOperation>($"An operation is an object whose 'op' is one of: {string.Join(", ", MembersOf.Keys)}.", operation, $"{at}/op");
+            return Refuse<BatchOperation>(
+                $"An operation is an object whose 'op' is one of: {string.Join(", ", MembersOf.Keys)}.", operation, $"{at}/op");
         }
 
         if (operation.Members.FirstOrDefault(member => !known.Contains(member.Name)) is { Name: { } unknown, Value: var value })
@@ -107,13 +116,16 @@ public sealed class BatchRequestReader(ReadOnlyMemory<byte> body, DocumentOption
         }
 
         // The id of a post is generated once, so that every retry of the command uses the same id.
-        var (collection, id) = (Text(operation, "collection") ?? "", op == "post" ? Guid.CreateVersion7().ToString() : Text(operation, "id") ?? "");
+        var collection = Text(operation, "collection") ?? "";
+        var id = op == "post" ? Guid.CreateVersion7().ToString() : Text(operation, "id") ?? "";
         if ((NameRules.CheckCollection(collection) ?? NameRules.CheckId(id)) is { } nameProblem)
         {
-            return Refuse<BatchOperation>(nameProblem.Detail, operation[nameProblem.Parameter!] ?? operation, $"{at}/{nameProblem.Parameter}");
+            return Refuse<BatchOperation>(
+                nameProblem.Detail, operation[nameProblem.Parameter!] ?? operation, $"{at}/{nameProblem.Parameter}");
         }
 
-        var (condition, expiry) = (ReadCondition(operation, at), ReadExpiry(operation, at));
+        var condition = ReadCondition(operation, at);
+        var expiry = ReadExpiry(operation, at);
         return op switch
         {
             "patch" => new(new Change.Put(collection, id, condition, default, expiry), ReadPatch(operation, at)),
@@ -129,7 +141,9 @@ public sealed class BatchRequestReader(ReadOnlyMemory<byte> body, DocumentOption
         if (operation["patch"] is not { IsContainer: true } value)
         {
             return Refuse<Patch>(
-                "'patch' needs a 'patch': an object is a merge patch (RFC 7396), an array is a JSON Patch (RFC 6902).", operation["patch"] ?? operation, $"{at}/patch");
+                "'patch' needs a 'patch': an object is a merge patch (RFC 7396), an array is a JSON Patch (RFC 6902).",
+                operation["patch"] ?? operation,
+                $"{at}/patch");
         }
 
         var (patch, fault) = Patch.Read(value, $"{at}/patch", limits);
@@ -140,33 +154,45 @@ public sealed class BatchRequestReader(ReadOnlyMemory<byte> body, DocumentOption
     private ReadOnlyMemory<byte> ReadDocument(RawJsonValue operation, string at)
     {
         var document = operation["document"];
-        var wrong = document is not { Kind: JsonValueKind.Object } ? "'document' is a JSON object, in braces."
-            : document.Size > limits.MaxBytes ? $"A document has at most {limits.MaxBytes} bytes here (Documents:MaxBytes)."
-            : document.Depth > limits.MaxDepth ? $"The document has more than {limits.MaxDepth} levels (Documents:MaxDepth)."
-            : null;
+        var wrong = document switch
+        {
+            not { Kind: JsonValueKind.Object } => "'document' is a JSON object, in braces.",
+            _ when document.Size > limits.MaxBytes => $"A document has at most {limits.MaxBytes} bytes here (Documents:MaxBytes).",
+            _ when document.Depth > limits.MaxDepth => $"The document has more than {limits.MaxDepth} levels (Documents:MaxDepth).",
+            _ => null,
+        };
         return wrong is null ? document!.Text : Refuse<ReadOnlyMemory<byte>>(wrong, document ?? operation, $"{at}/document");
     }
 
     /// <summary>Reads a condition in the format of the headers If-Match and If-None-Match, but versions need no quotes.</summary>
-    private Condition? ReadCondition(RawJsonValue operation, string at)
+    private Condition? ReadCondition(RawJsonValue operation, string at) => (operation["ifMatch"], operation["ifNoneMatch"]) switch
     {
-        var text = Text(operation, "ifMatch") ?? "";
-        return (operation["ifMatch"], operation["ifNoneMatch"]) switch
-        {
-            (null, null) => null,
-            (not null, { } other) => Refuse<Condition>("Send 'ifMatch' or 'ifNoneMatch', not both.", other, $"{at}/ifNoneMatch"),
-            (null, { } none) => Text(operation, "ifNoneMatch") == "*" ? new Condition.Absent()
-                : Refuse<Condition>("'ifNoneMatch' must be \"*\", which requires that the document does not exist.", none, $"{at}/ifNoneMatch"),
-            ({ } match, null) => EntityTags.ReadMatch([text == "*" || text.Contains('"', StringComparison.Ordinal) ? text : $"\"{text}\""])
-                is { } condition and not Condition.AtVersion { Versions: [] } ? condition
-                : Refuse<Condition>("'ifMatch' must be a version, such as \"7.48213\", or \"*\" for any.", match, $"{at}/ifMatch"),
-        };
+        (null, null) => null,
+        (not null, { } other) => Refuse<Condition>("Send 'ifMatch' or 'ifNoneMatch', not both.", other, $"{at}/ifNoneMatch"),
+        (null, not null) when Text(operation, "ifNoneMatch") == "*" => new Condition.Absent(),
+        (null, { } none) =>
+            Refuse<Condition>("'ifNoneMatch' must be \"*\", which requires that the document does not exist.", none, $"{at}/ifNoneMatch"),
+        ({ } match, null) => ReadMatch(Text(operation, "ifMatch") ?? "", match, at),
+    };
+
+    private Condition? ReadMatch(string text, RawJsonValue member, string at)
+    {
+        var header = text == "*" || text.Contains('"', StringComparison.Ordinal) ? text : $"\"{text}\"";
+        return EntityTags.ReadMatch([header]) is { } condition and not Condition.AtVersion { Versions: [] }
+            ? condition
+            : Refuse<Condition>("'ifMatch' must be a version, such as \"7.48213\", or \"*\" for any.", member, $"{at}/ifMatch");
     }
 
-    private Expiry? ReadExpiry(RawJsonValue operation, string at) =>
-        operation[ExpiryText.Name] is not { } member ? null
-        : ExpiryText.Read(Text(operation, ExpiryText.Name) ?? "", out var expiry) is { } fault ? Refuse<Expiry?>(fault, member, $"{at}/{ExpiryText.Name}")
-        : expiry;
+    private Expiry? ReadExpiry(RawJsonValue operation, string at)
+    {
+        if (operation[ExpiryText.Name] is not { } member)
+        {
+            return null;
+        }
+
+        var fault = ExpiryText.Read(Text(operation, ExpiryText.Name) ?? "", out var expiry);
+        return fault is null ? expiry : Refuse<Expiry?>(fault, member, $"{at}/{ExpiryText.Name}");
+    }
 
     private static string? Text(RawJsonValue operation, string name) =>
         operation[name] is { Kind: JsonValueKind.String } text ? text.GetString() : null;

@@ -10,8 +10,8 @@ using RestReplicas.Timing;
 namespace RestReplicas.Api.Changes;
 
 /// <summary>
-/// Handles GET <c>/v1/_changes</c> and <c>/v1/{collection}/_changes</c>: the committed changes that this node has applied, in the order of the log.
-/// The log is the same on every node, so a client can continue on another node from its last position.
+/// Handles GET <c>/v1/_changes</c> and <c>/v1/{collection}/_changes</c>: the committed changes that this node has applied, in the order of
+/// the log. The log is the same on every node, so a client can continue on another node from its last position.
 /// </summary>
 public sealed class ChangeFeedHandler(
     Node node,
@@ -49,21 +49,23 @@ public sealed class ChangeFeedHandler(
         return answer switch
         {
             ChangePageHttpResult page when request.Streams => await Stream(request, page.Next, context),
-            ChangePageHttpResult page => budget.Hold(context, page.Events.Sum(committed => committed.Bytes)) is { } refusal ? refusal : page,
-            // A browser's EventSource never reconnects after an error response. So start the stream anyway: it sends a reset event, or waits for a
-            // leader.
-            Problem { Type: Problems.WriteLostType or Problems.HistoryGoneType } when request.Streams => await Stream(request, null, context),
+            ChangePageHttpResult page =>
+                budget.Hold(context, page.Events.Sum(committed => committed.Bytes)) is { } refusal ? refusal : page,
+            // A browser's EventSource never reconnects after an error response. So start the stream anyway: it sends
+            // a reset event, or waits for a leader.
+            Problem { Type: Problems.WriteLostType or Problems.HistoryGoneType } when request.Streams =>
+                await Stream(request, null, context),
             Problem { Type: Problems.WriteLostType } => Problems.NotInHistory(request.Since!.Value),
-            Problem { Status: StatusCodes.Status503ServiceUnavailable or StatusCodes.Status504GatewayTimeout } when request is { Streams: true, Since: { } since } =>
-                await Stream(request, since, context),
+            Problem { Status: StatusCodes.Status503ServiceUnavailable or StatusCodes.Status504GatewayTimeout }
+                when request is { Streams: true, Since: { } since } => await Stream(request, since, context),
             _ => answer,
         };
     }
 
     /// <summary>
-    /// Sends server-sent events. An event without a name (<c>message</c> in browsers) holds the changes of one log entry. <c>bookmark</c> moves the
-    /// position past entries without matching changes. <c>reset</c> means that the changes after the client's position are not available.
-    /// <c>dropped</c> means that this node cannot continue the stream. A client that reconnects with the last id misses nothing.
+    /// Sends server-sent events. An event without a name (<c>message</c> in browsers) holds the changes of one log entry. <c>bookmark</c>
+    /// moves the position past entries without matching changes. <c>reset</c> means that the changes after the client's position are not
+    /// available. <c>dropped</c> means that this node cannot continue the stream. A client that reconnects with the last id misses nothing.
     /// </summary>
     /// <param name="from">Only changes after this position are sent, once this node has reached it. Null if they are not available.</param>
     private async Task<IResult> Stream(ChangeFeedRequest request, Position? from, HttpContext context)
@@ -85,8 +87,8 @@ public sealed class ChangeFeedHandler(
     }
 
     /// <summary>
-    /// Waits until this node has applied the position that the client has reached on another node. Returns false if the position is not in this
-    /// history: this node has not reached it, although a leader has confirmed that the state here is current.
+    /// Waits until this node has applied the position that the client has reached on another node. Returns false if the position is not in
+    /// this history: this node has not reached it, although a leader has confirmed that the state here is current.
     /// </summary>
     private async Task<bool> WaitUntilReached(Position position, ServerSentEventWriter events, CancellationToken cancelled)
     {
@@ -142,7 +144,8 @@ public sealed class ChangeFeedHandler(
     private Task<IResult> Read(ChangeFeedRequest request, HttpContext context)
     {
         var since = request.Since == Position.Zero ? null : request.Since;
-        var requirements = new ReadRequirements(ReadConsistency.Local, MaxStaleness: null, since, reads.TimeLimit + request.Wait, OnlyIfCached: false)
+        var requirements = new ReadRequirements(
+            ReadConsistency.Local, MaxStaleness: null, since, reads.TimeLimit + request.Wait, OnlyIfCached: false)
         {
             IsEndless = request.Streams,
         };

@@ -14,7 +14,8 @@ namespace RestReplicas.Api.Changes;
 /// <param name="Wait">How long a JSON response may wait for the first event.</param>
 /// <param name="Streams">Whether the response is a stream of server-sent events instead of JSON.</param>
 /// <param name="Key">The client's key, which may be for some collections only; null if the settings have no keys.</param>
-public sealed record ChangeFeedRequest(string? Collection, Position? Since, int? Limit, bool WithDocuments, TimeSpan Wait, bool Streams, ApiKey? Key)
+public sealed record ChangeFeedRequest(
+    string? Collection, Position? Since, int? Limit, bool WithDocuments, TimeSpan Wait, bool Streams, ApiKey? Key)
 {
     public const string LastEventId = "Last-Event-ID";
 
@@ -36,7 +37,13 @@ public sealed record ChangeFeedRequest(string? Collection, Position? Since, int?
         var withDocuments = query.OneOf("include", "document") is not null;
         var wait = streams ? null : query.Milliseconds("wait", TimeSpan.Zero, options.LongestWait);
         problem = query.Finish();
-        return problem is null ? new(collection, since, limit ?? (streams ? null : options.PageSize), withDocuments, wait ?? default, streams, ApiKey.Of(request.HttpContext)) : null;
+        if (problem is not null)
+        {
+            return null;
+        }
+
+        int? defaultLimit = streams ? null : options.PageSize;
+        return new(collection, since, limit ?? defaultLimit, withDocuments, wait ?? default, streams, ApiKey.Of(request.HttpContext));
     }
 
     public bool Includes(string collection) => (Collection is null || Collection == collection) && Key?.Includes(collection) != false;
@@ -45,7 +52,12 @@ public sealed record ChangeFeedRequest(string? Collection, Position? Since, int?
     public ChangeSet? Select(ChangeSet committed)
     {
         var changes = committed.Changes.Where(change => Includes(change.Collection)).ToList();
-        return changes.Count == 0 ? null : changes.Count == committed.Changes.Count ? committed : committed with { Changes = changes };
+        if (changes.Count == 0)
+        {
+            return null;
+        }
+
+        return changes.Count == committed.Changes.Count ? committed : committed with { Changes = changes };
     }
 
     /// <summary>Last-Event-ID takes precedence: it has the progress of a browser that reconnects with its original URL.</summary>
@@ -59,7 +71,12 @@ public sealed record ChangeFeedRequest(string? Collection, Position? Since, int?
         };
         const string Last = "The value must be the id of the last event that was received, such as 7.48213.";
         since = query.Text(LastEventIdParameter) is { } last ? Read(LastEventIdParameter, last, Last) : since;
-        return request.Headers.TryGetValue(LastEventId, out var ids) ? Read(LastEventId, ids is [{ } id] ? id : "", Last) : since;
+        if (!request.Headers.TryGetValue(LastEventId, out var ids))
+        {
+            return since;
+        }
+
+        return Read(LastEventId, ids is [{ } id] ? id : "", Last);
 
         Position? Read(string name, string text, string detail)
         {
@@ -77,10 +94,17 @@ public sealed record ChangeFeedRequest(string? Collection, Position? Since, int?
     private static Problem? ReadAccept(HttpRequest request, out bool streams)
     {
         var preferences = MediaTypeHeaderValue.TryParseList(request.Headers.Accept, out var types) ? types : [];
-        var liked = preferences.Where(type => type.Quality is not 0).OrderByDescending(type => type.Quality ?? 1).Select(type => type.MediaType.Value?.ToLowerInvariant())
+        var liked = preferences.Where(type => type.Quality is not 0)
+            .OrderByDescending(type => type.Quality ?? 1)
+            .Select(type => type.MediaType.Value?.ToLowerInvariant())
             .FirstOrDefault(type => type is "application/json" or "application/*" or "*/*" or ServerSentEventWriter.MediaType or "text/*");
         streams = liked is ServerSentEventWriter.MediaType or "text/*";
-        return liked is not null || request.Headers.Accept.All(string.IsNullOrWhiteSpace) ? null
-            : Problems.NotAcceptable($"Changes are available as {ServerSentEventWriter.MediaType} or {RequestBodyReader.MediaType}: send Accept with one of them.");
+        if (liked is not null || request.Headers.Accept.All(string.IsNullOrWhiteSpace))
+        {
+            return null;
+        }
+
+        return Problems.NotAcceptable(
+            $"Changes are available as {ServerSentEventWriter.MediaType} or {RequestBodyReader.MediaType}: send Accept with one of them.");
     }
 }

@@ -8,12 +8,15 @@ namespace RestReplicas.Api.Changes;
 /// <param name="Next">The position to continue from: all matching changes up to it are in this page.</param>
 /// <param name="More">Whether later changes already exist.</param>
 /// <param name="Emptied">As in <see cref="ChangesBody"/>.</param>
-public sealed record ChangePageHttpResult(IReadOnlyList<ChangeSet> Events, Position Next, bool More, bool WithDocuments, IReadOnlyList<string> Emptied) : IResult
+public sealed record ChangePageHttpResult(
+    IReadOnlyList<ChangeSet> Events, Position Next, bool More, bool WithDocuments, IReadOnlyList<string> Emptied)
+    : IResult
 {
     /// <param name="since">The position that <paramref name="page"/> was read from.</param>
     internal static ChangePageHttpResult Of(FeedPage page, Position since, ChangeFeedRequest request)
     {
-        var (events, emptied) = (new List<ChangeSet>(), new List<ChangeSet>());
+        var events = new List<ChangeSet>();
+        var emptied = new List<ChangeSet>();
         foreach (var change in page.Events)
         {
             if (request.Select(change.Changes) is { } mine)
@@ -29,7 +32,8 @@ public sealed record ChangePageHttpResult(IReadOnlyList<ChangeSet> Events, Posit
 
         return Page(page.Through, page.Through != page.Applied);
 
-        ChangePageHttpResult Page(Position next, bool more) => new(events, next, more, request.WithDocuments, [.. emptied.Select(change => change.Emptied!)]);
+        ChangePageHttpResult Page(Position next, bool more) =>
+            new(events, next, more, request.WithDocuments, [.. emptied.Select(change => change.Emptied!)]);
     }
 
     public Task ExecuteAsync(HttpContext httpContext)
@@ -49,8 +53,8 @@ public sealed record ChangePageHttpResult(IReadOnlyList<ChangeSet> Events, Posit
 /// <param name="Next">The <c>since</c> of the next request.</param>
 /// <param name="More">Whether more changes are available: then send the next request immediately.</param>
 /// <param name="Emptied">
-/// Collections that were emptied before these events. Their documents no longer exist, but the events that name each one as deleted follow later.
-/// With <c>since=now</c>, the collections for which such events are still to come.
+/// Collections that were emptied before these events. Their documents no longer exist, but the events that name each one as deleted follow
+/// later. With <c>since=now</c>, the collections for which such events are still to come.
 /// </param>
 public sealed record ChangesBody(IEnumerable<ChangeEvent> Events, string Next, bool More, IReadOnlyList<string> Emptied);
 
@@ -60,7 +64,8 @@ public sealed record ChangeEvent(string Position, IEnumerable<DocumentChange> Ch
 {
     internal static ChangeEvent Of(ChangeSet committed, bool withDocuments)
     {
-        var (position, time) = (committed.At.ToString(), Rfc3339.Of(committed.UpdatedAt));
+        var position = committed.At.ToString();
+        var time = Rfc3339.Of(committed.UpdatedAt);
         return new(position, committed.Changes.Select(change => new DocumentChange(
             change.Collection,
             change.Id,

@@ -7,8 +7,8 @@ using RestReplicas.Storage;
 namespace RestReplicas.Api.Changes;
 
 /// <summary>
-/// Sends one stream: reads a page after its position, writes it in pieces, and waits for more. While its client does not read, it keeps only
-/// the position, and how much of the next event was sent.
+/// Sends one stream: reads a page after its position, writes it in pieces, and waits for more. While its client does not read, it keeps
+/// only the position, and how much of the next event was sent.
 /// </summary>
 /// <param name="at">Only changes after this position are sent.</param>
 internal sealed partial class ChangeStream(
@@ -102,8 +102,11 @@ internal sealed partial class ChangeStream(
         _written += part.Length;
         if (part.Length == rest.Length)
         {
-            (_event, _written) = (null, 0);
-            (_at, _told, _toldAt) = (change.At, change.At, Stopwatch.GetTimestamp());
+            _event = null;
+            _written = 0;
+            _at = change.At;
+            _told = change.At;
+            _toldAt = Stopwatch.GetTimestamp();
             _hasEnded = --_left == 0;
         }
     }
@@ -117,7 +120,8 @@ internal sealed partial class ChangeStream(
         if ((_waits && !_caughtUp) || (_at != _told && UntilHeartbeat == TimeSpan.Zero))
         {
             _caughtUp |= _waits;
-            (_told, _toldAt) = (_at, Stopwatch.GetTimestamp());
+            _told = _at;
+            _toldAt = Stopwatch.GetTimestamp();
             events.Write("bookmark", _at.ToString(), new { Position = _at.ToString() });
         }
         else if (UntilHeartbeat == TimeSpan.Zero)
@@ -130,7 +134,9 @@ internal sealed partial class ChangeStream(
     /// <summary>Releases the page. If it is needed later, it is read again.</summary>
     private void LetGo()
     {
-        (_page, _next, _event) = (null, 0, null);
+        _page = null;
+        _next = 0;
+        _event = null;
         if (_hasPlace)
         {
             _hasPlace = false;
@@ -146,8 +152,8 @@ internal sealed partial class ChangeStream(
         {
             if (why is null)
             {
-                // The first bookmark promises the client that it has all changes that were acknowledged before. So read everything that is applied.
-                // Later pages may come from memory, which may be slightly behind.
+                // The first bookmark promises the client that it has all changes that were acknowledged before. So read everything that is
+                // applied. Later pages may come from memory, which may be slightly behind.
                 var page = tail.Read(_at, _caughtUp ? _at.Index : node.Status.Applied.Index);
                 if (page.Problem is null)
                 {

@@ -16,7 +16,9 @@ public sealed class ChangeTail(Node node, DocumentReader reader, ChangeOptions o
     /// <summary>The maximum number of log entries, or of events in memory, that one read covers.</summary>
     private const int MaxEntries = 1000;
 
-    /// <summary>How long a page from the log is shared, in milliseconds. After a failover, many clients continue from the same position.</summary>
+    /// <summary>
+    /// How long a page from the log is shared, in milliseconds. After a failover, many clients continue from the same position.
+    /// </summary>
     private const int ShareLimit = 1000;
 
     /// <summary>The delay after each notification, so that under load clients receive several entries together.</summary>
@@ -69,8 +71,12 @@ public sealed class ChangeTail(Node node, DocumentReader reader, ChangeOptions o
     }
 
     /// <summary>Reads a page after the position. Throws the exceptions of <see cref="DocumentReader.ReadHistory"/>.</summary>
-    /// <param name="since">The position. If <see cref="Covers"/> returns true for it, the caller has checked that it is in this history.</param>
-    /// <param name="through">The index that the last page must reach. If the changes in memory end before it, the page is read from the log.</param>
+    /// <param name="since">
+    /// The position. If <see cref="Covers"/> returns true for it, the caller has checked that it is in this history.
+    /// </param>
+    /// <param name="through">
+    /// The index that the last page must reach. If the changes in memory end before it, the page is read from the log.
+    /// </param>
     internal FeedPage Read(Position since, long through)
     {
         ref var shared = ref _shared[since.Index % _shared.Length];
@@ -212,7 +218,9 @@ public sealed class ChangeTail(Node node, DocumentReader reader, ChangeOptions o
 
     private void Restart(Position at)
     {
-        (_start, _end, _bytes) = (at, at, 0);
+        _start = at;
+        _end = at;
+        _bytes = 0;
         _latest.Clear();
         _waiters.RemoveWhere(waiter => waiter.Met.TrySetResult());
     }

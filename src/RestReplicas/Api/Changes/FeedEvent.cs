@@ -16,8 +16,15 @@ internal sealed class FeedEvent(ChangeSet changes)
     public ChangeSet Changes => changes;
 
     /// <summary>Returns the part of this event that the request includes; null if there is none.</summary>
-    public FeedEvent? For(ChangeFeedRequest request) =>
-        request.Select(changes) is not { } included ? null : ReferenceEquals(included, changes) ? this : new(included);
+    public FeedEvent? For(ChangeFeedRequest request)
+    {
+        if (request.Select(changes) is not { } included)
+        {
+            return null;
+        }
+
+        return ReferenceEquals(included, changes) ? this : new FeedEvent(included);
+    }
 
     public ReadOnlySpan<byte> Text(bool withDocuments) => (_texts[withDocuments ? 1 : 0] ??= Format(withDocuments)).WrittenSpan;
 

@@ -8,8 +8,8 @@ using RestReplicas.Replication;
 namespace RestReplicas.Api.Cluster;
 
 /// <summary>
-/// Handles GET <c>/cluster/backup</c>. Several backups may be sent at the same time, so that a slow client does not block the others. Each needs disk
-/// space for its file until it is sent.
+/// Handles GET <c>/cluster/backup</c>. Several backups may be sent at the same time, so that a slow client does not block the others. Each
+/// needs disk space for its file until it is sent.
 /// </summary>
 public sealed partial class BackupHandler(
     Node node, BackupCreator creator, ReadOptions reads, LimitOptions limits, ClientName clients, ILogger<BackupHandler> log)
@@ -52,14 +52,17 @@ public sealed partial class BackupHandler(
     private PushStreamHttpResult Answer(BackupCopy.Made copy, HttpContext context)
     {
         // DeleteOnClose deletes the file when the response ends, even if it fails.
-        var stream = new FileStream(copy.File, FileMode.Open, FileAccess.Read, FileShare.Read, 1 << 16, FileOptions.DeleteOnClose | FileOptions.Asynchronous);
+        var stream = new FileStream(
+            copy.File, FileMode.Open, FileAccess.Read, FileShare.Read, 1 << 16, FileOptions.DeleteOnClose | FileOptions.Asynchronous);
         context.Response.RegisterForDispose(stream);
         context.Response.Headers.CacheControl = "no-store";
         context.Response.ContentLength = stream.Length;
         return TypedResults.Stream(response => Send(stream, response, context), MediaType, $"{node.Status.Name}-{copy.At}.db");
     }
 
-    /// <summary>Sends the file with a time limit for each piece, because over HTTP/2 Kestrel's limits apply to the whole connection.</summary>
+    /// <summary>
+    /// Sends the file with a time limit for each piece, because over HTTP/2 Kestrel's limits apply to the whole connection.
+    /// </summary>
     private async Task Send(FileStream backup, Stream response, HttpContext context)
     {
         var piece = new byte[PieceBytes];

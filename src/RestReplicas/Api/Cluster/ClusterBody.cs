@@ -46,7 +46,10 @@ public sealed record ClusterNode : NodeReport
     public ClusterNode(PeerStatus status)
         : base(status)
     {
-        (Reachable, LagMs, Warnings, Version) = (true, status.StalenessMs, status.Warnings, status.Version);
+        Reachable = true;
+        LagMs = status.StalenessMs;
+        Warnings = status.Warnings;
+        Version = status.Version;
     }
 
     /// <summary>Whether the node answered the status request of the node that serves this response.</summary>

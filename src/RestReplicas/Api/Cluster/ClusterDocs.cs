@@ -10,24 +10,31 @@ namespace RestReplicas.Api.Cluster;
 /// <summary>OpenAPI documentation of the routes under <c>/cluster</c>.</summary>
 public static class ClusterDocs
 {
-    private static readonly ParameterDocs Node = new("name", "path", "The node's name: a letter or digit, then letters, digits, `_`, `-` or `.`; at most 64.", "n4")
+    private static readonly ParameterDocs Node = new(
+        "name", "path", "The node's name: a letter or digit, then letters, digits, `_`, `-` or `.`; at most 64.", "n4")
     {
         Pattern = "^[A-Za-z0-9][A-Za-z0-9_.-]{0,63}$",
         Length = (1, 64),
     };
 
     public static readonly RouteDocs Cluster = new(
-        "getCluster", "The status of every node", "Asks each node for its status. A node that does not answer within a second is listed as unreachable.")
+        "getCluster",
+        "The status of every node",
+        "Asks each node for its status. A node that does not answer within a second is listed as unreachable.")
     {
         Answers =
         [
             new(200, "The nodes, in the order of their names.", """
-                {"cluster":"5f0c…","name":"restreplicas","node":"n2","leader":"n1","leaderUrl":"http://127.0.0.1:8081","term":7,"voters":3,"quorum":true,"tolerates":1,"level":2,"nextLevel":null,
+                {"cluster":"5f0c…","name":"restreplicas","node":"n2","leader":"n1","leaderUrl":"http://127.0.0.1:8081","term":7,
+                 "voters":3,"quorum":true,"tolerates":1,"level":2,"nextLevel":null,
                  "nodes":[{"name":"n1","reachable":true,"voter":true,"lagEntries":0,"lagMs":12.5,"role":"leader","serving":true,
                   "disk":"3625ba3b81594476931a68921fe79210","term":7,"publicUrl":"http://127.0.0.1:8081","peerUrl":"http://127.0.0.1:9081",
                   "last":"7.48213","saved":48213,"commit":48213,"applied":"7.48213",
-                  "logFrom":40960,"digest":{"index":48213,"version":1,"sum":"9f2c4b0e6a1d8357c0e4f7a29b6d1e38"},"damage":null,"storageLow":false,"lease":"held","draining":false,"lastError":null,
-                  "lastRefusal":null,"configuredVoters":["n1","n2","n3"],"backup":{"name":"restreplicas-20261221T000004Z-7.48190.db","at":"2026-12-21T00:00:04Z","checkedAt":null,"restorableUntil":"2026-12-21T18:26:10Z"},"handedOver":null}],
+                  "logFrom":40960,"digest":{"index":48213,"version":1,"sum":"9f2c4b0e6a1d8357c0e4f7a29b6d1e38"},"damage":null,
+                  "storageLow":false,"lease":"held","draining":false,"lastError":null,
+                  "lastRefusal":null,"configuredVoters":["n1","n2","n3"],
+                  "backup":{"name":"restreplicas-20261221T000004Z-7.48190.db","at":"2026-12-21T00:00:04Z","checkedAt":null,
+                  "restorableUntil":"2026-12-21T18:26:10Z"},"handedOver":null}],
                  "neighbours":[{"name":"restreplicas-2","url":"http://127.0.0.1:8182","leader":"n3","leaderUrl":"http://127.0.0.1:8183"}]}
                 """, typeof(ClusterBody)),
         ],
@@ -36,8 +43,8 @@ public static class ClusterDocs
     public static readonly RouteDocs Events = new(
         "followClusterEvents",
         "Follow the events of the cluster",
-        "Server-sent events with the cluster's status as this node sees it: leader, term, voters, lease, damage and full disks. Each event contains "
-        + "the whole status, and 'changed' lists the members that changed. The first event is sent immediately. "
+        "Server-sent events with the cluster's status as this node sees it: leader, term, voters, lease, damage and full disks. "
+        + "Each event contains the whole status, and 'changed' lists the members that changed. The first event is sent immediately. "
         + "Named events ('followers', 'process', 'access', 'transfer') are the other events that getClusterHistory returns.")
     {
         Answers =
@@ -45,8 +52,10 @@ public static class ClusterDocs
             new(200, "The events.")
             {
                 Text = (ServerSentEventWriter.MediaType, "retry: 1000\n\ndata: "
-                    + """{"node":"n2","changed":["term","leader","leaderUrl"],"role":"follower","term":8,"leader":"n3","leaderUrl":"http://127.0.0.1:8083","serving":false"""
-                    + ""","voters":["n1","n2","n3"],"lease":"none","damage":null,"disputed":null,"storageLow":false,"storageFull":false,"draining":false,"lastError":null}"""
+                    + """{"node":"n2","changed":["term","leader","leaderUrl"],"role":"follower","term":8"""
+                    + ""","leader":"n3","leaderUrl":"http://127.0.0.1:8083","serving":false"""
+                    + ""","voters":["n1","n2","n3"],"lease":"none","damage":null,"disputed":null,"storageLow":false"""
+                    + ""","storageFull":false,"draining":false,"lastError":null}"""
                     + "\n\n"),
             },
         ],
@@ -58,8 +67,9 @@ public static class ClusterDocs
         "getClusterHistory",
         "Past events of the cluster",
         "This node's latest events, newest first, up to a thousand of each name. Each node stores only its own events, so ask all nodes. "
-        + "'status': the cluster as the node saw it, as in /cluster/events; 'followers': the nodes that did not answer it while it was the leader; "
-        + "'process': its starts and stops; 'access': administrative requests, changed keys and refusals; 'transfer': why it transferred leadership automatically.")
+        + "'status': the cluster as the node saw it, as in /cluster/events; 'followers': the nodes that did not answer it while it was the "
+        + "leader; 'process': its starts and stops; 'access': administrative requests, changed keys and refusals; 'transfer': "
+        + "why it transferred leadership automatically.")
     {
         Parameters =
         [
@@ -70,8 +80,10 @@ public static class ClusterDocs
         [
             new(200, "The events.", """
                 {"node":"n2","items":[
-                 {"at":"2026-11-21T02:13:44.310Z","node":"n2","event":"status","changed":["role","term","leader","leaderUrl","serving"],"role":"leader","term":8,
-                  "leader":"n2","leaderUrl":"http://127.0.0.1:8082","serving":true,"voters":["n1","n2","n3"],"lease":"held","damage":null,"disputed":null,
+                 {"at":"2026-11-21T02:13:44.310Z","node":"n2","event":"status",
+                  "changed":["role","term","leader","leaderUrl","serving"],"role":"leader","term":8,
+                  "leader":"n2","leaderUrl":"http://127.0.0.1:8082","serving":true,"voters":["n1","n2","n3"],"lease":"held",
+                  "damage":null,"disputed":null,
                   "storageLow":false,"storageFull":false,"draining":false,"lastError":null,"warnings":[]},
                  {"at":"2026-11-20T18:00:00.120Z","node":"n2","event":"process","state":"started","version":"1.0.0"}]}
                 """, typeof(EventHistoryBody)),
@@ -79,40 +91,53 @@ public static class ClusterDocs
     };
 
     public static readonly RouteDocs Transfer = OfLeader(
-        new("transferLeadership", "Hand leadership over", "Transfers leadership to the given voter, or the most up-to-date one. Writes wait a few milliseconds; none fails."),
+        new(
+            "transferLeadership",
+            "Hand leadership over",
+            "Transfers leadership to the given voter, or the most up-to-date one. Writes wait a few milliseconds; none fails."),
         new(200, "The new leader.", """{"leader":"n2"}""", typeof(TransferBody)),
         "/cluster/transfer",
         "n9 is not a voter, or does not answer.",
-        Problems.OutcomeUnknown(null, "The request was forwarded to the leader, but no response arrived."))
-        with
+        Problems.OutcomeUnknown(null, "The request was forwarded to the leader, but no response arrived.")) with
     {
         Parameters = [Node with { Name = "to", In = "query", Description = "The voter that should become the leader." }],
     };
 
     public static readonly RouteDocs AddVoter = ChangeVoters(
-        "addVoter", "Make a learner a voter", "Start the node first, with the settings of the other nodes and a new name. It catches up as a learner.");
+        "addVoter",
+        "Make a learner a voter",
+        "Start the node first, with the settings of the other nodes and a new name. It catches up as a learner.");
 
     public static readonly RouteDocs RemoveVoter = ChangeVoters(
-        "removeVoter", "Make a voter a learner", "The node keeps receiving the log, but does not vote. If it is the leader, it hands leadership over first.");
+        "removeVoter",
+        "Make a voter a learner",
+        "The node keeps receiving the log, but does not vote. If it is the leader, it hands leadership over first.");
 
     public static readonly RouteDocs Level = OfLeader(
         new(
             "raiseLevel",
             "End an upgrade",
-            "Raises the cluster's level once all nodes run the new release. They then write data that earlier releases cannot read, so a downgrade is impossible. "
-            + "Refused, with the reason, while a node has an earlier release or does not answer."),
+            "Raises the cluster's level once all nodes run the new release. They then write data that earlier releases cannot read, "
+            + "so a downgrade is impossible. Refused, with the reason, while a node has an earlier release or does not answer."),
         new(200, "The change is committed. The body has the new level.", """{"position":"7.48214","level":2}""", typeof(LevelBody)),
         "/cluster/level",
         "n3 runs a release that reads levels up to 1. Upgrade it first.",
         NotInTime);
 
     public static readonly RouteDocs Backup = new(
-        "getBackup", "Download a backup", "A consistent copy of the committed state as a SQLite file, without the node's identity. Writes continue meanwhile. "
+        "getBackup",
+        "Download a backup",
+        "A consistent copy of the committed state as a SQLite file, without the node's identity. Writes continue meanwhile. "
         + "'recover --from FILE' creates a cluster from it. `Reads:Backups` limits concurrent downloads.")
     {
         Answers =
         [
-            new(200, "The file. Its name has its last position: n2-7.48213.db.", null, null, new HeaderDocs("Content-Disposition", "The file name.", "attachment; filename=n2-7.48213.db"))
+            new(
+                200,
+                "The file. Its name has its last position: n2-7.48213.db.",
+                null,
+                null,
+                new HeaderDocs("Content-Disposition", "The file name.", "attachment; filename=n2-7.48213.db"))
             {
                 Text = (BackupHandler.MediaType, null),
             },
@@ -124,13 +149,17 @@ public static class ClusterDocs
         "getRolledBack", "Writes that were rolled back here",
         "Writes that were in this node's log but not in a later leader's, newest first. None was acknowledged with acks=majority.")
     {
-        Parameters = [new("limit", "query", "The maximum number of writes.", "100") { Range = limits => (1, limits.Documents.MaxPageSize) }],
+        Parameters =
+        [
+            new("limit", "query", "The maximum number of writes.", "100") { Range = limits => (1, limits.Documents.MaxPageSize) },
+        ],
         Answers =
         [
             new(
                 200,
                 "The writes, with their bodies as strings.",
-                """{"items":[{"position":"6.48200","timestamp":"2026-11-21T20:00:00.000Z","changes":[{"change":"put","collection":"books","id":"edda","body":"{}"}]}],"more":false}""",
+                """{"items":[{"position":"6.48200","timestamp":"2026-11-21T20:00:00.000Z","changes":["""
+                + """{"change":"put","collection":"books","id":"edda","body":"{}"}]}],"more":false}""",
                 typeof(RolledBackBody)),
         ],
     };
@@ -139,16 +168,21 @@ public static class ClusterDocs
 
     private static RouteDocs ChangeVoters(string id, string summary, string description) => OfLeader(
         new(id, summary, $"{description} Only one change runs at a time. It is refused if too few voters would be available."),
-        new(200, "The change is committed. The body has the new voters.", """{"position":"7.48214","voters":["n1","n2","n3","n4"]}""", typeof(VotersBody)),
+        new(
+            200,
+            "The change is committed. The body has the new voters.",
+            """{"position":"7.48214","voters":["n1","n2","n3","n4"]}""",
+            typeof(VotersBody)),
         "/cluster/voters/n4",
         "n4 has not caught up as a learner.",
-        NotInTime)
-        with
+        NotInTime) with
     {
         Parameters = [Node],
     };
 
-    /// <summary>Describes a request that only the leader can execute, so that other nodes redirect to its <paramref name="path"/>.</summary>
+    /// <summary>
+    /// Describes a request that only the leader can execute, so that other nodes redirect to its <paramref name="path"/>.
+    /// </summary>
     private static RouteDocs OfLeader(RouteDocs docs, ResponseDocs done, string path, string refusal, Problem unknown) => docs with
     {
         Answers = [done, SharedDocs.RedirectTo(path)],

@@ -18,7 +18,8 @@ public static class ClusterEventHistoryHandler
 
         var events = history.Latest(name, limit);
         context.Response.Headers.CacheControl = "no-store";
-        return TypedResults.Json<object>(new { Node = node.Name, Items = events.Select(past => new RawJson(past.Json)) }, contentType: RequestBodyReader.MediaType);
+        var body = new { Node = node.Name, Items = events.Select(past => new RawJson(past.Json)) };
+        return TypedResults.Json<object>(body, contentType: RequestBodyReader.MediaType);
     }
 }
 

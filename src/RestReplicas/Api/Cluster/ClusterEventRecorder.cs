@@ -41,13 +41,14 @@ public sealed class ClusterEventRecorder(Node node, EventHistory history, Replic
     }
 
     /// <summary>
-    /// Records the status if it has changed. Changes of the last error do not count, nor those of role and term while there is no leader: during an
-    /// outage, they are so frequent that they would displace earlier events.
+    /// Records the status if it has changed. Changes of the last error do not count, nor those of role and term while there is no leader:
+    /// during an outage, they are so frequent that they would displace earlier events.
     /// </summary>
     private void RecordStatus(JsonObject members)
     {
         var changed = ClusterEvent.Compare(_last, members);
-        if (_last is null || changed.Exists(name => name is not "lastError" && (members["leader"] is not null || name is not ("role" or "term"))))
+        var hasLeader = members["leader"] is not null;
+        if (_last is null || changed.Exists(name => name is not "lastError" && (hasLeader || name is not ("role" or "term"))))
         {
             history.Add(EventHistory.Status, ClusterEvent.Of(members, changed));
             _last = members;
@@ -69,7 +70,8 @@ internal sealed class FollowerSilence(TimeSpan limit)
     {
         if (followers is null)
         {
-            (_leadsSince, _last) = (null, null);
+            _leadsSince = null;
+            _last = null;
             _heard.Clear();
             return null;
         }

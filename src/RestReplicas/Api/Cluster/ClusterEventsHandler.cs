@@ -6,9 +6,9 @@ using RestReplicas.Telemetry;
 namespace RestReplicas.Api.Cluster;
 
 /// <summary>
-/// Handles GET <c>/cluster/events</c>: the cluster's status as this node sees it, as server-sent events. Each event contains the whole status and
-/// names the members that changed, so clients need no history and miss nothing important when they reconnect. The other events of the history are
-/// sent under their names.
+/// Handles GET <c>/cluster/events</c>: the cluster's status as this node sees it, as server-sent events. Each event contains the whole
+/// status and names the members that changed, so clients need no history and miss nothing important when they reconnect. The other events
+/// of the history are sent under their names.
 /// </summary>
 public sealed class ClusterEventsHandler(
     Node node, EventHistory history, IHostApplicationLifetime lifetime, ChangeOptions options, LimitOptions limits, ClientName clients,
@@ -44,7 +44,8 @@ public sealed class ClusterEventsHandler(
                 var whole = ClusterEvent.Of(members, changed);
                 whole.Insert(0, "node", status.Name.Value);
                 events.Write(null, null, whole);
-                (last, sentAt) = (members, Stopwatch.GetTimestamp());
+                last = members;
+                sentAt = Stopwatch.GetTimestamp();
             }
             else if (Stopwatch.GetElapsedTime(sentAt) >= options.Heartbeat)
             {

@@ -10,7 +10,9 @@ public sealed class ClusterStatusCollector(Node node, PeerClient peers, ClusterO
     /// <summary>Slower nodes are reported as unreachable: operators need a quick response when something is wrong.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>The minimum time between two collections. Requests that come sooner share the next collection, to limit the load on other nodes.</summary>
+    /// <summary>
+    /// The minimum time between two collections. Requests that come sooner share the next collection, to limit the load on other nodes.
+    /// </summary>
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(20);
 
     private readonly Lock _lock = new();
@@ -32,7 +34,8 @@ public sealed class ClusterStatusCollector(Node node, PeerClient peers, ClusterO
         await Task.Delay(wait > TimeSpan.Zero ? wait : TimeSpan.Zero);
         lock (_lock)
         {
-            (_next, _startedAt) = (null, Stopwatch.GetTimestamp());
+            _next = null;
+            _startedAt = Stopwatch.GetTimestamp();
         }
 
         return await Collect();

@@ -4,7 +4,9 @@ using Microsoft.Net.Http.Headers;
 
 namespace RestReplicas.Api.Cluster;
 
-/// <summary>The dashboard's files are embedded in the assembly: a node can start in any directory, and other requests look up no files.</summary>
+/// <summary>
+/// The dashboard's files are embedded in the assembly: a node can start in any directory, and other requests look up no files.
+/// </summary>
 public static class DashboardEndpoints
 {
     private const string Folder = "wwwroot/";
@@ -14,12 +16,17 @@ public static class DashboardEndpoints
     public static void MapDashboard(this IEndpointRouteBuilder routes)
     {
         var types = new FileExtensionContentTypeProvider();
-        foreach (var name in typeof(DashboardEndpoints).Assembly.GetManifestResourceNames().Where(name => name.StartsWith(Folder, StringComparison.Ordinal)))
+        var resources = typeof(DashboardEndpoints).Assembly.GetManifestResourceNames();
+        foreach (var name in resources.Where(name => name.StartsWith(Folder, StringComparison.Ordinal)))
         {
             var type = $"{types.Mappings[Path.GetExtension(name)]}; charset=utf-8";
             var tag = new EntityTagHeaderValue($"\"{Convert.ToHexStringLower(SHA256.HashData(Open(name)).AsSpan(0, 8))}\"");
-            var path = name == Folder + "index.html" ? "/" : name[(Folder.Length - 1)..].Replace('\\', '/'); // builds on Windows have backslashes
-            routes.MapMethods(path, Read, (HttpContext context) => Answer(context, Open(name), type, tag)).ExcludeFromDescription().AllowAnonymous();
+
+            // Builds on Windows have backslashes.
+            var path = name == Folder + "index.html" ? "/" : name[(Folder.Length - 1)..].Replace('\\', '/');
+            routes.MapMethods(path, Read, (HttpContext context) => Answer(context, Open(name), type, tag))
+                .ExcludeFromDescription()
+                .AllowAnonymous();
         }
     }
 
@@ -31,7 +38,9 @@ public static class DashboardEndpoints
         return TypedResults.Stream(file, type, entityTag: tag);
     }
 
-    /// <summary>Sets the content security policy: the page may connect to any node, but loads files only from this one, and cannot be embedded.</summary>
+    /// <summary>
+    /// Sets the content security policy: the page may connect to any node, but loads files only from this one, and cannot be embedded.
+    /// </summary>
     internal static void Protect(IHeaderDictionary headers, string styles)
     {
         headers.ContentSecurityPolicy = $"default-src 'none'; script-src 'self'; style-src {styles}; img-src 'self' data:; connect-src *; "

@@ -46,17 +46,38 @@ public sealed class MembershipHandler(Node node, WriteOptions options, LeaderRou
         {
             TransferResult.Done done => TypedResults.Ok(new TransferBody(done.Leader.Value)),
             TransferResult.Refused refused => Problems.Refused(refused.Why),
-            _ when !node.Status.Leads => Problems.OutcomeUnknown(null, "") with { Detail = "This node no longer leads, and no successor is known yet. Check GET /cluster before you retry." },
+            _ when !node.Status.Leads =>
+                Problems.OutcomeUnknown(null, "") with
+                {
+                    Detail = "This node no longer leads, and no successor is known yet. Check GET /cluster before you retry.",
+                },
             _ => Problems.NoLeader("The successor did not win the election in time. Nothing is lost. Check GET /cluster, and retry."),
         };
     }
 
     public async Task<IResult> Change(string name, bool votes, HttpContext context)
     {
-        var invalid = CheckBody(context) ?? (NodeName.IsValid(name) ? null : Problems.InvalidRequest("name", $"'{name}' is not a node's name."));
-        return invalid ?? await AskLeader(context) ?? Answer(
-            await node.ChangeVoters(new(name), votes, options.TimeLimit, context.RequestAborted),
-            done => new VotersBody(done.Position.ToString(), [.. done.Configuration.Voters.Select(v => v.Name.Value).Order(StringComparer.Ordinal)]));
+        if (CheckBody(context) is { } problem)
+        {
+            return problem;
+        }
+
+        if (!NodeName.IsValid(name))
+        {
+            return Problems.InvalidRequest("name", $"'{name}' is not a node's name.");
+        }
+
+        if (await AskLeader(context) is { } elsewhere)
+        {
+            return elsewhere;
+        }
+
+        var result = await node.ChangeVoters(new(name), votes, options.TimeLimit, context.RequestAborted);
+        return Answer(result, done =>
+        {
+            var voters = done.Configuration.Voters.Select(voter => voter.Name.Value).Order(StringComparer.Ordinal);
+            return new VotersBody(done.Position.ToString(), [.. voters]);
+        });
     }
 
     /// <summary>Raises the cluster's level to the newest one that all its nodes support.</summary>
@@ -76,7 +97,9 @@ public sealed class MembershipHandler(Node node, WriteOptions options, LeaderRou
     /// <summary>Refuses requests with a body, because it would be ignored.</summary>
     private static Problem? CheckBody(HttpContext context) =>
         context.Features.Get<IHttpRequestBodyDetectionFeature>() is { CanHaveBody: true }
-            ? Problems.InvalidRequest(StatusCodes.Status400BadRequest, "This route takes no body: all its parameters are in the URL. Send the request without a body.")
+            ? Problems.InvalidRequest(
+                StatusCodes.Status400BadRequest,
+                "This route takes no body: all its parameters are in the URL. Send the request without a body.")
             : null;
 
     /// <summary>Routes the request to the leader and returns its response, or returns null once this node leads.</summary>

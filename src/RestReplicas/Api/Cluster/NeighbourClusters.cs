@@ -6,8 +6,8 @@ using RestReplicas.Peers;
 namespace RestReplicas.Api.Cluster;
 
 /// <summary>
-/// Finds the leaders of neighbouring clusters, by asking any of their nodes. Nodes of all releases name themselves and their leader in the headers of
-/// responses below <c>/v1</c>. The request is OPTIONS, because that needs no key.
+/// Finds the leaders of neighbouring clusters, by asking any of their nodes. Nodes of all releases name themselves and their leader in the
+/// headers of responses below <c>/v1</c>. The request is OPTIONS, because that needs no key.
 /// </summary>
 public sealed class NeighbourClusters(ClusterOptions cluster, NodeCredentials credentials) : IDisposable
 {
@@ -60,7 +60,9 @@ public sealed class NeighbourClusters(ClusterOptions cluster, NodeCredentials cr
         {
             using var request = new HttpRequestMessage(HttpMethod.Options, new Uri(new Uri(url), "/v1"));
             using var answer = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, stopping);
-            return Header(ReplicaHeaders.NodeName) is { } node ? (Header(ReplicaHeaders.Role) == "leader", node, AddressIn(Header(ReplicaHeaders.Leader))) : null;
+            return Header(ReplicaHeaders.NodeName) is { } node
+                ? (Header(ReplicaHeaders.Role) == "leader", node, AddressIn(Header(ReplicaHeaders.Leader)))
+                : null;
 
             string? Header(string name) => answer.Headers.TryGetValues(name, out var values) ? values.First() : null;
         }
@@ -70,9 +72,13 @@ public sealed class NeighbourClusters(ClusterOptions cluster, NodeCredentials cr
         }
     }
 
-    /// <summary>Returns the URL in a header; null if it is not an HTTP URL, because others can be neither asked nor shown as links.</summary>
+    /// <summary>
+    /// Returns the URL in a header; null if it is not an HTTP URL, because others can be neither asked nor shown as links.
+    /// </summary>
     private static string? AddressIn(string? header) =>
-        Uri.TryCreate(header, UriKind.Absolute, out var url) && (url.Scheme == Uri.UriSchemeHttp || url.Scheme == Uri.UriSchemeHttps) ? header : null;
+        Uri.TryCreate(header, UriKind.Absolute, out var url) && (url.Scheme == Uri.UriSchemeHttp || url.Scheme == Uri.UriSchemeHttps)
+            ? header
+            : null;
 }
 
 /// <summary>Another cluster on these machines (<c>Cluster:Neighbours</c>).</summary>

@@ -14,15 +14,16 @@ public static class RolledBackHandler
         var query = new QueryStringReader(context.Request);
         var limit = (int?)query.Number("limit", 1, limits.MaxPageSize, "writes") ?? limits.PageSize;
         context.Response.Headers.CacheControl = "no-store";
-        return query.Finish() is { } fault ? fault : TypedResults.Json(Read(directory.RolledBack, limit), contentType: RequestBodyReader.MediaType);
+        return query.Finish() is { } fault
+            ? fault
+            : TypedResults.Json(Read(directory.RolledBack, limit), contentType: RequestBodyReader.MediaType);
     }
 
     /// <summary>Returns the body of the response. The files are read while it is sent.</summary>
     internal static object Read(string directory, int limit)
     {
-        var lines = new DirectoryInfo(directory) is { Exists: true } found
-            ? found.EnumerateFiles("*.jsonl").OrderByDescending(First).SelectMany(file => File.ReadLines(file.FullName).TakeLast(limit + 1).Reverse())
-            : [];
+        var files = new DirectoryInfo(directory) is { Exists: true } found ? found.EnumerateFiles("*.jsonl") : [];
+        var lines = files.OrderByDescending(First).SelectMany(file => File.ReadLines(file.FullName).TakeLast(limit + 1).Reverse());
         return new { Items = lines.Take(limit).Select(line => new RawJson(Encoding.UTF8.GetBytes(line))), More = lines.Skip(limit).Any() };
     }
 

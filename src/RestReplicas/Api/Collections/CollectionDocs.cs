@@ -19,20 +19,26 @@ public static class CollectionDocs
     public static readonly RouteDocs Delete = new(
         "deleteDocuments",
         "Delete matching documents, or all",
-        "Filters select the documents, as in a list: `author=Snorri`, `pages[lt]=100`. The documents are deleted in steps, and each step is atomic. "
-        + "`all=true` empties the collection in one step, and also deletes its indexes, unless `keep=indexes` is given. "
-        + "A filter that selects all documents because none has its member is refused, unless `all=true` is also given.")
+        "Filters select the documents, as in a list: `author=Snorri`, `pages[lt]=100`. The documents are deleted in steps, "
+        + "and each step is atomic. `all=true` empties the collection in one step, and also deletes its indexes, "
+        + "unless `keep=indexes` is given. A filter that selects all documents because none has its member is refused, "
+        + "unless `all=true` is also given.")
     {
         Parameters =
         [
             .. Parameters,
-            new("all", "query", "Deletes all documents of the collection in one step.", "true"), // Postman would send the only allowed value by default
+            // Postman would send the only allowed value by default.
+            new("all", "query", "Deletes all documents of the collection in one step.", "true"),
             new("keep", "query", "With all=true: keeps the indexes.", "indexes", "indexes"),
         ],
         Answers =
         [
-            new(200, "The number deleted. If 'next' is not null, the timeout or the limit was reached: repeat the request with 'next' as cursor.",
-                """{"deleted":118,"next":null}""", typeof(SelectionBody)),
+            new(
+                200,
+                "The number deleted. If 'next' is not null, the timeout or the limit was reached: "
+                + "repeat the request with 'next' as cursor.",
+                """{"deleted":118,"next":null}""",
+                typeof(SelectionBody)),
         ],
         Headers = [SharedDocs.AtHeader with { On = [200] }],
         Problems = [.. SharedDocs.WriteProblems],
@@ -41,8 +47,9 @@ public static class CollectionDocs
     public static readonly RouteDocs Patch = new(
         "patchDocuments",
         "Patch matching documents",
-        "Filters select the documents, as in a list. They are patched in steps, and each step is atomic. Documents that the patch does not fit stay unchanged. "
-        + "A filter that selects all documents because none has its member is refused, unless the patch sets that member or `all=true` is also given.")
+        "Filters select the documents, as in a list. They are patched in steps, and each step is atomic. "
+        + "Documents that the patch does not fit stay unchanged. A filter that selects all documents because none has its member is "
+        + "refused, unless the patch sets that member or `all=true` is also given.")
     {
         Parameters = [.. Parameters, SharedDocs.BodyCoding, new("all", "query", "Allows filters that select all documents.", "true")],
         Bodies = DocumentDocs.Patch.Bodies,
@@ -52,6 +59,11 @@ public static class CollectionDocs
                 """{"patched":118,"unfit":0,"next":null}""", typeof(SelectionBody)),
         ],
         Headers = [SharedDocs.AtHeader with { On = [200] }, .. DocumentDocs.Patch.Headers],
-        Problems = [.. SharedDocs.WriteProblems, Problems.InvalidPatch(new("'op' is one of: add, remove, replace, move, copy, test.", 8, "/0/op")), .. SharedDocs.BodyProblems[1..]],
+        Problems =
+        [
+            .. SharedDocs.WriteProblems,
+            Problems.InvalidPatch(new("'op' is one of: add, remove, replace, move, copy, test.", 8, "/0/op")),
+            .. SharedDocs.BodyProblems[1..],
+        ],
     };
 }

@@ -55,6 +55,8 @@ public sealed record SelectionBody
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Changed { get; init; }
 
-    /// <summary>Null if all are done. Otherwise the timeout or the limit was reached: send the same request with this <c>cursor</c>.</summary>
+    /// <summary>
+    /// Null if all are done. Otherwise the timeout or the limit was reached: send the same request with this <c>cursor</c>.
+    /// </summary>
     public string? Next { get; init; }
 }

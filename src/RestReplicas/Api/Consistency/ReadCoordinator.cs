@@ -28,10 +28,13 @@ public sealed class ReadCoordinator(
         return query.Finish() is { } problem ? Task.FromResult<IResult>(problem) : Serve(context, requirements, read);
     }
 
-    public Task<IResult> Serve(HttpContext context, ReadRequirements requirements, Func<(Position Applied, IResult Answer)> read, bool inSession = true) =>
+    public Task<IResult> Serve(
+        HttpContext context, ReadRequirements requirements, Func<(Position Applied, IResult Answer)> read, bool inSession = true) =>
         Serve(context, requirements, () => ValueTask.FromResult(read()), inSession);
 
-    /// <summary>Reads on this node if it can meet the requirements, and sets the headers of the response. Otherwise asks the leader.</summary>
+    /// <summary>
+    /// Reads on this node if it can meet the requirements, and sets the headers of the response. Otherwise asks the leader.
+    /// </summary>
     /// <param name="read">Reads the state. Returns a <see cref="FallbackAnswer"/> if a leader may know more.</param>
     /// <param name="inSession">Whether the client's <see cref="SessionCookie"/> is one of the requirements.</param>
     public async Task<IResult> Serve(
@@ -77,7 +80,11 @@ public sealed class ReadCoordinator(
     }
 
     private async ValueTask<IResult> Read(
-        HttpContext context, ReadRequirements requirements, Func<ValueTask<(Position Applied, IResult Answer)>> read, bool inSession, Deadline deadline)
+        HttpContext context,
+        ReadRequirements requirements,
+        Func<ValueTask<(Position Applied, IResult Answer)>> read,
+        bool inSession,
+        Deadline deadline)
     {
         try
         {
@@ -137,8 +144,8 @@ public sealed class ReadCoordinator(
             var patience = Deadline.After(deadline.AtMost(options.CatchUp));
             if (!requirements.OnlyIfCached)
             {
-                // Asks the leader, which then sends the missing entries immediately. Its next regular message may come too late or not be recent
-                // enough.
+                // Asks the leader, which then sends the missing entries immediately. Its next regular message may
+                // come too late or not be recent enough.
                 requirements = await Confirm(requirements, patience, cancelled);
             }
 
@@ -155,8 +162,8 @@ public sealed class ReadCoordinator(
     }
 
     /// <summary>
-    /// Decides on the leader, which cannot pass the read on to another node. It confirms a staleness bound with a majority, and waits for a required
-    /// position that it has not applied yet. That position might not exist.
+    /// Decides on the leader, which cannot pass the read on to another node. It confirms a staleness bound with a majority, and waits for a
+    /// required position that it has not applied yet. That position might not exist.
     /// </summary>
     private async ValueTask<Decision> DecideAsLeader(
         ReadRequirements requirements, Caller caller, Deadline deadline, CancellationToken cancelled)
@@ -166,8 +173,8 @@ public sealed class ReadCoordinator(
             return new(TooStale(requirements));
         }
 
-        // If a majority confirms this leader, no later term exists. A position with a later term is then from before the cluster was restored
-        // from a backup, so waiting for it is useless.
+        // If a majority confirms this leader, no later term exists. A position with a later term is then from before the cluster was
+        // restored from a backup, so waiting for it is useless.
         if (requirements.MinPosition is { } asked && asked.Term > node.Status.View.Term
             && (await Confirm(requirements, deadline, cancelled)).Confirmed && asked.Term > node.Status.View.Term)
         {
@@ -205,15 +212,24 @@ public sealed class ReadCoordinator(
     {
         var status = node.Status;
         var now = node.Now;
-        return !requirements.AreMetBy(status, now) || (requirements.At is { } at && reader.Time < at.Time) ? null
-            : requirements.MinPosition is { } position && reader.StateOf(position) is PositionState.Lost ? new(Problems.WriteLost(position))
-            : new(null, requirements.Confirmed ? TimeSpan.Zero : status.View.Freshness?.Staleness(now));
+        if (!requirements.AreMetBy(status, now) || (requirements.At is { } at && reader.Time < at.Time))
+        {
+            return null;
+        }
+
+        if (requirements.MinPosition is { } position && reader.StateOf(position) is PositionState.Lost)
+        {
+            return new Decision(Problems.WriteLost(position));
+        }
+
+        return new Decision(Refusal: null, requirements.Confirmed ? TimeSpan.Zero : status.View.Freshness?.Staleness(now));
     }
 
     private Problem WhyNot(ReadRequirements requirements) => requirements switch
     {
         _ when node.Status.Damage is not null => Problems.DamagedState(),
-        { Consistency: ReadConsistency.Leader, OnlyIfCached: false } => Problems.NoLeader("No leader was found in time. Retry later, or read with consistency=local."),
+        { Consistency: ReadConsistency.Leader, OnlyIfCached: false } =>
+            Problems.NoLeader("No leader was found in time. Retry later, or read with consistency=local."),
         _ => TooStale(requirements),
     };
 

@@ -21,7 +21,9 @@ public enum ReadConsistency
 public sealed record ReadRequirements(
     ReadConsistency Consistency, TimeSpan? MaxStaleness, Position? MinPosition, TimeSpan Timeout, bool OnlyIfCached)
 {
-    /// <summary>Whether the response is an endless stream. Such a request can be redirected to another node, but is never forwarded.</summary>
+    /// <summary>
+    /// Whether the response is an endless stream. Such a request can be redirected to another node, but is never forwarded.
+    /// </summary>
     public bool IsEndless { get; init; }
 
     /// <summary>The newest position that the client has seen (<see cref="SessionCookie"/>). The state must not be older.</summary>
@@ -53,9 +55,11 @@ public sealed record ReadRequirements(
         var onlyIfCached = false;
         foreach (var directive in request.Headers.GetCommaSeparatedValues(HeaderNames.CacheControl))
         {
-            // Other directives are ignored: they are for caches, or unknown (RFC 9111 §5.2.3). The parser of ASP.NET Core is not used, because a
-            // single invalid directive could make it refuse the whole header.
-            var (name, value) = directive.Split('=', 2, StringSplitOptions.TrimEntries) is [var first, var second] ? (first, second.Trim('"')) : (directive.Trim(), "");
+            // Other directives are ignored: they are for caches, or unknown (RFC 9111 §5.2.3). The parser of ASP.NET Core is not used,
+            // because a single invalid directive could make it refuse the whole header.
+            var parts = directive.Split('=', 2, StringSplitOptions.TrimEntries);
+            var name = parts[0];
+            var value = parts.Length == 2 ? parts[1].Trim('"') : "";
             onlyIfCached |= name.Equals("only-if-cached", StringComparison.OrdinalIgnoreCase);
             if (name.Equals("max-age", StringComparison.OrdinalIgnoreCase))
             {

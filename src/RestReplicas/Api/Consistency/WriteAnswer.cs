@@ -54,27 +54,33 @@ public sealed record WriteAnswer(Position At, int Status) : IResult
 
             case WriteResult.AcksIncomplete(var position, var outcome, var acks, var voters):
                 var answer = Of(position, outcome);
-                return answer.Problem is null ? Problems.AcksIncomplete(answer.At, acks, voters) with { Replayed = answer.Replayed } : Of(write, answer);
+                return answer.Problem is null
+                    ? Problems.AcksIncomplete(answer.At, acks, voters) with { Replayed = answer.Replayed }
+                    : Of(write, answer);
 
             case WriteResult.Overloaded:
                 return Problems.Overloaded();
 
             case WriteResult.TooSlow:
-                return Problems.Busy("The timeout expired while the write waited for other writes, so nothing was written. Send fewer at a time, or raise timeout.");
+                return Problems.Busy(
+                    "The timeout expired while the write waited for other writes, so nothing was written. "
+                    + "Send fewer at a time, or raise timeout.");
 
             case WriteResult.TooMuchWork:
                 return new Problem(
                     "too-large",
                     StatusCodes.Status413PayloadTooLarge,
                     "The patch takes too much work.",
-                    "Its operations read, copy and search more of the document than Documents:MaxPatchWork allows, so nothing was written. Send fewer, or PUT the document.");
+                    "Its operations read, copy and search more of the document than Documents:MaxPatchWork allows, so nothing was written. "
+                    + "Send fewer, or PUT the document.");
 
             case WriteResult.TooLarge(var bytes, var most):
                 return new Problem(
                     "too-large",
                     StatusCodes.Status413PayloadTooLarge,
                     "The change is too large.",
-                    $"Its log entry has {bytes} bytes, but the limit is {most} (Replication:MessageBytes minus Replication:BatchBytes). Nothing was written. Split the change.");
+                    $"Its log entry has {bytes} bytes, but the limit is {most} (Replication:MessageBytes minus Replication:BatchBytes). "
+                    + "Nothing was written. Split the change.");
 
             case WriteResult.Unclear(var filter, var why):
                 return Problems.InvalidRequest(filter, why);
@@ -89,7 +95,9 @@ public sealed record WriteAnswer(Position At, int Status) : IResult
                 return Problems.PastGone(first);
 
             case WriteResult.Lost(var position):
-                return Problems.NoLeader("The leader was replaced before a majority had the write, so it certainly did not happen. Repeat it.") with { Position = position };
+                var lost = Problems.NoLeader(
+                    "The leader was replaced before a majority had the write, so it certainly did not happen. Repeat it.");
+                return lost with { Position = position };
 
             case WriteResult.NotLeader:
                 return Problems.NoLeader("No leader was found in time, so nothing was written. Retry later.");
@@ -106,17 +114,21 @@ public sealed record WriteAnswer(Position At, int Status) : IResult
     }
 
     public static Problem NeedsLevel(int level) =>
-        Problems.Refused($"Nodes of an earlier release do not support this. When all are upgraded, end the upgrade: POST /cluster/level raises the cluster to level {level}.");
+        Problems.Refused(
+            "Nodes of an earlier release do not support this. "
+            + $"When all are upgraded, end the upgrade: POST /cluster/level raises the cluster to level {level}.");
 
     /// <summary>Converts an outcome to its response, which is the same for the first request, a retry, and <c>/v1/_positions</c>.</summary>
     public static WriteAnswer Of(Position at, Outcome outcome) => outcome switch
     {
         Outcome.Done done => new(at, done.Results is [var only] ? StatusOf(only) : StatusCodes.Status200OK) { Done = done },
         Outcome.PreconditionFailed(var change, var current) => Refusal(at, Problems.PreconditionFailed(current), change),
-        Outcome.NotFound(var change) => Refusal(at, Problems.NotFound("The collection has no document with that id, so nothing was changed. PUT creates one."), change),
+        Outcome.NotFound(var change) =>
+            Refusal(at, Problems.NotFound("The collection has no document with that id, so nothing was changed. PUT creates one."), change),
         Outcome.PatchFailed(var change, var current, var fault) => Refusal(at, Problems.PatchFailed(current, fault), change),
         Outcome.Stale => Refusal(at, Problems.Contended(at)),
-        Outcome.TooManyIndexes => Refusal(at, Problems.Refused($"The collection has {IndexTable.MaxIndexes} indexes, which is the limit. Delete one first.")),
+        Outcome.TooManyIndexes =>
+            Refusal(at, Problems.Refused($"The collection has {IndexTable.MaxIndexes} indexes, which is the limit. Delete one first.")),
         Outcome.KeyForgotten => Refusal(at, Problems.KeyForgotten()),
         Outcome.KeyMismatch => Refusal(at, Problems.IdempotencyMismatch()),
         Outcome.Replayed(var first, var original) => Of(first, original) with { Replayed = true },
@@ -139,7 +151,8 @@ public sealed record WriteAnswer(Position At, int Status) : IResult
     /// <summary>The response to a write of one document.</summary>
     /// <param name="document">The new document, if the client has asked for it (<c>Prefer: return=representation</c>).</param>
     /// <param name="hint">A hint at a possible mistake in the request; null if there is none.</param>
-    public WriteAnswer ForDocument(string collection, string id, WriteConditions conditions, ReadOnlyMemory<byte>? document, string? hint = null) =>
+    public WriteAnswer ForDocument(
+        string collection, string id, WriteConditions conditions, ReadOnlyMemory<byte>? document, string? hint = null) =>
         Status == StatusCodes.Status204NoContent ? this : this with
         {
             Body = document ?? Json(new WrittenBody(id, At.ToString(), hint)),
@@ -184,5 +197,8 @@ public sealed record WriteAnswer(Position At, int Status) : IResult
 /// <summary>The body of the response to a write.</summary>
 /// <param name="Id">The document's id.</param>
 /// <param name="Version">The position of the write, which is the document's version.</param>
-/// <param name="Hint">After a POST of a document that contains an id, a message that the document was stored under another id. Otherwise null.</param>
-public sealed record WrittenBody(string Id, string Version, [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Hint = null);
+/// <param name="Hint">
+/// After a POST of a document that contains an id, a message that the document was stored under another id. Otherwise null.
+/// </param>
+public sealed record WrittenBody(
+    string Id, string Version, [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Hint = null);

@@ -6,11 +6,18 @@ using RestReplicas.Replication.Pending;
 namespace RestReplicas.Api.Consistency;
 
 /// <summary>The query parameters and headers of a write request.</summary>
-/// <param name="Acks">When the response is sent ("The life of a write" in PROTOCOL.md), at the latest after <paramref name="Timeout"/>.</param>
+/// <param name="Acks">
+/// When the response is sent ("The life of a write" in PROTOCOL.md), at the latest after <paramref name="Timeout"/>.
+/// </param>
 /// <param name="Key">The Idempotency-Key; null if there is none.</param>
 /// <param name="Expiry">When the written document expires; null if the client does not say.</param>
 public readonly record struct WriteConditions(
-    Acks Acks, TimeSpan Timeout, Condition? Condition = null, IdempotencyKey? Key = null, ReturnPreference Return = ReturnPreference.Unstated, Expiry? Expiry = null)
+    Acks Acks,
+    TimeSpan Timeout,
+    Condition? Condition = null,
+    IdempotencyKey? Key = null,
+    ReturnPreference Return = ReturnPreference.Unstated,
+    Expiry? Expiry = null)
 {
     /// <summary>Whether the response contains the document.</summary>
     public bool WantsDocument => Return == ReturnPreference.Representation;
@@ -32,7 +39,12 @@ public readonly record struct WriteConditions(
     /// <summary>Reads the parameters and headers of a write, and returns the error in them, or null.</summary>
     /// <param name="path">The decoded path, so that another spelling of the URL is the same request.</param>
     public static Problem? Read(
-        HttpRequest request, string path, ReadOnlyMemory<byte> body, WriteOptions options, out WriteConditions conditions, bool storesOne = false)
+        HttpRequest request,
+        string path,
+        ReadOnlyMemory<byte> body,
+        WriteOptions options,
+        out WriteConditions conditions,
+        bool storesOne = false)
     {
         var query = new QueryStringReader(request);
         conditions = Read(query, options);
@@ -41,10 +53,13 @@ public readonly record struct WriteConditions(
         IdempotencyKey? key = null;
         var fault = query.Finish()
             ?? EntityTags.ReadCondition(request, out condition)
-            ?? IdempotencyKeyHeader.Read(request, path, body, out key)
-            ?? (conditions.Acks == Acks.Leader && (condition is not null || key is not null)
-                ? Problems.InvalidRequest("acks", "acks=leader responds before the outcome is known, so it cannot be used with a condition or an Idempotency-Key.")
-                : null);
+            ?? IdempotencyKeyHeader.Read(request, path, body, out key);
+        if (conditions.Acks == Acks.Leader && (condition is not null || key is not null))
+        {
+            fault ??= Problems.InvalidRequest(
+                "acks", "acks=leader responds before the outcome is known, so it cannot be used with a condition or an Idempotency-Key.");
+        }
+
         conditions = conditions with { Condition = condition, Key = key, Return = PreferHeader.Read(request), Expiry = expiry };
         return fault;
     }

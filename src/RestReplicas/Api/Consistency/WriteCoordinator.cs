@@ -32,7 +32,8 @@ public sealed class WriteCoordinator(Node node, DocumentWriter writer, WriteBudg
 
             if (attempts.MadeKey)
             {
-                write = write with { Conditions = write.Conditions with { Key = IdempotencyKeyHeader.Identify(context.Request) } }; // without this key, the write could be done twice
+                // Without this key, the write could be done twice.
+                write = write with { Conditions = write.Conditions with { Key = IdempotencyKeyHeader.Identify(context.Request) } };
             }
         }
     }
@@ -53,7 +54,8 @@ public sealed class WriteCoordinator(Node node, DocumentWriter writer, WriteBudg
             {
                 var attempt = new WriteAttempt(ApiKey.CallerOf(context), write.Conditions.Key, write.Conditions.Acks, attempts.Deadline);
                 var result = await write.Propose(writer, attempt, claim);
-                answer = result is WriteResult.NotLeader or WriteResult.Lost && !attempts.AreOver ? null : AnswerTo(write, context, result, attempts);
+                var isForNextLeader = result is WriteResult.NotLeader or WriteResult.Lost && !attempts.AreOver;
+                answer = isForNextLeader ? null : AnswerTo(write, context, result, attempts);
             }
         }
         finally
@@ -75,7 +77,8 @@ public sealed class WriteCoordinator(Node node, DocumentWriter writer, WriteBudg
     {
         if (result.IsRefused && (write.MayHaveWritten || attempts.MayHaveWritten))
         {
-            return Problems.OutcomeUnknown(null, "The leader that had the write did not respond, and no other leader could report its outcome in time.");
+            return Problems.OutcomeUnknown(
+                null, "The leader that had the write did not respond, and no other leader could report its outcome in time.");
         }
 
         if (result is WriteResult.NotLeader && node.Status is { LeaderElsewhere: null, Yields: { } why })

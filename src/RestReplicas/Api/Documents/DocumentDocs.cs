@@ -13,10 +13,13 @@ public static class DocumentDocs
     private const string WrittenExample = """{"id":"0199f3c2-6f1b-7d40-9a53-3b7d5a1c2e4f","version":"7.48213"}""";
     private const string Document = """{"title":"Edda","pages":300}""";
 
-    private static readonly BodyDocs DocumentToSend = new(RequestBodyReader.MediaType, "The document: a JSON object, stored byte for byte.", Document);
+    private static readonly BodyDocs DocumentToSend = new(
+        RequestBodyReader.MediaType, "The document: a JSON object, stored byte for byte.", Document);
 
-    private static readonly HeaderDocs ReadETag = new("ETag", "The document's version in quotes, with the suffix -gzip or -br if it is compressed.", "\"7.48213\"");
-    private static readonly HeaderDocs LastModified = new("Last-Modified", "The time when the version was written, by the cluster's clock.", "Sat, 21 Nov 2026 20:00:00 GMT");
+    private static readonly HeaderDocs ReadETag = new(
+        "ETag", "The document's version in quotes, with the suffix -gzip or -br if it is compressed.", "\"7.48213\"");
+    private static readonly HeaderDocs LastModified = new(
+        "Last-Modified", "The time when the version was written, by the cluster's clock.", "Sat, 21 Nov 2026 20:00:00 GMT");
 
     public static readonly RouteDocs Collections = new(
         "listCollections", "The collections", "Lists the collections that have a document or an index, each with its number of documents.")
@@ -30,15 +33,25 @@ public static class DocumentDocs
     public static readonly RouteDocs Position = new(
         "getPosition",
         "The outcome of a write",
-        "Says whether a write is committed (with its response), pending, lost or unknown. Use it if the response was lost, or sent early (acks=leader).")
+        "Says whether a write is committed (with its response), pending, lost or unknown. "
+        + "Use it if the response was lost, or sent early (acks=leader).")
     {
-        Parameters = [new("position", "path", "The write's position: term.index.", "7.48213") { Pattern = @"^[1-9][0-9]*\.[1-9][0-9]*$", Length = (3, 39) }, .. ReadParameters],
+        Parameters =
+        [
+            new("position", "path", "The write's position: term.index.", "7.48213")
+            {
+                Pattern = @"^[1-9][0-9]*\.[1-9][0-9]*$",
+                Length = (3, 39),
+            },
+            .. ReadParameters,
+        ],
         Answers =
         [
             new(
                 200,
                 "The state of the write.",
-                """{"position":"7.48213","state":"committed","outcome":{"status":201,"id":"edda","version":"7.48213","type":null,"current":null},"outcomeKept":true}""",
+                """{"position":"7.48213","state":"committed","outcome":{"status":201,"id":"edda","version":"7.48213","type":null"""
+                + ""","current":null},"outcomeKept":true}""",
                 typeof(PositionBody)),
         ],
         Problems = ReadProblems,
@@ -46,7 +59,9 @@ public static class DocumentDocs
     };
 
     public static readonly RouteDocs Post = new(
-        "createDocument", "Store a document under a new id", "The id is a UUIDv7: it begins with the time in milliseconds, so ids sort by creation time.")
+        "createDocument",
+        "Store a document under a new id",
+        "The id is a UUIDv7: it begins with the time in milliseconds, so ids sort by creation time.")
     {
         Parameters = [Collection, .. WriteParameters, Expires, BodyCoding],
         Bodies = [DocumentToSend],
@@ -55,7 +70,9 @@ public static class DocumentDocs
     };
 
     public static readonly RouteDocs Get = new(
-        "getDocument", "Read a document", "Returns the stored bytes unchanged. By default, this node answers from its own committed data, and reports its staleness.")
+        "getDocument",
+        "Read a document",
+        "Returns the stored bytes unchanged. By default, this node answers from its own committed data, and reports its staleness.")
     {
         Parameters =
         [
@@ -79,7 +96,16 @@ public static class DocumentDocs
     public static readonly RouteDocs Put = new(
         "putDocument", "Store a document under a given id", "Creates the document, or replaces it completely.")
     {
-        Parameters = [Collection, Id, .. WriteParameters, Expires, IfMatch, new("If-None-Match", "header", "`*`: only if there is no document yet.", "*"), BodyCoding],
+        Parameters =
+        [
+            Collection,
+            Id,
+            .. WriteParameters,
+            Expires,
+            IfMatch,
+            new("If-None-Match", "header", "`*`: only if there is no document yet.", "*"),
+            BodyCoding,
+        ],
         Bodies = [DocumentToSend],
         Answers =
         [
@@ -93,13 +119,16 @@ public static class DocumentDocs
     public static readonly RouteDocs Patch = new(
         "patchDocument",
         "Change parts of a document",
-        "A merge patch (RFC 7396) sets members, and removes those that it sets to null. A JSON Patch (RFC 6902) applies its operations atomically. "
-        + "All other values stay exactly as they were written, including the digits of numbers.")
+        "A merge patch (RFC 7396) sets members, and removes those that it sets to null. A JSON Patch (RFC 6902) applies its operations "
+        + "atomically. All other values stay exactly as they were written, including the digits of numbers.")
     {
         Parameters = [Collection, Id, CommittedAcks, .. WriteParameters[1..], Expires, IfMatch, BodyCoding],
         Bodies =
         [
-            new(PatchBodyReader.MergePatchType, "The patch: the members to change, or a list of operations.", """{"pages":301,"draft":null}"""),
+            new(
+                PatchBodyReader.MergePatchType,
+                "The patch: the members to change, or a list of operations.",
+                """{"pages":301,"draft":null}"""),
             new(
                 PatchBodyReader.JsonPatchType,
                 "The operations, which are applied atomically.",
@@ -108,14 +137,24 @@ public static class DocumentDocs
                 limits => limits.Documents.MaxPatchOperations),
         ],
         Answers = [Written(200, "Changed.", WrittenExample, ETag, Preference)],
-        Headers = [new("Accept-Patch", "The supported media types, if the body could not be read.", $"{PatchBodyReader.MergePatchType}, {PatchBodyReader.JsonPatchType}, application/json", 400, 413, 415)],
+        Headers =
+        [
+            new(
+                "Accept-Patch",
+                "The supported media types, if the body could not be read.",
+                $"{PatchBodyReader.MergePatchType}, {PatchBodyReader.JsonPatchType}, application/json",
+                400,
+                413,
+                415),
+        ],
         Problems =
         [
             .. WriteProblems, Missing, Problems.InvalidPatch(new("'op' is one of: add, remove, replace, move, copy, test.", 8, "/0/op")),
             Problems.PatchFailed(new(new(7), 48100), new(PatchErrorKind.TestFailed, 0, "/pages")),
             Problems.PatchFailed(new(new(7), 48100), new(PatchErrorKind.TooLarge, 1, "/chapters/-")),
             .. BodyProblems[1..^1],
-            Problems.UnsupportedMediaType($"Send it with Content-Type: {PatchBodyReader.MergePatchType} or {PatchBodyReader.JsonPatchType}."),
+            Problems.UnsupportedMediaType(
+                $"Send it with Content-Type: {PatchBodyReader.MergePatchType} or {PatchBodyReader.JsonPatchType}."),
             Problems.Contended(Sample),
         ],
     };

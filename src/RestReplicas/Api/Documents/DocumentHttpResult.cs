@@ -13,7 +13,9 @@ public sealed record DocumentHttpResult(StoredDocument Document, ContentEncoding
         var response = httpContext.Response;
         response.Headers.ETag = EntityTags.Of(Document.Version, Coding);
         response.Headers.LastModified = HttpDate(Document.UpdatedAt);
-        response.Headers[ReplicaHeaders.Expires] = Document.ExpiresAt is { } expiry ? Rfc3339.Of(expiry) : "never"; // always sent, so that a missing header means an earlier release, or a proxy
+
+        // Always sent, so that a missing header means an earlier release, or a proxy.
+        response.Headers[ReplicaHeaders.Expires] = Document.ExpiresAt is { } expiry ? Rfc3339.Of(expiry) : "never";
         response.Headers.Expires = Document.ExpiresAt is { } time ? HttpDate(time) : null;
         if (NotModified)
         {
@@ -33,5 +35,6 @@ public sealed record DocumentHttpResult(StoredDocument Document, ContentEncoding
         }
     }
 
-    private static string HttpDate(long milliseconds) => DateTimeOffset.FromUnixTimeMilliseconds(milliseconds).ToString("R", CultureInfo.InvariantCulture);
+    private static string HttpDate(long milliseconds) =>
+        DateTimeOffset.FromUnixTimeMilliseconds(milliseconds).ToString("R", CultureInfo.InvariantCulture);
 }

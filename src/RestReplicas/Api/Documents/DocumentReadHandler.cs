@@ -13,7 +13,13 @@ namespace RestReplicas.Api.Documents;
 
 /// <summary>Handles GET and HEAD of a document and of the list of collections.</summary>
 public sealed class DocumentReadHandler(
-    ReadCoordinator coordinator, DocumentReader reader, ResponseBudget budget, ListThreadPool lists, ClientName clients, ReadOptions options, DocumentOptions limits)
+    ReadCoordinator coordinator,
+    DocumentReader reader,
+    ResponseBudget budget,
+    ListThreadPool lists,
+    ClientName clients,
+    ReadOptions options,
+    DocumentOptions limits)
 {
     public Task<IResult> Get(string collection, string id, HttpContext context)
     {
@@ -21,9 +27,12 @@ public sealed class DocumentReadHandler(
         var query = new QueryStringReader(context.Request);
         var requirements = ReadRequirements.Read(context.Request, query, options);
         var at = query.Moment(".at");
-        return query.Finish() is { } problem
-            ? Task.FromResult<IResult>(ForeignParameters.AddTo(problem))
-            : coordinator.Serve(context, requirements.With(at), () => budget.IsBusy ? ReadInTurn() : ValueTask.FromResult(Read()));
+        if (query.Finish() is { } problem)
+        {
+            return Task.FromResult<IResult>(ForeignParameters.AddTo(problem));
+        }
+
+        return coordinator.Serve(context, requirements.With(at), () => budget.IsBusy ? ReadInTurn() : ValueTask.FromResult(Read()));
 
         // Waits for a turn first: whether there is room for a document is known only after it was read.
         async ValueTask<(Position Applied, IResult Answer)> ReadInTurn()
@@ -43,7 +52,10 @@ public sealed class DocumentReadHandler(
 
             var (seen, moment, then) = reader.Get(collection, id, at, context.RequestAborted);
             context.Response.Headers[ReplicaHeaders.At] = moment.Before.ToString();
-            return (seen, then is null ? Problems.NotFound("The collection had no document with that id at that time.") : Answer(then, context));
+            var answer = then is null
+                ? Problems.NotFound("The collection had no document with that id at that time.")
+                : Answer(then, context);
+            return (seen, answer);
         }
     }
 
@@ -52,16 +64,34 @@ public sealed class DocumentReadHandler(
         var query = new QueryStringReader(context.Request);
         var requirements = ReadRequirements.Read(context.Request, query, options);
         var at = query.Moment(".at");
-        return query.Finish() is { } problem ? Task.FromResult<IResult>(problem)
-            : at is null ? coordinator.Serve(context, requirements, () => reader.Collections() is var (applied, now) ? (applied, Answer(now.Select(c => new CollectionCount(c.Collection, c.Count)), context)) : default)
-            : coordinator.Serve(context, requirements.With(at), () => ReadPast(at, context));
+        if (query.Finish() is { } problem)
+        {
+            return Task.FromResult<IResult>(problem);
+        }
+
+        if (at is not null)
+        {
+            return coordinator.Serve(context, requirements.With(at), () => ReadPast(at, context));
+        }
+
+        return coordinator.Serve(context, requirements, () =>
+        {
+            var (applied, collections) = reader.Collections();
+            return (applied, Answer(collections.Select(each => new CollectionCount(each.Collection, each.Count)), context));
+        });
     }
 
     private async ValueTask<(Position Applied, IResult Answer)> ReadPast(PastBound at, HttpContext context)
     {
-        var (read, full) = await lists.Run(clients.Of(context), () => reader.Collections(at, new(1, limits.MaxScan, limits.MaxScanBytes), context.RequestAborted));
+        var bounds = new ListLimits(Documents: 1, limits.MaxScan, limits.MaxScanBytes);
+        var (read, full) = await lists.Run(clients.Of(context), () => reader.Collections(at, bounds, context.RequestAborted));
         context.Response.Headers[ReplicaHeaders.At] = read.At?.Before.ToString();
-        return full is not null ? (default, full) : (read.Applied, Answer(read.Collections.Select(c => new CollectionCount(c.Collection, c.Count)), context));
+        if (full is not null)
+        {
+            return (default, full);
+        }
+
+        return (read.Applied, Answer(read.Collections.Select(each => new CollectionCount(each.Collection, each.Count)), context));
     }
 
     private static Ok<CollectionsBody> Answer(IEnumerable<CollectionCount> collections, HttpContext context) =>
@@ -71,7 +101,8 @@ public sealed class DocumentReadHandler(
     {
         if (document is null)
         {
-            return Problems.NotFound("The collection has no document with that id. PUT creates one."); // also with If-Match (RFC 9110 §13.2.1)
+            // Also with If-Match (RFC 9110 §13.2.1).
+            return Problems.NotFound("The collection has no document with that id. PUT creates one.");
         }
 
         if (ContentEncodings.Choose(context, document.Body.Length >= options.CompressFrom) is not { } encoding)

@@ -17,7 +17,9 @@ internal static class OwnIdHint
             if (path.Find(ref reader) && reader.TokenType is JsonTokenType.String or JsonTokenType.Number)
             {
                 var id = reader.TokenType == JsonTokenType.String ? reader.GetString()! : Encoding.UTF8.GetString(reader.ValueSpan);
-                return NameRules.CheckId(id) is null ? $"POST generates an id, even if the document contains one. PUT /v1/{collection}/{id} stores it under its own id." : null;
+                return NameRules.CheckId(id) is null
+                    ? $"POST generates an id, even if the document contains one. PUT /v1/{collection}/{id} stores it under its own id."
+                    : null;
             }
         }
 

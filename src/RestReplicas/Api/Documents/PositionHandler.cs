@@ -7,7 +7,9 @@ using RestReplicas.Storage.State;
 
 namespace RestReplicas.Api.Documents;
 
-/// <summary>Handles GET <c>/v1/_positions/{position}</c>: reports a write's outcome to clients that got no response, or got one before the commit.</summary>
+/// <summary>
+/// Handles GET <c>/v1/_positions/{position}</c>: reports a write's outcome to clients that got no response, or got one before the commit.
+/// </summary>
 public sealed class PositionHandler(
     Node node, ReadCoordinator coordinator, DocumentReader reader, ReadOptions options)
 {
@@ -33,12 +35,16 @@ public sealed class PositionHandler(
                 var leads = node.Status.Leads;
                 var (applied, state) = reader.ReadState(at);
                 IResult answer = TypedResults.Ok(Body(at, state, withIds: ApiKey.Of(context) is not { IncludesAll: false }));
-                return (applied, state is PositionState.Unknown && !leads ? new FallbackAnswer(answer) : answer); // only a leader knows that a position was never assigned
+
+                // Only a leader knows that a position was never assigned.
+                return (applied, state is PositionState.Unknown && !leads ? new FallbackAnswer(answer) : answer);
             },
             inSession: false); // a pending write must be reported as pending, not waited for
     }
 
-    /// <param name="withIds">Whether to return ids. False for a key that is limited to some collections: the write may be in another one.</param>
+    /// <param name="withIds">
+    /// Whether to return ids. False for a key that is limited to some collections: the write may be in another one.
+    /// </param>
     private static PositionBody Body(Position at, PositionState state, bool withIds) => state switch
     {
         PositionState.Committed(null) => new(at.ToString(), "committed", null),
@@ -63,7 +69,9 @@ public sealed class PositionHandler(
 
 /// <param name="Position">The requested position.</param>
 /// <param name="State"><c>committed</c>, <c>pending</c>, <c>lost</c> or <c>unknown</c> (not known here, nor to a leader).</param>
-/// <param name="Outcome">The outcome of a committed write; null for the cluster's own entries, and if the outcome is no longer kept.</param>
+/// <param name="Outcome">
+/// The outcome of a committed write; null for the cluster's own entries, and if the outcome is no longer kept.
+/// </param>
 /// <param name="OutcomeKept">False if the write was committed so long ago that this node no longer knows its outcome.</param>
 public sealed record PositionBody(string Position, string State, OutcomeBody? Outcome, bool OutcomeKept = true);
 
@@ -74,7 +82,9 @@ public sealed record PositionBody(string Position, string State, OutcomeBody? Ou
 /// <param name="Type">The problem's type, if the write was refused.</param>
 /// <param name="Current">With <c>precondition-failed</c>: the version that the document had.</param>
 /// <param name="Operation">The index of the refused operation; null if the write was applied, or was refused for another reason.</param>
-/// <param name="Results">The result of each operation of a batch, in their order; null for other writes, and if the batch was not applied.</param>
+/// <param name="Results">
+/// The result of each operation of a batch, in their order; null for other writes, and if the batch was not applied.
+/// </param>
 public sealed record OutcomeBody(
     int Status, string? Id, string? Version, string? Type, string? Current, int? Operation, IReadOnlyList<OutcomeResult>? Results);
 

@@ -87,7 +87,9 @@ public sealed record Problem(string Type, int Status, string Title, string Detai
 public sealed record CurrentVersion(Position? Version);
 
 /// <summary>The body of an error response (RFC 9457).</summary>
-/// <param name="Outcome"><c>none</c>: the request certainly had no effect; <c>committed</c>: it had one; <c>unknown</c>: it may have had one.</param>
+/// <param name="Outcome">
+/// <c>none</c>: the request certainly had no effect; <c>committed</c>: it had one; <c>unknown</c>: it may have had one.
+/// </param>
 /// <param name="Position">The write's position, if it has one.</param>
 /// <param name="Oldest">With <c>history-gone</c>: the position after which all changes are still available.</param>
 /// <param name="Leader">The leader's public URL, if one is known.</param>

@@ -10,7 +10,9 @@ public static partial class Problems
             "key-required",
             401,
             "This cluster answers only those who have a key.",
-            (wasSent ? "The key that was sent is not valid: it is misspelt, was revoked, or belongs to another cluster." : $"No key was sent. {HowToSendKeys}") + " Nothing happened.")
+            wasSent
+                ? "The key that was sent is not valid: it is misspelt, was revoked, or belongs to another cluster. Nothing happened."
+                : $"No key was sent. {HowToSendKeys} Nothing happened.")
         {
             Header = ("WWW-Authenticate", wasSent ? "Bearer error=\"invalid_token\"" : "Bearer"),
         };
@@ -25,7 +27,9 @@ public static partial class Problems
     public static Problem MissingScope(string key, string scopes) =>
         KeyRefused($"The key '{key}' lacks the scope {scopes}, which this request needs.") with
         {
-            Header = ("WWW-Authenticate", $"Bearer error=\"insufficient_scope\", scope=\"{scopes.Replace(" or ", " ", StringComparison.Ordinal)}\""),
+            Header = (
+                "WWW-Authenticate",
+                $"Bearer error=\"insufficient_scope\", scope=\"{scopes.Replace(" or ", " ", StringComparison.Ordinal)}\""),
         };
 
     public static Problem MissingCollection(string key, string collection) =>
@@ -40,5 +44,9 @@ public static partial class Problems
             + "Write to the cluster instead, or make a cluster of this state with 'recover'.");
 
     private static Problem KeyRefused(string why) =>
-        new("key-refused", 403, "That key may not do this.", $"{why} Nothing happened. Use another key, or give this key more rights in the cluster's configuration.");
+        new(
+            "key-refused",
+            403,
+            "That key may not do this.",
+            $"{why} Nothing happened. Use another key, or give this key more rights in the cluster's configuration.");
 }

@@ -5,8 +5,8 @@ using RestReplicas.Storage.Past;
 namespace RestReplicas.Api.Errors;
 
 /// <summary>
-/// All problems that clients can receive. <c>outcome</c> says whether the request had an effect. With 429, 503 and 507 it certainly had none, so it
-/// can be repeated; with 500, 502 and 504 it may have had one.
+/// All problems that clients can receive. <c>outcome</c> says whether the request had an effect. With 429, 503 and 507 it certainly had
+/// none, so it can be repeated; with 500, 502 and 504 it may have had one.
 /// </summary>
 public static partial class Problems
 {
@@ -24,14 +24,19 @@ public static partial class Problems
 
     public const string HistoryGoneType = "history-gone";
 
-    /// <summary>The detail if the client required that no document exists. Naming its version would invite clients to overwrite it.</summary>
+    /// <summary>
+    /// The detail if the client required that no document exists. Naming its version would invite clients to overwrite it.
+    /// </summary>
     public const string AlreadyThere = "There is already a document with this id.";
 
     /// <summary>Returns the refusal of a change in the words for its condition.</summary>
-    public static Problem For(Condition? condition, Problem refusal) => condition is Condition.Absent && refusal.Current?.Version is not null ? refusal with { Detail = AlreadyThere } : refusal;
+    public static Problem For(Condition? condition, Problem refusal) =>
+        condition is Condition.Absent && refusal.Current?.Version is not null ? refusal with { Detail = AlreadyThere } : refusal;
 
     /// <summary>The steps to follow the changes again. In another order, clients would miss documents written between them.</summary>
-    private const string StartAgain = "First get the current position ('next' of GET /v1/_changes). Then read all documents with it as minPosition, and continue with it as since.";
+    private const string StartAgain =
+        "First get the current position ('next' of GET /v1/_changes). "
+        + "Then read all documents with it as minPosition, and continue with it as since.";
 
     /// <param name="parameter">The query parameter, path segment or header that caused the error.</param>
     public static Problem InvalidRequest(string parameter, string detail) =>
@@ -43,17 +48,23 @@ public static partial class Problems
     /// <summary>Returns the problem for a request that Kestrel refused. Nothing was done.</summary>
     public static Problem Of(BadHttpRequestException e) => e.StatusCode switch
     {
-        StatusCodes.Status413PayloadTooLarge => InvalidRequest(e.StatusCode, "The body is larger than this node accepts.") with { Type = "too-large" },
-        StatusCodes.Status408RequestTimeout => InvalidRequest(e.StatusCode, "The body arrived too slowly (Writes:MinBodyRate), or stalled."),
-        StatusCodes.Status414UriTooLong => InvalidRequest(e.StatusCode, "The URL is too long: method, URL and version have at most 8,192 bytes together."),
-        StatusCodes.Status431RequestHeaderFieldsTooLarge => InvalidRequest(e.StatusCode, "There are more than 64 headers, or more than 32,768 bytes of them."),
+        StatusCodes.Status413PayloadTooLarge =>
+            InvalidRequest(e.StatusCode, "The body is larger than this node accepts.") with { Type = "too-large" },
+        StatusCodes.Status408RequestTimeout =>
+            InvalidRequest(e.StatusCode, "The body arrived too slowly (Writes:MinBodyRate), or stalled."),
+        StatusCodes.Status414UriTooLong =>
+            InvalidRequest(e.StatusCode, "The URL is too long: method, URL and version have at most 8,192 bytes together."),
+        StatusCodes.Status431RequestHeaderFieldsTooLarge =>
+            InvalidRequest(e.StatusCode, "There are more than 64 headers, or more than 32,768 bytes of them."),
         StatusCodes.Status505HttpVersionNotsupported => InvalidRequest(e.StatusCode, "This port takes HTTP/1.1 and HTTP/1.0."),
         var status => InvalidRequest(status, e.Message.Split(':')[0] switch
         {
             // Kestrel does not say what is wrong there, so these texts name the usual causes.
-            "Invalid request target" or "Invalid request line" => "The first line of the request cannot be read. Spaces and letters such as ö must be percent-encoded (%C3%B6, %20). "
+            "Invalid request target" or "Invalid request line" =>
+                "The first line of the request cannot be read. Spaces and letters such as ö must be percent-encoded (%C3%B6, %20). "
                 + "curl does that with -G: curl -G URL --data-urlencode 'city=Malmö'.",
-            "Invalid request header" => "A header cannot be read. It lacks a colon, or contains an invalid character, such as a line end read from a key file.",
+            "Invalid request header" =>
+                "A header cannot be read. It lacks a colon, or contains an invalid character, such as a line end read from a key file.",
             _ => $"The request is not valid HTTP: {e.Message}",
         }),
     };
@@ -87,7 +98,9 @@ public static partial class Problems
             "foreign-page",
             403,
             "Pages from elsewhere may not do this here.",
-            (origin is null or "null" ? "The request came from a page of another site, with an unknown origin." : $"The request came from a page of {origin}, which Access:Origins does not name.")
+            (origin is null or "null"
+                ? "The request came from a page of another site, with an unknown origin."
+                : $"The request came from a page of {origin}, which Access:Origins does not name.")
             + $" Nothing happened. Use the page at {publicUrl}, or add the page's origin to Access:Origins of every node.")
         {
             Parameter = "Origin",
@@ -101,13 +114,17 @@ public static partial class Problems
             WriteLostType,
             409,
             "The write at that position is not in this history.",
-            "The log has no committed write at that position. Either only one node acknowledged the write and the next leader never had it, or the cluster was restored "
-            + "from an older state, or the position belongs to another cluster. If the write is missing, repeat it. Then use the position from a new response.")
+            "The log has no committed write at that position. Either only one node acknowledged the write and the next leader never had "
+            + "it, or the cluster was restored from an older state, or the position belongs to another cluster. "
+            + "If the write is missing, repeat it. Then use the position from a new response.")
         {
             Position = position,
         };
 
-    /// <summary>Like <see cref="WriteLost"/>, but for a position of the change feed. Such a position was committed, so a failover cannot be the cause.</summary>
+    /// <summary>
+    /// Like <see cref="WriteLost"/>, but for a position of the change feed. Such a position was committed, so a
+    /// failover cannot be the cause.
+    /// </summary>
     public static Problem NotInHistory(Position position) =>
         new(
             WriteLostType,
@@ -155,7 +172,8 @@ public static partial class Problems
             "The document is not as the condition requires.",
             current is null
                 ? "There is no document, so no version to compare. PUT creates one, with If-None-Match: * or no condition."
-                : $"The document has changed, and is at version {current}. Read it again, apply your change to that version, and send If-Match: \"{current}\".")
+                : $"The document has changed, and is at version {current}. "
+                    + $"Read it again, apply your change to that version, and send If-Match: \"{current}\".")
         {
             Current = new(current),
         };
@@ -181,7 +199,11 @@ public static partial class Problems
             PatchErrorKind.TooLarge => "The document would exceed Documents:MaxBytes, or the batch Documents:MaxBatchBytes.",
             _ => "The document would have more levels than Documents:MaxDepth allows.",
         };
-        return new(type, status, title, $"{why} Nothing was changed. The patch was applied to version {current}: read that version, and send a patch that fits.")
+        return new(
+            type,
+            status,
+            title,
+            $"{why} Nothing was changed. The patch was applied to version {current}: read that version, and send a patch that fits.")
         {
             Operation = error.Operation,
             Target = error.Target,
@@ -191,7 +213,10 @@ public static partial class Problems
 
     /// <summary>The patch was retried until the time was over, because the document changed each time before the write.</summary>
     public static Problem Contended(Position position) =>
-        Busy("Other writes changed the document before each attempt to apply the patch, so nothing was written.") with { Position = position };
+        Busy("Other writes changed the document before each attempt to apply the patch, so nothing was written.") with
+        {
+            Position = position,
+        };
 
     public static Problem TooLarge(long limit) =>
         new("too-large", 413, "The body is too large.", $"A document has at most {limit} bytes here (Documents:MaxBytes).");
@@ -200,7 +225,10 @@ public static partial class Problems
         new("unsupported-media-type", 415, "This media type is not accepted here.", detail);
 
     public static Problem UnsupportedCoding(string taken) =>
-        UnsupportedMediaType($"This Content-Encoding is not supported. Send the body uncompressed, or in one of: {taken}.") with { Header = ("Accept-Encoding", taken) };
+        UnsupportedMediaType($"This Content-Encoding is not supported. Send the body uncompressed, or in one of: {taken}.") with
+        {
+            Header = ("Accept-Encoding", taken),
+        };
 
     public static Problem IdempotencyMismatch() =>
         new(
@@ -215,12 +243,16 @@ public static partial class Problems
         var advice = query.Order.Paths switch
         {
             _ when filling is not null =>
-                $"The index '{filling}' will serve this sort once it is filled on this node: GET /v1/{query.Collection}/_indexes/{filling} shows its progress.",
-            [var only] => $"PUT /v1/{query.Collection}/_indexes/{only.Path.SuggestIndexName()} with Content-Type: application/json and the body "
+                $"The index '{filling}' will serve this sort once it is filled on this node: "
+                + $"GET /v1/{query.Collection}/_indexes/{filling} shows its progress.",
+            [var only] =>
+                $"PUT /v1/{query.Collection}/_indexes/{only.Path.SuggestIndexName()} with Content-Type: application/json and the body "
                 + $"{JsonSerializer.Serialize(new { path = only.Path.Text }, ReadableJson)} makes an index that serves this sort.",
             _ => "An index serves a sort by one path. Sort by one path, or add a filter that uses an index and matches few documents.",
         };
-        var detail = $"A page may read at most {query.Limits.Rows} documents (Documents:MaxScan), and no more bytes than Documents:MaxScanBytes. {advice}";
+        var detail =
+            $"A page may read at most {query.Limits.Rows} documents (Documents:MaxScan), and no more bytes than Documents:MaxScanBytes. "
+            + advice;
         return new("needs-index", 422, "Too many documents would have to be read to sort them.", detail) { Parameter = "sort" };
     }
 
@@ -247,7 +279,10 @@ public static partial class Problems
         new("no-quorum", 503, "No majority of the voters answered in time.", detail) { RetryAfter = 1 };
 
     public static Problem NoCoding() =>
-        NotAcceptable("The response can be uncompressed, or in br or gzip; Accept-Encoding refuses all of these. Allow one.") with { Parameter = "Accept-Encoding" };
+        NotAcceptable("The response can be uncompressed, or in br or gzip; Accept-Encoding refuses all of these. Allow one.") with
+        {
+            Parameter = "Accept-Encoding",
+        };
 
     /// <param name="position">The position of the write; null if unknown.</param>
     public static Problem OutcomeUnknown(Position? position, string reason) =>
@@ -257,24 +292,33 @@ public static partial class Problems
             "It is not known whether the write happens.",
             position is null
                 ? $"{reason} Read the document, or, if the request had an Idempotency-Key, repeat it with the same key."
-                : $"{reason} Look the write up at /v1/_positions/{position}, or, if it had an Idempotency-Key, repeat it with the same key.")
+                : $"{reason} Look the write up at /v1/_positions/{position}, or, if it had an Idempotency-Key, "
+                    + "repeat it with the same key.")
         {
             Outcome = Outcomes.Unknown,
             Position = position,
         };
 
-    /// <summary>Makes load balancers and forwarding nodes repeat a write: both do so after a 502. Clients treat it as an unknown outcome.</summary>
+    /// <summary>
+    /// Makes load balancers and forwarding nodes repeat a write: both do so after a 502. Clients treat it as an unknown outcome.
+    /// </summary>
     public static Problem AskAgain() => OutcomeUnknown(null, "") with
     {
         Status = 502,
-        Detail = "This attempt did nothing, but a load balancer's earlier attempt may have written. Read the document, or repeat the request with the same Idempotency-Key.",
+        Detail =
+            "This attempt did nothing, but a load balancer's earlier attempt may have written. "
+            + "Read the document, or repeat the request with the same Idempotency-Key.",
     };
 
-    /// <summary>For a relay's key that is older than all stored ones, so that it is unknown whether the request was executed before.</summary>
+    /// <summary>
+    /// For a relay's key that is older than all stored ones, so that it is unknown whether the request was executed before.
+    /// </summary>
     public static Problem KeyForgotten() => OutcomeUnknown(null, "") with
     {
-        Detail = "The cluster no longer knows whether this request was done before, so it was not done now. A load balancer or another node held it for too long, "
-            + "or the load balancer's clock is wrong. Read the document before you repeat the request.",
+        Detail =
+            "The cluster no longer knows whether this request was done before, so it was not done now. "
+            + "A load balancer or another node held it for too long, or the load balancer's clock is wrong. "
+            + "Read the document before you repeat the request.",
     };
 
     public static Problem AcksIncomplete(Position position, int acks, int voters) =>
@@ -282,7 +326,8 @@ public static partial class Problems
             "acks-incomplete",
             504,
             "It is committed, but not on every voter's disk yet.",
-            $"{acks} of {voters} voters are known to have the write. That is a majority, so it is durable; do not repeat it. Its outcome is at /v1/_positions/{position}.")
+            $"{acks} of {voters} voters are known to have the write. That is a majority, so it is durable; do not repeat it. "
+            + $"Its outcome is at /v1/_positions/{position}.")
         {
             Outcome = Outcomes.Committed,
             Position = position,
@@ -296,7 +341,8 @@ public static partial class Problems
             "storage-full",
             507,
             "The disks are full.",
-            "Too few voters have free disk space, so nothing was written. Reads and deletes still work. Other writes work again once there is space.");
+            "Too few voters have free disk space, so nothing was written. Reads and deletes still work. "
+            + "Other writes work again once there is space.");
 
     /// <summary>An unhandled exception. It is logged, and not sent to the client.</summary>
     public static Problem InternalError(bool mayHaveWritten) =>
@@ -304,7 +350,9 @@ public static partial class Problems
             "internal-error",
             500,
             "Something is wrong with this node.",
-            mayHaveWritten ? "The node's log has the details. The write may have happened." : "The node's log has the details. Ask another node.")
+            mayHaveWritten
+                ? "The node's log has the details. The write may have happened."
+                : "The node's log has the details. Ask another node.")
         {
             Outcome = mayHaveWritten ? Outcomes.Unknown : Outcomes.None,
         };

@@ -9,29 +9,43 @@ public static class HealthDocs
 {
     private static readonly ResponseDocs[] Ok = [new(200, "The check passed.", """{"status":"ok"}""", typeof(HealthBody))];
 
-    private static readonly Problem[] Unfit = [new("not-ready", 503, "Not this node, now.", "This node does not lead, or does not serve yet.") { RetryAfter = 1 }];
+    private static readonly Problem[] Unfit =
+    [
+        new("not-ready", 503, "Not this node, now.", "This node does not lead, or does not serve yet.") { RetryAfter = 1 },
+    ];
 
-    public static readonly RouteDocs Live = new("checkLive", "The process responds", "Passes even without a leader, Redis or free disk space.")
+    public static readonly RouteDocs Live = new(
+        "checkLive", "The process responds", "Passes even without a leader, Redis or free disk space.")
     {
         Answers = Ok,
     };
 
-    public static readonly RouteDocs Ready = new("checkReady", "The node can serve reads", "Passes if it has caught up with a leader since its start, and is not stopping.")
+    public static readonly RouteDocs Ready = new(
+        "checkReady", "The node can serve reads", "Passes if it has caught up with a leader since its start, and is not stopping.")
     {
         Answers = Ok,
         Problems = Unfit,
     };
 
     public static readonly RouteDocs Leader = new(
-        "checkLeader", "The node is the leader", "Passes on a serving leader that a majority confirmed within QuorumTimeout. Use it to route writes.")
+        "checkLeader",
+        "The node is the leader",
+        "Passes on a serving leader that a majority confirmed within QuorumTimeout. Use it to route writes.")
     {
         Answers = Ok,
         Problems = Unfit,
     };
 
-    public static readonly RouteDocs Follower = new("checkFollower", "The node is a follower, and fresh enough", "Use it to route reads away from the leader.")
+    public static readonly RouteDocs Follower = new(
+        "checkFollower", "The node is a follower, and fresh enough", "Use it to route reads away from the leader.")
     {
-        Parameters = [new("maxStaleness", "query", "The check fails if the state may be staler, in milliseconds.", "1000") { Range = _ => (0, (long)ReadRequirements.LargestStaleness.TotalMilliseconds) }],
+        Parameters =
+        [
+            new("maxStaleness", "query", "The check fails if the state may be staler, in milliseconds.", "1000")
+            {
+                Range = _ => (0, (long)ReadRequirements.LargestStaleness.TotalMilliseconds),
+            },
+        ],
         Answers = Ok,
         Problems = Unfit,
     };

@@ -15,7 +15,8 @@ public static class HealthEndpoints
     {
         var health = routes.MapGroup("/health").WithTags("Health").AllowAnonymous();
 
-        health.MapMethods("/live", Methods, (HttpContext context) => Answer(context, whyNot: null)).WithMetadata(HealthDocs.Live, new NoParameters());
+        health.MapMethods("/live", Methods, (HttpContext context) => Answer(context, whyNot: null))
+            .WithMetadata(HealthDocs.Live, new NoParameters());
         health.MapMethods("/ready", Methods, (HttpContext context, Node node) => Answer(context, Unready(node.Status)))
             .WithMetadata(HealthDocs.Ready, new NoParameters());
         health.MapMethods(
@@ -42,31 +43,49 @@ public static class HealthEndpoints
     }
 
     /// <summary>
-    /// Returns why this node cannot serve reads, or null. To serve them, a node needs a staleness bound, which it has once it has applied everything
-    /// that a leader had committed at some point.
+    /// Returns why this node cannot serve reads, or null. To serve them, a node needs a staleness bound, which it has once it has applied
+    /// everything that a leader had committed at some point.
     /// </summary>
-    private static string? Unready(NodeStatus status) =>
-        status.Draining ? "This node is stopping."
-        : status.Damage is not null ? "This node's state is damaged, and must be replaced by a copy from another node."
-        : status.View.Freshness is null ? "This node has not caught up with a leader yet."
-        : null;
+    private static string? Unready(NodeStatus status) => status switch
+    {
+        { Draining: true } => "This node is stopping.",
+        { Damage: not null } => "This node's state is damaged, and must be replaced by a copy from another node.",
+        { View.Freshness: null } => "This node has not caught up with a leader yet.",
+        _ => null,
+    };
 
     private static string? NotLeading(Node node, ReplicationOptions options)
     {
         var status = node.Status;
-        return !status.Leads ? "This node does not lead, or does not serve yet."
-            : status.Draining ? "This node is stopping."
-            : !(status.View.Freshness?.Staleness(node.Now) < options.QuorumTimeout) ? "No majority has recently confirmed this leader."
-            : null;
+        if (!status.Leads)
+        {
+            return "This node does not lead, or does not serve yet.";
+        }
+
+        if (status.Draining)
+        {
+            return "This node is stopping.";
+        }
+
+        var isConfirmed = status.View.Freshness?.Staleness(node.Now) < options.QuorumTimeout;
+        return isConfirmed ? null : "No majority has recently confirmed this leader.";
     }
 
     private static string? NotFollowing(Node node, TimeSpan? bound)
     {
         var status = node.Status;
-        return status.View.Role == Protocol.Role.Leader ? "This node leads."
-            : Unready(status) is { } unready ? unready
-            : bound is not null && !(status.View.Freshness?.Staleness(node.Now) <= bound) ? "This node is staler than maxStaleness allows."
-            : null;
+        if (status.View.Role == Protocol.Role.Leader)
+        {
+            return "This node leads.";
+        }
+
+        if (Unready(status) is { } unready)
+        {
+            return unready;
+        }
+
+        var isFreshEnough = bound is null || status.View.Freshness?.Staleness(node.Now) <= bound;
+        return isFreshEnough ? null : "This node is staler than maxStaleness allows.";
     }
 }
 

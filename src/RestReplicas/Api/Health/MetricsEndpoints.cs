@@ -14,7 +14,9 @@ public static class MetricsEndpoints
     private static readonly string[] Read = [HttpMethods.Get, HttpMethods.Head];
 
     private static readonly RouteDocs Notes = new(
-        "getMetrics", "Metrics for Prometheus", "This node's role, lag, staleness, followers, saves, requests and process. Requests and saves are counted from the first scrape.")
+        "getMetrics",
+        "Metrics for Prometheus",
+        "This node's role, lag, staleness, followers, saves, requests and process. Requests and saves are counted from the first scrape.")
     {
         Answers = [new(200, "Prometheus' text format 0.0.4.") { Text = ("text/plain", null) }],
     };

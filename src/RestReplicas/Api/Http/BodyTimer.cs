@@ -14,7 +14,9 @@ internal sealed class BodyTimer(MinDataRate slowest) : IDisposable
     /// <summary>Returns null for HTTP/1.1. There, Kestrel's own limit is enough, because it affects no other requests.</summary>
     public static BodyTimer? Start(HttpRequest request, MinDataRate? slowest)
     {
-        if (slowest is null || !HttpProtocol.IsHttp2(request.Protocol) || request.HttpContext.Features.Get<IHttpMinRequestBodyDataRateFeature>() is not { } limit)
+        if (slowest is null
+            || !HttpProtocol.IsHttp2(request.Protocol)
+            || request.HttpContext.Features.Get<IHttpMinRequestBodyDataRateFeature>() is not { } limit)
         {
             return null;
         }

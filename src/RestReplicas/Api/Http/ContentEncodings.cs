@@ -34,18 +34,28 @@ public static class ContentEncodings
     /// </param>
     public static ContentEncoding? Choose(HttpContext context, bool large)
     {
-        context.Response.Headers.Vary = HeaderNames.AcceptEncoding; // always set, because the choice depends on this header even if it is missing
-        return context.Request.Headers.AcceptEncoding.Count == 0 ? ContentEncoding.Identity : Choose(ReadPreferences(context.Request), large);
+        // Always set, because the choice depends on this header even if it is missing.
+        context.Response.Headers.Vary = HeaderNames.AcceptEncoding;
+        return context.Request.Headers.AcceptEncoding.Count == 0
+            ? ContentEncoding.Identity
+            : Choose(ReadPreferences(context.Request), large);
     }
 
-    private static ContentEncoding? Choose(IList<StringWithQualityHeaderValue> preferences, bool large) =>
-        large || Quality(preferences, ContentEncoding.Identity) == 0
-            ? Preferred.Cast<ContentEncoding?>().Where(encoding => Quality(preferences, encoding!.Value) > 0).MaxBy(encoding => Quality(preferences, encoding!.Value))
-            : ContentEncoding.Identity;
+    private static ContentEncoding? Choose(IList<StringWithQualityHeaderValue> preferences, bool large)
+    {
+        if (!large && Quality(preferences, ContentEncoding.Identity) != 0)
+        {
+            return ContentEncoding.Identity;
+        }
+
+        var accepted = Preferred.Cast<ContentEncoding?>().Where(encoding => Quality(preferences, encoding!.Value) > 0);
+        return accepted.MaxBy(encoding => Quality(preferences, encoding!.Value));
+    }
 
     /// <summary>Without Accept-Encoding, only uncompressed bodies are accepted.</summary>
     public static bool IsAccepted(HttpRequest request, ContentEncoding encoding) =>
-        encoding == ContentEncoding.Identity || (request.Headers.AcceptEncoding.Count > 0 && Quality(ReadPreferences(request), encoding) > 0);
+        encoding == ContentEncoding.Identity
+            || (request.Headers.AcceptEncoding.Count > 0 && Quality(ReadPreferences(request), encoding) > 0);
 
     public static string NameOf(ContentEncoding encoding) => encoding switch
     {
@@ -55,11 +65,14 @@ public static class ContentEncodings
     };
 
     /// <summary>Returns null if the encoding is not supported.</summary>
-    public static ContentEncoding? Named(ReadOnlySpan<char> name) =>
-        name.Equals("gzip", StringComparison.OrdinalIgnoreCase) || name.Equals("x-gzip", StringComparison.OrdinalIgnoreCase) ? ContentEncoding.Gzip
-        : name.Equals("br", StringComparison.OrdinalIgnoreCase) ? ContentEncoding.Brotli
-        : name.Equals("identity", StringComparison.OrdinalIgnoreCase) ? ContentEncoding.Identity
-        : null;
+    public static ContentEncoding? Named(ReadOnlySpan<char> name) => name switch
+    {
+        _ when name.Equals("gzip", StringComparison.OrdinalIgnoreCase) => ContentEncoding.Gzip,
+        _ when name.Equals("x-gzip", StringComparison.OrdinalIgnoreCase) => ContentEncoding.Gzip,
+        _ when name.Equals("br", StringComparison.OrdinalIgnoreCase) => ContentEncoding.Brotli,
+        _ when name.Equals("identity", StringComparison.OrdinalIgnoreCase) => ContentEncoding.Identity,
+        _ => null,
+    };
 
     /// <summary>Returns a stream that compresses into <paramref name="output"/> and leaves it open.</summary>
     public static Stream Encode(ContentEncoding encoding, Stream output) => encoding switch
@@ -86,8 +99,8 @@ public static class ContentEncodings
     }
 
     /// <summary>
-    /// Decompresses a request body. Decompression stops at the size limit, so a small body that expands to a huge one costs no more than the largest
-    /// document. A truncated body is not detected here, but later, because its JSON is incomplete.
+    /// Decompresses a request body. Decompression stops at the size limit, so a small body that expands to a huge one costs no more than
+    /// the largest document. A truncated body is not detected here, but later, because its JSON is incomplete.
     /// </summary>
     public static RequestBody Decode(ContentEncoding encoding, byte[] compressed, int limit)
     {
@@ -119,11 +132,22 @@ public static class ContentEncodings
 
     /// <summary>Parses Accept-Encoding and ignores invalid entries.</summary>
     private static IList<StringWithQualityHeaderValue> ReadPreferences(HttpRequest request) =>
-        StringWithQualityHeaderValue.TryParseList([.. request.Headers.AcceptEncoding.OfType<string>()], out var preferences) ? preferences : [];
+        StringWithQualityHeaderValue.TryParseList([.. request.Headers.AcceptEncoding.OfType<string>()], out var preferences)
+            ? preferences
+            : [];
 
-    /// <summary>The preference from 0 to 1, by name or <c>*</c> (RFC 9110 §12.5.3). If not mentioned, <c>identity</c> is the last choice.</summary>
-    private static double Quality(IList<StringWithQualityHeaderValue> preferences, ContentEncoding encoding) =>
-        (preferences.FirstOrDefault(preference => Named(preference.Value) == encoding) ?? preferences.FirstOrDefault(preference => preference.Value == "*")) is { } found
-            ? found.Quality ?? 1
-            : encoding == ContentEncoding.Identity ? double.Epsilon : 0;
+    /// <summary>
+    /// The preference from 0 to 1, by name or <c>*</c> (RFC 9110 §12.5.3). If not mentioned, <c>identity</c> is the last choice.
+    /// </summary>
+    private static double Quality(IList<StringWithQualityHeaderValue> preferences, ContentEncoding encoding)
+    {
+        var found = preferences.FirstOrDefault(preference => Named(preference.Value) == encoding)
+            ?? preferences.FirstOrDefault(preference => preference.Value == "*");
+        if (found is not null)
+        {
+            return found.Quality ?? 1;
+        }
+
+        return encoding == ContentEncoding.Identity ? double.Epsilon : 0;
+    }
 }

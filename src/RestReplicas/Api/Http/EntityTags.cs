@@ -5,28 +5,33 @@ namespace RestReplicas.Api.Http;
 
 /// <summary>Preconditions of RFC 9110 §13.1. A document's entity tag is its version in quotes; any other tag matches nothing.</summary>
 /// <remarks>
-/// A compressed document has different bytes, and therefore another tag (§8.8.3.3): <c>"7.48213-gzip"</c>. Conditions of writes are about the
-/// document, so for them all its tags mean the same version. Weak tags match too, although If-Match requires a strong comparison (§13.1.1), because proxies
-/// that compress make our tags weak. That is safe, because a version is never used twice. Last-Modified is only informative: it cannot
-/// distinguish two versions within a second, so reads ignore If-Modified-Since, as writes must (§13.1.3).
+/// A compressed document has different bytes, and therefore another tag (§8.8.3.3): <c>"7.48213-gzip"</c>. Conditions of writes are about
+/// the document, so for them all its tags mean the same version. Weak tags match too, although If-Match requires a strong comparison
+/// (§13.1.1), because proxies that compress make our tags weak. That is safe, because a version is never used twice. Last-Modified is only
+/// informative: it cannot distinguish two versions within a second, so reads ignore If-Modified-Since, as writes must (§13.1.3).
 /// </remarks>
 public static class EntityTags
 {
     /// <summary>Returns the name of the header that makes the request conditional, or null.</summary>
-    public static string? HeaderOfCondition(HttpRequest request) =>
-        request.Headers.IfMatch.Count > 0 ? HeaderNames.IfMatch
-        : request.Headers.IfNoneMatch.Count > 0 ? HeaderNames.IfNoneMatch
-        : null;
+    public static string? HeaderOfCondition(HttpRequest request) => request.Headers switch
+    {
+        { IfMatch.Count: > 0 } => HeaderNames.IfMatch,
+        { IfNoneMatch.Count: > 0 } => HeaderNames.IfNoneMatch,
+        _ => null,
+    };
 
     /// <summary>Reads the condition of a write. Returns a problem if it is not supported.</summary>
     public static Problem? ReadCondition(HttpRequest request, out Condition? condition)
     {
         condition = null;
         var headers = request.Headers;
-        if (headers.IfUnmodifiedSince.Count > 0 && headers.IfMatch.Count == 0) // with If-Match, it is only for old caches (RFC 9110 §13.1.4)
+
+        // With If-Match, it is only for old caches (RFC 9110 §13.1.4).
+        if (headers.IfUnmodifiedSince.Count > 0 && headers.IfMatch.Count == 0)
         {
             return Problems.InvalidRequest(
-                HeaderNames.IfUnmodifiedSince, "Times in whole seconds cannot distinguish versions. Send the ETag of the version in If-Match.");
+                HeaderNames.IfUnmodifiedSince,
+                "Times in whole seconds cannot distinguish versions. Send the ETag of the version in If-Match.");
         }
 
         if (headers.IfMatch.Count > 0 && headers.IfNoneMatch.Count > 0)
@@ -39,22 +44,32 @@ public static class EntityTags
             condition = new Condition.Absent();
             return TryRead(headers.IfNoneMatch, out var none) && none is null
                 ? null
-                : Problems.InvalidRequest(HeaderNames.IfNoneMatch, "On a write, If-None-Match must be *, which requires that the document does not exist.");
+                : Problems.InvalidRequest(
+                    HeaderNames.IfNoneMatch, "On a write, If-None-Match must be *, which requires that the document does not exist.");
         }
 
         condition = headers.IfMatch.Count > 0 ? ReadMatch(headers.IfMatch) : null;
         return headers.IfMatch.Count > 0 && condition is null ? NotTags(HeaderNames.IfMatch) : null;
     }
 
-    /// <summary>Reads the If-Match of a write, or of an operation of a batch. Returns null if it is neither * nor a list of entity tags.</summary>
-    public static Condition? ReadMatch(IList<string?> values) =>
-        !TryRead(values, out var tags) ? null
-        : tags is null ? new Condition.Present()
-        : new Condition.AtVersion([.. Named(tags).Select(tag => tag.Version)]);
+    /// <summary>
+    /// Reads the If-Match of a write, or of an operation of a batch. Returns null if it is neither * nor a list of entity tags.
+    /// </summary>
+    public static Condition? ReadMatch(IList<string?> values)
+    {
+        if (!TryRead(values, out var tags))
+        {
+            return null;
+        }
+
+        return tags is null ? new Condition.Present() : new Condition.AtVersion([.. Named(tags).Select(tag => tag.Version)]);
+    }
 
     /// <summary>Evaluates the preconditions of a read against the document that was found. Returns the problem if they fail.</summary>
     /// <param name="updatedAt">When the document was written, in Unix milliseconds.</param>
-    /// <param name="encoding">The encoding of the response. If the client already has the document, it is set to the encoding of that copy.</param>
+    /// <param name="encoding">
+    /// The encoding of the response. If the client already has the document, it is set to the encoding of that copy.
+    /// </param>
     /// <param name="isKnown">Whether the client has the document already.</param>
     public static Problem? Judge(HttpRequest request, Position version, long updatedAt, ref ContentEncoding encoding, out bool isKnown)
     {
@@ -72,7 +87,9 @@ public static class EntityTags
                 return Problems.PreconditionFailed(version);
             }
         }
-        else if (headers.IfUnmodifiedSince.Count > 0 && request.GetTypedHeaders().IfUnmodifiedSince is { } time && updatedAt / 1000 > time.ToUnixTimeSeconds())
+        else if (headers.IfUnmodifiedSince.Count > 0
+            && request.GetTypedHeaders().IfUnmodifiedSince is { } time
+            && updatedAt / 1000 > time.ToUnixTimeSeconds())
         {
             return Problems.PreconditionFailed(version);
         }
@@ -87,11 +104,12 @@ public static class EntityTags
             isKnown = tags is null;
             foreach (var (known, coding) in Named(tags ?? []))
             {
-                // A cache may also send the tags of encodings that other clients requested. This client must not get an encoding that it does not
-                // accept (RFC 9111 §4.3.3).
+                // A cache may also send the tags of encodings that other clients requested. This client must not get an encoding that it
+                // does not accept (RFC 9111 §4.3.3).
                 if (known == version && ContentEncodings.IsAccepted(request, coding))
                 {
-                    (encoding, isKnown) = (coding, true);
+                    encoding = coding;
+                    isKnown = true;
                     break;
                 }
             }

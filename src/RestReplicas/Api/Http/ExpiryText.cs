@@ -10,7 +10,7 @@ public static class ExpiryText
     /// <summary>The maximum duration: longer than anybody needs, and far below what a timestamp can hold.</summary>
     private const long MaxMilliseconds = 100L * 366 * 24 * 3600 * 1000;
 
-    private static readonly string[] Moments = ["yyyy-MM-dd'T'HH:mm:ssK", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK"];
+    private static readonly string[] TimeFormats = ["yyyy-MM-dd'T'HH:mm:ssK", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK"];
 
     /// <summary>Returns the error in the text, or null.</summary>
     public static string? Read(string text, out Expiry expiry)
@@ -20,22 +20,29 @@ public static class ExpiryText
         var milliseconds = unit switch { "s" => 1000L, "m" => 60_000, "h" => 3_600_000, "d" => 86_400_000, _ => 0 };
         if (milliseconds > 0 && number.Length > 0)
         {
-            var isInReach = long.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var count) && count <= MaxMilliseconds / milliseconds;
+            var isInReach = long.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var count)
+                && count <= MaxMilliseconds / milliseconds;
             expiry = new(isInReach ? count * milliseconds : 0, IsRelative: true);
-            return !isInReach ? "'expires' is more than a hundred years away: omit it, and the document never expires."
-                : count == 0 ? "'expires' is zero: the document would expire immediately." : null;
+            if (!isInReach)
+            {
+                return "'expires' is more than a hundred years away: omit it, and the document never expires.";
+            }
+
+            return count == 0 ? "'expires' is zero: the document would expire immediately." : null;
         }
 
-        var isMoment = DateTimeOffset.TryParseExact(text, Moments, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var moment);
-        expiry = new(moment.ToUnixTimeMilliseconds(), IsRelative: false);
-        return isMoment && expiry.Milliseconds > 0 ? null : $"{Fault(number, unit)} {Rule}".TrimStart();
+        var isTime = DateTimeOffset.TryParseExact(
+            text, TimeFormats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time);
+        expiry = new(time.ToUnixTimeMilliseconds(), IsRelative: false);
+        return isTime && expiry.Milliseconds > 0 ? null : $"{Fault(number, unit)} {Rule}".TrimStart();
     }
 
     private static string Fault(string number, string unit) => unit switch
     {
         _ when number.Length == 0 => "",
         "" => $"'expires' has no unit: for seconds, write {number[..Math.Min(number.Length, 10)]}s.",
-        _ when unit.Contains(' ', StringComparison.Ordinal) => "'expires' contains a space. Separate date and time with a T, and write a + in a URL as %2B.",
+        _ when unit.Contains(' ', StringComparison.Ordinal) =>
+            "'expires' contains a space. Separate date and time with a T, and write a + in a URL as %2B.",
         ['-', _, _, '-', _, _] => "'expires' is a day without a time.",
         ['-', ..] => "'expires' is not a valid time.",
         _ when unit.AsSpan().IndexOfAnyInRange('0', '9') < 0 => "'expires' has a unit other than s, m, h and d.",

@@ -20,9 +20,12 @@ public static class IdempotencyKeyHeader
             return null;
         }
 
-        if (values is not [{ } text] || Unquote(text) is not { Length: >= 1 and <= MaxLength } value || value.AsSpan().ContainsAnyExceptInRange('!', '~'))
+        if (values is not [{ } text]
+            || Unquote(text) is not { Length: >= 1 and <= MaxLength } value
+            || value.AsSpan().ContainsAnyExceptInRange('!', '~'))
         {
-            return Problems.InvalidRequest(Name, $"The key must be one value of 1 to {MaxLength} visible ASCII characters, preferably a new UUID.");
+            return Problems.InvalidRequest(
+                Name, $"The key must be one value of 1 to {MaxLength} visible ASCII characters, preferably a new UUID.");
         }
 
         key = KeyOf(request, value, path, body);
@@ -37,8 +40,8 @@ public static class IdempotencyKeyHeader
         new(Owner(request), value, () => Fingerprint(request, path, body.Span));
 
     /// <summary>
-    /// Identifies the caller, so that keys of different callers never collide. It is a hash, because credentials must not be stored in the log. An
-    /// API key is identified by its name, because a retry with the key's successor is the same request.
+    /// Identifies the caller, so that keys of different callers never collide. It is a hash, because credentials must not be stored in the
+    /// log. An API key is identified by its name, because a retry with the key's successor is the same request.
     /// </summary>
     private static string Owner(HttpRequest request)
     {

@@ -2,7 +2,10 @@ using RestReplicas.Api.Errors;
 
 namespace RestReplicas.Api.Http;
 
-/// <summary>Explains how to import a file of many records when a client sends one as a document: a body that is an array, too large, or of another type.</summary>
+/// <summary>
+/// Explains how to import a file of many records when a client sends one as a document: a body that is an array, too
+/// large, or of another type.
+/// </summary>
 public static class ImportHint
 {
     private static readonly SearchValues<byte> WhiteSpace = SearchValues.Create(" \t\r\n"u8);
@@ -15,7 +18,15 @@ public static class ImportHint
             : problem;
 
     /// <summary>Returns the explanation. It is empty for the definition of an index, where nobody sends a file of records.</summary>
-    private static string Of(HttpRequest request) => request.RouteValues.ContainsKey("name") ? ""
-        : $" A file of many records (CSV, NDJSON, a JSON array) is imported with: restreplicas import FILE --to {request.Scheme}://{request.Host}{request.PathBase}"
-        + $" --collection {request.RouteValues["collection"] ?? "NAME"}.";
+    private static string Of(HttpRequest request)
+    {
+        if (request.RouteValues.ContainsKey("name"))
+        {
+            return "";
+        }
+
+        var url = $"{request.Scheme}://{request.Host}{request.PathBase}";
+        return $" A file of many records (CSV, NDJSON, a JSON array) is imported with: restreplicas import FILE --to {url}"
+            + $" --collection {request.RouteValues["collection"] ?? "NAME"}.";
+    }
 }

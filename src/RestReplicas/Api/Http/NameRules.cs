@@ -3,8 +3,8 @@ using RestReplicas.Api.Errors;
 namespace RestReplicas.Api.Http;
 
 /// <summary>
-/// Rules for the names of collections, documents and indexes. Ids are reserved if nothing but lower-case letters follows an initial <c>_</c>, so that
-/// new routes never conflict with documents. Other ids may begin with <c>_</c>, as some generated ones do.
+/// Rules for the names of collections, documents and indexes. Ids are reserved if nothing but lower-case letters follows an initial
+/// <c>_</c>, so that new routes never conflict with documents. Other ids may begin with <c>_</c>, as some generated ones do.
 /// </summary>
 public static class NameRules
 {
@@ -19,7 +19,8 @@ public static class NameRules
     private static readonly SearchValues<char> Unreserved =
         SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~");
 
-    private static readonly SearchValues<char> InCollections = SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_-");
+    private static readonly SearchValues<char> InCollections = SearchValues.Create(
+        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_-");
 
     public static Problem? CheckCollection(string name) =>
         name.Length is >= 1 and <= MaxCollectionLength
@@ -36,7 +37,9 @@ public static class NameRules
         && !id.AsSpan().ContainsAnyExcept(Unreserved)
             ? null
             : Problems.InvalidRequest(
-                "id", "An id is 1 to 128 letters, digits, '-', '.', '_' or '~', but not '.' or '..', or '_' with nothing but lower-case letters after it. "
+                "id",
+                "An id is 1 to 128 letters, digits, '-', '.', '_' or '~', but not '.' or '..', "
+                + "or '_' with nothing but lower-case letters after it. "
                 + "GET /v1/{collection} finds documents by other members, and with .id[prefix]=… by the beginning of their ids.");
 
     public static Problem? CheckIndex(string name) =>

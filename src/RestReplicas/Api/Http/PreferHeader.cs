@@ -13,7 +13,7 @@ public enum ReturnPreference : byte
 public static class PreferHeader
 {
     /// <summary>The first preference counts (RFC 7240 §2). A key that may not read gets no documents in responses to writes.</summary>
-    public static ReturnPreference Read(HttpRequest request) => All(request).FirstOrDefault(preference => preference.StartsWith("return=", StringComparison.Ordinal)) switch
+    public static ReturnPreference Read(HttpRequest request) => All(request).FirstOrDefault(IsReturn) switch
     {
         "return=representation" when ApiKey.Of(request.HttpContext)?.Has(KeyScopes.Read) != false => ReturnPreference.Representation,
         "return=minimal" => ReturnPreference.Minimal,
@@ -35,4 +35,6 @@ public static class PreferHeader
     private static IEnumerable<string> All(HttpRequest request) => request.Headers["Prefer"].Count == 0 ? []
         : request.Headers.GetCommaSeparatedValues("Prefer").SelectMany(preference => preference.Split(';'))
             .Select(preference => string.Concat(preference.Where(c => c is not (' ' or '"'))).ToLowerInvariant());
+
+    private static bool IsReturn(string preference) => preference.StartsWith("return=", StringComparison.Ordinal);
 }

@@ -5,8 +5,8 @@ using RestReplicas.Api.Errors;
 namespace RestReplicas.Api.Http;
 
 /// <summary>
-/// Reads the query parameters that a route supports. Unknown or invalid parameters are errors, and are never ignored or replaced by defaults, because
-/// the client may depend on them. Only the first error is reported.
+/// Reads the query parameters that a route supports. Unknown or invalid parameters are errors, and are never ignored or replaced by
+/// defaults, because the client may depend on them. Only the first error is reported.
 /// </summary>
 public sealed partial class QueryStringReader(HttpRequest request)
 {
@@ -76,24 +76,40 @@ public sealed partial class QueryStringReader(HttpRequest request)
         return text is null || values.Contains(text) ? text : Refuse<string>(name, $"'{name}' is one of: {string.Join(", ", values)}.");
     }
 
-    public long? Number(string name, long least, long most, string unit) =>
-        Text(name) is not { } text ? null
-        : !text.EndsWith('\0') // TryParse ignores trailing null characters
-            && long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var value) && value >= least && value <= most ? value
-        : Refuse<long?>(name, $"'{name}' is a whole number of {unit}, from {least} to {most}.");
+    public long? Number(string name, long least, long most, string unit)
+    {
+        if (Text(name) is not { } text)
+        {
+            return null;
+        }
+
+        // TryParse ignores trailing null characters.
+        var isNumber = long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var value) && !text.EndsWith('\0');
+        return isNumber && value >= least && value <= most
+            ? value
+            : Refuse<long?>(name, $"'{name}' is a whole number of {unit}, from {least} to {most}.");
+    }
 
     public TimeSpan? Milliseconds(string name, TimeSpan least, TimeSpan most) =>
         Number(name, (long)least.TotalMilliseconds, (long)most.TotalMilliseconds, "milliseconds") is { } value
             ? TimeSpan.FromMilliseconds(value)
             : null;
 
-    public Position? Position(string name) =>
-        Text(name) is not { } text ? null
-        : Protocol.Position.TryParse(text, out var position) ? position
-        : Refuse<Position?>(name, $"'{name}' must be a position of the form term.index, such as 7.48213.");
+    public Position? Position(string name)
+    {
+        if (Text(name) is not { } text)
+        {
+            return null;
+        }
+
+        return Protocol.Position.TryParse(text, out var position)
+            ? position
+            : Refuse<Position?>(name, $"'{name}' must be a position of the form term.index, such as 7.48213.");
+    }
 
     /// <summary>Parses a moment of the past: a time or a position.</summary>
-    public PastBound? Moment(string name) => Text(name) is not { } text ? null : PastBound.Parse(text) ?? Refuse<PastBound>(name, PastBound.Rule);
+    public PastBound? Moment(string name) =>
+        Text(name) is not { } text ? null : PastBound.Parse(text) ?? Refuse<PastBound>(name, PastBound.Rule);
 
     public void Refuse(string name, string detail) => Fault ??= Problems.InvalidRequest(name, detail);
 
@@ -123,11 +139,22 @@ public sealed partial class QueryStringReader(HttpRequest request)
     }
 
     /// <summary>The framework leaves invalid percent-encoding as it is, which would change the value.</summary>
-    private static Problem? CheckEncoding(string? query) =>
-        query is not null && query.Contains('%', StringComparison.Ordinal)
-        && (BrokenEscape().IsMatch(query) || !Utf8.IsValid(WebUtility.UrlDecodeToBytes(Encoding.UTF8.GetBytes(query), 0, Encoding.UTF8.GetByteCount(query))))
-            ? Problems.InvalidRequest("query", "The query is not percent-encoded UTF-8 (RFC 3986 §2.5): each % needs two hexadecimal digits, and % itself is %25.")
-            : null;
+    private static Problem? CheckEncoding(string? query)
+    {
+        if (query is null || !query.Contains('%', StringComparison.Ordinal))
+        {
+            return null;
+        }
+
+        var bytes = Encoding.UTF8.GetBytes(query);
+        if (!BrokenEscape().IsMatch(query) && Utf8.IsValid(WebUtility.UrlDecodeToBytes(bytes, 0, bytes.Length)))
+        {
+            return null;
+        }
+
+        return Problems.InvalidRequest(
+            "query", "The query is not percent-encoded UTF-8 (RFC 3986 §2.5): each % needs two hexadecimal digits, and % itself is %25.");
+    }
 
     [GeneratedRegex("%(?![0-9A-Fa-f]{2})")]
     private static partial Regex BrokenEscape();

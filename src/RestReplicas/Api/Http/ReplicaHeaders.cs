@@ -4,7 +4,9 @@ using RestReplicas.Replication.Status;
 
 namespace RestReplicas.Api.Http;
 
-/// <summary>Sets the <c>Replica-*</c> headers when a response starts, so that errors have them too, even if the response was cleared.</summary>
+/// <summary>
+/// Sets the <c>Replica-*</c> headers when a response starts, so that errors have them too, even if the response was cleared.
+/// </summary>
 public sealed class ReplicaHeaders(Node node, SessionCookie? session, HttpContext context)
 {
     public const string NodeName = "Replica-Node";
@@ -14,10 +16,14 @@ public sealed class ReplicaHeaders(Node node, SessionCookie? session, HttpContex
     public const string Leader = "Replica-Leader";
     public const string Acks = "Replica-Acks";
 
-    /// <summary>When a document expires. Clients that copy this time into a write cannot use <c>Expires</c>, which proxies set for caches.</summary>
+    /// <summary>
+    /// When a document expires. Clients that copy this time into a write cannot use <c>Expires</c>, which proxies set for caches.
+    /// </summary>
     public const string Expires = "Replica-Expires";
 
-    /// <summary>The moment whose state the response shows. In the response to a change of many documents, the moment before the change.</summary>
+    /// <summary>
+    /// The moment whose state the response shows. In the response to a change of many documents, the moment before the change.
+    /// </summary>
     public const string At = "Replica-At";
 
     public static readonly IReadOnlyList<string> All = [NodeName, Role, Position, Staleness, Leader, Acks, Expires, At];
@@ -136,7 +142,8 @@ public sealed class ReplicaHeaders(Node node, SessionCookie? session, HttpContex
             headers.Link = link.Replace("</", $"<{prefix}/", StringComparison.Ordinal);
         }
 
-        headers.SetCookie = headers.SetCookie.Select(cookie => cookie!.Replace("path=/", $"path={prefix}/", StringComparison.Ordinal)).ToArray();
+        headers.SetCookie = headers.SetCookie.Select(cookie => cookie!.Replace("path=/", $"path={prefix}/", StringComparison.Ordinal))
+            .ToArray();
     }
 
     /// <summary>Formats a bound in seconds, rounded up to the millisecond so that it stays valid.</summary>

@@ -13,7 +13,8 @@ namespace RestReplicas.Api.Http;
 /// Reads a request body and checks its media type, encoding, size and content. If the body is shorter than its
 /// Content-Length or arrives too slowly, a <see cref="BadHttpRequestException"/> is thrown, which becomes <see cref="Problems.Of"/>.
 /// </summary>
-public sealed class RequestBodyReader(WriteBudget budget, RepeatedWrites repeated, WorkThreads threads, IOptions<KestrelServerOptions> server)
+public sealed class RequestBodyReader(
+    WriteBudget budget, RepeatedWrites repeated, WorkThreads threads, IOptions<KestrelServerOptions> server)
 {
     public const string MediaType = "application/json";
 
@@ -39,8 +40,8 @@ public sealed class RequestBodyReader(WriteBudget budget, RepeatedWrites repeate
     }
 
     /// <summary>
-    /// Reads and decompresses a body of one of these media types, up to <paramref name="limit"/> bytes. Removes a byte order mark, and keeps the rest
-    /// unchanged. The body stays in memory until the response is sent.
+    /// Reads and decompresses a body of one of these media types, up to <paramref name="limit"/> bytes. Removes a byte order mark, and
+    /// keeps the rest unchanged. The body stays in memory until the response is sent.
     /// </summary>
     public async ValueTask<RequestBody> ReadBytes(HttpRequest request, int limit, string[] mediaTypes)
     {
@@ -66,7 +67,8 @@ public sealed class RequestBodyReader(WriteBudget budget, RepeatedWrites repeate
 
     private Task<ValidationError?> FindFault(byte[] body, int maxDepth) => threads.Run(() => DocumentValidator.FindFault(body, maxDepth));
 
-    private Task<RequestBody> Decode(ContentEncoding encoding, byte[] body, int limit) => threads.Run(() => ContentEncodings.Decode(encoding, body, limit));
+    private Task<RequestBody> Decode(ContentEncoding encoding, byte[] body, int limit) =>
+        threads.Run(() => ContentEncodings.Decode(encoding, body, limit));
 
     /// <summary>Removes the byte order mark with which some editors begin UTF-8. It is not part of the JSON text (RFC 8259 §8.1).</summary>
     private static RequestBody WithoutMark(RequestBody body) =>
@@ -75,7 +77,8 @@ public sealed class RequestBodyReader(WriteBudget budget, RepeatedWrites repeate
     /// <summary>Refuses partial bodies: storing a part as the whole document would destroy the rest (RFC 9110 §14.5).</summary>
     private static Problem? CheckRange(HttpRequest request) =>
         request.Headers.ContentRange.Count > 0
-            ? Problems.InvalidRequest(HeaderNames.ContentRange, "A part of a document cannot be stored (Content-Range). Send all of it, or PATCH the document.")
+            ? Problems.InvalidRequest(
+                HeaderNames.ContentRange, "A part of a document cannot be stored (Content-Range). Send all of it, or PATCH the document.")
             : null;
 
     private static Problem? CheckType(HttpRequest request, string[] mediaTypes)
@@ -105,7 +108,8 @@ public sealed class RequestBodyReader(WriteBudget budget, RepeatedWrites repeate
 
         foreach (var name in request.Headers.GetCommaSeparatedValues(HeaderNames.ContentEncoding))
         {
-            if (ContentEncodings.Named(name) is not { } named || (named != ContentEncoding.Identity && encoding != ContentEncoding.Identity))
+            if (ContentEncodings.Named(name) is not { } named
+                || (named != ContentEncoding.Identity && encoding != ContentEncoding.Identity))
             {
                 return Problems.UnsupportedCoding(ContentEncodings.Taken); // also if it was compressed twice
             }
@@ -116,12 +120,15 @@ public sealed class RequestBodyReader(WriteBudget budget, RepeatedWrites repeate
         return null;
     }
 
-    /// <summary>Reads the body. Reserves at most four times as much memory as has arrived, so that slow bodies block no other requests.</summary>
+    /// <summary>
+    /// Reads the body. Reserves at most four times as much memory as has arrived, so that slow bodies block no other requests.
+    /// </summary>
     private async ValueTask<RequestBody> ReadAtMost(HttpRequest request, WriteBudget.Claim claim, int limit)
     {
         using var timer = BodyTimer.Start(request, server.Value.Limits.MinRequestBodyDataRate);
         var announced = (int?)request.ContentLength;
-        var (bytes, total) = (Array.Empty<byte>(), 0);
+        var bytes = Array.Empty<byte>();
+        var total = 0;
         try
         {
             while (total != announced)
@@ -155,7 +162,8 @@ public sealed class RequestBodyReader(WriteBudget budget, RepeatedWrites repeate
         }
         catch (IOException e) when (e.InnerException is OverflowException)
         {
-            throw new BadHttpRequestException("The length of a chunk is larger than any body.", e); // Kestrel does this itself for other errors in chunks
+            // Kestrel does this itself for other errors in chunks.
+            throw new BadHttpRequestException("The length of a chunk is larger than any body.", e);
         }
 
         Array.Resize(ref bytes, total);

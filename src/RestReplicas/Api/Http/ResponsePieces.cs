@@ -2,7 +2,9 @@ using RestReplicas.Api.Limits;
 
 namespace RestReplicas.Api.Http;
 
-/// <summary>Writes large responses in pieces, as the client reads them: Kestrel buffers a copy of all that is written in one call.</summary>
+/// <summary>
+/// Writes large responses in pieces, as the client reads them: Kestrel buffers a copy of all that is written in one call.
+/// </summary>
 public static class ResponsePieces
 {
     /// <summary>The size of a piece. A response that is no larger is written in one call.</summary>

@@ -26,7 +26,11 @@ public sealed class ServerSentEventWriter(PipeWriter body, TimeSpan limit)
     /// <param name="limit">How long the client may read nothing before it is disconnected.</param>
     /// <param name="stopping">Cancelled when the node stops. The response then ends immediately and cleanly.</param>
     public static async Task Answer(
-        HttpContext context, TimeSpan limit, ILogger log, Func<ServerSentEventWriter, CancellationToken, Task> write, CancellationToken stopping)
+        HttpContext context,
+        TimeSpan limit,
+        ILogger log,
+        Func<ServerSentEventWriter, CancellationToken, Task> write,
+        CancellationToken stopping)
     {
         SetHeaders(context);
         if (HttpMethods.IsHead(context.Request.Method))
@@ -43,14 +47,16 @@ public sealed class ServerSentEventWriter(PipeWriter body, TimeSpan limit)
             await write(events, ending.Token);
             await events.Flush(ending.Token);
         }
-        catch (OperationCanceledException) when (!events._isBlocked && (stopping.IsCancellationRequested || revoked.IsCancellationRequested))
+        catch (OperationCanceledException) when (!events._isBlocked && IsEndedByNode())
         {
             // Only complete events were sent, and Kestrel ends the response.
         }
-        catch (Exception e) when (e is TimeoutException || (e is OperationCanceledException && (stopping.IsCancellationRequested || revoked.IsCancellationRequested)))
+        catch (Exception e) when (e is TimeoutException || (e is OperationCanceledException && IsEndedByNode()))
         {
             SlowReader.Disconnect(context, log, "Changes:SendLimit");
         }
+
+        bool IsEndedByNode() => stopping.IsCancellationRequested || revoked.IsCancellationRequested;
     }
 
     private static ReadOnlySpan<byte> LineBreak => "\ndata: "u8;
@@ -74,11 +80,15 @@ public sealed class ServerSentEventWriter(PipeWriter body, TimeSpan limit)
         _unflushed += part.Length;
     }
 
-    /// <summary>Writes the text of an event. Line breaks in its JSON reach the client as line feeds, because events allow no others.</summary>
+    /// <summary>
+    /// Writes the text of an event. Line breaks in its JSON reach the client as line feeds, because events allow no others.
+    /// </summary>
     /// <returns>The length of the text.</returns>
     public static int Format(IBufferWriter<byte> output, string? name, string? id, object data)
     {
-        var length = (int)Encoding.UTF8.GetBytes($"{(id is null ? "" : $"id: {id}\n")}{(name is null ? "" : $"event: {name}\n")}data: ", output);
+        var idLine = id is null ? "" : $"id: {id}\n";
+        var nameLine = name is null ? "" : $"event: {name}\n";
+        var length = (int)Encoding.UTF8.GetBytes($"{idLine}{nameLine}data: ", output);
         ReadOnlySpan<byte> rest = JsonSerializer.SerializeToUtf8Bytes(data, JsonSerializerOptions.Web);
         for (int end; (end = rest.IndexOfAny((byte)'\r', (byte)'\n')) >= 0; length += end + LineBreak.Length)
         {

@@ -68,7 +68,11 @@ public sealed class SessionCookie(Node node, SessionCookieOptions options)
         return true;
     }
 
-    /// <summary>Whether the client's connection uses TLS, which may end at a proxy. The first value of <c>X-Forwarded-Proto</c> is about that connection.</summary>
+    /// <summary>
+    /// Whether the client's connection uses TLS, which may end at a proxy. The first value of
+    /// <c>X-Forwarded-Proto</c> is about that connection.
+    /// </summary>
     private static bool IsEncrypted(HttpRequest request) =>
-        request.IsHttps || request.Headers["X-Forwarded-Proto"].ToString().Split(',')[0].Trim().Equals("https", StringComparison.OrdinalIgnoreCase);
+        request.IsHttps
+            || request.Headers["X-Forwarded-Proto"].ToString().Split(',')[0].Trim().Equals("https", StringComparison.OrdinalIgnoreCase);
 }

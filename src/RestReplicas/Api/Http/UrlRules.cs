@@ -6,12 +6,31 @@ namespace RestReplicas.Api.Http;
 public static class UrlRules
 {
     /// <summary>Must come after routing.</summary>
-    public static IApplicationBuilder UseUrlRules(this IApplicationBuilder app) =>
-        app.Use((context, next) => (CheckNames(context.Request.RouteValues) ?? CheckQuery(context)) is { } problem ? problem.ExecuteAsync(context) : next(context));
+    public static IApplicationBuilder UseUrlRules(this IApplicationBuilder app) => app.Use((context, next) =>
+    {
+        var problem = CheckNames(context.Request.RouteValues) ?? CheckQuery(context);
+        return problem is null ? next(context) : problem.ExecuteAsync(context);
+    });
 
-    private static Problem? CheckNames(RouteValueDictionary names) => names["collection"] is not string collection ? null
-        : NameRules.CheckCollection(collection)
-            ?? (names["id"] is string id ? NameRules.CheckId(id) : names["name"] is string index ? NameRules.CheckIndex(index) : null);
+    private static Problem? CheckNames(RouteValueDictionary names)
+    {
+        if (names["collection"] is not string collection)
+        {
+            return null;
+        }
+
+        if (NameRules.CheckCollection(collection) is { } problem)
+        {
+            return problem;
+        }
+
+        if (names["id"] is string id)
+        {
+            return NameRules.CheckId(id);
+        }
+
+        return names["name"] is string index ? NameRules.CheckIndex(index) : null;
+    }
 
     private static Problem? CheckQuery(HttpContext context) =>
         context.Request.QueryString.HasValue && context.GetEndpoint()?.Metadata.GetMetadata<NoParameters>() is not null

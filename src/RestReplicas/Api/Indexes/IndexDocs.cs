@@ -21,7 +21,8 @@ public static class IndexDocs
     public static readonly RouteDocs List = new(
         "listIndexes",
         "The indexes of a collection",
-        "Once an index is ready, it serves all filters on its path except 'ne', and a sort by that path alone. Each node builds its own copy in the background. "
+        "Once an index is ready, it serves all filters on its path except 'ne', and a sort by that path alone. "
+        + "Each node builds its own copy in the background. "
         + "An index contains the values as sorting compares them: of a string, only the first 255 bytes.")
     {
         Parameters = [SharedDocs.Collection, .. SharedDocs.ReadParameters],
@@ -47,13 +48,24 @@ public static class IndexDocs
         Answers =
         [
             SharedDocs.Written(200, "An index with that name already existed.", Written, SharedDocs.ETag),
-            SharedDocs.Written(201, "Created. The index is used once it is built.", Written, SharedDocs.Location with { Example = "/v1/books/_indexes/by-author" }, SharedDocs.ETag),
+            SharedDocs.Written(
+                201,
+                "Created. The index is used once it is built.",
+                Written,
+                SharedDocs.Location with { Example = "/v1/books/_indexes/by-author" },
+                SharedDocs.ETag),
             SharedDocs.Accepted(Written),
         ],
-        Problems = [.. SharedDocs.UnconditionalProblems, .. SharedDocs.BodyProblems, Problems.Refused("The collection has 16 indexes, which is the limit. Delete one first.")],
+        Problems =
+        [
+            .. SharedDocs.UnconditionalProblems,
+            .. SharedDocs.BodyProblems,
+            Problems.Refused("The collection has 16 indexes, which is the limit. Delete one first."),
+        ],
     };
 
-    public static readonly RouteDocs Delete = new("deleteIndex", "Remove an index", "Lists work without it, but read more documents. Returns 404 if the index does not exist.")
+    public static readonly RouteDocs Delete = new(
+        "deleteIndex", "Remove an index", "Lists work without it, but read more documents. Returns 404 if the index does not exist.")
     {
         Parameters = [SharedDocs.Collection, Name, .. SharedDocs.WriteParameters[..^1]],
         Answers = [SharedDocs.Accepted(Written), new(204, "Removed.")],

@@ -22,12 +22,21 @@ public sealed class IndexHandler(
     public async Task<IResult> Put(string collection, string name, HttpContext context)
     {
         var body = await bodies.Read(context.Request, limits);
-        return body.Problem is { } bodyProblem ? bodyProblem
-            : ReadPath(body.Bytes, out var path) is { } error ? Problems.InvalidDocument(error)
-            : await Execute(new Change.PutIndex(collection, name, path!.Text, path.NeedsMoreIndexPaths), body.Bytes, context);
+        if (body.Problem is { } bodyProblem)
+        {
+            return bodyProblem;
+        }
+
+        if (ReadPath(body.Bytes, out var path) is { } error)
+        {
+            return Problems.InvalidDocument(error);
+        }
+
+        return await Execute(new Change.PutIndex(collection, name, path!.Text, path.NeedsMoreIndexPaths), body.Bytes, context);
     }
 
-    public Task<IResult> Delete(string collection, string name, HttpContext context) => Execute(new Change.DeleteIndex(collection, name), default, context);
+    public Task<IResult> Delete(string collection, string name, HttpContext context) =>
+        Execute(new Change.DeleteIndex(collection, name), default, context);
 
     public Task<IResult> List(string collection, HttpContext context) => reads.Serve(context, () =>
     {
@@ -38,12 +47,14 @@ public sealed class IndexHandler(
     public Task<IResult> Get(string collection, string name, HttpContext context) => reads.Serve(context, () =>
     {
         var (applied, indexes) = reader.Indexes(collection);
-        return (applied, indexes.FirstOrDefault(index => index.Name == name) is { } found ? TypedResults.Ok(IndexBody.Of(found)) : Problems.NotFound(Missing));
+        var found = indexes.FirstOrDefault(index => index.Name == name);
+        return (applied, found is null ? Problems.NotFound(Missing) : TypedResults.Ok(IndexBody.Of(found)));
     });
 
     private async Task<IResult> Execute(Change change, ReadOnlyMemory<byte> body, HttpContext context)
     {
-        if (WriteConditions.Read(context.Request, $"/v1/{change.Collection}/_indexes/{change.Id}", body, options, out var conditions) is { } problem)
+        var path = $"/v1/{change.Collection}/_indexes/{change.Id}";
+        if (WriteConditions.Read(context.Request, path, body, options, out var conditions) is { } problem)
         {
             return problem;
         }
@@ -53,7 +64,8 @@ public sealed class IndexHandler(
             return Problems.InvalidRequest(condition, "An index has no version to compare: PUT replaces any existing definition.");
         }
 
-        var answer = await writes.Execute(context, new DocumentWriteRequest(change, conditions with { Return = ReturnPreference.Unstated }));
+        var write = new DocumentWriteRequest(change, conditions with { Return = ReturnPreference.Unstated });
+        var answer = await writes.Execute(context, write);
         return answer is Problem { Status: StatusCodes.Status404NotFound } missing ? missing with { Detail = Missing } : answer;
     }
 

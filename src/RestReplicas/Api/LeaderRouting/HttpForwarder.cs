@@ -10,8 +10,8 @@ using RestReplicas.Replication;
 namespace RestReplicas.Api.LeaderRouting;
 
 /// <summary>
-/// Sends a request to the leader for clients that cannot follow a redirect, because they cannot reach the leader or would drop their credentials.
-/// Sends it once, because only <see cref="LeaderRouter"/> knows which requests can be repeated.
+/// Sends a request to the leader for clients that cannot follow a redirect, because they cannot reach the leader or would drop their
+/// credentials. Sends it once, because only <see cref="LeaderRouter"/> knows which requests can be repeated.
 /// </summary>
 public sealed class HttpForwarder(Node node, WriteOptions options, NodeCredentials credentials) : IDisposable
 {
@@ -34,8 +34,11 @@ public sealed class HttpForwarder(Node node, WriteOptions options, NodeCredentia
         HeaderNames.Host, HeaderNames.ContentLength, HeaderNames.Expect, HeaderNames.Date, HeaderNames.Server, Mark,
         HeaderNames.Origin, PageRequests.Site, // this node has already checked the origin
 
-        // Headers of the proxies before this node, which has already applied them (UseTrustedProxies). To the leader, this node is the proxy.
-        ForwardedHeadersDefaults.XForwardedForHeaderName, ForwardedHeadersDefaults.XForwardedHostHeaderName, ForwardedHeadersDefaults.XForwardedPrefixHeaderName,
+        // Headers of the proxies before this node, which has already applied them (UseTrustedProxies). To the leader,
+        // this node is the proxy.
+        ForwardedHeadersDefaults.XForwardedForHeaderName,
+        ForwardedHeadersDefaults.XForwardedHostHeaderName,
+        ForwardedHeadersDefaults.XForwardedPrefixHeaderName,
         ForwardedHeadersDefaults.XOriginalForHeaderName, ForwardedHeadersDefaults.XOriginalHostHeaderName,
         ForwardedHeadersDefaults.XOriginalPrefixHeaderName, ForwardedHeadersDefaults.XOriginalProtoHeaderName,
     };
@@ -57,14 +60,18 @@ public sealed class HttpForwarder(Node node, WriteOptions options, NodeCredentia
         Timeout = Timeout.InfiniteTimeSpan,
     };
 
-    /// <summary>The maximum time between two parts of a response. It is limited because a frozen leader does not close its connections.</summary>
+    /// <summary>
+    /// The maximum time between two parts of a response. It is limited because a frozen leader does not close its connections.
+    /// </summary>
     internal TimeSpan MaxSilence { get; init; } = TimeSpan.FromSeconds(10);
 
     public static bool IsMarked(HttpRequest request) => request.Headers.ContainsKey(Mark);
 
     /// <param name="body">The body as it was read, because the request's stream is already consumed.</param>
     /// <param name="abandoned">Cancelled when the leader's term is over, so that its response is not worth waiting for.</param>
-    /// <returns>The response, or null if the connection broke or the time was over before it arrived; and whether the request was sent.</returns>
+    /// <returns>
+    /// The response, or null if the connection broke or the time was over before it arrived; and whether the request was sent.
+    /// </returns>
     public async Task<(HttpResponseMessage? Response, bool WasSent)> Send(
         HttpContext context, string url, ReadOnlyMemory<byte> body, TimeSpan limit, CancellationToken abandoned = default)
     {
@@ -88,13 +95,17 @@ public sealed class HttpForwarder(Node node, WriteOptions options, NodeCredentia
         {
             return (null, WasSent: false);
         }
-        catch (Exception e) when (e is HttpRequestException or OperationCanceledException && !context.RequestAborted.IsCancellationRequested)
+        catch (Exception e)
+            when (e is HttpRequestException or OperationCanceledException && !context.RequestAborted.IsCancellationRequested)
         {
             return (null, WasSent: true);
         }
     }
 
-    /// <summary>Copies the leader's response to the client, however slowly the client reads. Closes the client's connection if the leader stops sending midway.</summary>
+    /// <summary>
+    /// Copies the leader's response to the client, however slowly the client reads. Closes the client's connection if
+    /// the leader stops sending midway.
+    /// </summary>
     public async Task CopyResponse(HttpResponseMessage answer, HttpContext context)
     {
         using (answer)
@@ -116,7 +127,10 @@ public sealed class HttpForwarder(Node node, WriteOptions options, NodeCredentia
         }
     }
 
-    /// <summary>Copies the body, but never writes an empty one: if the status allows no body, that would close the connection and lose the next request.</summary>
+    /// <summary>
+    /// Copies the body, but never writes an empty one: if the status allows no body, that would close the connection
+    /// and lose the next request.
+    /// </summary>
     private async Task CopyBody(Stream body, HttpContext context)
     {
         var buffer = new byte[MaxBufferedRead];
@@ -137,10 +151,12 @@ public sealed class HttpForwarder(Node node, WriteOptions options, NodeCredentia
 
     public void Dispose() => _client.Dispose();
 
-    /// <summary>True if nothing was sent. The <see cref="HttpClient"/> has no timeout of its own, so a timeout can only come from connecting.</summary>
+    /// <summary>
+    /// True if nothing was sent. The <see cref="HttpClient"/> has no timeout of its own, so a timeout can only come from connecting.
+    /// </summary>
     private static bool IsConnectFailure(Exception e) =>
-        e is HttpRequestException
-        { HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError or HttpRequestError.SecureConnectionError }
+        e is HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError }
+            or HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError }
             or OperationCanceledException { InnerException: TimeoutException };
 
     private HttpRequestMessage Copy(HttpRequest from, string url, ReadOnlyMemory<byte> body)
@@ -148,7 +164,8 @@ public sealed class HttpForwarder(Node node, WriteOptions options, NodeCredentia
         var copy = new HttpRequestMessage(new HttpMethod(from.Method), url) { Version = HttpVersion.Version11 };
         if (!IsRead(from))
         {
-            // Always set content, even for DELETE: HttpClient automatically retries a request without content when a pooled connection is dead.
+            // Always set content, even for DELETE: HttpClient automatically retries a request without content when a
+            // pooled connection is dead.
             copy.Content = new ReadOnlyMemoryContent(body);
         }
 

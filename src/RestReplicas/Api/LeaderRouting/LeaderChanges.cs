@@ -4,15 +4,17 @@ using RestReplicas.Replication.Status;
 namespace RestReplicas.Api.LeaderRouting;
 
 /// <summary>
-/// Cancels the wait for a leader's response when the leader's term is over, because a frozen leader does not close its connections. If the same node
-/// leads again after a network failure, TCP may take seconds to retransmit lost data, so a new request is faster. All requests to one leader share
-/// one waiter, because the node checks every waiter whenever its status changes.
+/// Cancels the wait for a leader's response when the leader's term is over, because a frozen leader does not close its connections. If the
+/// same node leads again after a network failure, TCP may take seconds to retransmit lost data, so a new request is faster. All requests to
+/// one leader share one waiter, because the node checks every waiter whenever its status changes.
 /// </summary>
 public sealed class LeaderChanges(Node node)
 {
     private static readonly TimeSpan WaitLimit = TimeSpan.FromMinutes(1);
 
-    /// <summary>The wait between two checks, because <see cref="Node.WaitForStatus"/> returns immediately if too many requests wait.</summary>
+    /// <summary>
+    /// The wait between two checks, because <see cref="Node.WaitForStatus"/> returns immediately if too many requests wait.
+    /// </summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
     private readonly Lock _lock = new();
@@ -28,7 +30,8 @@ public sealed class LeaderChanges(Node node)
             if (_leader != leader || _replaced.IsCancellationRequested)
             {
                 var replaced = new CancellationTokenSource();
-                (_leader, _replaced) = (leader, replaced.Token);
+                _leader = leader;
+                _replaced = replaced.Token;
                 _ = CancelWhenReplaced(leader, replaced);
             }
 
@@ -38,7 +41,9 @@ public sealed class LeaderChanges(Node node)
 
     private async Task CancelWhenReplaced((NodeAddress Address, Term Term) leader, CancellationTokenSource replaced)
     {
-        for (var status = node.Status; !IsReplaced(status); status = await node.WaitForStatus(IsReplaced, WaitLimit, CancellationToken.None))
+        for (var status = node.Status;
+            !IsReplaced(status);
+            status = await node.WaitForStatus(IsReplaced, WaitLimit, CancellationToken.None))
         {
             if (status.Draining)
             {

@@ -3,12 +3,14 @@ using RestReplicas.Replication;
 
 namespace RestReplicas.Api.LeaderRouting;
 
-/// <summary>Decides which clients a follower redirects to the leader. For the others it forwards the request (<see cref="HttpForwarder"/>).</summary>
+/// <summary>
+/// Decides which clients a follower redirects to the leader. For the others it forwards the request (<see cref="HttpForwarder"/>).
+/// </summary>
 public sealed class LeaderRedirect(Node node, WriteOptions options, AccessOptions access)
 {
     /// <summary>
-    /// Whether to redirect the client to the leader, instead of forwarding the request. After a redirect, clients send all credentials again except
-    /// Authorization. So they are not redirected to a node that is not a member, or from https to http.
+    /// Whether to redirect the client to the leader, instead of forwarding the request. After a redirect, clients send all credentials
+    /// again except Authorization. So they are not redirected to a node that is not a member, or from https to http.
     /// </summary>
     public bool Applies(HttpRequest request) =>
         options.OnFollower == OnFollower.Redirect && request.Headers.Authorization.Count == 0 && !IsForeignToLeader(request)
@@ -30,15 +32,17 @@ public sealed class LeaderRedirect(Node node, WriteOptions options, AccessOption
     /// <summary>A text for people whose client does not follow the redirect: without it, they would take it for success.</summary>
     public static string Explain(string url) =>
         $"Nothing happened yet: this node does not lead. Repeat the request at {url}\n"
-        + "Clients that follow redirects do this automatically: curl -L. For other clients, set Writes:OnFollower to Forward on all nodes.\n";
+        + "Clients that follow redirects do this automatically: curl -L. "
+        + "For other clients, set Writes:OnFollower to Forward on all nodes.\n";
 
     /// <summary>Whether the leader is a voter in this node's current configuration, or in its settings.</summary>
     internal static bool IsMember(ReplicaView view, IReadOnlyList<NodeName> configuredVoters) =>
         view.Leader is { } leader && (view.Configuration?.Find(leader) is not null || configuredVoters.Contains(leader));
 
     /// <summary>
-    /// Whether the leader might refuse a redirected request because of its origin. The leader accepts this node's own pages. For a page of any other
-    /// origin, the browser sends the origin 'null' after a redirect (Fetch §4.4), which the leader refuses. The leader may also allow fewer origins.
+    /// Whether the leader might refuse a redirected request because of its origin. The leader accepts this node's own
+    /// pages. For a page of any other origin, the browser sends the origin 'null' after a redirect (Fetch §4.4),
+    /// which the leader refuses. The leader may also allow fewer origins.
     /// </summary>
     private bool IsForeignToLeader(HttpRequest request) =>
         request.Headers.Origin.Count > 0

@@ -15,8 +15,8 @@ public sealed class LeaderRouter(Node node, LeaderRedirect redirect, HttpForward
     private static readonly TimeSpan MinPause = TimeSpan.FromMilliseconds(10);
 
     /// <summary>
-    /// Asks the leader once, if there is one. Returns null if nothing was sent to the client yet: then this node tries again itself, or its refusal
-    /// is final (<see cref="Attempts.AreOver"/>).
+    /// Asks the leader once, if there is one. Returns null if nothing was sent to the client yet: then this node tries again itself, or its
+    /// refusal is final (<see cref="Attempts.AreOver"/>).
     /// </summary>
     /// <param name="refused">This node's status when it could not answer. The node tries again itself only when that has changed.</param>
     public async Task<IResult?> Ask(HttpContext context, Attempts attempts, NodeStatus refused)
@@ -27,7 +27,8 @@ public sealed class LeaderRouter(Node node, LeaderRedirect redirect, HttpForward
         }
 
         context.Features.Set(attempts);
-        var (request, cancelled) = (context.Request, context.RequestAborted);
+        var request = context.Request;
+        var cancelled = context.RequestAborted;
         var status = await node.WaitForStatus(
             s => s.LeaderElsewhere is not null || s.Yields is not null || CanAnswer(s), attempts.Deadline.Remaining, cancelled);
         if (CanAnswer(status))
@@ -63,8 +64,8 @@ public sealed class LeaderRouter(Node node, LeaderRedirect redirect, HttpForward
     }
 
     /// <summary>
-    /// The request's URL on the leader. It is built from the decoded path that this node has checked and routed, so that neither the leader nor a
-    /// client can read another path in it ("\..", "%2e").
+    /// The request's URL on the leader. It is built from the decoded path that this node has checked and routed, so that neither the leader
+    /// nor a client can read another path in it ("\..", "%2e").
     /// </summary>
     internal static string UrlAt(NodeAddress leader, HttpRequest request) =>
         leader.PublicUrl.TrimEnd('/')
@@ -72,8 +73,8 @@ public sealed class LeaderRouter(Node node, LeaderRedirect redirect, HttpForward
         + request.QueryString.Value?.Replace("#", "%23", StringComparison.Ordinal);
 
     /// <summary>
-    /// Sends the request to the leader, and the response to the client. Returns false if the client has no response yet and the request can safely be
-    /// repeated: nothing happened, or the request is a read or has an Idempotency-Key.
+    /// Sends the request to the leader, and the response to the client. Returns false if the client has no response yet and the request can
+    /// safely be repeated: nothing happened, or the request is a read or has an Idempotency-Key.
     /// </summary>
     internal async Task<bool> Send(HttpContext context, string url, NodeAddress leader, Attempts attempts)
     {
@@ -85,8 +86,8 @@ public sealed class LeaderRouter(Node node, LeaderRedirect redirect, HttpForward
         var mayHaveWritten = attempts.MayHaveWritten;
         attempts.MayHaveWritten |= !isRead; // until the leader says what happened
         using var span = Spans.Forward(context.Request);
-        var (response, wasSent) = await forwarder.Send(
-            context, url, RequestBody.Of(context), attempts.Deadline.Remaining, isRepeatable ? changes.Replaced(leader) : CancellationToken.None);
+        var replaced = isRepeatable ? changes.Replaced(leader) : CancellationToken.None;
+        var (response, wasSent) = await forwarder.Send(context, url, RequestBody.Of(context), attempts.Deadline.Remaining, replaced);
         span?.SetStatus(response is not null ? ActivityStatusCode.Unset : ActivityStatusCode.Error);
         if (response is not null && !HasBrokenOff(response))
         {
@@ -104,7 +105,10 @@ public sealed class LeaderRouter(Node node, LeaderRedirect redirect, HttpForward
         else if (!isRepeatable)
         {
             var unknown = Problems.OutcomeUnknown(null, "The write was forwarded to the leader, but no response arrived.");
-            await (isWrite ? unknown : unknown with { Detail = "The leader had the request, but no response arrived. Check GET /cluster before you retry." }).ExecuteAsync(context);
+            var problem = isWrite
+                ? unknown
+                : unknown with { Detail = "The leader had the request, but no response arrived. Check GET /cluster before you retry." };
+            await problem.ExecuteAsync(context);
             return true;
         }
 
@@ -113,34 +117,38 @@ public sealed class LeaderRouter(Node node, LeaderRedirect redirect, HttpForward
     }
 
     /// <summary>
-    /// Adds an <c>Idempotency-Key</c> to a write, so that it can be sent again safely. Below <see cref="ClusterLevel.KeysInMemory"/> that would cost
-    /// too much, and acks=leader takes no key. Returns whether a key was added.
+    /// Adds an <c>Idempotency-Key</c> to a write, so that it can be sent again safely. Below <see cref="ClusterLevel.KeysInMemory"/> that
+    /// would cost too much, and acks=leader takes no key. Returns whether a key was added.
     /// </summary>
     private bool MakeRepeatable(HttpRequest request)
     {
         // Uses the cluster's time if it is later. Otherwise a slow clock would make keys that count as forgotten.
-        var (view, clock) = (node.Status.View, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+        var view = node.Status.View;
+        var clock = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
         return view.Level >= ClusterLevel.KeysInMemory && request.Query["acks"] != "leader"
             && request.Headers.TryAdd(IdempotencyKeyHeader.Name, IdempotencyKey.ForRelay(Math.Max(clock, view.Time.At(node.Now.Clock))));
     }
 
     /// <summary>
-    /// Whether the response is an error that leaves open what happened: it is from a proxy before the leader or from a process that is ending, or is
-    /// <see cref="Problems.AskAgain"/>. A 503 is not such an error, because it says that the request was not passed on.
+    /// Whether the response is an error that leaves open what happened: it is from a proxy before the leader or from a process that is
+    /// ending, or is <see cref="Problems.AskAgain"/>. A 503 is not such an error, because it says that the request was not passed on.
     /// </summary>
     private static bool HasBrokenOff(HttpResponseMessage response) =>
         response.StatusCode is >= HttpStatusCode.InternalServerError and not HttpStatusCode.ServiceUnavailable
         && (response.StatusCode == HttpStatusCode.BadGateway || !response.Headers.Contains(ReplicaHeaders.NodeName));
 
     /// <summary>
-    /// Whether a response is final for all attempts. A 503 is not: it comes from a node that no longer leads. If an earlier attempt may have written,
-    /// only a response with a position is final: that write is in the log, with the outcome of its first attempt. A refusal covers only its own attempt.
+    /// Whether a response is final for all attempts. A 503 is not: it comes from a node that no longer leads. If an earlier attempt may
+    /// have written, only a response with a position is final: that write is in the log, with the outcome of its first attempt. A refusal
+    /// covers only its own attempt.
     /// </summary>
     private static bool IsFinal(HttpResponseMessage response, bool mayHaveWritten) =>
         response.StatusCode != HttpStatusCode.ServiceUnavailable && (!mayHaveWritten || response.Headers.Contains(ReplicaHeaders.Position));
 }
 
-/// <summary>Tracks the attempts to answer one request, on this node and on leaders: their common deadline, and whether one may have written.</summary>
+/// <summary>
+/// Tracks the attempts to answer one request, on this node and on leaders: their common deadline, and whether one may have written.
+/// </summary>
 /// <param name="IsEndless">Whether the response is an endless stream. Clients can be redirected to the leader for it, but no node forwards
 /// it.</param>
 public sealed record Attempts(Deadline Deadline, bool IsEndless = false)

@@ -10,8 +10,8 @@ public sealed class ClientName(AccessOptions access)
     private readonly IReadOnlyList<IPNetwork> _proxies = access.ReadProxies();
 
     /// <summary>
-    /// Returns null if the client is unknown: it has no key, and either no proxy is trusted, or the proxy that sent the request did not report an
-    /// address. Many clients may then seem to have one address, so only the limits for all clients together apply.
+    /// Returns null if the client is unknown: it has no key, and either no proxy is trusted, or the proxy that sent the request did not
+    /// report an address. Many clients may then seem to have one address, so only the limits for all clients together apply.
     /// </summary>
     public string? Of(HttpContext context)
     {
@@ -31,12 +31,16 @@ public sealed class ClientName(AccessOptions access)
 
     private bool IsProxy(IPAddress address) => _proxies.Any(proxy => proxy.Contains(address));
 
-    /// <summary>Whether a trusted proxy reported the address. Then the middleware has put the connection's own address into a header.</summary>
+    /// <summary>
+    /// Whether a trusted proxy reported the address. Then the middleware has put the connection's own address into a header.
+    /// </summary>
     private static bool IsTold(IPAddress address, HttpContext context) =>
         context.Request.Headers[ForwardedHeadersDefaults.XOriginalForHeaderName] is [{ } connection]
         && connection != new IPEndPoint(address, context.Connection.RemotePort).ToString();
 
-    /// <summary>Returns the address; for IPv6 only its /64 network, because one client usually has all addresses of such a network.</summary>
+    /// <summary>
+    /// Returns the address; for IPv6 only its /64 network, because one client usually has all addresses of such a network.
+    /// </summary>
     private static string NetworkOf(IPAddress address)
     {
         if (address.AddressFamily != AddressFamily.InterNetworkV6)

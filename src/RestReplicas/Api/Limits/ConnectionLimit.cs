@@ -20,7 +20,9 @@ public sealed class ConnectionLimit(int most)
     private readonly HashSet<OpenConnection> _open = [];
     private int _accepted;
 
-    /// <summary>Whether to pause accepting. A busy node closes connections slowly, and the process would crash if it ran out of file descriptors.</summary>
+    /// <summary>
+    /// Whether to pause accepting. A busy node closes connections slowly, and the process would crash if it ran out of file descriptors.
+    /// </summary>
     public bool IsExhausted => Volatile.Read(ref _accepted) >= most + Spare;
 
     /// <summary>Whether a request is expected on any connection, including those that were accepted and are not served yet.</summary>
@@ -44,7 +46,9 @@ public sealed class ConnectionLimit(int most)
         listener.Use(next => connection => Serve(connection, next));
     }
 
-    /// <param name="endpoint">The configured endpoint. Listeners for clients and peers may have the same port at different addresses.</param>
+    /// <param name="endpoint">
+    /// The configured endpoint. Listeners for clients and peers may have the same port at different addresses.
+    /// </param>
     public bool HasListener(EndPoint endpoint) => _listeners.Contains(Normalize(endpoint));
 
     internal void AddListener(EndPoint endpoint) => _listeners.Add(Normalize(endpoint));
@@ -77,7 +81,8 @@ public sealed class ConnectionLimit(int most)
         {
             if (_open.Count >= most && _open.Count(other => !other.IsClosing) >= most)
             {
-                replaced = _open.Where(other => !other.IsClosing && other.IdleSince is not null).MinBy(other => (other.IsUsed, other.IdleSince));
+                replaced = _open.Where(other => !other.IsClosing && other.IdleSince is not null)
+                    .MinBy(other => (other.IsUsed, other.IdleSince));
                 connection.IsRefused = replaced is null;
                 replaced?.IsClosing = true; // inside the lock, so that no two new connections replace the same one
             }
@@ -89,8 +94,11 @@ public sealed class ConnectionLimit(int most)
     }
 
     /// <summary>Makes IPv4 and IPv6 equal: Kestrel binds <c>localhost</c> to both, and falls back to IPv4 for any address.</summary>
-    private static (IPAddress Address, int Port) Normalize(EndPoint endpoint) => endpoint is not IPEndPoint { Address: var address, Port: var port } ? (IPAddress.None, 0)
-        : IPAddress.IsLoopback(address) ? (IPAddress.Loopback, port)
-        : address.Equals(IPAddress.IPv6Any) ? (IPAddress.Any, port)
-        : (address, port);
+    private static (IPAddress Address, int Port) Normalize(EndPoint endpoint) => endpoint switch
+    {
+        IPEndPoint ip when IPAddress.IsLoopback(ip.Address) => (IPAddress.Loopback, ip.Port),
+        IPEndPoint ip when ip.Address.Equals(IPAddress.IPv6Any) => (IPAddress.Any, ip.Port),
+        IPEndPoint ip => (ip.Address, ip.Port),
+        _ => (IPAddress.None, 0),
+    };
 }

@@ -20,7 +20,9 @@ public sealed class OpenConnection(ConnectionContext connection)
     /// <summary>Whether the connection came through the peer listener. No header can make a client look like a peer.</summary>
     public bool IsPeer { get; set; }
 
-    /// <summary>Whether a request on the connection had the cluster's secret. Then it is never closed to make room for another one.</summary>
+    /// <summary>
+    /// Whether a request on the connection had the cluster's secret. Then it is never closed to make room for another one.
+    /// </summary>
     public bool IsAuthenticated { get; set; }
 
     /// <summary>The leader that uses the connection; null if none does.</summary>
@@ -30,8 +32,8 @@ public sealed class OpenConnection(ConnectionContext connection)
     public bool IsUsed { get; private set; }
 
     /// <summary>
-    /// The time when the connection began to wait for a request, in milliseconds; null while it serves one, or if it is authenticated. The wait ends
-    /// only when all headers of the request have arrived.
+    /// The time when the connection began to wait for a request, in milliseconds; null while it serves one, or if it is authenticated. The
+    /// wait ends only when all headers of the request have arrived.
     /// </summary>
     public long? IdleSince => IsAuthenticated || Volatile.Read(ref _requests) > 0 ? null : Volatile.Read(ref _idleSince);
 

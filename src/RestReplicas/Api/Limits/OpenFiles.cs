@@ -24,7 +24,9 @@ public static class OpenFiles
     private static long? Limit()
     {
         const string Name = "Max open files";
-        var line = File.Exists("/proc/self/limits") ? File.ReadLines("/proc/self/limits").FirstOrDefault(line => line.StartsWith(Name, StringComparison.Ordinal)) : null;
-        return long.TryParse(line?[Name.Length..].Split(' ', StringSplitOptions.RemoveEmptyEntries)[0], NumberStyles.None, CultureInfo.InvariantCulture, out var most) ? most : null;
+        var lines = File.Exists("/proc/self/limits") ? File.ReadLines("/proc/self/limits") : [];
+        var line = lines.FirstOrDefault(line => line.StartsWith(Name, StringComparison.Ordinal));
+        var softLimit = line?[Name.Length..].Split(' ', StringSplitOptions.RemoveEmptyEntries)[0];
+        return long.TryParse(softLimit, NumberStyles.None, CultureInfo.InvariantCulture, out var most) ? most : null;
     }
 }

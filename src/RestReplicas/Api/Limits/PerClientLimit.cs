@@ -16,7 +16,8 @@ public sealed class PerClientLimit(long most, int clientPercent, string taken, s
     /// <summary>The amount in use by all clients.</summary>
     public long Taken => Volatile.Read(ref _taken);
 
-    internal static Problem Full(string taken, string setting) => Problems.Busy($"All clients together have reached the limit for {taken} ({setting}).");
+    internal static Problem Full(string taken, string setting) =>
+        Problems.Busy($"All clients together have reached the limit for {taken} ({setting}).");
 
     /// <summary>Sets the amount that the request uses until its response has ended. Returns a problem if that exceeds the limit.</summary>
     public Problem? Hold(HttpContext context, ClientName clients, long amount, long spare = 0)
@@ -34,8 +35,8 @@ public sealed class PerClientLimit(long most, int clientPercent, string taken, s
     public bool IsHeldBy(HttpContext context) => Find(context) is not null;
 
     /// <summary>
-    /// Changes the amount of one request. Returns a problem if it grows beyond the limit, unless no other request uses the resource: otherwise a
-    /// request larger than the limit could never be accepted.
+    /// Changes the amount of one request. Returns a problem if it grows beyond the limit, unless no other request uses the resource:
+    /// otherwise a request larger than the limit could never be accepted.
     /// </summary>
     /// <param name="client">See <see cref="ClientName"/>.</param>
     /// <param name="spare">A part of the limit that this request leaves to others.</param>
@@ -53,7 +54,8 @@ public sealed class PerClientLimit(long most, int clientPercent, string taken, s
 
                 if (ofClient > from && ofClient - from + to > most * clientPercent / 100)
                 {
-                    return Problems.Busy($"This client has reached its share of the limit for {taken} (Limits:ClientPercent of {setting}).");
+                    return Problems.Busy(
+                        $"This client has reached its share of the limit for {taken} (Limits:ClientPercent of {setting}).");
                 }
             }
 

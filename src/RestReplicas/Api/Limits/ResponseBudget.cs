@@ -3,8 +3,8 @@ using RestReplicas.Api.Errors;
 namespace RestReplicas.Api.Limits;
 
 /// <summary>
-/// Limits the memory of pages and large documents, which stay in memory until their clients have read them. Memory for a page is reserved before
-/// the page is built. Clients that read too slowly are disconnected.
+/// Limits the memory of pages and large documents, which stay in memory until their clients have read them. Memory for a page is reserved
+/// before the page is built. Clients that read too slowly are disconnected.
 /// </summary>
 public sealed class ResponseBudget
 {
@@ -24,13 +24,17 @@ public sealed class ResponseBudget
     {
         _most = options.ResponseBytes > 0 ? options.ResponseBytes : GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 8;
         _limit = new(_most, limits.ClientPercent, "unread responses", "Reads:ResponseBytes");
-        (_sendLimit, _clients, _log) = (options.SendLimit, clients, log);
+        _sendLimit = options.SendLimit;
+        _clients = clients;
+        _log = log;
     }
 
     /// <summary>Whether half of the memory is taken: many clients request large responses, or read slowly.</summary>
     public bool IsBusy => _limit.Taken > _most / 2;
 
-    /// <summary>Sets how many bytes of memory a response uses until it has ended. Returns a problem if there is not enough memory.</summary>
+    /// <summary>
+    /// Sets how many bytes of memory a response uses until it has ended. Returns a problem if there is not enough memory.
+    /// </summary>
     public Problem? Hold(HttpContext context, long bytes)
     {
         if (!_limit.IsHeldBy(context))
@@ -42,7 +46,9 @@ public sealed class ResponseBudget
 
             var time = new CancellationTokenSource(_sendLimit);
             context.Response.RegisterForDispose(time);
-            context.Response.RegisterForDispose(time.Token.Register(() => SlowReader.Disconnect(context, _log, "Reads:SendLimit"))); // disposed first: waits for the callback, which must not abort the next request
+
+            // Disposed first: waits for the callback, which must not abort the next request.
+            context.Response.RegisterForDispose(time.Token.Register(() => SlowReader.Disconnect(context, _log, "Reads:SendLimit")));
         }
 
         return _limit.Hold(context, _clients, bytes, bytes > SmallBytes ? _most / 4 : 0);

@@ -3,9 +3,9 @@ using RestReplicas.Api.Errors;
 namespace RestReplicas.Api.Limits;
 
 /// <summary>
-/// Limits the number of concurrent streams of a kind. A known client may take only a part of the places. If no place is left for a new stream, the
-/// client with the most places loses one, and continues that stream later. For this choice, an unknown client is identified by its address. An
-/// address has no limit of its own, because many clients may share it.
+/// Limits the number of concurrent streams of a kind. A known client may take only a part of the places. If no place is left for a new
+/// stream, the client with the most places loses one, and continues that stream later. For this choice, an unknown client is identified by
+/// its address. An address has no limit of its own, because many clients may share it.
 /// </summary>
 /// <param name="taken">The name for the streams in error messages: "readers of the changes".</param>
 /// <param name="setting">The name of the setting that limits the places.</param>
@@ -28,7 +28,11 @@ public sealed class StreamSlots(int most, string taken, string setting, LimitOpt
             }
 
             var refusal = _limit.Change(place.Client, 0, 1);
-            _ = refusal is null && _places.Add(place);
+            if (refusal is null)
+            {
+                _places.Add(place);
+            }
+
             return refusal;
         }
     }
@@ -40,7 +44,9 @@ public sealed class StreamSlots(int most, string taken, string setting, LimitOpt
         {
             var taken = greatest.First();
             Leave(taken);
-            ThreadPool.UnsafeQueueUserWorkItem(static place => place.End.Cancel(), taken, preferLocal: false); // not under the lock, because Cancel runs callbacks
+
+            // Not under the lock, because Cancel runs callbacks.
+            ThreadPool.UnsafeQueueUserWorkItem(static place => place.End.Cancel(), taken, preferLocal: false);
         }
     }
 
@@ -62,7 +68,9 @@ public sealed class StreamSlots(int most, string taken, string setting, LimitOpt
 
         public Place(StreamSlots places, string? client, HttpContext context)
         {
-            (_places, Client, Owner) = (places, client, client ?? context.Connection.RemoteIpAddress?.ToString() ?? "");
+            _places = places;
+            Client = client;
+            Owner = client ?? context.Connection.RemoteIpAddress?.ToString() ?? "";
             _abort = End.Token.Register(context.Abort);
         }
 

@@ -4,8 +4,8 @@ using RestReplicas.Documents;
 namespace RestReplicas.Api.Limits;
 
 /// <summary>
-/// Limits the writes on this node, for all clients together and for each client: their number, the number of those with patches, and their memory. A
-/// write counts until its response is sent, wherever it waits.
+/// Limits the writes on this node, for all clients together and for each client: their number, the number of those with patches, and their
+/// memory. A write counts until its response is sent, wherever it waits.
 /// </summary>
 public sealed class WriteBudget
 {
@@ -21,13 +21,15 @@ public sealed class WriteBudget
     public WriteBudget(
         WriteOptions writes, ReplicationOptions replication, DocumentOptions documents, LimitOptions limits, ClientName clients)
     {
-        // An eighth of the machine's memory at most, because each body exists several times for a moment: as it arrived, as a command, and as garbage.
+        // An eighth of the machine's memory at most, because each body exists several times for a moment: as it
+        // arrived, as a command, and as garbage.
         var memory = Math.Max(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 8, 2L * documents.MaxBatchBytes);
         var (setting, bytes) = replication.WriteQueueBytes < writes.BodyBytes
             ? ("Replication:WriteQueueBytes", replication.WriteQueueBytes)
             : ("Writes:BodyBytes", writes.BodyBytes);
         bytes = Math.Min(bytes, memory);
-        (_clients, _spare) = (clients, bytes / 8);
+        _clients = clients;
+        _spare = bytes / 8;
         _bytes = new(bytes, limits.ClientPercent, "writes", setting);
         _places = new(replication.WriteQueue, limits.ClientPercent, "writes", "Replication:WriteQueue");
         _patches = new(writes.WaitingPatches, limits.ClientPercent, "patches", "Writes:WaitingPatches");
@@ -48,6 +50,8 @@ public sealed class WriteBudget
         public Problem? Enter(bool hasPatches) => Hold(Budget._places, 1) ?? (hasPatches ? Hold(Budget._patches, 1) : null);
 
         private Problem? Hold(PerClientLimit limit, int amount, long spare = 0) =>
-            limit.Hold(Context, Budget._clients, amount, spare) is { } full ? Problems.Overloaded() with { Detail = $"{full.Detail} Nothing was queued." } : null;
+            limit.Hold(Context, Budget._clients, amount, spare) is { } full
+                ? Problems.Overloaded() with { Detail = $"{full.Detail} Nothing was queued." }
+                : null;
     }
 }

@@ -12,32 +12,49 @@ public static class ListDocs
         new("books", [], new([new(MemberPath.Parse("pages", out _)!, Descending: false)]), null) { Limits = new(100, 100_000, 256 << 20) };
 
     internal static readonly HeaderDocs Cost =
-        new("Server-Timing", "The page's cost on this node: milliseconds, documents read, and the index used.", "list;dur=0.4;desc=\"100 documents read, without an index\"");
+        new(
+            "Server-Timing",
+            "The page's cost on this node: milliseconds, documents read, and the index used.",
+            "list;dur=0.4;desc=\"100 documents read, without an index\"");
 
     internal static readonly ParameterDocs Filters = new(
         "filters",
         "query",
-        $"All other parameters are filters: path=value or path[operator]=value. The operators are {Filter.Operators}. Up to 16 filters, which must all match. "
-        + "A value that is a number, true, false or null matches both that value and the same text, but with gt, gte, lt and lte only the value. "
-        + "A value in double quotes is a string. .id, .version and .updatedAt are paths, too. A member with the name of a parameter needs an operator: limit[eq]=5.",
+        $"All other parameters are filters: path=value or path[operator]=value. The operators are {Filter.Operators}. "
+        + "Up to 16 filters, which must all match. A value that is a number, true, false or null matches both that value and the same "
+        + "text, but with gt, gte, lt and lte only the value. A value in double quotes is a string. "
+        + ".id, .version and .updatedAt are paths, too. A member with the name of a parameter needs an operator: limit[eq]=5.",
         """{"customer.country[in]":"IS,NO","total[gte]":"10"}""")
     { IsOpen = true };
 
     public static readonly RouteDocs List = new(
         "listDocuments",
         "A page of documents",
-        "Sorted by id, or as `sort` says. Documents that do not change meanwhile are returned exactly once. If few documents match the filters, "
-        + "a page may be short or empty: continue as long as there is a 'next'.")
+        "Sorted by id, or as `sort` says. Documents that do not change meanwhile are returned exactly once. "
+        + "If few documents match the filters, a page may be short or empty: continue as long as there is a 'next'.")
     {
         Parameters =
         [
             Collection,
-            new("limit", "query", "The maximum number of documents. A page of large ones may have fewer.", "100") { Range = limits => (1, limits.Documents.MaxPageSize) },
-            new("cursor", "query", "'next' of the previous page. The filters and the sort must be the same.", "MS9ib29rcy9lZGRh") { Length = (1, 4096) },
-            new("sort", "query", "Up to 4 paths into the document, separated by commas; '-' before a path sorts it in descending order. Newest first: -.updatedAt. "
+            new("limit", "query", "The maximum number of documents. A page of large ones may have fewer.", "100")
+            {
+                Range = limits => (1, limits.Documents.MaxPageSize),
+            },
+            new("cursor", "query", "'next' of the previous page. The filters and the sort must be the same.", "MS9ib29rcy9lZGRh")
+            {
+                Length = (1, 4096),
+            },
+            new("sort",
+            "query",
+            "Up to 4 paths into the document, separated by commas; '-' before a path sorts it in descending order. "
+            + "Newest first: -.updatedAt. "
                 + @"Missing values sort first, then null, false, true, numbers, strings, arrays, objects; equal values are sorted by id. "
                 + @"A \ escapes the next character of a name.", "-total,customer.name"),
-            new("fields", "query", "Up to 32 paths, separated by commas. Only these members of each document are returned.", "title,customer.name"),
+            new(
+                "fields",
+                "query",
+                "Up to 32 paths, separated by commas. Only these members of each document are returned.",
+                "title,customer.name"),
             Filters,
             new("Prefer", "header", "count=exact adds the total number of matching documents.", "count=exact"),
             .. ReadParameters, AcceptEncoding, At, // last, because generated clients pass parameters by position
@@ -47,7 +64,8 @@ public static class ListDocs
             new(
                 200,
                 "The page, which is empty if no documents were found.",
-                """{"items":[{"id":"edda","version":"7.48213","updatedAt":"2026-11-21T20:00:00.000Z","document":{"title":"Edda","pages":300}}],"next":"MS9ib29rcy9lZGRh"}""",
+                """{"items":[{"id":"edda","version":"7.48213","updatedAt":"2026-11-21T20:00:00.000Z","document":"""
+                + """{"title":"Edda","pages":300}}],"next":"MS9ib29rcy9lZGRh"}""",
                 typeof(PageBody),
                 new HeaderDocs("Link", "The next page, if there is one.", "</v1/books?cursor=MS9ib29rcy9lZGRh>; rel=\"next\""),
                 new HeaderDocs("Preference-Applied", "Sent if Prefer asked for the count, and the count is exact.", "count=exact"),
@@ -59,6 +77,13 @@ public static class ListDocs
             Vary with { On = [200, 406] }, AtHeader with { On = [200, 422] },
             Cost with { On = [200, 406, 422, 429] },
         ],
-        Problems = [.. ReadProblems, .. PastProblems, Problems.NoCoding(), PerClientLimit.Full("lists", "Reads:ListQueue"), Problems.NeedsIndex(SortedQuery, null)],
+        Problems =
+        [
+            .. ReadProblems,
+            .. PastProblems,
+            Problems.NoCoding(),
+            PerClientLimit.Full("lists", "Reads:ListQueue"),
+            Problems.NeedsIndex(SortedQuery, null),
+        ],
     };
 }

@@ -37,7 +37,9 @@ public sealed class ListHandler(
             : coordinator.Serve(context, requirements.With(at), () => Read(list!, context));
     }
 
-    /// <summary>Reads small pages in the order of ids on this thread while few are in progress, and all others on the threads for lists.</summary>
+    /// <summary>
+    /// Reads small pages in the order of ids on this thread while few are in progress, and all others on the threads for lists.
+    /// </summary>
     internal async ValueTask<(Position Applied, IResult Answer)> Read(ListRequest list, HttpContext context)
     {
         if (list.Query is { Filters: [], Order.Paths: [] } && _atOnce.Hold(context, clients, 1) is null)
@@ -72,7 +74,8 @@ public sealed class ListHandler(
     {
         var way = cost.Index is { } index ? $"index {index}" : "without an index";
         context.Response.Headers["Server-Timing"] = string.Create(
-            CultureInfo.InvariantCulture, $"list;dur={Stopwatch.GetElapsedTime(started).TotalMilliseconds:F1};desc=\"{cost.Rows} documents read, {way}\"");
+            CultureInfo.InvariantCulture,
+            $"list;dur={Stopwatch.GetElapsedTime(started).TotalMilliseconds:F1};desc=\"{cost.Rows} documents read, {way}\"");
     }
 
     internal IResult Answer(ListRequest list, ListResult result, HttpContext context)
@@ -80,7 +83,9 @@ public sealed class ListHandler(
         context.Response.Headers[ReplicaHeaders.At] = result.At?.Before.ToString();
         if (result is ListResult.OtherOrder)
         {
-            return Problems.InvalidRequest("cursor", "The cluster was upgraded after the previous page, and now sorts times chronologically. Start again without a cursor.");
+            return Problems.InvalidRequest(
+                "cursor",
+                "The cluster was upgraded after the previous page, and now sorts times chronologically. Start again without a cursor.");
         }
 
         if (result is not ListResult.Page page)
@@ -95,11 +100,14 @@ public sealed class ListHandler(
         }
 
         var next = page.Next is null ? null : Cursor.After(page.Next, list.QueryKey.Span);
-        return ContentEncodings.Choose(context, bytes >= options.CompressFrom) is { } encoding
-            ? new ListHttpResult(page, next, list.Fields is { } fields ? new(fields) : null, encoding, list.Query.VersionsOf is null ? ListHints.Of(list, page, reader, context) : null)
-            {
-                IsOfVersions = list.Query.VersionsOf is not null,
-            }
-            : Problems.NoCoding();
+        if (ContentEncodings.Choose(context, bytes >= options.CompressFrom) is not { } encoding)
+        {
+            return Problems.NoCoding();
+        }
+
+        var isOfVersions = list.Query.VersionsOf is not null;
+        var projection = list.Fields is { } fields ? new Projection(fields) : null;
+        var hint = isOfVersions ? null : ListHints.Of(list, page, reader, context);
+        return new ListHttpResult(page, next, projection, encoding, hint) { IsOfVersions = isOfVersions };
     }
 }

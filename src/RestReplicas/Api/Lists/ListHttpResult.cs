@@ -18,7 +18,11 @@ public sealed record ListHttpResult(ListResult.Page Page, string? Next, Projecti
     private const int FlushAt = 64 * 1024;
 
     /// <summary>Skips validation: large documents bypass the writer, so it would see a member without a value.</summary>
-    private static readonly JsonWriterOptions Unchecked = new() { SkipValidation = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+    private static readonly JsonWriterOptions Unchecked = new()
+    {
+        SkipValidation = true,
+        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+    };
 
     public async Task ExecuteAsync(HttpContext httpContext)
     {
@@ -29,7 +33,9 @@ public sealed record ListHttpResult(ListResult.Page Page, string? Next, Projecti
         if (Page.Count is { IsExact: true } exact)
         {
             response.Headers["Preference-Applied"] = "count=exact";
-            response.Headers["X-Total-Count"] = exact.Documents.ToString(CultureInfo.InvariantCulture); // also here, because a response to HEAD has no body
+
+            // Also here, because a response to HEAD has no body.
+            response.Headers["X-Total-Count"] = exact.Documents.ToString(CultureInfo.InvariantCulture);
         }
 
         if (HttpMethods.IsHead(httpContext.Request.Method))
@@ -38,7 +44,9 @@ public sealed record ListHttpResult(ListResult.Page Page, string? Next, Projecti
         }
 
         await using var encoder = Coding == ContentEncoding.Identity ? null : ContentEncodings.Encode(Coding, response.Body);
-        await using var json = encoder is null ? new Utf8JsonWriter(response.BodyWriter, Unchecked) : new Utf8JsonWriter(encoder, Unchecked);
+        await using var json = encoder is null
+            ? new Utf8JsonWriter(response.BodyWriter, Unchecked)
+            : new Utf8JsonWriter(encoder, Unchecked);
         json.WriteStartObject();
         json.WriteStartArray("items");
         foreach (var document in Page.Items)

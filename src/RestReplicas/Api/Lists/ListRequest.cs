@@ -7,18 +7,24 @@ namespace RestReplicas.Api.Lists;
 /// <param name="Filters">The query's filters, as the client wrote them.</param>
 /// <param name="Fields">The members to return of each document; null for whole documents.</param>
 /// <param name="QueryKey">The parts of the query that all its pages share, as bytes for <see cref="Cursor"/>.</param>
-public sealed record ListRequest(ListQuery Query, IReadOnlyList<GivenFilter> Filters, IReadOnlyList<MemberPath>? Fields, ReadOnlyMemory<byte> QueryKey)
+public sealed record ListRequest(
+    ListQuery Query, IReadOnlyList<GivenFilter> Filters, IReadOnlyList<MemberPath>? Fields, ReadOnlyMemory<byte> QueryKey)
 {
     public const int MaxFilters = 16;
 
-    /// <summary>Names that need an operator to be filters: a misspelt or misplaced parameter must not become a filter without matches.</summary>
+    /// <summary>
+    /// Names that need an operator to be filters: a misspelt or misplaced parameter must not become a filter without matches.
+    /// </summary>
     private static readonly string[] Reserved =
         ["limit", "cursor", "sort", "fields", "consistency", "maxStaleness", "minPosition", "timeout", "acks", "since", "include", "wait"];
 
-    /// <summary>Call this last: all parameters that were not read yet are filters. Errors are recorded in <paramref name="query"/>.</summary>
+    /// <summary>
+    /// Call this last: all parameters that were not read yet are filters. Errors are recorded in <paramref name="query"/>.
+    /// </summary>
     /// <param name="at">The moment to read; null for the present.</param>
     /// <param name="shared">Further parameters that must be the same for all pages.</param>
-    public static ListRequest? Read(QueryStringReader query, string collection, DocumentOptions options, PastBound? at = null, params IEnumerable<string> shared)
+    public static ListRequest? Read(
+        QueryStringReader query, string collection, DocumentOptions options, PastBound? at = null, params IEnumerable<string> shared)
     {
         var limit = (int?)query.Number("limit", 1, options.MaxPageSize, "documents") ?? options.PageSize;
         var sort = query.Text("sort");
@@ -33,14 +39,21 @@ public sealed record ListRequest(ListQuery Query, IReadOnlyList<GivenFilter> Fil
         {
             query.Refuse(
                 "cursor",
-                "The cursor must be 'next' of the previous page, with the same collection, filters and sort. Start again without a cursor.");
+                "The cursor must be 'next' of the previous page, with the same collection, filters and sort. "
+                + "Start again without a cursor.");
         }
 
-        return query.Fault is not null ? null : new(
-            new(collection, [.. filters.Select(given => given.Filter)], order, after) { At = at, Limits = new(limit, options.MaxScan, options.MaxScanBytes) },
-            filters,
-            fields,
-            queryKey);
+        if (query.Fault is not null)
+        {
+            return null;
+        }
+
+        var list = new ListQuery(collection, [.. filters.Select(given => given.Filter)], order, after)
+        {
+            At = at,
+            Limits = new ListLimits(limit, options.MaxScan, options.MaxScanBytes),
+        };
+        return new ListRequest(list, filters, fields, queryKey);
     }
 
     private static List<GivenFilter> ReadFilters(QueryStringReader query, IReadOnlyList<KeyValuePair<string, string>> rest)
@@ -56,7 +69,9 @@ public sealed record ListRequest(ListQuery Query, IReadOnlyList<GivenFilter> Fil
             if (Reserved.FirstOrDefault(known => IsReserved(known, name)) is { } meant)
             {
                 query.Refuse(
-                    name, $"The parameter '{meant}' is misspelt, or lists do not take it. To filter by a member of that name, write {name}[eq]={value}.");
+                    name,
+                    $"The parameter '{meant}' is misspelt, or lists do not take it. "
+                    + $"To filter by a member of that name, write {name}[eq]={value}.");
             }
             else if (Filter.Parse(name, value, out var error) is not { } filter)
             {
@@ -84,7 +99,8 @@ public sealed record ListRequest(ListQuery Query, IReadOnlyList<GivenFilter> Fil
 
     /// <summary>Long names also match with a typing error or two, because they are unlikely to be names of members.</summary>
     private static bool IsReserved(string known, string name) =>
-        known.Equals(name, StringComparison.OrdinalIgnoreCase) || (known.Length > 8 && SpellingSuggestion.Suggest(name, [known], "{0}").Length > 0);
+        known.Equals(name, StringComparison.OrdinalIgnoreCase)
+            || (known.Length > 8 && SpellingSuggestion.Suggest(name, [known], "{0}").Length > 0);
 
     private static List<SortPath> ReadSort(QueryStringReader query, string? sort)
     {
@@ -156,5 +172,6 @@ public sealed record GivenFilter(string Name, string Value, Filter Filter)
     /// <summary>The first path of the filter, without <see cref="MemberPath.IsEach"/>, which some operators add.</summary>
     public MemberPath Path => Filter.Path.Names.Count == 0 ? Filter.Path : MemberPath.Of(Filter.Path.Names);
 
-    public string Operator => Name.EndsWith(']') && !Name.EndsWith("[]", StringComparison.Ordinal) ? Name[(Name.LastIndexOf('[') + 1)..^1] : "eq";
+    public string Operator =>
+        Name.EndsWith(']') && !Name.EndsWith("[]", StringComparison.Ordinal) ? Name[(Name.LastIndexOf('[') + 1)..^1] : "eq";
 }

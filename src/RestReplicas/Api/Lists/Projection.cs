@@ -3,8 +3,8 @@ using RestReplicas.Documents.Json;
 namespace RestReplicas.Api.Lists;
 
 /// <summary>
-/// Reduces a document to the members that <c>fields</c> names. The bytes of their values and their order stay the same. In an array, a number
-/// selects one element, as in a filter; any other name applies to every object in the array.
+/// Reduces a document to the members that <c>fields</c> names. The bytes of their values and their order stay the same. In an array, a
+/// number selects one element, as in a filter; any other name applies to every object in the array.
 /// </summary>
 public sealed class Projection
 {
@@ -54,5 +54,6 @@ public sealed class Projection
 
     /// <summary>The selection for an element of an array. If all names are numbers, other elements are left out.</summary>
     private Projection? OfElement(int index) =>
-        _members.GetValueOrDefault(index.ToString(CultureInfo.InvariantCulture)) ?? (_members.Keys.All(name => MemberPath.IndexOf(name) is not null) ? null : this);
+        _members.GetValueOrDefault(index.ToString(CultureInfo.InvariantCulture))
+            ?? (_members.Keys.All(name => MemberPath.IndexOf(name) is not null) ? null : this);
 }

@@ -9,9 +9,18 @@ namespace RestReplicas.Api.Lists;
 
 /// <summary>Counts the documents of each group, and returns the sums, minima and maxima of their numbers.</summary>
 public sealed class SummaryHandler(
-    ReadCoordinator coordinator, ListThreadPool threadPool, DocumentReader reader, ResponseBudget budget, ClientName clients, ReadOptions options, DocumentOptions limits)
+    ReadCoordinator coordinator,
+    ListThreadPool threadPool,
+    DocumentReader reader,
+    ResponseBudget budget,
+    ClientName clients,
+    ReadOptions options,
+    DocumentOptions limits)
 {
-    private static readonly JsonSerializerOptions Readable = new(JsonSerializerDefaults.Web) { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+    private static readonly JsonSerializerOptions Readable = new(JsonSerializerDefaults.Web)
+    {
+        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+    };
 
     public Task<IResult> Get(string collection, HttpContext context)
     {
@@ -33,7 +42,13 @@ public sealed class SummaryHandler(
             ListHandler.WriteCost(context, started, page.Cost);
             context.Response.Headers[ReplicaHeaders.At] = at?.Before.ToString();
             var next = page.Next is null ? null : Cursor.After(page.Next, request.List.QueryKey.Span);
-            return (applied, budget.Hold(context, page.Summary.Bytes) ?? (IResult)TypedResults.Json(new SummaryBody([.. page.Summary.Groups.Select(request.ToBody)], next), Readable));
+            if (budget.Hold(context, page.Summary.Bytes) is { } tooLarge)
+            {
+                return (applied, tooLarge);
+            }
+
+            var body = new SummaryBody([.. page.Summary.Groups.Select(request.ToBody)], next);
+            return (applied, (IResult)TypedResults.Json(body, Readable));
         });
         return full is null ? read : (default, full);
     }
@@ -41,7 +56,9 @@ public sealed class SummaryHandler(
 
 /// <summary>A page of sums.</summary>
 /// <param name="Items">The groups, in the order of their values.</param>
-/// <param name="Next">The <c>cursor</c> for the remaining documents; null if none remain. The same groups may come again: add them up.</param>
+/// <param name="Next">
+/// The <c>cursor</c> for the remaining documents; null if none remain. The same groups may come again: add them up.
+/// </param>
 public sealed record SummaryBody(IReadOnlyList<SummaryItem> Items, string? Next);
 
 /// <summary>Documents with the same values.</summary>

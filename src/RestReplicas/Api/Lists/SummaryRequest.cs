@@ -5,7 +5,11 @@ namespace RestReplicas.Api.Lists;
 /// <summary>The parsed query string of a request for sums.</summary>
 /// <param name="List">The documents that are added up.</param>
 public sealed partial record SummaryRequest(
-    ListRequest List, IReadOnlyList<GroupPath> Groups, IReadOnlyList<MemberPath> Sums, IReadOnlyList<MemberPath> Minima, IReadOnlyList<MemberPath> Maxima)
+    ListRequest List,
+    IReadOnlyList<GroupPath> Groups,
+    IReadOnlyList<MemberPath> Sums,
+    IReadOnlyList<MemberPath> Minima,
+    IReadOnlyList<MemberPath> Maxima)
 {
     public const int MaxGroupPaths = 3;
 
@@ -20,7 +24,9 @@ public sealed partial record SummaryRequest(
         {
             if (query.Text(name) is not null)
             {
-                query.Refuse(name, $"Sums take no '{name}': all groups come in the order of their values. For a member of that name, write {name}[eq]=….");
+                query.Refuse(
+                    name,
+                    $"Sums take no '{name}': all groups come in the order of their values. For a member of that name, write {name}[eq]=….");
             }
         }
 
@@ -36,7 +42,8 @@ public sealed partial record SummaryRequest(
     public SummaryItem ToBody(SummaryGroup group)
     {
         var totals = _numbers.Zip(group.Numbers).ToDictionary(number => number.First, number => number.Second);
-        var skipped = totals.Where(total => total.Value.Count < group.Count).ToDictionary(total => total.Key.Text, total => group.Count - total.Value.Count);
+        var skipped = totals.Where(total => total.Value.Count < group.Count)
+            .ToDictionary(total => total.Key.Text, total => group.Count - total.Value.Count);
         return new(
             Groups.Zip(group.Values).ToDictionary(value => value.First.Path.Text, value => value.Second),
             group.Count,
@@ -55,7 +62,8 @@ public sealed partial record SummaryRequest(
         foreach (var part in text is null ? [] : MemberPath.SplitList(text))
         {
             var time = Time().Match(part);
-            if (MemberPath.Parse(time.Success ? part[..time.Index] : part, out var error) is not { IsEach: false } path || path.Equals(MemberPath.Version))
+            if (MemberPath.Parse(time.Success ? part[..time.Index] : part, out var error) is not { IsEach: false } path
+                || path.Equals(MemberPath.Version))
             {
                 query.Refuse("group", error.Length > 0 ? error : "Groups are made of single values.");
                 return groups;

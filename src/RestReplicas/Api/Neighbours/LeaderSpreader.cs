@@ -21,7 +21,8 @@ public sealed partial class LeaderSpreader(
     /// <summary>A move must be an improvement for this long, so that elections are over; also the minimum time between two moves.</summary>
     internal TimeSpan Patience { get; init; } = TimeSpan.FromMinutes(1);
 
-    protected override Task ExecuteAsync(CancellationToken stoppingToken) => options.Neighbours.Count == 0 ? Task.CompletedTask : base.ExecuteAsync(stoppingToken);
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
+        options.Neighbours.Count == 0 ? Task.CompletedTask : base.ExecuteAsync(stoppingToken);
 
     protected internal override async Task Poll(CancellationToken stopping)
     {
@@ -41,12 +42,14 @@ public sealed partial class LeaderSpreader(
         }
     }
 
-    private LeaderMove? FindMove(IEnumerable<string> voters) => LeaderBalance.Find(options.Name, node.Status.Name.Value, neighbours.Known, voters);
+    private LeaderMove? FindMove(IEnumerable<string> voters) =>
+        LeaderBalance.Find(options.Name, node.Status.Name.Value, neighbours.Known, voters);
 
     /// <summary>The voters that can take over immediately; none if an operator has chosen this leader.</summary>
     private async Task<IEnumerable<string>> FindSuccessors()
     {
-        var (nodes, now) = ((await cluster.Take(CancellationToken.None)).Nodes, DateTime.UtcNow);
+        var nodes = (await cluster.Take(CancellationToken.None)).Nodes;
+        var now = DateTime.UtcNow;
         return nodes.Any(other => now - other.HandedOver < OperatorsChoice) ? []
             : node.Status.View.Followers.Where(follower => follower.IsWell).Select(follower => follower.Name.Value)
                 .Intersect(nodes.Where(other => other is { Reachable: true, Draining: not true }).Select(other => other.Name));
@@ -54,7 +57,9 @@ public sealed partial class LeaderSpreader(
 
     private async Task HandOver(LeaderMove move)
     {
-        var why = $"{node.Status.Name} leads {move.Led} of the clusters on these machines, and {move.To} {(move.LedThere == 0 ? "none" : move.LedThere)}.";
+        var why =
+            $"{node.Status.Name} leads {move.Led} of the clusters on these machines, "
+            + $"and {move.To} {(move.LedThere == 0 ? "none" : move.LedThere)}.";
         LogHandsOver(log, move.To, why);
         history.Add(EventHistory.Transfer, new { to = move.To, why });
         await node.Transfer(new(move.To), CancellationToken.None);

@@ -20,7 +20,9 @@ public sealed record RouteDocs(string Id, string Summary, string Description)
     /// <summary>Headers of this route that several responses may have, including problems.</summary>
     public IReadOnlyList<HeaderDocs> Headers { get; init; } = [];
 
-    /// <summary>True for routes of documents: they have <c>Replica-*</c> headers, and may redirect. <c>RouteOperationFilter</c> sets it.</summary>
+    /// <summary>
+    /// True for routes of documents: they have <c>Replica-*</c> headers, and may redirect. <c>RouteOperationFilter</c> sets it.
+    /// </summary>
     public bool IsReplicated { get; init; }
 
     /// <summary>Whether the route neither uses nor updates the session cookie.</summary>
@@ -34,7 +36,9 @@ public sealed record ParameterDocs(string Name, string In, string Description, s
     /// <summary>The value of a missing parameter. Tools that fill in parameters use it, or else any of the allowed values.</summary>
     public string? Default { get; init; }
 
-    /// <summary>If this is a required query parameter, creates its example when the OpenAPI document is generated. Null if it is optional.</summary>
+    /// <summary>
+    /// If this is a required query parameter, creates its example when the OpenAPI document is generated. Null if it is optional.
+    /// </summary>
     public Func<string>? Required { get; init; }
 
     /// <summary>The range of an integer; null if the parameter is a string.</summary>
@@ -53,7 +57,8 @@ public sealed record ParameterDocs(string Name, string In, string Description, s
 /// <param name="Example">Example JSON, which Swagger UI offers to send.</param>
 /// <param name="Schema">The type of the body; null for a document, which is any JSON object.</param>
 /// <param name="MostItems">The maximum number of elements of an array; null if not documented.</param>
-public sealed record BodyDocs(string MediaType, string Description, string Example, Type? Schema = null, Func<DocumentedLimits, int>? MostItems = null);
+public sealed record BodyDocs(
+    string MediaType, string Description, string Example, Type? Schema = null, Func<DocumentedLimits, int>? MostItems = null);
 
 /// <param name="Example">Example JSON; null if there is none.</param>
 /// <param name="Schema">The type of the JSON; null for a document.</param>
@@ -68,4 +73,5 @@ public sealed record ResponseDocs(int Status, string Description, string? Exampl
 public sealed record HeaderDocs(string Name, string Description, string Example, params int[] On);
 
 /// <summary>The settings of this node that the OpenAPI document names.</summary>
-public sealed record DocumentedLimits(DocumentOptions Documents, ReadOptions Reads, WriteOptions Writes, ChangeOptions Changes, SessionCookieOptions Sessions);
+public sealed record DocumentedLimits(
+    DocumentOptions Documents, ReadOptions Reads, WriteOptions Writes, ChangeOptions Changes, SessionCookieOptions Sessions);

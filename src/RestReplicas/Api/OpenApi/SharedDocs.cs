@@ -20,27 +20,58 @@ internal static class SharedDocs
     };
 
     public static readonly ParameterDocs Id = new(
-        "id", "path", "1 to 128 letters, digits, `-`, `.`, `_` or `~`; not `.` or `..`, and not `_` with nothing but lower-case letters after it.", "edda")
+        "id",
+        "path",
+        "1 to 128 letters, digits, `-`, `.`, `_` or `~`; not `.` or `..`, and not `_` with nothing but lower-case letters after it.",
+        "edda")
     {
         Pattern = @"^(?!(\.\.?|_[a-z]*)$)[A-Za-z0-9._~-]{1,128}$",
         Length = (1, NameRules.MaxIdLength),
     };
 
     public static readonly ParameterDocs AcceptEncoding = new(
-        "Accept-Encoding", "header", "The accepted encodings: br, gzip or identity. Small responses are not compressed if identity is accepted.", "br, gzip");
+        "Accept-Encoding",
+        "header",
+        "The accepted encodings: br, gzip or identity. Small responses are not compressed if identity is accepted.",
+        "br, gzip");
 
-    public static readonly HeaderDocs ContentEncodingHeader = new("Content-Encoding", "The compression, if Accept-Encoding allows one and the body is large enough.", "br");
-    public static readonly HeaderDocs Vary = new("Vary", "The response depends on Accept-Encoding, if it is large enough to be compressed.", "Accept-Encoding");
+    public static readonly HeaderDocs ContentEncodingHeader = new(
+        "Content-Encoding", "The compression, if Accept-Encoding allows one and the body is large enough.", "br");
+    public static readonly HeaderDocs Vary = new(
+        "Vary", "The response depends on Accept-Encoding, if it is large enough to be compressed.", "Accept-Encoding");
 
     public static readonly ParameterDocs[] ReadParameters =
     [
-        new("consistency", "query", "local (the default): any node answers. leader: only the leader answers. "
-            + "linearizable: any node answers, once the leader has confirmed that the node is up to date.", "local", "local", "leader", "linearizable"),
-        new("maxStaleness", "query", "The maximum staleness in milliseconds. A node that is behind first asks the leader, and redirects if it gets no reply.", "500")
-        { Range = _ => (0, (long)ReadRequirements.LargestStaleness.TotalMilliseconds) },
-        new("minPosition", "query", "The state must include this position. Send a write's Replica-Position to read that write.", "7.48213") { Pattern = PositionPattern },
-        new("timeout", "query", "The time limit in milliseconds.", "5000") { Range = limits => (1, (long)limits.Reads.LongestTimeLimit.TotalMilliseconds) },
-        new("Cache-Control", "header", "max-age=N sets maxStaleness in seconds. With only-if-cached, the response is 504 instead of a redirect.", "max-age=1"),
+        new(
+            "consistency",
+            "query",
+            "local (the default): any node answers. leader: only the leader answers. "
+            + "linearizable: any node answers, once the leader has confirmed that the node is up to date.",
+            "local",
+            "local",
+            "leader",
+            "linearizable"),
+        new(
+            "maxStaleness",
+            "query",
+            "The maximum staleness in milliseconds. A node that is behind first asks the leader, and redirects if it gets no reply.",
+            "500")
+        {
+            Range = _ => (0, (long)ReadRequirements.LargestStaleness.TotalMilliseconds),
+        },
+        new("minPosition", "query", "The state must include this position. Send a write's Replica-Position to read that write.", "7.48213")
+        {
+            Pattern = PositionPattern,
+        },
+        new("timeout", "query", "The time limit in milliseconds.", "5000")
+        {
+            Range = limits => (1, (long)limits.Reads.LongestTimeLimit.TotalMilliseconds),
+        },
+        new(
+            "Cache-Control",
+            "header",
+            "max-age=N sets maxStaleness in seconds. With only-if-cached, the response is 504 instead of a redirect.",
+            "max-age=1"),
     ];
 
     public static readonly ParameterDocs IfMatch = new(
@@ -48,10 +79,25 @@ internal static class SharedDocs
 
     public static readonly ParameterDocs[] WriteParameters =
     [
-        new("acks", "query", "Who must have the write on disk before the response: a majority (the default), all voters, or only the leader. "
-            + "With leader, the response is 202, and the write may be lost.", "majority", "leader", "majority", "all") { Default = "majority" },
-        new("timeout", "query", "The time limit in milliseconds, before a 504 (outcome unknown).", "5000") { Range = limits => (1, (long)limits.Writes.LongestTimeLimit.TotalMilliseconds) },
-        new(IdempotencyKeyHeader.Name, "header", "Makes retries safe for 24 hours: they return the first outcome. 1 to 255 visible ASCII characters, optionally in quotes.",
+        new(
+            "acks",
+            "query",
+            "Who must have the write on disk before the response: a majority (the default), all voters, or only the leader. "
+            + "With leader, the response is 202, and the write may be lost.",
+            "majority",
+            "leader",
+            "majority",
+            "all")
+        {
+            Default = "majority",
+        },
+        new("timeout", "query", "The time limit in milliseconds, before a 504 (outcome unknown).", "5000")
+        {
+            Range = limits => (1, (long)limits.Writes.LongestTimeLimit.TotalMilliseconds),
+        },
+        new(IdempotencyKeyHeader.Name,
+        "header",
+        "Makes retries safe for 24 hours: they return the first outcome. 1 to 255 visible ASCII characters, optionally in quotes.",
             "8e03978e-40d5-43dd-bc93-6894a57f9324")
         {
             Pattern = "^(\"[!#-~]{1,255}\"|[!#-~][!-~]{0,254})$",
@@ -61,24 +107,46 @@ internal static class SharedDocs
     ];
 
     public static readonly ParameterDocs CommittedAcks =
-        WriteParameters[0] with { Description = "Who must have the write on disk before the response: a majority (the default) or all voters.", Values = ["majority", "all"] };
+        WriteParameters[0] with
+        {
+            Description = "Who must have the write on disk before the response: a majority (the default) or all voters.",
+            Values = ["majority", "all"],
+        };
 
     public static readonly ParameterDocs Expires = new(
-        ExpiryText.Name, "query", "When the document expires: after a duration (90s, 15m, 12h, 30d), or at a time (2026-12-31T12:00:00Z). A later PUT without it removes the expiry; a PATCH keeps it.", "12h");
+        ExpiryText.Name,
+        "query",
+        "When the document expires: after a duration (90s, 15m, 12h, 30d), or at a time (2026-12-31T12:00:00Z). "
+        + "A later PUT without it removes the expiry; a PATCH keeps it.",
+        "12h");
 
     public static readonly HeaderDocs[] ExpiresHeaders =
     [
-        new(ReplicaHeaders.Expires, "When the document expires, like `expiresAt` in lists; `never` if it does not.", "2026-12-31T12:00:00.000Z"),
-        new("Expires", "Replica-Expires in whole seconds; missing if never. A proxy may change it, so do not copy it into a write.", "Thu, 31 Dec 2026 12:00:00 GMT"),
+        new(
+            ReplicaHeaders.Expires,
+            "When the document expires, like `expiresAt` in lists; `never` if it does not.",
+            "2026-12-31T12:00:00.000Z"),
+        new(
+            "Expires",
+            "Replica-Expires in whole seconds; missing if never. A proxy may change it, so do not copy it into a write.",
+            "Thu, 31 Dec 2026 12:00:00 GMT"),
     ];
 
     public static readonly ParameterDocs BodyCoding = new(
-        "Content-Encoding", "header", "The compression of the body, if any. The body is decompressed before it is stored.", "gzip", "gzip", "br", "identity");
+        "Content-Encoding",
+        "header",
+        "The compression of the body, if any. The body is decompressed before it is stored.",
+        "gzip",
+        "gzip",
+        "br",
+        "identity");
 
     public static readonly HeaderDocs ETag = new("ETag", "The version that was written, in quotes.", "\"7.48213\"");
     public static readonly HeaderDocs Location = new("Location", "The path of the created resource.", "/v1/books/edda");
-    private static readonly HeaderDocs OutcomeLocation = new("Location", "The path that reports the write's outcome.", "/v1/_positions/7.48213");
-    public static readonly HeaderDocs Preference = new("Preference-Applied", "The preference that was applied. With representation, the body is the document.", "return=representation");
+    private static readonly HeaderDocs OutcomeLocation = new(
+        "Location", "The path that reports the write's outcome.", "/v1/_positions/7.48213");
+    public static readonly HeaderDocs Preference = new(
+        "Preference-Applied", "The preference that was applied. With representation, the body is the document.", "return=representation");
 
     public static readonly ResponseDocs Redirect = RedirectTo("/v1/books/edda");
 
@@ -89,14 +157,22 @@ internal static class SharedDocs
         Problems.NoLeader("No leader was found in time. Retry later, or read with consistency=local."),
         Problems.DamagedState(),
         Problems.NoQuorum("No majority confirmed in time that the leader still leads. Retry later."),
-        Problems.TooStale("This node has applied 7.48100 and is fresh within 2100 ms. Retry later, allow more staleness or time, or ask another node."),
+        Problems.TooStale(
+            "This node has applied 7.48100 and is fresh within 2100 ms. Retry later, allow more staleness or time, or ask another node."),
     ];
 
     public static readonly ParameterDocs At = new(
-        ".at", "query", "Reads the past: the last stored moment before a time (UTC, or with an offset), or the moment of a Replica-At header. A moment is stored every ten seconds, and before each change of many documents.", "2026-12-22T18:27");
+        ".at",
+        "query",
+        "Reads the past: the last stored moment before a time (UTC, or with an offset), or the moment of a Replica-At header. "
+        + "A moment is stored every ten seconds, and before each change of many documents.",
+        "2026-12-22T18:27");
 
     public static readonly HeaderDocs AtHeader = new(
-        ReplicaHeaders.At, "With .at, the moment that was read. After a change of many documents, the moment before it. Send it as .at to read that state on any node.", "7.48213");
+        ReplicaHeaders.At,
+        "With .at, the moment that was read. After a change of many documents, the moment before it. "
+        + "Send it as .at to read that state on any node.",
+        "7.48213");
 
     public static readonly Problem[] PastProblems =
     [
@@ -117,11 +193,15 @@ internal static class SharedDocs
     ];
 
     /// <summary>The problems of writes without conditions.</summary>
-    public static readonly Problem[] UnconditionalProblems = [.. WriteProblems.Where(p => p.Status != StatusCodes.Status412PreconditionFailed)];
+    public static readonly Problem[] UnconditionalProblems =
+    [
+        .. WriteProblems.Where(p => p.Status != StatusCodes.Status412PreconditionFailed),
+    ];
 
     public static readonly Problem[] BodyProblems =
     [
-        Problems.InvalidDocument(new("The object has this key twice. Send it once: parsers disagree about which value counts.", 17, "/lines/0/price")),
+        Problems.InvalidDocument(
+            new("The object has this key twice. Send it once: parsers disagree about which value counts.", 17, "/lines/0/price")),
         Problems.TooLarge(1024 * 1024),
         Problems.StorageFull(),
         Problems.UnsupportedCoding(ContentEncodings.Taken),
@@ -130,10 +210,15 @@ internal static class SharedDocs
 
     public static readonly Problem Missing = Problems.NotFound("The collection has no document with that id.");
 
-    public static ResponseDocs Written(int status, string description, string example, params HeaderDocs[] headers) => new(status, description, example, typeof(WrittenBody), headers);
+    public static ResponseDocs Written(int status, string description, string example, params HeaderDocs[] headers) =>
+        new(status, description, example, typeof(WrittenBody), headers);
 
     public static ResponseDocs Accepted(string example, params HeaderDocs[] headers) =>
-        Written(202, "acks=leader: the write was accepted, but is not committed yet. Location reports its outcome.", example, [OutcomeLocation, .. headers]);
+        Written(
+            202,
+            "acks=leader: the write was accepted, but is not committed yet. Location reports its outcome.",
+            example,
+            [OutcomeLocation, .. headers]);
 
     public static ResponseDocs RedirectTo(string target) => new(
         307,

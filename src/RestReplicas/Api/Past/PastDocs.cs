@@ -11,13 +11,19 @@ namespace RestReplicas.Api.Past;
 public static class PastDocs
 {
     public static readonly RouteDocs Versions = new(
-        "listVersions", "List the versions of a document", "The stored versions, the newest first, also of a deleted document. 'until' is the time when a version was replaced or deleted; null for the present one.")
+        "listVersions",
+        "List the versions of a document",
+        "The stored versions, the newest first, also of a deleted document. "
+        + "'until' is the time when a version was replaced or deleted; null for the present one.")
     {
         Parameters =
         [
             Collection, Id,
             new("limit", "query", "The maximum number of versions.", "100") { Range = limits => (1, limits.Documents.MaxPageSize) },
-            new("cursor", "query", "The position at which to continue: 'next' of the previous page.", "MS9ib29rcy9lZGRh") { Length = (1, 4096) },
+            new("cursor", "query", "The position at which to continue: 'next' of the previous page.", "MS9ib29rcy9lZGRh")
+            {
+                Length = (1, 4096),
+            },
             .. ReadParameters, AcceptEncoding,
         ],
         Answers =
@@ -25,9 +31,11 @@ public static class PastDocs
             new(
                 200,
                 "The versions; an empty list if none is stored for this id.",
-                """{"items":[{"version":"7.48213","updatedAt":"2026-12-22T18:20:00.000Z","until":null,"document":{"title":"Edda","pages":300}}],"next":null}""",
+                """{"items":[{"version":"7.48213","updatedAt":"2026-12-22T18:20:00.000Z","until":null"""
+                + ""","document":{"title":"Edda","pages":300}}],"next":null}""",
                 typeof(VersionsBody),
-                new HeaderDocs("Link", "The next page, if there is one.", "</v1/books/edda/_versions?cursor=MS9ib29rcy9lZGRh>; rel=\"next\""),
+                new HeaderDocs(
+                    "Link", "The next page, if there is one.", "</v1/books/edda/_versions?cursor=MS9ib29rcy9lZGRh>; rel=\"next\""),
                 ContentEncodingHeader),
         ],
         Headers = ListDocs.List.Headers,
@@ -35,7 +43,9 @@ public static class PastDocs
     };
 
     public static readonly RouteDocs Forget = new(
-        "forgetVersions", "Remove the former versions of a document", "Removes them from every node, for the right to be forgotten. The document itself stays. "
+        "forgetVersions",
+        "Remove the former versions of a document",
+        "Removes them from every node, for the right to be forgotten. The document itself stays. "
         + "The versions remain in backups and in the log until those are deleted.")
     {
         Parameters = [Collection, Id, .. WriteParameters[..^1]],
@@ -46,21 +56,27 @@ public static class PastDocs
     public static readonly RouteDocs Restore = new(
         "restoreDocuments",
         "Restore deleted documents",
-        "Restores documents that existed at a time and were deleted since, with their ids. Existing documents stay as they are. Filters select documents by their content at that time. "
-        + "Without filters, deleted indexes are defined again, too.")
+        "Restores documents that existed at a time and were deleted since, with their ids. Existing documents stay as they are. "
+        + "Filters select documents by their content at that time. Without filters, deleted indexes are defined again, too.")
     {
         Parameters =
         [
             .. CollectionDocs.Delete.Parameters.Where(parameter => parameter.Name is not ("all" or "keep")),
             At with { Required = () => Rfc3339.Of(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()) },
-            new(".until", "query", "A time after the mistake, to undo changes too. Documents that were deleted or last written before this time get their content of .at back.", "2026-12-22T18:29"),
+            new(
+                ".until",
+                "query",
+                "A time after the mistake, to undo changes too. "
+                + "Documents that were deleted or last written before this time get their content of .at back.",
+                "2026-12-22T18:29"),
             new("preview", "query", "Only lists the documents that would be restored.", "true", "true"),
         ],
         Answers =
         [
             new(
                 200,
-                "The number of restored documents, and of documents that exist with other content and stay as they are. If 'next' is not null, send the same request again with it as cursor.",
+                "The number of restored documents, and of documents that exist with other content and stay as they are. "
+                + "If 'next' is not null, send the same request again with it as cursor.",
                 """{"restored":155,"changed":12,"next":null}""",
                 typeof(SelectionBody)),
         ],
@@ -77,4 +93,5 @@ public sealed record VersionsBody(IReadOnlyList<VersionItem> Items, string? Next
 /// <param name="Until">The time when the version was replaced or deleted; null for the present one.</param>
 /// <param name="Document">The document as it was stored, byte by byte.</param>
 /// <param name="ExpiresAt">The time when the version was to expire; null if never.</param>
-public sealed record VersionItem(string Version, DateTimeOffset UpdatedAt, DateTimeOffset? Until, object Document, DateTimeOffset? ExpiresAt);
+public sealed record VersionItem(
+    string Version, DateTimeOffset UpdatedAt, DateTimeOffset? Until, object Document, DateTimeOffset? ExpiresAt);

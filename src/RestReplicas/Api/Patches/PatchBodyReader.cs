@@ -25,7 +25,8 @@ public sealed class PatchBodyReader(RequestBodyReader bodies, WorkThreads thread
         var body = received.Bytes;
         if (received.Problem is { } problem)
         {
-            return (null, body, problem with { Header = problem.Header ?? ("Accept-Patch", string.Join(", ", MediaTypes)) }); // RFC 5789 §3.1
+            var header = problem.Header ?? ("Accept-Patch", string.Join(", ", MediaTypes)); // RFC 5789 §3.1
+            return (null, body, problem with { Header = header });
         }
 
         var (patch, fault) = body.Length <= WorkThreads.QuickBytes ? Read(request, body) : await threads.Run(() => Read(request, body));
@@ -42,8 +43,8 @@ public sealed class PatchBodyReader(RequestBodyReader bodies, WorkThreads thread
         var value = RawJsonValue.Parse(body);
         var type = MediaTypeHeaderValue.Parse(request.ContentType).MediaType;
 
-        // Most HTTP libraries send every body as application/json. With that type, an object is a merge patch, and an array a JSON Patch, as in a
-        // batch.
+        // Most HTTP libraries send every body as application/json. With that type, an object is a merge patch, and an
+        // array a JSON Patch, as in a batch.
         var merges = type.Equals(RequestBodyReader.MediaType, StringComparison.OrdinalIgnoreCase)
             ? value.Kind == JsonValueKind.Object
             : type.Equals(MergePatchType, StringComparison.OrdinalIgnoreCase);

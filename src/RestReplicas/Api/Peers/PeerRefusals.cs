@@ -8,7 +8,9 @@ internal sealed class PeerRefusals
 
     private readonly ConcurrentDictionary<string, string> _reasons = new();
 
-    /// <summary>Records a refusal. Returns false if this peer was refused for the same reason before, or if too many peers are refused.</summary>
+    /// <summary>
+    /// Records a refusal. Returns false if this peer was refused for the same reason before, or if too many peers are refused.
+    /// </summary>
     public bool Add(string peer, string reason)
     {
         if (_reasons.TryGetValue(peer, out var last) ? last == reason : _reasons.Count >= MaxPeers)

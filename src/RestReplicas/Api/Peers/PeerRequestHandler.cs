@@ -10,7 +10,12 @@ namespace RestReplicas.Api.Peers;
 
 /// <summary>Handles requests of peers: authenticates them, decodes the message and passes it to the node.</summary>
 internal sealed class PeerRequestHandler(
-    Node node, DocumentReader reader, SnapshotCreator snapshots, PeerSecret secret, ReplicationOptions replication, ILogger<PeerRequestHandler> log)
+    Node node,
+    DocumentReader reader,
+    SnapshotCreator snapshots,
+    PeerSecret secret,
+    ReplicationOptions replication,
+    ILogger<PeerRequestHandler> log)
 {
     private readonly PeerRefusals _refusals = new();
 
@@ -23,7 +28,8 @@ internal sealed class PeerRequestHandler(
             return;
         }
 
-        var (path, isGet) = (context.Request.Path.Value, HttpMethods.IsGet(context.Request.Method));
+        var path = context.Request.Path.Value;
+        var isGet = HttpMethods.IsGet(context.Request.Method);
         if (isGet && path == PeerRoutes.Status)
         {
             var status = node.Report;
@@ -39,7 +45,8 @@ internal sealed class PeerRequestHandler(
             await Send(context, WireFormat.Encode(entry));
         }
         else if (HttpMethods.IsPost(context.Request.Method)
-            && path is PeerRoutes.Append or PeerRoutes.PreVote or PeerRoutes.Vote or PeerRoutes.ReadIndex or PeerRoutes.Transfer or PeerRoutes.Announce)
+            && path is PeerRoutes.Append or PeerRoutes.PreVote or PeerRoutes.Vote
+                or PeerRoutes.ReadIndex or PeerRoutes.Transfer or PeerRoutes.Announce)
         {
             await Answer(context, path);
         }
@@ -148,7 +155,9 @@ internal sealed class PeerRequestHandler(
         {
             var sender = ClaimedNameOf(context);
             log.SecretRefused(sender, context.Connection.RemoteIpAddress);
-            node.ReportError($"Refused {sender}, from {AddressOf(context)}: it did not send the cluster secret. All nodes need the same Cluster:Secret.");
+            node.ReportError(
+                $"Refused {sender}, from {AddressOf(context)}: it did not send the cluster secret. "
+                + "All nodes need the same Cluster:Secret.");
         }
 
         return false;
@@ -174,5 +183,9 @@ internal sealed class PeerRequestHandler(
     /// <summary>Returns the name that the peer claims. It is not verified, so use it only in the log.</summary>
     private static string NameOf(HttpContext context) => HasName(context, out var name) ? name : "a client without a name";
 
-    private static bool HasName(HttpContext context, out string name) => NodeName.IsValid(name = context.Request.Headers[PeerSecret.FromHeader].ToString());
+    private static bool HasName(HttpContext context, out string name)
+    {
+        name = context.Request.Headers[PeerSecret.FromHeader].ToString();
+        return NodeName.IsValid(name);
+    }
 }

@@ -36,8 +36,8 @@ internal static class GeneratorDocument
     }
 
     /// <summary>
-    /// Makes nullable members that refer to another schema optional instead. Only a schema with a type can be nullable, and for a reference with a
-    /// type, generators make a class that inherits from the other schema's.
+    /// Makes nullable members that refer to another schema optional instead. Only a schema with a type can be nullable, and for a reference
+    /// with a type, generators make a class that inherits from the other schema's.
     /// </summary>
     private static void UseReferences(JsonNode schema)
     {
@@ -50,8 +50,8 @@ internal static class GeneratorDocument
     }
 
     /// <summary>
-    /// Moves the allowed values of a parameter into a schema with the parameter's name. If operations allow different values, the schema has all of
-    /// them, and the parameter's description names the allowed ones.
+    /// Moves the allowed values of a parameter into a schema with the parameter's name. If operations allow different values, the schema
+    /// has all of them, and the parameter's description names the allowed ones.
     /// </summary>
     private static void Share(JsonObject parameter, JsonObject schemas)
     {
@@ -84,7 +84,9 @@ internal static class GeneratorDocument
             {
                 value!["schema"] = Reference("Problem");
             }
-            else if (value is JsonObject schema && schema["properties"] is null && schema["additionalProperties"] is JsonObject { Count: 0 })
+            else if (value is JsonObject schema
+                && schema["properties"] is null
+                && schema["additionalProperties"] is JsonObject { Count: 0 })
             {
                 node![name] = Reference(Document);
             }

@@ -17,13 +17,18 @@ public sealed class OpenApiDocuments(IAsyncSwaggerProvider generator, ClusterSta
     private const string NoServers = "\"servers\": []";
 
     /// <summary>Writes quotes and letters without <c>\u</c> escapes, because people read this too.</summary>
-    private static readonly JsonSerializerOptions Readable = new(JsonSerializerDefaults.Web) { WriteIndented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+    private static readonly JsonSerializerOptions Readable = new(JsonSerializerDefaults.Web)
+    {
+        WriteIndented = true,
+        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+    };
 
     private readonly Lazy<Task<Parts>> _whole = new(() => Generate(generator, limits, _ => { }));
     private readonly Lazy<Task<Parts>> _forGenerators = new(() => Generate(generator, limits, GeneratorDocument.Rewrite));
 
     /// <param name="toGenerator">Whether to send the document as <see cref="GeneratorDocument"/> rewrites it.</param>
-    public async Task Send(HttpContext context, bool toGenerator) => await Send(context, await (toGenerator ? _forGenerators : _whole).Value);
+    public async Task Send(HttpContext context, bool toGenerator) =>
+        await Send(context, await (toGenerator ? _forGenerators : _whole).Value);
 
     /// <summary>Sends the list of servers alone, to clients that look for the nodes.</summary>
     public Task SendServers(HttpContext context) => Send(context, new Parts("{"u8.ToArray(), "}"u8.ToArray()));
@@ -41,7 +46,8 @@ public sealed class OpenApiDocuments(IAsyncSwaggerProvider generator, ClusterSta
         context.Response.ContentType = RequestBodyReader.MediaType;
         context.Response.Headers.CacheControl = "no-cache";
         await context.Response.Body.WriteAsync(document.Before, context.RequestAborted);
-        await context.Response.Body.WriteAsync(Encoding.UTF8.GetBytes($"\"servers\": {JsonSerializer.Serialize(servers, Readable)}"), context.RequestAborted);
+        var member = Encoding.UTF8.GetBytes($"\"servers\": {JsonSerializer.Serialize(servers, Readable)}");
+        await context.Response.Body.WriteAsync(member, context.RequestAborted);
         await ResponsePieces.Write(context.Response.Body, document.After, context.RequestAborted);
     }
 

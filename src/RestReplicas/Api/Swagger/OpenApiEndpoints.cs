@@ -43,9 +43,11 @@ public static class OpenApiEndpoints
                     + "Every error is a problem (RFC 9457), whose `outcome` says whether a write happened: "
                     + "503, 429 and 507 mean that it certainly did not; 502 and 504 that it may have. "
                     + "An unsupported method gets 405 with `Allow`; OPTIONS returns 204 with the same header. "
-                    + "Web pages of any origin (if `Access:Origins` is set, only of those) may send requests without cookies, and read every header (CORS). "
+                    + "Web pages of any origin (if `Access:Origins` is set, only of those) may send requests without cookies, "
+                    + "and read every header (CORS). "
                     + "Only the nodes' own pages and those in `Access:Origins` may change or copy the cluster. "
-                    + $"To generate a client in C# or Java, use `/swagger/{Version}/generators.json`: the same routes, with one type for all problems.",
+                    + $"To generate a client in C# or Java, use `/swagger/{Version}/generators.json`: the same routes, "
+                    + "with one type for all problems.",
             });
             swagger.OperationFilter<RouteOperationFilter>();
             var key = access.NeedsKey ? "An API key: `rr_…`." : NotChecked;
@@ -75,16 +77,18 @@ public static class OpenApiEndpoints
 
     public static void MapOpenApi(this WebApplication app)
     {
-        app.MapGet($"/swagger/{Version}/swagger.json", (HttpContext context, OpenApiDocuments documents) => documents.Send(context, toGenerator: false)).ExcludeFromDescription();
-        app.MapGet($"/swagger/{Version}/generators.json", (HttpContext context, OpenApiDocuments documents) => documents.Send(context, toGenerator: true)).ExcludeFromDescription();
-        app.MapGet($"/swagger/{Version}/servers.json", (HttpContext context, OpenApiDocuments documents) => documents.SendServers(context)).ExcludeFromDescription();
+        var swagger = app.MapGroup($"/swagger/{Version}").ExcludeFromDescription();
+        swagger.MapGet("/swagger.json", (HttpContext context, OpenApiDocuments documents) => documents.Send(context, toGenerator: false));
+        swagger.MapGet("/generators.json", (HttpContext context, OpenApiDocuments documents) => documents.Send(context, toGenerator: true));
+        swagger.MapGet("/servers.json", (HttpContext context, OpenApiDocuments documents) => documents.SendServers(context));
 
         // Swagger UI, with a script and a style sheet of its own (wwwroot/swagger).
         app.UseWhen(context => context.Request.Path.StartsWithSegments("/swagger"), swagger =>
         {
             swagger.Use((context, next) =>
             {
-                DashboardEndpoints.Protect(context.Response.Headers, styles: "'self' 'unsafe-inline'"); // Swagger UI sets styles in its HTML
+                // Swagger UI sets styles in its HTML.
+                DashboardEndpoints.Protect(context.Response.Headers, styles: "'self' 'unsafe-inline'");
                 return next(context);
             });
             swagger.UseSwaggerUI(ui =>
@@ -116,12 +120,15 @@ public static class OpenApiEndpoints
         }
 
         var operations = Member(nameof(BatchToRun), "operations");
-        (operations.MinItems, operations.MaxItems) = (1, limits.Documents.MaxBatchOperations);
+        operations.MinItems = 1;
+        operations.MaxItems = limits.Documents.MaxBatchOperations;
         Member(nameof(BatchToRunOperation), "op").Enum = [.. BatchDocs.Operations.Select(op => (JsonNode)JsonValue.Create(op))];
         foreach (var name in new[] { SharedDocs.Collection, SharedDocs.Id })
         {
             var member = Member(nameof(BatchToRunOperation), name.Name);
-            (member.Pattern, member.MinLength, member.MaxLength) = (name.Pattern, name.Length?.Min, name.Length?.Max);
+            member.Pattern = name.Pattern;
+            member.MinLength = name.Length?.Min;
+            member.MaxLength = name.Length?.Max;
         }
 
         OpenApiSchema Member(string schema, string name) => (OpenApiSchema)schemas[schema].Properties![name];

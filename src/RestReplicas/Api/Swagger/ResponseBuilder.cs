@@ -25,13 +25,20 @@ public sealed class ResponseBuilder(RouteDocs docs, OperationFilterContext conte
         NodeName = new(ReplicaHeaders.NodeName, "The node that answered.", "n2"),
         Role = new(ReplicaHeaders.Role, "The node's role: leader, follower or learner.", "follower"),
         Position = new(ReplicaHeaders.Position, "The position of the write, or of the state that was read.", "7.48213"),
-        Staleness = new(ReplicaHeaders.Staleness, "The staleness in seconds, or unknown. The response includes every write that was acknowledged longer ago.", "0.042"),
+        Staleness = new(
+            ReplicaHeaders.Staleness,
+            "The staleness in seconds, or unknown. The response includes every write that was acknowledged longer ago.",
+            "0.042"),
         Age = new("Age", "Replica-Staleness, rounded up to whole seconds.", "1"),
         Leader = new(ReplicaHeaders.Leader, "The leader's public URL, if one is known.", "http://127.0.0.1:8081"),
         Acks = new(ReplicaHeaders.Acks, "The number of voters known to have the write on disk, and the number of all voters.", "2/3"),
         Replayed = new("Idempotency-Replayed", "true if this is the stored outcome of an earlier request with the same key.", "true"),
-        SetCookie = new("Set-Cookie", "The newest position that the client has seen; Secure where X-Forwarded-Proto says https.", "replica-position=7.48213.5f0c2f4e9a7b4f0e8d1c6b5a49382716; path=/v1; samesite=lax; httponly"),
-        CacheControl = new("Cache-Control", "no-cache for reads, with private if the response sets a cookie; no-store for everything else.", "no-cache"),
+        SetCookie = new(
+            "Set-Cookie",
+            "The newest position that the client has seen; Secure where X-Forwarded-Proto says https.",
+            "replica-position=7.48213.5f0c2f4e9a7b4f0e8d1c6b5a49382716; path=/v1; samesite=lax; httponly"),
+        CacheControl = new(
+            "Cache-Control", "no-cache for reads, with private if the response sets a cookie; no-store for everything else.", "no-cache"),
         Via = new("Via", "The node that forwarded the request to the leader. The response is the leader's.", "1.1 n2");
 
     private readonly bool _isHead = context.ApiDescription.HttpMethod == "HEAD";
@@ -40,22 +47,46 @@ public sealed class ResponseBuilder(RouteDocs docs, OperationFilterContext conte
     private readonly bool _isRead = context.ApiDescription.HttpMethod is "GET" or "HEAD";
 
     /// <summary>The headers that any response of the route may have.</summary>
-    private IEnumerable<HeaderDocs> SharedHeaders =>
-    [
-        CacheControl,
-        .. docs.IsReplicated ? (HeaderDocs[])[NodeName, Role, Position, Staleness, Leader, .. _isRead ? (HeaderDocs[])[Age] : [Acks, Replayed]] : [],
-        .. docs.IsReplicated && !docs.IsOutOfSession && limits.Sessions.Cookie ? (HeaderDocs[])[SetCookie] : [],
-        .. docs.Answers.Any(answer => answer.Status == StatusCodes.Status307TemporaryRedirect) ? (HeaderDocs[])[Via] : [],
-    ];
+    private IEnumerable<HeaderDocs> SharedHeaders
+    {
+        get
+        {
+            List<HeaderDocs> headers = [CacheControl];
+            if (docs.IsReplicated)
+            {
+                headers.AddRange([NodeName, Role, Position, Staleness, Leader]);
+                headers.AddRange(_isRead ? [Age] : [Acks, Replayed]);
+            }
+
+            if (docs.IsReplicated && !docs.IsOutOfSession && limits.Sessions.Cookie)
+            {
+                headers.Add(SetCookie);
+            }
+
+            if (docs.Answers.Any(answer => answer.Status == StatusCodes.Status307TemporaryRedirect))
+            {
+                headers.Add(Via);
+            }
+
+            return headers;
+        }
+    }
 
     /// <summary>The problems of <see cref="AccessGate"/>, which does not check the health routes.</summary>
     private IEnumerable<Problem> Refusals => context.ApiDescription.RelativePath!.StartsWith("health", StringComparison.Ordinal)
         ? []
-        : [Problems.ForeignPage("http://elsewhere.example", "http://127.0.0.1:8081"), Problems.ForeignHost("elsewhere.example", "http://127.0.0.1:8081")];
+        : [
+            Problems.ForeignPage("http://elsewhere.example", "http://127.0.0.1:8081"),
+            Problems.ForeignHost("elsewhere.example", "http://127.0.0.1:8081"),
+        ];
 
-    /// <summary>The problem of an unknown parameter, which every route can return. None if the route has another example of a 400.</summary>
+    /// <summary>
+    /// The problem of an unknown parameter, which every route can return. None if the route has another example of a 400.
+    /// </summary>
     private IEnumerable<Problem> UnknownParameters =>
-        docs.Problems.Any(p => p.Status == StatusCodes.Status400BadRequest) ? [] : [Problems.InvalidRequest("verbose", "This route takes no parameters.")];
+        docs.Problems.Any(p => p.Status == StatusCodes.Status400BadRequest)
+            ? []
+            : [Problems.InvalidRequest("verbose", "This route takes no parameters.")];
 
     public OpenApiResponses Build()
     {
@@ -70,7 +101,8 @@ public sealed class ResponseBuilder(RouteDocs docs, OperationFilterContext conte
             };
         }
 
-        foreach (var sameStatus in docs.Problems.Append(Problems.InternalError(mayHaveWritten: !_isRead)).Concat(Refusals).Concat(UnknownParameters).GroupBy(p => p.Status))
+        var problems = docs.Problems.Append(Problems.InternalError(mayHaveWritten: !_isRead)).Concat(Refusals).Concat(UnknownParameters);
+        foreach (var sameStatus in problems.GroupBy(p => p.Status))
         {
             answers[sameStatus.Key] = Problem([.. sameStatus]);
         }
@@ -89,7 +121,10 @@ public sealed class ResponseBuilder(RouteDocs docs, OperationFilterContext conte
         return responses;
     }
 
-    /// <summary>Describes the response to a request that Kestrel cannot read. A 408 has the route's headers, because the route may be reading the body.</summary>
+    /// <summary>
+    /// Describes the response to a request that Kestrel cannot read. A 408 has the route's headers, because the route
+    /// may be reading the body.
+    /// </summary>
     private IOpenApiResponse Unreadable(Problem problem, string name)
     {
         var isRouted = problem.Status == StatusCodes.Status408RequestTimeout && docs.Bodies.Count > 0;
@@ -110,8 +145,12 @@ public sealed class ResponseBuilder(RouteDocs docs, OperationFilterContext conte
 
     private OpenApiResponse Problem(IReadOnlyList<Problem> problems)
     {
-        var retry = problems.Any(p => p.RetryAfter is not null) ? [new HeaderDocs("Retry-After", "The seconds to wait before a retry.", "1")] : Array.Empty<HeaderDocs>();
-        var own = problems.Select(p => p.Header).OfType<(string Name, string Value)>().Select(h => new HeaderDocs(h.Name, "The values that the node accepts.", h.Value));
+        var retry = problems.Any(p => p.RetryAfter is not null)
+            ? [new HeaderDocs("Retry-After", "The seconds to wait before a retry.", "1")]
+            : Array.Empty<HeaderDocs>();
+        var own = problems.Select(p => p.Header)
+            .OfType<(string Name, string Value)>()
+            .Select(h => new HeaderDocs(h.Name, "The values that the node accepts.", h.Value));
         return new()
         {
             Description = string.Join(" ", problems.Select(p => $"`{p.Type}`: {p.Title}").Distinct()),
@@ -134,11 +173,12 @@ public sealed class ResponseBuilder(RouteDocs docs, OperationFilterContext conte
     }
 
     /// <summary>Returns references to the headers, so that each is defined only once in the document.</summary>
-    private Dictionary<string, IOpenApiHeader> Shared(IEnumerable<HeaderDocs> headers) => headers.ToDictionary(header => header.Name, IOpenApiHeader (header) =>
-    {
-        context.Document.AddComponent(header.Name, Header(header));
-        return new OpenApiHeaderReference(header.Name, context.Document);
-    });
+    private Dictionary<string, IOpenApiHeader> Shared(IEnumerable<HeaderDocs> headers) =>
+        headers.ToDictionary(header => header.Name, IOpenApiHeader (header) =>
+        {
+            context.Document.AddComponent(header.Name, Header(header));
+            return new OpenApiHeaderReference(header.Name, context.Document);
+        });
 
     private static OpenApiHeader Header(HeaderDocs header) => new()
     {

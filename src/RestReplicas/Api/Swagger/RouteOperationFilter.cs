@@ -12,7 +12,10 @@ namespace RestReplicas.Api.Swagger;
 public sealed class RouteOperationFilter(DocumentedLimits limits, AccessOptions access) : IOperationFilter
 {
     private static readonly ParameterDocs Session = new(
-        SessionCookie.Name, "cookie", "The cookie that earlier responses set. The read returns no state older than theirs.", "7.48213.5f0c2f4e9a7b4f0e8d1c6b5a49382716");
+        SessionCookie.Name,
+        "cookie",
+        "The cookie that earlier responses set. The read returns no state older than theirs.",
+        "7.48213.5f0c2f4e9a7b4f0e8d1c6b5a49382716");
 
     private static OpenApiSchema Open => new()
     {
@@ -42,7 +45,8 @@ public sealed class RouteOperationFilter(DocumentedLimits limits, AccessOptions 
             docs = docs with { IsReplicated = true, Answers = [.. docs.Answers, SharedDocs.Redirect] };
         }
 
-        var keyScopes = access.NeedsKey ? context.ApiDescription.ActionDescriptor.EndpointMetadata.OfType<KeyRequirement>().FirstOrDefault()?.Scopes.ToWords() : null;
+        var requirement = context.ApiDescription.ActionDescriptor.EndpointMetadata.OfType<KeyRequirement>().FirstOrDefault();
+        var keyScopes = access.NeedsKey ? requirement?.Scopes.ToWords() : null;
         if (keyScopes is not null)
         {
             docs = docs with
@@ -57,9 +61,16 @@ public sealed class RouteOperationFilter(DocumentedLimits limits, AccessOptions 
         operation.Description = docs.Description;
         var hasSession = limits.Sessions.Cookie && method is "GET" or "HEAD" && docs is { IsReplicated: true, IsOutOfSession: false };
         operation.Parameters = [.. docs.Parameters.Concat(hasSession ? [Session] : []).Select(Parameter)];
-        operation.Security = keyScopes is not null ? [.. OpenApiEndpoints.SecuritySchemes.Select(scheme => new OpenApiSecurityRequirement { [new(scheme, context.Document)] = [] })]
-            : docs.IsReplicated ? null
-            : [];
+        if (keyScopes is not null)
+        {
+            var schemes = OpenApiEndpoints.SecuritySchemes.Select(name => new OpenApiSecuritySchemeReference(name, context.Document));
+            operation.Security = [.. schemes.Select(scheme => new OpenApiSecurityRequirement { [scheme] = [] })];
+        }
+        else
+        {
+            operation.Security = docs.IsReplicated ? null : [];
+        }
+
         if (docs.Bodies is [var first, ..])
         {
             operation.RequestBody = new OpenApiRequestBody
@@ -76,8 +87,8 @@ public sealed class RouteOperationFilter(DocumentedLimits limits, AccessOptions 
     }
 
     /// <summary>
-    /// Puts the example of an optional parameter into its description, because Swagger UI would otherwise send it. The filters, whose names are arbitrary,
-    /// get an example that selects every document, because Swagger UI would otherwise make one up.
+    /// Puts the example of an optional parameter into its description, because Swagger UI would otherwise send it. The filters, whose names
+    /// are arbitrary, get an example that selects every document, because Swagger UI would otherwise make one up.
     /// </summary>
     private OpenApiParameter Parameter(ParameterDocs parameter)
     {
@@ -88,11 +99,23 @@ public sealed class RouteOperationFilter(DocumentedLimits limits, AccessOptions 
             Name = parameter.Name,
             In = Enum.Parse<ParameterLocation>(parameter.In, ignoreCase: true),
             Required = required is not null,
-            Description = isPath || parameter.Values.Length > 0 ? parameter.Description : $"{parameter.Description} For example `{parameter.Example}`.",
+            Description = isPath || parameter.Values.Length > 0
+                ? parameter.Description
+                : $"{parameter.Description} For example `{parameter.Example}`.",
             Style = parameter.IsOpen ? ParameterStyle.Form : null,
             Explode = parameter.IsOpen,
-            Example = required is not null ? JsonValue.Create(required) : parameter.IsOpen ? new JsonObject { [".updatedAt[gte]"] = "2026-01-01" } : null,
-            Schema = parameter.IsOpen ? Open : parameter.Range is { } range ? Number(range(limits)) : Text(parameter),
+            Example = required switch
+            {
+                not null => JsonValue.Create(required),
+                null when parameter.IsOpen => new JsonObject { [".updatedAt[gte]"] = "2026-01-01" },
+                null => null,
+            },
+            Schema = parameter switch
+            {
+                { IsOpen: true } => Open,
+                { Range: { } range } => Number(range(limits)),
+                _ => Text(parameter),
+            },
         };
     }
 

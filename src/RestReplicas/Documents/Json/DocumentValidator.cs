@@ -12,7 +12,9 @@ namespace RestReplicas.Documents.Json;
 /// </remarks>
 public ref struct DocumentValidator
 {
-    /// <summary>Larger sets are not reused: clearing one takes time in proportion to its capacity, even if it held only a few keys.</summary>
+    /// <summary>
+    /// Larger sets are not reused: clearing one takes time in proportion to its capacity, even if it held only a few keys.
+    /// </summary>
     private const int MaxReusedSet = 64;
 
     /// <summary>The keys of open objects, by depth. Reused, because creating a list costs as much as checking a small document.</summary>
@@ -90,8 +92,13 @@ public ref struct DocumentValidator
         switch (_reader.TokenType)
         {
             case JsonTokenType.PropertyName:
-                return !TryRead(out var name) ? HalfSurrogatePair
-                    : _keys[depth].Add(name) ? null
+                if (!TryRead(out var name))
+                {
+                    return HalfSurrogatePair;
+                }
+
+                return _keys[depth].Add(name)
+                    ? null
                     : "The object has this key twice. Send it once: parsers disagree about which value counts.";
             case JsonTokenType.EndObject:
                 _keys[depth + 1] = Emptied(_keys[depth + 1]);
@@ -156,7 +163,9 @@ public ref struct DocumentValidator
         return valid;
     }
 
-    /// <summary>Converts the exception's line and column to an offset. Strings cannot contain line feeds, so every line feed ends a line.</summary>
+    /// <summary>
+    /// Converts the exception's line and column to an offset. Strings cannot contain line feeds, so every line feed ends a line.
+    /// </summary>
     private static long OffsetOf(JsonException e, ReadOnlySpan<byte> body)
     {
         var start = 0;
@@ -176,8 +185,17 @@ public ref struct DocumentValidator
             return "it ends inside an object or an array.";
         }
 
-        string[] asides = [" LineNumber:", " which is not supported in this mode.", " that is not supported in this mode.", " Change the reader options."];
-        var end = asides.Select(aside => e.Message.IndexOf(aside, StringComparison.Ordinal)).Where(at => at >= 0).DefaultIfEmpty(e.Message.Length).Min();
+        string[] asides =
+        [
+            " LineNumber:",
+            " which is not supported in this mode.",
+            " that is not supported in this mode.",
+            " Change the reader options.",
+        ];
+        var end = asides.Select(aside => e.Message.IndexOf(aside, StringComparison.Ordinal))
+            .Where(at => at >= 0)
+            .DefaultIfEmpty(e.Message.Length)
+            .Min();
         return e.Message[..end].TrimEnd('.') + ".";
     }
 }
@@ -185,8 +203,8 @@ public ref struct DocumentValidator
 /// <summary>The reason why a body is not valid, and where.</summary>
 /// <param name="Offset">The offset in bytes from the start of the body.</param>
 /// <param name="Path">
-/// JSON Pointer (RFC 6901) to the value that caused the error. If no value begins there, the pointer is to the innermost value that began before.
-/// Empty for the whole body.
+/// JSON Pointer (RFC 6901) to the value that caused the error. If no value begins there, the pointer is to the innermost value that began
+/// before. Empty for the whole body.
 /// </param>
 public sealed record ValidationError(string Detail, long Offset, string Path)
 {

@@ -31,7 +31,8 @@ public static class JsonEquality
         }
     }
 
-    private static IEnumerable<JsonProperty> Sort(JsonElement value) => value.EnumerateObject().OrderBy(member => member.Name, StringComparer.Ordinal);
+    private static IEnumerable<JsonProperty> Sort(JsonElement value) =>
+        value.EnumerateObject().OrderBy(member => member.Name, StringComparer.Ordinal);
 
     private static JsonElement Parse(RawJsonValue value) => JsonElement.Parse((value.IsEdited ? value.ToBytes() : value.Text).Span, Deep);
 }

@@ -6,7 +6,11 @@ public sealed class JsonPointer
     /// <summary>The maximum length of a pointer in messages.</summary>
     private const int MaxShownLength = 512;
 
-    private JsonPointer(string text, string[] tokens) => (Text, Tokens) = (text, tokens);
+    private JsonPointer(string text, string[] tokens)
+    {
+        Text = text;
+        Tokens = tokens;
+    }
 
     public string Text { get; }
 
@@ -65,7 +69,8 @@ public sealed class JsonPointer
             // Expected: the path is for the message about this error.
         }
 
-        var path = steps.TakeWhile(step => step is not (null or -1)).Select(step => $"/{Escape(Convert.ToString(step, CultureInfo.InvariantCulture)!)}");
+        var path = steps.TakeWhile(step => step is not (null or -1))
+            .Select(step => $"/{Escape(Convert.ToString(step, CultureInfo.InvariantCulture)!)}");
         return Shorten(string.Concat(path));
     }
 
@@ -74,13 +79,27 @@ public sealed class JsonPointer
         name.Replace("~", "~0", StringComparison.Ordinal).Replace("/", "~1", StringComparison.Ordinal);
 
     /// <summary>Shortens a long pointer for messages.</summary>
-    public static string Shorten(string text) =>
-        text.Length <= MaxShownLength ? text
-        : text[..(char.IsHighSurrogate(text[MaxShownLength - 1]) ? MaxShownLength - 1 : MaxShownLength)] + "…";
+    public static string Shorten(string text)
+    {
+        if (text.Length <= MaxShownLength)
+        {
+            return text;
+        }
 
-    /// <summary>Parses an array index (§4). Returns null if it is not one, and <see cref="int.MaxValue"/> if it is too large for any array.</summary>
-    public static int? ReadIndex(string token) =>
-        token.Length == 0 || !token.All(char.IsAsciiDigit) || (token[0] == '0' && token.Length > 1) ? null
-        : int.TryParse(token, NumberStyles.None, CultureInfo.InvariantCulture, out var index) ? index
-        : int.MaxValue;
+        var length = char.IsHighSurrogate(text[MaxShownLength - 1]) ? MaxShownLength - 1 : MaxShownLength;
+        return text[..length] + "…";
+    }
+
+    /// <summary>
+    /// Parses an array index (§4). Returns null if it is not one, and <see cref="int.MaxValue"/> if it is too large for any array.
+    /// </summary>
+    public static int? ReadIndex(string token)
+    {
+        if (token.Length == 0 || !token.All(char.IsAsciiDigit) || (token[0] == '0' && token.Length > 1))
+        {
+            return null;
+        }
+
+        return int.TryParse(token, NumberStyles.None, CultureInfo.InvariantCulture, out var index) ? index : int.MaxValue;
+    }
 }

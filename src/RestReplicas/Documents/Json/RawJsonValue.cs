@@ -18,9 +18,19 @@ public sealed class RawJsonValue
     private int? _depth;
     private IReadOnlyList<RawJsonMember>? _members;
 
-    private RawJsonValue(ReadOnlyMemory<byte> text, int depth) => (Text, Kind, _depth) = (text, KindOf(text.Span[0]), depth);
+    private RawJsonValue(ReadOnlyMemory<byte> text, int depth)
+    {
+        Text = text;
+        Kind = KindOf(text.Span[0]);
+        _depth = depth;
+    }
 
-    private RawJsonValue(JsonValueKind kind, IReadOnlyList<RawJsonMember> members, long content) => (Kind, _members, _content) = (kind, members, content);
+    private RawJsonValue(JsonValueKind kind, IReadOnlyList<RawJsonMember> members, long content)
+    {
+        Kind = kind;
+        _members = members;
+        _content = content;
+    }
 
     public JsonValueKind Kind { get; }
 
@@ -55,7 +65,10 @@ public sealed class RawJsonValue
         return Take(ref reader, text);
     }
 
-    /// <summary>Parses only the first members, because a member can take a hundred times the memory of its text. Returns all if they are already parsed.</summary>
+    /// <summary>
+    /// Parses only the first members, because a member can take a hundred times the memory of its text. Returns all
+    /// if they are already parsed.
+    /// </summary>
     public IReadOnlyList<RawJsonMember> FirstMembers(int most)
     {
         var first = _members ?? ReadMembers(most);
@@ -151,10 +164,12 @@ public sealed class RawJsonValue
         reader.Read();
         while (members.Count < most && reader.Read() && reader.CurrentDepth > 0)
         {
-            var (key, name) = (default(ReadOnlyMemory<byte>), default(string));
+            ReadOnlyMemory<byte> key = default;
+            string? name = null;
             if (reader.TokenType == JsonTokenType.PropertyName)
             {
-                (key, name) = (Text.Slice((int)reader.TokenStartIndex, reader.ValueSpan.Length + 2), reader.GetString());
+                key = Text.Slice((int)reader.TokenStartIndex, reader.ValueSpan.Length + 2);
+                name = reader.GetString();
                 reader.Read();
             }
 

@@ -2,7 +2,9 @@ using RestReplicas.Documents.Json;
 
 namespace RestReplicas.Documents.Patches;
 
-/// <summary>Applies a JSON Patch. Checks the limits after every operation, so that repeated copies cannot exceed them even temporarily.</summary>
+/// <summary>
+/// Applies a JSON Patch. Checks the limits after every operation, so that repeated copies cannot exceed them even temporarily.
+/// </summary>
 /// <param name="maxDepth">The maximum number of levels. It must be small enough for recursion.</param>
 public sealed class JsonPatchApplier(long maxBytes, int maxDepth, PatchBudget work)
 {
@@ -37,13 +39,27 @@ public sealed class JsonPatchApplier(long maxBytes, int maxDepth, PatchBudget wo
             case PatchVerb.Test:
                 var found = Find(document, path);
                 work.Read(found is null ? 0 : operation.Value!.Size + found.Size);
-                return found is null ? null : JsonEquality.AreEqual(found, operation.Value!) ? document : Fail<RawJsonValue>(PatchErrorKind.TestFailed);
+                if (found is null)
+                {
+                    return null;
+                }
+
+                return JsonEquality.AreEqual(found, operation.Value!) ? document : Fail<RawJsonValue>(PatchErrorKind.TestFailed);
             case PatchVerb.Copy:
                 return Find(document, operation.From!) is { } original ? Put(document, path, PatchVerb.Add, original) : null;
             case PatchVerb.Move:
-                return Find(document, operation.From!) is not { } moved ? null
-                    : operation.From!.Text == path.Text ? document
-                    : Put(Edit(document, operation.From.Tokens, PatchVerb.Remove, null)!, path, PatchVerb.Add, moved);
+                if (Find(document, operation.From!) is not { } moved)
+                {
+                    return null;
+                }
+
+                if (operation.From!.Text == path.Text)
+                {
+                    return document;
+                }
+
+                var without = Edit(document, operation.From.Tokens, PatchVerb.Remove, null)!;
+                return Put(without, path, PatchVerb.Add, moved);
             case PatchVerb.Remove:
                 return Edit(document, path.Tokens, PatchVerb.Remove, null);
             default:
@@ -55,10 +71,13 @@ public sealed class JsonPatchApplier(long maxBytes, int maxDepth, PatchBudget wo
     {
         work.Read(value.IsEdited ? value.Size : 0); // the work to compute its depth
         var edited = Edit(document, path.Tokens, verb, value);
-        return edited is null ? null
-            : edited.Size > maxBytes ? Fail<RawJsonValue>(PatchErrorKind.TooLarge)
-            : path.Tokens.Length + value.Depth > maxDepth ? Fail<RawJsonValue>(PatchErrorKind.TooDeep)
-            : edited;
+        return edited switch
+        {
+            null => null,
+            _ when edited.Size > maxBytes => Fail<RawJsonValue>(PatchErrorKind.TooLarge),
+            _ when path.Tokens.Length + value.Depth > maxDepth => Fail<RawJsonValue>(PatchErrorKind.TooDeep),
+            _ => edited,
+        };
     }
 
     /// <summary>Edits the value at the path. Returns null and sets <see cref="_fault"/> if that is not possible.</summary>
@@ -82,9 +101,13 @@ public sealed class JsonPatchApplier(long maxBytes, int maxDepth, PatchBudget wo
         }
 
         work.Read(target.IsEdited ? 0 : target.Members.Count);
-        return isLast && verb == PatchVerb.Remove ? target.RemoveAt(at)
-            : isNew ? target.Insert(at, target.Kind == JsonValueKind.Object ? path[0] : null, value!)
-            : target.Set(at, value!);
+        if (isLast && verb == PatchVerb.Remove)
+        {
+            return target.RemoveAt(at);
+        }
+
+        var name = target.Kind == JsonValueKind.Object ? path[0] : null;
+        return isNew ? target.Insert(at, name, value!) : target.Set(at, value!);
     }
 
     private RawJsonValue? Find(RawJsonValue document, JsonPointer pointer)
@@ -106,7 +129,9 @@ public sealed class JsonPatchApplier(long maxBytes, int maxDepth, PatchBudget wo
         return found;
     }
 
-    /// <summary>Returns the index of an existing or new member or element. If there is none, sets <see cref="_fault"/> and returns null.</summary>
+    /// <summary>
+    /// Returns the index of an existing or new member or element. If there is none, sets <see cref="_fault"/> and returns null.
+    /// </summary>
     private int? Locate(RawJsonValue container, string token, bool adding)
     {
         if (container.IsContainer)
@@ -118,7 +143,12 @@ public sealed class JsonPatchApplier(long maxBytes, int maxDepth, PatchBudget wo
         if (container.Kind == JsonValueKind.Object)
         {
             var at = container.Find(token);
-            return at >= 0 ? at : adding ? container.Members.Count : Fail<int?>(PatchErrorKind.NoSuchMember);
+            if (at >= 0)
+            {
+                return at;
+            }
+
+            return adding ? container.Members.Count : Fail<int?>(PatchErrorKind.NoSuchMember);
         }
 
         if (container.Kind != JsonValueKind.Array)

@@ -32,7 +32,10 @@ public static class MergePatch
             var known = places.TryGetValue(name!, out var at);
             if (value.Kind == JsonValueKind.Null)
             {
-                _ = known && removed.Add(at);
+                if (known)
+                {
+                    removed.Add(at);
+                }
             }
             else if (known)
             {

@@ -26,7 +26,8 @@ public abstract record Patch
     public bool Sets(string member) => this switch
     {
         Merge merge => merge.Value[member] is { Kind: not JsonValueKind.Null },
-        Operations patch => patch.Made.Any(operation => operation.Verb is not (PatchVerb.Remove or PatchVerb.Test) && operation.Path.Tokens is [var first, ..] && first == member),
+        Operations patch => patch.Made.Any(operation =>
+            operation is { Verb: not (PatchVerb.Remove or PatchVerb.Test), Path.Tokens: [var first, ..] } && first == member),
         _ => false,
     };
 
@@ -47,10 +48,13 @@ public abstract record Patch
             return (null, fault);
         }
 
-        PatchErrorKind? kind = after.Kind != JsonValueKind.Object ? PatchErrorKind.NotAnObject
-            : after.Size > limits.MaxBytes ? PatchErrorKind.TooLarge
-            : after.Depth > limits.MaxDepth ? PatchErrorKind.TooDeep
-            : null;
+        PatchErrorKind? kind = after switch
+        {
+            { Kind: not JsonValueKind.Object } => PatchErrorKind.NotAnObject,
+            _ when after.Size > limits.MaxBytes => PatchErrorKind.TooLarge,
+            _ when after.Depth > limits.MaxDepth => PatchErrorKind.TooDeep,
+            _ => null,
+        };
         return kind is { } invalid ? (null, new(invalid, LastOperation, "")) : (after.ToBytes(), null);
     }
 

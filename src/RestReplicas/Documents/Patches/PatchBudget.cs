@@ -1,8 +1,8 @@
 namespace RestReplicas.Documents.Patches;
 
 /// <summary>
-/// Counts the work of all patches of one request, and stops it at the limit, because a few bytes of operations can copy and search a large document a
-/// thousand times. The unit is a byte of JSON that is parsed or copied.
+/// Counts the work of all patches of one request, and stops it at the limit, because a few bytes of operations can copy and search a large
+/// document a thousand times. The unit is a byte of JSON that is parsed or copied.
 /// </summary>
 /// <param name="bytes">The limit (<see cref="DocumentOptions.MaxPatchWork"/>).</param>
 public sealed class PatchBudget(long bytes)

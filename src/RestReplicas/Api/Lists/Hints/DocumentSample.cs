@@ -28,7 +28,10 @@ internal sealed class DocumentSample(IReadOnlyList<StoredDocument> documents)
 
     /// <summary>The short texts at the path, also in arrays.</summary>
     public IEnumerable<string> Texts(MemberPath path) =>
-        KeysAt(path).Select(key => Encoding.UTF8.GetString(ValueKey.TextOf(key))).Where(text => text.Length is > 0 and <= MaxText).Distinct();
+        KeysAt(path)
+            .Select(key => Encoding.UTF8.GetString(ValueKey.TextOf(key)))
+            .Where(text => text.Length is > 0 and <= MaxText)
+            .Distinct();
 
     /// <summary>A number, true or false at the path, as JSON; null if there is none.</summary>
     public string? Example(MemberPath path)
@@ -36,7 +39,9 @@ internal sealed class DocumentSample(IReadOnlyList<StoredDocument> documents)
         foreach (var document in documents)
         {
             var reader = new Utf8JsonReader(document.Body, new JsonReaderOptions { MaxDepth = MaxDepth });
-            if (path.Names.Count > 0 && path.Find(ref reader) && reader.TokenType is JsonTokenType.Number or JsonTokenType.True or JsonTokenType.False)
+            if (path.Names.Count > 0
+                && path.Find(ref reader)
+                && reader.TokenType is JsonTokenType.Number or JsonTokenType.True or JsonTokenType.False)
             {
                 return Encoding.UTF8.GetString(reader.ValueSpan);
             }
@@ -68,7 +73,8 @@ internal sealed class DocumentSample(IReadOnlyList<StoredDocument> documents)
         {
             if (value.ValueKind == JsonValueKind.Object && above.Length < MaxLevels)
             {
-                foreach (var member in value.EnumerateObject().Where(member => member.Name.Length <= MaxText).TakeWhile(_ => paths.Count < MaxPaths))
+                var members = value.EnumerateObject().Where(member => member.Name.Length <= MaxText);
+                foreach (var member in members.TakeWhile(_ => paths.Count < MaxPaths))
                 {
                     string[] names = [.. above, member.Name];
                     paths.Add(MemberPath.Of(names));

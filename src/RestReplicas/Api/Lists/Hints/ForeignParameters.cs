@@ -8,19 +8,24 @@ internal static class ForeignParameters
 {
     private static readonly FrozenDictionary<string, string> Advice = new (string Names, string Advice)[]
     {
-        ("page _page p pageNumber page_number pageToken offset _offset skip $skip start _start _end starting_after from after continue bookmark",
+        ("page _page p pageNumber page_number pageToken offset _offset skip $skip start _start _end "
+            + "starting_after from after continue bookmark",
             "Pages are not numbered: send a page's 'next' as cursor=… to get the following page. The Link header has the whole URL."),
         ("limit page[size] page[limit]", "For more documents, read the following page: send a page's 'next' as cursor."),
-        ("per_page perPage _per_page pageSize page_size $top top size _size _limit first last rows max maxResults max_results results take num count_per_page",
+        ("per_page perPage _per_page pageSize page_size $top top size _size _limit first last rows max "
+            + "maxResults max_results results take num count_per_page",
             "Set the number of documents on a page with limit=50."),
-        ("sort order orderBy order_by $orderby _order _sort sortBy sort_by sortOrder sort_order ordering dir direction desc descending reverse",
+        ("sort order orderBy order_by $orderby _order _sort sortBy sort_by sortOrder sort_order ordering dir "
+            + "direction desc descending reverse",
             "Sort a list with sort=total, in descending order with sort=-total, and newest first with sort=-.updatedAt."),
         ("q _q query search $search s keyword keywords term text fulltext title_like",
             "Search for a part of a text with title[like]=edda, or in either of two members with [title,author][like]=edda."),
-        ("filter filters $filter where _where selector and or $or not match", "A filter is member=value or member[operator]=value: total[gte]=10. All of them must match."),
+        ("filter filters $filter where _where selector and or $or not match",
+            "A filter is member=value or member[operator]=value: total[gte]=10. All of them must match."),
         ("fields select $select _fields field attributes columns properties only exclude projection view",
             "Select members with fields=title,author in a list; for one document, use .id=edda&fields=title."),
-        ("count $count _count total $inlinecount include_count includeCount withCount with_count total_count totalCount skipTotal count_total",
+        ("count $count _count total $inlinecount include_count includeCount withCount with_count total_count "
+            + "totalCount skipTotal count_total",
             "To count the matching documents, send the header Prefer: count=exact."),
         ("pretty _pretty prettyPrint indent human timings", "Responses are compact JSON: use jq to format them."),
         ("format _format output alt accept type", "Responses are always JSON."),
@@ -29,17 +34,20 @@ internal static class ForeignParameters
         ("endkey end_key range_end", "To end at an id, use .id[lte]=edda."),
         ("keys ids doc_ids", "To get documents by their ids, use .id[in]=edda,njala."),
         ("key _key id _id _ID uuid", "A document's id is .id: .id=edda."),
-        ("updatedAt updated_at updated lastModified last_modified modified modifiedAt modified_at changed timestamp _updated _updatedAt _modified createdAt created_at created _created date",
+        ("updatedAt updated_at updated lastModified last_modified modified modifiedAt modified_at changed "
+            + "timestamp _updated _updatedAt _modified createdAt created_at created _created date",
             "The time of a document's last write is .updatedAt: sort=-.updatedAt, .updatedAt[gte]=2026-01-01."),
         ("version _version rev _rev revision mod_revision _etag etag", "A document's version is .version."),
         ("level linearizable freshness quorum stale", "To require fresh data, use consistency=linearizable or maxStaleness=1000."),
         ("callback jsonp", "Allow pages of other sites with Access:Origins (CORS)."),
         ("api_key apikey apiKey access_token token auth api-key", "Send the key in a header: X-Api-Key, or Authorization: Bearer."),
     }
-    .SelectMany(row => row.Names.Split(' ').Select(name => KeyValuePair.Create(name, row.Advice))).ToFrozenDictionary(StringComparer.Ordinal);
+    .SelectMany(row => row.Names.Split(' ').Select(name => KeyValuePair.Create(name, row.Advice)))
+    .ToFrozenDictionary(StringComparer.Ordinal);
 
     /// <param name="name">The parameter's name, with or without an operator.</param>
-    public static string? Find(string name) => Advice.GetValueOrDefault(name) ?? Advice.GetValueOrDefault(name.Split('[')[0]) ?? OperatorHints.Of(name);
+    public static string? Find(string name) =>
+        Advice.GetValueOrDefault(name) ?? Advice.GetValueOrDefault(name.Split('[')[0]) ?? OperatorHints.Of(name);
 
     /// <summary>If the problem is a parameter of another API, adds what to write instead.</summary>
     public static Problem AddTo(Problem problem) =>

@@ -8,18 +8,22 @@ using RestReplicas.Storage.State;
 namespace RestReplicas.Api.Lists.Hints;
 
 /// <summary>
-/// Explains why a list is empty or in an unexpected order: no document has such a member or value, but perhaps one with another spelling. There are
-/// hints only for pages without documents, or whose documents all lack a requested member.
+/// Explains why a list is empty or in an unexpected order: no document has such a member or value, but perhaps one with another spelling.
+/// There are hints only for pages without documents, or whose documents all lack a requested member.
 /// </summary>
 internal static partial class ListHints
 {
-    /// <summary>The minimum number of documents to read for a hint. If the page has read more, as many are read, up to <c>MaxRows</c>.</summary>
+    /// <summary>
+    /// The minimum number of documents to read for a hint. If the page has read more, as many are read, up to <c>MaxRows</c>.
+    /// </summary>
     private const int Rows = 100;
 
     private const int MaxRows = 1000;
     private const long MaxBytes = 256 << 10;
 
-    /// <summary>The maximum number of missing members to find, because each takes a search of the whole page, which may have megabytes.</summary>
+    /// <summary>
+    /// The maximum number of missing members to find, because each takes a search of the whole page, which may have megabytes.
+    /// </summary>
     private const int MaxWords = 4;
 
     /// <summary>The maximum number of collections whose names are compared.</summary>
@@ -35,12 +39,13 @@ internal static partial class ListHints
             return missing is [] ? null : OfWords(missing, Sample(list, page, reader, context.RequestAborted));
         }
 
-        return (list.Filters is [] ? null : OfFilters(list, page, Sample(list, page, reader, context.RequestAborted))) ?? OfCollection(list, page, reader, context);
+        var ofFilters = list.Filters is [] ? null : OfFilters(list, page, Sample(list, page, reader, context.RequestAborted));
+        return ofFilters ?? OfCollection(list, page, reader, context);
     }
 
     /// <summary>
-    /// Finds a filter that matches every document only because no document has the filtered member, and suggests what may have been meant. Returns null if
-    /// there is none. A filter on a member that the patch sets is skipped: then the client does mean all documents.
+    /// Finds a filter that matches every document only because no document has the filtered member, and suggests what may have been meant.
+    /// Returns null if there is none. A filter on a member that the patch sets is skipped: then the client does mean all documents.
     /// </summary>
     public static WriteResult.Unclear? OfSelection(ListRequest list, Patch? patch, DocumentReader reader, DocumentOptions limits)
     {
@@ -54,11 +59,19 @@ internal static partial class ListHints
                 }
 
                 var path = MemberPath.Of(filter.Path.Names);
-                var having = list.Query with { Filters = [Filter.Parse($"{path.Text}[exists]", "true", out _)!], After = null, Limits = new(1, limits.MaxScan, limits.MaxScanBytes) };
+                var having = list.Query with
+                {
+                    Filters = [Filter.Parse($"{path.Text}[exists]", "true", out _)!],
+                    After = null,
+                    Limits = new(1, limits.MaxScan, limits.MaxScanBytes),
+                };
                 if (reader.List(having, CancellationToken.None).Result is ListResult.Page { Items: [] } none)
                 {
                     var advice = Advice(path.Text, path, Sample(list, none, reader, CancellationToken.None));
-                    return new(given.Name, $"{NoMember(path, none.Cost.Rows)}{advice} The filter would select all documents, so nothing was changed. If you mean all, add all=true.");
+                    return new(
+                        given.Name,
+                        $"{NoMember(path, none.Cost.Rows)}{advice} The filter would select all documents, so nothing was changed. "
+                        + "If you mean all, add all=true.");
                 }
             }
         }
@@ -66,10 +79,24 @@ internal static partial class ListHints
         return null;
     }
 
-    private static string? OfFilters(ListRequest list, ListResult.Page page, DocumentSample sample) =>
-        sample.Count == 0 ? null
-            : list.Filters.Where(given => !sample.Matches(given.Filter)).Select(given => Of(given, sample)).FirstOrDefault(hint => hint is not null)
-                ?? (page.Next is null ? null : $"None of the {page.Cost.Rows} documents read for this page matches, and there are more: continue with 'next'. An index would find matches directly.");
+    private static string? OfFilters(ListRequest list, ListResult.Page page, DocumentSample sample)
+    {
+        if (sample.Count == 0)
+        {
+            return null;
+        }
+
+        var unmatched = list.Filters.Where(given => !sample.Matches(given.Filter));
+        if (unmatched.Select(given => Of(given, sample)).FirstOrDefault(hint => hint is not null) is { } ofFilter)
+        {
+            return ofFilter;
+        }
+
+        return page.Next is null
+            ? null
+            : $"None of the {page.Cost.Rows} documents read for this page matches, and there are more: continue with 'next'. "
+                + "An index would find matches directly.";
+    }
 
     /// <summary>Suggests a collection with a similar name if the requested one has no documents.</summary>
     private static string? OfCollection(ListRequest list, ListResult.Page page, DocumentReader reader, HttpContext context)
@@ -79,17 +106,29 @@ internal static partial class ListHints
             return null;
         }
 
-        var (asked, key) = (list.Query.Collection, ApiKey.Of(context));
-        var names = reader.Collections().Collections.Take(MaxCollections).Select(collection => collection.Collection).Where(name => key?.Includes(name) != false).ToList();
-        return names.Count == 0 || names.Contains(asked) ? null
-            : SpellingSuggestion.Suggest(asked, names, $"There are no documents in '{asked}', but there are in '{{0}}'.") is { Length: > 0 } hint ? hint
-            : null;
+        var asked = list.Query.Collection;
+        var key = ApiKey.Of(context);
+        var names = reader.Collections().Collections.Take(MaxCollections)
+            .Select(collection => collection.Collection)
+            .Where(name => key?.Includes(name) != false)
+            .ToList();
+        if (names.Count == 0 || names.Contains(asked))
+        {
+            return null;
+        }
+
+        var hint = SpellingSuggestion.Suggest(asked, names, $"There are no documents in '{asked}', but there are in '{{0}}'.");
+        return hint.Length > 0 ? hint : null;
     }
 
     private static DocumentSample Sample(ListRequest list, ListResult.Page page, DocumentReader reader, CancellationToken cancelled)
     {
         var rows = (int)Math.Clamp(page.Cost.Rows, Rows, MaxRows);
-        var all = new ListQuery(list.Query.Collection, [], new([]), null) { At = list.Query.At, Limits = new(rows, rows, MaxBytes, MaxBytes) };
+        var all = new ListQuery(list.Query.Collection, [], new([]), null)
+        {
+            At = list.Query.At,
+            Limits = new(rows, rows, MaxBytes, MaxBytes),
+        };
         return new(reader.List(all, cancelled).Result is ListResult.Page found ? found.Items : []);
     }
 
@@ -124,11 +163,14 @@ internal static partial class ListHints
             var above = MemberPath.Of([.. path.Names.Take(length)]);
             if (sample.HasArray(above))
             {
-                return $" '{above}' is an array, whose elements are numbered from 0: {MemberPath.Of([.. above.Names, "0", .. path.Names.Skip(length)])}.";
+                var ofFirstElement = MemberPath.Of([.. above.Names, "0", .. path.Names.Skip(length)]);
+                return $" '{above}' is an array, whose elements are numbered from 0: {ofFirstElement}.";
             }
         }
 
-        return sample.Paths.Count == 0 ? "" : SpellingSuggestion.Suggest(path.Text, sample.Paths.Select(other => other.Text), " They have '{0}'.");
+        return sample.Paths.Count == 0
+            ? ""
+            : SpellingSuggestion.Suggest(path.Text, sample.Paths.Select(other => other.Text), " They have '{0}'.");
     }
 
     /// <summary>A direction as other APIs write it: <c>price desc</c>, <c>price:desc</c>, <c>desc(price)</c>.</summary>

@@ -1,13 +1,18 @@
 namespace RestReplicas.Api.Lists.Hints;
 
-/// <summary>Recognizes comparisons and paths as other APIs write them: <c>total_gte=10</c>, <c>total>=10</c>, <c>total[$gte]=10</c>, <c>customer[name]=Ann</c>.</summary>
+/// <summary>
+/// Recognizes comparisons and paths as other APIs write them: <c>total_gte=10</c>, <c>total>=10</c>, <c>total[$gte]=10</c>,
+/// <c>customer[name]=Ann</c>.
+/// </summary>
 internal static partial class OperatorHints
 {
     public static string? Of(string name)
     {
         if (Comparison().Match(name) is { Success: true } found)
         {
-            var (member, operation, value) = (found.Groups["member"].Value, found.Groups["operator"].Value.ToLowerInvariant(), found.Groups["value"].Value);
+            var member = found.Groups["member"].Value;
+            var operation = found.Groups["operator"].Value.ToLowerInvariant();
+            var value = found.Groups["value"].Value;
             operation = operation switch
             {
                 ">" => value.Length > 0 ? "gt" : "gte",
@@ -20,14 +25,21 @@ internal static partial class OperatorHints
             return $"A comparison is written {member}[{operation}]={(value.Length > 0 ? value : "…")}.";
         }
 
-        return Between().Match(name) is { Success: true } range ? $"A range is written {range.Groups[1].Value}[gte]=10&{range.Groups[1].Value}[lte]=20."
-            : Member().Match(name) is { Success: true } nested ? $"A member of an object or an array is written {nested.Groups[1].Value}.{nested.Groups[2].Value}."
+        if (Between().Match(name) is { Success: true } range)
+        {
+            return $"A range is written {range.Groups[1].Value}[gte]=10&{range.Groups[1].Value}[lte]=20.";
+        }
+
+        return Member().Match(name) is { Success: true } nested
+            ? $"A member of an object or an array is written {nested.Groups[1].Value}.{nested.Groups[2].Value}."
             : null;
     }
 
     private const string Operators = @"(?<operator>gte?|lte?|neq?|eq|not|in|i?like|i?contains|starts_?with|exists)";
 
-    [GeneratedRegex($@"^(?<member>.+?)(_{{1,2}}{Operators}|\[\$?{Operators}\]|(?<operator>[<>!~])(?<value>[^<>!~]*))$", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(
+        $@"^(?<member>.+?)(_{{1,2}}{Operators}|\[\$?{Operators}\]|(?<operator>[<>!~])(?<value>[^<>!~]*))$",
+        RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
     private static partial Regex Comparison();
 
     [GeneratedRegex(@"^(.+?)(?:\[\$?|_{1,2})(?:between|range)\]?$", RegexOptions.IgnoreCase)]

@@ -1,6 +1,8 @@
 namespace RestReplicas.Api.Lists.Hints;
 
-/// <summary>Explains why no document has the value that a filter asks for, although documents have the member that the filter names.</summary>
+/// <summary>
+/// Explains why no document has the value that a filter asks for, although documents have the member that the filter names.
+/// </summary>
 internal static partial class ValueHints
 {
     /// <summary>Longer values get no hint, because they are hardly ever misspelt.</summary>
@@ -8,7 +10,8 @@ internal static partial class ValueHints
 
     public static string? Of(GivenFilter given, DocumentSample sample)
     {
-        var (path, value) = (given.Path, given.Value);
+        var path = given.Path;
+        var value = given.Value;
         if (value.Length > MaxLength)
         {
             return null;
@@ -18,8 +21,10 @@ internal static partial class ValueHints
         var withPlus = value.Replace(' ', '+');
         return texts.Find(text => IsAlike(text, given)) switch
         {
-            _ when !given.Filter.Path.IsEach && sample.HasArray(path) => $"'{path}' is an array: {path}[contains]={value} finds it by one of its elements.",
-            _ when withPlus != value && texts.Contains(withPlus) => $"A + in a URL means a space. Documents have '{withPlus}': write %2B for the plus.",
+            _ when !given.Filter.Path.IsEach && sample.HasArray(path) =>
+                $"'{path}' is an array: {path}[contains]={value} finds it by one of its elements.",
+            _ when withPlus != value && texts.Contains(withPlus) =>
+                $"A + in a URL means a space. Documents have '{withPlus}': write %2B for the plus.",
             { } alike => $"Values are compared exactly, and documents have '{alike}' in '{path}': {path}[like]={value.Trim('"')} finds it.",
             null => OfForm(given) ?? OfType(given, sample, texts),
         };
@@ -28,32 +33,43 @@ internal static partial class ValueHints
     /// <summary>Returns a hint for a value that is written in the syntax of another API.</summary>
     private static string? OfForm(GivenFilter given)
     {
-        var (path, value) = (given.Path, given.Value);
+        var path = given.Path;
+        var value = given.Value;
         return value switch
         {
             [' ', ..] => "The value begins with a space. A + in a URL means a space: write %2B for a plus.",
             ['=', ..] => $"One = is enough: {path}={value.TrimStart('=')}.",
-            _ when Prefixed().Match(value) is { Success: true } prefixed => $"The operator belongs to the name: {path}[{prefixed.Groups[1].Value}]={prefixed.Groups[2].Value}.",
-            _ when Quoted().Match(value) is { Success: true } quoted => $"Single quotes count as part of the value: write {path}={quoted.Groups[1].Value}.",
-            _ when Range().Match(value) is { Success: true } range => $"A range is written {path}[gte]={range.Groups[1].Value}&{path}[lte]={range.Groups[2].Value}.",
-            _ when value.Trim('%', '*') is { Length: > 0 } part && part.Length < value.Length => $"There are no wildcards: find a part of a text with {path}[like]={part}.",
+            _ when Prefixed().Match(value) is { Success: true } prefixed =>
+                $"The operator belongs to the name: {path}[{prefixed.Groups[1].Value}]={prefixed.Groups[2].Value}.",
+            _ when Quoted().Match(value) is { Success: true } quoted =>
+                $"Single quotes count as part of the value: write {path}={quoted.Groups[1].Value}.",
+            _ when Range().Match(value) is { Success: true } range =>
+                $"A range is written {path}[gte]={range.Groups[1].Value}&{path}[lte]={range.Groups[2].Value}.",
+            _ when value.Trim('%', '*') is { Length: > 0 } part && part.Length < value.Length =>
+                $"There are no wildcards: find a part of a text with {path}[like]={part}.",
             "null" => $"Find documents without the member with {path}[exists]=false.",
             _ => null,
         };
     }
 
-    /// <summary>Returns a hint for a value of another type than those in the documents, or one that is not compared as its writer expects.</summary>
+    /// <summary>
+    /// Returns a hint for a value of another type than those in the documents, or one that is not compared as its writer expects.
+    /// </summary>
     private static string? OfType(GivenFilter given, DocumentSample sample, List<string> texts)
     {
-        var (path, value) = (given.Path, given.Value);
+        var path = given.Path;
+        var value = given.Value;
         var isText = given.Filter.Ranges.All(range => range.From is [(byte)ValueKey.Kind.String, ..]);
         return given.Operator switch
         {
-            "eq" when value.Split(',') is [_, _, ..] list && list.Any(item => texts.Contains(item.Trim())) => $"To match one of several values, use {path}[in]={value}.",
+            "eq" when value.Split(',') is [_, _, ..] list && list.Any(item => texts.Contains(item.Trim())) =>
+                $"To match one of several values, use {path}[in]={value}.",
             "lt" or "lte" when texts.Find(text => text.StartsWith(value, StringComparison.Ordinal)) is { } longer =>
                 $"'{longer}' comes after '{value}', because it is longer: compare with the next value, {path}[lt]=….",
-            "gt" or "gte" or "lt" or "lte" when !isText && texts.Count > 0 => $"A number is compared only with numbers, but documents have texts in '{path}', such as '{texts[0]}'.",
-            _ when (isText || value is "0" or "1") && texts.Count == 0 && sample.Example(path) is { } example => $"Documents have no texts in '{path}', but values such as {example}.",
+            "gt" or "gte" or "lt" or "lte" when !isText && texts.Count > 0 =>
+                $"A number is compared only with numbers, but documents have texts in '{path}', such as '{texts[0]}'.",
+            _ when (isText || value is "0" or "1") && texts.Count == 0 && sample.Example(path) is { } example =>
+                $"Documents have no texts in '{path}', but values such as {example}.",
             _ => null,
         };
     }
@@ -61,7 +77,8 @@ internal static partial class ValueHints
     /// <summary>Whether the text matches the filter if their spelling is normalized.</summary>
     private static bool IsAlike(string text, GivenFilter given)
     {
-        var (stored, asked) = (Spelling.Plain(text), Spelling.Plain(given.Value.Trim('"')));
+        var stored = Spelling.Plain(text);
+        var asked = Spelling.Plain(given.Value.Trim('"'));
         return given.Operator switch
         {
             "eq" => stored == asked,
