@@ -32,7 +32,7 @@ public static class ClusterEndpoints
         cluster.MapMethods("/", Read, GetCluster).WithMetadata(ClusterDocs.Cluster, KeyRequirement.Monitor, new NoParameters());
         cluster.MapMethods("/events", Read, (HttpContext context, ClusterEventsHandler events) => events.Get(context))
             .WithMetadata(ClusterDocs.Events, KeyRequirement.Monitor, new NoParameters());
-        cluster.MapMethods("/history", Read, ClusterEventHistoryHandler.Get).WithMetadata(ClusterDocs.History, KeyRequirement.Monitor);
+        cluster.MapMethods("/history", Read, RecordedEventsHandler.Get).WithMetadata(ClusterDocs.History, KeyRequirement.Monitor);
         cluster.MapPost("/transfer", (HttpContext context, MembershipHandler members) => members.Transfer(context))
             .WithMetadata(ClusterDocs.Transfer, KeyRequirement.Admin);
         cluster.MapPut("/voters/{name}", AddVoter).WithMetadata(ClusterDocs.AddVoter, KeyRequirement.Admin, new NoParameters());

@@ -98,8 +98,8 @@ public static class ChangeDocs
         [
             Problems.InvalidRequest("since", "'since' must be a position from the feed (7.48213), 'now', or 0: from the beginning."),
             Problems.NotAcceptable("Changes are available as text/event-stream or application/json: send Accept with one of them."),
-            Problems.NotInHistory(new(new(7), 48213)),
-            Problems.HistoryGone(new(new(7), 41000)),
+            Problems.NotInThisLog(new(new(7), 48213)),
+            Problems.ChangesGone(new(new(7), 41000)),
             PerClientLimit.Full("readers of the changes", "Changes:Readers"),
             Problems.DamagedState(),
             Problems.NoLeader("The leader failed while it was responding."),

@@ -55,7 +55,7 @@ public sealed class ChangeFeedHandler(
             // a reset event, or waits for a leader.
             Problem { Type: Problems.WriteLostType or Problems.HistoryGoneType } when request.Streams =>
                 await Stream(request, null, context),
-            Problem { Type: Problems.WriteLostType } => Problems.NotInHistory(request.Since!.Value),
+            Problem { Type: Problems.WriteLostType } => Problems.NotInThisLog(request.Since!.Value),
             Problem { Status: StatusCodes.Status503ServiceUnavailable or StatusCodes.Status504GatewayTimeout }
                 when request is { Streams: true, Since: { } since } => await Stream(request, since, context),
             _ => answer,

@@ -99,7 +99,7 @@ public sealed class ChangeTail(Node node, DocumentReader reader, ChangeOptions o
         var page = reader.ReadHistory(since, MaxEntries, options.ReadBytes) switch
         {
             ChangeHistory.Held held => new(held.Applied, [.. held.Changes.Select(changes => new FeedEvent(changes))], held.Through),
-            ChangeHistory.Gone gone => new(gone.Applied, [], since, Problems.HistoryGone(gone.Oldest)),
+            ChangeHistory.Gone gone => new(gone.Applied, [], since, Problems.ChangesGone(gone.Oldest)),
             var other => new FeedPage(other.Applied, [], since, Problems.WriteLost(since)),
         };
         lock (_lock)

@@ -125,7 +125,7 @@ public static partial class Problems
     /// Like <see cref="WriteLost"/>, but for a position of the change feed. Such a position was committed, so a
     /// failover cannot be the cause.
     /// </summary>
-    public static Problem NotInHistory(Position position) =>
+    public static Problem NotInThisLog(Position position) =>
         new(
             WriteLostType,
             409,
@@ -136,7 +136,7 @@ public static partial class Problems
         };
 
     /// <param name="oldest">The position after which all changes are still available.</param>
-    public static Problem HistoryGone(Position oldest) =>
+    public static Problem ChangesGone(Position oldest) =>
         new(
             HistoryGoneType,
             410,

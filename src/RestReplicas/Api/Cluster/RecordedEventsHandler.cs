@@ -4,7 +4,7 @@ using RestReplicas.Telemetry;
 namespace RestReplicas.Api.Cluster;
 
 /// <summary>Handles GET <c>/cluster/history</c>: the latest events of this node, from its disk.</summary>
-public static class ClusterEventHistoryHandler
+public static class RecordedEventsHandler
 {
     public static IResult Get(HttpContext context, EventHistory history, NodeOptions node)
     {
