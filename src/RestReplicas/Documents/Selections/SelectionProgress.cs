@@ -39,6 +39,9 @@ public sealed class SelectionProgress(Selection selection)
     /// <summary>The one of <see cref="SelectionOperation.FinalChanges"/> that ended the attempt; null if none did.</summary>
     public Change? FailedFinalChange { get; private set; }
 
+    /// <summary>The position of the first step with this cursor and limit; null if there is none.</summary>
+    internal Position? FirstStep { get; private set; }
+
     /// <summary>The result of the latest step that changed documents; null if there is none.</summary>
     internal WriteResult? LatestStep { get; private set; }
 
@@ -127,6 +130,7 @@ public sealed class SelectionProgress(Selection selection)
         Steps = 0;
         Changed = 0;
         Skipped = 0;
+        FirstStep = null;
         LatestStep = null;
         FailedFinalChange = null;
     }
@@ -134,6 +138,7 @@ public sealed class SelectionProgress(Selection selection)
     private void CountStep(WriteResult result, Position written, int documents)
     {
         Began ??= written;
+        FirstStep ??= written;
         LatestStep = result;
         Steps++;
         Changed += documents;

@@ -69,8 +69,8 @@ public sealed class SelectionWriter(Node node, DocumentWriter writer, SelectionR
         var work = new PatchBudget(limits.MaxPatchWork);
         var lastStart = Deadline.After(attempt.Deadline.Remaining * 3 / 4); // leaves time for the last step and for the response
 
-        // A request that a client repeats leaves alone what was written after its earlier steps.
-        Position? newestVersion = progress.LatestStep is WriteResult.Applied { Outcome: Outcome.Replayed earlier } ? earlier.At : null;
+        // A request that a client repeats leaves alone what was written after its first step, however often it is repeated.
+        var newestVersion = progress.FirstStep;
         while (progress.Changed < selection.MaxDocuments && progress.Next is { } next)
         {
             attempt.Caller.Revoked.ThrowIfCancellationRequested();

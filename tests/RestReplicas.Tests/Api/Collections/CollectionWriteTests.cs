@@ -71,9 +71,9 @@ public sealed class CollectionWriteTests : FolderTest, IAsyncLifetime
     {
         var key = ("Idempotency-Key", "once");
         var numbers = $$"""{"op":"add","path":"/log","value":[{{string.Join(',', Enumerable.Repeat(1, 8000))}}]},{"op":"remove","path":"/log/0"}""";
-        var costly = $$"""[{{string.Join(',', Enumerable.Repeat(numbers, 5))}},{"op":"replace","path":"/log","value":1},{"op":"add","path":"/n","value":-1}]""";
+        var costly = $$"""[{{string.Join(',', Enumerable.Repeat(numbers, 8))}},{"op":"replace","path":"/log","value":1},{"op":"add","path":"/n","value":-1}]""";
         var first = (await _node.Patch("/v1/books?n[lt]=40&n[gte]=0", costly, key)).Is(200);
-        Assert.InRange(int.Parse(first.Member("patched")!, CultureInfo.InvariantCulture), 1, 39);
+        Assert.InRange(int.Parse(first.Member("patched")!, CultureInfo.InvariantCulture), 1, 19); // so it takes three requests or more
         Assert.NotNull(first.Member("next"));
         (await _node.Put("/v1/books/b500", """{"n":1}""")).Is(201);
 
