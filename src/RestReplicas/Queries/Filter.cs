@@ -19,8 +19,10 @@ public sealed partial record Filter(MemberPath Path, IReadOnlyList<KeyRange> Ran
     /// <summary>An alternative: a document matches if it meets either condition.</summary>
     public Filter? Or { get; init; }
 
-    /// <summary>Whether times are compared as moments (<see cref="MomentKey"/>) instead of as texts. True if a bound is a moment.</summary>
-    public bool ComparesMoments { get; init; }
+    /// <summary>
+    /// Whether times are compared as instants (<see cref="InstantKey"/>) instead of as texts. True if a bound is an instant.
+    /// </summary>
+    public bool ComparesInstants { get; init; }
 
     /// <summary>Whether the value must be one of those in <see cref="Ranges"/>.</summary>
     public bool IsOneOf => !Negated && Part is null && Or is null && Ranges.All(range => range.IsPoint);
@@ -29,12 +31,12 @@ public sealed partial record Filter(MemberPath Path, IReadOnlyList<KeyRange> Ran
     public bool HoldsWithoutMember => Path.Names.Count > 0 && IsTrue(new("", default, 0, "{}"u8));
 
     /// <summary>
-    /// Returns the same filter for a state of <see cref="Protocol.ClusterLevel.Moments"/> or above, which compares times as moments.
+    /// Returns the same filter for a state of <see cref="Protocol.ClusterLevel.Moments"/> or above, which compares times as instants.
     /// </summary>
-    public Filter WithMoments()
+    public Filter WithInstants()
     {
-        var ranges = Path.Names.Count == 0 ? Ranges : [.. Ranges.Select(range => range.WithMoments())];
-        return this with { Ranges = ranges, ComparesMoments = !ranges.SequenceEqual(Ranges), Or = Or?.WithMoments() };
+        var ranges = Path.Names.Count == 0 ? Ranges : [.. Ranges.Select(range => range.WithInstants())];
+        return this with { Ranges = ranges, ComparesInstants = !ranges.SequenceEqual(Ranges), Or = Or?.WithInstants() };
     }
 
     public bool Holds(in ListedDocument document) => IsTrue(document) || Or?.Holds(document) == true;
@@ -59,7 +61,7 @@ public sealed partial record Filter(MemberPath Path, IReadOnlyList<KeyRange> Ran
 
     private bool IsIn(byte[] key)
     {
-        var compared = ComparesMoments ? MomentKey.Of(key) : key;
+        var compared = ComparesInstants ? InstantKey.Of(key) : key;
         foreach (var range in Ranges)
         {
             if (range.Contains(compared) && (Part is null || range.IsPoint || ValueKey.TextOf(key).IndexOf(Part) >= 0)

@@ -18,10 +18,10 @@ public readonly record struct KeyRange(byte[] From, byte[] To)
     public KeyRange OfMembers() => new(ValueKey.OfMember(From), ValueKey.OfMember(To));
 
     /// <summary>
-    /// Returns the range, with moments (<see cref="MomentKey"/>) instead of bounds that are times. The range of a prefix, which ends with
+    /// Returns the range, with instants (<see cref="InstantKey"/>) instead of bounds that are times. The range of a prefix, which ends with
     /// the greatest byte, is returned unchanged.
     /// </summary>
-    public KeyRange WithMoments() => To is [.., byte.MaxValue] ? this : new(MomentKey.OfBound(From), MomentKey.OfBound(To));
+    public KeyRange WithInstants() => To is [.., byte.MaxValue] ? this : new(InstantKey.OfBound(From), InstantKey.OfBound(To));
 
     /// <summary>Returns the ranges of the keys that both lists contain.</summary>
     public static IReadOnlyList<KeyRange> Intersect(IReadOnlyList<KeyRange> some, IReadOnlyList<KeyRange> others) =>

@@ -18,8 +18,8 @@ public sealed record ListQuery(string Collection, IReadOnlyList<Filter> Filters,
     public string? VersionsOf { get; init; }
 
     /// <summary>Returns the same query for a state of <see cref="Protocol.ClusterLevel.Moments"/> or above.</summary>
-    public ListQuery WithMoments() =>
-        this with { Filters = [.. Filters.Select(filter => filter.WithMoments())], Order = Order with { HasMoments = true } };
+    public ListQuery WithInstants() =>
+        this with { Filters = [.. Filters.Select(filter => filter.WithInstants())], Order = Order with { HasInstants = true } };
 }
 
 /// <param name="Documents">Maximum number of documents on a page.</param>
@@ -45,8 +45,8 @@ public sealed record ListOrder(IReadOnlyList<SortPath> Paths) : IComparer<ListPo
 {
     public const int MaxPaths = 4;
 
-    /// <summary>Whether times are sorted as moments (<see cref="MomentKey"/>).</summary>
-    public bool HasMoments { get; init; }
+    /// <summary>Whether times are sorted as instants (<see cref="InstantKey"/>).</summary>
+    public bool HasInstants { get; init; }
 
     public bool IsDescending => Paths is [.., { Descending: true }];
 
@@ -58,7 +58,7 @@ public sealed record ListOrder(IReadOnlyList<SortPath> Paths) : IComparer<ListPo
         var keys = new byte[Paths.Count][];
         for (var i = 0; i < keys.Length; i++)
         {
-            keys[i] = document.SortKeyAt(Paths[i].Path, HasMoments);
+            keys[i] = document.SortKeyAt(Paths[i].Path, HasInstants);
         }
 
         return new(keys, document.Id);
@@ -87,5 +87,5 @@ public sealed record ListOrder(IReadOnlyList<SortPath> Paths) : IComparer<ListPo
 
     /// <summary>Whether a time in the key has the form by which this order sorts: converted to UTC, or as it was written.</summary>
     private bool IsKeyOfThisOrder(byte[] key) =>
-        HasMoments ? MomentKey.Of(key) == key : ValueKey.TextOf(key) is not [_, _, _, _, (byte)'-', .., 0];
+        HasInstants ? InstantKey.Of(key) == key : ValueKey.TextOf(key) is not [_, _, _, _, (byte)'-', .., 0];
 }

@@ -31,20 +31,20 @@ public readonly ref struct ListedDocument(string id, Position version, long upda
     public List<byte[]> KeysAt(MemberPath path) => ValueKey.OfEach(_body, path);
 
     /// <summary>The key by which the document is sorted.</summary>
-    /// <param name="hasMoments">See <see cref="MomentKey"/>.</param>
-    public byte[] SortKeyAt(MemberPath path, bool hasMoments)
+    /// <param name="hasInstants">See <see cref="InstantKey"/>.</param>
+    public byte[] SortKeyAt(MemberPath path, bool hasInstants)
     {
         var key = KeyAt(path);
-        return ValueKey.Cut(hasMoments && path.Names.Count > 0 ? MomentKey.Of(key) : key);
+        return ValueKey.Cut(hasInstants && path.Names.Count > 0 ? InstantKey.Of(key) : key);
     }
 
     /// <summary>The keys under which an index on the path has the document: one, or one for each member of an array.</summary>
-    /// <param name="hasMoments">See <see cref="MomentKey"/>.</param>
-    public IReadOnlyList<byte[]> IndexKeys(MemberPath path, bool hasMoments)
+    /// <param name="hasInstants">See <see cref="InstantKey"/>.</param>
+    public IReadOnlyList<byte[]> IndexKeys(MemberPath path, bool hasInstants)
     {
         if (!path.IsEach)
         {
-            return [SortKeyAt(path, hasMoments)];
+            return [SortKeyAt(path, hasInstants)];
         }
 
         var keys = ValueKey.OfEach(_body, path, MaxMembers + 1);
@@ -53,6 +53,6 @@ public readonly ref struct ListedDocument(string id, Position version, long upda
             return [ValueKey.ManyMembers];
         }
 
-        return [.. keys.Select(key => ValueKey.Cut(hasMoments ? MomentKey.Of(key) : key)).Distinct(ValueKey.Comparer)];
+        return [.. keys.Select(key => ValueKey.Cut(hasInstants ? InstantKey.Of(key) : key)).Distinct(ValueKey.Comparer)];
     }
 }

@@ -15,12 +15,12 @@ internal sealed class IndexChecker(SqliteConnection connection, Action<long> dam
         """);
     private readonly SqliteStatement _entry = connection.Prepare("SELECT document FROM index_entries WHERE number = ?1 AND key = ?2 AND id = ?3");
     private readonly List<IndexDefinition> _inUse = [];
-    private bool _hasMoments;
+    private bool _hasInstants;
 
     /// <summary>Reads which indexes are complete. Must be called in the transaction that then reads the documents.</summary>
     public void Begin()
     {
-        _hasMoments = Schema.LevelOf(connection) >= ClusterLevel.Moments;
+        _hasInstants = Schema.LevelOf(connection) >= ClusterLevel.Moments;
         _inUse.Clear();
         while (_complete.Step())
         {
@@ -36,7 +36,7 @@ internal sealed class IndexChecker(SqliteConnection connection, Action<long> dam
         {
             if (index.Collection == collection)
             {
-                foreach (var key in document.IndexKeys(index.Path, _hasMoments))
+                foreach (var key in document.IndexKeys(index.Path, _hasInstants))
                 {
                     var isThere = _entry.Bind(1, index.Number).Bind(2, key).Bind(3, document.Id).Step() && _entry.Long(0) == number;
                     _entry.Reset();

@@ -39,7 +39,7 @@ internal sealed partial class IndexContents
             _entries.Reset();
             foreach (var (key, id, document) in entries)
             {
-                if (MomentKey.Of(key) is var moment && moment != key)
+                if (InstantKey.Of(key) is var moment && moment != key)
                 {
                     Remove(content, [key], id);
                     Add(content, [moment], id, document);
@@ -74,7 +74,7 @@ internal sealed partial class IndexContents
                     throw DamageEvidence.Document(content.Collection!, id);
                 }
 
-                Add(content, new ListedDocument(id, version, _rows.Long(4), body).IndexKeys(content.Path!, _hasMoments), id, _rows.Long(0));
+                Add(content, new ListedDocument(id, version, _rows.Long(4), body).IndexKeys(content.Path!, _hasInstants), id, _rows.Long(0));
                 (content.Filled, content.Documents) = (id, content.Documents + 1);
                 if (isOver())
                 {

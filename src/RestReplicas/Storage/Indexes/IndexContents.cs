@@ -48,7 +48,7 @@ internal sealed partial class IndexContents(SqliteConnection connection)
     private readonly Dictionary<string, List<Content>> _contents = [];
     private readonly List<Content> _unfinished = [];
     private bool _isLoaded;
-    private bool _hasMoments;
+    private bool _hasInstants;
 
     /// <summary>True if an index must be built or cleared.</summary>
     public bool HasWork
@@ -74,7 +74,7 @@ internal sealed partial class IndexContents(SqliteConnection connection)
     {
         foreach (var content in Covering(collection, document.Id))
         {
-            Add(content, document.IndexKeys(content.Path!, _hasMoments), document.Id, number);
+            Add(content, document.IndexKeys(content.Path!, _hasInstants), document.Id, number);
         }
     }
 
@@ -83,7 +83,7 @@ internal sealed partial class IndexContents(SqliteConnection connection)
     {
         foreach (var content in Covering(collection, document.Id))
         {
-            var (keys, old) = (document.IndexKeys(content.Path!, _hasMoments), OldKeys(number, content));
+            var (keys, old) = (document.IndexKeys(content.Path!, _hasInstants), OldKeys(number, content));
             var kept = content.State == IndexState.Moving ? [] : old.Intersect(keys, ValueKey.Comparer).ToList();
             Remove(content, old.Except(kept, ValueKey.Comparer), document.Id);
             Add(content, keys.Except(kept, ValueKey.Comparer), document.Id, number);
@@ -123,7 +123,7 @@ internal sealed partial class IndexContents(SqliteConnection connection)
             return;
         }
 
-        _hasMoments = Schema.LevelOf(connection) >= ClusterLevel.Moments;
+        _hasInstants = Schema.LevelOf(connection) >= ClusterLevel.Moments;
         _contents.Clear();
         _unfinished.Clear();
         while (_all.Step())
@@ -186,8 +186,8 @@ internal sealed partial class IndexContents(SqliteConnection connection)
     {
         _old.Bind(1, number).Step();
         var document = new ListedDocument(_old.Text(0), new(new(_old.Long(1)), _old.Long(2)), _old.Long(3), _old.Blob(4));
-        var keys = document.IndexKeys(content.Path!, _hasMoments);
-        keys = content.State == IndexState.Moving ? [.. keys, .. document.IndexKeys(content.Path!, hasMoments: false)] : keys;
+        var keys = document.IndexKeys(content.Path!, _hasInstants);
+        keys = content.State == IndexState.Moving ? [.. keys, .. document.IndexKeys(content.Path!, hasInstants: false)] : keys;
         _old.Reset();
         return keys;
     }

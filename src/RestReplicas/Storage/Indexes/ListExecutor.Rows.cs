@@ -26,12 +26,12 @@ internal sealed partial class ListExecutor
 
     /// <summary>Returns where to continue in an index whose documents can be up to a day away from their place in the list.</summary>
     private ListPosition? ADayBefore(ListPosition? after) =>
-        after is null ? null : after with { Keys = [query.Order.IsDescending ? MomentKey.DayAfter(after.Keys[0]) : MomentKey.DayBefore(after.Keys[0])] };
+        after is null ? null : after with { Keys = [query.Order.IsDescending ? InstantKey.DayAfter(after.Keys[0]) : InstantKey.DayBefore(after.Keys[0])] };
 
     /// <summary>Whether an index key is more than a day past a position in the list, so that all further documents belong after that position.</summary>
     private bool IsADayAfter(ReadOnlySpan<byte> key, ListPosition last) => query.Order.IsDescending
-        ? key.SequenceCompareTo(MomentKey.DayBefore(last.Keys[0])) < 0
-        : key.SequenceCompareTo(MomentKey.DayAfter(last.Keys[0])) > 0;
+        ? key.SequenceCompareTo(InstantKey.DayBefore(last.Keys[0])) < 0
+        : key.SequenceCompareTo(InstantKey.DayAfter(last.Keys[0])) > 0;
 
     private IEnumerable<SqliteStatement> InCollection(IReadOnlyList<KeyRange> ranges, bool descending, string? after)
     {

@@ -206,7 +206,7 @@ internal sealed partial class ListExecutor(
             throw row.Long(0) < 0 ? new DamagedVersionException(query.Collection, VersionTrail.IndexOf(-row.Long(0))) : DamageEvidence.Document(query.Collection, document.Id);
         }
 
-        if (_index is { } index && !IsAmong(row.Blob(7), document.IndexKeys(index.Path, query.Order.HasMoments)) && !IsAmong(row.Blob(7), document.IndexKeys(index.Path, hasMoments: false)))
+        if (_index is { } index && !IsAmong(row.Blob(7), document.IndexKeys(index.Path, query.Order.HasInstants)) && !IsAmong(row.Blob(7), document.IndexKeys(index.Path, hasInstants: false)))
         {
             throw new DamagedIndexException(index.Number);
         }

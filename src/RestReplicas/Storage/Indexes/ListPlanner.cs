@@ -41,7 +41,7 @@ internal sealed class ListPlanner(SqliteConnection connection, ListQuery query, 
 
         if (inOrder is not null)
         {
-            var way = stateOfOrder == IndexState.Moving && CountEntries(inOrder, [MomentKey.Candidates], 1) > 0 ? ListWay.NearlyInOrder : ListWay.InOrder;
+            var way = stateOfOrder == IndexState.Moving && CountEntries(inOrder, [InstantKey.Candidates], 1) > 0 ? ListWay.NearlyInOrder : ListWay.InOrder;
             yield return new(way, FilteredRanges(inOrder.Path, stateOfOrder) ?? [KeyRange.All], inOrder);
         }
         else if (isById)
@@ -127,11 +127,11 @@ internal sealed class ListPlanner(SqliteConnection connection, ListQuery query, 
 
     /// <summary>
     /// Returns the key ranges to read in an index for a filter. An index stores a time as its moment, or as its text until the index is rewritten. If
-    /// the filter may compare the other form, the ranges are extended by a day (<see cref="MomentKey.WithDays"/>).
+    /// the filter may compare the other form, the ranges are extended by a day (<see cref="InstantKey.WithDays"/>).
     /// </summary>
     private IReadOnlyList<KeyRange> RangesIn(IndexState state, Filter filter) =>
-        !query.Order.HasMoments || filter.Path.Names.Count == 0 || (filter.ComparesMoments && state == IndexState.Complete) ? filter.Ranges
-            : KeyRange.Cut(filter.Ranges.SelectMany(range => range.IsPoint && state == IndexState.Complete ? [range] : MomentKey.WithDays(range)));
+        !query.Order.HasInstants || filter.Path.Names.Count == 0 || (filter.ComparesInstants && state == IndexState.Complete) ? filter.Ranges
+            : KeyRange.Cut(filter.Ranges.SelectMany(range => range.IsPoint && state == IndexState.Complete ? [range] : InstantKey.WithDays(range)));
 
     public long CountDocuments()
     {

@@ -93,7 +93,7 @@ public sealed class DocumentReader(DataDirectory directory, StorageOptions optio
     private (Position Applied, PastMoment? At, T Result) Execute<T>(ListQuery query, Func<ListExecutor, T> execute, CancellationToken cancelled) => ReadState((reader, applied) =>
     {
         var connection = reader.Connection;
-        query = query is not { Filters: [], Order.Paths: [] } && reader.HasMoments ? query.WithMoments() : query;
+        query = query is not { Filters: [], Order.Paths: [] } && reader.HasInstants ? query.WithInstants() : query;
         var past = query.At is { } at ? PastMoment.Find(connection, at, query.Collection) : null;
         var distrusted = new HashSet<long>();
         while (true)

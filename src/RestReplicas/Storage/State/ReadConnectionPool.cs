@@ -14,7 +14,7 @@ internal sealed class ReadConnection(string file) : IDisposable
     private SqliteStatement? _document;
     private EntryReader? _entries;
     private ChangeHistoryReader? _history;
-    private bool _hasMoments;
+    private bool _hasInstants;
 
     public string File { get; } = file;
 
@@ -28,7 +28,7 @@ internal sealed class ReadConnection(string file) : IDisposable
     public ChangeHistoryReader History => _history ??= new(Connection, Entries);
 
     /// <summary>Whether the cluster has reached <see cref="ClusterLevel.Moments"/>. The level never falls, so a true result is cached.</summary>
-    public bool HasMoments => _hasMoments = _hasMoments || Schema.LevelOf(Connection) >= ClusterLevel.Moments;
+    public bool HasInstants => _hasInstants = _hasInstants || Schema.LevelOf(Connection) >= ClusterLevel.Moments;
 
     public void Dispose() => Connection.Dispose();
 }

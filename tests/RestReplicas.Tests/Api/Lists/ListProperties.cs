@@ -85,7 +85,7 @@ public class ListProperties
         await world.RunAll([.. documents.Select(d => StoreWorld.Put(d.Id, d.Body))]);
         await Eventually.Holds(() => world.Reader.Indexes("things").Indexes.All(i => i.Progress is null));
 
-        Compare(world, documents, Filters, hasMoments: false);
+        Compare(world, documents, Filters, hasInstants: false);
     }
 
     [Fact]
@@ -116,8 +116,8 @@ public class ListProperties
     {
         var key = ValueKey.OfString(System.Text.Encoding.UTF8.GetBytes(text));
 
-        Assert.Equal(moment ?? text, System.Text.Encoding.UTF8.GetString(ValueKey.TextOf(MomentKey.Of(key))));
-        Assert.Equal(MomentKey.Of(key), ValueKey.TextOf(MomentKey.Of(ValueKey.OfMember(key))) is var member ? [key[0], .. member] : []);
+        Assert.Equal(moment ?? text, System.Text.Encoding.UTF8.GetString(ValueKey.TextOf(InstantKey.Of(key))));
+        Assert.Equal(InstantKey.Of(key), ValueKey.TextOf(InstantKey.Of(ValueKey.OfMember(key))) is var member ? [key[0], .. member] : []);
     }
 
     /// <summary>An upgrade moves them in indexes in the background, and lists and writes go on meanwhile.</summary>
@@ -131,7 +131,7 @@ public class ListProperties
         using var world = new StoreWorld();
         await world.RunAll([.. documents.Select(d => StoreWorld.Put(d.Id, d.Body)), Index("i", "a"), Index("j", "a[]"), Index("k", "b[]"), Index("l", "b.0"), Index("m", "missing")]);
         await Eventually.Holds(() => world.Reader.Indexes("things").Indexes.All(i => i.Progress is null));
-        Compare(world, documents, FiltersOf(times), hasMoments: false);
+        Compare(world, documents, FiltersOf(times), hasInstants: false);
 
         OpenWith(room: 0); // indexes wait for it
         await Eventually.Holds(() => world.IsLow);
@@ -141,15 +141,15 @@ public class ListProperties
         Assert.IsType<ListPage>(After("2026-12-31T12:00:00\0"));
         Assert.IsType<ListPage>(After("text"));
         Assert.IsType<ListPage>(After("", path: "missing", rows: 10)); // an index without times is in order, however many keys are equal
-        Compare(world, documents, FiltersOf(times), hasMoments: true);
+        Compare(world, documents, FiltersOf(times), hasInstants: true);
         documents = [.. documents.Skip(10).Zip(bodies.Draw(70).Cast<string?>().Concat(Enumerable.Repeat<string?>(null, 70)), (d, body) => (d.Id, body ?? d.Body))];
         await world.RunAll([.. documents.Take(70).Select(d => StoreWorld.Put(d.Id, d.Body)), .. Enumerable.Range(0, 10).Select(i => StoreWorld.Delete($"d{i * 37 % 150:D3}"))]);
-        Compare(world, documents, FiltersOf(times), hasMoments: true);
+        Compare(world, documents, FiltersOf(times), hasInstants: true);
 
         OpenWith(room: long.MaxValue);
         await world.RunAll([Index("i2", "a"), Index("j2", "a[]"), Index("k2", "b[]"), Index("l2", "b.0"), Index("m2", "missing")]);
         await Eventually.Holds(() => world.Query("SELECT count(*) FROM index_contents WHERE state <> 2").Single() == 0);
-        Compare(world, documents, FiltersOf(times), hasMoments: true);
+        Compare(world, documents, FiltersOf(times), hasInstants: true);
         Assert.Equal(0, world.Query("SELECT count(*) FROM (SELECT key, id FROM index_entries e JOIN indexes USING (number) GROUP BY path, key, id HAVING count(*) <> 2)").Single());
         Assert.Empty(world.Damage);
 
@@ -168,7 +168,7 @@ public class ListProperties
     }
 
     /// <summary>Compares lists of the world with those of the plainest rules.</summary>
-    private static void Compare(StoreWorld world, List<(string Id, string Body)> documents, Gen<(string Path, string Relation, string Value)> filters, bool hasMoments)
+    private static void Compare(StoreWorld world, List<(string Id, string Body)> documents, Gen<(string Path, string Relation, string Value)> filters, bool hasInstants)
     {
         var any = from some in filters.ArrayOf(2) from many in Gen.Choose(0, 2) from sort in Sorts from limits in Limits select (filters: some.Take(many).ToList(), sort, limits);
 
@@ -184,9 +184,9 @@ public class ListProperties
             Gen.OneOf(any, any, any, alike).ToArbitrary(),
             tried =>
             {
-                var found = documents.Where(d => tried.filters.All(f => hasMoments
+                var found = documents.Where(d => tried.filters.All(f => hasInstants
                     ? NaiveList.HoldsWithMoments(d.Body, f.Path, f.Relation, f.Value)
-                    : NaiveList.Holds(d.Body, f.Path, f.Relation, f.Value))).Select(d => (d.Id, Body: hasMoments ? NaiveList.Moments(d.Body) : d.Body)).ToList();
+                    : NaiveList.Holds(d.Body, f.Path, f.Relation, f.Value))).Select(d => (d.Id, Body: hasInstants ? NaiveList.Moments(d.Body) : d.Body)).ToList();
                 found.Sort((a, b) => NaiveList.Compare(a, b, tried.sort));
                 Assert.Equal(found.Select(d => d.Id), Walk(world, tried.filters, tried.sort, tried.limits));
             })

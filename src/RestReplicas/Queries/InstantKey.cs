@@ -1,24 +1,24 @@
 namespace RestReplicas.Queries;
 
 /// <summary>
-/// Compares times in RFC 3339 format with <c>Z</c> or an offset as moments, from <see cref="Protocol.ClusterLevel.Moments"/> on. The key of
-/// a moment is its text in UTC without <c>Z</c> and trailing zeros, followed by a zero byte. So moments and all other texts have one common
-/// order: <c>2026-12-22</c>, <c>2026-12-22T00:00:00Z</c>, <c>2026-12-22T01:00:00.5+01:00</c>, <c>2026-12-23</c>.
+/// Compares times in RFC 3339 format with <c>Z</c> or an offset as instants, from <see cref="Protocol.ClusterLevel.Moments"/> on. The key
+/// of an instant is its text in UTC without <c>Z</c> and trailing zeros, followed by a zero byte. So instants and all other texts have one
+/// common order: <c>2026-12-22</c>, <c>2026-12-22T00:00:00Z</c>, <c>2026-12-22T01:00:00.5+01:00</c>, <c>2026-12-23</c>.
 /// </summary>
-internal static class MomentKey
+internal static class InstantKey
 {
     private const string Minute = "yyyy-MM-dd'T'HH:mm";
 
     private const int MinuteLength = 16;
 
-    /// <summary>The maximum length of a text that can be a moment. An index stores such a text completely.</summary>
+    /// <summary>The maximum length of a text that can be an instant. An index stores such a text completely.</summary>
     private const int MaxLength = 64;
 
     /// <summary>The keys of texts that begin with a digit. Only these can be times.</summary>
     public static readonly KeyRange Candidates = new(ValueKey.OfString("0"u8), ValueKey.OfString(":"u8));
 
     /// <summary>
-    /// Converts the key of a value, or of an array's member, to the key of its moment. Returns the key unchanged if
+    /// Converts the key of a value, or of an array's member, to the key of its instant. Returns the key unchanged if
     /// the value is not a time.
     /// </summary>
     public static byte[] Of(byte[] key)
@@ -39,11 +39,11 @@ internal static class MomentKey
             return key;
         }
 
-        var moment = new byte[start + MinuteLength + seconds.Length + 1];
-        key.AsSpan(0, start).CopyTo(moment);
-        minute.TryFormat(moment.AsSpan(start), out _, Minute, CultureInfo.InvariantCulture);
-        seconds.CopyTo(moment, start + MinuteLength);
-        return moment;
+        var instant = new byte[start + MinuteLength + seconds.Length + 1];
+        key.AsSpan(0, start).CopyTo(instant);
+        minute.TryFormat(instant.AsSpan(start), out _, Minute, CultureInfo.InvariantCulture);
+        seconds.CopyTo(instant, start + MinuteLength);
+        return instant;
     }
 
     /// <summary>
@@ -59,17 +59,17 @@ internal static class MomentKey
             text[^6] = (byte)'+';
         }
 
-        var moment = Of(text);
-        if (moment == text)
+        var instant = Of(text);
+        if (instant == text)
         {
             return key;
         }
 
-        return isNext ? ValueKey.Next(moment) : moment;
+        return isNext ? ValueKey.Next(instant) : instant;
     }
 
     /// <summary>
-    /// Returns the range extended by a day at each end, because the text of a time and its moment in UTC can sort up to a day apart.
+    /// Returns the range extended by a day at each end, because the text of a time and its instant in UTC can sort up to a day apart.
     /// </summary>
     public static IEnumerable<KeyRange> WithDays(KeyRange range) => [range, .. DaysAt(range.From, 10), .. DaysAt(range.To, int.MaxValue)];
 
