@@ -90,7 +90,8 @@ internal sealed class Retention(Catalog catalog, ArchivedCluster own, BackupOpti
         && own.Backups is [.., var oldest]
         && (record.Name.Position.Index, record.Name.At).CompareTo((oldest.Index, oldest.Name.At)) < 0;
 
+    /// <summary>While the log is archived, the latest record stays: it also names the key of files that were not listed yet.</summary>
     private bool IsBeforeAllLogFiles(LogRecord record, LogFile? oldest) => oldest is null
-        ? own.Backups.Count > 0 && record.First < own.Backups[^1].Index
+        ? options.LogEvery == TimeSpan.Zero
         : own.Records.OfType<LogRecord>().Any(later => record.First < later.First && later.First <= oldest.First);
 }

@@ -43,6 +43,18 @@ public sealed class ScheduleCaseTests
     }
 
     [Fact]
+    public async Task The_record_of_the_logs_key_stays_when_a_backup_is_ahead_of_all_log_files()
+    {
+        var node = _site.Create().Nodes[0];
+        await node.Archiver.Poll(isLast: false, Cancelled);
+        _site.Clusters[0].Write();
+        await node.Schedule.Poll(Cancelled);
+
+        Assert.Empty(Place.Logs);
+        Assert.Contains(Place.Files.Values, file => file.Name is LogRecord);
+    }
+
+    [Fact]
     public async Task A_new_backup_stays_although_a_wrong_clock_makes_it_the_oldest()
     {
         var cluster = _site.Create();
