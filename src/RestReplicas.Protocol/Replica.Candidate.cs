@@ -45,6 +45,7 @@ public sealed partial class Replica
             RequestSave(hard: true, removeFrom: null, []);
         }
 
+        GiveUpEntriesWithoutSpace();
         if (_role != Role.Follower || HasRecentLeader || _now.Clock < _campaignAt || DefersToOthers || !CanCampaign)
         {
             return;

@@ -22,6 +22,19 @@ public sealed partial class Replica
     private bool HasSpace(Voter voter) =>
         IsSelf(voter) ? !StorageLow : _followers.GetValueOrDefault(voter.Name) is { StorageLow: false } follower && IsHealthy(follower);
 
+    /// <summary>
+    /// Without a leader, entries that wait for space would make this node refuse every candidate that lacks them, while it cannot campaign
+    /// itself. So it saves its term again. That save does not wait: if it fails, the node restarts without those entries.
+    /// </summary>
+    private void GiveUpEntriesWithoutSpace()
+    {
+        var isSavingTerm = _termTicket > _saves.CompletedTicket;
+        if (_outOfSpace && !HasRecentLeader && _saves.SavedIndex < _log.LastIndex && !isSavingTerm)
+        {
+            _termTicket = RequestSave(hard: true, removeFrom: null, []);
+        }
+    }
+
     /// <summary>A node that cannot save or apply entries cannot answer writes, so it neither leads nor campaigns.</summary>
     private void OnOutOfSpace(bool outOfSpace)
     {

@@ -31,7 +31,7 @@ public sealed partial class Node
 
         if (DiskErrors.IsCausedByFullDisk(cause))
         {
-            OnSaveFoundNoSpace();
+            OnSaveFoundNoSpace(cause);
         }
         else
         {
@@ -45,10 +45,13 @@ public sealed partial class Node
         _restartAt = _restartedAt is { } last && last + RestartDelay > _now.Clock ? last + RestartDelay : _now.Clock;
     }
 
-    private void OnSaveFoundNoSpace()
+    private void OnSaveFoundNoSpace(Exception cause)
     {
         _log.SaveFoundNoSpace();
-        if (View is { Role: Role.Leader, Followers: [] })
+
+        // If only the index of the WAL could not grow, the WAL may have the transaction.
+        var isUnwritten = cause.GetBaseException() is SqliteException { SqliteErrorCode: SQLitePCL.raw.SQLITE_FULL };
+        if (isUnwritten && View is { Role: Role.Leader, Followers: [] })
         {
             _writes!.RefuseUnsaved(View.Saved);
         }

@@ -72,4 +72,14 @@ public sealed class FullDiskTests : BenchTest
         Assert.False(Bench.View.Low);
         Assert.Contains(Bench.Pass(3000), Peers.AsksForVote);
     }
+
+    [Fact]
+    public void A_follower_whose_entries_wait_for_space_saves_its_term_once_when_it_loses_its_leader()
+    {
+        Bench.Ask(Peers.Append(2, 1, Peers.At(1, 1), [1]));
+        Bench.Step(new OutOfSpace(true));
+
+        Assert.DoesNotContain(Bench.Pass(500), effect => effect is Save);
+        Assert.Single(Bench.Pass(10_000), effect => effect is Save { Hard: not null });
+    }
 }
