@@ -1,3 +1,4 @@
+using Microsoft.AspNetCore.Connections;
 using RestReplicas.Api.Hosting;
 using RestReplicas.Configuration.Loading;
 using RestReplicas.Replication;
@@ -51,13 +52,8 @@ internal static class OpenCommand
             throw new StartupException("The standard output is closed, so nobody can read the replica's address. It is not started.");
         }
 
-        await using var app = Create(compose, temporary.Data);
+        await using var app = await Start(compose, temporary);
         var node = app.Services.GetRequiredService<Node>();
-        node.StopsTime = true;
-        app.Use(ReadOnlyMiddleware.Serve);
-        ShutdownTimeout.Start(app);
-        temporary.StopOnSignal(app.Lifetime.StopApplication);
-        await app.StartAsync();
         await node.WaitForStatus(status => status.Leads, TimeSpan.FromMinutes(1), app.Lifetime.ApplicationStopping);
         var url = node.Status.Address.PublicUrl;
         var time = DateTimeOffset.FromUnixTimeMilliseconds(state.LastTimestamp);
@@ -66,6 +62,33 @@ internal static class OpenCommand
             $"{url} shows the state after {state.Last}, of {time:yyyy-MM-dd HH:mm:ss} UTC. Ctrl-C ends and removes it."));
         await app.WaitForShutdownAsync();
         return restored.ExitCode;
+    }
+
+    /// <summary>Another program can take a free port before the replica binds it. The replica then tries other ports.</summary>
+    private static async Task<WebApplication> Start(Func<WebApplicationBuilder, WebApplication> compose, TemporaryData temporary)
+    {
+        const int Attempts = 5;
+        for (var attempt = 1; ; attempt++)
+        {
+            var app = Create(compose, temporary.Data);
+            try
+            {
+                app.Services.GetRequiredService<Node>().StopsTime = true;
+                app.Use(ReadOnlyMiddleware.Serve);
+                ShutdownTimeout.Start(app);
+                temporary.StopOnSignal(app.Lifetime.StopApplication);
+                await app.StartAsync();
+                return app;
+            }
+            catch (Exception e)
+            {
+                await app.DisposeAsync();
+                if (attempt == Attempts || e is not IOException { InnerException: AddressInUseException })
+                {
+                    throw;
+                }
+            }
+        }
     }
 
     private static WebApplication Create(Func<WebApplicationBuilder, WebApplication> compose, string data)
