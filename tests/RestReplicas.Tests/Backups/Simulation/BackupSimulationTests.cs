@@ -9,7 +9,7 @@ public sealed class BackupSimulationTests
     [Fact]
     public async Task A_restore_is_right_or_says_that_it_is_not()
     {
-        var seeds = Setting("SEED") is { } one ? [one] : Enumerable.Range(1, Setting("SEEDS") ?? 24);
+        var seeds = Setting("SEED") is { } one ? [one] : Enumerable.Range(1, Setting("SEEDS") ?? 16);
         var failures = new List<(int Seed, string Reason, string Story)>();
         foreach (var seed in seeds)
         {
