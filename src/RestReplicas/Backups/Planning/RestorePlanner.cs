@@ -78,7 +78,17 @@ internal static class RestorePlanner
         }
 
         var isLogAhead = request is { At: not null, Backup: null } && chosen.LastWrite > request.Now + Times.Tolerance;
-        return isLogAhead ? Refusals.LogAhead(catalog, chosen, request) : RestorePath.Plan(catalog, chosen, request);
+        if (isLogAhead)
+        {
+            return Refusals.LogAhead(catalog, chosen, request);
+        }
+
+        // A cluster whose creation is unknown may not have existed at that time. Its parent may then have had other writes.
+        var decision = RestorePath.Plan(catalog, chosen, request);
+        var mayNotHaveExisted = existing.Count > 1 && chosen.Origin is null && chosen.FirstFile > request.At;
+        return mayNotHaveExisted && decision is RestorePlan plan && plan.Backup.Record.Id != chosen.Id
+            ? Refusals.SeveralClusters(existing, request)
+            : decision;
     }
 
     /// <summary>

@@ -48,7 +48,8 @@ internal static class Succession
     /// <summary>The record with which a living cluster shows that it has written since others saw it; null if none is needed.</summary>
     public static AliveRecord? ProofOfLife(Catalog catalog, ArchivedCluster cluster, string name)
     {
-        var unrecorded = catalog.Clusters.Where(other => other != cluster && SeemsLater(other, cluster, catalog.Now));
+        // Times that are in the future by this node's clock need not be so by the clock of a restore.
+        var unrecorded = catalog.Clusters.Where(other => other != cluster && SeemsLater(other, cluster, now: other.LastFile));
         var seen = catalog.SightingsOf(cluster.Id).Select(sighting => sighting.Seen.Stamp)
             .Concat(unrecorded.Select(other => other.LastFile))
             .Where(stamp => stamp >= cluster.Progress.Stamp)

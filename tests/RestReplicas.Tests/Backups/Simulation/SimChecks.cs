@@ -92,7 +92,9 @@ internal sealed class SimChecks
         var restore = await Recover();
         if (restore is { ExitCode: 0, Cluster: { } chosen } && chosen != used)
         {
-            Assert.True(CannotBeToldFrom(used, chosen), $"{chosen} is restored, and {used} is in use");
+            var isPlaceSound = (_accidents & (Accidents.Outages | Accidents.LostFiles)) == 0;
+            var canAnswer = isPlaceSound && used is { Runs: true, IsEarlierRelease: false };
+            Assert.True(!canAnswer && CannotBeToldFrom(used, chosen), $"{chosen} is restored, and {used} is in use");
         }
 
         if ((_accidents & (Accidents.Copies | Accidents.LostFiles)) == 0 && !IsUnrecordedWithWrongClocks && Place.Backups.Any())
@@ -130,7 +132,7 @@ internal sealed class SimChecks
         var isRight = chosen == used && restore.History.Count >= Math.Min(expected, used.Count - 1);
         var isJustBegun = at < used.Created.AddMinutes(3);
         Assert.True(
-            isRight || isJustBegun || (chosen != used && CannotBeToldFrom(used, chosen)),
+            isRight || isJustBegun || (chosen != used && chosen.Created < at && CannotBeToldFrom(used, chosen)),
             $"--at {at:MM-dd HH:mm:ss} gives {restore.History.Count} entries of {chosen}, and not {expected} of {used}");
     }
 
