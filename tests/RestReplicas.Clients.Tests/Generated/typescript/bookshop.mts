@@ -136,11 +136,22 @@ async function longer(pages: number): Promise<string[]> {
   return data?.items.map((item) => (item.document as Book).title) ?? [];
 }
 
-/** What happened to a book, in commit order; any node could go on telling from 'next'. */
+/** What happened to a deleted book, in commit order. A node may be behind, so this goes on from 'next' until the deletion has come. */
 async function history(id: string): Promise<string[]> {
-  const { data } = await client.GET("/v1/{collection}/_changes", { params: { path: { collection }, query: { since: "0", wait: 10000 } } });
+  const kinds: string[] = [];
+  let since = "0";
+  while (!kinds.includes("deleted")) {
+    const page = await changes(since);
+    kinds.push(...page.events.flatMap((event) => event.changes).filter((change) => change.id === id).map((change) => change.kind));
+    since = page.next;
+  }
+  return kinds;
+}
+
+async function changes(since: string) {
+  const { data } = await client.GET("/v1/{collection}/_changes", { params: { path: { collection }, query: { since, wait: 10000 } } });
   assert(typeof data === "object"); // a string would be server-sent events, for Accept: text/event-stream
-  return data.events.flatMap((event) => event.changes).filter((change) => change.id === id).map((change) => change.kind);
+  return data;
 }
 
 /** Page after page, until there is no next one. */
