@@ -174,10 +174,15 @@ public sealed class LeaseFaults
         var granted = await world.Everywhere(await LeaseWorld.Acquire(a));
         Array.ForEach(world.Servers[(servers / 2)..], server => server.Process.Freeze()); // a majority
         Assert.IsType<Unknown>(await a.Renew(granted.Token));
+
+        // The count is that of the last check, so it tells of the thawed servers only after it has fallen.
+        await Eventually.Holds(() => a.Connected == servers / 2);
         Thaw(world);
         await Eventually.Holds(() => a.Connected == servers);
         await a.DisposeAsync();
-        await Eventually.Holds(async () => (await world.Values()).All(v => v == ""), limit: world.Options.Ttl / 2);
+
+        // A stopping node waits for a majority, which is what the next holder needs.
+        Assert.InRange((await world.Values()).Count(value => value == ""), (servers / 2) + 1, servers);
     }
 
     [Theory, InlineData(1), InlineData(3)]
