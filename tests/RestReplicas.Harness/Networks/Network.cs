@@ -119,6 +119,7 @@ internal sealed class Network : IAsyncDisposable
     {
         private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
         private readonly CancellationTokenSource _end = new();
+        private readonly SemaphoreSlim _lookups = new(1);
         private readonly Func<int, int, (Link There, Link Back)?> _links;
         private readonly int _target;
         private readonly Task _accepting;
@@ -139,6 +140,7 @@ internal sealed class Network : IAsyncDisposable
             await _accepting;
             _listener.Dispose();
             _end.Dispose();
+            _lookups.Dispose();
         }
 
         private async Task Accept()
@@ -167,7 +169,7 @@ internal sealed class Network : IAsyncDisposable
             {
                 try
                 {
-                    if (!HasLeft(client) && _links(((IPEndPoint)client.Client.RemoteEndPoint!).Port, Port) is var (there, back))
+                    if (await FindLinks(client.Client, end.Token) is var (there, back))
                     {
                         await there.Pass(end.Token);
                         await server.ConnectAsync(IPAddress.Loopback, _target, end.Token);
@@ -187,8 +189,22 @@ internal sealed class Network : IAsyncDisposable
             }
         }
 
-        /// <summary>Whether a caller has given up before he sent anything.</summary>
-        private static bool HasLeft(TcpClient client) => client.Client.Poll(0, SelectMode.SelectRead) && client.Client.Available == 0;
+        /// <summary>
+        /// Looks up one caller at a time, and none that has given up meanwhile. On a busy machine, callers that time out and connect again
+        /// would otherwise cause more lookups than can be finished.
+        /// </summary>
+        private async Task<(Link There, Link Back)?> FindLinks(Socket client, CancellationToken cancellationToken)
+        {
+            await _lookups.WaitAsync(cancellationToken);
+            try
+            {
+                return Sockets.IsEstablished(client) ? _links(((IPEndPoint)client.RemoteEndPoint!).Port, Port) : null;
+            }
+            finally
+            {
+                _lookups.Release();
+            }
+        }
 
         private static async Task Pump(NetworkStream from, NetworkStream to, Link link, CancellationToken cancellationToken)
         {
