@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # LIMIT 1800
+# ALONE
 source tests/pages/lib.bash
 # docs/development.md, Tests: those that tests/run leaves out.
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# LIMIT 1800
+# LIMIT 2400
 source tests/pages/lib.bash
 # docs/upgrades.md, from released versions, which are built from the history.
 
