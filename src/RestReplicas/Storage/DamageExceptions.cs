@@ -11,7 +11,8 @@ public sealed class DamagedStateException(string message, Exception? cause = nul
 public sealed class DamagedDiskException(string sentence, Exception? cause = null) : StartupException(sentence, cause);
 
 /// <summary>A log entry does not match its checksum. A committed one can be repaired from another node (PROTOCOL.md, Damage).</summary>
-public sealed class DamagedEntryException(Position position) : IOException($"The log entry at {position} is damaged: it does not match its checksum.")
+public sealed class DamagedEntryException(Position position)
+    : IOException($"The log entry at {position} is damaged: it does not match its checksum.")
 {
     public long Index => position.Index;
 }
@@ -24,7 +25,8 @@ internal sealed class DamagedIndexException(long number) : Exception($"Index num
 
 /// <summary>A former version of a document does not match its hash. The documents are intact.</summary>
 /// <param name="through">The index of the entry that replaced or deleted the version.</param>
-internal sealed class DamagedVersionException(string collection, long through) : Exception($"A former version in '{collection}' does not match its hash.")
+internal sealed class DamagedVersionException(string collection, long through)
+    : Exception($"A former version in '{collection}' does not match its hash.")
 {
     public long Through => through;
 }
@@ -46,13 +48,25 @@ internal static class DamageEvidence
         _ => null,
     };
 
-    /// <summary>The reason why a node cannot start. The node can replace the disk only after a <see cref="DamagedDiskException"/>.</summary>
+    /// <summary>
+    /// The reason why a node cannot start. The node can replace the disk only after a <see cref="DamagedDiskException"/>.
+    /// </summary>
     /// <param name="connection">The connection that failed, still open; null if it could not be opened.</param>
-    public static StartupException Refusal(string file, Exception cause, sqlite3? connection) =>
-        ReadFailureException.ReadErrorOf(cause, connection) is { } unread ? ReadFailureException.Refusal(file, unread, cause)
-        : cause is SqliteException or (IOException and not DamagedEntryException) && Evidence(cause) is null
-            ? new StartupException($"'{file}' cannot be used: {cause.Message}", cause)
-        : new DamagedDiskException($"'{file}' is damaged: {cause.Message}", cause);
+    public static StartupException Refusal(string file, Exception cause, sqlite3? connection)
+    {
+        if (ReadFailureException.ReadErrorOf(cause, connection) is { } readError)
+        {
+            return ReadFailureException.Refusal(file, readError, cause);
+        }
+
+        var isStorageError = cause is SqliteException or (IOException and not DamagedEntryException);
+        if (isStorageError && Evidence(cause) is null)
+        {
+            return new StartupException($"'{file}' cannot be used: {cause.Message}", cause);
+        }
+
+        return new DamagedDiskException($"'{file}' is damaged: {cause.Message}", cause);
+    }
 
     public static DamagedStateException Document(string collection, string id) =>
         new($"The document {collection}/{id} does not match its hash.");

@@ -6,10 +6,14 @@ namespace RestReplicas.Storage;
 // crash never leaves a mixture of two.
 public sealed partial class DataDirectory
 {
-    /// <summary>The file that marks a generation that was never current: a crash can leave it incomplete, and nothing depends on it.</summary>
+    /// <summary>
+    /// The file that marks a generation that was never current: a crash can leave it incomplete, and nothing depends on it.
+    /// </summary>
     private const string Unfinished = "unfinished";
 
-    /// <summary>The file that marks the state of a generation as damaged. It contains the reason, and is deleted with the generation.</summary>
+    /// <summary>
+    /// The file that marks the state of a generation as damaged. It contains the reason, and is deleted with the generation.
+    /// </summary>
     private const string DamagedMark = "damaged";
 
     private const string DatabaseName = "replica.db";
@@ -35,7 +39,8 @@ public sealed partial class DataDirectory
 
         if (!DurableFiles.Exists(Path.Combine(path, name, DatabaseName)))
         {
-            throw new DamagedDiskException($"The data directory '{path}' is damaged: '{name}/{DatabaseName}' is missing, although 'current' names it.");
+            throw new DamagedDiskException(
+                $"The data directory '{path}' is damaged: '{name}/{DatabaseName}' is missing, although 'current' names it.");
         }
 
         return name;
@@ -49,7 +54,8 @@ public sealed partial class DataDirectory
             if (!DurableFiles.Exists(Path.Combine(generation, Unfinished)))
             {
                 throw new DamagedDiskException(
-                    $"The data directory '{path}' is damaged: it holds '{Path.GetFileName(generation)}', but no file 'current' that says whether it is in use.");
+                    $"The data directory '{path}' is damaged: it holds '{Path.GetFileName(generation)}', "
+                    + "but no file 'current' that says whether it is in use.");
             }
         }
 
@@ -69,13 +75,15 @@ public sealed partial class DataDirectory
     }
 
     /// <summary>
-    /// Creates a generation. If one with this name exists, it was never current, and is replaced. The new generation is marked as unfinished before it gets its
-    /// name. Returns the path of a pointer file: renaming it to <c>current</c> makes the generation current. The file and the generation are durable.
+    /// Creates a generation. If one with this name exists, it was never current, and is replaced. The new generation is marked as
+    /// unfinished before it gets its name. Returns the path of a pointer file: renaming it to <c>current</c> makes the generation current.
+    /// The file and the generation are durable.
     /// </summary>
     /// <param name="fill">Puts a database into the directory.</param>
     private static string CreateGeneration(string path, string name, Action<string> fill)
     {
-        var (created, nameless) = (Path.Combine(path, name), Path.Combine(path, "making"));
+        var created = Path.Combine(path, name);
+        var nameless = Path.Combine(path, "making");
         if (Directory.Exists(created))
         {
             Directory.Delete(created, recursive: true);
@@ -100,11 +108,16 @@ public sealed partial class DataDirectory
         }
     }
 
-    private static string Next(string generation) => $"gen-{long.Parse(generation.AsSpan(4), CultureInfo.InvariantCulture) + 1}";
+    private static string Next(string generation)
+    {
+        var number = long.Parse(generation.AsSpan(4), CultureInfo.InvariantCulture);
+        return $"gen-{number + 1}";
+    }
 
     /// <summary>
-    /// Makes the new generation current by renaming its pointer file. Both are already durable. If renaming fails, it is not known which generation
-    /// is current, so the process must stop. The next start can use either: they have the same term, vote and acknowledged entries.
+    /// Makes the new generation current by renaming its pointer file. The generation and the file are already durable. If renaming fails,
+    /// it is not known which generation is current, so the process must stop. The next start can use either generation: they have the same
+    /// term, vote and acknowledged entries.
     /// </summary>
     private void Switch(string name, string pointer)
     {

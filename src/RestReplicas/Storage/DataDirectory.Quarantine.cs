@@ -27,8 +27,9 @@ public sealed partial class DataDirectory
         {
             lock (_switching)
             {
-                (var name, QuarantineNote) = Quarantine(Root, _clusterName, reason);
-                _database = Path.Combine(Root, name, DatabaseName);
+                var (generation, note) = Quarantine(Root, _clusterName, reason);
+                QuarantineNote = note;
+                _database = Path.Combine(Root, generation, DatabaseName);
             }
 
             Switched?.Invoke();
@@ -40,8 +41,8 @@ public sealed partial class DataDirectory
     }
 
     /// <summary>
-    /// Records the cluster of this disk. On a voter, it also deletes all but the newest quarantined disks of that cluster, because a voter has all
-    /// acknowledged data. Quarantined disks of other clusters may be the only copy of their data, and stay.
+    /// Records the cluster of this disk. On a voter, it also deletes all but the newest quarantined disks of that cluster, because a voter
+    /// has all acknowledged data. Quarantined disks of other clusters may be the only copy of their data, and stay.
     /// </summary>
     public void BelongsTo(ClusterId cluster, bool votes)
     {
@@ -58,7 +59,11 @@ public sealed partial class DataDirectory
             foreach (var old in quarantined.Where(old => votes && IsOf(cluster, old)).SkipLast(MaxQuarantined))
             {
                 // Delete the file with the cluster's name last, so that the next start can continue after a crash.
-                Directory.EnumerateDirectories(old).ToList().ForEach(generation => Directory.Delete(generation, recursive: true));
+                foreach (var generation in Directory.GetDirectories(old))
+                {
+                    Directory.Delete(generation, recursive: true);
+                }
+
                 Directory.Delete(old, recursive: true);
             }
         }
@@ -68,14 +73,18 @@ public sealed partial class DataDirectory
         }
     }
 
-    private static bool IsOf(ClusterId cluster, string directory) =>
-        File.Exists(Path.Combine(directory, OwnerFile)) && File.ReadAllText(Path.Combine(directory, OwnerFile)) == $"{cluster}";
+    private static bool IsOf(ClusterId cluster, string directory)
+    {
+        var owner = Path.Combine(directory, OwnerFile);
+        return File.Exists(owner) && File.ReadAllText(owner) == $"{cluster}";
+    }
 
     private static DataDirectory OpenOrReplace(string path, string clusterName, FileStream lockFile, long cacheBytes)
     {
         try
         {
-            var directory = new DataDirectory(path, clusterName, lockFile, ReadCurrentOrThrow(path) ?? CreateNew(path, clusterName), cacheBytes);
+            var generation = ReadCurrentOrThrow(path) ?? CreateNew(path, clusterName);
+            var directory = new DataDirectory(path, clusterName, lockFile, generation, cacheBytes);
             Schema.Check(directory.Database, clusterName);
             return directory;
         }
@@ -92,7 +101,8 @@ public sealed partial class DataDirectory
     /// </summary>
     private static (string Generation, string Note) Quarantine(string path, string clusterName, string reason)
     {
-        var quarantine = Path.Combine(path, QuarantinePrefix + DateTime.UtcNow.ToString("yyyyMMdd'T'HHmmss.fff'Z'", CultureInfo.InvariantCulture));
+        var time = DateTime.UtcNow.ToString("yyyyMMdd'T'HHmmss.fff'Z'", CultureInfo.InvariantCulture);
+        var quarantine = Path.Combine(path, QuarantinePrefix + time);
         Directory.CreateDirectory(quarantine);
         File.WriteAllText(Path.Combine(quarantine, "why"), reason + "\n");
         var pointer = Path.Combine(path, Current);

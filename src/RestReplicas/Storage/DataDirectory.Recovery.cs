@@ -44,7 +44,8 @@ public sealed partial class DataDirectory
         path = Path.GetFullPath(path);
         try
         {
-            if (from is null ? !Directory.Exists(path) : !File.Exists(from))
+            var sourceExists = from is null ? Directory.Exists(path) : File.Exists(from);
+            if (!sourceExists)
             {
                 throw new StartupException($"There is no '{from ?? path}'.");
             }
@@ -55,20 +56,13 @@ public sealed partial class DataDirectory
             if (from is not null)
             {
                 RefuseData(path);
-                return Recover(
+                return RecoverInto(
                     path, "gen-1", origin, database => ClusterRecovery.Recover(from, database, clusterName, name, approve, force, log));
             }
 
-            var current = ReadCurrent(path) ?? throw new StartupException($"'{path}' contains no data. Use --from FILE to recover a backup.");
-            var mark = Path.Combine(path, current, DamagedMark);
-            if (!force && File.Exists(mark))
-            {
-                throw new StartupException(
-                    $"The state in '{path}' is damaged: {File.ReadAllText(mark)} Recover the data of another node, or a backup. Nothing was changed. (--force recovers the damaged state.)");
-            }
-
+            var current = GenerationToRecover(path, force);
             var source = Path.Combine(path, current, DatabaseName);
-            return Recover(
+            return RecoverInto(
                 path,
                 Next(current),
                 origin,
@@ -84,7 +78,24 @@ public sealed partial class DataDirectory
         }
     }
 
-    private static RecoveryResult Recover(
+    /// <summary>Returns the name of the current generation. Throws if there is none, or if it is damaged and not forced.</summary>
+    private static string GenerationToRecover(string path, bool force)
+    {
+        var current = ReadCurrent(path) ?? throw new StartupException($"'{path}' contains no data. Use --from FILE to recover a backup.");
+        var mark = Path.Combine(path, current, DamagedMark);
+        if (!force && File.Exists(mark))
+        {
+            throw new StartupException(
+                $"The state in '{path}' is damaged: {File.ReadAllText(mark)} Recover the data of another node, or a backup. "
+                + "Nothing was changed. (--force recovers the damaged state.)");
+        }
+
+        return current;
+    }
+
+    /// <summary>Creates a generation with the recovered database, and makes it current.</summary>
+    /// <param name="fill">Creates the database at the path that it is given.</param>
+    private static RecoveryResult RecoverInto(
         string path, string generation, Func<RecoveryResult, string>? origin, Func<string, RecoveryResult> fill)
     {
         RecoveryResult recovered = null!;
@@ -116,7 +127,8 @@ public sealed partial class DataDirectory
     {
         if (File.Exists(Path.Combine(path, Current)) || Directory.EnumerateDirectories(path, "gen-*").Any())
         {
-            throw new StartupException($"'{path}' already contains data: a backup can only be recovered into an empty directory. Nothing was changed.");
+            throw new StartupException(
+                $"'{path}' already contains data: a backup can only be recovered into an empty directory. Nothing was changed.");
         }
     }
 }

@@ -18,8 +18,8 @@ public sealed partial class DataDirectory
     internal string IncomingFile(Guid snapshot) => Path.Combine(Incoming, $"{snapshot:N}.part");
 
     /// <summary>
-    /// Checks a fetched snapshot. Throws <see cref="InvalidDataException"/> if it is damaged or not the expected one. <see cref="Install"/> does not
-    /// repeat the check: the node does nothing else during an installation, so an installation must be short.
+    /// Checks a fetched snapshot. Throws <see cref="InvalidDataException"/> if it is damaged or not the expected one. <see cref="Install"/>
+    /// does not repeat the check: the node does nothing else during an installation, so an installation must be short.
     /// </summary>
     public void Verify(Snapshot snapshot, CancellationToken cancellation)
     {
@@ -33,16 +33,19 @@ public sealed partial class DataDirectory
     }
 
     /// <summary>
-    /// Replaces the log and the state with a fetched snapshot; disk id and cluster stay. Returns the number of commands saved in <c>rolled-back/</c>.
-    /// Throws <see cref="InvalidDataException"/> if the file is not that snapshot. After <see cref="InvariantBrokenException"/> the process must stop
-    /// (see <see cref="Switch"/>); after any other exception nothing has changed.
+    /// Replaces the log and the state with a fetched snapshot; disk id and cluster stay. Returns the number of commands saved in
+    /// <c>rolled-back/</c>. Throws <see cref="InvalidDataException"/> if the file is not that snapshot. After
+    /// <see cref="InvariantBrokenException"/> the process must stop (see <see cref="Switch"/>); after any other exception nothing has
+    /// changed.
     /// </summary>
     /// <param name="hard">The current term and vote.</param>
     /// <param name="keepsLog">True if the log contains the snapshot's position: later entries are then kept.</param>
     public long Install(Snapshot snapshot, HardState hard, bool keepsLog, ILogger log)
     {
         var fetched = IncomingFile(snapshot.Id);
-        var content = _verified is { } known && known.Snapshot == snapshot ? known.Content : SnapshotFile.Check(fetched, snapshot);
+        var content = _verified is { } verified && verified.Snapshot == snapshot
+            ? verified.Content
+            : SnapshotFile.Check(fetched, snapshot);
         _verified = null;
         var rolledBack = keepsLog ? 0 : SnapshotInstaller.SaveRolledBack(Database, RolledBack, content, log);
         Replace(generation =>
@@ -56,9 +59,9 @@ public sealed partial class DataDirectory
     }
 
     /// <summary>
-    /// Copies the whole database to a new generation, checks and syncs it, and makes it current. This is necessary after a failed sync, because it is
-    /// not known what reached the disk (PROTOCOL.md, Disks that fail). Throws <see cref="StartupException"/> if the copy fails. If only rows are
-    /// damaged, the copy succeeds, and the new generation is marked as damaged.
+    /// Copies the whole database to a new generation, checks and syncs it, and makes it current. This is necessary after a failed sync,
+    /// because it is not known what reached the disk (PROTOCOL.md, Disks that fail). Throws <see cref="StartupException"/> if the copy
+    /// fails. If only rows are damaged, the copy succeeds, and the new generation is marked as damaged.
     /// </summary>
     public void Rebuild()
     {
@@ -73,7 +76,8 @@ public sealed partial class DataDirectory
                 }
 
                 Passed?.Invoke("copied");
-                if ((SnapshotInstaller.CheckRebuilt(database, _clusterName) ?? Damage) is { } reason)
+                var reason = SnapshotInstaller.CheckRebuilt(database, _clusterName) ?? Damage;
+                if (reason is not null)
                 {
                     DurableFiles.Replace(Path.Combine(generation, DamagedMark), Encoding.UTF8.GetBytes(reason));
                 }
@@ -86,7 +90,9 @@ public sealed partial class DataDirectory
         }
     }
 
-    /// <summary>Creates a generation and makes it current. A crash does no harm: the old one is current until "current" is replaced.</summary>
+    /// <summary>
+    /// Creates a generation and makes it current. A crash does no harm: the old one is current until "current" is replaced.
+    /// </summary>
     private void Replace(Action<string> fill)
     {
         var name = Next(Path.GetFileName(Generation));

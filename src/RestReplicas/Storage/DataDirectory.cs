@@ -5,11 +5,21 @@ using RestReplicas.Storage.State;
 namespace RestReplicas.Storage;
 
 /// <summary>
-/// The data directory of a node, locked while the process runs (PROTOCOL.md, What is on disk). It contains: <c>lock</c>; <c>gen-N/</c>, generations
-/// with one database each; <c>current</c>, which names the generation in use; <c>damaged-…/</c>, quarantined data; <c>reserve</c>, disk space to
-/// release when the disk is full; <c>cluster</c>, which names the cluster of this data; <c>lineage</c>, the clusters that share data with it;
-/// <c>rolled-back/</c>, writes that were removed from the log; <c>snapshots/</c>, created for other nodes; <c>incoming/</c>, fetched from other
-/// nodes; <c>events/</c>, the history for operators; and <c>restored</c>, written when this node last read a whole backup back to check it.
+/// The data directory of a node, locked while the process runs (PROTOCOL.md, What is on disk). It contains:
+/// <list type="bullet">
+/// <item><c>lock</c>;</item>
+/// <item><c>gen-N/</c>, generations with one database each;</item>
+/// <item><c>current</c>, which names the generation in use;</item>
+/// <item><c>damaged-…/</c>, quarantined data;</item>
+/// <item><c>reserve</c>, disk space to release when the disk is full;</item>
+/// <item><c>cluster</c>, which names the cluster of this data;</item>
+/// <item><c>lineage</c>, the clusters that share data with this cluster;</item>
+/// <item><c>rolled-back/</c>, writes that were removed from the log;</item>
+/// <item><c>snapshots/</c>, created for other nodes;</item>
+/// <item><c>incoming/</c>, snapshots fetched from other nodes;</item>
+/// <item><c>events/</c>, the history for operators;</item>
+/// <item><c>restored</c>, written when this node last read a whole backup back to check it.</item>
+/// </list>
 /// </summary>
 public sealed partial class DataDirectory : IDisposable
 {
@@ -24,7 +34,10 @@ public sealed partial class DataDirectory : IDisposable
     private DataDirectory(string path, string clusterName, FileStream lockFile, string generation, long cacheBytes)
     {
         Cache = new(cacheBytes);
-        (Root, _clusterName, _lock, _database) = (path, clusterName, lockFile, Path.Combine(path, generation, DatabaseName));
+        Root = path;
+        _clusterName = clusterName;
+        _lock = lockFile;
+        _database = Path.Combine(path, generation, DatabaseName);
         RolledBack = Path.Combine(path, "rolled-back");
         Snapshots = Path.Combine(path, SnapshotsName);
         Incoming = Path.Combine(path, "incoming");
@@ -42,7 +55,7 @@ public sealed partial class DataDirectory : IDisposable
     public string RolledBack { get; }
 
     /// <summary>Why the state of this generation is damaged; null if it is not marked as damaged.</summary>
-    public string? Damage => File.Exists(Path.Combine(Generation, DamagedMark)) ? File.ReadAllText(Path.Combine(Generation, DamagedMark)) : null;
+    public string? Damage => File.Exists(DamagedMarkFile) ? File.ReadAllText(DamagedMarkFile) : null;
 
     /// <summary>Whether the directory's permissions let other users of this machine access it.</summary>
     public bool IsOpenToOthers => FilePermissions.AreOpenToOthers(Root);
@@ -56,8 +69,8 @@ public sealed partial class DataDirectory : IDisposable
     internal DocumentCache Cache { get; }
 
     /// <summary>
-    /// The documents that are hidden although their rows still exist. Updated before a transaction commits. So readers must get this after their
-    /// query: it then contains all documents that were hidden in the state that they read.
+    /// The documents that are hidden although their rows still exist. Updated before a transaction commits. So readers must get this after
+    /// their query: it then contains all documents that were hidden in the state that they read.
     /// </summary>
     internal HiddenDocuments Hidden
     {
@@ -67,6 +80,8 @@ public sealed partial class DataDirectory : IDisposable
 
     /// <summary>Free bytes on this disk. Tests replace it.</summary>
     internal Func<long> FreeBytes { get; set; }
+
+    private string DamagedMarkFile => Path.Combine(Generation, DamagedMark);
 
     /// <summary>
     /// Opens the directory, or creates it with a new disk. Damaged data is quarantined and replaced by a new disk
@@ -111,11 +126,13 @@ public sealed partial class DataDirectory : IDisposable
     }
 
     /// <summary>Marks the state as damaged. The mark is durable when this returns.</summary>
-    public void MarkDamaged(string reason) => DurableFiles.Replace(Path.Combine(Generation, DamagedMark), Encoding.UTF8.GetBytes(reason));
+    public void MarkDamaged(string reason) => DurableFiles.Replace(DamagedMarkFile, Encoding.UTF8.GetBytes(reason));
 
     public void Dispose() => _lock.Dispose();
 
-    /// <summary>Opens the current database; no other one becomes current meanwhile. An open database can still be read after a switch.</summary>
+    /// <summary>
+    /// Opens the current database; no other one becomes current meanwhile. An open database can still be read after a switch.
+    /// </summary>
     internal T OpenOn<T>(Func<string, T> open)
     {
         lock (_switching)
@@ -124,7 +141,9 @@ public sealed partial class DataDirectory : IDisposable
         }
     }
 
-    /// <summary>Creates the directory so that only this user can read it, because it contains all documents. An existing one keeps its permissions.</summary>
+    /// <summary>
+    /// Creates the directory so that only this user can read it, because it contains all documents. An existing one keeps its permissions.
+    /// </summary>
     private static void CreateRoot(string path)
     {
         if (OperatingSystem.IsWindows() || Directory.Exists(path))

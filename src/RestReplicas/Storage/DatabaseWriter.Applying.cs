@@ -21,7 +21,7 @@ public sealed partial class DatabaseWriter
     /// <summary>Applies committed entries inside a transaction: at least one, and more until the time limit.</summary>
     private AppliedRun ApplyEntries(long through, TimeSpan limit)
     {
-        var run = new AppliedRun([], [], []);
+        var run = new AppliedRun(Entries: [], Bytes: [], Digests: []);
         var started = _time.GetTimestamp();
         _stateMachine.Begin();
         foreach (var entry in ReadCommitted(_stateMachine.LastIndex + 1, through))
@@ -88,7 +88,9 @@ public sealed partial class DatabaseWriter
 
     private bool IsRolledBack => sqlite3_get_autocommit(_connection.Handle) != 0;
 
-    /// <summary>Stops applying entries, and reports the damage once. Called on the writer thread or the thread of the state checker.</summary>
+    /// <summary>
+    /// Stops applying entries, and reports the damage once. Called on the writer thread or the thread of the state checker.
+    /// </summary>
     private void OnDamaged(string reason)
     {
         if (Interlocked.Exchange(ref _damaged, 1) == 0)

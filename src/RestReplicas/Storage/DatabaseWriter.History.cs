@@ -19,7 +19,8 @@ public sealed partial class DatabaseWriter
             return;
         }
 
-        var (started, history) = (_time.GetTimestamp(), _stateMachine.History);
+        var started = _time.GetTimestamp();
+        var history = _stateMachine.History;
         WithIndexes(() => RunTransaction(syncs: false, () =>
         {
             do

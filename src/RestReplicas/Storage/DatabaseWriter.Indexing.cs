@@ -27,10 +27,14 @@ public sealed partial class DatabaseWriter
         }
 
         var started = _time.GetTimestamp();
-        WithIndexes(() => RunTransactionOnce(syncs: false, () => _stateMachine.Indexes.Continue(() => _time.GetElapsedTime(started) >= BuildLimit)));
+        WithIndexes(() => RunTransactionOnce(syncs: false, () => _stateMachine.Indexes.Continue(IsTimeOver)));
+
+        bool IsTimeOver() => _time.GetElapsedTime(started) >= BuildLimit;
     }
 
-    /// <summary>Runs work whose failure must not stop the log or the documents. A failed transaction is rolled back, and tried again later.</summary>
+    /// <summary>
+    /// Runs work whose failure must not stop the log or the documents. A failed transaction is rolled back, and tried again later.
+    /// </summary>
     private void WithIndexes(Action work)
     {
         try

@@ -5,20 +5,21 @@ namespace RestReplicas.Storage;
 // Requests to the writer thread besides saving, applying and trimming. Their senders do not wait.
 public sealed partial class DatabaseWriter
 {
-    private const string AboutState = "state";
+    /// <summary>The subject of the request that marks the state as damaged.</summary>
+    private const string DamageSubject = "state";
 
     /// <summary>The waiting requests, by subject. A later request replaces an earlier one with the same subject.</summary>
     private Dictionary<string, Action> _requests = [];
 
     /// <summary>
-    /// Records that the state is damaged. The next store that loads this generation reports it as <see cref="StartState.Damaged"/>. A failure to read
-    /// the disk is not recorded, because the data may be intact.
+    /// Records that the state is damaged. The next store that loads this generation reports it as <see cref="StartState.Damaged"/>. A
+    /// failure to read the disk is not recorded, because the data may be intact.
     /// </summary>
     public void MarkDamaged(string reason)
     {
         if (!DamageEvidence.IsTransient(reason))
         {
-            Request(AboutState, () => WriteDamageMark(reason));
+            Request(DamageSubject, () => WriteDamageMark(reason));
         }
     }
 
@@ -32,8 +33,12 @@ public sealed partial class DatabaseWriter
     });
 
     /// <summary>The position of the entry at an index of the log. Can be called from any thread.</summary>
-    public Position PositionAt(long index) => _readers.Use(reader => new Position(
-        new(reader.Connection.QueryFirstOrDefault<long>("SELECT term FROM terms WHERE first <= @index ORDER BY first DESC LIMIT 1", new { index })), index));
+    public Position PositionAt(long index) => _readers.Use(reader =>
+    {
+        var term = reader.Connection.QueryFirstOrDefault<long>(
+            "SELECT term FROM terms WHERE first <= @index ORDER BY first DESC LIMIT 1", new { index });
+        return new Position(new Term(term), index);
+    });
 
     /// <summary>
     /// The first index that the log has, including entries that are kept only for the archive. Can be called from any thread.
@@ -41,8 +46,8 @@ public sealed partial class DatabaseWriter
     public long FirstEntry() => _readers.Use(reader => reader.Connection.QuerySingle<long>("SELECT idx + 1 FROM base"));
 
     /// <summary>
-    /// Replaces an applied entry with an intact copy. Ignores a copy whose position is not in the log. The entry can come from any node: two entries
-    /// with the same index and term are equal (PROTOCOL.md, Invariants).
+    /// Replaces an applied entry with an intact copy. Ignores a copy whose position is not in the log. The entry can come from any node:
+    /// two entries with the same index and term are equal (PROTOCOL.md, Invariants).
     /// </summary>
     public void RepairEntry(Entry entry) => Request("entry", () =>
     {
@@ -52,7 +57,7 @@ public sealed partial class DatabaseWriter
         }
     });
 
-    private void Request(string about, Action work) => Wake(() => _requests[about] = work);
+    private void Request(string subject, Action work) => Wake(() => _requests[subject] = work);
 
     private void WriteDamageMark(string reason)
     {
@@ -67,6 +72,8 @@ public sealed partial class DatabaseWriter
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "The state is damaged, but the mark that says so could not be written to the data directory.")]
+    [LoggerMessage(
+        Level = LogLevel.Error,
+        Message = "The state is damaged, but the mark that says so could not be written to the data directory.")]
     private static partial void LogNotMarked(ILogger logger, Exception exception);
 }

@@ -12,12 +12,18 @@ public sealed partial class DatabaseWriter
     private bool _stopping;
     private Thread? _writer;
 
-    /// <summary>The last save whose removed commands were saved. A save runs again if it found no space.</summary>
+    /// <summary>
+    /// The ticket of the last save whose removed commands were written to <c>rolled-back/</c>. A save runs again if it found no space, and
+    /// must not write the commands twice.
+    /// </summary>
     private long _rolledBackTicket;
 
     /// <summary>Whether entries can be applied or, if there was no space, it is time to try again.</summary>
-    private bool IsCommitDue =>
-        _outOfSpace ? !WaitsForSpace : !IsDamaged && Math.Min(_applyThrough, _log.LastIndex) > _stateMachine.LastIndex;
+    private bool IsCommitDue => _outOfSpace ? !WaitsForSpace : HasEntriesToApply;
+
+    private bool HasEntriesToApply => !IsDamaged && Math.Min(_applyThrough, _log.LastIndex) > _stateMachine.LastIndex;
+
+    private bool HasWork => _queue.Count > 0 || _requests.Count > 0 || BuildsIndexes || TrimsHistory || TrimsLog || IsCommitDue;
 
     /// <summary>Starts the writer thread and the state checker.</summary>
     public void Start(StoreCallbacks callbacks)
@@ -45,13 +51,18 @@ public sealed partial class DatabaseWriter
             }));
     }
 
-    /// <summary>Does not wait. The caller limits how much is queued, and must not change the payloads. After a failure, saves are ignored.</summary>
-    /// <param name="waitsForSpace">If the save finds no space, it is tried again until there is some. Otherwise the store fails.</param>
+    /// <summary>
+    /// Queues a save, without waiting. The caller limits how much is queued, and must not change the payloads. After a failure, saves are
+    /// ignored.
+    /// </summary>
+    /// <param name="waitsForSpace">
+    /// What happens if the save finds no space. True: the save is tried again until there is space. False: the store fails.
+    /// </param>
     public void Enqueue(Save save, bool waitsForSpace = false) => Wake(() =>
     {
         if (!_stopping)
         {
-            _queue.Add(new(save, waitsForSpace));
+            _queue.Add(new QueuedSave(save, waitsForSpace));
         }
     });
 
@@ -110,11 +121,11 @@ public sealed partial class DatabaseWriter
     /// Waits for work; returns null when the store stops. All parts are read under one lock, so that saves requested before
     /// an apply are written before it.
     /// </summary>
-    private (List<QueuedSave> Saves, long ApplyThrough, long TrimThrough, IEnumerable<Action> Requests)? WaitForWork()
+    private Work? WaitForWork()
     {
         lock (_lock)
         {
-            while (!_stopping && _queue.Count == 0 && _requests.Count == 0 && !BuildsIndexes && !TrimsHistory && !TrimsLog && !IsCommitDue)
+            while (!_stopping && !HasWork)
             {
                 Monitor.Wait(_lock, _outOfSpace ? SpaceRetryMilliseconds : Timeout.Infinite);
             }
@@ -124,14 +135,16 @@ public sealed partial class DatabaseWriter
                 return null;
             }
 
-            var work = (_queue, _applyThrough, TrimsLog ? Trimmable : 0, _requests.Values);
-            (_queue, _requests) = ([], []);
+            var trimThrough = TrimsLog ? Trimmable : 0;
+            var work = new Work(_queue, _applyThrough, trimThrough, _requests.Values);
+            _queue = [];
+            _requests = [];
             return work;
         }
     }
 
-    // Step 4 of a write (PROTOCOL.md, The life of a write): all queued entries become durable in one transaction. The same transaction also applies
-    // committed entries, so that no second one is needed.
+    // Step 4 of a write (PROTOCOL.md, The life of a write): all queued entries become durable in one transaction. The same transaction also
+    // applies committed entries, so that no second one is needed.
     /// <param name="applyThrough">The last committed index; 0 to apply nothing.</param>
     private void Commit(List<Save> saves, long applyThrough)
     {
@@ -149,7 +162,8 @@ public sealed partial class DatabaseWriter
             {
                 saves.ForEach(Save);
                 var through = Math.Min(applyThrough, _log.LastIndex);
-                run = through > _stateMachine.LastIndex ? ApplyEntries(through, saves.Count > 0 ? ApplyLimitBesideSaves : ApplyLimit) : null;
+                var limit = saves.Count > 0 ? ApplyLimitBesideSaves : ApplyLimit;
+                run = through > _stateMachine.LastIndex ? ApplyEntries(through, limit) : null;
             });
         }
         catch (Exception e) when (applyThrough > 0 && DamageEvidence.Evidence(e) is { } reason && IsRolledBack)
@@ -158,7 +172,7 @@ public sealed partial class DatabaseWriter
             _stateMachine.StopAt(before);
             _log.Load();
             _unapplied.RemoveAfter(_log.LastIndex);
-            Commit(saves, 0);
+            Commit(saves, applyThrough: 0);
             OnDamaged(reason);
             return;
         }
@@ -202,7 +216,9 @@ public sealed partial class DatabaseWriter
         }
     }
 
-    /// <summary>Saves the removed commands before the removal commits, so that a crash cannot lose them. A failure is only logged.</summary>
+    /// <summary>
+    /// Saves the removed commands before the removal commits, so that a crash cannot lose them. A failure is only logged.
+    /// </summary>
     private void SaveRolledBack(long from)
     {
         try
@@ -225,15 +241,24 @@ public sealed partial class DatabaseWriter
         _writer?.Join();
         lock (_lock)
         {
-            // Record damage now, because the next start must know about it. Other waiting requests are dropped, and made again when their causes are
-            // found again.
-            _requests.GetValueOrDefault(AboutState)?.Invoke();
+            // Record damage now, because the next start must know about it. Other waiting requests are dropped, and made again when their
+            // causes are found again.
+            _requests.GetValueOrDefault(DamageSubject)?.Invoke();
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Rolled back {Count} writes in entries {First} to {Last}, which are not in the leader's log. They were never committed. GET /cluster/rolled-back shows them.")]
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "Rolled back {Count} writes in entries {First} to {Last}, which are not in the leader's log. "
+            + "They were never committed. GET /cluster/rolled-back shows them.")]
     private static partial void LogRolledBack(ILogger logger, long count, long first, long last);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "Entries {First} to {Last} are replaced by those of another leader, and could not be saved in rolled-back/.")]
+    [LoggerMessage(
+        Level = LogLevel.Error,
+        Message = "Entries {First} to {Last} are replaced by those of another leader, and could not be saved in rolled-back/.")]
     private static partial void LogRolledBackNotSaved(ILogger logger, long first, long last, Exception exception);
+
+    /// <summary>What the writer thread does in one round.</summary>
+    /// <param name="TrimThrough">The last index to trim; 0 to trim nothing.</param>
+    private readonly record struct Work(List<QueuedSave> Saves, long ApplyThrough, long TrimThrough, IEnumerable<Action> Requests);
 }

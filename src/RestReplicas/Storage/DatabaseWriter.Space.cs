@@ -45,7 +45,12 @@ public sealed partial class DatabaseWriter
         {
             if (TryCommit([_unsaved[0].Save], applyThrough: 0) is { } full)
             {
-                return _unsaved.TrueForAll(queued => queued.WaitsForSpace) ? false : throw full;
+                if (!_unsaved.TrueForAll(queued => queued.WaitsForSpace))
+                {
+                    throw full;
+                }
+
+                return false;
             }
 
             _unsaved.RemoveAt(0);

@@ -5,7 +5,9 @@ namespace RestReplicas.Storage;
 // Trims the log in short transactions between saves.
 public sealed partial class DatabaseWriter
 {
-    /// <summary>The time limit for trimming the log in a transaction. It is short, because votes and clients' writes may be waiting.</summary>
+    /// <summary>
+    /// The time limit for trimming the log in a transaction. It is short, because votes and clients' writes may be waiting.
+    /// </summary>
     private static readonly TimeSpan TrimLimit = TimeSpan.FromMilliseconds(2);
 
     /// <summary>Entries removed by one statement. Removing many costs little more than removing one.</summary>
@@ -15,10 +17,24 @@ public sealed partial class DatabaseWriter
     private long _trimAgainAt;
     private long _keepAfter = long.MaxValue;
 
-    /// <summary>The last index that may be trimmed. Unapplied entries stay, because an entry and its outcome are trimmed together.</summary>
-    private long Trimmable => Math.Min(_trimThrough, _stateMachine.LastIndex) is var through && (through <= _keepAfter || _storageLow)
-        ? through
-        : Math.Max(_keepAfter, Math.Min(through, _logSizes.Bounds.Full));
+    /// <summary>
+    /// The last index that may be trimmed. Unapplied entries stay, because an entry and its outcome are trimmed together.
+    /// </summary>
+    private long Trimmable
+    {
+        get
+        {
+            var through = Math.Min(_trimThrough, _stateMachine.LastIndex);
+            if (through <= _keepAfter || _storageLow)
+            {
+                return through;
+            }
+
+            // Entries after _keepAfter stay, except those that make the log larger than its limit.
+            var beyondLimit = Math.Min(through, _logSizes.Bounds.Full);
+            return Math.Max(_keepAfter, beyondLimit);
+        }
+    }
 
     /// <summary>Whether there are entries to trim. Trimming needs a little space itself, and pauses if it has found none.</summary>
     private bool TrimsLog => Trimmable > _log.Base && Environment.TickCount64 >= _trimAgainAt;
@@ -26,10 +42,14 @@ public sealed partial class DatabaseWriter
     /// <summary>Keeps entries after this index while the disk is not low, up to <see cref="StorageOptions.LogBytes"/>.</summary>
     public void KeepAfter(long index) => Wake(() => _keepAfter = index);
 
-    /// <summary>Requests, without waiting, to remove entries up to this index and their outcomes, once they are applied. Their terms stay.</summary>
+    /// <summary>
+    /// Requests, without waiting, to remove entries up to this index and their outcomes, once they are applied. Their terms stay.
+    /// </summary>
     public void Trim(long through) => Wake(() => _trimThrough = Math.Max(_trimThrough, through));
 
-    /// <summary>Trims without a sync: the WAL keeps transactions in order, so if a trim survives a crash, the saves before it do too.</summary>
+    /// <summary>
+    /// Trims without a sync: the WAL keeps transactions in order, so if a trim survives a crash, the saves before it do too.
+    /// </summary>
     private void TrimEntries(long through)
     {
         var started = _time.GetTimestamp();

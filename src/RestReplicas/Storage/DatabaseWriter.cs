@@ -33,11 +33,19 @@ public sealed partial class DatabaseWriter : IDisposable
     private bool _disposed;
 
     private DatabaseWriter(
-        DataDirectory directory, StorageOptions options, TimeProvider time, ILogger<DatabaseWriter> logger, SqliteConnection connection, DiskReserve reserve)
+        DataDirectory directory,
+        StorageOptions options,
+        TimeProvider time,
+        ILogger<DatabaseWriter> logger,
+        SqliteConnection connection,
+        DiskReserve reserve)
     {
         _reserve = reserve;
         _pageSize = connection.QuerySingle<long>("PRAGMA page_size");
-        (_directory, _time, _logger, _connection) = (directory, time, logger, connection);
+        _directory = directory;
+        _time = time;
+        _logger = logger;
+        _connection = connection;
         _log = new(connection);
         _entryReader = new(connection);
         _stateMachine = new(connection, options.History);
@@ -58,6 +66,7 @@ public sealed partial class DatabaseWriter : IDisposable
     /// <summary>Whether a request with this key was applied, as far as keys are remembered. Can be called from any thread.</summary>
     public bool Knows(IdempotencyKey key) => _stateMachine.Keys.Knows(key);
 
+    /// <inheritdoc cref="IdempotencyKeys.OnlySeemsForgotten"/>
     public bool OnlySeemsForgotten(IdempotencyKey key) => _stateMachine.Keys.OnlySeemsForgotten(key);
 
     /// <summary>Whether entries need only the hash of a key. Can be called from any thread.</summary>
@@ -94,7 +103,9 @@ public sealed partial class DatabaseWriter : IDisposable
         }
         catch (Exception e)
         {
-            var refusal = e is SqliteException or IOException ? DamageEvidence.Refusal(directory.Database, e, connection?.Handle) : null;
+            // The cause is read from the connection, so the connection must still be open.
+            var isStorageError = e is SqliteException or IOException;
+            var refusal = isStorageError ? DamageEvidence.Refusal(directory.Database, e, connection?.Handle) : null;
             connection?.Dispose();
             reserve?.Dispose();
             if (refusal is not null)
@@ -107,8 +118,8 @@ public sealed partial class DatabaseWriter : IDisposable
     }
 
     /// <summary>
-    /// Reads the state that the node starts from. Must be called before <see cref="Start"/>. Throws <see cref="DamagedDiskException"/>, and closes
-    /// the file, if a part of the log that is still needed is damaged.
+    /// Reads the state that the node starts from. Must be called before <see cref="Start"/>. Throws <see cref="DamagedDiskException"/>, and
+    /// closes the file, if a part of the log that is still needed is damaged.
     /// </summary>
     /// <param name="founds">True if the node bootstraps a cluster: the disk is then no longer marked as a replacement.</param>
     public StartState Load(bool founds = false)
@@ -139,8 +150,8 @@ public sealed partial class DatabaseWriter : IDisposable
         _readers.Use(reader => reader.Entries.Read(first, last, maxBytes));
 
     /// <summary>
-    /// Stops after the current transaction. Drops queued saves, which were never reported as durable. Waits even if the disk hangs, and must not be
-    /// called from a callback.
+    /// Stops after the current transaction. Drops queued saves, which were never reported as durable. Waits even if the disk hangs, and
+    /// must not be called from a callback.
     /// </summary>
     public void Dispose()
     {
@@ -168,11 +179,16 @@ public sealed partial class DatabaseWriter : IDisposable
         WalCheckpointer.CheckpointFully(connection);
     }
 
-    /// <summary>Returns the bytes that the database uses, the part of them that is history, and the free bytes in its file. Can be called from any thread.</summary>
+    /// <summary>
+    /// Returns the bytes that the database uses, the part of them that is history, and the free bytes in its file. Can be called from any
+    /// thread.
+    /// </summary>
     private (long Used, long History, long Free) Sizes() => _readers.Use(reader =>
     {
-        var (pages, free) = reader.Connection.QuerySingle<(long, long)>("SELECT page_count, freelist_count FROM pragma_page_count, pragma_freelist_count");
-        return ((pages - free) * _pageSize, _stateMachine.History.Bytes, free * _pageSize);
+        var (pages, freePages) = reader.Connection.QuerySingle<(long, long)>(
+            "SELECT page_count, freelist_count FROM pragma_page_count, pragma_freelist_count");
+        var usedBytes = (pages - freePages) * _pageSize;
+        return (usedBytes, _stateMachine.History.Bytes, freePages * _pageSize);
     });
 
     private static void Run(SqliteConnection connection, string sql)

@@ -4,30 +4,51 @@ using Dapper;
 namespace RestReplicas.Storage;
 
 /// <summary>
-/// Tells which documents are hidden, because they have expired or their collection was emptied, although their rows still exist. The leader removes
-/// the rows in steps (<c>HiddenDocumentRemover</c>).
+/// Tells which documents are hidden, because they have expired or their collection was emptied, although their rows still exist. The leader
+/// removes the rows in steps (<c>HiddenDocumentRemover</c>).
 /// </summary>
 /// <param name="Now">The timestamp of the last applied entry, so that all nodes agree.</param>
-/// <param name="Emptied">For each emptied collection, the index of the entry that emptied it. Documents from before that entry are hidden.</param>
+/// <param name="Emptied">
+/// For each emptied collection, the index of the entry that emptied it. Documents from before that entry are hidden.
+/// </param>
 internal sealed record HiddenDocuments(long Now, ImmutableDictionary<string, long> Emptied)
 {
     public static readonly HiddenDocuments None = new(0, ImmutableDictionary.Create<string, long>(StringComparer.Ordinal));
 
-    public static HiddenDocuments Read(SqliteConnection connection) => new(
-        connection.QuerySingle<long>("SELECT ifnull((SELECT timestamp FROM log WHERE idx = (SELECT idx FROM applied)), (SELECT timestamp FROM base))"),
-        Schema.LevelOf(connection) < ClusterLevel.Expiry ? None.Emptied : None.Emptied.AddRange(connection.Query<(string Collection, long Index)>("SELECT collection, idx FROM removals WHERE at = 0")
-            .Select(emptied => KeyValuePair.Create(emptied.Collection, emptied.Index))));
+    public static HiddenDocuments Read(SqliteConnection connection)
+    {
+        var now = connection.QuerySingle<long>(
+            "SELECT ifnull((SELECT timestamp FROM log WHERE idx = (SELECT idx FROM applied)), (SELECT timestamp FROM base))");
+        if (Schema.LevelOf(connection) < ClusterLevel.Expiry)
+        {
+            return new HiddenDocuments(now, None.Emptied);
+        }
+
+        var rows = connection.Query<(string Collection, long Index)>("SELECT collection, idx FROM removals WHERE at = 0");
+        var emptied = rows.Select(row => KeyValuePair.Create(row.Collection, row.Index));
+        return new HiddenDocuments(now, None.Emptied.AddRange(emptied));
+    }
 
     public bool Contains(string collection, Position version, long? expiresAt) => expiresAt <= Now || WasEmptied(collection, version);
 
-    /// <summary>Counts the expired documents whose rows still exist, by collection; without those from before a collection was emptied.</summary>
-    public Dictionary<string, long> CountExpired(SqliteConnection connection) =>
-        Schema.LevelOf(connection) < ClusterLevel.Expiry ? [] : connection.Query<(string Collection, long Count)>(
+    /// <summary>
+    /// Counts the expired documents whose rows still exist, by collection. Documents from before their collection was emptied do not count.
+    /// </summary>
+    public Dictionary<string, long> CountExpired(SqliteConnection connection)
+    {
+        if (Schema.LevelOf(connection) < ClusterLevel.Expiry)
+        {
+            return [];
+        }
+
+        var rows = connection.Query<(string Collection, long Count)>(
             """
             SELECT collection, count(*) FROM removals r WHERE at BETWEEN 1 AND @Now
             AND idx > ifnull((SELECT idx FROM removals WHERE at = 0 AND collection = r.collection AND id = ''), 0) GROUP BY collection
             """,
-            new { Now }).ToDictionary(expired => expired.Collection, expired => expired.Count);
+            new { Now });
+        return rows.ToDictionary(row => row.Collection, row => row.Count);
+    }
 
     public bool WasEmptied(string collection, Position version) =>
         Emptied.TryGetValue(collection, out var index) && version.Index < index;

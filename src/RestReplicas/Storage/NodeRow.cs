@@ -4,15 +4,25 @@ using RestReplicas.Storage.Hashes;
 
 namespace RestReplicas.Storage;
 
-/// <summary>The row of the table "node": this disk's id, cluster, term and vote. From <see cref="ClusterLevel.HashedVotes"/> on, it has a hash.</summary>
+/// <summary>
+/// The row of the table "node": this disk's id, cluster, term and vote. From <see cref="ClusterLevel.HashedVotes"/> on, it has a hash.
+/// </summary>
 internal sealed record NodeRow(string ClusterName, byte[] Disk, byte[]? Cluster, long Term, byte[]? VotedFor, long Replacement)
 {
-    /// <exception cref="InvalidDataException">The row does not match its hash. So it is unknown whether and for whom this disk has voted.</exception>
+    /// <exception cref="InvalidDataException">
+    /// The row does not match its hash. So it is unknown whether and for whom this disk has voted.
+    /// </exception>
     public static NodeRow Read(SqliteConnection connection)
     {
-        var row = connection.QuerySingle<NodeRow>("SELECT cluster_name AS ClusterName, disk, cluster, term, voted_for AS VotedFor, replacement FROM node");
-        if (Schema.LevelOf(connection) >= ClusterLevel.HashedVotes
-            && connection.QuerySingle<byte[]?>("SELECT hash FROM node") is { } stored && HashColumn.Decode(stored) != row.Hash)
+        var row = connection.QuerySingle<NodeRow>(
+            "SELECT cluster_name AS ClusterName, disk, cluster, term, voted_for AS VotedFor, replacement FROM node");
+        if (Schema.LevelOf(connection) < ClusterLevel.HashedVotes)
+        {
+            return row;
+        }
+
+        var storedHash = connection.QuerySingle<byte[]?>("SELECT hash FROM node");
+        if (storedHash is not null && HashColumn.Decode(storedHash) != row.Hash)
         {
             throw new InvalidDataException("The term and vote of this disk do not match their hash.");
         }
@@ -24,7 +34,8 @@ internal sealed record NodeRow(string ClusterName, byte[] Disk, byte[]? Cluster,
     public static void Change(SqliteConnection connection, Func<NodeRow, NodeRow> change)
     {
         var row = change(Read(connection));
-        connection.Execute("UPDATE node SET disk = @Disk, cluster = @Cluster, term = @Term, voted_for = @VotedFor, replacement = @Replacement", row);
+        connection.Execute(
+            "UPDATE node SET disk = @Disk, cluster = @Cluster, term = @Term, voted_for = @VotedFor, replacement = @Replacement", row);
         if (Schema.LevelOf(connection) >= ClusterLevel.HashedVotes)
         {
             using var update = new SqliteStatement(connection, "UPDATE node SET hash = ?1");

@@ -107,12 +107,24 @@ internal static class Schema
     /// <summary>The tables with former versions of documents. They are empty in backups.</summary>
     public static readonly IReadOnlyList<string> History = ["versions", "histories", "forgotten"];
 
-    /// <summary>Begins all histories at the applied position, in empty tables. The table "moments" stays, because it is the same on all nodes.</summary>
+    /// <summary>
+    /// Begins all histories at the applied position, in empty tables. The table "moments" stays, because it is the same on all nodes.
+    /// </summary>
     public const string BeginHistory = "INSERT INTO histories SELECT '', 0, idx + 1 FROM applied;";
 
+    // Column lists for the steps below. SQLite stores the text of a CREATE statement in the file, so even its white space must not change.
+    private const string KeyColumns =
+        "last INTEGER PRIMARY KEY, after INTEGER NOT NULL, forgotten INTEGER NOT NULL, hash BLOB NOT NULL, keys BLOB NOT NULL";
+
+    private const string RemovalColumns =
+        "at INTEGER NOT NULL, collection TEXT NOT NULL, id TEXT NOT NULL, idx INTEGER NOT NULL, PRIMARY KEY (at, collection, id)";
+
+    private const string EmptiedColumns =
+        "collection TEXT NOT NULL, idx INTEGER NOT NULL, timestamp INTEGER NOT NULL, PRIMARY KEY (collection, idx)";
+
     /// <summary>
-    /// The SQL that changes the format from each level to the next. The table "release" names the release that made the last change, which can
-    /// therefore read the file.
+    /// The SQL that changes the format from each level to the next. The table "release" names the release that made the last change, which
+    /// can therefore read the file.
     /// </summary>
     private static readonly string[] Steps =
     [
@@ -124,14 +136,14 @@ internal static class Schema
         """,
 
         // To ClusterLevel.KeysInMemory and Expiry. The rows of "idempotency" stay until their keys expire.
-        """
-        CREATE TABLE client_keys (last INTEGER PRIMARY KEY, after INTEGER NOT NULL, forgotten INTEGER NOT NULL, hash BLOB NOT NULL, keys BLOB NOT NULL) STRICT;
-        CREATE TABLE relay_keys (last INTEGER PRIMARY KEY, after INTEGER NOT NULL, forgotten INTEGER NOT NULL, hash BLOB NOT NULL, keys BLOB NOT NULL) STRICT;
-        CREATE TABLE removals (at INTEGER NOT NULL, collection TEXT NOT NULL, id TEXT NOT NULL, idx INTEGER NOT NULL, PRIMARY KEY (at, collection, id)) STRICT, WITHOUT ROWID;
+        $"""
+        CREATE TABLE client_keys ({KeyColumns}) STRICT;
+        CREATE TABLE relay_keys ({KeyColumns}) STRICT;
+        CREATE TABLE removals ({RemovalColumns}) STRICT, WITHOUT ROWID;
         """,
 
         // To the fourth level: what ClusterLevel.History needs, then what ClusterLevel.Moments needs.
-        """
+        $"""
         CREATE TABLE moments (idx INTEGER PRIMARY KEY, term INTEGER NOT NULL, timestamp INTEGER NOT NULL) STRICT;
         CREATE INDEX moments_by_time ON moments (timestamp);
         CREATE TABLE versions (
@@ -150,7 +162,7 @@ internal static class Schema
         CREATE INDEX deleted ON versions (collection, id) WHERE deleted_at IS NOT NULL;
         CREATE TABLE histories (collection TEXT PRIMARY KEY, bytes INTEGER NOT NULL, first INTEGER NOT NULL) STRICT, WITHOUT ROWID;
         CREATE TABLE forgotten (number INTEGER PRIMARY KEY) STRICT;
-        CREATE TABLE emptied (collection TEXT NOT NULL, idx INTEGER NOT NULL, timestamp INTEGER NOT NULL, PRIMARY KEY (collection, idx)) STRICT, WITHOUT ROWID;
+        CREATE TABLE emptied ({EmptiedColumns}) STRICT, WITHOUT ROWID;
         INSERT INTO emptied SELECT collection, idx, 0 FROM removals WHERE at = 0;
         UPDATE index_contents SET state = iif(state = 2, 3, 0);
         """,
@@ -170,12 +182,13 @@ internal static class Schema
     }
 
     /// <summary>Returns the cluster level that the file's format belongs to.</summary>
-    public static int LevelOf(SqliteConnection connection) => connection.QuerySingle<int>("PRAGMA user_version") - FirstVersion + ClusterLevel.First;
+    public static int LevelOf(SqliteConnection connection) =>
+        connection.QuerySingle<int>("PRAGMA user_version") - FirstVersion + ClusterLevel.First;
 
     /// <summary>
-    /// Upgrades the file to the format of a level. This is part of the transaction that applies the level, so after a crash the file has either the
-    /// old or the new format. To keep the transaction short, no step may change tables that grow with the data. Returns false if the file already has
-    /// that format.
+    /// Upgrades the file to the format of a level. This is part of the transaction that applies the level, so after a crash the file has
+    /// either the old or the new format. To keep the transaction short, no step may change tables that grow with the data. Returns false if
+    /// the file already has that format.
     /// </summary>
     public static bool Raise(SqliteConnection connection, int level)
     {
@@ -185,10 +198,11 @@ internal static class Schema
             return false;
         }
 
-        connection.Execute(string.Concat(Steps[(from - ClusterLevel.First)..(level - ClusterLevel.First)]));
+        var steps = Steps[(from - ClusterLevel.First)..(level - ClusterLevel.First)];
+        connection.Execute(string.Concat(steps));
         connection.Execute("UPDATE release SET version = @Version", new { ProductVersion.Version });
         connection.Execute($"PRAGMA user_version = {FirstVersion + level - ClusterLevel.First}");
-        NodeRow.Change(connection, node => node);
+        NodeRow.Change(connection, node => node); // writes the row's hash, which the first level does not have
         return true;
     }
 
@@ -223,7 +237,9 @@ internal static class Schema
         }
     }
 
-    /// <summary>Throws <see cref="StartupException"/> if the file is not a database of RestReplicas, or has another format version.</summary>
+    /// <summary>
+    /// Throws <see cref="StartupException"/> if the file is not a database of RestReplicas, or has another format version.
+    /// </summary>
     public static void CheckFormat(SqliteConnection connection, string file)
     {
         if (connection.QuerySingle<int>("PRAGMA application_id") != ApplicationId)
@@ -234,15 +250,17 @@ internal static class Schema
         var version = connection.QuerySingle<int>("PRAGMA user_version");
         if (version > NewestVersion)
         {
+            var release = connection.QuerySingle<string>("SELECT version FROM release");
             throw new StartupException(
-                $"'{file}' has format {version}, and this release, {ProductVersion.Version}, reads formats up to {NewestVersion}. Nothing was changed. "
-                + $"Install RestReplicas {connection.QuerySingle<string>("SELECT version FROM release")} or newer.");
+                $"'{file}' has format {version}, and this release, {ProductVersion.Version}, reads formats up to {NewestVersion}. "
+                + $"Nothing was changed. Install RestReplicas {release} or newer.");
         }
 
         if (version < FirstVersion)
         {
             throw new StartupException(
-                $"'{file}' was written before the first release of RestReplicas (format {version}; this one reads {FirstVersion} to {NewestVersion}).");
+                $"'{file}' was written before the first release of RestReplicas "
+                + $"(format {version}; this one reads {FirstVersion} to {NewestVersion}).");
         }
     }
 }

@@ -10,9 +10,9 @@ public sealed record StoreCallbacks
     public int DigestEvery { get; init; } = 1024;
 
     /// <summary>
-    /// Called with each input for the replica: <see cref="Saved"/> after each sync, in order; <see cref="LogBounds"/> at the start, and whenever they
-    /// change; <see cref="DiskSpace"/> and <see cref="OutOfSpace"/> whenever they change; <see cref="StateDamaged"/> at most once. After
-    /// that, entries are still saved, but no longer applied.
+    /// Called with each input for the replica: <see cref="Saved"/> after each sync, in order; <see cref="LogBounds"/> at the start, and
+    /// whenever they change; <see cref="DiskSpace"/> and <see cref="OutOfSpace"/> whenever they change; <see cref="StateDamaged"/> at most
+    /// once. After that, entries are still saved, but no longer applied.
     /// </summary>
     public required Action<Input> Report { get; init; }
 

@@ -10,13 +10,14 @@ internal static class StoreLoader
     public static StartState Read(SqliteConnection connection)
     {
         using var transaction = connection.BeginTransaction(deferred: true);
-        var (node, stored) = (NodeRow.Read(connection), ReadLog(connection));
-        return new()
+        var node = NodeRow.Read(connection);
+        var stored = ReadLog(connection);
+        return new StartState
         {
-            Disk = new(new(node.Disk)),
-            Cluster = node.Cluster is null ? null : new(new(node.Cluster)),
-            Term = new(node.Term),
-            VotedFor = node.VotedFor is null ? null : new(new(node.VotedFor)),
+            Disk = new DiskId(new Guid(node.Disk)),
+            Cluster = node.Cluster is null ? null : new ClusterId(new Guid(node.Cluster)),
+            Term = new Term(node.Term),
+            VotedFor = node.VotedFor is null ? null : new DiskId(new Guid(node.VotedFor)),
             Replacement = node.Replacement != 0,
             Log = stored.Log,
             Configurations = stored.Configurations,
@@ -25,30 +26,34 @@ internal static class StoreLoader
             Digest = stored.Digest,
             Nonce = Random(),
             Seed = Random(),
-            NewClusterId = new(Guid.NewGuid()),
+            NewClusterId = new ClusterId(Guid.NewGuid()),
         };
     }
 
     /// <summary>Reads and checks the log and the applied position, which snapshots contain too.</summary>
     public static StoredLog ReadLog(SqliteConnection connection)
     {
-        var (term, index, digest) = connection.QuerySingle<(long, long, byte[])>("SELECT term, idx, digest FROM applied");
-        var applied = new Position(new(term), index);
-        var (start, timestamp) = connection.QuerySingle<(long, long)>("SELECT idx, timestamp FROM base");
-        var shape = ReadTerms(connection, start);
-        Require(shape.Contains(applied) && applied.Index >= start, "it does not contain the applied position");
+        var (term, index, digestSum) = connection.QuerySingle<(long, long, byte[])>("SELECT term, idx, digest FROM applied");
+        var applied = new Position(new Term(term), index);
+        var (baseIndex, baseTimestamp) = connection.QuerySingle<(long, long)>("SELECT idx, timestamp FROM base");
+        var shape = ReadTerms(connection, baseIndex);
+        Require(shape.Contains(applied) && applied.Index >= baseIndex, "it does not contain the applied position");
         using var rows = new EntryReader(connection);
 
         // Entries that are not applied must be intact, because their writes exist only in the log.
-        timestamp = CheckEntries(rows, applied.Index, shape) ?? LastTimestamp(rows, shape) ?? timestamp;
-        return new(shape, ReadConfigurations(connection, rows), applied, timestamp, new(RowHash.Version, HashColumn.Decode(digest)));
+        var unappliedTimestamp = CheckEntries(rows, applied.Index, shape);
+        var lastTimestamp = unappliedTimestamp ?? LastTimestamp(rows, shape) ?? baseTimestamp;
+        var configurations = ReadConfigurations(connection, rows);
+        var digest = new Digest(RowHash.Version, HashColumn.Decode(digestSum));
+        return new StoredLog(shape, configurations, applied, lastTimestamp, digest);
     }
 
     private static LogTerms ReadTerms(SqliteConnection connection, long start)
     {
         var last = connection.QuerySingle<long>("SELECT ifnull(max(idx), @start) FROM log", new { start });
         var terms = connection.Query<(long First, long Term)>("SELECT first, term FROM terms ORDER BY first").AsList();
-        Require(last == 0 ? terms.Count == 0 : terms.Count > 0 && terms[0].First == 1 && terms[^1].First <= last, "its terms do not match its entries");
+        var termsCoverLog = terms.Count > 0 && terms[0].First == 1 && terms[^1].First <= last;
+        Require(last == 0 ? terms.Count == 0 : termsCoverLog, "its terms do not match its entries");
         for (var i = 1; i < terms.Count; i++)
         {
             Require(terms[i].Term > terms[i - 1].Term, "its terms are not in ascending order");
@@ -56,7 +61,8 @@ internal static class StoreLoader
 
         Require(start <= last, "its last index is below its base");
         var shape = new LogTerms(terms.Select(t => (t.First, new Term(t.Term))), last, start);
-        Require(shape.TermAt(start)?.Value == connection.QuerySingle<long>("SELECT term FROM base"), "its base does not match its terms");
+        var baseTerm = connection.QuerySingle<long>("SELECT term FROM base");
+        Require(shape.TermAt(start)?.Value == baseTerm, "its base does not match its terms");
         return shape;
     }
 
@@ -67,7 +73,8 @@ internal static class StoreLoader
         foreach (var entry in rows.Read(index + 1, shape.LastIndex))
         {
             index++;
-            Require(entry.Index == index && shape.Contains(entry.Position), $"the entry at index {index} is missing or has another position");
+            var isExpected = entry.Index == index && shape.Contains(entry.Position);
+            Require(isExpected, $"the entry at index {index} is missing or has another position");
             timestamp = entry.Timestamp;
         }
 
@@ -91,13 +98,14 @@ internal static class StoreLoader
 
     private static List<(long Index, ClusterConfiguration Configuration)> ReadConfigurations(SqliteConnection connection, EntryReader rows)
     {
-        var found = connection.Query<(long Index, byte[] Configuration)>("SELECT configuration_idx, configuration FROM base WHERE configuration IS NOT NULL")
-            .Select(atBase => (atBase.Index, ClusterConfiguration.Decode(atBase.Configuration))).ToList();
+        var atBase = connection.Query<(long Index, byte[] Configuration)>(
+            "SELECT configuration_idx, configuration FROM base WHERE configuration IS NOT NULL");
+        var found = atBase.Select(row => (row.Index, ClusterConfiguration.Decode(row.Configuration))).ToList();
         var indexes = connection.Query<long>("SELECT idx FROM log WHERE kind = 2 ORDER BY idx").AsList();
         foreach (var index in indexes)
         {
-            // Only the last configuration must be intact. An earlier one comes into force again only if later entries are removed. Only unapplied
-            // entries can be removed, and these were checked above.
+            // Only the last configuration must be intact. An earlier one comes into force again only if later entries are removed. Only
+            // unapplied entries can be removed, and these were checked above.
             var entry = rows.ReadIntact(index);
             Require(entry is not null || index != indexes[^1], $"the configuration at index {index} does not match its checksum");
             if (entry is not null)

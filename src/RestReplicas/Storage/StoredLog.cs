@@ -8,7 +8,11 @@ namespace RestReplicas.Storage;
 /// </param>
 /// <param name="Digest">The digest of the state at <paramref name="Applied"/>.</param>
 public sealed record StoredLog(
-    LogTerms Log, IReadOnlyList<(long Index, ClusterConfiguration Configuration)> Configurations, Position Applied, long LastTimestamp, Digest Digest)
+    LogTerms Log,
+    IReadOnlyList<(long Index, ClusterConfiguration Configuration)> Configurations,
+    Position Applied,
+    long LastTimestamp,
+    Digest Digest)
 {
     /// <summary>The last configuration; null if there is none.</summary>
     public ClusterConfiguration? Configuration => Configurations is [.., var (_, last)] ? last : null;
