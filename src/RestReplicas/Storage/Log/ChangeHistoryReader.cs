@@ -5,11 +5,7 @@ namespace RestReplicas.Storage.Log;
 /// <summary>Reads changes from log entries and their outcomes. Must be used inside a transaction.</summary>
 internal sealed class ChangeHistoryReader(SqliteConnection connection, EntryReader entries)
 {
-    private readonly SqliteStatement _ends = connection.Prepare("""
-        SELECT a.idx, a.term, b.idx, b.term, ifnull((SELECT term FROM terms WHERE first <= ?1 ORDER BY first DESC LIMIT 1), 0)
-        FROM applied a, base b
-        """);
-
+    private readonly SqliteStatement _ends = connection.Prepare(LogEnds.Query);
     private readonly SqliteStatement _outcomes = connection.Prepare(OutcomeRow.Query);
 
     /// <summary>
@@ -19,22 +15,28 @@ internal sealed class ChangeHistoryReader(SqliteConnection connection, EntryRead
     /// </summary>
     public ChangeHistory Read(Position since, int most, int maxBytes)
     {
-        _ends.Bind(1, since.Index).Step();
-        var applied = new Position(new(_ends.Long(1)), _ends.Long(0));
-        var oldest = new Position(new(_ends.Long(3)), _ends.Long(2));
-        var there = new Term(_ends.Long(4));
-        _ends.Reset();
+        var (applied, oldest, termAtIndex) = LogEnds.Read(_ends, since.Index);
 
         // Terms never decrease along the log, so no later entry can have a lower term than the applied one.
         var isAhead = since.Index > applied.Index;
-        if (isAhead ? since.Term < applied.Term : since.Term != there)
+        var isForeign = isAhead ? since.Term < applied.Term : since.Term != termAtIndex;
+        if (isForeign)
         {
             return new ChangeHistory.Foreign(applied);
         }
 
-        return isAhead ? new ChangeHistory.Ahead(applied)
-            : since.Index < oldest.Index ? new ChangeHistory.Gone(applied, oldest)
-            : Read(since, applied, Math.Min(applied.Index, since.Index + most), maxBytes);
+        if (isAhead)
+        {
+            return new ChangeHistory.Ahead(applied);
+        }
+
+        if (since.Index < oldest.Index)
+        {
+            return new ChangeHistory.Gone(applied, oldest);
+        }
+
+        var last = Math.Min(applied.Index, since.Index + most);
+        return Read(since, applied, last, maxBytes);
     }
 
     private ChangeHistory.Held Read(Position since, Position applied, long last, int maxBytes)
@@ -42,9 +44,12 @@ internal sealed class ChangeHistoryReader(SqliteConnection connection, EntryRead
         var read = entries.Read(since.Index + 1, last, maxBytes);
         if (read.Count == 0)
         {
-            return since.Index == applied.Index
-                ? new(applied, [], since)
-                : throw new DamagedEntryException(since with { Index = since.Index + 1 });
+            if (since.Index != applied.Index)
+            {
+                throw new DamagedEntryException(since with { Index = since.Index + 1 });
+            }
+
+            return new(applied, Changes: [], Through: since);
         }
 
         var outcomes = ReadOutcomes(read[0].Index, read[^1].Index);
@@ -58,7 +63,7 @@ internal sealed class ChangeHistoryReader(SqliteConnection connection, EntryRead
 
             if (outcome is Outcome.Done done && Changes(entry, done) is { Count: > 0 } made)
             {
-                changes.Add(new(entry.Position, entry.Timestamp, made));
+                changes.Add(new ChangeSet(entry.Position, entry.Timestamp, made));
             }
         }
 
@@ -69,9 +74,9 @@ internal sealed class ChangeHistoryReader(SqliteConnection connection, EntryRead
     {
         var outcomes = new Dictionary<long, Outcome>();
         _outcomes.Bind(1, first);
-        while (_outcomes.Step() && _outcomes.Long(1) <= last)
+        while (_outcomes.Step() && OutcomeRow.FirstIndexOf(_outcomes) <= last)
         {
-            OutcomeRow.Read(_outcomes.Long(1), _outcomes.Blob(2), outcomes);
+            OutcomeRow.Read(_outcomes, outcomes);
         }
 
         _outcomes.Reset();
@@ -84,15 +89,46 @@ internal sealed class ChangeHistoryReader(SqliteConnection connection, EntryRead
         var changes = CommandCodec.Decode(entry.Payload).Changes;
         for (var i = 0; i < changes.Count; i++)
         {
-            if (changes[i] is Change.Put or Change.Delete
-                || (changes[i] is Change.RemoveHidden or Change.Forget && done.Results[i] == ChangeResult.Deleted)
-                || (changes[i] is Change.DeleteAll && done.Ids[i] != "0"))
+            var change = changes[i];
+            if (IsReported(change, done, i))
             {
-                var put = changes[i] as Change.Put;
-                made.Add(new(changes[i].Collection, changes[i].Id, done.Results[i], put?.Body ?? default, put?.Expiry?.From(entry.Timestamp)));
+                var put = change as Change.Put;
+                var body = put?.Body ?? default;
+                var expiresAt = put?.Expiry?.From(entry.Timestamp);
+                made.Add(new CommittedChange(change.Collection, change.Id, done.Results[i], body, expiresAt));
             }
         }
 
         return made;
+    }
+
+    /// <summary>Whether readers of changes see this change of a command.</summary>
+    /// <param name="number">The number of the change in its command, from 0.</param>
+    private static bool IsReported(Change change, Outcome.Done done, int number) => change switch
+    {
+        Change.Put or Change.Delete => true,
+        Change.RemoveHidden or Change.Forget => done.Results[number] == ChangeResult.Deleted,
+        Change.DeleteAll => done.Ids[number] != "0", // here the id is the number of documents that were visible
+        _ => false,
+    };
+
+    /// <param name="Oldest">The base of the log.</param>
+    /// <param name="TermAtIndex">The term that the log has at the requested index; 0 if it has none.</param>
+    private readonly record struct LogEnds(Position Applied, Position Oldest, Term TermAtIndex)
+    {
+        public const string Query = """
+            SELECT a.idx, a.term, b.idx, b.term, ifnull((SELECT term FROM terms WHERE first <= ?1 ORDER BY first DESC LIMIT 1), 0)
+            FROM applied a, base b
+            """;
+
+        public static LogEnds Read(SqliteStatement query, long index)
+        {
+            query.Bind(1, index).Step();
+            var applied = new Position(new Term(query.Long(1)), query.Long(0));
+            var oldest = new Position(new Term(query.Long(3)), query.Long(2));
+            var termAtIndex = new Term(query.Long(4));
+            query.Reset();
+            return new(applied, oldest, termAtIndex);
+        }
     }
 }

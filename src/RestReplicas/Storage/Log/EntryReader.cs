@@ -5,9 +5,7 @@ namespace RestReplicas.Storage.Log;
 /// <summary>Reads entries from the log table, and verifies the checksum of each.</summary>
 internal sealed class EntryReader(SqliteConnection connection) : IDisposable
 {
-    private readonly SqliteStatement _range = new(
-        connection,
-        "SELECT idx, term, kind, timestamp, checksum, payload FROM log WHERE idx BETWEEN ?1 AND ?2 ORDER BY idx");
+    private readonly SqliteStatement _range = new(connection, $"SELECT {Row.Columns} FROM log WHERE idx BETWEEN ?1 AND ?2 ORDER BY idx");
 
     /// <summary>
     /// Reads entries in order, and skips missing ones. Throws <see cref="DamagedEntryException"/> for an entry that does
@@ -37,7 +35,9 @@ internal sealed class EntryReader(SqliteConnection connection) : IDisposable
         foreach (var entry in Read(first, last))
         {
             bytes += entry.Payload.Length;
-            if (entry.Index != first + entries.Count || (entries.Count > 0 && bytes > maxBytes))
+            var isConsecutive = entry.Index == first + entries.Count;
+            var fits = entries.Count == 0 || bytes <= maxBytes;
+            if (!isConsecutive || !fits)
             {
                 break;
             }
@@ -65,12 +65,27 @@ internal sealed class EntryReader(SqliteConnection connection) : IDisposable
 
     private Entry Current()
     {
-        var entry = new Entry(
-            new(new(_range.Long(1)), _range.Long(0)),
-            (EntryKind)_range.Long(2),
-            _range.Long(3),
-            _range.Blob(5).ToArray(),
-            (uint)_range.Long(4));
+        var row = new Row(_range);
+        var position = new Position(row.Term, row.Index);
+        var entry = new Entry(position, row.Kind, row.Timestamp, row.Payload.ToArray(), row.Checksum);
         return entry.IsIntact ? entry : throw new DamagedEntryException(entry.Position);
+    }
+
+    /// <summary>The current row of a statement that selects <see cref="Columns"/>.</summary>
+    private readonly struct Row(SqliteStatement row)
+    {
+        public const string Columns = "idx, term, kind, timestamp, checksum, payload";
+
+        public long Index => row.Long(0);
+
+        public Term Term => new(row.Long(1));
+
+        public EntryKind Kind => (EntryKind)row.Long(2);
+
+        public long Timestamp => row.Long(3);
+
+        public uint Checksum => (uint)row.Long(4);
+
+        public ReadOnlySpan<byte> Payload => row.Blob(5);
     }
 }

@@ -3,8 +3,8 @@ using RestReplicas.Storage.Disk;
 namespace RestReplicas.Storage.Log;
 
 /// <summary>
-/// Tracks the size of the applied log, to decide what can be trimmed. It records a mark (an index and the total size) whenever the size has grown by
-/// a fixed step. Entries that are not applied do not count, because they cannot be trimmed. Used only by the writer thread.
+/// Tracks the size of the applied log, to decide what can be trimmed. It records a mark (an index and the total size) whenever the size has
+/// grown by a fixed step. Entries that are not applied do not count, because they cannot be trimmed. Used only by the writer thread.
 /// </summary>
 internal sealed class LogSizeTracker(StorageOptions options, long start)
 {
@@ -16,11 +16,15 @@ internal sealed class LogSizeTracker(StorageOptions options, long start)
     private readonly List<(long Index, long Bytes)> _marks = [(start, 0)];
     private long _bytes;
 
-    public LogBounds Bounds => new(IndexBefore(options.LogWindowBytes), IndexBefore(options.LogBytes), IndexBefore(4 * options.LogBytes));
+    public LogBounds Bounds => new(
+        Idle: IndexBefore(options.LogWindowBytes),
+        Full: IndexBefore(options.LogBytes),
+        Hard: IndexBefore(4 * options.LogBytes));
 
     /// <summary>
-    /// Computes the marks at the start from the sizes of applied entries and outcomes. The size of a row of outcomes is divided equally among its
-    /// entries. Each query sums up as many entries as fit into a fraction of a step, because reading each size would take a third of the start time.
+    /// Computes the marks at the start from the sizes of applied entries and outcomes. The size of a row of outcomes is divided equally
+    /// among its entries. Each query sums up as many entries as fit into a fraction of a step, because reading each size would take a third
+    /// of the start time.
     /// </summary>
     public static LogSizeTracker Read(SqliteConnection connection, StorageOptions options, long start, long applied)
     {
@@ -30,20 +34,26 @@ internal sealed class LogSizeTracker(StorageOptions options, long start)
                 SELECT sum(length(outcomes) * (min(last, ?2) - max(first, ?1) + 1) / (last - first + 1)) FROM outcomes
                 WHERE last BETWEEN ?1 AND ifnull((SELECT last FROM outcomes WHERE last >= ?2 ORDER BY last LIMIT 1), ?2)), 0)
             """);
-        for (long first = start + 1, atOnce = 1; first <= applied;)
+        var first = start + 1;
+        var entriesPerQuery = 1L;
+        while (first <= applied)
         {
-            var last = Math.Min(first + atOnce - 1, applied);
+            var last = Math.Min(first + entriesPerQuery - 1, applied);
             lengths.Bind(1, first).Bind(2, last).Step();
             var bytes = lengths.Long(0) + ((last - first + 1) * Overhead);
             lengths.Reset();
-            if (bytes > sizes._step / 4 && atOnce > 1)
+            if (bytes > sizes._step / 4 && entriesPerQuery > 1)
             {
-                atOnce /= 2;
+                entriesPerQuery /= 2;
                 continue;
             }
 
             sizes.AddApplied(last, bytes);
-            (first, atOnce) = (last + 1, bytes < sizes._step / 16 ? atOnce * 2 : atOnce);
+            first = last + 1;
+            if (bytes < sizes._step / 16)
+            {
+                entriesPerQuery *= 2;
+            }
         }
 
         return sizes;
@@ -78,5 +88,9 @@ internal sealed class LogSizeTracker(StorageOptions options, long start)
     }
 
     /// <summary>The last mark with at least that many bytes after it; otherwise the first mark.</summary>
-    private long IndexBefore(long bytes) => _marks[Math.Max(0, _marks.FindLastIndex(mark => _bytes - mark.Bytes >= bytes))].Index;
+    private long IndexBefore(long bytes)
+    {
+        var found = _marks.FindLastIndex(mark => _bytes - mark.Bytes >= bytes);
+        return _marks[Math.Max(0, found)].Index;
+    }
 }

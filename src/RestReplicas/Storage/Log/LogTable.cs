@@ -52,7 +52,8 @@ internal sealed class LogTable(SqliteConnection connection)
             });
         }
 
-        (_ends.LastIndex, _ends.LastTerm) = (entry.Index, entry.Term.Value);
+        _ends.LastIndex = entry.Index;
+        _ends.LastTerm = entry.Term.Value;
     }
 
     /// <summary>Replaces a damaged entry with an intact copy. Does nothing if the log does not contain its position.</summary>
@@ -70,7 +71,8 @@ internal sealed class LogTable(SqliteConnection connection)
         Ensure.That(index > Base, "what is trimmed was committed, and is never removed");
         _remove.Bind(1, index).Run();
         _removeTerms.Bind(1, index).Run();
-        (_ends.LastIndex, _ends.LastTerm) = (index - 1, TermAt(index - 1));
+        _ends.LastTerm = TermAt(index - 1);
+        _ends.LastIndex = index - 1;
     }
 
     /// <summary>Removes entries up to an index with their outcomes, but not their terms.</summary>
@@ -96,6 +98,8 @@ internal sealed class LogTable(SqliteConnection connection)
     }
 
     private static (long Base, long LastIndex, long LastTerm) ReadEnds(SqliteConnection connection) =>
-        connection.QuerySingle<(long, long, long)>(
-            "SELECT idx, ifnull((SELECT max(idx) FROM log), idx), ifnull((SELECT term FROM terms ORDER BY first DESC LIMIT 1), 0) FROM base");
+        connection.QuerySingle<(long, long, long)>("""
+            SELECT idx, ifnull((SELECT max(idx) FROM log), idx), ifnull((SELECT term FROM terms ORDER BY first DESC LIMIT 1), 0)
+            FROM base
+            """);
 }

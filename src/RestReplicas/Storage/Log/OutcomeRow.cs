@@ -14,7 +14,17 @@ internal sealed class OutcomeRow
     /// <summary>Selects the row that contains the outcome of an index, and all later rows.</summary>
     public const string Query = "SELECT last, first, outcomes FROM outcomes WHERE last >= @index ORDER BY last";
 
-    public void Begin(long first) => (_first, _packed) = (first, new(1024));
+    /// <summary>The index of the first entry in the current row of <see cref="Query"/>.</summary>
+    public static long FirstIndexOf(SqliteStatement row) => row.Long(1);
+
+    /// <summary>Decodes the current row of <see cref="Query"/>.</summary>
+    public static void Read(SqliteStatement row, Dictionary<long, Outcome> into) => Read(FirstIndexOf(row), row.Blob(2), into);
+
+    public void Begin(long first)
+    {
+        _first = first;
+        _packed = new ByteWriter(1024);
+    }
 
     /// <param name="encoded">The encoded outcome; empty if the entry has none.</param>
     public void Add(ReadOnlySpan<byte> encoded) => _packed.Blob(encoded);

@@ -15,7 +15,9 @@ internal static class RolledBackFile
     /// <summary>UTF-8 that throws an exception for invalid bytes.</summary>
     private static readonly UTF8Encoding Text = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
-    /// <summary>Returns the number of commands among the removed entries. Their file is synced; without commands there is no file.</summary>
+    /// <summary>
+    /// Returns the number of commands among the removed entries. Their file is synced; without commands there is no file.
+    /// </summary>
     public static long Write(string directory, IEnumerable<Entry> removed)
     {
         FileStream? stream = null;
@@ -77,28 +79,11 @@ internal static class RolledBackFile
     {
         var described = new JsonObject
         {
-            ["change"] = change switch
-            {
-                Change.Put => "put",
-                Change.Delete => "delete",
-                Change.PutIndex => "putIndex",
-                Change.DeleteIndex => "deleteIndex",
-                Change.DeleteAll => "empty",
-                Change.RemoveHidden => "sweep",
-                Change.Forget => "forget",
-                _ => "check",
-            },
+            ["change"] = NameOf(change),
             ["collection"] = change.Collection,
             ["id"] = change.Id,
         };
-        var (header, tag) = change.Condition switch
-        {
-            Condition.Absent => ("ifNoneMatch", "*"),
-            Condition.Present => ("ifMatch", "*"),
-            Condition.Unchanged { Version: { } seen } => ("ifMatch", $"\"{seen}\""),
-            Condition.AtVersion at => ("ifMatch", string.Join(", ", at.Versions.Select(v => $"\"{v}\""))),
-            _ => ("", null),
-        };
+        var (header, tag) = HeaderOf(change.Condition);
         if (tag is not null)
         {
             described[header] = tag;
@@ -120,4 +105,26 @@ internal static class RolledBackFile
 
         return described;
     }
+
+    private static string NameOf(Change change) => change switch
+    {
+        Change.Put => "put",
+        Change.Delete => "delete",
+        Change.PutIndex => "putIndex",
+        Change.DeleteIndex => "deleteIndex",
+        Change.DeleteAll => "empty",
+        Change.RemoveHidden => "sweep",
+        Change.Forget => "forget",
+        _ => "check",
+    };
+
+    /// <summary>Returns the conditional header that expresses a condition. The tag is null if there is no such header.</summary>
+    private static (string Header, string? Tag) HeaderOf(Condition? condition) => condition switch
+    {
+        Condition.Absent => ("ifNoneMatch", "*"),
+        Condition.Present => ("ifMatch", "*"),
+        Condition.Unchanged { Version: { } seen } => ("ifMatch", $"\"{seen}\""),
+        Condition.AtVersion at => ("ifMatch", string.Join(", ", at.Versions.Select(v => $"\"{v}\""))),
+        _ => ("", null),
+    };
 }

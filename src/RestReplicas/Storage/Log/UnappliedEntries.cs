@@ -1,8 +1,8 @@
 namespace RestReplicas.Storage.Log;
 
 /// <summary>
-/// Caches entries that are saved but not applied yet, so that they are not read from the file again. Entries that do not fit into the cache are read
-/// from the file. Used only by the writer thread.
+/// Caches entries that are saved but not applied yet, so that they are not read from the file again. Entries that do not fit into the cache
+/// are read from the file. Used only by the writer thread.
 /// </summary>
 internal sealed class UnappliedEntries(long maxBytes)
 {
