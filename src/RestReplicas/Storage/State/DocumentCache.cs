@@ -1,9 +1,9 @@
 namespace RestReplicas.Storage.State;
 
 /// <summary>
-/// Caches documents that were read more than once recently, because finding one in the database takes a third of a read's processor time. All cached
-/// documents belong to one state. A changed document is removed before its change is visible, so reads from the cache and from the database never go
-/// back in time. When the cache is full, it is cleared.
+/// Caches documents that were read more than once recently, because finding one in the database takes a third of a read's processor time.
+/// All cached documents belong to one state. A changed document is removed before its change is visible, so reads from the cache and from
+/// the database never go back in time. When the cache is full, it is cleared.
 /// </summary>
 /// <param name="maxBytes">Maximum size in bytes; 0 turns the cache off.</param>
 internal sealed class DocumentCache(long maxBytes)
@@ -14,7 +14,9 @@ internal sealed class DocumentCache(long maxBytes)
     /// <summary>A document larger than this fraction of the cache is not cached, because it would displace many others.</summary>
     private const int LargestPart = 16;
 
-    /// <summary>The number of slots that remember which documents were read once. A document is cached only when it is read again.</summary>
+    /// <summary>
+    /// The number of slots that remember which documents were read once. A document is cached only when it is read again.
+    /// </summary>
     private const int ReadOnce = 1 << 14;
 
     private readonly Lock _changing = new();
@@ -37,7 +39,12 @@ internal sealed class DocumentCache(long maxBytes)
     public void Add(State? state, Position applied, string collection, StoredDocument document)
     {
         var cost = Cost(collection, document);
-        if (state?.Position != applied || cost > maxBytes / LargestPart || !IsReadAgain((collection, document.Id).GetHashCode()))
+        if (state?.Position != applied || cost > maxBytes / LargestPart)
+        {
+            return;
+        }
+
+        if (!IsReadAgain((collection, document.Id).GetHashCode()))
         {
             return;
         }
@@ -55,7 +62,10 @@ internal sealed class DocumentCache(long maxBytes)
                 _bytes = 0;
             }
 
-            _bytes += _documents.TryAdd((collection, document.Id), document) ? cost : 0;
+            if (_documents.TryAdd((collection, document.Id), document))
+            {
+                _bytes += cost;
+            }
         }
     }
 
@@ -67,7 +77,10 @@ internal sealed class DocumentCache(long maxBytes)
             _state = null;
             foreach (var name in documents)
             {
-                _bytes -= _documents.TryRemove(name, out var gone) ? Cost(name.Collection, gone) : 0;
+                if (_documents.TryRemove(name, out var removed))
+                {
+                    _bytes -= Cost(name.Collection, removed);
+                }
             }
         }
     }

@@ -6,40 +6,49 @@ namespace RestReplicas.Storage.State;
 
 /// <summary>
 /// Decides whether a request with an Idempotency-Key was applied before (PROTOCOL.md, The life of a write). From
-/// <see cref="ClusterLevel.KeysInMemory"/> on, the keys of clients and those of relays each have a <see cref="KeyHistory"/>, so that neither kind
-/// displaces the other. Keys that were recorded at earlier levels are in the <see cref="IdempotencyTable"/> until they expire.
+/// <see cref="ClusterLevel.KeysInMemory"/> on, the keys of clients and those of relays each have a <see cref="KeyHistory"/>, so that
+/// neither kind displaces the other. Keys that were recorded at earlier levels are in the <see cref="IdempotencyTable"/> until they expire.
 /// <para>
-/// The latest keys and their outcomes are only in the log, and are read from there after a start. They are saved in bulk: before the log is trimmed,
-/// and before there are so many that reading them after a start would take too long.
+/// The latest keys and their outcomes are only in the log, and are read from there after a start. They are saved in bulk: before the log is
+/// trimmed, and before there are so many that reading them after a start would take too long.
 /// </para>
 /// </summary>
-internal sealed class IdempotencyKeys(SqliteConnection connection, RunningDigest digest, int most = IdempotencyTable.MaxRecords, int savedAtOnce = 4096)
+internal sealed class IdempotencyKeys(
+    SqliteConnection connection, RunningDigest digest, int most = IdempotencyTable.MaxRecords, int savedAtOnce = 4096)
 {
     /// <summary>The tables of the two histories.</summary>
     public static readonly IReadOnlyList<string> Tables = ["client_keys", "relay_keys"];
 
-    /// <summary>How long the key of a relay is stored. A relay repeats a request for at most a minute; the rest allows for a wrong clock.</summary>
+    /// <summary>
+    /// How long the key of a relay is stored. A relay repeats a request for at most a minute; the rest allows for a wrong clock.
+    /// </summary>
     public static readonly TimeSpan RelayLifetime = TimeSpan.FromMinutes(10);
 
     /// <summary>
-    /// How far a relay's clock may be ahead, in milliseconds. Keys with a later time are stored with the keys of clients, because forgetting a
-    /// relay's key makes all unknown keys with an earlier time count as forgotten, too.
+    /// How far a relay's clock may be ahead, in milliseconds. Keys with a later time are stored with the keys of clients, because
+    /// forgetting a relay's key makes all unknown keys with an earlier time count as forgotten, too.
     /// </summary>
     private const long MaxAhead = 10_000;
 
     private readonly IdempotencyTable _table = new(connection, digest, most);
 
-    /// <summary>Any thread may call <see cref="Knows"/> and <see cref="OnlySeemsForgotten"/>; everything else runs on the writer thread.</summary>
+    /// <summary>
+    /// Any thread may call <see cref="Knows"/> and <see cref="OnlySeemsForgotten"/>; everything else runs on the writer thread.
+    /// </summary>
     private readonly Lock _lock = new();
     private KeyHistory? _clients;
     private KeyHistory? _relays;
     private long _applied;
     private bool _isLoaded;
 
-    /// <summary>Whether all keys are in memory, so that entries need only a key's hash. Once true, it stays true. Can be read from any thread.</summary>
+    /// <summary>
+    /// Whether all keys are in memory, so that entries need only a key's hash. Once true, it stays true. Can be read from any thread.
+    /// </summary>
     public bool AreInMemory { get; private set; }
 
-    /// <summary>Discards the cached keys. The tables are read only when needed, because damage to them must not prevent reading the log.</summary>
+    /// <summary>
+    /// Discards the cached keys. The tables are read only when needed, because damage to them must not prevent reading the log.
+    /// </summary>
     /// <param name="applied">The last applied entry.</param>
     public void Reload(long applied)
     {
@@ -48,11 +57,16 @@ internal sealed class IdempotencyKeys(SqliteConnection connection, RunningDigest
         {
             _clients?.Close();
             _relays?.Close();
-            (_clients, _relays, _applied, _isLoaded) = (null, null, applied, false);
+            _clients = null;
+            _relays = null;
+            _applied = applied;
+            _isLoaded = false;
         }
     }
 
-    /// <summary>Called when the cluster is raised to <see cref="ClusterLevel.KeysInMemory"/>. Keys of later entries are kept in memory.</summary>
+    /// <summary>
+    /// Called when the cluster is raised to <see cref="ClusterLevel.KeysInMemory"/>. Keys of later entries are kept in memory.
+    /// </summary>
     public void Begin(long index)
     {
         Reload(applied: 0);
@@ -61,7 +75,9 @@ internal sealed class IdempotencyKeys(SqliteConnection connection, RunningDigest
         _relays?.Save(index);
     }
 
-    /// <summary>Called with a leader's first entry. Loads the keys, so that the leader can tell which requests were applied before.</summary>
+    /// <summary>
+    /// Called with a leader's first entry. Loads the keys, so that the leader can tell which requests were applied before.
+    /// </summary>
     public void Prepare(long now)
     {
         lock (_lock)
@@ -78,11 +94,7 @@ internal sealed class IdempotencyKeys(SqliteConnection connection, RunningDigest
         lock (_lock)
         {
             Load();
-            return key is null ? null
-                : _clients?.Find(key.Hash, now)
-                ?? (key.Hash.IsRelays ? _relays?.Find(key.Hash, now) : null)
-                ?? _table.Find(key, now)
-                ?? (key.Hash.IsRelays && key.Hash.MadeAt <= _relays?.ForgottenThrough(now) ? new Outcome.KeyForgotten() : null);
+            return key is null ? null : FindLoaded(key, now);
         }
     }
 
@@ -96,8 +108,8 @@ internal sealed class IdempotencyKeys(SqliteConnection connection, RunningDigest
     }
 
     /// <summary>
-    /// If clocks were ahead for a while, newer keys of relays count as forgotten until real time has caught up. Returns whether this key, which a
-    /// relay has just made, counts as forgotten for that reason. Can be called from any thread.
+    /// Returns whether a key that a relay has just made counts as forgotten by mistake. If clocks were ahead for a while, newer keys of
+    /// relays count as forgotten until real time has caught up. Can be called from any thread.
     /// </summary>
     public bool OnlySeemsForgotten(IdempotencyKey key)
     {
@@ -125,7 +137,9 @@ internal sealed class IdempotencyKeys(SqliteConnection connection, RunningDigest
     /// <summary>Ends each transaction: saves the keys if many are unsaved, or if the log has grown long since the last save.</summary>
     public void Write(long last)
     {
-        if (_clients?.Unsaved + _relays?.Unsaved >= savedAtOnce || last - _clients?.SavedThrough >= 4 * savedAtOnce)
+        var unsavedKeys = _clients?.Unsaved + _relays?.Unsaved;
+        var entriesSinceSave = last - _clients?.SavedThrough;
+        if (unsavedKeys >= savedAtOnce || entriesSinceSave >= 4 * savedAtOnce)
         {
             SaveThrough(last, last);
         }
@@ -143,6 +157,28 @@ internal sealed class IdempotencyKeys(SqliteConnection connection, RunningDigest
         }
     }
 
+    /// <summary>Searches the keys of clients, then those of relays, then those from earlier levels. The caller holds the lock.</summary>
+    private Outcome? FindLoaded(IdempotencyKey key, long now)
+    {
+        if (_clients?.Find(key.Hash, now) is { } ofClient)
+        {
+            return ofClient;
+        }
+
+        if (key.Hash.IsRelays && _relays?.Find(key.Hash, now) is { } ofRelay)
+        {
+            return ofRelay;
+        }
+
+        if (_table.Find(key, now) is { } ofEarlierLevel)
+        {
+            return ofEarlierLevel;
+        }
+
+        var mayBeForgotten = key.Hash.IsRelays && key.Hash.MadeAt <= _relays?.ForgottenThrough(now);
+        return mayBeForgotten ? new Outcome.KeyForgotten() : null;
+    }
+
     private void Load()
     {
         if (!_isLoaded && Schema.LevelOf(connection) >= ClusterLevel.KeysInMemory)
@@ -157,8 +193,8 @@ internal sealed class IdempotencyKeys(SqliteConnection connection, RunningDigest
     }
 
     /// <summary>
-    /// Reads the keys of applied entries from the log, and skips damaged entries. If the key of a skipped entry is used again, this node's state
-    /// differs from that of the others, and is replaced.
+    /// Reads the keys of applied entries from the log, and skips damaged entries. If the key of a skipped entry is used again, this node's
+    /// state differs from that of the others, and is replaced.
     /// </summary>
     private void ReadLog(long first)
     {
@@ -173,12 +209,17 @@ internal sealed class IdempotencyKeys(SqliteConnection connection, RunningDigest
         rows.Bind(1, first);
         while (rows.Step())
         {
-            OutcomeRow.Read(rows.Long(1), rows.Blob(2), outcomes);
+            OutcomeRow.Read(rows, outcomes);
         }
 
         for (var index = first; index <= _applied; index++)
         {
-            if (outcomes.TryGetValue(index, out var outcome) && IsFirst(outcome) && entries.ReadIntact(index) is { } entry && CommandCodec.Decode(entry.Payload).Key is { } key)
+            if (!outcomes.TryGetValue(index, out var outcome) || !IsFirst(outcome))
+            {
+                continue;
+            }
+
+            if (entries.ReadIntact(index) is { } entry && CommandCodec.Decode(entry.Payload).Key is { } key)
             {
                 Add(key.Hash, entry, OutcomeCodec.Encode(outcome));
             }
@@ -186,8 +227,13 @@ internal sealed class IdempotencyKeys(SqliteConnection connection, RunningDigest
     }
 
     /// <summary>Returns whether this is the outcome of the first request with a key. Only that outcome is stored.</summary>
-    public static bool IsFirst(Outcome outcome) => outcome is not (Outcome.Stale or Outcome.Replayed or Outcome.KeyMismatch or Outcome.KeyForgotten);
+    public static bool IsFirst(Outcome outcome) =>
+        outcome is not (Outcome.Stale or Outcome.Replayed or Outcome.KeyMismatch or Outcome.KeyForgotten);
 
-    private void Add(KeyHash key, Entry entry, ReadOnlyMemory<byte> outcome) =>
-        (key.IsRelays && key.MadeAt <= entry.Timestamp + MaxAhead ? _relays! : _clients!).Add(key, entry.Position, entry.Timestamp, outcome);
+    private void Add(KeyHash key, Entry entry, ReadOnlyMemory<byte> outcome)
+    {
+        var belongsToRelays = key.IsRelays && key.MadeAt <= entry.Timestamp + MaxAhead;
+        var keys = belongsToRelays ? _relays! : _clients!;
+        keys.Add(key, entry.Position, entry.Timestamp, outcome);
+    }
 }

@@ -4,33 +4,39 @@ using RestReplicas.Storage.Hashes;
 namespace RestReplicas.Storage.State;
 
 /// <summary>
-/// The outcomes of requests with an Idempotency-Key (PROTOCOL.md, The life of a write). Every decision, including removal, depends only on the
-/// applied entry and the state before it. So all nodes have the same records. From <see cref="ClusterLevel.KeysInMemory"/> on, no record is added
-/// (<see cref="IdempotencyKeys"/>).
+/// The outcomes of requests with an Idempotency-Key (PROTOCOL.md, The life of a write). Every decision, including removal, depends only on
+/// the applied entry and the state before it. So all nodes have the same records. From <see cref="ClusterLevel.KeysInMemory"/> on, no
+/// record is added (<see cref="IdempotencyKeys"/>).
 /// </summary>
 internal sealed class IdempotencyTable(SqliteConnection connection, RunningDigest digest, int most = IdempotencyTable.MaxRecords)
 {
-    /// <summary>The columns that <see cref="HashOf"/> needs, in its order.</summary>
-    public const string AllColumns = "SELECT idx, owner, key, term, timestamp, hash, fingerprint, outcome FROM idempotency";
+    /// <summary>The query for all rows, with the columns that <see cref="HashOf"/> needs.</summary>
+    public const string AllColumns = IdempotencyRow.Query;
 
-    /// <summary>How long a key is stored, by the timestamps of entries. It must be the same on every node, so it is not a setting.</summary>
+    /// <summary>
+    /// How long a key is stored, by the timestamps of entries. It must be the same on every node, so it is not a setting.
+    /// </summary>
     public static readonly TimeSpan Lifetime = TimeSpan.FromHours(24);
 
     /// <summary>Limits the disk space for keys: the oldest is removed first. Must be equal on all nodes, so it is not a setting.</summary>
     public const int MaxRecords = 1_000_000;
 
-    /// <summary>An entry adds at most one record, so removing two is enough to catch up, and no entry has to remove a whole day's records.</summary>
+    /// <summary>
+    /// An entry adds at most one record, so removing two is enough to catch up, and no entry has to remove a whole day's records.
+    /// </summary>
     private const int RemovedPerEntry = 2;
 
-    private readonly SqliteStatement _find = connection.Prepare(AllColumns + " WHERE owner = ?1 AND key = ?2");
-    private readonly SqliteStatement _record = connection.Prepare(
-        "INSERT INTO idempotency (idx, term, timestamp, hash, owner, key, fingerprint, outcome) VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8)");
-    private readonly SqliteStatement _oldest = connection.Prepare("SELECT idx, timestamp FROM idempotency ORDER BY idx LIMIT 1");
+    private readonly SqliteStatement _find = connection.Prepare(IdempotencyRow.Query + " WHERE owner = ?1 AND key = ?2");
+    private readonly SqliteStatement _record = connection.Prepare("""
+        INSERT INTO idempotency (idx, term, timestamp, hash, owner, key, fingerprint, outcome)
+        VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8)
+        """);
+    private readonly SqliteStatement _oldest = connection.Prepare(OldestRecord.Query);
     private readonly SqliteStatement _remove = connection.Prepare("DELETE FROM idempotency WHERE idx = ?1 RETURNING hash");
     private readonly SqliteStatement _count = connection.Prepare("SELECT count(*) FROM idempotency");
 
     /// <summary>The oldest record, or null without records. Cached to save a query per entry.</summary>
-    private (long Index, long Timestamp)? _first;
+    private OldestRecord? _first;
     private long _records;
     private bool _isLoaded;
 
@@ -43,22 +49,31 @@ internal sealed class IdempotencyTable(SqliteConnection connection, RunningDiges
         }
     }
 
-    /// <summary>Discards the cached values. The table is read only when needed, because damage to it must not prevent reading the log.</summary>
+    /// <summary>
+    /// Discards the cached values. The table is read only when needed, because damage to it must not prevent reading the log.
+    /// </summary>
     public void Forget() => _isLoaded = false;
 
-    /// <summary>Removes some expired records. The one with the lowest index is the oldest, because timestamps never decrease along the log.</summary>
+    /// <summary>
+    /// Removes some expired records. The one with the lowest index is the oldest, because timestamps never decrease along the log.
+    /// </summary>
     public void Forget(long now)
     {
         Load();
-        for (var i = 0; i < RemovedPerEntry && _first is var (index, timestamp) && IsExpired(timestamp, now); i++)
+        for (var i = 0; i < RemovedPerEntry; i++)
         {
-            Remove(index);
+            if (_first is not { } oldest || !IsExpired(oldest.Timestamp, now))
+            {
+                return;
+            }
+
+            Remove(oldest.Index);
         }
     }
 
     /// <summary>
-    /// Returns the outcome for a request whose key was used before, or null if the key can be used. <see cref="Forget(long)"/> must be called first.
-    /// Throws <see cref="DamagedStateException"/>.
+    /// Returns the outcome for a request whose key was used before, or null if the key can be used. <see cref="Forget(long)"/> must be
+    /// called first. Throws <see cref="DamagedStateException"/>.
     /// </summary>
     public Outcome? Find(IdempotencyKey key, long now)
     {
@@ -68,11 +83,10 @@ internal sealed class IdempotencyTable(SqliteConnection connection, RunningDiges
             return null;
         }
 
-        var (index, timestamp) = (_find.Long(0), _find.Long(4));
-        Outcome? outcome = HashOf(_find) != _find.Sum(5) ? null
-            : _find.Blob(6).SequenceEqual(key.Fingerprint.Span)
-                ? new Outcome.Replayed(new(new(_find.Long(3)), index), OutcomeCodec.Decode(_find.Blob(7).ToArray()))
-            : new Outcome.KeyMismatch();
+        var row = new IdempotencyRow(_find);
+        var index = row.Index;
+        var timestamp = row.Timestamp;
+        var outcome = row.IsIntact ? OutcomeOfRepeat(row, key) : null;
         _find.Reset();
         if (outcome is null)
         {
@@ -96,7 +110,7 @@ internal sealed class IdempotencyTable(SqliteConnection connection, RunningDiges
             .Bind(5, key.Owner).Bind(6, key.Value).Bind(7, key.Fingerprint.Span).Bind(8, outcome).Run();
         digest.Add(DigestTable.Keys, entry.Index, hash);
         _records++;
-        _first ??= (entry.Index, entry.Timestamp);
+        _first ??= new OldestRecord(entry.Index, entry.Timestamp);
         if (_records > most)
         {
             Remove(_first.Value.Index);
@@ -104,8 +118,18 @@ internal sealed class IdempotencyTable(SqliteConnection connection, RunningDiges
     }
 
     /// <summary>Computes the hash of a row with <see cref="AllColumns"/>.</summary>
-    public static UInt128 HashOf(SqliteStatement row) => RowHash.OfKey(
-        row.Text(1), row.Text(2), new(new(row.Long(3)), row.Long(0)), row.Long(4), row.Blob(6), row.Blob(7));
+    public static UInt128 HashOf(SqliteStatement row) => new IdempotencyRow(row).ComputeHash();
+
+    /// <summary>Returns the stored outcome if the request is the same as the first one with this key; otherwise a mismatch.</summary>
+    private static Outcome OutcomeOfRepeat(IdempotencyRow row, IdempotencyKey key)
+    {
+        if (!row.Fingerprint.SequenceEqual(key.Fingerprint.Span))
+        {
+            return new Outcome.KeyMismatch();
+        }
+
+        return new Outcome.Replayed(row.Position, OutcomeCodec.Decode(row.EncodedOutcome.ToArray()));
+    }
 
     private void Load()
     {
@@ -114,7 +138,7 @@ internal sealed class IdempotencyTable(SqliteConnection connection, RunningDiges
             _count.Step();
             _records = _count.Long(0);
             _count.Reset();
-            _first = Oldest();
+            _first = OldestRecord.Read(_oldest);
             _isLoaded = true;
         }
     }
@@ -127,16 +151,22 @@ internal sealed class IdempotencyTable(SqliteConnection connection, RunningDiges
         _records--;
         if (index == _first?.Index)
         {
-            _first = Oldest();
+            _first = OldestRecord.Read(_oldest);
         }
     }
 
-    private (long Index, long Timestamp)? Oldest()
-    {
-        (long, long)? oldest = _oldest.Step() ? (_oldest.Long(0), _oldest.Long(1)) : null;
-        _oldest.Reset();
-        return oldest;
-    }
-
     private static bool IsExpired(long timestamp, long now) => now - timestamp >= (long)Lifetime.TotalMilliseconds;
+
+    private readonly record struct OldestRecord(long Index, long Timestamp)
+    {
+        public const string Query = "SELECT idx, timestamp FROM idempotency ORDER BY idx LIMIT 1";
+
+        /// <summary>Runs the query. Returns null if the table is empty.</summary>
+        public static OldestRecord? Read(SqliteStatement query)
+        {
+            OldestRecord? oldest = query.Step() ? new OldestRecord(Index: query.Long(0), Timestamp: query.Long(1)) : null;
+            query.Reset();
+            return oldest;
+        }
+    }
 }

@@ -7,8 +7,8 @@ namespace RestReplicas.Storage.State;
 /// The outcomes of the latest requests with an Idempotency-Key, in order. Keys are looked up in memory, and saved in rows of some thousand
 /// (<see cref="IdempotencyKeys"/>).
 /// <para>
-/// A key is forgotten when it is older than a limit, by the timestamps of entries, or when the maximum number of newer keys is known. Both depend
-/// only on the applied entries, so all nodes know the same keys. They may save and delete rows at different times.
+/// A key is forgotten when it is older than a limit, by the timestamps of entries, or when the maximum number of newer keys is known. Both
+/// depend only on the applied entries, so all nodes know the same keys. They may save and delete rows at different times.
 /// </para>
 /// </summary>
 internal sealed class KeyHistory
@@ -28,7 +28,9 @@ internal sealed class KeyHistory
     /// <summary>Throws <see cref="DamagedStateException"/>.</summary>
     public KeyHistory(SqliteConnection connection, string table, TimeSpan longest, int most)
     {
-        (_longest, _most, _index) = (longest, most, new(most));
+        _longest = longest;
+        _most = most;
+        _index = new KeyIndex(most);
         _row = connection.Prepare(SelectFrom(table) + " WHERE last >= ?1 ORDER BY last LIMIT 1");
         _save = connection.Prepare($"INSERT INTO {table} (last, after, forgotten, hash, keys) VALUES (?1, ?2, ?3, ?4, ?5)");
         _delete = connection.Prepare($"DELETE FROM {table} WHERE last < ?1");
@@ -36,17 +38,7 @@ internal sealed class KeyHistory
         while (rows.Step())
         {
             Check(rows);
-            if (SavedThrough > 0 && rows.Long(1) != SavedThrough)
-            {
-                throw new DamagedStateException($"The idempotency records of the entries from index {SavedThrough + 1} to {rows.Long(1)} are missing.");
-            }
-
-            (SavedThrough, _forgotten) = (rows.Long(0), Math.Max(_forgotten, rows.Long(2)));
-            for (var keys = new ByteReader(rows.Blob(4).ToArray()); !keys.AtEnd;)
-            {
-                var record = Record.Read(keys);
-                _index.Add(record.Key, record.At.Index, record.Timestamp);
-            }
+            Load(new Row(rows));
         }
     }
 
@@ -67,18 +59,29 @@ internal sealed class KeyHistory
     public Outcome? Find(KeyHash key, long now)
     {
         Forget(now);
-        Record? stored = _index.Find(key) is { } index ? Read(index) : null;
-        if (stored is not { } found || found.Key.Name != key.Name)
+        if (_index.Find(key) is not { } index)
         {
             return null;
         }
 
-        return found.Key.Request == key.Request ? new Outcome.Replayed(found.At, OutcomeCodec.Decode(found.Outcome)) : new Outcome.KeyMismatch();
+        // The index compares only half of the name.
+        var found = Read(index);
+        if (found.Key.Name != key.Name)
+        {
+            return null;
+        }
+
+        if (found.Key.Request != key.Request)
+        {
+            return new Outcome.KeyMismatch();
+        }
+
+        return new Outcome.Replayed(found.At, OutcomeCodec.Decode(found.Outcome));
     }
 
     /// <summary>
-    /// Returns whether a key that a relay has just made counts as forgotten by mistake: it is unknown, and a forgotten key was made at the same time
-    /// or later. False if the history is full, because keys are then forgotten early.
+    /// Returns whether a key that a relay has just made counts as forgotten by mistake: it is unknown, and a forgotten key was made at the
+    /// same time or later. False if the history is full, because keys are then forgotten early.
     /// </summary>
     public bool ForgetsTooMuch(KeyHash key) => key.MadeAt <= _forgotten && _index.Count < _most && !Contains(key);
 
@@ -93,26 +96,32 @@ internal sealed class KeyHistory
         Unsaved++;
     }
 
-    /// <summary>Saves the keys that were added since the last call, and deletes rows whose keys are all forgotten. The caller commits.</summary>
+    /// <summary>
+    /// Saves the keys that were added since the last call, and deletes rows whose keys are all forgotten. The caller commits.
+    /// </summary>
     public void Save(long last)
     {
-        _save.Bind(1, last).Bind(2, SavedThrough).Bind(3, _forgotten).Bind(4, RowHash.OfKeys(last, SavedThrough, _forgotten, _new.Written.Span)).Bind(5, _new.Written.Span).Run();
-        _delete.Bind(1, _index.Count > 0 ? Math.Min(_index.Oldest.Index, last) : last).Run();
+        var keys = _new.Written.Span;
+        var hash = RowHash.OfKeys(last, SavedThrough, _forgotten, keys);
+        _save.Bind(1, last).Bind(2, SavedThrough).Bind(3, _forgotten).Bind(4, hash).Bind(5, keys).Run();
+        var firstNeeded = _index.Count > 0 ? Math.Min(_index.Oldest.Index, last) : last;
+        _delete.Bind(1, firstNeeded).Run();
         _new.Clear();
-        (SavedThrough, Unsaved) = (last, 0);
+        SavedThrough = last;
+        Unsaved = 0;
     }
 
-    /// <summary>The columns that <see cref="IsIntact"/> needs, in its order.</summary>
-    public static string SelectFrom(string table) => $"SELECT last, after, forgotten, hash, keys FROM {table}";
+    /// <summary>The query for all rows of a table, with the columns that <see cref="IsIntact"/> needs.</summary>
+    public static string SelectFrom(string table) => $"SELECT {Row.Columns} FROM {table}";
 
-    public static bool IsIntact(SqliteStatement row) => RowHash.OfKeys(row.Long(0), row.Long(1), row.Long(2), row.Blob(4)) == row.Sum(3);
+    public static bool IsIntact(SqliteStatement row) => new Row(row).IsIntact;
 
     /// <summary>Throws <see cref="DamagedStateException"/> if a row does not match its hash.</summary>
     public static void Check(SqliteStatement row)
     {
         if (!IsIntact(row))
         {
-            throw DamageEvidence.Key(row.Long(0));
+            throw DamageEvidence.Key(new Row(row).Last);
         }
     }
 
@@ -124,10 +133,36 @@ internal sealed class KeyHistory
         _delete.Dispose();
     }
 
+    /// <summary>Adds the keys of a saved row to the index. The row must begin where the one before it ends.</summary>
+    private void Load(Row row)
+    {
+        if (SavedThrough > 0 && row.After != SavedThrough)
+        {
+            throw new DamagedStateException(
+                $"The idempotency records of the entries from index {SavedThrough + 1} to {row.After} are missing.");
+        }
+
+        SavedThrough = row.Last;
+        _forgotten = Math.Max(_forgotten, row.Forgotten);
+        var keys = new ByteReader(row.Keys.ToArray());
+        while (!keys.AtEnd)
+        {
+            var record = Record.Read(keys);
+            _index.Add(record.Key, record.At.Index, record.Timestamp);
+        }
+    }
+
     private void Forget(long now)
     {
-        while (_index.Count > 0 && _index.Oldest is var oldest && (_index.Count > _most || now - oldest.Timestamp >= (long)_longest.TotalMilliseconds))
+        while (_index.Count > 0)
         {
+            var oldest = _index.Oldest;
+            var isExpired = now - oldest.Timestamp >= (long)_longest.TotalMilliseconds;
+            if (!isExpired && _index.Count <= _most)
+            {
+                return;
+            }
+
             _forgotten = Math.Max(_forgotten, oldest.MadeAt);
             _index.ForgetOldest();
         }
@@ -141,15 +176,17 @@ internal sealed class KeyHistory
             if (_row.Bind(1, index).Step())
             {
                 Check(_row);
-                keys = _row.Blob(4).ToArray();
+                keys = new Row(_row).Keys.ToArray();
             }
 
             _row.Reset();
         }
 
-        for (var rest = new ByteReader(keys); !rest.AtEnd;)
+        var rest = new ByteReader(keys);
+        while (!rest.AtEnd)
         {
-            if (Record.Read(rest) is var record && record.At.Index == index)
+            var record = Record.Read(rest);
+            if (record.At.Index == index)
             {
                 return record;
             }
@@ -158,7 +195,29 @@ internal sealed class KeyHistory
         throw DamageEvidence.Key(index);
     }
 
-    /// <param name="Outcome">Encoded.</param>
+    /// <summary>The current row of a statement that selects <see cref="Columns"/>: the keys of a range of entries.</summary>
+    private readonly struct Row(SqliteStatement row)
+    {
+        public const string Columns = "last, after, forgotten, hash, keys";
+
+        /// <summary>The last index of the range.</summary>
+        public long Last => row.Long(0);
+
+        /// <summary>The index before the range.</summary>
+        public long After => row.Long(1);
+
+        /// <summary>The value of <see cref="ForgottenThrough"/> when the row was saved.</summary>
+        public long Forgotten => row.Long(2);
+
+        public UInt128 StoredHash => row.Sum(3);
+
+        /// <summary>An encoded <see cref="Record"/> for each key, in order.</summary>
+        public ReadOnlySpan<byte> Keys => row.Blob(4);
+
+        public bool IsIntact => RowHash.OfKeys(Last, After, Forgotten, Keys) == StoredHash;
+    }
+
+    /// <param name="Outcome">The encoded outcome.</param>
     private readonly record struct Record(Position At, long Timestamp, KeyHash Key, ReadOnlyMemory<byte> Outcome)
     {
         public static Record Read(ByteReader keys) => new(keys.Position(), keys.Long(), keys.Key(), keys.Blob());

@@ -3,17 +3,21 @@ using System.Numerics;
 namespace RestReplicas.Storage.State;
 
 /// <summary>
-/// A hash table of keys, in the order in which they were applied. Each key points to the one before it in its chain, and a chain ends at the first
-/// forgotten key, so forgetting changes no chain. Keys are in blocks, which are freed once all their keys are forgotten, so clients never wait for a
-/// growing table to be copied.
+/// A hash table of keys, in the order in which they were applied. Each key points to the one before it in its chain, and a chain ends at
+/// the first forgotten key, so forgetting changes no chain. Keys are in blocks, which are freed once all their keys are forgotten, so
+/// clients never wait for a growing table to be copied.
 /// </summary>
 /// <param name="most">The usual maximum number of keys.</param>
 internal sealed class KeyIndex(int most)
 {
     private const int BlockSize = 2048;
 
-    /// <summary>The size of each chain's Bloom filter, in which every key sets one bit. Most keys are new, so most lookups need not read the chain.</summary>
+    /// <summary>
+    /// The size of each chain's Bloom filter, in which every key sets one bit. Most keys are new, so most lookups need not read the chain.
+    /// </summary>
     private const int MarkBits = 16;
+
+    private const long MarkMask = (1 << MarkBits) - 1;
 
     /// <summary>For each chain, the number of its last key (from 1) in the upper bits, and its marks in the lower ones.</summary>
     private readonly long[] _last = new long[BitOperations.RoundUpToPowerOf2((uint)most)];
@@ -32,11 +36,13 @@ internal sealed class KeyIndex(int most)
             _blocks.Add(new IndexedKey[BlockSize]);
         }
 
+        // A chain whose keys are all forgotten begins again, without marks.
         ref var chain = ref ChainOf(key);
-        var (last, marks) = LastOf(chain) > _forgotten ? (LastOf(chain), chain) : default;
+        var before = LastOf(chain) > _forgotten ? chain : 0;
         _added++;
-        At(_added) = new((ulong)key.Name, key.MadeAt, index, timestamp, last);
-        chain = (_added << MarkBits) | (marks & ((1 << MarkBits) - 1)) | MarkOf(key);
+        At(_added) = new IndexedKey((ulong)key.Name, key.MadeAt, index, timestamp, LastOf(before));
+        var marks = (before & MarkMask) | MarkOf(key);
+        chain = (_added << MarkBits) | marks;
     }
 
     public void ForgetOldest()
@@ -48,11 +54,15 @@ internal sealed class KeyIndex(int most)
         }
     }
 
-    /// <summary>Returns the index of the last entry with this key; null if there is none. Compares only the lower half of the name.</summary>
+    /// <summary>
+    /// Returns the index of the last entry with this key; null if there is none. Compares only the lower half of the name.
+    /// </summary>
     public long? Find(KeyHash key)
     {
         var chain = Count > 0 ? ChainOf(key) : 0;
-        for (var number = (chain & MarkOf(key)) != 0 ? LastOf(chain) : 0; number > _forgotten;)
+        var mayContainKey = (chain & MarkOf(key)) != 0;
+        var number = mayContainKey ? LastOf(chain) : 0;
+        while (number > _forgotten)
         {
             ref var found = ref At(number);
             if (found.Name == (ulong)key.Name)
@@ -71,13 +81,19 @@ internal sealed class KeyIndex(int most)
     /// <summary>Returns the key's mark. It depends on other bits of the name than the chain does.</summary>
     private static long MarkOf(KeyHash key) => 1L << (int)((ulong)key.Name >> 60);
 
-    private ref IndexedKey At(long number) => ref _blocks[(int)(((number - 1) / BlockSize) - (_forgotten / BlockSize))][(number - 1) % BlockSize];
+    private ref IndexedKey At(long number)
+    {
+        var freedBlocks = _forgotten / BlockSize;
+        var block = _blocks[(int)(((number - 1) / BlockSize) - freedBlocks)];
+        return ref block[(number - 1) % BlockSize];
+    }
 
     /// <summary>Keys that relays made at about the same time have neighbouring chains, which stay in the processor's cache.</summary>
     private ref long ChainOf(KeyHash key)
     {
         var name = (ulong)key.Name;
-        return ref _last[(key.IsRelays ? ((ulong)key.MadeAt * 16) + (name % 4096) : name) % (ulong)_last.Length];
+        var hash = key.IsRelays ? ((ulong)key.MadeAt * 16) + (name % 4096) : name;
+        return ref _last[hash % (ulong)_last.Length];
     }
 }
 

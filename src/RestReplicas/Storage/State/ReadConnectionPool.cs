@@ -27,15 +27,28 @@ internal sealed class ReadConnection(string file) : IDisposable
 
     public ChangeHistoryReader History => _history ??= new(Connection, Entries);
 
-    /// <summary>Whether the cluster has reached <see cref="ClusterLevel.Moments"/>. The level never falls, so a true result is cached.</summary>
-    public bool HasInstants => _hasInstants = _hasInstants || Schema.LevelOf(Connection) >= ClusterLevel.Moments;
+    /// <summary>
+    /// Whether the cluster has reached <see cref="ClusterLevel.Moments"/>. The level never falls, so a true result is cached.
+    /// </summary>
+    public bool HasInstants
+    {
+        get
+        {
+            if (!_hasInstants)
+            {
+                _hasInstants = Schema.LevelOf(Connection) >= ClusterLevel.Moments;
+            }
+
+            return _hasInstants;
+        }
+    }
 
     public void Dispose() => Connection.Dispose();
 }
 
 /// <summary>
-/// A pool of read-only connections. Each reading thread uses one, so there are never more connections in use than threads. At most maxIdle idle
-/// connections are kept. When another generation becomes current, running reads finish on the old one.
+/// A pool of read-only connections. Each reading thread uses one, so there are never more connections in use than threads. The number of
+/// idle connections is limited. When another generation becomes current, running reads finish on the old one.
 /// </summary>
 internal sealed class ReadConnectionPool : IDisposable
 {
@@ -46,7 +59,8 @@ internal sealed class ReadConnectionPool : IDisposable
 
     public ReadConnectionPool(DataDirectory directory, int kept)
     {
-        (_directory, _maxIdle) = (directory, kept);
+        _directory = directory;
+        _maxIdle = kept;
         _directory.Switched += CloseIdle;
     }
 
@@ -62,7 +76,7 @@ internal sealed class ReadConnectionPool : IDisposable
             usable = true;
             return result;
         }
-        catch (SqliteException e) when (ReadFailureException.Convert(e, connection.Connection.Handle) is ReadFailureException unread && unread != e)
+        catch (SqliteException e) when (AsReadFailure(e, connection) is { } unread)
         {
             throw unread;
         }
@@ -90,6 +104,13 @@ internal sealed class ReadConnectionPool : IDisposable
         _disposed = true;
         _directory.Switched -= CloseIdle;
         CloseIdle();
+    }
+
+    /// <summary>Converts the exception of a failed read. Returns null if it has another cause, or is already converted.</summary>
+    private static ReadFailureException? AsReadFailure(SqliteException failure, ReadConnection connection)
+    {
+        var converted = ReadFailureException.Convert(failure, connection.Connection.Handle);
+        return converted == failure ? null : converted as ReadFailureException;
     }
 
     private ReadConnection? TakeIdle()
