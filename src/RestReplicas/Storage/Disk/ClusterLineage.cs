@@ -1,8 +1,8 @@
 namespace RestReplicas.Storage.Disk;
 
 /// <summary>
-/// The clusters that share data with this one (PROTOCOL.md, Restored clusters). They are stored in the data directory, outside the generations,
-/// because a new snapshot replaces the generation.
+/// The clusters that share data with this one (PROTOCOL.md, Restored clusters). They are stored in the data directory, outside the
+/// generations, because a new snapshot replaces the generation.
 /// </summary>
 /// <param name="Cluster">The cluster that this file describes. A disk of another cluster ignores it.</param>
 public sealed record ClusterLineage(ClusterId Cluster)
@@ -19,8 +19,8 @@ public sealed record ClusterLineage(ClusterId Cluster)
     public long RestoredAt { get; init; }
 
     /// <summary>
-    /// What <c>recover</c> knew of the parent and saw among the backups, in the words of the records beside the backups. Null if an earlier
-    /// release restored the cluster, or this disk has not got it from a leader yet.
+    /// What <c>recover</c> knew of the parent cluster and found among the backups, in the format of the records beside the backups. Null if
+    /// an earlier release restored the cluster, or if this disk has not received the value from a leader yet.
     /// </summary>
     public string? Origin { get; init; }
 
@@ -33,27 +33,39 @@ public sealed record ClusterLineage(ClusterId Cluster)
         var file = Path.Combine(root, FileName);
         try
         {
-            return File.Exists(file) && JsonSerializer.Deserialize<Wire>(File.ReadAllBytes(file)) is { } wire
-                ? new(new ClusterId(wire.Cluster))
-                {
-                    RestoredFrom = [.. wire.RestoredFrom.Select(id => new ClusterId(id))],
-                    RestoredAt = wire.RestoredAt,
-                    Origin = wire.Origin,
-                    ReplacedBy = wire.ReplacedBy is { } id ? new(id) : null,
-                }
-                : null;
+            if (!File.Exists(file))
+            {
+                return null;
+            }
+
+            var wire = JsonSerializer.Deserialize<Wire>(File.ReadAllBytes(file));
+            if (wire is null)
+            {
+                return null;
+            }
+
+            return new ClusterLineage(new ClusterId(wire.Cluster))
+            {
+                RestoredFrom = [.. wire.RestoredFrom.Select(id => new ClusterId(id))],
+                RestoredAt = wire.RestoredAt,
+                Origin = wire.Origin,
+                ReplacedBy = wire.ReplacedBy is { } id ? new ClusterId(id) : null,
+            };
         }
         catch (JsonException e)
         {
-            throw new StartupException($"'{file}' cannot be read. It lists other clusters that were restored from the same data. If there are none, delete it.", e);
+            throw new StartupException(
+                $"'{file}' cannot be read. It lists other clusters that were restored from the same data. If there are none, delete it.",
+                e);
         }
     }
 
     /// <summary>Writes the file. It is durable when this returns.</summary>
-    public void Write(string root) => DurableFiles.Replace(
-        Path.Combine(root, FileName),
-        JsonSerializer.SerializeToUtf8Bytes(
-            new Wire(Cluster.Value, [.. RestoredFrom.Select(id => id.Value)], RestoredAt, ReplacedBy?.Value, Origin)));
+    public void Write(string root)
+    {
+        var wire = new Wire(Cluster.Value, [.. RestoredFrom.Select(id => id.Value)], RestoredAt, ReplacedBy?.Value, Origin);
+        DurableFiles.Replace(Path.Combine(root, FileName), JsonSerializer.SerializeToUtf8Bytes(wire));
+    }
 
     private sealed record Wire(Guid Cluster, Guid[] RestoredFrom, long RestoredAt, Guid? ReplacedBy, string? Origin);
 }

@@ -18,7 +18,9 @@ internal static class DiskErrors
 
     public static bool IsCausedByFullDisk(Exception e) => e.GetBaseException() is SqliteException cause && IsFull(cause);
 
-    /// <summary>True for failed reads, writes and syncs. After a failed sync the kernel may have dropped data, and reports that only once.</summary>
+    /// <summary>
+    /// True for failed reads, writes and syncs. After a failed sync the kernel may have dropped data, and reports that only once.
+    /// </summary>
     public static bool IsFailure(Exception e) => e switch
     {
         SqliteException failure => failure.SqliteErrorCode == SQLITE_IOERR && !IsFull(failure),
@@ -26,11 +28,14 @@ internal static class DiskErrors
         _ => false,
     };
 
-    /// <summary>True if a copy could not be written. VACUUM INTO may report a full disk like any other write error (SQLITE_IOERR), so both count.</summary>
+    /// <summary>
+    /// True if a copy could not be written. VACUUM INTO may report a full disk like any other write error (SQLITE_IOERR), so both count.
+    /// </summary>
     public static bool IsRefusedCopy(Exception e) => e is SqliteException { SqliteErrorCode: SQLITE_FULL or SQLITE_IOERR };
 
     /// <summary>Creates the exception for the last failure of a connection that was using its WAL.</summary>
-    public static unsafe SqliteException Failure(sqlite3 connection, int result) => Failure(connection, result, NativeFile.WalOf(connection));
+    public static unsafe SqliteException Failure(sqlite3 connection, int result) =>
+        Failure(connection, result, NativeFile.WalOf(connection));
 
     /// <summary>Creates the exception for a failed checkpoint, which writes to the database file.</summary>
     public static unsafe SqliteException CheckpointFailure(sqlite3 connection, int result) =>
@@ -38,9 +43,14 @@ internal static class DiskErrors
 
     private static unsafe SqliteException Failure(sqlite3 connection, int result, NativeFile* written)
     {
-        var (message, extended) = (sqlite3_errmsg(connection).utf8_to_string(), sqlite3_extended_errcode(connection));
-        return extended == WriteFailed && OperatingSystem.IsLinux() && NativeFile.LastError(written) == QuotaExceeded
-            ? new("The disk quota is exceeded.", SQLITE_FULL)
-            : new(message, result & 0xFF, extended);
+        var message = sqlite3_errmsg(connection).utf8_to_string();
+        var extendedCode = sqlite3_extended_errcode(connection);
+        if (extendedCode == WriteFailed && OperatingSystem.IsLinux() && NativeFile.LastError(written) == QuotaExceeded)
+        {
+            return new SqliteException("The disk quota is exceeded.", SQLITE_FULL);
+        }
+
+        var primaryCode = result & 0xFF;
+        return new SqliteException(message, primaryCode, extendedCode);
     }
 }

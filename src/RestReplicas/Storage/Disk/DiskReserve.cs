@@ -3,9 +3,9 @@ using Microsoft.Win32.SafeHandles;
 namespace RestReplicas.Storage.Disk;
 
 /// <summary>
-/// Reserves disk space for votes, configurations, deletes and trimming (PROTOCOL.md, Disks that fail). It is an allocated file, which the writer
-/// thread deletes when the disk is full. <see cref="StorageOptions.MaxDatabaseBytes"/> has a reserve of the same size. Storage is low while this file
-/// is missing, or while the free space beside it is smaller than the file.
+/// Reserves disk space for votes, configurations, deletes and trimming (PROTOCOL.md, Disks that fail). It is an allocated file, which the
+/// writer thread deletes when the disk is full. <see cref="StorageOptions.MaxDatabaseBytes"/> has a reserve of the same size. Storage is
+/// low while this file is missing, or while the free space beside it is smaller than the file.
 /// </summary>
 internal sealed partial class DiskReserve : IDisposable
 {
@@ -29,14 +29,29 @@ internal sealed partial class DiskReserve : IDisposable
 
     public DiskReserve(DataDirectory directory, StorageOptions options, ILogger log)
     {
-        (_root, _freeBytes, _file, _log) = (directory.Root, directory.FreeBytes, Path.Combine(directory.Root, "reserve"), log);
-        (_bytes, _maxDatabaseBytes) = (options.Reserve, options.MaxDatabaseBytes);
+        _root = directory.Root;
+        _freeBytes = directory.FreeBytes;
+        _file = Path.Combine(directory.Root, "reserve");
+        _log = log;
+        _bytes = options.Reserve;
+        _maxDatabaseBytes = options.MaxDatabaseBytes;
         _historyRoom = new(options);
         _isAllocated = Allocate(_bytes);
     }
 
     /// <summary>The current maximum size of the database, in bytes; 0 for no limit.</summary>
-    public long DatabaseLimit => _maxDatabaseBytes == 0 ? 0 : Volatile.Read(ref _isAllocated) ? _maxDatabaseBytes - _bytes : _maxDatabaseBytes;
+    public long DatabaseLimit
+    {
+        get
+        {
+            if (_maxDatabaseBytes == 0)
+            {
+                return 0;
+            }
+
+            return Volatile.Read(ref _isAllocated) ? _maxDatabaseBytes - _bytes : _maxDatabaseBytes;
+        }
+    }
 
     /// <summary>Whether a released reserve is not restored, because a transaction needs more space than there is beside it.</summary>
     public bool StaysReleased
@@ -46,11 +61,12 @@ internal sealed partial class DiskReserve : IDisposable
     }
 
     /// <summary>
-    /// Checks immediately, and then regularly, whether storage is low, and calls <paramref name="low"/> when that changes. Before the first check,
-    /// storage counts as sufficient.
+    /// Checks immediately, and then regularly, whether storage is low, and calls <paramref name="low"/> when that changes. Before the first
+    /// check, storage counts as sufficient.
     /// </summary>
     /// <param name="database">
-    /// Returns the bytes that the database uses, the part of them that is history, and the free bytes in its file. History counts as free space.
+    /// Returns the bytes that the database uses, the part of them that is history, and the free bytes in its file. History counts as free
+    /// space.
     /// </param>
     /// <param name="limitHistory">
     /// Called at each check, with true if history must be removed so that storage does not become low, and with its
@@ -66,7 +82,9 @@ internal sealed partial class DiskReserve : IDisposable
         _timer = new(_ => Check(), null, CheckInterval, CheckInterval);
     }
 
-    /// <summary>Called after a write failed on a full disk. Returns true if the write should be repeated, because there may be space now.</summary>
+    /// <summary>
+    /// Called after a write failed on a full disk. Returns true if the write should be repeated, because there may be space now.
+    /// </summary>
     public bool Release()
     {
         lock (_lock)
@@ -74,7 +92,8 @@ internal sealed partial class DiskReserve : IDisposable
             if (_bytes == 0 || !_isAllocated)
             {
                 // This write may have failed only because an attempt to restore the reserve took the space for a moment.
-                (var tried, _triedToRestore) = (_triedToRestore, false);
+                var tried = _triedToRestore;
+                _triedToRestore = false;
                 return tried;
             }
 
@@ -109,13 +128,22 @@ internal sealed partial class DiskReserve : IDisposable
             var (used, history, unused) = _database();
             lock (_lock)
             {
-                var disk = _freeBytes();
-                var database = _maxDatabaseBytes == 0 ? long.MaxValue : _maxDatabaseBytes - used;
-                var restores = !StaysReleased && Math.Min(disk, database) >= 2 * _bytes;
-                _isAllocated = _isAllocated ? File.Exists(_file) : restores && Allocate(2 * _bytes);
-                var free = Math.Min(disk + unused, database);
-                _limitHistory?.Invoke(!_isAllocated || free < 2 * _bytes, _historyRoom.Measure(new(used, unused), history, disk));
-                Notify(!_isAllocated || free + history < _bytes);
+                var freeOnDisk = _freeBytes();
+                var belowLimit = _maxDatabaseBytes == 0 ? long.MaxValue : _maxDatabaseBytes - used;
+                var mayRestore = !StaysReleased && Math.Min(freeOnDisk, belowLimit) >= 2 * _bytes;
+                if (_isAllocated)
+                {
+                    _isAllocated = File.Exists(_file);
+                }
+                else if (mayRestore)
+                {
+                    _isAllocated = Allocate(2 * _bytes);
+                }
+
+                var free = Math.Min(freeOnDisk + unused, belowLimit);
+                var isShort = !_isAllocated || free < 2 * _bytes;
+                _limitHistory?.Invoke(isShort, _historyRoom.Measure(new DatabaseSize(used, unused), history, freeOnDisk));
+                Notify(low: !_isAllocated || free + history < _bytes);
             }
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or Microsoft.Data.Sqlite.SqliteException)
@@ -172,7 +200,8 @@ internal sealed partial class DiskReserve : IDisposable
     {
         if (!OperatingSystem.IsLinux() || !Environment.Is64BitProcess)
         {
-            // NTFS allocates the full length unless a file is sparse. macOS has no posix_fallocate, and on 32-bit Linux it has another name.
+            // NTFS allocates the full length unless a file is sparse. macOS has no posix_fallocate, and on 32-bit Linux it has another
+            // name.
             RandomAccess.SetLength(file, bytes);
             return true;
         }
@@ -181,8 +210,8 @@ internal sealed partial class DiskReserve : IDisposable
     }
 
     /// <summary>
-    /// Whether space was allocated, or the file system cannot allocate any (EINVAL, ENOSYS and EOPNOTSUPP). musl returns these errors; glibc writes
-    /// to every block instead. Such a disk has no reserve, but does not count as full.
+    /// Whether space was allocated, or the file system cannot allocate any (EINVAL, ENOSYS and EOPNOTSUPP). musl returns these errors;
+    /// glibc writes to every block instead. Such a disk has no reserve, but does not count as full.
     /// </summary>
     internal static bool IsNoLackOfSpace(int error) => error is 0 or 22 or 38 or 95;
 

@@ -4,8 +4,8 @@ using static SQLitePCL.raw;
 namespace RestReplicas.Storage.Disk;
 
 /// <summary>
-/// Preallocates space in the database file for every page in the WAL, before the commit. So on a full disk a write can fail, but never a checkpoint
-/// or a start. On other systems than Linux, and on file systems without preallocation, only <see cref="DiskReserve"/> helps.
+/// Preallocates space in the database file for every page in the WAL, before the commit. So on a full disk a write can fail, but never a
+/// checkpoint or a start. On other systems than Linux, and on file systems without preallocation, only <see cref="DiskReserve"/> helps.
 /// </summary>
 internal sealed class FilePreallocation(string file) : IDisposable
 {
@@ -35,21 +35,27 @@ internal sealed class FilePreallocation(string file) : IDisposable
             return;
         }
 
-        var reserved = ((bytes / ChunkBytes) + 1) * ChunkBytes;
-        if (!TryReserve(reserved) && !TryReserve(reserved = bytes))
+        var wholeChunks = ((bytes / ChunkBytes) + 1) * ChunkBytes;
+        if (TryReserve(wholeChunks))
+        {
+            _reserved = wholeChunks;
+        }
+        else if (TryReserve(bytes))
+        {
+            _reserved = bytes;
+        }
+        else
         {
             throw new SqliteException($"There is not enough disk space for {bytes} bytes in '{file}'.", SQLITE_FULL);
         }
-
-        _reserved = reserved;
     }
 
     /// <summary>Must be called after a checkpoint, which truncates the file and so frees the preallocated space.</summary>
     public void Reset() => _reserved = 0;
 
     /// <summary>
-    /// Writes changed pages to the disk in small parts. Syncing some ten thousand pages together would delay syncs of the WAL, and so every write, by
-    /// a third of a second. Errors are ignored here: the later sync of the file reports them.
+    /// Writes changed pages to the disk in small parts. Syncing some ten thousand pages together would delay syncs of the WAL, and so every
+    /// write, by a third of a second. Errors are ignored here: the later sync of the file reports them.
     /// </summary>
     public void WriteBack()
     {
@@ -63,13 +69,23 @@ internal sealed class FilePreallocation(string file) : IDisposable
         }
     }
 
-    /// <summary>Must be called after SQLite has closed the file: closing any handle releases all POSIX locks of the process on it.</summary>
+    /// <summary>
+    /// Must be called after SQLite has closed the file: closing any handle releases all POSIX locks of the process on it.
+    /// </summary>
     public void Dispose() => _file.Dispose();
 
     /// <summary>Returns false if the disk is full. Does nothing on 32-bit Linux, where <c>fallocate</c> takes 32-bit lengths.</summary>
-    private bool TryReserve(long bytes) => !OperatingSystem.IsLinux() || !Environment.Is64BitProcess
-        || Allocate(_file, KeepSize, 0, bytes) == 0
-        || Marshal.GetLastPInvokeError() is not (NoSpace or DiskErrors.QuotaExceeded);
+    private bool TryReserve(long bytes)
+    {
+        if (!OperatingSystem.IsLinux() || !Environment.Is64BitProcess)
+        {
+            return true;
+        }
+
+        var failed = Allocate(_file, KeepSize, 0, bytes) != 0;
+        var isFull = failed && Marshal.GetLastPInvokeError() is (NoSpace or DiskErrors.QuotaExceeded);
+        return !isFull;
+    }
 
     [DllImport("libc", EntryPoint = "fallocate", SetLastError = true)]
     private static extern int Allocate(SafeFileHandle file, int mode, long offset, long length);

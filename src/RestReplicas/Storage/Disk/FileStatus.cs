@@ -23,9 +23,17 @@ public readonly struct FileStatus
         OperatingSystem.IsLinux() ? (Of(path)._mode & KindBits) == PlainFile : !path.StartsWith("/dev/", StringComparison.Ordinal);
 
     /// <summary>Reads the properties of a file, following links.</summary>
-    internal static FileStatus Of(string path) => Read(CurrentFolder, path, flags: 0, Fields, out var status) == 0 ? status
-        : throw new IOException($"'{path}' cannot be examined: {Marshal.GetLastPInvokeErrorMessage()}.");
+    internal static FileStatus Of(string path)
+    {
+        if (Read(CurrentFolder, path, flags: 0, Fields, out var status) != 0)
+        {
+            throw new IOException($"'{path}' cannot be examined: {Marshal.GetLastPInvokeErrorMessage()}.");
+        }
+
+        return status;
+    }
 
     [DllImport("libc", EntryPoint = "statx", SetLastError = true)]
-    private static extern int Read(int folder, [MarshalAs(UnmanagedType.LPUTF8Str)] string path, int flags, uint fields, out FileStatus status);
+    private static extern int Read(
+        int folder, [MarshalAs(UnmanagedType.LPUTF8Str)] string path, int flags, uint fields, out FileStatus status);
 }

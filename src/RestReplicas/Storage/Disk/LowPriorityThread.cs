@@ -1,6 +1,8 @@
 namespace RestReplicas.Storage.Disk;
 
-/// <summary>Runs work that can wait. On Linux, the thread gets a tenth of the normal share of a busy processor; elsewhere, its priority is normal.</summary>
+/// <summary>
+/// Runs work that can wait. On Linux, the thread gets a tenth of the normal share of a busy processor; elsewhere, its priority is normal.
+/// </summary>
 internal static class LowPriorityThread
 {
     private const int Niceness = 10;

@@ -21,8 +21,14 @@ internal unsafe struct NativeFile
     /// <summary>The system's error code for the last failed call on this file; 0 if there is none.</summary>
     public static int LastError(NativeFile* file)
     {
+        if (file is null || file->Methods is null)
+        {
+            return 0;
+        }
+
         var error = 0;
-        return file is not null && file->Methods is not null && file->Methods->FileControl(file, LastErrorCode, &error) == SQLITE_OK ? error : 0;
+        var result = file->Methods->FileControl(file, LastErrorCode, &error);
+        return result == SQLITE_OK ? error : 0;
     }
 
     private static NativeFile* Find(sqlite3 connection, int operation)

@@ -1,13 +1,23 @@
 namespace RestReplicas.Storage.Disk;
 
-/// <summary>Creates files that only their owner may read, because they hold documents. On Windows, the directory's permissions apply.</summary>
+/// <summary>
+/// Creates files that only their owner may read, because they hold documents. On Windows, the directory's permissions apply.
+/// </summary>
 public static class PrivateFile
 {
-    /// <summary>Creates a file. Deletes an existing one instead of overwriting it, because other users may have permission to read it.</summary>
+    /// <summary>
+    /// Creates a file. Deletes an existing one instead of overwriting it, because other users may have permission to read it.
+    /// </summary>
     public static FileStream Create(string path, FileShare share = FileShare.Read, int bufferSize = 256 * 1024)
     {
         File.Delete(path);
-        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, Share = share, BufferSize = bufferSize };
+        var options = new FileStreamOptions
+        {
+            Mode = FileMode.CreateNew,
+            Access = FileAccess.Write,
+            Share = share,
+            BufferSize = bufferSize,
+        };
         if (!OperatingSystem.IsWindows())
         {
             options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;

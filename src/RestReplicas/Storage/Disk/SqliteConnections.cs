@@ -6,8 +6,8 @@ namespace RestReplicas.Storage.Disk;
 internal static class SqliteConnections
 {
     /// <summary>
-    /// 3.51.3. Older versions can lose a commit that runs concurrently with a checkpoint (https://sqlite.org/wal.html#walresetbug), and here the two
-    /// often run concurrently.
+    /// 3.51.3. Older versions can lose a commit that runs concurrently with a checkpoint (https://sqlite.org/wal.html#walresetbug), and
+    /// here the two often run concurrently.
     /// </summary>
     public const int OldestLibrary = 3_051_003;
 
@@ -30,7 +30,9 @@ internal static class SqliteConnections
         if (version < OldestLibrary)
         {
             throw new StartupException(
-                $"The SQLite library found here is {VersionText(version)}, and before {VersionText(OldestLibrary)} it can lose acknowledged writes (https://sqlite.org/wal.html#walresetbug). Nothing was opened. Restore the library that comes with RestReplicas, or install a newer one.");
+                $"The SQLite library found here is {VersionText(version)}, and before {VersionText(OldestLibrary)} "
+                + "it can lose acknowledged writes (https://sqlite.org/wal.html#walresetbug). Nothing was opened. "
+                + "Restore the library that comes with RestReplicas, or install a newer one.");
         }
     }
 
@@ -55,8 +57,9 @@ internal static class SqliteConnections
     }
 
     /// <summary>
-    /// Opens a connection for reading, which does not change the file, not even when it closes. It opens the WAL immediately, because the files of
-    /// its generation may be deleted later. It is not opened as read-only, because then it would not share the lock of the process.
+    /// Opens a connection for reading, which does not change the file, not even when it closes. It opens the WAL immediately, because the
+    /// files of its generation may be deleted later. It is not opened as read-only, because then it would not share the lock of the
+    /// process.
     /// </summary>
     public static SqliteConnection OpenReader(string file)
     {
@@ -80,12 +83,13 @@ internal static class SqliteConnections
     private static OwningConnection Open(string file, SqliteOpenMode mode, string setup)
     {
         // Without the driver's pool, because closing the last connection must copy the WAL to the file.
-        var connection = new OwningConnection(new SqliteConnectionStringBuilder
+        var settings = new SqliteConnectionStringBuilder
         {
             DataSource = DataSourceOf(file),
             Mode = mode,
             Pooling = false,
-        }.ToString());
+        };
+        var connection = new OwningConnection(settings.ToString());
         try
         {
             connection.Open();
@@ -106,12 +110,22 @@ internal static class SqliteConnections
     private static string VersionText(int version) => $"{version / 1_000_000}.{version / 1000 % 1000}.{version % 1000}";
 
     /// <summary>
-    /// On Unix, the process locks the file as a whole. Connections then lock each other without system calls, and the index of the WAL is in memory.
-    /// As a memory-mapped file, the index could crash the process when the disk is full.
+    /// On Unix, the process locks the file as a whole. Connections then lock each other without system calls, and the index of the WAL is
+    /// in memory. As a memory-mapped file, the index could crash the process when the disk is full.
     /// </summary>
-    private static string DataSourceOf(string file) => OperatingSystem.IsWindows()
-        ? file
-        : $"file:{Path.GetFullPath(file).Replace("%", "%25", StringComparison.Ordinal).Replace("?", "%3f", StringComparison.Ordinal).Replace("#", "%23", StringComparison.Ordinal)}?vfs=unix-excl";
+    private static string DataSourceOf(string file)
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            return file;
+        }
+
+        var escaped = Path.GetFullPath(file)
+            .Replace("%", "%25", StringComparison.Ordinal)
+            .Replace("?", "%3f", StringComparison.Ordinal)
+            .Replace("#", "%23", StringComparison.Ordinal);
+        return $"file:{escaped}?vfs=unix-excl";
+    }
 
     /// <summary>Disposes its statements when it closes, because a remaining one would keep the file open.</summary>
     private sealed class OwningConnection(string settings) : SqliteConnection(settings)

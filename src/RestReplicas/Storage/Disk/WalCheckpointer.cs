@@ -10,8 +10,8 @@ namespace RestReplicas.Storage.Disk;
 internal sealed class WalCheckpointer : IDisposable
 {
     /// <summary>
-    /// The number of rounds in which the background thread copies the WAL to the database file. Each round leaves only the pages that were written
-    /// during it. The writer thread, which keeps clients waiting while it copies, then has only a few pages left to copy.
+    /// The number of rounds in which the background thread copies the WAL to the database file. Each round leaves only the pages that were
+    /// written during it. The writer thread, which keeps clients waiting while it copies, then has only a few pages left to copy.
     /// </summary>
     private const int Rounds = 3;
 
@@ -33,10 +33,13 @@ internal sealed class WalCheckpointer : IDisposable
     /// <param name="full">Called on the writer thread to free space if the file cannot grow.</param>
     public WalCheckpointer(string file, SqliteConnection writer, StorageOptions options, FilePreallocation preallocation, Action full)
     {
-        (_preallocation, _onDiskFull) = (preallocation, full);
+        _preallocation = preallocation;
+        _onDiskFull = full;
         using var size = new SqliteStatement(writer, "PRAGMA page_size");
         size.Step();
-        (_startPages, _maxPages) = (options.CheckpointBytes / size.Long(0), options.MaxWalBytes / size.Long(0));
+        var pageSize = size.Long(0);
+        _startPages = options.CheckpointBytes / pageSize;
+        _maxPages = options.MaxWalBytes / pageSize;
         _writer = writer;
         _pagesAtBegin = PagesWritten();
         _next = _startPages;
@@ -46,15 +49,16 @@ internal sealed class WalCheckpointer : IDisposable
     }
 
     /// <summary>
-    /// Starts a checkpoint if the WAL is large enough, or finishes one. Must be called on the writer thread, outside transactions. Throws errors of
-    /// the background thread.
+    /// Starts a checkpoint if the WAL is large enough, or finishes one. Must be called on the writer thread, outside transactions. Throws
+    /// errors of the background thread.
     /// </summary>
     public void AfterCommit()
     {
         var pages = PagesInWal();
         if (_running)
         {
-            if (_done.Wait(pages < _maxPages ? TimeSpan.Zero : Timeout.InfiniteTimeSpan))
+            var timeout = pages < _maxPages ? TimeSpan.Zero : Timeout.InfiniteTimeSpan;
+            if (_done.Wait(timeout))
             {
                 _running = false;
                 Finish(SQLITE_CHECKPOINT_RESTART);
@@ -89,7 +93,9 @@ internal sealed class WalCheckpointer : IDisposable
         _done.Dispose();
     }
 
-    /// <summary>Copies the WAL to the file and restarts the WAL. False if readers still need it: then <paramref name="pages"/> remain.</summary>
+    /// <summary>
+    /// Copies the WAL to the file and restarts the WAL. False if readers still need it: then <paramref name="pages"/> remain.
+    /// </summary>
     public static bool Checkpoint(SqliteConnection connection, int mode, out int pages)
     {
         var result = sqlite3_wal_checkpoint_v2(connection.Handle, "main", mode, out pages, out _);
@@ -112,7 +118,8 @@ internal sealed class WalCheckpointer : IDisposable
 
     private void Finish(int mode)
     {
-        var (restarted, pages) = (false, PagesInWal());
+        var restarted = false;
+        var pages = PagesInWal();
         try
         {
             if (_failure is { } failure)
@@ -122,7 +129,10 @@ internal sealed class WalCheckpointer : IDisposable
             }
 
             restarted = Checkpoint(_writer, mode, out var left);
-            pages = left < 0 ? pages : left; // negative if another connection is running a checkpoint
+            if (left >= 0) // negative if another connection is running a checkpoint
+            {
+                pages = left;
+            }
         }
         catch (SqliteException e) when (DiskErrors.IsFull(e))
         {

@@ -5,22 +5,29 @@ using static SQLitePCL.raw;
 namespace RestReplicas.Storage.Disk;
 
 /// <summary>
-/// Combines the writes of a transaction to the WAL. SQLite writes the header and the page of each frame separately: some eighty writes for thirty documents,
-/// which take longer than the sync. This class replaces methods of the writer's WAL file (https://sqlite.org/c3ref/io_methods.html), and buffers appended data
-/// until the frame that commits. Other connections do not read these frames before the commit. When the writer itself reads from the WAL, the buffer is written
-/// first. On Linux it also syncs with fdatasync instead of fsync, so that journaling file systems need not commit the file's timestamps.
+/// Combines the writes of a transaction to the WAL. SQLite writes the header and the page of each frame separately: some eighty writes for
+/// thirty documents, which take longer than the sync. This class replaces methods of the writer's WAL file
+/// (https://sqlite.org/c3ref/io_methods.html), and buffers appended data until the frame that commits. Other connections do not read these
+/// frames before the commit. When the writer itself reads from the WAL, the buffer is written first. On Linux it also syncs with fdatasync
+/// instead of fsync, so that journaling file systems need not commit the file's timestamps.
 /// </summary>
 internal sealed unsafe class WalWriteBuffer : IDisposable
 {
-    /// <summary>Size in bytes: room for a page of at most 64 KiB, but less than 2^17, because SQLite cuts the length of a write to 17 bits.</summary>
+    /// <summary>
+    /// Size in bytes: room for a page of at most 64 KiB, but less than 2^17, because SQLite cuts the length of a write to 17 bits.
+    /// </summary>
     private const int Capacity = (1 << 17) - 1;
 
-    /// <summary>A frame's header. Bytes 4 to 7 are 0 except in a transaction's last frame (https://sqlite.org/fileformat2.html#walformat).</summary>
+    /// <summary>
+    /// A frame's header. Bytes 4 to 7 are 0 except in a transaction's last frame (https://sqlite.org/fileformat2.html#walformat).
+    /// </summary>
     private const int HeaderLength = 24;
 
     private const int SyncFailed = SQLITE_IOERR | (4 << 8); // SQLITE_IOERR_FSYNC
 
-    /// <summary>The function fdatasync. It is looked up in the main program, where SQLite finds fsync too, so that tests can replace both.</summary>
+    /// <summary>
+    /// The function fdatasync. It is looked up in the main program, where SQLite finds fsync too, so that tests can replace both.
+    /// </summary>
     private static readonly delegate* unmanaged[Cdecl]<int, int> SyncData = OperatingSystem.IsLinux()
         ? (delegate* unmanaged[Cdecl]<int, int>)NativeLibrary.GetExport(NativeLibrary.GetMainProgramHandle(), "fdatasync")
         : null;
@@ -46,8 +53,8 @@ internal sealed unsafe class WalWriteBuffer : IDisposable
 
         _file = file;
         _sqliteMethods = file->Methods;
-        _wal = File.OpenHandle(
-            sqlite3_db_filename(writer.Handle, "main").utf8_to_string() + "-wal", FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
+        var database = sqlite3_db_filename(writer.Handle, "main").utf8_to_string();
+        _wal = File.OpenHandle(database + "-wal", FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
         _buffer = (byte*)NativeMemory.Alloc(Capacity);
         _handle = GCHandle.Alloc(this);
         var replaced = (ReplacedMethods*)NativeMemory.Alloc((nuint)sizeof(ReplacedMethods));
@@ -76,15 +83,20 @@ internal sealed unsafe class WalWriteBuffer : IDisposable
         }
 
         var appends = offset == _end;
-        if ((!appends || _length + length > Capacity) && Flush() is not SQLITE_OK and var failure)
+        if (!appends || _length + length > Capacity)
         {
-            return failure;
+            var flushed = Flush();
+            if (flushed != SQLITE_OK)
+            {
+                return flushed;
+            }
         }
 
         _end = offset + length;
         if (!appends)
         {
-            // The WAL restarts, or the transaction overwrites a frame. Write directly, because only a commit frame flushes the buffer, and none may follow.
+            // The WAL restarts, or the transaction overwrites a frame. Write directly, because only a commit frame flushes the buffer, and
+            // none may follow.
             return _sqliteMethods->Write(_file, bytes, length, offset);
         }
 
@@ -100,7 +112,11 @@ internal sealed unsafe class WalWriteBuffer : IDisposable
         return length == 0 ? SQLITE_OK : _sqliteMethods->Write(_file, _buffer, length, _end - length);
     }
 
-    private static WalWriteBuffer Of(NativeFile* file) => (WalWriteBuffer)GCHandle.FromIntPtr(((ReplacedMethods*)file->Methods)->Buffer).Target!;
+    private static WalWriteBuffer Of(NativeFile* file)
+    {
+        var replaced = (ReplacedMethods*)file->Methods;
+        return (WalWriteBuffer)GCHandle.FromIntPtr(replaced->Buffer).Target!;
+    }
 
     [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
     private static int Write(NativeFile* file, byte* bytes, int length, long offset) => Of(file).Add(bytes, length, offset);
@@ -109,23 +125,26 @@ internal sealed unsafe class WalWriteBuffer : IDisposable
     private static int Read(NativeFile* file, byte* bytes, int length, long offset)
     {
         var buffer = Of(file);
-        return buffer.Flush() is not SQLITE_OK and var failure ? failure : buffer._sqliteMethods->Read(file, bytes, length, offset);
+        var flushed = buffer.Flush();
+        return flushed == SQLITE_OK ? buffer._sqliteMethods->Read(file, bytes, length, offset) : flushed;
     }
 
     [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
     private static int Truncate(NativeFile* file, long length)
     {
         var buffer = Of(file);
-        return buffer.Flush() is not SQLITE_OK and var failure ? failure : buffer._sqliteMethods->Truncate(file, length);
+        var flushed = buffer.Flush();
+        return flushed == SQLITE_OK ? buffer._sqliteMethods->Truncate(file, length) : flushed;
     }
 
     [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
     private static int Sync(NativeFile* file, int flags)
     {
         var buffer = Of(file);
-        if (buffer.Flush() is not SQLITE_OK and var failure)
+        var flushed = buffer.Flush();
+        if (flushed != SQLITE_OK)
         {
-            return failure;
+            return flushed;
         }
 
         if (buffer._directorySynced && SyncData is not null)

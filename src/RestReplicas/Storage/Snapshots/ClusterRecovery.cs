@@ -11,7 +11,14 @@ namespace RestReplicas.Storage.Snapshots;
 /// <param name="From">The original cluster; null if the data has no configuration.</param>
 /// <param name="Expired">The number of documents that have expired since the last entry.</param>
 internal sealed record RecoveryResult(
-    ClusterId Cluster, Term Term, Position Last, Position Applied, long LastTimestamp, IReadOnlyList<Voter> Voters, ClusterId? From, long Expired);
+    ClusterId Cluster,
+    Term Term,
+    Position Last,
+    Position Applied,
+    long LastTimestamp,
+    IReadOnlyList<Voter> Voters,
+    ClusterId? From,
+    long Expired);
 
 /// <summary>Creates a database for a new cluster from the data of another one (PROTOCOL.md, Restored clusters).</summary>
 internal static class ClusterRecovery
@@ -29,7 +36,13 @@ internal static class ClusterRecovery
     /// <param name="force">Recover even if the state is damaged.</param>
     /// <param name="log">The archived log after the backup; null for none.</param>
     public static RecoveryResult Recover(
-        string source, string database, string clusterName, NodeName name, Action<IReadOnlyList<Voter>> approve, bool force, IEnumerable<IReadOnlyList<Entry>>? log)
+        string source,
+        string database,
+        string clusterName,
+        NodeName name,
+        Action<IReadOnlyList<Voter>> approve,
+        bool force,
+        IEnumerable<IReadOnlyList<Entry>>? log)
     {
         using (var connection = SqliteConnections.OpenReader(source))
         {
@@ -43,7 +56,10 @@ internal static class ClusterRecovery
             SnapshotFile.CheckPages(connection);
             CheckState(connection, source, force);
             connection.Execute(
-                "INSERT INTO node (only, cluster_name, disk, term, starts, replacement) VALUES (1, @clusterName, zeroblob(0), 0, 0, 0) ON CONFLICT DO NOTHING",
+                """
+                INSERT INTO node (only, cluster_name, disk, term, starts, replacement) VALUES (1, @clusterName, zeroblob(0), 0, 0, 0)
+                ON CONFLICT DO NOTHING
+                """,
                 new { clusterName });
             LogReplay.Run(connection, log?.SelectMany(part => part) ?? []);
             var stored = StoreLoader.ReadLog(connection);
@@ -51,7 +67,9 @@ internal static class ClusterRecovery
             approve(voters);
             using var transaction = connection.BeginTransaction();
             var (cluster, term) = CreateCluster(connection, name, stored);
-            recovered = new(cluster, term, stored.Log.Last, stored.Applied, stored.LastTimestamp, voters, stored.Configuration?.Cluster, CountExpired(connection, stored.LastTimestamp));
+            var from = stored.Configuration?.Cluster;
+            var expired = CountExpired(connection, stored.LastTimestamp);
+            recovered = new RecoveryResult(cluster, term, stored.Log.Last, stored.Applied, stored.LastTimestamp, voters, from, expired);
             transaction.Commit();
         });
         Compact(database);
@@ -83,8 +101,16 @@ internal static class ClusterRecovery
         SnapshotInstaller.Finish(database, _ => { });
     }
 
-    private static long CountExpired(SqliteConnection connection, long since) => Schema.LevelOf(connection) < ClusterLevel.Expiry ? 0
-        : connection.QuerySingle<long>("SELECT count(*) FROM removals WHERE at > @since AND at <= @now", new { since, now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() });
+    private static long CountExpired(SqliteConnection connection, long since)
+    {
+        if (Schema.LevelOf(connection) < ClusterLevel.Expiry)
+        {
+            return 0;
+        }
+
+        var now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        return connection.QuerySingle<long>("SELECT count(*) FROM removals WHERE at > @since AND at <= @now", new { since, now });
+    }
 
     private static void CheckState(SqliteConnection connection, string source, bool force)
     {
@@ -95,7 +121,9 @@ internal static class ClusterRecovery
         catch (DamagedStateException e) when (!force)
         {
             throw new StartupException(
-                $"'{source}' is damaged: {e.Message} Recover from another node's directory or from a backup. Nothing was changed. (--force recovers the damaged state.)", e);
+                $"'{source}' is damaged: {e.Message} Recover from another node's directory or from a backup. "
+                + "Nothing was changed. (--force recovers the damaged state.)",
+                e);
         }
         catch (DamagedStateException)
         {
@@ -104,12 +132,13 @@ internal static class ClusterRecovery
     }
 
     /// <summary>
-    /// Gives the log to a new cluster. All configurations get the new cluster id, because a disk accepts only the log of one cluster. Then a
-    /// configuration is appended, in a new term, with this disk as the only voter, so it is committed as soon as it is saved.
+    /// Gives the log to a new cluster. All configurations get the new cluster id, because a disk accepts only the log of one cluster. Then
+    /// a configuration is appended, in a new term, with this disk as the only voter, so it is committed as soon as it is saved.
     /// </summary>
     private static (ClusterId Cluster, Term Term) CreateCluster(SqliteConnection connection, NodeName name, StoredLog stored)
     {
-        var (cluster, disk) = (new ClusterId(Guid.NewGuid()), new DiskId(Guid.NewGuid()));
+        var cluster = new ClusterId(Guid.NewGuid());
+        var disk = new DiskId(Guid.NewGuid());
         var savedTerm = connection.QuerySingleOrDefault<long>("SELECT term FROM node");
         var term = new Term(Math.Max(savedTerm, stored.Log.Last.Term.Value) + TermGap);
         NodeRow.Change(connection, node => node with
@@ -121,17 +150,21 @@ internal static class ClusterRecovery
             Replacement = 0,
         });
         ReplaceClusterId(connection, cluster);
-        var configuration = new ClusterConfiguration(cluster, [new(name, disk)]) { Level = Math.Max(Schema.LevelOf(connection), stored.Configuration?.Level ?? ClusterLevel.First) };
-        new LogTable(connection).Append(Entry.Create(new(term, stored.Log.LastIndex + 1), EntryKind.Configuration, stored.LastTimestamp, configuration.Encode()));
+        var level = Math.Max(Schema.LevelOf(connection), stored.Configuration?.Level ?? ClusterLevel.First);
+        var configuration = new ClusterConfiguration(cluster, [new Voter(name, disk)]) { Level = level };
+        var position = new Position(term, stored.Log.LastIndex + 1);
+        var entry = Entry.Create(position, EntryKind.Configuration, stored.LastTimestamp, configuration.Encode());
+        new LogTable(connection).Append(entry);
         return (cluster, term);
     }
 
     private static void ReplaceClusterId(SqliteConnection connection, ClusterId cluster)
     {
-        foreach (var (index, term, timestamp, payload) in connection
-            .Query<(long, long, long, byte[])>("SELECT idx, term, timestamp, payload FROM log WHERE kind = 2").AsList())
+        var rows = connection.Query<(long, long, long, byte[])>("SELECT idx, term, timestamp, payload FROM log WHERE kind = 2").AsList();
+        foreach (var (index, term, timestamp, payload) in rows)
         {
-            var replaced = Entry.Create(new(new(term), index), EntryKind.Configuration, timestamp, WithClusterId(payload));
+            var position = new Position(new Term(term), index);
+            var replaced = Entry.Create(position, EntryKind.Configuration, timestamp, WithClusterId(payload));
             connection.Execute(
                 "UPDATE log SET payload = @payload, checksum = @checksum WHERE idx = @index",
                 new { payload = replaced.Payload.ToArray(), checksum = (long)replaced.Checksum, index });

@@ -34,8 +34,11 @@ internal static class CopySize
         return Math.Min(rows + (trees.Count * pageSize), DatabaseSize.Of(connection).Used); // even an empty table has a page
     }
 
-    private static List<string> ColumnsOf(SqliteConnection connection, string name, bool isIndex) =>
-        connection.Query<string>($"SELECT name FROM {(isIndex ? "pragma_index_info" : "pragma_table_info")}(@name)", new { name }).AsList();
+    private static List<string> ColumnsOf(SqliteConnection connection, string name, bool isIndex)
+    {
+        var pragma = isIndex ? "pragma_index_info" : "pragma_table_info";
+        return connection.Query<string>($"SELECT name FROM {pragma}(@name)", new { name }).AsList();
+    }
 
     /// <summary>
     /// A row fills whole pages, and its rest shares a page with other rests, without being split

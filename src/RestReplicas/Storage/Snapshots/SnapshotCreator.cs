@@ -3,8 +3,8 @@ using RestReplicas.Storage.Disk;
 namespace RestReplicas.Storage.Snapshots;
 
 /// <summary>
-/// Creates snapshots for other nodes (PROTOCOL.md, Trimming and snapshots), one at a time, while writes continue. Only the last complete snapshot can
-/// be read.
+/// Creates snapshots for other nodes (PROTOCOL.md, Trimming and snapshots), one at a time, while writes continue. Only the last complete
+/// snapshot can be read.
 /// </summary>
 public sealed partial class SnapshotCreator(DataDirectory directory, StorageOptions options, ILogger<SnapshotCreator> logger) : IDisposable
 {
@@ -24,11 +24,13 @@ public sealed partial class SnapshotCreator(DataDirectory directory, StorageOpti
     {
         _cancel.Cancel();
         _cancel = new();
-        var (before, cancellation) = (_thread, _cancel.Token);
+        var before = _thread;
+        var cancellation = _cancel.Token;
         _thread = new(() =>
         {
             before?.Join();
-            answer(Create(cancellation) is { } snapshot ? new SnapshotTaken(snapshot) : new SnapshotNotTaken());
+            var snapshot = Create(cancellation);
+            answer(snapshot is null ? new SnapshotNotTaken() : new SnapshotTaken(snapshot));
         })
         { IsBackground = true, Name = "snapshot" };
         _thread.Start();
@@ -54,7 +56,8 @@ public sealed partial class SnapshotCreator(DataDirectory directory, StorageOpti
     private Snapshot? Create(CancellationToken cancellation)
     {
         var id = Guid.NewGuid();
-        var (file, watch) = (FileOf(id), Stopwatch.StartNew());
+        var file = FileOf(id);
+        var watch = Stopwatch.StartNew();
         try
         {
             var snapshot = Create(id, file, cancellation);
@@ -91,12 +94,14 @@ public sealed partial class SnapshotCreator(DataDirectory directory, StorageOpti
         cancellation.ThrowIfCancellationRequested();
         var content = SnapshotFile.Check(file);
         DurableFiles.SyncFile(file);
-        return new(id, content.Applied, new FileInfo(file).Length, SnapshotFile.Checksum(file, cancellation), content.Digest);
+        var bytes = new FileInfo(file).Length;
+        var checksum = SnapshotFile.Checksum(file, cancellation);
+        return new Snapshot(id, content.Applied, bytes, checksum, content.Digest);
     }
 
     /// <summary>
-    /// Copies a single state. The WAL cannot restart meanwhile, so the copy is cancelled if the WAL outgrows both the database and four times
-    /// <see cref="StorageOptions.MaxWalBytes"/>.
+    /// Copies a single state. The WAL cannot restart meanwhile, so the copy is cancelled if the WAL outgrows both the database and four
+    /// times <see cref="StorageOptions.MaxWalBytes"/>.
     /// </summary>
     private void Copy(SqliteConnection connection, string file, CancellationToken cancellation)
     {
@@ -133,9 +138,19 @@ public sealed partial class SnapshotCreator(DataDirectory directory, StorageOpti
     {
         var room = directory.FreeBytes() - options.Reserve;
         var withHistory = DatabaseSize.Of(connection).Used;
-        return withHistory <= room
-            && (CopySize.FitsWithoutHistory(connection, (room - withHistory) / options.BackupCopies)
-                || !CopySize.FitsWithoutHistory(connection, room / (options.BackupCopies + 1)));
+        if (withHistory > room)
+        {
+            return false;
+        }
+
+        var leavesRoomForBackups = CopySize.FitsWithoutHistory(connection, (room - withHistory) / options.BackupCopies);
+        if (leavesRoomForBackups)
+        {
+            return true;
+        }
+
+        var omittingHistoryHelps = CopySize.FitsWithoutHistory(connection, room / (options.BackupCopies + 1));
+        return !omittingHistoryHelps;
     }
 
     /// <summary>A snapshot must not use the space reserved for other writes.</summary>
@@ -153,7 +168,8 @@ public sealed partial class SnapshotCreator(DataDirectory directory, StorageOpti
         Guid? before;
         lock (_lock)
         {
-            (before, _current) = (_current, id);
+            before = _current;
+            _current = id;
         }
 
         if (before is { } old)

@@ -36,13 +36,15 @@ internal static class SnapshotFile
         PrivateFile.Create(into).Dispose();
         using var copy = SqliteConnections.OpenScratch(into);
         copy.Execute("ATTACH @DataSource AS old", new { connection.DataSource });
-        copy.Execute(string.Concat(((string[])["page_size", "application_id", "user_version"]).Select(name => $"PRAGMA main.{name} = {connection.QuerySingle<long>($"PRAGMA {name}")};")));
+        CopyHeader(connection, copy);
         RunChecked(copy, check, () =>
         {
             using var transaction = copy.BeginTransaction(deferred: true);
-            var schema = copy.Query<(string Name, string Type, string Sql)>("SELECT name, type, sql FROM old.sqlite_schema WHERE sql IS NOT NULL ORDER BY type DESC").AsList();
+            var schema = copy.Query<(string Name, string Type, string Sql)>(
+                "SELECT name, type, sql FROM old.sqlite_schema WHERE sql IS NOT NULL ORDER BY type DESC").AsList();
             schema.ForEach(part => copy.Execute(part.Sql));
-            foreach (var (name, _, _) in schema.Where(part => part.Type == "table" && !Schema.History.Contains(part.Name)))
+            var tables = schema.Where(part => part.Type == "table").Select(part => part.Name);
+            foreach (var name in tables.Where(table => !Schema.History.Contains(table)))
             {
                 copy.Execute($"INSERT INTO main.{name} SELECT * FROM old.{name}");
             }
@@ -50,6 +52,19 @@ internal static class SnapshotFile
             copy.Execute(Schema.BeginHistory);
             transaction.Commit();
         });
+    }
+
+    /// <summary>Gives an empty database the page size, application id and format version of another one.</summary>
+    private static void CopyHeader(SqliteConnection source, SqliteConnection copy)
+    {
+        var pragmas = "";
+        foreach (var name in (string[])["page_size", "application_id", "user_version"])
+        {
+            var value = source.QuerySingle<long>($"PRAGMA {name}");
+            pragmas += $"PRAGMA main.{name} = {value};";
+        }
+
+        copy.Execute(pragmas);
     }
 
     private static void RunChecked(SqliteConnection connection, Action check, Action copy)
@@ -112,7 +127,8 @@ internal static class SnapshotFile
             Require(expected is null || content.Digest == expected.Digest, "its digest differs");
             return content;
         }
-        catch (Exception e) when (e is SqliteException or StartupException or DamagedStateException or DamagedEntryException or FileNotFoundException)
+        catch (Exception e)
+            when (e is SqliteException or StartupException or DamagedStateException or DamagedEntryException or FileNotFoundException)
         {
             throw new InvalidDataException($"'{file}' is not a valid snapshot: {e.Message}", e);
         }
@@ -125,7 +141,9 @@ internal static class SnapshotFile
         Require(result == "ok", result);
     }
 
-    /// <summary>Checks all rows against their hashes, and the hashes against the digest. Throws <see cref="DamagedStateException"/>.</summary>
+    /// <summary>
+    /// Checks all rows against their hashes, and the hashes against the digest. Throws <see cref="DamagedStateException"/>.
+    /// </summary>
     public static void CheckRows(SqliteConnection connection)
     {
         using var pass = new StateCheckPass(connection);
@@ -141,10 +159,12 @@ internal static class SnapshotFile
         using var stream = File.OpenRead(file);
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         var chunk = new byte[ChunkBytes];
-        for (int read; (read = stream.Read(chunk)) > 0;)
+        var read = stream.Read(chunk);
+        while (read > 0)
         {
             cancellation.ThrowIfCancellationRequested();
             hash.AppendData(chunk.AsSpan(0, read));
+            read = stream.Read(chunk);
         }
 
         return Convert.ToHexStringLower(hash.GetHashAndReset());

@@ -8,8 +8,8 @@ namespace RestReplicas.Storage.Snapshots;
 internal static partial class SnapshotInstaller
 {
     /// <summary>
-    /// Saves the unapplied commands that are in the database but not in the snapshot to <paramref name="directory"/>. Returns their number. A failure
-    /// is only logged.
+    /// Saves the unapplied commands that are in the database but not in the snapshot to <paramref name="directory"/>. Returns their number.
+    /// A failure is only logged.
     /// </summary>
     public static long SaveRolledBack(string database, string directory, StoredLog content, ILogger log)
     {
@@ -18,8 +18,8 @@ internal static partial class SnapshotInstaller
             using var connection = SqliteConnections.OpenReader(database);
             using var rows = new EntryReader(connection);
             var applied = connection.QuerySingle<long>("SELECT idx FROM applied");
-            return RolledBackFile.Write(
-                directory, rows.Read(applied + 1, long.MaxValue).Where(entry => !content.Log.Contains(entry.Position)));
+            var removed = rows.Read(applied + 1, long.MaxValue).Where(entry => !content.Log.Contains(entry.Position));
+            return RolledBackFile.Write(directory, removed);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException or SqliteException)
         {
@@ -29,26 +29,31 @@ internal static partial class SnapshotInstaller
     }
 
     /// <summary>Turns a snapshot into this node's database, with the disk id and cluster of <paramref name="old"/>, and syncs it.</summary>
-    public static void Complete(string database, string old, StoredLog content, HardState hard, bool keepsLog) => Finish(database, connection =>
+    public static void Complete(string database, string old, StoredLog content, HardState hard, bool keepsLog)
     {
-        using var attach = new SqliteStatement(connection, "ATTACH ?1 AS old");
-        attach.Bind(1, old).Run();
-        CheckCluster(connection, content);
-        using (var transaction = connection.BeginTransaction())
+        Finish(database, connection =>
         {
-            CopyNode(connection, content, hard);
-            if (keepsLog)
+            using var attach = new SqliteStatement(connection, "ATTACH ?1 AS old");
+            attach.Bind(1, old).Run();
+            CheckCluster(connection, content);
+            using (var transaction = connection.BeginTransaction())
             {
-                CopyLog(connection, content.Applied);
+                CopyNode(connection, content, hard);
+                if (keepsLog)
+                {
+                    CopyLog(connection, content.Applied);
+                }
+
+                transaction.Commit();
             }
 
-            transaction.Commit();
-        }
+            connection.Execute("DETACH old");
+        });
+    }
 
-        connection.Execute("DETACH old");
-    });
-
-    /// <summary>Checks and syncs a copied database before it becomes current. Returns why its state is damaged; null if it is intact.</summary>
+    /// <summary>
+    /// Checks and syncs a copied database before it becomes current. Returns why its state is damaged; null if it is intact.
+    /// </summary>
     public static string? CheckRebuilt(string database, string clusterName)
     {
         Finish(database, SnapshotFile.CheckPages);
@@ -65,7 +70,9 @@ internal static partial class SnapshotInstaller
         }
     }
 
-    /// <summary>Changes a database, and checks that a node can start from it. The file is then synced, and complete without its WAL.</summary>
+    /// <summary>
+    /// Changes a database, and checks that a node can start from it. The file is then synced, and complete without its WAL.
+    /// </summary>
     public static void Finish(string database, Action<SqliteConnection> change)
     {
         using (var connection = SqliteConnections.OpenWriter(database, create: false))
@@ -102,9 +109,10 @@ internal static partial class SnapshotInstaller
     /// </summary>
     private static void CopyLog(SqliteConnection connection, Position at)
     {
-        var here = connection.QuerySingleOrDefault<long>("SELECT term FROM old.terms WHERE first <= @Index ORDER BY first DESC LIMIT 1", at);
+        var term = connection.QuerySingleOrDefault<long>(
+            "SELECT term FROM old.terms WHERE first <= @Index ORDER BY first DESC LIMIT 1", at);
         var last = connection.QuerySingle<long>("SELECT ifnull((SELECT max(idx) FROM old.log), (SELECT idx FROM old.base))");
-        Ensure.That(here == at.Term.Value && last >= at.Index, "the log to keep contains the snapshot's position");
+        Ensure.That(term == at.Term.Value && last >= at.Index, "the log to keep contains the snapshot's position");
         connection.Execute("INSERT INTO main.log SELECT * FROM old.log WHERE idx > @Index", at);
         connection.Execute("INSERT INTO main.terms SELECT * FROM old.terms WHERE first > @Index", at);
     }
