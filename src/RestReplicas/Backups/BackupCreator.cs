@@ -18,8 +18,8 @@ public abstract record BackupCopy
 }
 
 /// <summary>
-/// Copies the committed state to a file without this node's identity, for <c>recover --from</c> ("Restored clusters" in PROTOCOL.md). Makes one copy
-/// at a time, for clients and for the schedule. Also reads backups back, to check them.
+/// Copies the committed state to a file without this node's identity, for <c>recover --from</c> ("Restored clusters" in PROTOCOL.md). Makes
+/// one copy at a time, for clients and for the schedule. Also reads backups back, to check them.
 /// </summary>
 public sealed class BackupCreator(Node node, DataDirectory directory, StorageOptions storage) : IDisposable
 {

@@ -68,7 +68,8 @@ internal static class BackupEncryption
         var message = new PgpEncryptedDataGenerator(SymmetricKeyAlgorithmTag.Aes256, withIntegrityPacket: true, new SecureRandom());
         message.AddMethodUtf8(key.ToCharArray(), HashAlgorithmTag.Sha256);
         using var encrypted = message.Open(target, new byte[ChunkBytes]);
-        using var content = new PgpLiteralDataGenerator().Open(encrypted, PgpLiteralData.Binary, "", DateTime.UnixEpoch, new byte[ChunkBytes]);
+        var literal = new PgpLiteralDataGenerator();
+        using var content = literal.Open(encrypted, PgpLiteralData.Binary, "", DateTime.UnixEpoch, new byte[ChunkBytes]);
         Copy(source, content, cancellation);
     }
 
@@ -93,10 +94,12 @@ internal static class BackupEncryption
     public static void Copy(Stream source, Stream target, CancellationToken cancellation)
     {
         var chunk = new byte[ChunkBytes];
-        for (int read; (read = source.Read(chunk)) > 0;)
+        var read = source.Read(chunk);
+        while (read > 0)
         {
             cancellation.ThrowIfCancellationRequested();
             target.Write(chunk, 0, read);
+            read = source.Read(chunk);
         }
     }
 }

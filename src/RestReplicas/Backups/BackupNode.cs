@@ -130,16 +130,20 @@ internal sealed class BackupNode(BackupOptions options, Node node, BackupCreator
         var store = node.Store ?? throw new IOException("It is restarting from its database.");
         try
         {
-            while ((first = Math.Max(first, store.FirstEntry())) <= last)
+            while (true)
             {
+                first = Math.Max(first, store.FirstEntry());
+                if (first > last)
+                {
+                    return [];
+                }
+
                 var entries = store.ReadEntries(first, last, FileBytes);
                 if (entries.Count > 0 || store.FirstEntry() <= first) // otherwise they were trimmed just now
                 {
                     return entries;
                 }
             }
-
-            return [];
         }
         catch (DamagedEntryException damaged)
         {

@@ -9,7 +9,8 @@ namespace RestReplicas.Backups;
 internal static class S3Client
 {
     /// <summary>
-    /// The time limit of one attempt, until the response begins. <see cref="S3Store"/> limits the whole request, including the library's retries.
+    /// The time limit of one attempt, until the response begins. <see cref="S3Store"/> limits the whole request, including the library's
+    /// retries.
     /// </summary>
     private static readonly TimeSpan TryTimeout = TimeSpan.FromMinutes(10);
 
@@ -23,7 +24,8 @@ internal static class S3Client
             throw new StartupException("Backups:S3AccessKey and Backups:S3SecretFile are required for s3://.");
         }
 
-        var client = new AmazonS3Client(new BasicAWSCredentials(options.S3AccessKey, SecretFile.Read(options.S3SecretFile)), Configure(options));
+        var credentials = new BasicAWSCredentials(options.S3AccessKey, SecretFile.Read(options.S3SecretFile));
+        var client = new AmazonS3Client(credentials, Configure(options));
         client.AfterResponseEvent += (_, answer) => RefusePage((WebServiceResponseEventArgs)answer);
         return client;
     }
@@ -36,7 +38,8 @@ internal static class S3Client
             ForcePathStyle = options.S3PathStyle,
             HttpClientFactory = new Connections(),
 
-            // Ignores environment variables that name another server, or a mode in which the library asks the machine's cloud for its region.
+            // Ignores environment variables that name another server, or a mode in which the library asks the machine's cloud for its
+            // region.
             IgnoreConfiguredEndpointUrls = true,
             DefaultConfigurationMode = DefaultConfigurationMode.Standard,
 
@@ -50,8 +53,11 @@ internal static class S3Client
         }
         else
         {
+            config.ServiceURL = options.S3Endpoint;
+
             // Only Amazon's own addresses support FIPS and dual-stack endpoints, so environment variables that turn these on are ignored.
-            (config.ServiceURL, config.UseFIPSEndpoint, config.UseDualstackEndpoint) = (options.S3Endpoint, false, false);
+            config.UseFIPSEndpoint = false;
+            config.UseDualstackEndpoint = false;
         }
 
         return config;
@@ -60,8 +66,10 @@ internal static class S3Client
     /// <summary>Throws if the response is a web page, which the library would treat as an empty response.</summary>
     private static void RefusePage(WebServiceResponseEventArgs answer)
     {
-        if (answer.ResponseHeaders.TryGetValue("Content-Type", out var type) && type.Contains("html", StringComparison.OrdinalIgnoreCase)
-            && !(answer.ResponseHeaders.TryGetValue("Content-Length", out var length) && length == "0"))
+        var headers = answer.ResponseHeaders;
+        var isHtml = headers.TryGetValue("Content-Type", out var type) && type.Contains("html", StringComparison.OrdinalIgnoreCase);
+        var isEmpty = headers.TryGetValue("Content-Length", out var length) && length == "0";
+        if (isHtml && !isEmpty)
         {
             throw new InvalidDataException(S3Failure.Page);
         }
@@ -69,7 +77,10 @@ internal static class S3Client
 
     private sealed class Connections : HttpClientFactory
     {
-        public override HttpClient CreateHttpClient(IClientConfig clientConfig) =>
-            new(new SocketsHttpHandler { AllowAutoRedirect = false, ConnectCallback = HostNames.Connect }) { Timeout = TryTimeout };
+        public override HttpClient CreateHttpClient(IClientConfig clientConfig)
+        {
+            var handler = new SocketsHttpHandler { AllowAutoRedirect = false, ConnectCallback = HostNames.Connect };
+            return new HttpClient(handler) { Timeout = TryTimeout };
+        }
     }
 }

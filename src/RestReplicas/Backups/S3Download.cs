@@ -12,8 +12,9 @@ internal sealed class S3Download(Stream source, string failure, TimeSpan limit) 
         {
             return source.ReadAsync(buffer, offset, count, timer.Token).GetAwaiter().GetResult();
         }
-        catch (Exception e) when (e is IOException or HttpRequestException or OperationCanceledException or ObjectDisposedException) // disposed: read again after a failure
+        catch (Exception e) when (e is IOException or HttpRequestException or OperationCanceledException or ObjectDisposedException)
         {
+            // The source is disposed if it is read again after a failure.
             throw new IOException(failure);
         }
     }

@@ -9,7 +9,8 @@ namespace RestReplicas.Backups;
 /// </summary>
 internal static partial class S3Failure
 {
-    public const string Page = "answers with a web page. Open its URL on this machine: the network may require a sign-in, or a proxy may be answering.";
+    public const string Page =
+        "answers with a web page. Open its URL on this machine: the network may require a sign-in, or a proxy may be answering.";
 
     public static string Describe(Exception error, string accessKey)
     {
@@ -59,13 +60,20 @@ internal static partial class S3Failure
         "SignatureDoesNotMatch" => $"{code}. Correct the secret in Backups:S3SecretFile.",
         "NoSuchBucket" => $"{code}. Create the bucket, or correct Backups:To.",
         "RequestTimeTooSkewed" => $"{code}. Set this machine's clock.",
-        "AuthorizationHeaderMalformed" or "PermanentRedirect" or "IllegalLocationConstraintException" => $"{code}. Set Backups:S3Region to the region of the bucket.",
-        "SecondLevelDomainForbidden" or "PathStyleDomainForbidden" or "VirtualHostDomainRequired" => $"{code}. Set Backups:S3PathStyle to false.",
+        "AuthorizationHeaderMalformed" or "PermanentRedirect" or "IllegalLocationConstraintException" =>
+            $"{code}. Set Backups:S3Region to the region of the bucket.",
+        "SecondLevelDomainForbidden" or "PathStyleDomainForbidden" or "VirtualHostDomainRequired" =>
+            $"{code}. Set Backups:S3PathStyle to false.",
         "InvalidObjectState" => $"{code}. The file was moved to an archive: restore it from the archive first.",
-        _ when Word().IsMatch(code) && !code.Contains(accessKey, StringComparison.OrdinalIgnoreCase) && !accessKey.Contains(code, StringComparison.OrdinalIgnoreCase) =>
-            $"{code}. Its documentation and its log say what that means.",
+        _ when CanBeShown(code, accessKey) => $"{code}. Its documentation and its log say what that means.",
         _ => "and no code of S3's protocol. Check Backups:S3Endpoint, and whether a proxy answers in its place.",
     };
+
+    /// <summary>Whether an unknown error code is a single word that reveals nothing of the access key.</summary>
+    private static bool CanBeShown(string code, string accessKey) =>
+        Word().IsMatch(code)
+        && !code.Contains(accessKey, StringComparison.OrdinalIgnoreCase)
+        && !accessKey.Contains(code, StringComparison.OrdinalIgnoreCase);
 
     [GeneratedRegex(@"\A[A-Za-z]{2,60}\z")]
     private static partial Regex Word();

@@ -8,8 +8,8 @@ using RestReplicas.Backups.Planning;
 namespace RestReplicas.Backups;
 
 /// <summary>
-/// Stores backups in a bucket of any server with the S3 protocol. Sends them in parts, each with a checksum, so that the server refuses parts that
-/// arrive damaged.
+/// Stores backups in a bucket of any server with the S3 protocol. Sends them in parts, each with a checksum, so that the server refuses
+/// parts that arrive damaged.
 /// </summary>
 internal sealed class S3Store : IBackupStore
 {
@@ -25,8 +25,11 @@ internal sealed class S3Store : IBackupStore
     public S3Store(string place, BackupOptions options)
     {
         var parts = place[BackupOptions.S3Scheme.Length..].Split('/', 2);
-        (_server, _accessKey) = (options.S3Endpoint ?? $"Amazon S3 in {options.S3Region}", options.S3AccessKey ?? "");
-        (_bucket, _prefix) = (parts[0], parts is [_, var prefix] && prefix.Trim('/') is { Length: > 0 } folder ? $"{folder}/" : "");
+        var folder = parts.Length > 1 ? parts[1].Trim('/') : "";
+        _server = options.S3Endpoint ?? $"Amazon S3 in {options.S3Region}";
+        _accessKey = options.S3AccessKey ?? "";
+        _bucket = parts[0];
+        _prefix = folder.Length > 0 ? $"{folder}/" : "";
         _client = S3Client.Connect(options);
     }
 
@@ -46,7 +49,7 @@ internal sealed class S3Store : IBackupStore
         {
             if (NameOf(found.Key, cluster) is { } name)
             {
-                backups.Add(new(name, found.Stored ?? name.At));
+                backups.Add(new StoredBackup(name, found.Stored ?? name.At));
             }
         }
 
@@ -72,7 +75,7 @@ internal sealed class S3Store : IBackupStore
 
     public Task AddSmall(string name, byte[] content, CancellationToken cancellation) => Ask(
         limited => _client.PutObjectAsync(
-            new()
+            new PutObjectRequest
             {
                 BucketName = _bucket,
                 Key = KeyOf(name),
@@ -147,7 +150,8 @@ internal sealed class S3Store : IBackupStore
             var objects = (page.S3Objects ?? [])
                 .Where(found => found.Key.StartsWith(prefix, StringComparison.Ordinal))
                 .Select(found => new ListedObject(found.Key, found.LastModified?.ToUniversalTime()));
-            return new(objects, page.IsTruncated, string.IsNullOrEmpty(page.NextContinuationToken) ? null : page.NextContinuationToken);
+            var next = string.IsNullOrEmpty(page.NextContinuationToken) ? null : page.NextContinuationToken;
+            return new S3Page<ListedObject, string>(objects, page.IsTruncated, next);
         });
 
     /// <summary>Requests one page of unfinished uploads.</summary>
@@ -175,7 +179,8 @@ internal sealed class S3Store : IBackupStore
     }
 
     /// <summary>
-    /// Sends the file in parts. Amazon's <c>TransferUtility</c> does that, too, but without MD5, in chunks, and with one time limit for all parts.
+    /// Sends the file in parts. Amazon's <c>TransferUtility</c> does that, too, but without MD5, in chunks, and with one time limit for all
+    /// parts.
     /// </summary>
     private async Task<List<PartETag>> SendParts(BackupName name, string upload, string file, CancellationToken cancellation)
     {
@@ -199,21 +204,33 @@ internal sealed class S3Store : IBackupStore
                 DisablePayloadSigning = false, // the signature has the part's SHA-256
                 UseChunkEncoding = false, // which many servers do not read
             };
-            tags.Add(new(tags.Count + 1, (await Ask(limited => _client.UploadPartAsync(part, limited), cancellation, PartTimeout)).ETag));
+            var response = await Ask(limited => _client.UploadPartAsync(part, limited), cancellation, PartTimeout);
+            tags.Add(new PartETag(tags.Count + 1, response.ETag));
         }
 
         return tags;
     }
 
-    /// <summary>Returns the MD5 of the next part. Does not use .NET's MD5, which is missing on machines that allow only certified algorithms.</summary>
+    /// <summary>
+    /// Returns the MD5 of the next part. Does not use .NET's MD5, which is missing on machines that allow only certified algorithms.
+    /// </summary>
     private static string Digest(Stream source, long bytes)
     {
-        var (digest, chunk, hash) = (new MD5Digest(), new byte[1 << 16], new byte[16]);
-        for (int read; bytes > 0 && (read = source.Read(chunk, 0, (int)Math.Min(chunk.Length, bytes))) > 0; bytes -= read)
+        var digest = new MD5Digest();
+        var chunk = new byte[1 << 16];
+        while (bytes > 0)
         {
+            var read = source.Read(chunk, 0, (int)Math.Min(chunk.Length, bytes));
+            if (read == 0)
+            {
+                break;
+            }
+
             digest.BlockUpdate(chunk, 0, read);
+            bytes -= read;
         }
 
+        var hash = new byte[16];
         digest.DoFinal(hash, 0);
         return Convert.ToBase64String(hash);
     }
@@ -235,17 +252,19 @@ internal sealed class S3Store : IBackupStore
     private string KeyOf(string name) => _prefix + name;
 
     /// <summary>Returns null if the object is not a backup of the cluster.</summary>
-    private BackupName? NameOf(string key, string cluster) => BackupName.Parse(key[_prefix.Length..]) is { } name && name.Cluster == cluster ? name : null;
+    private BackupName? NameOf(string key, string cluster) =>
+        BackupName.Parse(key[_prefix.Length..]) is { } name && name.Cluster == cluster ? name : null;
 
     /// <summary>
-    /// Sends a request with a time limit, so that a server that does not respond, or stops midway, does not delay the next backup. The library itself
-    /// has no limit for reading a response, but stops when its token is cancelled.
+    /// Sends a request with a time limit, so that a server that does not respond, or stops midway, does not delay the next backup. The
+    /// library itself has no limit for reading a response, but stops when its token is cancelled.
     /// </summary>
     /// <param name="limit">The time limit; <see cref="AnswerTimeout"/> if null.</param>
     private async Task<T> Ask<T>(Func<CancellationToken, Task<T>> request, CancellationToken cancellation, TimeSpan? limit = null)
     {
         using var timer = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        timer.CancelAfter(limit ??= AnswerTimeout);
+        var timeout = limit ?? AnswerTimeout;
+        timer.CancelAfter(timeout);
         try
         {
             return await request(timer.Token);
@@ -261,7 +280,7 @@ internal sealed class S3Store : IBackupStore
         }
         catch (OperationCanceledException e) when (!cancellation.IsCancellationRequested)
         {
-            throw new IOException($"{_server} does not answer within {limit.Value.TotalSeconds} s.", e);
+            throw new IOException($"{_server} does not answer within {timeout.TotalSeconds} s.", e);
         }
     }
 

@@ -1,6 +1,8 @@
 namespace RestReplicas.Backups;
 
-/// <summary>A secret that is the first line of a file, as <c>gpg --passphrase-file</c> reads it. It is read whenever it is needed.</summary>
+/// <summary>
+/// A secret that is the first line of a file, as <c>gpg --passphrase-file</c> reads it. It is read whenever it is needed.
+/// </summary>
 internal static class SecretFile
 {
     /// <exception cref="StartupException">The file cannot be read, or has no secret.</exception>
@@ -8,8 +10,13 @@ internal static class SecretFile
     {
         try
         {
-            return File.ReadLines(file).FirstOrDefault() is { } secret && secret.Length >= minLength ? secret
-                : throw new StartupException($"The first line of '{file}' must be a secret of at least {minLength} characters.");
+            var secret = File.ReadLines(file).FirstOrDefault();
+            if (secret is null || secret.Length < minLength)
+            {
+                throw new StartupException($"The first line of '{file}' must be a secret of at least {minLength} characters.");
+            }
+
+            return secret;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -17,10 +24,13 @@ internal static class SecretFile
         }
     }
 
-    /// <summary>Whether gpg reads the same secret: it takes all bytes before the first line feed, including a carriage return and a byte order mark.</summary>
+    /// <summary>
+    /// Whether gpg reads the same secret: it takes all bytes before the first line feed, including a carriage return and a byte order mark.
+    /// </summary>
     public static bool IsSameForGpg(string file)
     {
         var secret = Encoding.UTF8.GetBytes(Read(file));
-        return File.ReadAllBytes(file).AsSpan() is var content && content.StartsWith(secret) && (content.Length == secret.Length || content[secret.Length] == '\n');
+        var content = File.ReadAllBytes(file).AsSpan();
+        return content.StartsWith(secret) && (content.Length == secret.Length || content[secret.Length] == '\n');
     }
 }

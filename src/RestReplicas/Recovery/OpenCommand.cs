@@ -6,8 +6,8 @@ using RestReplicas.Replication;
 namespace RestReplicas.Recovery;
 
 /// <summary>
-/// <c>RestReplicas open</c>: shows an earlier state as a replica of its own, so that nobody has to restore a cluster to look at it. The replica's
-/// time is frozen, so documents that have expired since then are still visible.
+/// <c>RestReplicas open</c>: shows an earlier state as a replica of its own, so that nobody has to restore a cluster to look at it. The
+/// replica's time is frozen, so documents that have expired since then are still visible.
 /// </summary>
 internal static class OpenCommand
 {
@@ -93,8 +93,10 @@ internal static class OpenCommand
 
     private static WebApplication Create(Func<WebApplicationBuilder, WebApplication> compose, string data)
     {
-        var (url, peerUrl) = (FreeUrl(), FreeUrl());
-        var builder = WebApplication.CreateBuilder(new WebApplicationOptions { Args = [SettingsRegistration.ReadOnce], ContentRootPath = AppContext.BaseDirectory });
+        var url = FreeUrl();
+        var peerUrl = FreeUrl();
+        var options = new WebApplicationOptions { Args = [SettingsRegistration.ReadOnce], ContentRootPath = AppContext.BaseDirectory };
+        var builder = WebApplication.CreateBuilder(options);
         builder.Configuration.Sources.Clear(); // these sources configure a node of the real cluster
         builder.Configuration.AddInMemoryCollection(new Dictionary<string, string?>
         {

@@ -17,7 +17,8 @@ internal static class ProgressLine
             if (watch.Elapsed > Silence)
             {
                 var done = bytes is null ? "" : string.Create(CultureInfo.InvariantCulture, $", {bytes() / 1e6:N0} MB");
-                await Console.Error.WriteAsync(string.Create(CultureInfo.InvariantCulture, $"{Clear}{what}: {watch.Elapsed.TotalSeconds:N0} s{done}"));
+                var line = string.Create(CultureInfo.InvariantCulture, $"{Clear}{what}: {watch.Elapsed.TotalSeconds:N0} s{done}");
+                await Console.Error.WriteAsync(line);
             }
         }
 

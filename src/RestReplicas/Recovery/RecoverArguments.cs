@@ -68,9 +68,13 @@ internal sealed record RecoverArguments(string Data, string? From, NodeName Name
                     own[option] = value;
                     break;
                 case [var option] when TakesValue(option):
-                    own[option] = ++i < arguments.Count
-                        ? arguments[i]
-                        : throw new StartupException($"{option} needs a value. recover --help shows the options.");
+                    i++;
+                    if (i == arguments.Count)
+                    {
+                        throw new StartupException($"{option} needs a value. recover --help shows the options.");
+                    }
+
+                    own[option] = arguments[i];
                     break;
                 case [var setting, var file] when setting.Equals($"--{KeyFileSetting}", StringComparison.OrdinalIgnoreCase):
                     keyFiles.Add(file);
@@ -131,7 +135,7 @@ internal sealed record RecoverArguments(string Data, string? From, NodeName Name
         }
 
         var cluster = settings.GetSection(nameof(Settings.Cluster)).Get<ClusterOptions>() ?? new();
-        return new(data, own.GetValueOrDefault("--from"), new(name), own.ContainsKey("--force"), cluster, backups)
+        return new(data, own.GetValueOrDefault("--from"), new NodeName(name), own.ContainsKey("--force"), cluster, backups)
         {
             At = at,
             Line = own.TryGetValue("--line", out var line) ? ReadId(line) : null,

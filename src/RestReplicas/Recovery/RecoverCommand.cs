@@ -28,8 +28,9 @@ internal static class RecoverCommand
         var responding = arguments.Force ? [] : await RespondingVoters(arguments);
         if (responding.Count > 0)
         {
-            throw new StartupException(
-                $"{string.Join(" and ", responding)} still {(responding.Count == 1 ? "answers" : "answer")}: stop all nodes first. Nothing was changed. (--force recovers anyway.)");
+            var names = string.Join(" and ", responding);
+            var answer = responding.Count == 1 ? "answers" : "answer";
+            throw new StartupException($"{names} still {answer}: stop all nodes first. Nothing was changed. (--force recovers anyway.)");
         }
 
         var source = new RestoreSource(arguments, arguments.Cluster.Name, voters => RefuseUnknown(arguments, voters, invocation));
@@ -53,45 +54,88 @@ internal static class RecoverCommand
     private static async Task<IReadOnlyList<string>> RespondingVoters(RecoverArguments arguments)
     {
         var others = arguments.Cluster.Voters.Where(v => v.Key != arguments.Name.Value).ToList();
-        var answers = await Task.WhenAll(others.Select(voter => Uri.TryCreate(voter.Value, UriKind.Absolute, out var url)
-            ? PeerProbe.Connect(url, ProbeTimeout)
-            : throw new StartupException($"Cluster:Voters:{voter.Key} must be the http URL of that node's peer listener.")));
-        return [.. others.Zip(answers).Where(o => o.Second == SocketError.Success).Select(o => $"{o.First.Key} ({o.First.Value})")];
+        var answers = await Task.WhenAll(others.Select(voter => Probe(voter.Key, voter.Value)));
+        var responding = others.Where((_, i) => answers[i] == SocketError.Success);
+        return [.. responding.Select(voter => $"{voter.Key} ({voter.Value})")];
+    }
+
+    private static Task<SocketError> Probe(string name, string address)
+    {
+        if (!Uri.TryCreate(address, UriKind.Absolute, out var url))
+        {
+            throw new StartupException($"Cluster:Voters:{name} must be the http URL of that node's peer listener.");
+        }
+
+        return PeerProbe.Connect(url, ProbeTimeout);
     }
 
     /// <summary>
-    /// Throws <see cref="StartupException"/> if the address of a voter is unknown, because that voter may be running. <c>--force</c> allows it.
+    /// Throws <see cref="StartupException"/> if the address of a voter is unknown, because that voter may be running. <c>--force</c> allows
+    /// it.
     /// </summary>
     private static void RefuseUnknown(RecoverArguments arguments, IReadOnlyList<Voter> voters, Invocation invocation)
     {
-        var unknown = voters.Select(v => v.Name.Value).Where(name => name != arguments.Name.Value && !arguments.Cluster.Voters.ContainsKey(name)).ToList();
-        if (unknown.Count > 0 && !arguments.Force)
+        var unknown = voters
+            .Select(voter => voter.Name.Value)
+            .Where(name => name != arguments.Name.Value && !arguments.Cluster.Voters.ContainsKey(name))
+            .ToList();
+        if (unknown.Count == 0 || arguments.Force)
         {
-            throw new StartupException(
-                $"The voters in force include {string.Join(" and ", unknown)}, and Cluster:Voters does not say where they are: "
-                + (invocation.SettingsFile is { } file ? $"run this where the node's appsettings.json is (not in {Path.GetDirectoryName(file)}), or add " : "add ")
-                + $"{string.Join(' ', unknown.Select(name => $"--Cluster:Voters:{name}=URL"))}, or --force if {(unknown.Count == 1 ? "it is" : "they are")} gone. Nothing was changed.");
+            return;
         }
+
+        var names = string.Join(" and ", unknown);
+        var runElsewhere = invocation.SettingsFile is { } file
+            ? $"run this where the node's appsettings.json is (not in {Path.GetDirectoryName(file)}), or "
+            : "";
+        var settings = string.Join(' ', unknown.Select(name => $"--Cluster:Voters:{name}=URL"));
+        var theyAre = unknown.Count == 1 ? "it is" : "they are";
+        throw new StartupException(
+            $"The voters in force include {names}, and Cluster:Voters does not say where they are: "
+            + $"{runElsewhere}add {settings}, or --force if {theyAre} gone. Nothing was changed.");
     }
 
     private static IEnumerable<string> Report(RecoverArguments arguments, RecoveryResult recovered)
     {
-        var time = DateTimeOffset.FromUnixTimeMilliseconds(recovered.LastTimestamp);
-        var age = DateTimeOffset.UtcNow - time;
-        var unapplied = recovered.Last.Index - recovered.Applied.Index;
-        yield return $"Recovered into '{arguments.Data}': {arguments.Name} is the only voter of a new cluster ({recovered.Cluster}), at term {recovered.Term}.";
-        yield return $"Its log goes through {recovered.Last}; applied is {recovered.Applied}."
-            + (unapplied == 0 ? "" : $" The {unapplied} entries in between were not known here to be committed; they are kept, and will be committed.");
-        yield return recovered.Last.Index == 0 ? "It holds nothing."
-            : string.Create(CultureInfo.InvariantCulture, $"Its last entry is of {time:yyyy-MM-dd HH:mm:ss} UTC, {age.TotalHours:F1} hours ago. Whatever was acknowledged after it, by other disks, is lost.");
+        yield return $"Recovered into '{arguments.Data}': {arguments.Name} is the only voter of a new cluster ({recovered.Cluster}), "
+            + $"at term {recovered.Term}.";
+        yield return DescribeLog(recovered);
+        yield return DescribeLastEntry(recovered);
         if (recovered.Expired > 0)
         {
             yield return $"Documents that have expired since then, and so are deleted when it starts: {recovered.Expired}.";
         }
 
-        if (recovered.Voters.Where(v => v.Name != arguments.Name).Select(v => v.Name.Value).ToList() is { Count: > 0 } others)
+        var others = recovered.Voters.Where(voter => voter.Name != arguments.Name).Select(voter => voter.Name.Value).ToList();
+        if (others.Count > 0)
         {
-            yield return $"Start it; then start {string.Join(" and ", others)} with empty data directories, and make them voters: PUT /cluster/voters/{others[0]}.";
+            yield return $"Start it; then start {string.Join(" and ", others)} with empty data directories, "
+                + $"and make them voters: PUT /cluster/voters/{others[0]}.";
         }
+    }
+
+    private static string DescribeLog(RecoveryResult recovered)
+    {
+        var positions = $"Its log goes through {recovered.Last}; applied is {recovered.Applied}.";
+        var unapplied = recovered.Last.Index - recovered.Applied.Index;
+        if (unapplied == 0)
+        {
+            return positions;
+        }
+
+        return $"{positions} The {unapplied} entries in between were not known here to be committed; they are kept, and will be committed.";
+    }
+
+    private static string DescribeLastEntry(RecoveryResult recovered)
+    {
+        if (recovered.Last.Index == 0)
+        {
+            return "It holds nothing.";
+        }
+
+        var time = DateTimeOffset.FromUnixTimeMilliseconds(recovered.LastTimestamp);
+        var age = DateTimeOffset.UtcNow - time;
+        var when = string.Create(CultureInfo.InvariantCulture, $"{time:yyyy-MM-dd HH:mm:ss} UTC, {age.TotalHours:F1} hours ago");
+        return $"Its last entry is of {when}. Whatever was acknowledged after it, by other disks, is lost.";
     }
 }
