@@ -15,6 +15,12 @@ public readonly ref struct ListedDocument(string id, Position version, long upda
 
     public string Id => id;
 
+    public Position Version => version;
+
+    public long UpdatedAt => updatedAt;
+
+    public ReadOnlySpan<byte> Body => _body;
+
     /// <summary>The key of the value at a path.</summary>
     public byte[] KeyAt(MemberPath path) => path switch
     {

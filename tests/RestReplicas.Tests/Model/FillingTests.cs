@@ -1,5 +1,5 @@
 using RestReplicas.Queries;
-using RestReplicas.Storage.Indexes;
+using RestReplicas.Storage.Lists;
 using RestReplicas.Tests.Api.Lists;
 using RestReplicas.Tests.Storage;
 using static RestReplicas.Tests.Storage.StoreWorld;

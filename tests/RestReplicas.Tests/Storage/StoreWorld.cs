@@ -2,7 +2,7 @@ using Dapper;
 using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.Logging.Abstractions;
 using RestReplicas.Storage;
-using RestReplicas.Storage.Indexes;
+using RestReplicas.Storage.Lists;
 using RestReplicas.Storage.Snapshots;
 using RestReplicas.Storage.State;
 

@@ -3,7 +3,7 @@ using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Limits;
 using RestReplicas.Api.Lists.Hints;
-using RestReplicas.Storage.Indexes;
+using RestReplicas.Storage.Lists;
 using RestReplicas.Storage.State;
 
 namespace RestReplicas.Api.Lists;

@@ -2,7 +2,7 @@ using System.Text.Encodings.Web;
 using Microsoft.AspNetCore.Http.Extensions;
 using Microsoft.AspNetCore.WebUtilities;
 using RestReplicas.Api.Http;
-using RestReplicas.Storage.Indexes;
+using RestReplicas.Storage.Lists;
 
 namespace RestReplicas.Api.Lists;
 

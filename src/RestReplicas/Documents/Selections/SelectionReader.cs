@@ -1,7 +1,7 @@
 using RestReplicas.Documents.Patches;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Storage;
-using RestReplicas.Storage.Indexes;
+using RestReplicas.Storage.Lists;
 using RestReplicas.Storage.State;
 using RestReplicas.Timing;
 

@@ -1,5 +1,5 @@
 using RestReplicas.Storage;
-using RestReplicas.Storage.Indexes;
+using RestReplicas.Storage.Lists;
 
 namespace RestReplicas.Documents.Selections;
 

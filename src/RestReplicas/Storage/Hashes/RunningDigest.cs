@@ -26,7 +26,8 @@ internal sealed class RunningDigest
     /// <summary>Sets the digest to the stored one, at the start and after a rollback.</summary>
     public void Load(long index, UInt128 stored)
     {
-        (Index, Sum) = (index, stored);
+        Index = index;
+        Sum = stored;
         Changes?.Withdraw(index);
     }
 

@@ -34,19 +34,25 @@ internal sealed class IndexChecker(SqliteConnection connection, Action<long> dam
     {
         foreach (var index in _inUse)
         {
-            if (index.Collection == collection)
+            if (index.Collection == collection && !Contains(index, number, document))
             {
-                foreach (var key in document.IndexKeys(index.Path, _hasInstants))
-                {
-                    var isThere = _entry.Bind(1, index.Number).Bind(2, key).Bind(3, document.Id).Step() && _entry.Long(0) == number;
-                    _entry.Reset();
-                    if (!isThere)
-                    {
-                        damaged(index.Number);
-                        break;
-                    }
-                }
+                damaged(index.Number);
             }
         }
+    }
+
+    private bool Contains(IndexDefinition index, long number, in ListedDocument document)
+    {
+        foreach (var key in document.IndexKeys(index.Path, _hasInstants))
+        {
+            var isThere = _entry.Bind(1, index.Number).Bind(2, key).Bind(3, document.Id).Step() && _entry.Long(0) == number;
+            _entry.Reset();
+            if (!isThere)
+            {
+                return false;
+            }
+        }
+
+        return true;
     }
 }

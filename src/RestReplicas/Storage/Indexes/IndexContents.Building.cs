@@ -1,114 +1,106 @@
-using RestReplicas.Storage.Hashes;
+using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Storage.Indexes;
 
-// Builds and clears indexes in small steps.
+// Builds, converts and clears indexes in small steps.
 internal sealed partial class IndexContents
 {
-    /// <summary>Builds or clears one index until <paramref name="isOver"/> is true. Throws <see cref="DamagedStateException"/>.</summary>
+    /// <summary>Works on one index until <paramref name="isOver"/> is true. Throws <see cref="DamagedStateException"/>.</summary>
     public void Continue(Func<bool> isOver)
     {
         Load();
         var content = _unfinished[0];
-        if (content.State == IndexState.Clearing)
+        switch (content.State)
         {
-            Clear(content, isOver);
-        }
-        else if (content.State == IndexState.Moving)
-        {
-            MoveMoments(content, isOver);
-        }
-        else
-        {
-            Build(content, isOver);
+            case IndexState.Clearing:
+                Clear(content, isOver);
+                break;
+            case IndexState.Converting:
+                Convert(content, isOver);
+                break;
+            default:
+                Build(content, isOver);
+                break;
         }
     }
 
-    private void MoveMoments(Content content, Func<bool> isOver)
+    /// <summary>Replaces the keys of times by those of their instants.</summary>
+    private void Convert(Content content, Func<bool> isOver)
     {
-        var entries = new List<(byte[] Key, string Id, long Document)>();
+        List<IndexEntry> entries;
         do
         {
-            entries.Clear();
-            _entries.Bind(1, content.Number).Bind(2, content.Moved.Key).Bind(3, content.Moved.Id);
-            while (content.Path!.Names.Count > 0 && _entries.Step())
+            // The server's own members, such as the id, are never compared as instants.
+            entries = content.Path!.Names.Count > 0 ? _entries.ReadAfter(content.Number, content.Converted) : [];
+            foreach (var entry in entries)
             {
-                entries.Add((_entries.Blob(0).ToArray(), _entries.Text(1), _entries.Long(2)));
-            }
-
-            _entries.Reset();
-            foreach (var (key, id, document) in entries)
-            {
-                if (InstantKey.Of(key) is var moment && moment != key)
+                var instant = InstantKey.Of(entry.Key);
+                if (instant != entry.Key)
                 {
-                    Remove(content, [key], id);
-                    Add(content, [moment], id, document);
+                    Remove(content, [entry.Key], entry.Id);
+                    _entries.Add(content.Number, entry with { Key = instant });
                 }
 
-                content.Moved = (key, id);
+                content.Converted = entry;
             }
         }
-        while (entries.Count == ClearBatch && !isOver());
+        while (entries.Count == IndexEntryTable.BatchSize && !isOver());
 
-        if (entries.Count < ClearBatch)
+        if (entries.Count < IndexEntryTable.BatchSize)
         {
-            content.State = IndexState.Complete;
-            _unfinished.Remove(content);
+            Complete(content);
             Save(content);
         }
     }
 
     private void Build(Content content, Func<bool> isOver)
     {
-        _rows.Bind(1, content.Collection!).Bind(2, content.Filled);
+        _unindexed.Bind(1, content.Collection!).Bind(2, content.Filled);
         try
         {
-            var hasRow = _rows.Step();
-            while (hasRow)
+            do
             {
-                var id = _rows.Text(1);
-                var body = _rows.Blob(6);
-                var version = new Position(new(_rows.Long(2)), _rows.Long(3));
-                if (!_rows.HashAndExpiry(5).Fits(content.Collection!, id, version, _rows.Long(4), body))
+                if (!_unindexed.Step())
                 {
-                    throw DamageEvidence.Document(content.Collection!, id);
-                }
-
-                Add(content, new ListedDocument(id, version, _rows.Long(4), body).IndexKeys(content.Path!, _hasInstants), id, _rows.Long(0));
-                (content.Filled, content.Documents) = (id, content.Documents + 1);
-                if (isOver())
-                {
+                    Complete(content);
                     break;
                 }
 
-                hasRow = _rows.Step();
+                AddRow(content, new DocumentRow(_unindexed));
             }
-
-            if (!hasRow)
-            {
-                content.State = IndexState.Complete;
-                _unfinished.Remove(content);
-            }
+            while (!isOver());
         }
         finally
         {
-            _rows.Reset();
+            _unindexed.Reset();
         }
 
         Save(content);
     }
 
+    private void AddRow(Content content, DocumentRow row)
+    {
+        var document = row.ToListed();
+        row.Verify(content.Collection!, document);
+        Add(content, document.IndexKeys(content.Path!, _hasInstants), document.Id, row.Number);
+        content.Filled = document.Id;
+        content.Documents++;
+    }
+
+    private void Complete(Content content)
+    {
+        content.State = IndexState.Complete;
+        _unfinished.Remove(content);
+    }
+
     private void Clear(Content content, Func<bool> isOver)
     {
-        do
+        while (_entries.RemoveBatch(content.Number) == IndexEntryTable.BatchSize)
         {
-            _clear.Bind(1, content.Number).Run();
-        }
-        while (_clear.Changed == ClearBatch && !isOver());
-
-        if (_clear.Changed == ClearBatch)
-        {
-            return;
+            if (isOver())
+            {
+                return;
+            }
         }
 
         if (content.Collection is null)
@@ -118,7 +110,9 @@ internal sealed partial class IndexContents
             return;
         }
 
-        (content.State, content.Filled, content.Documents) = (IndexState.Building, "", 0);
+        content.State = IndexState.Building;
+        content.Filled = "";
+        content.Documents = 0;
         Save(content);
     }
 }

@@ -1,50 +1,24 @@
+using Dapper;
 using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Storage.Indexes;
 
-/// <summary>The state of an index on this node. The numbers are stored.</summary>
-internal enum IndexState
-{
-    /// <summary>Its entries are being removed, because it was deleted or must be built again.</summary>
-    Clearing = 0,
-    Building = 1,
-
-    /// <summary>It has exactly the entries of every document of its collection.</summary>
-    Complete = 2,
-
-    /// <summary>
-    /// The index has an entry for every value, but was filled before <see cref="Protocol.ClusterLevel.Moments"/>. Its times still have the keys of
-    /// their texts, and get the keys of their moments one by one. Meanwhile, lists look for both kinds of keys.
-    /// </summary>
-    Moving = 3,
-}
-
 /// <summary>
-/// The entries of the indexes: for every document of a collection, the key of the value at the path, or the keys of an array's members. Each node
-/// builds its own entries (PROTOCOL.md, Damage), in the order of ids. A change of a document that is already in an index updates that index. The
-/// digest does not cover these entries, because they can be built again from the documents. Used inside transactions of the writer thread.
+/// The entries of the indexes: for every document of a collection, the key of the value at the path, or the keys of an array's members.
+/// Each node builds its own entries (PROTOCOL.md, Damage), in the order of ids. A change of a document that is already in an index updates
+/// that index. The digest does not cover these entries, because they can be built again from the documents. Used inside transactions of the
+/// writer thread.
 /// </summary>
 internal sealed partial class IndexContents(SqliteConnection connection)
 {
-    private const int ClearBatch = 256;
-
-    private readonly SqliteStatement _all = connection.Prepare(
-        "SELECT c.number, c.state, c.filled, c.documents, i.collection, i.path FROM index_contents c LEFT JOIN indexes i USING (number)");
+    private readonly IndexEntryTable _entries = new(connection);
+    private readonly RowFinder _rows = new(connection, isPast: false);
     private readonly SqliteStatement _save = connection.Prepare(
         "INSERT OR REPLACE INTO index_contents (number, state, filled, documents) VALUES (?1, ?2, ?3, ?4)");
     private readonly SqliteStatement _drop = connection.Prepare("DELETE FROM index_contents WHERE number = ?1");
-    private readonly SqliteStatement _add = connection.Prepare(
-        "INSERT OR REPLACE INTO index_entries (number, key, id, document) VALUES (?1, ?2, ?3, ?4)");
-    private readonly SqliteStatement _remove = connection.Prepare("DELETE FROM index_entries WHERE number = ?1 AND key = ?2 AND id = ?3");
-    private readonly SqliteStatement _clear = connection.Prepare($"""
-        DELETE FROM index_entries
-        WHERE number = ?1 AND (key, id) IN (SELECT key, id FROM index_entries WHERE number = ?1 LIMIT {ClearBatch})
-        """);
-    private readonly SqliteStatement _entries = connection.Prepare(
-        $"SELECT key, id, document FROM index_entries WHERE number = ?1 AND (key, id) > (?2, ?3) ORDER BY key, id LIMIT {ClearBatch}");
-    private readonly SqliteStatement _old = connection.Prepare("SELECT id, term, idx, updated_at, body FROM documents WHERE number = ?1");
-    private readonly SqliteStatement _rows = connection.Prepare(
-        "SELECT number, id, term, idx, updated_at, hash, body FROM documents WHERE collection = ?1 AND id > ?2 ORDER BY id");
+    private readonly SqliteStatement _unindexed = connection.Prepare(
+        $"SELECT {DocumentRow.Present} FROM documents d WHERE collection = ?1 AND id > ?2 ORDER BY id");
     private readonly Dictionary<string, List<Content>> _contents = [];
     private readonly List<Content> _unfinished = [];
     private bool _isLoaded;
@@ -63,7 +37,7 @@ internal sealed partial class IndexContents(SqliteConnection connection)
     /// <summary>Starts to build a new index.</summary>
     public void Begin(long number)
     {
-        Save(new(number) { State = IndexState.Building });
+        Save(new Content(number) { State = IndexState.Building });
         Reset();
     }
 
@@ -83,9 +57,12 @@ internal sealed partial class IndexContents(SqliteConnection connection)
     {
         foreach (var content in Covering(collection, document.Id))
         {
-            var (keys, old) = (document.IndexKeys(content.Path!, _hasInstants), OldKeys(number, content));
-            var kept = content.State == IndexState.Moving ? [] : old.Intersect(keys, ValueKey.Comparer).ToList();
-            Remove(content, old.Except(kept, ValueKey.Comparer), document.Id);
+            var keys = document.IndexKeys(content.Path!, _hasInstants);
+            var oldKeys = OldKeys(number, content);
+
+            // While an index is converted, it is unknown which of the old keys it has.
+            var kept = content.State == IndexState.Converting ? [] : oldKeys.Intersect(keys, ValueKey.Comparer).ToList();
+            Remove(content, oldKeys.Except(kept, ValueKey.Comparer), document.Id);
             Add(content, keys.Except(kept, ValueKey.Comparer), document.Id, number);
         }
     }
@@ -103,9 +80,10 @@ internal sealed partial class IndexContents(SqliteConnection connection)
     public void Rebuild(long number)
     {
         Load();
-        if (_contents.Values.SelectMany(contents => contents).FirstOrDefault(c => c.Number == number) is { State: IndexState.Complete or IndexState.Moving } content)
+        var found = _contents.Values.SelectMany(contents => contents).FirstOrDefault(content => content.Number == number);
+        if (found is { IsUsable: true })
         {
-            Rebuild(content);
+            Rebuild(found);
         }
     }
 
@@ -126,17 +104,21 @@ internal sealed partial class IndexContents(SqliteConnection connection)
         _hasInstants = Schema.LevelOf(connection) >= ClusterLevel.Moments;
         _contents.Clear();
         _unfinished.Clear();
-        while (_all.Step())
+        var rows = connection.Query<(long Number, long State, string Filled, long Documents, string? Collection, string? Path)>(
+            "SELECT c.number, c.state, c.filled, c.documents, i.collection, i.path FROM index_contents c LEFT JOIN indexes i USING (number)");
+        foreach (var row in rows)
         {
-            var content = new Content(_all.Long(0)) { State = (IndexState)_all.Long(1), Filled = _all.Text(2), Documents = _all.Long(3) };
-            if (_all.IsNull(4) || MemberPath.Parse(_all.Text(5), out _) is not { } path)
+            var content = new Content(row.Number) { State = (IndexState)row.State, Filled = row.Filled, Documents = row.Documents };
+            if (row.Collection is not null && MemberPath.Parse(row.Path!, out _) is { } path)
             {
-                content.State = IndexState.Clearing;
+                content.Collection = row.Collection;
+                content.Path = path;
+                _contents.TryAdd(row.Collection, []);
+                _contents[row.Collection].Add(content);
             }
             else
             {
-                (content.Collection, content.Path) = (_all.Text(4), path);
-                (CollectionsMarshal.GetValueRefOrAddDefault(_contents, content.Collection, out _) ??= []).Add(content);
+                content.State = IndexState.Clearing;
             }
 
             if (content.State != IndexState.Complete)
@@ -145,7 +127,6 @@ internal sealed partial class IndexContents(SqliteConnection connection)
             }
         }
 
-        _all.Reset();
         _isLoaded = true;
     }
 
@@ -156,7 +137,7 @@ internal sealed partial class IndexContents(SqliteConnection connection)
     {
         foreach (var key in keys)
         {
-            _add.Bind(1, content.Number).Bind(2, key).Bind(3, id).Bind(4, number).Run();
+            _entries.Add(content.Number, new IndexEntry(key, id, number));
         }
     }
 
@@ -164,8 +145,7 @@ internal sealed partial class IndexContents(SqliteConnection connection)
     {
         foreach (var key in keys)
         {
-            _remove.Bind(1, content.Number).Bind(2, key).Bind(3, id).Run();
-            if (_remove.Changed == 0 && content.State != IndexState.Moving)
+            if (!_entries.Remove(content.Number, key, id) && content.State != IndexState.Converting)
             {
                 // This entry was missing, so others may be missing too.
                 Rebuild(content);
@@ -181,14 +161,17 @@ internal sealed partial class IndexContents(SqliteConnection connection)
         Reset();
     }
 
-    /// <summary>Returns the index keys of the stored document. While the index is converted, a time has two: its moment and its text.</summary>
+    /// <summary>Returns the keys of the stored document. While the index is converted, a time has two: its instant and its text.</summary>
     private IReadOnlyList<byte[]> OldKeys(long number, Content content)
     {
-        _old.Bind(1, number).Step();
-        var document = new ListedDocument(_old.Text(0), new(new(_old.Long(1)), _old.Long(2)), _old.Long(3), _old.Blob(4));
+        var document = _rows.Read(RowAddress.OfPresent(number)).ToListed();
         var keys = document.IndexKeys(content.Path!, _hasInstants);
-        keys = content.State == IndexState.Moving ? [.. keys, .. document.IndexKeys(content.Path!, hasInstants: false)] : keys;
-        _old.Reset();
+        if (content.State == IndexState.Converting)
+        {
+            keys = [.. keys, .. document.IndexKeys(content.Path!, hasInstants: false)];
+        }
+
+        _rows.Reset();
         return keys;
     }
 
@@ -209,10 +192,14 @@ internal sealed partial class IndexContents(SqliteConnection connection)
 
         public MemberPath? Path { get; set; }
 
-        /// <summary>The last entry checked while moving times. Not stored: after a start, the search begins again, and skips moved entries.</summary>
-        public (byte[] Key, string Id) Moved { get; set; } = ([(byte)ValueKey.Kind.String, (byte)'0'], "");
+        /// <summary>
+        /// The last entry that the conversion has checked. It begins at the texts that begin with a digit. It is not stored: after a start,
+        /// the conversion begins again, and skips converted entries.
+        /// </summary>
+        public IndexEntry Converted { get; set; } = new([(byte)ValueKey.Kind.String, (byte)'0'], Id: "", Document: 0);
 
-        public bool Covers(string id) =>
-            State is IndexState.Complete or IndexState.Moving || (State == IndexState.Building && string.CompareOrdinal(id, Filled) <= 0);
+        public bool IsUsable => State is IndexState.Complete or IndexState.Converting;
+
+        public bool Covers(string id) => IsUsable || (State == IndexState.Building && string.CompareOrdinal(id, Filled) <= 0);
     }
 }

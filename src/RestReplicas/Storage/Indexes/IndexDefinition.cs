@@ -13,6 +13,9 @@ internal sealed record IndexDefinition(string Collection, string Name, MemberPat
     /// <summary>The columns that <see cref="Read"/> needs, in its order.</summary>
     public const string Columns = "i.number, i.collection, i.name, i.path, i.term, i.updated_at, i.hash";
 
+    /// <summary>The number of the first column that a query appends for its own use.</summary>
+    public const int FirstAppended = 7;
+
     public long Number => Version.Index;
 
     public UInt128 Hash => RowHash.OfIndex(Collection, Name, Path.Text, Version, UpdatedAt);
@@ -20,15 +23,18 @@ internal sealed record IndexDefinition(string Collection, string Name, MemberPat
     /// <summary>Throws <see cref="DamagedStateException"/> if the row does not match its hash.</summary>
     public static IndexDefinition Read(SqliteStatement row)
     {
+        var collection = row.Text(1);
+        var name = row.Text(2);
         if (MemberPath.Parse(row.Text(3), out _) is { } path)
         {
-            var read = new IndexDefinition(row.Text(1), row.Text(2), path, new(new(row.Long(4)), row.Long(0)), row.Long(5));
-            if (read.Hash == row.Sum(6))
+            var version = new Position(new Term(row.Long(4)), row.Long(0));
+            var index = new IndexDefinition(collection, name, path, version, UpdatedAt: row.Long(5));
+            if (index.Hash == row.Sum(6))
             {
-                return read;
+                return index;
             }
         }
 
-        throw new DamagedStateException($"The index {row.Text(1)}/{row.Text(2)} does not match its hash.");
+        throw new DamagedStateException($"The index {collection}/{name} does not match its hash.");
     }
 }

@@ -23,7 +23,7 @@ internal sealed class IndexTable(SqliteConnection connection, RunningDigest dige
         {
             case Change.PutIndex put when found?.Path.Text == put.Path:
                 return Done(ChangeResult.Replaced, put);
-            case Change.PutIndex when found is null && connection.QuerySingle<long>("SELECT count(*) FROM indexes WHERE collection = @Collection", new { change.Collection }) >= MaxIndexes:
+            case Change.PutIndex when found is null && NamesIn(change.Collection).Count >= MaxIndexes:
                 return new Outcome.TooManyIndexes();
             case Change.PutIndex put:
                 Remove(found);
@@ -36,6 +36,9 @@ internal sealed class IndexTable(SqliteConnection connection, RunningDigest dige
                 return Done(ChangeResult.Deleted, change);
         }
     }
+
+    public List<string> NamesIn(string collection) =>
+        connection.Query<string>("SELECT name FROM indexes WHERE collection = @collection", new { collection }).AsList();
 
     private static Outcome.Done Done(ChangeResult result, Change change) => new([result], [change.Id]);
 

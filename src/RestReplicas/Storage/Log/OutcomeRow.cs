@@ -17,9 +17,6 @@ internal sealed class OutcomeRow
     /// <summary>The index of the first entry in the current row of <see cref="Query"/>.</summary>
     public static long FirstIndexOf(SqliteStatement row) => row.Long(1);
 
-    /// <summary>Decodes the current row of <see cref="Query"/>.</summary>
-    public static void Read(SqliteStatement row, Dictionary<long, Outcome> into) => Read(FirstIndexOf(row), row.Blob(2), into);
-
     public void Begin(long first)
     {
         _first = first;
@@ -32,11 +29,11 @@ internal sealed class OutcomeRow
     /// <param name="insert">A statement with the parameters last, first and outcomes.</param>
     public void Write(SqliteStatement insert, long last) => insert.Bind(1, last).Bind(2, _first).Bind(3, _packed.Written.Span).Run();
 
-    /// <summary>Decodes a row. Throws <see cref="InvariantBrokenException"/> for malformed bytes.</summary>
-    public static void Read(long first, ReadOnlySpan<byte> outcomes, Dictionary<long, Outcome> into)
+    /// <summary>Decodes the current row of <see cref="Query"/>. Throws <see cref="InvariantBrokenException"/> for malformed bytes.</summary>
+    public static void Read(SqliteStatement row, Dictionary<long, Outcome> into)
     {
-        var packed = new ByteReader(outcomes.ToArray());
-        for (var index = first; !packed.AtEnd; index++)
+        var packed = new ByteReader(row.Blob(2).ToArray());
+        for (var index = FirstIndexOf(row); !packed.AtEnd; index++)
         {
             if (packed.Blob() is { IsEmpty: false } encoded)
             {

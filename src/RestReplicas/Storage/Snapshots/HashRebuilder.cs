@@ -2,6 +2,7 @@ using Dapper;
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Hashes;
 using RestReplicas.Storage.Indexes;
+using RestReplicas.Storage.Rows;
 using RestReplicas.Storage.State;
 
 namespace RestReplicas.Storage.Snapshots;
@@ -10,88 +11,120 @@ namespace RestReplicas.Storage.Snapshots;
 internal static class HashRebuilder
 {
     /// <summary>
-    /// Computes the hashes of documents and index definitions, and the digest. Deletes damaged idempotency records, because a wrong outcome is worse
-    /// than none. All indexes are built again.
+    /// Computes the hashes of documents and index definitions, and the digest. Deletes damaged idempotency records, because a wrong outcome
+    /// is worse than none. All indexes are built again.
     /// </summary>
     public static void Rebuild(SqliteConnection connection)
     {
         using var transaction = connection.BeginTransaction();
-        var canExpire = Schema.LevelOf(connection) >= ClusterLevel.Expiry;
-        if (canExpire)
+        var level = Schema.LevelOf(connection);
+        if (level >= ClusterLevel.History)
         {
-            connection.Execute("DELETE FROM removals WHERE at > 0");
+            // The rebuilt rows have no links to former versions.
+            connection.Execute(string.Concat(Schema.History.Select(table => $"DELETE FROM {table};")) + Schema.BeginHistory);
         }
 
-        if (Schema.LevelOf(connection) >= ClusterLevel.History)
+        var digest = RebuildDocuments(connection, canExpire: level >= ClusterLevel.Expiry);
+        digest += DeleteDamagedRecords(connection);
+        digest += RebuildIndexDefinitions(connection);
+        foreach (var table in level >= ClusterLevel.KeysInMemory ? IdempotencyKeys.Tables : [])
         {
-            connection.Execute(string.Concat(Schema.History.Select(table => $"DELETE FROM {table};")) + Schema.BeginHistory); // the rebuilt rows have no links to former versions
-        }
-
-        foreach (var row in connection.Query<Row>("SELECT number, collection, id, term, idx, updated_at AS UpdatedAt, hash FROM documents").AsList())
-        {
-            var body = connection.QuerySingle<byte[]>("SELECT body FROM documents WHERE number = @Number", row);
-            using var update = new SqliteStatement(connection, "UPDATE documents SET hash = ?2 WHERE number = ?1");
-            var expiresAt = canExpire ? HashColumn.DecodeHashAndExpiry(row.Hash).ExpiresAt : null;
-            update.Bind(1, row.Number).Bind(2, HashAndExpiry.Of(row.Collection, row.Id, new(new(row.Term), row.Idx), row.UpdatedAt, body, expiresAt)).Run();
-            if (expiresAt is not null)
-            {
-                connection.Execute("INSERT INTO removals VALUES (@expiresAt, @Collection, @Id, @Idx)", new { expiresAt, row.Collection, row.Id, row.Idx });
-            }
-        }
-
-        foreach (var index in Damaged(connection, IdempotencyTable.AllColumns, row => IdempotencyTable.HashOf(row) == row.Sum(5)))
-        {
-            connection.Execute("DELETE FROM idempotency WHERE idx = @index", new { index });
-        }
-
-        foreach (var table in Schema.LevelOf(connection) < ClusterLevel.KeysInMemory ? [] : IdempotencyKeys.Tables)
-        {
-            // Rows before a damaged one are deleted too, because a gap between rows counts as damage.
-            connection.Execute($"DELETE FROM {table} WHERE last <= @last", new { last = Damaged(connection, KeyHistory.SelectFrom(table), KeyHistory.IsIntact).Append(0).Max() });
-        }
-
-        foreach (var (number, collection, name, path, term, updatedAt) in connection
-            .Query<(long, string, string, string, long, long)>("SELECT number, collection, name, path, term, updated_at FROM indexes").AsList())
-        {
-            using var update = new SqliteStatement(connection, "UPDATE indexes SET hash = ?2 WHERE number = ?1");
-            update.Bind(1, number).Bind(2, RowHash.OfIndex(collection, name, path, new(new(term), number), updatedAt)).Run();
+            DeleteDamagedKeys(connection, table);
         }
 
         connection.Execute($"UPDATE index_contents SET state = {(int)IndexState.Clearing}");
         using var reindex = new SqliteStatement(connection, "REINDEX");
         reindex.Run();
         using var write = new SqliteStatement(connection, "UPDATE applied SET digest = ?1");
-        write.Bind(1, Sum(connection)).Run();
+        write.Bind(1, digest).Run();
         transaction.Commit();
     }
 
-    /// <summary>Returns the numbers (the first column) of the rows that do not match their hash.</summary>
-    private static List<long> Damaged(SqliteConnection connection, string select, Func<SqliteStatement, bool> isIntact)
+    /// <summary>Computes the hash of each document, and schedules its expiry again. Returns the sum of the hashes.</summary>
+    private static UInt128 RebuildDocuments(SqliteConnection connection, bool canExpire)
     {
-        using var rows = new SqliteStatement(connection, select);
-        var damaged = new List<long>();
-        while (rows.Step())
+        if (canExpire)
         {
-            if (!isIntact(rows))
-            {
-                damaged.Add(rows.Long(0));
-            }
+            connection.Execute("DELETE FROM removals WHERE at > 0");
         }
 
-        return damaged;
-    }
-
-    private static UInt128 Sum(SqliteConnection connection)
-    {
-        using var hashes = new SqliteStatement(connection, "SELECT hash FROM documents UNION ALL SELECT hash FROM idempotency UNION ALL SELECT hash FROM indexes");
+        var writer = new DocumentRow.Writer(connection);
+        var removals = new RemovalTable(connection);
         var sum = UInt128.Zero;
-        while (hashes.Step())
+
+        // SQLite allows changes to the current row of a running query.
+        using var rows = new SqliteStatement(connection, $"{StateTable.Documents.Rows} ORDER BY number");
+        while (rows.Step())
         {
-            sum += hashes.HashAndExpiry(0).Hash;
+            var row = new DocumentRow(rows);
+            var expiresAt = canExpire ? row.ExpiresAt : null;
+            var content = new DocumentRow.Content(StateTable.CollectionOf(row), row.Id, row.Version, row.UpdatedAt, row.Body.ToArray(), expiresAt);
+            writer.SetHash(row.Number, content.Hash, expiresAt);
+            sum += content.Hash;
+            if (expiresAt is { } time)
+            {
+                removals.Add(time, content.Collection, content.Id, content.Version.Index);
+            }
         }
 
         return sum;
     }
 
-    private sealed record Row(long Number, string Collection, string Id, long Term, long Idx, long UpdatedAt, byte[] Hash);
+    /// <summary>Returns the sum of the hashes of the records that stay.</summary>
+    private static UInt128 DeleteDamagedRecords(SqliteConnection connection)
+    {
+        var sum = UInt128.Zero;
+        var damaged = new List<long>();
+        using var rows = new SqliteStatement(connection, IdempotencyRow.Query);
+        while (rows.Step())
+        {
+            var row = new IdempotencyRow(rows);
+            if (row.IsIntact)
+            {
+                sum += row.StoredHash;
+            }
+            else
+            {
+                damaged.Add(row.Index);
+            }
+        }
+
+        damaged.ForEach(index => connection.Execute("DELETE FROM idempotency WHERE idx = @index", new { index }));
+        return sum;
+    }
+
+    /// <summary>Rows before a damaged one are deleted too, because a gap between rows counts as damage.</summary>
+    private static void DeleteDamagedKeys(SqliteConnection connection, string table)
+    {
+        long last = 0;
+        using var rows = new SqliteStatement(connection, KeyHistory.SelectFrom(table));
+        while (rows.Step())
+        {
+            var row = new KeyHistory.Row(rows);
+            if (!row.IsIntact)
+            {
+                last = Math.Max(last, row.Last);
+            }
+        }
+
+        connection.Execute($"DELETE FROM {table} WHERE last <= @last", new { last });
+    }
+
+    /// <summary>Returns the sum of the new hashes.</summary>
+    private static UInt128 RebuildIndexDefinitions(SqliteConnection connection)
+    {
+        var indexes = connection.Query<(long Number, string Collection, string Name, string Path, long Term, long UpdatedAt)>(
+            "SELECT number, collection, name, path, term, updated_at FROM indexes");
+        using var update = new SqliteStatement(connection, "UPDATE indexes SET hash = ?2 WHERE number = ?1");
+        var sum = UInt128.Zero;
+        foreach (var index in indexes)
+        {
+            var version = new Position(new Term(index.Term), index.Number);
+            var hash = RowHash.OfIndex(index.Collection, index.Name, index.Path, version, index.UpdatedAt);
+            update.Bind(1, index.Number).Bind(2, hash).Run();
+            sum += hash;
+        }
+
+        return sum;
+    }
 }

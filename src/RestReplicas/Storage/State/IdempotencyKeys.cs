@@ -70,7 +70,11 @@ internal sealed class IdempotencyKeys(
     public void Begin(long index)
     {
         Reload(applied: 0);
-        Load();
+        lock (_lock)
+        {
+            Load();
+        }
+
         _clients?.Save(index);
         _relays?.Save(index);
     }
@@ -149,7 +153,11 @@ internal sealed class IdempotencyKeys(
     /// <param name="last">The last applied entry.</param>
     public void SaveThrough(long index, long last)
     {
-        Load();
+        lock (_lock)
+        {
+            Load();
+        }
+
         if (index > _clients?.SavedThrough)
         {
             _clients.Save(last);
@@ -179,6 +187,7 @@ internal sealed class IdempotencyKeys(
         return mayBeForgotten ? new Outcome.KeyForgotten() : null;
     }
 
+    /// <summary>The caller holds the lock, so that no other thread sees half of the keys.</summary>
     private void Load()
     {
         if (!_isLoaded && Schema.LevelOf(connection) >= ClusterLevel.KeysInMemory)

@@ -10,9 +10,6 @@ namespace RestReplicas.Storage.State;
 /// </summary>
 internal sealed class IdempotencyTable(SqliteConnection connection, RunningDigest digest, int most = IdempotencyTable.MaxRecords)
 {
-    /// <summary>The query for all rows, with the columns that <see cref="HashOf"/> needs.</summary>
-    public const string AllColumns = IdempotencyRow.Query;
-
     /// <summary>
     /// How long a key is stored, by the timestamps of entries. It must be the same on every node, so it is not a setting.
     /// </summary>
@@ -116,9 +113,6 @@ internal sealed class IdempotencyTable(SqliteConnection connection, RunningDiges
             Remove(_first.Value.Index);
         }
     }
-
-    /// <summary>Computes the hash of a row with <see cref="AllColumns"/>.</summary>
-    public static UInt128 HashOf(SqliteStatement row) => new IdempotencyRow(row).ComputeHash();
 
     /// <summary>Returns the stored outcome if the request is the same as the first one with this key; otherwise a mismatch.</summary>
     private static Outcome OutcomeOfRepeat(IdempotencyRow row, IdempotencyKey key)

@@ -37,8 +37,7 @@ internal sealed class KeyHistory
         using var rows = new SqliteStatement(connection, SelectFrom(table) + " ORDER BY last");
         while (rows.Step())
         {
-            Check(rows);
-            Load(new Row(rows));
+            Load(new Row(rows).Verified());
         }
     }
 
@@ -111,21 +110,10 @@ internal sealed class KeyHistory
         Unsaved = 0;
     }
 
-    /// <summary>The query for all rows of a table, with the columns that <see cref="IsIntact"/> needs.</summary>
+    /// <summary>The query for all rows of a table, with the columns of <see cref="Row"/>.</summary>
     public static string SelectFrom(string table) => $"SELECT {Row.Columns} FROM {table}";
 
-    public static bool IsIntact(SqliteStatement row) => new Row(row).IsIntact;
-
-    /// <summary>Throws <see cref="DamagedStateException"/> if a row does not match its hash.</summary>
-    public static void Check(SqliteStatement row)
-    {
-        if (!IsIntact(row))
-        {
-            throw DamageEvidence.Key(new Row(row).Last);
-        }
-    }
-
-    /// <summary>Disposes the statements, before another history of the same table replaces this one.</summary>
+    /// <summary>Disposes the statements, before another instance for the same table replaces this one.</summary>
     public void Close()
     {
         _row.Dispose();
@@ -170,19 +158,7 @@ internal sealed class KeyHistory
 
     private Record Read(long index)
     {
-        var keys = _new.Written;
-        if (index <= SavedThrough)
-        {
-            if (_row.Bind(1, index).Step())
-            {
-                Check(_row);
-                keys = new Row(_row).Keys.ToArray();
-            }
-
-            _row.Reset();
-        }
-
-        var rest = new ByteReader(keys);
+        var rest = new ByteReader(index <= SavedThrough ? ReadSavedKeys(index) : _new.Written);
         while (!rest.AtEnd)
         {
             var record = Record.Read(rest);
@@ -195,8 +171,21 @@ internal sealed class KeyHistory
         throw DamageEvidence.Key(index);
     }
 
+    /// <summary>Returns the keys of the row that contains an entry.</summary>
+    private byte[] ReadSavedKeys(long index)
+    {
+        try
+        {
+            return _row.Bind(1, index).Step() ? new Row(_row).Verified().Keys.ToArray() : [];
+        }
+        finally
+        {
+            _row.Reset();
+        }
+    }
+
     /// <summary>The current row of a statement that selects <see cref="Columns"/>: the keys of a range of entries.</summary>
-    private readonly struct Row(SqliteStatement row)
+    public readonly struct Row(SqliteStatement row)
     {
         public const string Columns = "last, after, forgotten, hash, keys";
 
@@ -215,6 +204,9 @@ internal sealed class KeyHistory
         public ReadOnlySpan<byte> Keys => row.Blob(4);
 
         public bool IsIntact => RowHash.OfKeys(Last, After, Forgotten, Keys) == StoredHash;
+
+        /// <summary>Returns this row. Throws <see cref="DamagedStateException"/> if it does not match its hash.</summary>
+        public Row Verified() => IsIntact ? this : throw DamageEvidence.Key(Last);
     }
 
     /// <param name="Outcome">The encoded outcome.</param>

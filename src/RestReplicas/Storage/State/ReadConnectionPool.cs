@@ -1,50 +1,6 @@
 using RestReplicas.Storage.Disk;
-using RestReplicas.Storage.Log;
 
 namespace RestReplicas.Storage.State;
-
-/// <summary>A read-only connection with its prepared statements.</summary>
-internal sealed class ReadConnection(string file) : IDisposable
-{
-    private const string Document = """
-        SELECT a.term, a.idx, d.term, d.idx, d.updated_at, d.hash, d.body
-        FROM applied a LEFT JOIN documents d ON d.collection = ?1 AND d.id = ?2
-        """;
-
-    private SqliteStatement? _document;
-    private EntryReader? _entries;
-    private ChangeHistoryReader? _history;
-    private bool _hasInstants;
-
-    public string File { get; } = file;
-
-    public SqliteConnection Connection { get; } = SqliteConnections.OpenReader(file);
-
-    /// <summary>Selects the applied position and the document, if it exists, in one row: one statement reads a single state.</summary>
-    public SqliteStatement FindDocument => _document ??= Connection.Prepare(Document);
-
-    public EntryReader Entries => _entries ??= new(Connection);
-
-    public ChangeHistoryReader History => _history ??= new(Connection, Entries);
-
-    /// <summary>
-    /// Whether the cluster has reached <see cref="ClusterLevel.Moments"/>. The level never falls, so a true result is cached.
-    /// </summary>
-    public bool HasInstants
-    {
-        get
-        {
-            if (!_hasInstants)
-            {
-                _hasInstants = Schema.LevelOf(Connection) >= ClusterLevel.Moments;
-            }
-
-            return _hasInstants;
-        }
-    }
-
-    public void Dispose() => Connection.Dispose();
-}
 
 /// <summary>
 /// A pool of read-only connections. Each reading thread uses one, so there are never more connections in use than threads. The number of

@@ -1,6 +1,7 @@
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Hashes;
 using RestReplicas.Storage.Indexes;
+using RestReplicas.Storage.Rows;
 using static SQLitePCL.raw;
 
 namespace RestReplicas.Storage.State;
@@ -30,12 +31,10 @@ internal sealed class StateCheckPass : IDisposable
         _end = new(connection, "COMMIT");
         _applied = new(connection, "SELECT idx, digest FROM applied");
         _byName = new(connection, "SELECT number FROM documents WHERE collection = ?1 AND id = ?2");
-        _tables =
-        [
-            .. StateTable.Of(Schema.LevelOf(connection))
-                .Select(table => (table, new SqliteStatement(connection, $"{table.Rows} WHERE {table.Number} > ?1 ORDER BY {table.Number}"))),
-        ];
+        _tables = [.. StateTable.Of(Schema.LevelOf(connection)).Select(table => (table, RowsAfter(table)))];
         Reset();
+
+        SqliteStatement RowsAfter(StateTable table) => new(connection, $"{table.Rows} WHERE {table.Number} > ?1 ORDER BY {table.Number}");
     }
 
     public bool IsDone { get; private set; }
@@ -74,7 +73,8 @@ internal sealed class StateCheckPass : IDisposable
     private long ReadNext(long bytes, Func<long, List<RowChange>?> differences)
     {
         _applied.Step();
-        var (index, digest) = (_applied.Long(0), _applied.Sum(1));
+        var index = _applied.Long(0);
+        var digest = _applied.Sum(1);
         _applied.Reset();
         long read = 0;
         if (differences(index) is not { } changes)
@@ -100,34 +100,39 @@ internal sealed class StateCheckPass : IDisposable
         return read;
     }
 
-    private void Reset() => (_last, _sum) = ((DigestTable.Documents, long.MinValue), UInt128.Zero);
+    private void Reset()
+    {
+        _last = (DigestTable.Documents, long.MinValue);
+        _sum = UInt128.Zero;
+    }
 
     private long Read(long bytes)
     {
         long read = 0;
         while (!IsDone && read < bytes)
         {
-            var (number, row) = _last;
-            var (table, rows) = _tables[(int)number];
-            rows.Bind(1, row);
+            var current = _last.Table;
+            var (table, rows) = _tables[(int)current];
+            rows.Bind(1, _last.Row);
             while (read < bytes && rows.Step())
             {
-                _sum += table.Check(rows);
-                if (number == DigestTable.Documents)
+                var row = table.Check(rows);
+                _sum += row.Hash;
+                if (current == DigestTable.Documents)
                 {
-                    CheckIndexes(rows);
+                    CheckIndexes(new DocumentRow(rows));
                 }
 
-                read += rows.Blob(rows.Columns - 1).Length + RowOverhead;
-                _last = (number, rows.Long(0));
+                read += row.Bytes + RowOverhead;
+                _last = (current, row.Number);
             }
 
             rows.Reset();
             if (read < bytes)
             {
                 // Rows inserted into this table from now on count as read, so their changes are added.
-                IsDone = (int)number == _tables.Length - 1;
-                _last = IsDone ? (number, long.MaxValue) : (number + 1, long.MinValue);
+                IsDone = (int)current == _tables.Length - 1;
+                _last = IsDone ? (current, long.MaxValue) : (current + 1, long.MinValue);
             }
         }
 
@@ -135,16 +140,17 @@ internal sealed class StateCheckPass : IDisposable
     }
 
     /// <summary>Readers find a document by its name, so the index on names must contain it.</summary>
-    private void CheckIndexes(SqliteStatement document)
+    private void CheckIndexes(DocumentRow row)
     {
-        var (number, collection, id) = (document.Long(0), document.Text(1), document.Text(2));
-        var found = _byName.Bind(1, collection).Bind(2, id).Step() && _byName.Long(0) == number;
+        var collection = StateTable.CollectionOf(row);
+        var document = row.ToListed();
+        var isFound = _byName.Bind(1, collection).Bind(2, document.Id).Step() && _byName.Long(0) == row.Number;
         _byName.Reset();
-        if (!found)
+        if (!isFound)
         {
-            throw new DamagedStateException($"The document {collection}/{id} is missing in the index on names.");
+            throw new DamagedStateException($"The document {collection}/{document.Id} is missing in the index on names.");
         }
 
-        Indexes?.Check(collection, number, new(id, new(new(document.Long(3)), document.Long(4)), document.Long(5), document.Blob(7)));
+        Indexes?.Check(collection, row.Number, document);
     }
 }

@@ -1,8 +1,9 @@
-using Dapper;
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Hashes;
 using RestReplicas.Storage.Indexes;
 using RestReplicas.Storage.Log;
+using RestReplicas.Storage.Past;
+using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Storage.State;
 
@@ -14,6 +15,7 @@ internal sealed class StateMachine
 {
     private readonly RunningDigest _digest = new();
     private readonly RemovalTable _removals;
+    private readonly CollectionCounts _counts;
     private readonly DocumentTable _documents;
     private readonly IndexTable _indexes;
     private readonly OutcomeRow _outcomeRow = new();
@@ -28,13 +30,15 @@ internal sealed class StateMachine
         _connection = connection;
         Indexes = new(connection);
         _removals = new(connection);
-        History = new(connection, history ?? new(), _removals);
-        _documents = new(connection, _digest, Indexes, _removals, History);
+        _counts = new(connection);
+        var rows = new DocumentRow.Writer(connection);
+        History = new(connection, history ?? new HistoryOptions(), rows, _removals);
+        _documents = new(connection, rows, _digest, Indexes, _removals, History, _counts);
         _indexes = new(connection, _digest, Indexes);
         Keys = new(connection, _digest);
         _outcomes = connection.Prepare("INSERT INTO outcomes (last, first, outcomes) VALUES (?1, ?2, ?3)");
         _position = connection.Prepare("UPDATE applied SET idx = ?1, term = ?2, digest = ?3");
-        _applied = connection.Prepare("SELECT idx, term, digest FROM applied");
+        _applied = connection.Prepare("SELECT term, idx, digest FROM applied");
         Load();
     }
 
@@ -59,7 +63,7 @@ internal sealed class StateMachine
 
     public IdempotencyKeys Keys { get; }
 
-    public HistoryTable History { get; }
+    public HistoryWriter History { get; }
 
     /// <summary>Tells the state check about every change.</summary>
     public void Attach(RowChanges changes) => _digest.Changes = changes;
@@ -96,14 +100,15 @@ internal sealed class StateMachine
             _ => throw new InvariantBrokenException($"the entry at {entry.Position} is of a known kind"),
         };
         _outcomeRow.Add(encoded.Span);
-        (Last, OutcomeBytes) = (entry.Position, encoded.Length);
+        Last = entry.Position;
+        OutcomeBytes = encoded.Length;
         return new(entry.Position, entry.Kind, outcome);
     }
 
     /// <summary>Ends a batch: writes the counts, keys, outcomes and position of all its entries. The caller commits.</summary>
     public void Finish()
     {
-        _documents.WriteCounts();
+        _counts.Write();
         History.WriteSizes();
         Keys.Write(LastIndex);
         _outcomeRow.Write(_outcomes, LastIndex);
@@ -114,10 +119,11 @@ internal sealed class StateMachine
     public void Load()
     {
         _applied.Step();
-        (Last, var digest) = (new(new(_applied.Long(1)), _applied.Long(0)), _applied.Sum(2));
+        Last = new Position(new Term(_applied.Long(0)), _applied.Long(1));
+        var digest = _applied.Sum(2);
         _applied.Reset();
         _digest.Load(LastIndex, digest);
-        _documents.DiscardCounts();
+        _counts.Discard();
         _removals.Load();
         History.Load();
         Keys.Reload(LastIndex);
@@ -172,7 +178,7 @@ internal sealed class StateMachine
     private Outcome.Done Empty(Change.DeleteAll empty, Entry entry)
     {
         var removed = _documents.Empty(empty.Collection, entry);
-        foreach (var name in empty.KeepsIndexes ? [] : _connection.Query<string>("SELECT name FROM indexes WHERE collection = @Collection", empty).AsList())
+        foreach (var name in empty.KeepsIndexes ? [] : _indexes.NamesIn(empty.Collection))
         {
             DeleteIndex(new Change.DeleteIndex(empty.Collection, name), entry);
         }
@@ -183,12 +189,12 @@ internal sealed class StateMachine
     /// <summary>Applies all changes or none: every change is checked before the first one is applied.</summary>
     private Outcome ApplyDocuments(IReadOnlyList<Change> changes, Entry entry)
     {
-        var found = new DocumentTable.Found?[changes.Count];
+        var found = new DocumentRow.Header?[changes.Count];
         for (var i = 0; i < found.Length; i++)
         {
             var change = changes[i];
             found[i] = _documents.Find(change);
-            if (Check(change, i, found[i] is { } row && !_documents.IsHidden(change, row) ? row.Version : null) is { } refusal)
+            if (Check(change, i, _documents.VisibleVersion(change, found[i])) is { } refusal)
             {
                 return refusal;
             }
@@ -198,8 +204,10 @@ internal sealed class StateMachine
         var ids = new string[found.Length];
         for (var i = 0; i < results.Length; i++)
         {
-            (results[i], ids[i]) = (_documents.Apply(changes[i], found[i], entry), changes[i].Id);
-            _changed.Add((changes[i].Collection, changes[i].Id));
+            var change = changes[i];
+            results[i] = _documents.Apply(change, found[i], entry);
+            ids[i] = change.Id;
+            _changed.Add((change.Collection, change.Id));
         }
 
         return new Outcome.Done(results, ids);

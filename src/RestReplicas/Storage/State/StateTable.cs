@@ -1,37 +1,64 @@
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Hashes;
 using RestReplicas.Storage.Indexes;
+using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Storage.State;
 
 /// <summary>How the rows of a replicated table are read and checked. <see cref="DigestTable"/> numbers the tables.</summary>
-/// <param name="Rows">The query for all rows. Its first column is the row's number. The size of its last column counts toward the speed limit of the
-/// check.</param>
-/// <param name="Number">The name of the first column.</param>
-/// <param name="Check">Returns what a row adds to the digest. Throws <see cref="DamagedStateException"/>.</param>
-internal sealed record StateTable(string Rows, string Number, Func<SqliteStatement, UInt128> Check)
+/// <param name="Rows">The query for all rows.</param>
+/// <param name="Number">The name of the column that numbers the rows.</param>
+/// <param name="Check">Throws <see cref="DamagedStateException"/> if a row does not match its hash.</param>
+internal sealed record StateTable(string Rows, string Number, Func<SqliteStatement, CheckedRow> Check)
 {
-    public static IReadOnlyList<StateTable> Of(int level) =>
-    [
-        new("SELECT number, collection, id, term, idx, updated_at, hash, body FROM documents", "number", CheckDocument),
-        new(IdempotencyTable.AllColumns, "idx", CheckKey),
-        new($"SELECT {IndexDefinition.Columns} FROM indexes i", "number", row => IndexDefinition.Read(row).Hash),
-        .. level < ClusterLevel.KeysInMemory ? [] : IdempotencyKeys.Tables.Select(table => new StateTable(KeyHistory.SelectFrom(table), "last", CheckKeys)),
-    ];
+    public static readonly StateTable Documents = new($"SELECT {DocumentRow.Present}, d.collection FROM documents d", "number", CheckDocument);
 
-    private static UInt128 CheckDocument(SqliteStatement row)
+    public static IReadOnlyList<StateTable> Of(int level)
     {
-        var (collection, id, stored) = (row.Text(1), row.Text(2), row.HashAndExpiry(6));
-        return stored.Fits(collection, id, new(new(row.Long(3)), row.Long(4)), row.Long(5), row.Blob(7)) ? stored.Hash : throw DamageEvidence.Document(collection, id);
+        List<StateTable> tables =
+        [
+            Documents,
+            new(IdempotencyRow.Query, "idx", CheckKey),
+            new($"SELECT {IndexDefinition.Columns} FROM indexes i", "number", CheckIndex),
+        ];
+        if (level >= ClusterLevel.KeysInMemory)
+        {
+            tables.AddRange(IdempotencyKeys.Tables.Select(table => new StateTable(KeyHistory.SelectFrom(table), "last", CheckKeys)));
+        }
+
+        return tables;
     }
 
-    private static UInt128 CheckKey(SqliteStatement row) =>
-        IdempotencyTable.HashOf(row) is var hash && hash == row.Sum(5) ? hash : throw DamageEvidence.Key(row.Long(0));
+    /// <summary>Returns the collection of a row of <see cref="Documents"/>.</summary>
+    public static string CollectionOf(DocumentRow row) => row.Statement.Text(DocumentRow.FirstAppended);
 
-    /// <summary>Returns zero: the digest does not contain these rows, because each node divides the keys into rows differently.</summary>
-    private static UInt128 CheckKeys(SqliteStatement row)
+    private static CheckedRow CheckDocument(SqliteStatement statement)
     {
-        KeyHistory.Check(row);
-        return UInt128.Zero;
+        var row = new DocumentRow(statement);
+        row.Verify(CollectionOf(row), row.ToListed());
+        return new(row.Number, row.Hash, row.Body.Length);
+    }
+
+    private static CheckedRow CheckKey(SqliteStatement statement)
+    {
+        var row = new IdempotencyRow(statement);
+        return row.IsIntact ? new(row.Index, row.StoredHash, row.EncodedOutcome.Length) : throw DamageEvidence.Key(row.Index);
+    }
+
+    private static CheckedRow CheckIndex(SqliteStatement statement)
+    {
+        var index = IndexDefinition.Read(statement);
+        return new(index.Number, index.Hash, HashColumn.Size);
+    }
+
+    /// <summary>The digest does not contain these rows, because each node divides the keys into rows differently.</summary>
+    private static CheckedRow CheckKeys(SqliteStatement statement)
+    {
+        var row = new KeyHistory.Row(statement).Verified();
+        return new(row.Last, Hash: UInt128.Zero, row.Keys.Length);
     }
 }
+
+/// <param name="Hash">What the row adds to the digest.</param>
+/// <param name="Bytes">The size of its content, which counts toward the speed limit of the check.</param>
+internal readonly record struct CheckedRow(long Number, UInt128 Hash, int Bytes);

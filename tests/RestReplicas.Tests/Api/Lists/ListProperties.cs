@@ -4,9 +4,9 @@ using Microsoft.AspNetCore.Http;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Lists;
 using RestReplicas.Queries;
-using RestReplicas.Storage.Indexes;
+using RestReplicas.Storage.Lists;
 using RestReplicas.Tests.Storage;
-using ListPage = RestReplicas.Storage.Indexes.ListResult.Page;
+using ListPage = RestReplicas.Storage.Lists.ListResult.Page;
 
 namespace RestReplicas.Tests.Api.Lists;
 

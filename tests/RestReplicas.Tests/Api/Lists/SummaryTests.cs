@@ -2,7 +2,7 @@ using FsCheck;
 using FsCheck.Fluent;
 using RestReplicas.Queries;
 using RestReplicas.Replication.Pending;
-using RestReplicas.Storage.Indexes;
+using RestReplicas.Storage.Lists;
 using RestReplicas.Tests.Storage;
 
 namespace RestReplicas.Tests.Api.Lists;

@@ -1,5 +1,5 @@
 using RestReplicas.Queries;
-using RestReplicas.Storage.Indexes;
+using RestReplicas.Storage.Lists;
 using static RestReplicas.Tests.Storage.StoreWorld;
 
 namespace RestReplicas.Tests.Storage.Indexes;
@@ -39,12 +39,12 @@ public sealed partial class IndexTests
     }
 
     [Theory]
-    [InlineData(ListExecutor.Ascending, "SEARCH e USING PRIMARY KEY (number=? AND (key,id)>(?,?) AND key<?)")]
-    [InlineData(ListExecutor.Downwards, "SEARCH e USING PRIMARY KEY (number=? AND key>? AND (key,id)<(?,?))")]
-    [InlineData(ListExecutor.AtKey, "SEARCH e USING PRIMARY KEY (number=? AND key=? AND id>?)")]
-    [InlineData(ListExecutor.CountEntries, "SEARCH index_entries USING PRIMARY KEY (number=? AND key>? AND key<?)")]
-    [InlineData(ListExecutor.ById, "SEARCH d USING INDEX sqlite_autoindex_documents_1 (collection=? AND id>? AND id<?)")]
-    [InlineData(ListExecutor.ByIdDownwards, "SEARCH d USING INDEX sqlite_autoindex_documents_1 (collection=? AND id>? AND id<?)")]
+    [InlineData(ListRows.Ascending, "SEARCH e USING PRIMARY KEY (number=? AND (key,id)>(?,?) AND key<?)")]
+    [InlineData(ListRows.Downwards, "SEARCH e USING PRIMARY KEY (number=? AND key>? AND (key,id)<(?,?))")]
+    [InlineData(ListRows.AtKey, "SEARCH e USING PRIMARY KEY (number=? AND key=? AND id>?)")]
+    [InlineData(ListPlanner.CountEntriesQuery, "SEARCH index_entries USING PRIMARY KEY (number=? AND key>? AND key<?)")]
+    [InlineData(ListRows.ById, "SEARCH d USING INDEX sqlite_autoindex_documents_1 (collection=? AND id>? AND id<?)")]
+    [InlineData(ListRows.ByIdDownwards, "SEARCH d USING INDEX sqlite_autoindex_documents_1 (collection=? AND id>? AND id<?)")]
     public async Task SQLite_searches_and_never_sorts(string sql, string search)
     {
         await World.Run(Put("a"));

@@ -1,7 +1,7 @@
 using Dapper;
 using RestReplicas.Queries;
 using RestReplicas.Storage.Disk;
-using RestReplicas.Storage.Indexes;
+using RestReplicas.Storage.Lists;
 using RestReplicas.Storage.Past;
 using RestReplicas.Storage.State;
 using RestReplicas.Tests.Api.Lists;

@@ -1,6 +1,6 @@
 using RestReplicas.Storage;
 using RestReplicas.Storage.Hashes;
-using RestReplicas.Storage.Indexes;
+using RestReplicas.Storage.Lists;
 using RestReplicas.Storage.State;
 using static RestReplicas.Tests.Storage.StoreWorld;
 

@@ -2,7 +2,7 @@ using RestReplicas.Api.Access;
 using RestReplicas.Configuration.Loading;
 using RestReplicas.Documents.Patches;
 using RestReplicas.Replication.Pending;
-using RestReplicas.Storage.Indexes;
+using RestReplicas.Storage.Lists;
 using RestReplicas.Storage.State;
 
 namespace RestReplicas.Api.Lists.Hints;

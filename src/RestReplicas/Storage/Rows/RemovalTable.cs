@@ -1,11 +1,11 @@
 using RestReplicas.Storage.Disk;
 
-namespace RestReplicas.Storage.State;
+namespace RestReplicas.Storage.Rows;
 
 /// <summary>
-/// The documents that expire, with their time, and a marker for each emptied collection, with time 0 and no id. The digest does not cover this table,
-/// because it follows from the documents and the log. Used inside transactions of the writer thread, from <see cref="Protocol.ClusterLevel.Expiry"/>
-/// on.
+/// The documents that expire, with their time, and a marker for each emptied collection, with time 0 and no id. The digest does not cover
+/// this table, because it follows from the documents and the log. Used inside transactions of the writer thread, from
+/// <see cref="ClusterLevel.Expiry"/> on.
 /// </summary>
 internal sealed class RemovalTable(SqliteConnection connection)
 {
@@ -20,17 +20,22 @@ internal sealed class RemovalTable(SqliteConnection connection)
 
     public void Advance(long now) => Hidden = Hidden with { Now = now };
 
-    public void Add(long at, string collection, string id, long index) =>
-        (_add ??= connection.Prepare("INSERT OR REPLACE INTO removals (at, collection, id, idx) VALUES (?1, ?2, ?3, ?4)"))
-            .Bind(1, at).Bind(2, collection).Bind(3, id).Bind(4, index).Run();
+    public void Add(long at, string collection, string id, long index)
+    {
+        _add ??= connection.Prepare("INSERT OR REPLACE INTO removals (at, collection, id, idx) VALUES (?1, ?2, ?3, ?4)");
+        _add.Bind(1, at).Bind(2, collection).Bind(3, id).Bind(4, index).Run();
+    }
 
-    public void Remove(long at, string collection, string id) =>
-        (_remove ??= connection.Prepare("DELETE FROM removals WHERE at = ?1 AND collection = ?2 AND id = ?3")).Bind(1, at).Bind(2, collection).Bind(3, id).Run();
+    public void Remove(long at, string collection, string id)
+    {
+        _remove ??= connection.Prepare("DELETE FROM removals WHERE at = ?1 AND collection = ?2 AND id = ?3");
+        _remove.Bind(1, at).Bind(2, collection).Bind(3, id).Run();
+    }
 
     /// <summary>Hides all documents of the collection from before this entry.</summary>
     public void Empty(string collection, long index)
     {
-        Add(0, collection, "", index);
+        Add(at: 0, collection, id: "", index);
         Hidden = Hidden with { Emptied = Hidden.Emptied.SetItem(collection, index) };
     }
 
@@ -39,7 +44,7 @@ internal sealed class RemovalTable(SqliteConnection connection)
     {
         if (Hidden.Emptied.GetValueOrDefault(collection) == index)
         {
-            Remove(0, collection, "");
+            Remove(at: 0, collection, id: "");
             Hidden = Hidden with { Emptied = Hidden.Emptied.Remove(collection) };
         }
     }

@@ -1,4 +1,6 @@
-namespace RestReplicas.Storage.Indexes;
+using RestReplicas.Storage.Indexes;
+
+namespace RestReplicas.Storage.Lists;
 
 /// <summary>One way to find the documents of a list.</summary>
 /// <param name="Ranges">The ranges to read, in ascending order: of index keys, or of ids without an index.</param>
@@ -10,7 +12,7 @@ internal enum ListWay
     /// <summary>The documents in the ranges are read in the order of the list.</summary>
     InOrder,
 
-    /// <summary>As <see cref="InOrder"/>, but documents can be up to a day away from their place, because the index is being rewritten with moments.</summary>
+    /// <summary>As <see cref="InOrder"/>, but documents can be up to a day away from their place, because the index is being converted.</summary>
     NearlyInOrder,
 
     /// <summary>Every range is a single key, whose documents are in the order of ids. The ranges are merged in that order.</summary>

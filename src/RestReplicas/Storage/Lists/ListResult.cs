@@ -1,6 +1,6 @@
 using RestReplicas.Storage.Past;
 
-namespace RestReplicas.Storage.Indexes;
+namespace RestReplicas.Storage.Lists;
 
 /// <summary>The result of a list request. A closed set.</summary>
 public abstract record ListResult(ListCost Cost)

@@ -1,0 +1,53 @@
+using RestReplicas.Storage.Disk;
+
+namespace RestReplicas.Storage.Indexes;
+
+/// <summary>The state of an index on this node. The numbers are stored.</summary>
+internal enum IndexState
+{
+    /// <summary>Its entries are being removed, because it was deleted or must be built again.</summary>
+    Clearing = 0,
+    Building = 1,
+
+    /// <summary>It has exactly the entries of every document of its collection.</summary>
+    Complete = 2,
+
+    /// <summary>
+    /// The index has an entry for every value, but was filled before <see cref="ClusterLevel.Moments"/>. Its times still have the keys of
+    /// their texts, and get the keys of their instants one by one. Meanwhile, lists look for both kinds of keys.
+    /// </summary>
+    Converting = 3,
+}
+
+/// <summary>An index, and how far this node has built it.</summary>
+/// <param name="Documents">The number of documents that were added while it was built.</param>
+internal sealed record LocalIndex(IndexDefinition Definition, IndexState State, long Documents)
+{
+    public bool IsUsable => State is IndexState.Complete or IndexState.Converting;
+
+    /// <summary>Reads the indexes of a collection, ordered by name.</summary>
+    public static List<LocalIndex> ReadAll(SqliteConnection connection, string collection)
+    {
+        const int StateColumn = IndexDefinition.FirstAppended;
+        const int DocumentsColumn = StateColumn + 1;
+        using var rows = new SqliteStatement(connection, $"""
+            SELECT {IndexDefinition.Columns}, c.state, c.documents FROM indexes i LEFT JOIN index_contents c USING (number)
+            WHERE i.collection = ?1 ORDER BY i.name
+            """);
+        rows.Bind(1, collection);
+        var indexes = new List<LocalIndex>();
+        while (rows.Step())
+        {
+            indexes.Add(new(IndexDefinition.Read(rows), (IndexState)rows.Long(StateColumn), rows.Long(DocumentsColumn)));
+        }
+
+        return indexes;
+    }
+
+    /// <param name="collectionSize">The number of documents in the collection.</param>
+    public StoredIndex ToStored(long collectionSize)
+    {
+        double? progress = IsUsable ? null : Math.Min(0.99, (double)Documents / Math.Max(1, collectionSize));
+        return new(Definition.Name, Definition.Path.Text, Definition.Version, progress);
+    }
+}

@@ -1,0 +1,103 @@
+using Dapper;
+using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Rows;
+
+namespace RestReplicas.Storage.Past;
+
+/// <summary>Finds the versions of documents, present and former ones alike. Each row is valid until the next one is read.</summary>
+internal sealed class HistoryReader(SqliteConnection connection, string collection) : IDisposable
+{
+    private const string InRange = "collection = ?1 AND id >= CAST(?2 AS TEXT) AND id < CAST(?3 AS TEXT)";
+
+    /// <summary>Selects the address of the last version of each present or deleted document in a range of ids.</summary>
+    private const string LastVersions = $"""
+        SELECT number, FALSE, id FROM documents WHERE {InRange}
+        UNION ALL SELECT number, TRUE, id FROM versions WHERE deleted_at IS NOT NULL AND {InRange}
+        ORDER BY id
+        """;
+
+    private readonly RowFinder _rows = new(connection, isPast: true);
+
+    /// <summary>Returns the time when a missing document was deleted; 0 if it is unknown.</summary>
+    public static long DeletedAt(SqliteConnection connection, string collection, string id) => connection.QueryFirstOrDefault<long>(
+        """
+        SELECT deleted_at FROM versions WHERE deleted_at IS NOT NULL AND collection = @collection AND id = @id
+        UNION ALL
+        SELECT e.timestamp FROM documents d JOIN emptied e ON e.collection = d.collection AND e.idx > d.idx
+        WHERE d.collection = @collection AND d.id = @id
+        ORDER BY 1
+        """,
+        new { collection, id });
+
+    /// <summary>Returns the collections that may have had documents, by name, each with the index at which its history begins.</summary>
+    public static List<(string Name, long First)> Collections(SqliteConnection connection) => connection.Query<(string, long)>(
+        """
+        SELECT name, max(first) FROM (
+            SELECT name, 0 AS first FROM collections
+            UNION ALL SELECT collection, 0 FROM emptied
+            UNION ALL SELECT collection, first FROM histories WHERE collection <> '' AND collection NOT LIKE '%/%')
+        GROUP BY name ORDER BY name
+        """).AsList();
+
+    /// <summary>
+    /// Returns one version of each document in a range of ids: the one at the moment, if there was one. The caller tells the others by
+    /// <see cref="DocumentRow.ExistedBefore"/>, after it has counted them as read.
+    /// </summary>
+    /// <param name="from">The first id, in UTF-8.</param>
+    /// <param name="to">The id after the last one.</param>
+    public IEnumerable<DocumentRow> At(PastMoment moment, byte[] from, byte[] to, bool isDescending) =>
+        FindLastVersions(from, to, isDescending).Select(last => Seek(last, moment.Before.Index));
+
+    /// <summary>Returns the versions of a document that were written before the entry with this index, the newest first.</summary>
+    public IEnumerable<DocumentRow> VersionsOf(string id, long before)
+    {
+        var name = Encoding.UTF8.GetBytes(id);
+        foreach (var last in FindLastVersions(name, [.. name, 0], isDescending: false).Take(1))
+        {
+            for (DocumentRow? next = Seek(last, before); next is { } row; next = Previous(row))
+            {
+                if (row.Version.Index < before)
+                {
+                    yield return row;
+                }
+            }
+        }
+    }
+
+    public void Dispose() => _rows.Dispose();
+
+    private IEnumerable<RowAddress> FindLastVersions(byte[] from, byte[] to, bool isDescending)
+    {
+        using var rows = new SqliteStatement(connection, isDescending ? $"{LastVersions} DESC" : LastVersions);
+        rows.Bind(1, collection).Bind(2, from).Bind(3, to);
+        while (rows.Step())
+        {
+            yield return new(Number: rows.Long(0), IsFormer: rows.Long(1) != 0);
+        }
+    }
+
+    /// <summary>Returns null if the previous version is not stored.</summary>
+    private DocumentRow? Previous(DocumentRow row)
+    {
+        var number = VersionTrail.Last(row.Trail);
+        return number == 0 ? null : _rows.Find(RowAddress.OfFormer(number));
+    }
+
+    /// <summary>Follows the trail from a version to the one that existed before an entry. If there was none, returns a later one.</summary>
+    private DocumentRow Seek(RowAddress address, long index)
+    {
+        var row = _rows.Read(address);
+        while (VersionTrail.Find(row.Trail, index) is var number and not 0)
+        {
+            if (_rows.Find(RowAddress.OfFormer(number)) is not { } older)
+            {
+                return _rows.Read(address); // the older version was forgotten
+            }
+
+            row = older;
+            address = RowAddress.OfFormer(number);
+        }
+
+        return row;
+    }
+}

@@ -1,0 +1,124 @@
+using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Hashes;
+
+namespace RestReplicas.Storage.Rows;
+
+/// <summary>
+/// A stored version of a document: a row of the table <c>documents</c>, or of <c>versions</c> if it is a former one. Only this type knows
+/// their columns. A query names its table <c>d</c>, and begins with one of the lists of columns below. The row is valid until its statement
+/// takes the next step.
+/// </summary>
+internal readonly partial struct DocumentRow(SqliteStatement statement)
+{
+    /// <summary>The columns of a row of <c>documents</c>.</summary>
+    public const string Present = $"{Shared}, FALSE, NULL, NULL";
+
+    /// <summary>The columns of a row of <c>documents</c>, for reading the past: its version has ended if its collection was emptied.</summary>
+    public const string PresentWithEnd = $"{Shared}, FALSE, (SELECT idx {Emptying}), (SELECT timestamp {Emptying})";
+
+    /// <summary>The columns of a row of <c>versions</c>.</summary>
+    public const string Former = $"{Shared}, TRUE, d.until, d.ended_at";
+
+    /// <summary>The number of the first column that a query appends for its own use.</summary>
+    public const int FirstAppended = (int)Column.EndedAt + 1;
+
+    private const string Shared = "d.number, d.id, d.term, d.idx, d.updated_at, d.hash, d.body";
+    private const string Emptying = "FROM emptied WHERE collection = d.collection AND idx > d.idx ORDER BY idx LIMIT 1";
+
+    private enum Column
+    {
+        Number,
+        Id,
+        Term,
+        Index,
+        UpdatedAt,
+        Hash,
+        Body,
+        IsFormer,
+        EndIndex,
+        EndedAt,
+    }
+
+    /// <summary>The statement, for the columns that its query appends.</summary>
+    public SqliteStatement Statement => statement;
+
+    /// <summary>False if an outer join found no row.</summary>
+    public bool Exists => !statement.IsNull((int)Column.Number);
+
+    /// <summary>The number of the row in its table.</summary>
+    public long Number => Long(Column.Number);
+
+    public RowAddress Address => new(Number, IsFormer: Long(Column.IsFormer) != 0);
+
+    public string Id => statement.Text((int)Column.Id);
+
+    /// <summary>The position of the entry that wrote the body.</summary>
+    public Position Version => new(new Term(Long(Column.Term)), Long(Column.Index));
+
+    /// <summary>That entry's timestamp, in Unix milliseconds.</summary>
+    public long UpdatedAt => Long(Column.UpdatedAt);
+
+    public ReadOnlySpan<byte> Body => statement.Blob((int)Column.Body);
+
+    /// <summary>The stored hash, which is what the row adds to the digest.</summary>
+    public UInt128 Hash => HashOf(HashBlob);
+
+    /// <summary>When the document expires, in Unix milliseconds; null if never.</summary>
+    public long? ExpiresAt => ExpiryOf(HashBlob);
+
+    /// <summary>The links to the earlier versions (<see cref="VersionTrail"/>).</summary>
+    public ReadOnlySpan<byte> Trail => TrailOf(HashBlob);
+
+    /// <summary>When the version was replaced or removed, in Unix milliseconds; null if it was not.</summary>
+    public long? EndedAt => OptionalLong(Column.EndedAt);
+
+    private ReadOnlySpan<byte> HashBlob => statement.Blob((int)Column.Hash);
+
+    /// <summary>Returns whether this was the document's version just before the entry with this index was applied.</summary>
+    public bool ExistedBefore(long index)
+    {
+        var end = OptionalLong(Column.EndIndex) ?? long.MaxValue;
+        return Long(Column.Index) < index && index <= end;
+    }
+
+    /// <summary>Throws <see cref="DamagedStateException"/> or <see cref="DamagedVersionException"/> if the row does not match its hash.</summary>
+    /// <param name="document">The result of <see cref="ToListed()"/>.</param>
+    public void Verify(string collection, in ListedDocument document)
+    {
+        var blob = HashBlob;
+        if (HashOf(blob) == RowHash.OfDocument(collection, document.Id, document.Version, document.UpdatedAt, document.Body, ExpiryOf(blob)))
+        {
+            return;
+        }
+
+        if (Address.IsFormer)
+        {
+            throw new DamagedVersionException(collection, VersionTrail.IndexOf(Number));
+        }
+
+        throw DamageEvidence.Document(collection, document.Id);
+    }
+
+    /// <summary>Returns the document as filters, sorts and indexes see it, without a copy of its body.</summary>
+    public ListedDocument ToListed() => ToListed(Id);
+
+    /// <param name="id">The id by which the row was found.</param>
+    public ListedDocument ToListed(string id) => new(id, Version, UpdatedAt, Body);
+
+    /// <summary>Copies the document out of the row.</summary>
+    /// <param name="id">The document's id, which callers have already.</param>
+    public StoredDocument ToDocument(string id) => new(id, Version, UpdatedAt, Body.ToArray()) { ExpiresAt = ExpiresAt, Until = EndedAt };
+
+    private long Long(Column column) => statement.Long((int)column);
+
+    private long? OptionalLong(Column column) => statement.IsNull((int)column) ? null : Long(column);
+}
+
+/// <summary>Where a <see cref="DocumentRow"/> is stored.</summary>
+/// <param name="IsFormer">True for a row of <c>versions</c>, false for one of <c>documents</c>.</param>
+internal readonly record struct RowAddress(long Number, bool IsFormer)
+{
+    public static RowAddress OfPresent(long number) => new(number, IsFormer: false);
+
+    public static RowAddress OfFormer(long number) => new(number, IsFormer: true);
+}

@@ -1,0 +1,67 @@
+using RestReplicas.Storage.Lists;
+using RestReplicas.Storage.Past;
+
+namespace RestReplicas.Storage.State;
+
+// Lists and summaries, of the present or of a moment.
+public sealed partial class DocumentReader
+{
+    /// <summary>Called on the reading thread with the number of an index that does not match the documents.</summary>
+    public Action<long>? IndexDamaged { get; init; }
+
+    /// <summary>
+    /// Called on the reading thread if a former version is damaged, with its collection and the index of the entry that ended it.
+    /// </summary>
+    public Action<string, long>? VersionDamaged { get; init; }
+
+    /// <summary>
+    /// Reads one page of a list. If the bodies would exceed <see cref="StorageOptions.MaxPageBytes"/>, the page has fewer documents than
+    /// its limit, but at least one.
+    /// </summary>
+    /// <exception cref="HistoryGoneException">The query is for a moment that is no longer stored.</exception>
+    public (Position Applied, ListResult Result) List(ListQuery query, CancellationToken cancelled)
+    {
+        var (applied, at, result) = Execute(query, executor => executor.Read(), cancelled);
+        return (applied, result with { At = at });
+    }
+
+    /// <summary>Adds up one page of the documents that match. The query must be in the order of ids.</summary>
+    /// <param name="create">Creates an empty summary.</param>
+    /// <exception cref="HistoryGoneException">The query is for a moment that is no longer stored.</exception>
+    public (Position Applied, PastMoment? At, SummaryPage Result) Summarize(ListQuery query, Func<Summary> create, CancellationToken cancelled) =>
+        Execute(query, executor => executor.Summarize(create), cancelled);
+
+    private (Position Applied, PastMoment? At, T Result) Execute<T>(ListQuery query, Func<ListExecutor, T> execute, CancellationToken cancelled) =>
+        Read((reader, applied) =>
+        {
+            var comparesValues = query is not { Filters: [], Order.Paths: [] };
+            var atLevel = comparesValues && reader.HasInstants ? query.WithInstants() : query;
+            var moment = query.At is { } at ? PastMoment.Find(reader.Connection, at, query.Collection) : null;
+            return (applied, moment, AvoidDamage(reader.Connection, atLevel, moment, execute, cancelled));
+        });
+
+    /// <summary>Executes a query, and again without each index that proves to be damaged.</summary>
+    private T AvoidDamage<T>(
+        SqliteConnection connection, ListQuery query, PastMoment? moment, Func<ListExecutor, T> execute, CancellationToken cancelled)
+    {
+        var pageBytes = Math.Min(options.MaxPageBytes, query.Limits.PageBytes);
+        var distrusted = new HashSet<long>();
+        while (true)
+        {
+            try
+            {
+                return execute(new ListExecutor(connection, query, moment, directory.Hidden, distrusted, pageBytes, cancelled));
+            }
+            catch (DamagedVersionException e)
+            {
+                VersionDamaged?.Invoke(query.Collection, e.Through);
+                throw new HistoryGoneException(first: null);
+            }
+            catch (DamagedIndexException e)
+            {
+                distrusted.Add(e.Number);
+                IndexDamaged?.Invoke(e.Number);
+            }
+        }
+    }
+}

@@ -1,0 +1,57 @@
+using Dapper;
+
+namespace RestReplicas.Storage.State;
+
+/// <summary>The hidden documents that a leader has to remove next.</summary>
+/// <param name="Emptied">
+/// The change that removes the marker of their emptied collection, after all its documents. Null if the documents have expired.
+/// </param>
+/// <param name="Next">When the next removal is due, in Unix milliseconds, perhaps in the past; null if there is nothing to remove.</param>
+public sealed record DueRemovals(IReadOnlyList<Change.RemoveHidden> Due, Change.RemoveHidden? Emptied, long? Next)
+{
+    /// <summary>Returns the documents of an emptied collection, or else those that had expired at <paramref name="now"/>.</summary>
+    /// <param name="before">The previous result, if all its documents have been removed; otherwise null.</param>
+    internal static DueRemovals Read(SqliteConnection connection, long now, DueRemovals? before, int most)
+    {
+        if (Schema.LevelOf(connection) < ClusterLevel.Expiry)
+        {
+            return new([], Emptied: null, Next: null);
+        }
+
+        var (collection, index) = connection.QueryFirstOrDefault<(string?, long)>("SELECT collection, idx FROM removals WHERE at = 0");
+        return collection is null ? ReadExpired(connection, now, most) : ReadEmptied(connection, collection, index, before, most);
+    }
+
+    /// <param name="index">The index of the entry that emptied the collection.</param>
+    private static DueRemovals ReadEmptied(SqliteConnection connection, string collection, long index, DueRemovals? before, int most)
+    {
+        var marker = new Change.RemoveHidden(collection, Id: "", new Position(new Term(0), index));
+        var after = before?.Emptied == marker ? before.Due[^1].Id : "";
+        var due = Query(
+            connection,
+            """
+            SELECT collection, id, term, idx FROM documents
+            WHERE collection = @collection AND id > @after AND idx < @index ORDER BY id LIMIT @most
+            """,
+            new { collection, after, index, most });
+        return new(due is [] ? [marker] : due, marker, Next: 0);
+    }
+
+    private static DueRemovals ReadExpired(SqliteConnection connection, long now, int most)
+    {
+        var due = Query(
+            connection,
+            """
+            SELECT r.collection, r.id, d.term, d.idx FROM (SELECT * FROM removals WHERE at <= @now ORDER BY at LIMIT @most) r
+            JOIN documents d ON d.collection = r.collection AND d.id = r.id
+            """,
+            new { now, most });
+        return new(due, Emptied: null, connection.QuerySingle<long?>("SELECT min(at) FROM removals"));
+    }
+
+    private static List<Change.RemoveHidden> Query(SqliteConnection connection, string sql, object values)
+    {
+        var rows = connection.Query<(string Collection, string Id, long Term, long Index)>(sql, values);
+        return [.. rows.Select(row => new Change.RemoveHidden(row.Collection, row.Id, new Position(new Term(row.Term), row.Index)))];
+    }
+}
