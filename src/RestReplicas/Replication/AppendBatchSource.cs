@@ -3,8 +3,8 @@ using RestReplicas.Storage;
 namespace RestReplicas.Replication;
 
 /// <summary>
-/// Adds the entries to append requests, from memory if possible, otherwise from the file. The sending task reads the file, so a follower that is far
-/// behind never makes the loop wait for the disk.
+/// Adds the entries to append requests, from memory if possible, otherwise from the file. The sending task reads the file, so a follower
+/// that is far behind never makes the loop wait for the disk.
 /// </summary>
 internal sealed class AppendBatchSource(LogTail tail, DatabaseWriter store, int maxBytes)
 {
@@ -27,6 +27,7 @@ internal sealed class AppendBatchSource(LogTail tail, DatabaseWriter store, int 
         // Example, with entries as index:term: this node led term 5 with the log 1:2 2:5, and a batch from index 2 was due. Before
         // this task ran, the node began to follow the leader of term 6, whose log is 1:2 2:3. Entry 2:3 must not be sent as a
         // message of term 5.
-        return entries.Count > 0 && entries[0].Index == next && tail.Era == era ? append with { Entries = entries } : null;
+        var isCurrent = entries.Count > 0 && entries[0].Index == next && tail.Era == era;
+        return isCurrent ? append with { Entries = entries } : null;
     }
 }

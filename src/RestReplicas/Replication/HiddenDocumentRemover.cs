@@ -6,10 +6,11 @@ using RestReplicas.Storage.State;
 namespace RestReplicas.Replication;
 
 /// <summary>
-/// While this node leads, removes documents that have expired, or whose collection was emptied. Each step is a log entry, and so a change in the
-/// feed. Its timestamp also advances the cluster's time, so that documents expire while nothing else is written.
+/// While this node leads, removes documents that have expired, or whose collection was emptied. Each step is a log entry, and so a change
+/// in the feed. Its timestamp also advances the cluster's time, so that documents expire while nothing else is written.
 /// </summary>
-internal sealed partial class HiddenDocumentRemover(Node node, DocumentReader reader, ILogger<HiddenDocumentRemover> log) : BackgroundService
+internal sealed partial class HiddenDocumentRemover(Node node, DocumentReader reader, ILogger<HiddenDocumentRemover> log)
+    : BackgroundService
 {
     private const int DocumentsPerStep = 200;
 
@@ -30,7 +31,9 @@ internal sealed partial class HiddenDocumentRemover(Node node, DocumentReader re
         DueRemovals? step = null;
         while (!stoppingToken.IsCancellationRequested)
         {
-            var wait = step?.Next is { } next ? TimeSpan.FromMilliseconds(Math.Clamp(next - Now, 0, MaxWait.TotalMilliseconds)) : MaxWait;
+            var wait = step?.Next is { } next
+                ? TimeSpan.FromMilliseconds(Math.Clamp(next - Now, 0, MaxWait.TotalMilliseconds))
+                : MaxWait;
             var status = await node.WaitForStatus(s => CanRemove(s) && s.Applied.Index != seen, wait, stoppingToken);
             var began = NodeClock.Elapsed;
             seen = status.Applied.Index;
@@ -40,7 +43,8 @@ internal sealed partial class HiddenDocumentRemover(Node node, DocumentReader re
         }
     }
 
-    private bool CanRemove(NodeStatus status) => status is { Leads: true, Damage: null } && !node.StopsTime && status.View.Level >= ClusterLevel.Expiry;
+    private bool CanRemove(NodeStatus status) =>
+        status is { Leads: true, Damage: null } && !node.StopsTime && status.View.Level >= ClusterLevel.Expiry;
 
     /// <summary>Returns the removed documents; null if it is unknown whether they were removed.</summary>
     private async Task<DueRemovals?> Remove(DueRemovals? before, CancellationToken stop)
@@ -53,7 +57,7 @@ internal sealed partial class HiddenDocumentRemover(Node node, DocumentReader re
                 return step;
             }
 
-            var result = await node.Write(new(null, step.Due), Acks.Majority, TimeLimit, stop);
+            var result = await node.Write(new Command(Key: null, step.Due), Acks.Majority, TimeLimit, stop);
             return result is WriteResult.Applied ? step : null;
         }
         catch (DamagedStateException e)

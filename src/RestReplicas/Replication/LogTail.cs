@@ -16,8 +16,9 @@ internal sealed class LogTail(int maxBytes, long lastIndex)
     private int _era;
 
     /// <summary>
-    /// Counts how often entries were removed from the end of the log. A reader compares the era before and after it reads: if it has changed, the
-    /// entries may be those of another leader. Without this, a former leader could send its successor's entries in its own old term.
+    /// Counts how often entries were removed from the end of the log. A reader compares the era before and after it reads: if it has
+    /// changed, the entries may be those of another leader. Without this, a former leader could send its successor's entries in its own old
+    /// term.
     /// </summary>
     public int Era => Volatile.Read(ref _era);
 
@@ -41,7 +42,8 @@ internal sealed class LogTail(int maxBytes, long lastIndex)
             {
                 _era++;
                 _entries.RemoveAll(entry => entry.Index >= index);
-                (_first, _bytes) = (Math.Min(_first, index), _entries.Sum(Cost));
+                _first = Math.Min(_first, index);
+                _bytes = _entries.Sum(Cost);
             }
 
             foreach (var entry in save.Entries)
@@ -62,7 +64,8 @@ internal sealed class LogTail(int maxBytes, long lastIndex)
             var dropped = 0;
             while (_bytes > maxBytes && dropped < _entries.Count && _entries[dropped].Index <= saved)
             {
-                _bytes -= Cost(_entries[dropped++]);
+                _bytes -= Cost(_entries[dropped]);
+                dropped++;
             }
 
             _entries.RemoveRange(0, dropped);

@@ -8,7 +8,8 @@ public sealed partial class Node
     /// <summary>Chooses the given voter, or the most up-to-date one. New writes wait meanwhile, and are then redirected.</summary>
     public async ValueTask<TransferResult> Transfer(NodeName? to, CancellationToken cancellationToken)
     {
-        if ((await Administer(new TransferLeadership(to), cancellationToken)).Refusal is { } refusal)
+        var started = await Administer(new TransferLeadership(to), cancellationToken);
+        if (started.Refusal is { } refusal)
         {
             return new TransferResult.Refused(refusal);
         }
@@ -40,27 +41,35 @@ public sealed partial class Node
 
         var status = await WaitForStatus(
             s => s.View.Term != position.Term || s.Applied.Index >= position.Index, timeout, cancellationToken);
-        return status.View is { Configuration: { } configuration, Role: Role.Leader } view
-            && view.Term == position.Term && status.Applied.Index >= position.Index
-                ? new ConfigurationResult.Done(position, configuration)
-                : new ConfigurationResult.Unknown(position);
+        var isApplied = status.View.Term == position.Term && status.Applied.Index >= position.Index;
+        return isApplied && status.View is { Configuration: { } configuration, Role: Role.Leader }
+            ? new ConfigurationResult.Done(position, configuration)
+            : new ConfigurationResult.Unknown(position);
     }
 
     private async Task<AdministrationReply> Administer(Input request, CancellationToken cancellationToken)
     {
         var reply = new TaskCompletionSource<AdministrationReply>(TaskCreationOptions.RunContinuationsAsynchronously);
-        return Post(() => StartAdministration(request, reply))
-            ? await reply.Task.WaitAsync(cancellationToken)
-            : new("This node is stopping.", null);
+        if (!Post(() => StartAdministration(request, reply)))
+        {
+            return AdministrationReply.Refused("This node is stopping.");
+        }
+
+        return await reply.Task.WaitAsync(cancellationToken);
     }
 
-    private void StartAdministration(Input request, TaskCompletionSource<AdministrationReply> reply) => _operations.Add((reply, Step(request) switch
+    private void StartAdministration(Input request, TaskCompletionSource<AdministrationReply> completion)
     {
-        TransferRefused(var why) => new(why, null),
-        ConfigurationRefused(var why) => new(why, null),
-        ConfigurationChanged(var position) => new(null, position),
-        _ => _replica is null ? new("This node is restarting from its database.", null) : default,
-    }));
+        var reply = Step(request) switch
+        {
+            TransferRefused(var why) => AdministrationReply.Refused(why),
+            ConfigurationRefused(var why) => AdministrationReply.Refused(why),
+            ConfigurationChanged(var position) => new AdministrationReply(Refusal: null, At: position),
+            _ when _replica is null => AdministrationReply.Refused("This node is restarting from its database."),
+            _ => new AdministrationReply(Refusal: null, At: null),
+        };
+        _operations.Add((completion, reply));
+    }
 
     /// <summary>Replies to the operators. Runs after the status that shows their changes was published.</summary>
     private void CompleteAdministration()
@@ -70,8 +79,8 @@ public sealed partial class Node
     }
 
     /// <summary>
-    /// Transfers leadership, and then accepts no more writes. Runs before the host stops anything, because the listeners must still accept votes for
-    /// the successor, and redirect clients to it. When the loop halts, it stops the host itself: then there is no transfer.
+    /// Transfers leadership, and then accepts no more writes. Runs before the host stops anything, because the listeners must still accept
+    /// votes for the successor, and redirect clients to it. When the loop halts, it stops the host itself: then there is no transfer.
     /// </summary>
     private void TransferBeforeStop()
     {
@@ -85,5 +94,8 @@ public sealed partial class Node
 
     /// <param name="Refusal">Why the operation was refused; null if it was started.</param>
     /// <param name="At">The operation's position in the log, if it has one.</param>
-    private readonly record struct AdministrationReply(string? Refusal, Position? At);
+    private readonly record struct AdministrationReply(string? Refusal, Position? At)
+    {
+        public static AdministrationReply Refused(string why) => new(why, At: null);
+    }
 }

@@ -22,40 +22,78 @@ public sealed partial class Node
         switch (effect)
         {
             case Save save:
-                // Step 4: on its way to this node's disk.
-                _peers.Traces.Logged();
-                _tail.Take(save);
-
-                // Votes and clients' writes do not wait for space. The restart after a failed save drops the entries in their way.
-                _store!.Enqueue(save, waitsForSpace: save.Hard is null && !View.Serving);
+                StartSave(save);
                 break;
-            case Apply(var through): _store!.Apply(through); break;
-            case Trim(var through): _store!.Trim(through); break;
-            case TakeSnapshot: _snapshots.Take(PostForIncarnation(_incarnation)); break;
-            case FetchSnapshot fetch: _fetcher.Fetch(fetch, PostForIncarnation(_incarnation)); break;
-            case InstallSnapshot install: Install(install); break;
-            case QuarantineDisk(var why): SwitchDatabase(why, () => _directory.Quarantine(why)); break;
+            case Apply(var through):
+                _store!.Apply(through);
+                break;
+            case Trim(var through):
+                _store!.Trim(through);
+                break;
+            case TakeSnapshot:
+                _snapshots.Take(PostForIncarnation(_incarnation));
+                break;
+            case FetchSnapshot fetch:
+                _fetcher.Fetch(fetch, PostForIncarnation(_incarnation));
+                break;
+            case InstallSnapshot install:
+                Install(install);
+                break;
+            case QuarantineDisk(var why):
+                SwitchDatabase(why, () => _directory.Quarantine(why));
+                break;
             case MarkDamaged(var why):
                 _lastError = $"The state here is damaged: {why}";
                 _log.StateDamaged(why);
                 _store!.MarkDamaged(why);
                 break;
             case Send send:
-                // Step 5: on its way to the followers.
-                var (batches, era) = (_batches, _batches.Era);
-                _peers.Send(send, append => Fill(batches, append, send.Through, era), PostForIncarnation(_incarnation), fillOnThreadPool: !batches.IsInMemory(send));
+                SendToPeer(send);
                 break;
-            case Reply(var correlation, var response): ReplyToPeer(correlation, response); break;
-            case ReadConfirmed(var id, var index): _reads.Confirmed(id, index, _applied.Index); break;
-            case ReadFailed(var id): _reads.Failed(id, _now.Clock); break;
-            case LeaseCall call: CallLease(call); break;
+            case Reply(var correlation, var response):
+                ReplyToPeer(correlation, response);
+                break;
+            case ReadConfirmed(var id, var index):
+                _reads.Confirmed(id, index, _applied.Index);
+                break;
+            case ReadFailed(var id):
+                _reads.Failed(id, _now.Clock);
+                break;
+            case LeaseCall call:
+                CallLease(call);
+                break;
             case HandsOver(var to, var why):
                 _log.HandsOver(_name, to, why);
                 HandoverStarted?.Invoke(to, why);
                 break;
-            case Probe(var peer): TryProbe(peer); break;
-            default: throw new InvariantBrokenException($"effect {effect.GetType().Name} is known");
+            case Probe(var peer):
+                TryProbe(peer);
+                break;
+            default:
+                throw new InvariantBrokenException($"effect {effect.GetType().Name} is known");
         }
+    }
+
+    private void StartSave(Save save)
+    {
+        // Step 4: on its way to this node's disk.
+        _peers.Traces.Logged();
+        _tail.Take(save);
+
+        // Votes and clients' writes do not wait for space. The restart after a failed save drops the entries in their way.
+        _store!.Enqueue(save, waitsForSpace: save.Hard is null && !View.Serving);
+    }
+
+    private void SendToPeer(Send send)
+    {
+        // Step 5: on its way to the followers.
+        var batches = _batches;
+        var era = batches.Era;
+        _peers.Send(
+            send,
+            fill: append => Fill(batches, append, send.Through, era),
+            answer: PostForIncarnation(_incarnation),
+            fillOnThreadPool: !batches.IsInMemory(send));
     }
 
     /// <summary>Runs on the sending task. Returns null if the entries cannot be read here, which is no failure of the follower.</summary>
@@ -79,33 +117,35 @@ public sealed partial class Node
     }
 
     /// <summary>
-    /// Replaces a committed entry that is damaged on this disk with a copy from a peer (PROTOCOL.md, Damage). Until then, followers that need the
-    /// entry get no entries, and no snapshot can be taken. Runs one repair at a time. Can be called from any thread.
+    /// Replaces a committed entry that is damaged on this disk with a copy from a peer (PROTOCOL.md, Damage). Until then, followers that
+    /// need the entry get no entries, and no snapshot can be taken. Runs one repair at a time. Can be called from any thread.
     /// </summary>
     public void RepairEntry(long index)
     {
         if (Volatile.Read(ref _store) is { } store && Interlocked.Exchange(ref _repairing, 1) == 0)
         {
-            _ = Task.Run(async () =>
+            _ = Task.Run(() => FetchAndRepairEntry(store, index));
+        }
+    }
+
+    private async Task FetchAndRepairEntry(DatabaseWriter store, long index)
+    {
+        try
+        {
+            var position = store.PositionAt(index);
+            if (await _peers.FetchEntry(position) is { } intact)
             {
-                try
-                {
-                    var position = store.PositionAt(index);
-                    if (await _peers.FetchEntry(position) is { } intact)
-                    {
-                        store.RepairEntry(intact);
-                        _log.EntryRepaired(position);
-                    }
-                }
-                catch (Exception e) when (e is Microsoft.Data.Sqlite.SqliteException or ObjectDisposedException)
-                {
-                    // The store is being closed. The next read of the entry starts another repair.
-                }
-                finally
-                {
-                    Volatile.Write(ref _repairing, 0);
-                }
-            });
+                store.RepairEntry(intact);
+                _log.EntryRepaired(position);
+            }
+        }
+        catch (Exception e) when (e is Microsoft.Data.Sqlite.SqliteException or ObjectDisposedException)
+        {
+            // The store is being closed. The next read of the entry starts another repair.
+        }
+        finally
+        {
+            Volatile.Write(ref _repairing, 0);
         }
     }
 
@@ -126,7 +166,8 @@ public sealed partial class Node
     /// <summary>Step 7: entries were applied, and are visible to readers.</summary>
     private void OnApplied(IReadOnlyList<AppliedEntry> entries, IReadOnlyList<StateDigest> digests)
     {
-        (_applied, _digest) = (entries[^1].Position, digests[^1]);
+        _applied = entries[^1].Position;
+        _digest = digests[^1];
         Step(new Applied(_applied.Index, digests));
         foreach (var entry in entries)
         {
@@ -179,13 +220,16 @@ public sealed partial class Node
         }
     }
 
-    /// <summary>Tells the replica if a peer refuses connections. Runs one probe at a time; the replica asks again at the next heartbeat.</summary>
+    /// <summary>
+    /// Tells the replica if a peer refuses connections. Runs one probe at a time; the replica asks again at the next heartbeat.
+    /// </summary>
     private void TryProbe(NodeName peer)
     {
         if (!_probing && _peers.UrlOf(peer) is { } url)
         {
             _probing = true;
-            var (limit, answer) = (_options.Heartbeat * 2, PostForIncarnation(_incarnation));
+            var limit = _options.Heartbeat * 2;
+            var answer = PostForIncarnation(_incarnation);
             _ = Task.Run(async () =>
             {
                 if (await PeerProbe.Connect(url, limit) == SocketError.ConnectionRefused)

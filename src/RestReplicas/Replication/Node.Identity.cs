@@ -18,7 +18,7 @@ public sealed partial class Node
     /// <summary>The status that this node reports to its peers.</summary>
     internal PeerStatus Report => _related.Report(Status, Now) with
     {
-        Backup = Backup is null ? null : Backup with { RestorableUntil = Backup.Name is null ? null : RestorableUntil },
+        Backup = BackupToReport(),
         HandedOver = HandedOver,
     };
 
@@ -30,6 +30,16 @@ public sealed partial class Node
 
     /// <summary>Records which clusters the leader's cluster was restored from.</summary>
     internal void RecordLineage(ClusterId cluster, string? restoredFrom) => _related.Record(cluster, restoredFrom);
+
+    private PeerStatus.BackupStatus? BackupToReport()
+    {
+        if (Backup is null)
+        {
+            return null;
+        }
+
+        return Backup with { RestorableUntil = Backup.Name is null ? null : RestorableUntil };
+    }
 
     private async Task CheckRelatedClusters()
     {
@@ -50,7 +60,8 @@ public sealed partial class Node
                     });
                 }
 
-                Warnings.Set("name", await _diskName.FindProblem(Status.View.Configuration, Status.Disk, _stopping.Token));
+                var nameProblem = await _diskName.FindProblem(Status.View.Configuration, Status.Disk, _stopping.Token);
+                Warnings.Set("name", nameProblem);
                 await _related.LearnOrigin(Status, _stopping.Token);
                 await _related.WaitForNextCheck(_stopping.Token);
             }
@@ -76,10 +87,11 @@ public sealed partial class Node
     }
 
     /// <summary>
-    /// Why this node must not lead yet after its start: if it belongs to a cluster, it first checks for related ones. If it led before the check, its
-    /// cluster would take precedence.
+    /// Returns why this node must not lead yet after its start. A node that belongs to a cluster first checks for related clusters. If the
+    /// node led before the check, its own cluster would take precedence.
     /// </summary>
-    private string? YieldReasonAtStart(ClusterId? cluster) => cluster is not null && _related.Enabled && _cluster.Voters.Count > 1 ? ChecksFirst : null;
+    private string? YieldReasonAtStart(ClusterId? cluster) =>
+        cluster is not null && _related.Enabled && _cluster.Voters.Count > 1 ? ChecksFirst : null;
 
     /// <summary>Switches to the lease of a restored cluster after this node has joined that cluster.</summary>
     private void ApplyLineage()
@@ -98,7 +110,9 @@ public sealed partial class Node
         _peers.RestoredFrom = lineage is { RestoredFrom.Count: > 0 } ? PeerStatusHeaders.Join(lineage.RestoredFrom) : null;
     }
 
-    /// <summary>Runs an iteration, which publishes the warnings. Not needed before the node has started, because its first status contains them.</summary>
+    /// <summary>
+    /// Runs an iteration, which publishes the warnings. Not needed before the node has started, because its first status contains them.
+    /// </summary>
     private void PublishWarnings()
     {
         if (_status is not null)

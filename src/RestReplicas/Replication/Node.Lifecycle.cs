@@ -1,4 +1,5 @@
 using RestReplicas.Lease;
+using RestReplicas.Replication.Pending;
 using RestReplicas.Storage;
 
 namespace RestReplicas.Replication;
@@ -52,7 +53,7 @@ public sealed partial class Node
                 () => Post(() => Step(new LeaseFreed())),
                 Warnings.Set,
                 _logs.CreateLogger<LeaseClient>());
-            _lease = new(lease, _leaseOptions.Ttl) { Name = leaseName };
+            _lease = new LeaseClient(lease, _leaseOptions.Ttl) { Name = leaseName };
         }
     }
 
@@ -141,20 +142,25 @@ public sealed partial class Node
         _disk = state.Disk;
         if (state.Cluster is { } cluster)
         {
-            _directory.BelongsTo(cluster, votes: state.Damaged is null && state.Configurations is [.., var (_, inForce)] && inForce.Names(_name, _disk));
+            var votes = state is { Damaged: null, Configurations: [.., var (_, inForce)] } && inForce.Names(_name, _disk);
+            _directory.BelongsTo(cluster, votes);
         }
 
         _applied = state.Applied;
-        _digest = new(state.Applied.Index, state.Digest!.Value);
-        _tail = new(_options.TailBytes, state.Log.LastIndex);
-        _batches = new(_tail, store, _options.BatchBytes);
-        _writes ??= new(_name, _disk, _writeInbox);
+        _digest = new StateDigest(state.Applied.Index, state.Digest!.Value);
+        _tail = new LogTail(_options.TailBytes, state.Log.LastIndex);
+        _batches = new AppendBatchSource(_tail, store, _options.BatchBytes);
+        _writes ??= new PendingWrites(_name, _disk, _writeInbox);
         _writes.Disk = _disk;
         SetLineage(_related.LineageOf(state.Cluster));
-        _yieldReason ??= incarnation == 1 ? YieldReasonAtStart(state.Cluster) : null;
-        _replica = new(ReplicaOptions(), state with { SaveFailed = saveFailed, Yields = _yieldReason }, Now);
+        if (incarnation == 1)
+        {
+            _yieldReason ??= YieldReasonAtStart(state.Cluster);
+        }
+
+        _replica = new Replica(ReplicaOptions(), state with { SaveFailed = saveFailed, Yields = _yieldReason }, Now);
         store.KeepAfter(Volatile.Read(ref _keepLogAfter));
-        store.Start(new()
+        store.Start(new StoreCallbacks
         {
             DigestEvery = _options.DigestEvery,
             Report = PostForIncarnation(incarnation),
@@ -199,7 +205,7 @@ public sealed partial class Node
             LeaderHeard = false,
             Serving = false,
             Freshness = null,
-            Lease = new(_lease is null ? LeaseState.NotConfigured : LeaseState.None, null),
+            Lease = new LeaseView(_lease is null ? LeaseState.NotConfigured : LeaseState.None, Token: null),
             Followers = [],
             Refusal = why,
         };

@@ -9,8 +9,8 @@ public sealed partial class Node
     private const int ExitCode = 70;
 
     /// <summary>
-    /// The interval of ticks, which check timeouts and send heartbeats on time. While no request waits, the next tick comes only when the replica
-    /// needs one, because ticks are most of the work of an idle node.
+    /// The interval of ticks, which check timeouts and send heartbeats on time. While no request waits, the next tick comes only when the
+    /// replica needs one, because ticks are most of the work of an idle node.
     /// </summary>
     private readonly TimeSpan _tickEvery;
     private readonly PendingReads _reads;
@@ -33,10 +33,18 @@ public sealed partial class Node
     private bool Proposes => !_draining && View is { Serving: true, HoldsWrites: false };
 
     /// <summary>The time at which queued writes are proposed. Null if nothing is queued, or nothing can be proposed now.</summary>
-    private TimeSpan? ProposesAt =>
-        _writes!.QueuedCount == 0 || !Proposes ? null
-        : _writes.HasLeaderAckWrites ? TimeSpan.Zero
-        : _groupCommit.DueAt(_writes.QueuedCount);
+    private TimeSpan? ProposesAt
+    {
+        get
+        {
+            if (_writes!.QueuedCount == 0 || !Proposes)
+            {
+                return null;
+            }
+
+            return _writes.HasLeaderAckWrites ? TimeSpan.Zero : _groupCommit.DueAt(_writes.QueuedCount);
+        }
+    }
 
     /// <summary>Completes all waiting requests, and closes the store.</summary>
     private void Shutdown()
@@ -107,8 +115,12 @@ public sealed partial class Node
         var idleUntil = _replica?.QuietUntil;
         if (idleUntil > _now.Clock && _reads.IsEmpty && _writes!.IsEmpty)
         {
-            // A planned tick is never put off. The node's thread wakes for it anyway, and without ticks a follower would not measure its processor.
-            _tickAt = ticked || idleUntil < _tickAt ? idleUntil.Value : _tickAt;
+            // A planned tick is never postponed. The node's thread wakes for it anyway, and a follower needs ticks to measure its
+            // processor.
+            if (ticked || idleUntil < _tickAt)
+            {
+                _tickAt = idleUntil.Value;
+            }
         }
         else if (ticked || (idleUntil is null && _tickAt > _now.Clock + _tickEvery))
         {
@@ -173,33 +185,40 @@ public sealed partial class Node
         }
         else if (ProposesAt <= _now.Clock)
         {
-            var batch = _writes.DequeueBatch(_options.BatchBytes, _now.Clock);
-            if (batch.Count == 0)
-            {
-                return;
-            }
+            ProposeBatch();
+        }
+    }
 
-            NotePositions(batch);
-            if (Step(new Propose([.. batch.Select(write => write.Payload)], ToAll: batch.Exists(write => write.Acks == Acks.All))) is Proposed(var first, _))
-            {
-                _writes.Proposed(batch, first);
-                _groupCommit.Proposed(first, batch.Count, _writes.QueuedCount > 0, _now.Clock);
-            }
-            else
-            {
-                _writes.NotProposed(batch);
-            }
+    private void ProposeBatch()
+    {
+        var batch = _writes!.DequeueBatch(_options.BatchBytes, _now.Clock);
+        if (batch.Count == 0)
+        {
+            return;
+        }
+
+        RecordTracedPositions(batch);
+        var proposal = new Propose([.. batch.Select(write => write.Payload)], ToAll: batch.Exists(write => write.Acks == Acks.All));
+        var answer = Step(proposal);
+        if (answer is Proposed(var first, _))
+        {
+            _writes.Proposed(batch, first);
+            _groupCommit.Proposed(first, batch.Count, _writes.QueuedCount > 0, _now.Clock);
+        }
+        else
+        {
+            _writes.NotProposed(batch);
         }
     }
 
     /// <summary>Records the positions of traced writes before the replica appends the batch, because the same step also sends it.</summary>
-    private void NotePositions(List<PendingWrite> batch)
+    private void RecordTracedPositions(List<PendingWrite> batch)
     {
         for (var i = 0; i < batch.Count; i++)
         {
             if (batch[i].Trace is { } trace)
             {
-                _peers.Traces.Add(trace, new(View.Term, View.Last.Index + 1 + i));
+                _peers.Traces.Add(trace, new Position(View.Term, View.Last.Index + 1 + i));
             }
         }
     }

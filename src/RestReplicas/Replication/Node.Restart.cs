@@ -17,8 +17,8 @@ public sealed partial class Node
     private string? _restartFailure;
 
     /// <summary>
-    /// Stops the replica after a failed save, and starts a new one from the database, or from a new database with everything that could be read
-    /// (PROTOCOL.md, Disks that fail). Nothing newer than the last successful save is trusted.
+    /// Stops the replica after a failed save, and starts a new one from the database, or from a new database with everything that could be
+    /// read (PROTOCOL.md, Disks that fail). Nothing newer than the last successful save is trusted.
     /// </summary>
     internal void OnStoreFailed(Exception cause)
     {
@@ -42,7 +42,8 @@ public sealed partial class Node
         _lastError = $"A save failed: {cause.Message}";
         StopReplica("a save failed");
         CloseStore(DiskErrors.IsFailure(cause) ? Rebuild : null);
-        _restartAt = _restartedAt is { } last && last + RestartDelay > _now.Clock ? last + RestartDelay : _now.Clock;
+        var earliest = _restartedAt + RestartDelay;
+        _restartAt = earliest > _now.Clock ? earliest : _now.Clock;
     }
 
     private void OnSaveFoundNoSpace(Exception cause)
@@ -68,7 +69,8 @@ public sealed partial class Node
             return;
         }
 
-        (_restartAt, _restartedAt) = (null, _now.Clock);
+        _restartAt = null;
+        _restartedAt = _now.Clock;
         switch (_closing.Exception?.InnerException)
         {
             case InvariantBrokenException broken:

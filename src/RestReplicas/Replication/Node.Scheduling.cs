@@ -5,7 +5,9 @@ namespace RestReplicas.Replication;
 /// <summary>Decides which thread runs the next iteration of the loop. Only one runs it at a time.</summary>
 public sealed partial class Node
 {
-    /// <summary>The maximum number of iterations that a caller's thread runs in a row. After that, the node's own thread continues.</summary>
+    /// <summary>
+    /// The maximum number of iterations that a caller's thread runs in a row. After that, the node's own thread continues.
+    /// </summary>
     private const int MaxIterations = 4;
 
     private readonly Lock _loopLock = new();
@@ -41,8 +43,8 @@ public sealed partial class Node
     });
 
     /// <summary>
-    /// Posts a write. Runs the loop immediately if no other write is pending, or if this is the last one that group commit waits for. Earlier ones
-    /// need no iteration. Later ones are left to the node's own thread, which batches them.
+    /// Posts a write. Runs the loop immediately if no other write is pending, or if this is the last write that group commit waits for.
+    /// Earlier writes need no iteration. Later writes are left to the node's own thread, which batches them.
     /// </summary>
     private bool Post(PendingWrite write)
     {
@@ -103,7 +105,8 @@ public sealed partial class Node
             {
                 // Round up to whole milliseconds: zero would not wait at all.
                 var next = _proposeAt < _tickAt ? _proposeAt : _tickAt;
-                _wake.WaitOne(Math.Max(1, (int)Math.Ceiling((next - NodeClock.Elapsed).TotalMilliseconds)));
+                var milliseconds = (int)Math.Ceiling((next - NodeClock.Elapsed).TotalMilliseconds);
+                _wake.WaitOne(Math.Max(1, milliseconds));
             }
         }
 

@@ -1,3 +1,5 @@
+using RestReplicas.Replication.Status;
+
 namespace RestReplicas.Replication;
 
 /// <summary>Publishes the status, and logs its changes.</summary>
@@ -5,12 +7,16 @@ public sealed partial class Node
 {
     private static readonly TimeSpan CampaignLogInterval = TimeSpan.FromSeconds(5);
 
-    /// <summary>How far the cluster's time may be ahead of the voters' clocks without a warning. Clocks that NTP sets differ by less.</summary>
+    /// <summary>
+    /// How far the cluster's time may be ahead of the voters' clocks without a warning. Clocks that NTP sets differ by less.
+    /// </summary>
     private static readonly TimeSpan MaxAhead = TimeSpan.FromSeconds(10);
 
     /// <summary>The warning about a slow machine. It contains no measured values, because every change of its text is logged.</summary>
-    private const string SlowMachine = "This machine is slow: writes wait for its disk, or for a processor; the metric restreplicas_delay_seconds shows which. Cloud volumes "
-        + "are slow when their burst credits are used up, and containers when they are over their limit. Leadership goes to another voter if one is much quicker.";
+    private const string SlowMachine =
+        "This machine is slow: writes wait for its disk, or for a processor; the metric restreplicas_delay_seconds shows which. "
+        + "Cloud volumes are slow when their burst credits are used up, and containers when they are over their limit. "
+        + "Leadership goes to another voter if one is much quicker.";
 
     private TimeSpan _campaignLoggedAt;
     private ClusterConfiguration? _compared;
@@ -29,10 +35,13 @@ public sealed partial class Node
             Warnings.Set("storage", WarnOfStorage(view));
             Warnings.Set("network", view.IsNetworkSlow ? WarnOfNetwork() : null);
             Warnings.Set("machine", view.IsSlow ? SlowMachine : null);
-            LogChanges(before, view);
+            if (before is not null)
+            {
+                OnViewChanged(before, view);
+            }
         }
 
-        _status = new(NodeClock.Elapsed, _name, _disk, _address, view, _applied, _lastError, _draining, _configuredVoters)
+        _status = new NodeStatus(NodeClock.Elapsed, _name, _disk, _address, view, _applied, _lastError, _draining, _configuredVoters)
         {
             Digest = _digest,
             Warnings = Warnings.Messages,
@@ -45,9 +54,7 @@ public sealed partial class Node
     /// <summary>Records the addresses of nodes that announce themselves, and of leaders in replies, before sending to them.</summary>
     private void RecordPeerAddresses(Input input)
     {
-        if (input is RequestReceived { Request: AnnounceRequest announce }
-            && (announce.Header.Cluster is not { } theirs || theirs == View.Configuration?.Cluster)
-            && !View.Followers.Any(f => f.Name == announce.Header.From && f.Disk != announce.Header.Disk && f.LastAnswerAgo < _options.QuorumTimeout))
+        if (input is RequestReceived { Request: AnnounceRequest announce } && AcceptsAddressFrom(announce.Header))
         {
             _peers.SetPeerUrl(announce.Header.From, announce.Address.PeerUrl);
         }
@@ -55,6 +62,20 @@ public sealed partial class Node
         {
             _peers.SetPeerUrl(leader, address.PeerUrl);
         }
+    }
+
+    /// <summary>
+    /// False if the sender belongs to another cluster, or if a follower with the same name and another disk still responds.
+    /// </summary>
+    private bool AcceptsAddressFrom(Header sender)
+    {
+        if (sender.Cluster is { } cluster && cluster != View.Configuration?.Cluster)
+        {
+            return false;
+        }
+
+        return !View.Followers.Any(follower =>
+            follower.Name == sender.From && follower.Disk != sender.Disk && follower.LastAnswerAgo < _options.QuorumTimeout);
     }
 
     private void RecordPeerAddresses(ReplicaView view)
@@ -82,9 +103,11 @@ public sealed partial class Node
             var inForce = configuration.Voters.Select(v => v.Name).OrderBy(n => n.Value, StringComparer.Ordinal).ToList();
             if (!inForce.SequenceEqual(_configuredVoters))
             {
-                var (set, real) = (string.Join(", ", _configuredVoters), string.Join(", ", inForce));
-                _log.VotersDiffer(set, real);
-                _lastError = _votersDiffer = $"Cluster:Voters names {set}; the configuration in force names {real}.";
+                var configuredNames = string.Join(", ", _configuredVoters);
+                var namesInForce = string.Join(", ", inForce);
+                _log.VotersDiffer(configuredNames, namesInForce);
+                _votersDiffer = $"Cluster:Voters names {configuredNames}; the configuration in force names {namesInForce}.";
+                _lastError = _votersDiffer;
             }
             else if (_lastError == _votersDiffer)
             {
@@ -93,11 +116,21 @@ public sealed partial class Node
         }
     }
 
-    private static string? WarnOfLevels(ReplicaView view) =>
-        view.Unreadable is { } level
-            ? $"This cluster is at level {level}, and this release, {ProductVersion.Version}, reads levels up to {ClusterLevel.Newest}. It gets no data. Install a newer release."
-        : view.Followers.FirstOrDefault(follower => !follower.CanRead) is { } old ? $"{old.Name} has a release that does not read this cluster's level. It gets no data. Upgrade it."
-        : null;
+    private static string? WarnOfLevels(ReplicaView view)
+    {
+        if (view.Unreadable is { } level)
+        {
+            return $"This cluster is at level {level}, and this release, {ProductVersion.Version}, "
+                + $"reads levels up to {ClusterLevel.Newest}. It gets no data. Install a newer release.";
+        }
+
+        if (view.Followers.FirstOrDefault(follower => !follower.CanRead) is { } outdated)
+        {
+            return $"{outdated.Name} has a release that does not read this cluster's level. It gets no data. Upgrade it.";
+        }
+
+        return null;
+    }
 
     /// <summary>The leader cannot tell whether its own network is slow or everybody's: followers do not talk to each other.</summary>
     private string WarnOfNetwork() =>
@@ -121,24 +154,37 @@ public sealed partial class Node
             + "This node falls behind, and cannot lead. It continues by itself when it has more space.";
     }
 
-    private string WarnOfLowDisk() =>
-        $"'{_directory.Root}' has less free space than Storage:Reserve, which is {_storage.Reserve >> 20} MiB"
-        + (_storage.MaxDatabaseBytes > 0 ? $", or the database is closer than that to Storage:MaxDatabaseBytes, {_storage.MaxDatabaseBytes >> 20} MiB. " : ". ")
-        + "If most voters are short of space, only deletes are accepted, and all other writes get 507. "
-        + "Make room, or set Storage:Reserve lower if this volume is small: in addition to the data, it needs twice the reserve.";
+    private string WarnOfLowDisk()
+    {
+        var orLimit = _storage.MaxDatabaseBytes > 0
+            ? $", or the database is closer than that to Storage:MaxDatabaseBytes, {_storage.MaxDatabaseBytes >> 20} MiB"
+            : "";
+        return $"'{_directory.Root}' has less free space than Storage:Reserve, which is {_storage.Reserve >> 20} MiB{orLimit}. "
+            + "If most voters are short of space, only deletes are accepted, and all other writes get 507. "
+            + "Make room, or set Storage:Reserve lower if this volume is small: in addition to the data, it needs twice the reserve.";
+    }
 
     /// <summary>Warns if the cluster's time is ahead. The difference is rounded, because every change of the text is logged.</summary>
-    private static string? WarnOfClocks(TimeSpan ahead) => ahead < MaxAhead ? null
-        : $"The cluster's time is {(ahead.TotalHours >= 2 ? $"{ahead.TotalHours:0} hours" : ahead.TotalMinutes >= 2 ? $"{ahead.TotalMinutes:0} minutes" : "up to 2 minutes")} ahead of the clocks of most voters: "
-            + "they are slow now, or were fast when something was written. Check them. docs/operations.md says what else to do (After clocks were wrong).";
-
-    private void LogChanges(ReplicaView? before, ReplicaView view)
+    private static string? WarnOfClocks(TimeSpan ahead)
     {
-        if (before is null)
+        if (ahead < MaxAhead)
         {
-            return;
+            return null;
         }
 
+        var difference = ahead switch
+        {
+            { TotalHours: >= 2 } => $"{ahead.TotalHours:0} hours",
+            { TotalMinutes: >= 2 } => $"{ahead.TotalMinutes:0} minutes",
+            _ => "up to 2 minutes",
+        };
+        return $"The cluster's time is {difference} ahead of the clocks of most voters: "
+            + "they are slow now, or were fast when something was written. Check them. "
+            + "docs/operations.md says what else to do (After clocks were wrong).";
+    }
+
+    private void OnViewChanged(ReplicaView before, ReplicaView view)
+    {
         _leadershipChanged |= before.Role != view.Role || before.Term != view.Term || before.Leader != view.Leader
             || before.Serving != view.Serving || before.LeaderHeard != view.LeaderHeard;
         if (before.Role != Role.Leader && view.Role == Role.Leader)

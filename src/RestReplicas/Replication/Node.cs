@@ -1,4 +1,5 @@
 using RestReplicas.Peers;
+using RestReplicas.Replication.Identity;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Replication.Status;
 using RestReplicas.Storage;
@@ -49,26 +50,36 @@ public sealed partial class Node : IHostedService, IDisposable
         IHostApplicationLifetime lifetime,
         ILoggerFactory logs)
     {
-        _name = new(node.Name);
-        _address = new(node.PublicUrl, node.PeerUrl);
-        (_cluster, _options, _storage, _leaseOptions) = (cluster, replication, storage, lease);
+        _name = new NodeName(node.Name);
+        _address = new NodeAddress(node.PublicUrl, node.PeerUrl);
+        _cluster = cluster;
+        _options = replication;
+        _storage = storage;
+        _leaseOptions = lease;
         _configuredVoters = _cluster.VoterNames;
-        (_snapshots, _fetcher) = (snapshots, fetcher);
-        (_directory, _peers, _lifetime, _logs, _log) = (directory, peers, lifetime, logs, logs.CreateLogger<Node>());
-        Warnings = new(_log);
+        _snapshots = snapshots;
+        _fetcher = fetcher;
+        _directory = directory;
+        _peers = peers;
+        _lifetime = lifetime;
+        _logs = logs;
+        _log = logs.CreateLogger<Node>();
+
+        Warnings = new NodeWarnings(_log);
         Warnings.Changed = PublishWarnings;
-        _related = new(directory, peers, _cluster, _name);
-        _diskName = new(peers, _cluster, node);
-        _reads = new(_options.Heartbeat, _options.ReadQueue);
-        _peerRequests = new(_options.PeerQueue);
+        _related = new RelatedClusters(directory, peers, _cluster, _name);
+        _diskName = new DiskNameChecker(peers, _cluster, node);
+        _reads = new PendingReads(_options.Heartbeat, _options.ReadQueue);
+        _peerRequests = new PendingPeerRequests(_options.PeerQueue);
         _tickEvery = TimeSpan.FromMilliseconds(Math.Clamp(_options.Heartbeat.TotalMilliseconds / 4, 1, 25));
-        _groupCommit = new(_tickEvery);
-        _waiters = new(_options.ReadQueue + _options.WriteQueue);
+        _groupCommit = new GroupCommit(_tickEvery);
+        _waiters = new StatusWaiters(_options.ReadQueue + _options.WriteQueue);
+
         _peers.ErrorReported = ReportError;
         _peers.WarningChanged = Warnings.Set;
         _peers.OtherClusterReported = _related.ReportOtherCluster;
         _snapshots.EntryDamaged = RepairEntry;
-        _thread = new(Run) { Name = "replica", IsBackground = true };
+        _thread = new Thread(Run) { Name = "replica", IsBackground = true };
     }
 
     /// <summary>
@@ -92,14 +103,23 @@ public sealed partial class Node : IHostedService, IDisposable
     /// <summary>Called with the duration of each synced transaction, on the store's thread. Must not block.</summary>
     public Action<TimeSpan>? SaveCompleted { get; set; }
 
-    /// <summary>Called with the successor and the reason when this leader transfers leadership without being asked. Must not block.</summary>
+    /// <summary>
+    /// Called with the successor and the reason when this leader transfers leadership without being asked. Must not block.
+    /// </summary>
     public Action<NodeName, string>? HandoverStarted { get; set; }
 
     /// <summary>The number of writes that wait for their result.</summary>
     public int PendingWriteCount => _writeInbox.PendingCount;
 
     /// <summary>The current time of this node's two clocks.</summary>
-    public Moment Now => NodeClock.Now is var (clock, wall) ? new(clock, wall + WallOffset) : default;
+    public Moment Now
+    {
+        get
+        {
+            var (clock, wall) = NodeClock.Now;
+            return new Moment(clock, wall + WallOffset);
+        }
+    }
 
     /// <summary>Whether the cluster's time stands still, so that no document expires. Set before the start.</summary>
     internal bool StopsTime { get; set; }
@@ -108,8 +128,8 @@ public sealed partial class Node : IHostedService, IDisposable
     internal long WallOffset { get; set; }
 
     /// <summary>
-    /// Replicates a command. Returns <see cref="WriteResult.NotLeader"/> immediately if this node does not lead. Waits if it leads but does not serve
-    /// yet. Throws only if <paramref name="cancellationToken"/> is canceled; the write may still happen then.
+    /// Replicates a command. Returns <see cref="WriteResult.NotLeader"/> immediately if this node does not lead. Waits if it leads but does
+    /// not serve yet. Throws only if <paramref name="cancellationToken"/> is canceled; the write may still happen then.
     /// </summary>
     public ValueTask<WriteResult> Write(Command command, Acks acks, TimeSpan timeout, CancellationToken cancellationToken)
     {
@@ -118,14 +138,18 @@ public sealed partial class Node : IHostedService, IDisposable
             return new(refusal);
         }
 
-        if (command.Key is { Hash.IsRelays: true } key && Status.View is var view && view.Ahead >= MaxAhead)
+        if (command.Key is { Hash.IsRelays: true } key && Status.View is { } view && view.Ahead >= MaxAhead)
         {
             if (!view.Serving)
             {
-                return new(new WriteResult.NotLeader()); // a leader knows the stored keys only once it serves, and the request is tried again then
+                // A leader knows the stored keys only once it serves. The relay repeats the request then.
+                return new(new WriteResult.NotLeader());
             }
 
-            command = IsBehind(key, view) ? command with { Key = new(key.Hash.AsClients) } : command;
+            if (OnlySeemsOld(key, view))
+            {
+                command = command with { Key = new IdempotencyKey(key.Hash.AsClients) };
+            }
         }
 
         var payload = CommandCodec.Encode(command, Volatile.Read(ref _store)?.HashesKeys == true);
@@ -136,13 +160,21 @@ public sealed partial class Node : IHostedService, IDisposable
 
         // Step 2: queued. From here on the loop always completes the write.
         var write = new PendingWrite(payload, acks, NodeClock.Elapsed + timeout);
-        return Post(write) ? new(write.Answer.WaitAsync(cancellationToken)) : new(new WriteResult.NotLeader());
+        if (!Post(write))
+        {
+            return new(new WriteResult.NotLeader());
+        }
+
+        return new(write.Answer.WaitAsync(cancellationToken));
     }
 
     /// <summary>Whether a relay's key must count as a client's: it is new, but seems old because the cluster's time is ahead.</summary>
-    private bool IsBehind(IdempotencyKey key, ReplicaView view) =>
-        view.Time.At(NodeClock.Elapsed) - view.Ahead.TotalMilliseconds - key.Hash.MadeAt < MaxRelayRetryTime.TotalMilliseconds
-        && Volatile.Read(ref _store)?.OnlySeemsForgotten(key) == true;
+    private bool OnlySeemsOld(IdempotencyKey key, ReplicaView view)
+    {
+        var timeOfClocks = view.Time.At(NodeClock.Elapsed) - view.Ahead.TotalMilliseconds;
+        var isNew = timeOfClocks - key.Hash.MadeAt < MaxRelayRetryTime.TotalMilliseconds;
+        return isNew && Volatile.Read(ref _store)?.OnlySeemsForgotten(key) == true;
+    }
 
     private WriteResult? Refuse(Command command)
     {
@@ -158,12 +190,17 @@ public sealed partial class Node : IHostedService, IDisposable
             return new WriteResult.StorageFull();
         }
 
-        return status.View.Level < ClusterLevel.Newest && status.View.Level < command.Level ? new WriteResult.NeedsLevel(command.Level) : null;
+        if (status.View.Level < ClusterLevel.Newest && status.View.Level < command.Level)
+        {
+            return new WriteResult.NeedsLevel(command.Level);
+        }
+
+        return null;
     }
 
     /// <summary>
-    /// Gets a read index from the leader, and waits until it is applied here: then a read of local data is linearizable. Works on any node. Returns
-    /// null if that takes longer than the timeout; then the read must not be served from local data.
+    /// Gets a read index from the leader, and waits until it is applied here: then a read of local data is linearizable. Works on any node.
+    /// Returns null if that takes longer than the timeout; then the read must not be served from local data.
     /// </summary>
     public Task<long?> ConfirmRead(TimeSpan timeout, CancellationToken cancellationToken)
     {
@@ -178,9 +215,16 @@ public sealed partial class Node : IHostedService, IDisposable
     }
 
     /// <summary>Waits until the index is applied here. Returns false if that takes longer than the timeout.</summary>
-    public async ValueTask<bool> WaitForApplied(long index, TimeSpan timeout, CancellationToken cancellationToken) =>
-        Status.Applied.Index >= index
-        || (await WaitForStatus(status => status.Applied.Index >= index, timeout, cancellationToken)).Applied.Index >= index;
+    public async ValueTask<bool> WaitForApplied(long index, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        if (Status.Applied.Index >= index)
+        {
+            return true;
+        }
+
+        var latest = await WaitForStatus(status => status.Applied.Index >= index, timeout, cancellationToken);
+        return latest.Applied.Index >= index;
+    }
 
     /// <summary>The first status that meets the condition, or the latest one: at the timeout, on shutdown, or if too many wait.</summary>
     /// <param name="condition">Can run on the loop, so it must be fast and have no side effects.</param>

@@ -2,7 +2,8 @@ namespace RestReplicas.Replication;
 
 internal static partial class NodeLogMessages
 {
-    [LoggerMessage(1, LogLevel.Information, "{Node} starts with RestReplicas {Version}: log through {Last}, applied through {Applied}, disk {Disk}")]
+    [LoggerMessage(
+        1, LogLevel.Information, "{Node} starts with RestReplicas {Version}: log through {Last}, applied through {Applied}, disk {Disk}")]
     public static partial void Started(this ILogger log, NodeName node, string version, Position last, Position applied, DiskId disk);
 
     [LoggerMessage(2, LogLevel.Information, "Stopped")]
@@ -50,7 +51,11 @@ internal static partial class NodeLogMessages
     [LoggerMessage(31, LogLevel.Information, "The snapshot at {Position} is in place")]
     public static partial void Installed(this ILogger log, Position position);
 
-    [LoggerMessage(34, LogLevel.Warning, "{RolledBack} writes are not in the leader's log and were rolled back here; no majority ever had them. GET /cluster/rolled-back shows them.")]
+    [LoggerMessage(
+        34,
+        LogLevel.Warning,
+        "{RolledBack} writes are not in the leader's log and were rolled back here; no majority ever had them. "
+        + "GET /cluster/rolled-back shows them.")]
     public static partial void RolledBack(this ILogger log, long rolledBack);
 
     [LoggerMessage(32, LogLevel.Error, "The database could not be replaced and is unchanged")]
@@ -89,6 +94,10 @@ internal static partial class NodeLogMessages
     [LoggerMessage(35, LogLevel.Warning, "{Sentence}")]
     public static partial void Warned(this ILogger log, string sentence);
 
-    [LoggerMessage(36, LogLevel.Warning, "'{Directory}' contains all documents, and its permissions let other users of this machine read them. To change that: chmod 700 '{Directory}'")]
+    [LoggerMessage(
+        36,
+        LogLevel.Warning,
+        "'{Directory}' contains all documents, and its permissions let other users of this machine read them. "
+        + "To change that: chmod 700 '{Directory}'")]
     public static partial void DirectoryOpenToOthers(this ILogger log, string directory);
 }

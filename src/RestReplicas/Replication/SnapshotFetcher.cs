@@ -24,13 +24,15 @@ public sealed class SnapshotFetcher(
     public void Fetch(FetchSnapshot order, Action<Input> answer)
     {
         _cancel.Cancel();
-        _cancel = new();
-        var (previous, cancellation) = (_fetching, _cancel.Token);
+        _cancel = new CancellationTokenSource();
+        var previous = _fetching;
+        var cancellation = _cancel.Token;
         _fetching = Task.Run(
             async () =>
             {
                 await previous;
-                answer(await Fetch(order, cancellation) ? new SnapshotFetched(order.Snapshot) : new SnapshotNotFetched(order.Snapshot.Id));
+                var isFetched = await Fetch(order, cancellation);
+                answer(isFetched ? new SnapshotFetched(order.Snapshot) : new SnapshotNotFetched(order.Snapshot.Id));
             },
             CancellationToken.None);
     }
@@ -99,7 +101,8 @@ public sealed class SnapshotFetcher(
 
     private async Task Receive(NodeName from, Snapshot snapshot, string file, CancellationToken cancellation)
     {
-        await using var part = new FileStream(file, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, 0, FileOptions.Asynchronous);
+        await using var part = new FileStream(
+            file, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, bufferSize: 0, FileOptions.Asynchronous);
         if (part.Length > snapshot.Bytes)
         {
             part.SetLength(0);

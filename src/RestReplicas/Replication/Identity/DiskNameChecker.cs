@@ -2,7 +2,9 @@ using RestReplicas.Peers;
 
 namespace RestReplicas.Replication.Identity;
 
-/// <summary>Checks the node's name against its disk. A disk votes under one name only: otherwise a copied directory could vote twice in one term.</summary>
+/// <summary>
+/// Checks the node's name against its disk. A disk votes under one name only: otherwise a copied directory could vote twice in one term.
+/// </summary>
 internal sealed class DiskNameChecker(PeerClient peers, ClusterOptions options, NodeOptions node)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
@@ -13,9 +15,9 @@ internal sealed class DiskNameChecker(PeerClient peers, ClusterOptions options, 
     public async Task RefuseCopy(ClusterConfiguration? configuration, DiskId disk, CancellationToken cancellationToken)
     {
         var original = await FindOriginal(configuration, disk, cancellationToken);
-        if (original is null && options.Voters.TryGetValue(node.Name, out var url) && Uri.TryCreate(url, UriKind.Absolute, out var elsewhere) && elsewhere != new Uri(node.PeerUrl))
+        if (original is null && OtherUrlOfThisName() is { } elsewhere)
         {
-            original = await peers.GetStatus(elsewhere, Timeout, cancellationToken) is { } status && status.Disk == disk.ToString() ? status : null;
+            original = IfHasDisk(await peers.GetStatus(elsewhere, Timeout, cancellationToken), disk);
         }
 
         if (original is not null)
@@ -29,21 +31,49 @@ internal sealed class DiskNameChecker(PeerClient peers, ClusterOptions options, 
     {
         if (VotesAs(configuration, disk) is { } name)
         {
-            return await FindOriginal(configuration, disk, cancellationToken) is { } original
-                ? CopyOf(original)
-                : $"The disk in '{node.DataDirectory}' votes as {name}, and this node is called {_self}{CaseHint(name.Value)}, so it does not vote. Set Node:Name={name}: "
-                    + "that is a setting and need not be the host's name, and addresses may change at any time.";
+            if (await FindOriginal(configuration, disk, cancellationToken) is { } original)
+            {
+                return CopyOf(original);
+            }
+
+            return $"The disk in '{node.DataDirectory}' votes as {name}, and this node is called {_self}{CaseHint(name.Value)}, "
+                + $"so it does not vote. Set Node:Name={name}: "
+                + "that is a setting and need not be the host's name, and addresses may change at any time.";
         }
 
-        return options.VoterNames.Contains(_self) || !options.Voters.Keys.Any(DiffersOnlyInCase) ? null
-            : $"Cluster:Voters names {string.Join(", ", options.VoterNames)}, and this node is called {_self}{CaseHint(node.Name)}, so it is none of them. "
-                + "Write the name in the same way in Node:Name and Cluster:Voters.";
+        if (options.VoterNames.Contains(_self) || !options.Voters.Keys.Any(DiffersOnlyInCase))
+        {
+            return null;
+        }
+
+        return $"Cluster:Voters names {string.Join(", ", options.VoterNames)}, and this node is called {_self}{CaseHint(node.Name)}, "
+            + "so it is none of them. Write the name in the same way in Node:Name and Cluster:Voters.";
     }
 
-    private Task<PeerStatus?> FindOriginal(ClusterConfiguration? configuration, DiskId disk, CancellationToken cancellationToken) =>
-        VotesAs(configuration, disk) is { } name ? Same(peers.GetStatus(name, Timeout, cancellationToken), disk) : Task.FromResult<PeerStatus?>(null);
+    /// <summary>The URL that <c>Cluster:Voters</c> has for this node's name. Null if there is none, or if it is this node's own.</summary>
+    private Uri? OtherUrlOfThisName()
+    {
+        if (!options.Voters.TryGetValue(node.Name, out var url) || !Uri.TryCreate(url, UriKind.Absolute, out var elsewhere))
+        {
+            return null;
+        }
 
-    private static async Task<PeerStatus?> Same(Task<PeerStatus?> request, DiskId disk) => await request is { } status && status.Disk == disk.ToString() ? status : null;
+        return elsewhere != new Uri(node.PeerUrl) ? elsewhere : null;
+    }
+
+    /// <summary>Returns the status of the node that runs with this disk under the disk's other name; null if none responds.</summary>
+    private async Task<PeerStatus?> FindOriginal(ClusterConfiguration? configuration, DiskId disk, CancellationToken cancellationToken)
+    {
+        if (VotesAs(configuration, disk) is not { } name)
+        {
+            return null;
+        }
+
+        return IfHasDisk(await peers.GetStatus(name, Timeout, cancellationToken), disk);
+    }
+
+    private static PeerStatus? IfHasDisk(PeerStatus? status, DiskId disk) =>
+        status is not null && status.Disk == disk.ToString() ? status : null;
 
     /// <summary>The other name that this disk votes under. Null if it votes under this node's name, or does not vote.</summary>
     private NodeName? VotesAs(ClusterConfiguration? configuration, DiskId disk) =>
@@ -54,6 +84,6 @@ internal sealed class DiskNameChecker(PeerClient peers, ClusterOptions options, 
     private string CaseHint(string name) => DiffersOnlyInCase(name) ? " (only upper and lower case differ)" : "";
 
     private string CopyOf(PeerStatus original) =>
-        $"'{node.DataDirectory}' is a copy of the data directory of {original.Name}, which runs at {original.PeerUrl}: a disk votes once. "
-        + "Start this node with an empty directory; it then gets the data from the leader.";
+        $"'{node.DataDirectory}' is a copy of the data directory of {original.Name}, which runs at {original.PeerUrl}: "
+        + "a disk votes once. Start this node with an empty directory; it then gets the data from the leader.";
 }

@@ -29,7 +29,8 @@ internal sealed class RelatedClusters(DataDirectory directory, PeerClient peers,
     public ClusterLineage? LineageOf(ClusterId? cluster) => _lineage is { } known && known.Cluster == cluster ? known : null;
 
     /// <summary>A restored cluster has a lease of its own, so that it does not compete with the original cluster for one.</summary>
-    public string LeaseName(ClusterLineage? lineage) => lineage is { RestoredFrom.Count: > 0 } ? $"{options.Name}:{lineage.Cluster}" : options.Name;
+    public string LeaseName(ClusterLineage? lineage) =>
+        lineage is { RestoredFrom.Count: > 0 } ? $"{options.Name}:{lineage.Cluster}" : options.Name;
 
     /// <summary>True if a restored cluster has replaced the given one, whose nodes then no longer vote.</summary>
     public bool IsReplaced(ClusterId? cluster) => Enabled && LineageOf(cluster)?.ReplacedBy is not null;
@@ -43,7 +44,12 @@ internal sealed class RelatedClusters(DataDirectory directory, PeerClient peers,
             ClusterName = options.Name,
             RestoredFrom = lineage?.RestoredFrom ?? [],
             Origin = lineage?.Origin,
-            LeaderAgo = HasLed(status, lineage) is not { } led ? NodeClock.Elapsed - status.LeaderKnownAt : led ? TimeSpan.Zero : null,
+            LeaderAgo = HasLed(status, lineage) switch
+            {
+                null => NodeClock.Elapsed - status.LeaderKnownAt,
+                true => TimeSpan.Zero,
+                false => null,
+            },
             ReplacedBy = lineage?.ReplacedBy ?? _found,
         };
     }
@@ -60,21 +66,29 @@ internal sealed class RelatedClusters(DataDirectory directory, PeerClient peers,
         {
             if (LineageOf(cluster) is null && PeerStatusHeaders.ReadIds(restoredFrom) is { Count: > 0 } ids)
             {
-                Save(new(cluster) { RestoredFrom = ids });
+                Save(new ClusterLineage(cluster) { RestoredFrom = ids });
             }
         }
     }
 
     /// <summary>
-    /// Asks each leader of a restored cluster for what <c>recover</c> stored, until this node has it. A node that has a place of its own
-    /// for backups must record it there.
+    /// Asks each leader of a restored cluster for the origin that <c>recover</c> stored, until this node has the origin. A node with a
+    /// place of its own for backups must record the origin there.
     /// </summary>
     public async Task LearnOrigin(NodeStatus status, CancellationToken stopping)
     {
         var view = status.View;
-        if (LineageOf(view.Configuration?.Cluster) is not { Origin: null, RestoredFrom.Count: > 0, Cluster: var cluster }
-            || view.Leader is not { } leader || leader == self || view.Term == _askedForOriginIn
-            || await peers.GetStatus(leader, Timeout, stopping) is not { } reply)
+        if (LineageOf(view.Configuration?.Cluster) is not { Origin: null, RestoredFrom.Count: > 0, Cluster: var cluster })
+        {
+            return;
+        }
+
+        if (view.Leader is not { } leader || leader == self || view.Term == _askedForOriginIn)
+        {
+            return;
+        }
+
+        if (await peers.GetStatus(leader, Timeout, stopping) is not { } reply)
         {
             return;
         }
@@ -116,7 +130,8 @@ internal sealed class RelatedClusters(DataDirectory directory, PeerClient peers,
         }
 
         var names = first || configuration.Voters.Count == 1 ? Others(configuration) : [.. _otherClusterPeers.Keys];
-        var replies = await Task.WhenAll(names.Select(async name => (Name: name, Status: await peers.GetStatus(name, Timeout, stopping))));
+        var requests = names.Select(async name => (Name: name, Status: await peers.GetStatus(name, Timeout, stopping)));
+        var replies = await Task.WhenAll(requests);
         var related = new List<RelatedNode>();
         foreach (var (name, reply) in replies)
         {
@@ -125,7 +140,7 @@ internal sealed class RelatedClusters(DataDirectory directory, PeerClient peers,
                 _otherClusterPeers.TryAdd(name, true);
                 if (reply!.ClusterName is null || reply.ClusterName == options.Name)
                 {
-                    related.Add(new(name, new(id), reply));
+                    related.Add(new RelatedNode(name, new ClusterId(id), reply));
                 }
             }
             else
@@ -148,49 +163,78 @@ internal sealed class RelatedClusters(DataDirectory directory, PeerClient peers,
         _found = inPlace?.Cluster;
         if (lineage?.ReplacedBy is null)
         {
-            var theirs = restored.Exists(s => HasHadLeader(s.Status));
-            if (inPlace is null || !Yields(isRestored: false, HasHadLeader(status, lineage), theirs, inPlace: true))
+            var otherHasHadLeader = restored.Exists(s => HasHadLeader(s.Status));
+            if (inPlace is null || !Yields(isRestored: false, HasHadLeader(status, lineage), otherHasHadLeader, inPlace: true))
             {
                 return null;
             }
 
-            if (theirs)
+            if (otherHasHadLeader)
             {
                 lock (_writeLock)
                 {
-                    Save((lineage ?? new(configuration.Cluster)) with { ReplacedBy = inPlace.Cluster });
+                    lineage ??= new ClusterLineage(configuration.Cluster);
+                    Save(lineage with { ReplacedBy = inPlace.Cluster });
                 }
             }
         }
 
-        return $"{(inPlace is null ? "Another node" : $"{inPlace.Name} ({inPlace.Status.PublicUrl})")} runs a cluster that was restored from this one's data and has taken its place. "
-            + $"To join it, stop this node, empty '{directory.Root}', and start it again. (Cluster:Yield=Never lets this node continue with its old data.)";
+        var other = inPlace?.NameAndUrl ?? "Another node";
+        return $"{other} runs a cluster that was restored from this one's data and has taken its place. "
+            + $"To join it, stop this node, empty '{directory.Root}', and start it again. "
+            + "(Cluster:Yield=Never lets this node continue with its old data.)";
     }
 
     private string? YieldsToOriginal(NodeStatus status, ClusterConfiguration configuration, IReadOnlyList<RelatedNode> related)
     {
         var lineage = LineageOf(configuration.Cluster);
         var originals = related.Where(s => lineage?.RestoredFrom.Contains(s.Cluster) ?? false).ToList();
+        if (originals.Count == 0)
+        {
+            return null;
+        }
+
         var inPlace = originals.Exists(s => s.Status.ReplacedBy == configuration.Cluster);
-        return originals.Count > 0 && Yields(isRestored: true, HasHadLeader(status, lineage), originals.Exists(s => HasHadLeader(s.Status)), inPlace)
-            ? $"The cluster that this one was restored from still runs: {string.Join(", ", originals.Select(s => $"{s.Name} ({s.Status.PublicUrl})"))}. "
-                + "To let this one take its place, stop those nodes and empty their data directories. To run both, recover the backup again under another Cluster:Name."
-            : null;
+        var otherHasHadLeader = originals.Exists(s => HasHadLeader(s.Status));
+        if (!Yields(isRestored: true, HasHadLeader(status, lineage), otherHasHadLeader, inPlace))
+        {
+            return null;
+        }
+
+        return $"The cluster that this one was restored from still runs: {string.Join(", ", originals.Select(s => s.NameAndUrl))}. "
+            + "To let this one take its place, stop those nodes and empty their data directories. "
+            + "To run both, recover the backup again under another Cluster:Name.";
     }
 
-    /// <summary>The rule that decides whether a cluster yields. <c>RelatedClustersTests</c> runs the schedules that break simpler rules.</summary>
+    /// <summary>
+    /// The rule that decides whether a cluster yields. <c>RelatedClustersTests</c> runs the schedules that break simpler rules.
+    /// </summary>
     /// <param name="inPlace">Whether the restored cluster has a node at the address of a voter of the original cluster.</param>
-    internal static bool Yields(bool isRestored, bool hasHadLeader, bool otherHasHadLeader, bool inPlace) =>
-        (isRestored || inPlace)
-        && (hasHadLeader != otherHasHadLeader ? otherHasHadLeader : isRestored != inPlace);
+    internal static bool Yields(bool isRestored, bool hasHadLeader, bool otherHasHadLeader, bool inPlace)
+    {
+        if (!isRestored && !inPlace)
+        {
+            return false;
+        }
+
+        if (hasHadLeader != otherHasHadLeader)
+        {
+            return otherHasHadLeader;
+        }
+
+        return isRestored != inPlace;
+    }
 
     /// <summary>For a restored cluster: whether it ever had a leader. Null if it was not restored.</summary>
     private static bool? HasLed(NodeStatus status, ClusterLineage? lineage) =>
         lineage is { RestoredFrom.Count: > 0 } ? status.View.Last.Index > lineage.RestoredAt : null;
 
-    private static bool HasHadLeader(NodeStatus status, ClusterLineage? lineage) => HasLed(status, lineage) ?? status.LeaderKnownAt is not null;
+    private static bool HasHadLeader(NodeStatus status, ClusterLineage? lineage) =>
+        HasLed(status, lineage) ?? status.LeaderKnownAt is not null;
 
-    /// <summary>Whether the other node had a leader since this node's start; for a node of an earlier version, whether it has one now.</summary>
+    /// <summary>
+    /// Whether the other node had a leader since this node's start; for a node of an earlier version, whether it has one now.
+    /// </summary>
     private bool HasHadLeader(PeerStatus other) =>
         other.ClusterName is null ? other.LeaderHeard : other.LeaderAgo <= NodeClock.Elapsed - _startedAt;
 
@@ -200,5 +244,8 @@ internal sealed class RelatedClusters(DataDirectory directory, PeerClient peers,
         _lineage = lineage;
     }
 
-    private sealed record RelatedNode(NodeName Name, ClusterId Cluster, PeerStatus Status);
+    private sealed record RelatedNode(NodeName Name, ClusterId Cluster, PeerStatus Status)
+    {
+        public string NameAndUrl => $"{Name} ({Status.PublicUrl})";
+    }
 }

@@ -1,9 +1,9 @@
 namespace RestReplicas.Replication.Pending;
 
 /// <summary>
-/// Queues items for the next iteration of the loop, from many writers to one reader at a time. It needs no limit, because the items are limited
-/// elsewhere: writes by their budget, reads by their number, requests of peers by <see cref="ReplicationOptions.PeerQueue"/>, replies by the requests
-/// in progress, and reports of the store by its work.
+/// Queues items for the next iteration of the loop, from many writers to one reader at a time. It needs no limit, because the items are
+/// limited elsewhere: writes by their budget, reads by their number, requests of peers by <see cref="ReplicationOptions.PeerQueue"/>,
+/// replies by the requests in progress, and reports of the store by its work.
 /// </summary>
 internal sealed class Inbox<T>
 {
@@ -43,7 +43,9 @@ internal sealed class Inbox<T>
         _taken.Clear();
         lock (_lock)
         {
-            (_taken, _waiting) = (_waiting, _taken);
+            var empty = _taken;
+            _taken = _waiting;
+            _waiting = empty;
         }
 
         return _taken;

@@ -21,7 +21,12 @@ internal sealed class PendingPeerRequests(int most)
 
             var pending = new PendingPeerRequest(request.Header.From);
             _waiting.TryAdd(correlation, pending);
-            return post(new(correlation, request)) ? await pending.Answer.Task.WaitAsync(cancellationToken) : null;
+            if (!post(new RequestReceived(correlation, request)))
+            {
+                return null;
+            }
+
+            return await pending.Answer.Task.WaitAsync(cancellationToken);
         }
         finally
         {

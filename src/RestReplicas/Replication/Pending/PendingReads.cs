@@ -21,7 +21,10 @@ internal sealed class PendingReads(TimeSpan retryAfter, int most)
 
     public bool IsEmpty => !_requestInProgress && _confirmed.Count == 0 && _waiting.Count == 0;
 
-    /// <summary>Whether new reads need an iteration. False during a request to the leader: the iteration that ends it dequeues them. Safe for any thread.</summary>
+    /// <summary>
+    /// Whether new reads need an iteration. False during a request to the leader, because the iteration that ends the request dequeues the
+    /// new reads. Safe for any thread.
+    /// </summary>
     public bool AreDue => !_requestInProgress && !_inbox.IsEmpty;
 
     /// <summary>Queues a read. Returns false if too many reads wait, or the node is stopping. Can be called from any thread.</summary>
@@ -52,7 +55,9 @@ internal sealed class PendingReads(TimeSpan retryAfter, int most)
             return null;
         }
 
-        (_requested, _waiting) = (_waiting, _requested);
+        var spare = _requested;
+        _requested = _waiting;
+        _waiting = spare;
         _requestInProgress = true;
         return ++_requestId;
     }
@@ -62,7 +67,9 @@ internal sealed class PendingReads(TimeSpan retryAfter, int most)
         if (_requestInProgress && requestId == _requestId)
         {
             _confirmed.Enqueue(_requested, index);
-            (_requested, _requestInProgress, _retryAt) = ([], false, default);
+            _requested = [];
+            _requestInProgress = false;
+            _retryAt = TimeSpan.Zero;
             Applied(applied);
         }
     }
@@ -73,7 +80,8 @@ internal sealed class PendingReads(TimeSpan retryAfter, int most)
         {
             _waiting.AddRange(_requested);
             _requested.Clear();
-            (_requestInProgress, _retryAt) = (false, now + retryAfter);
+            _requestInProgress = false;
+            _retryAt = now + retryAfter;
         }
     }
 

@@ -34,5 +34,6 @@ internal abstract class PendingRequest<TResult>(TimeSpan deadline)
         completed.Clear();
     }
 
-    private static void Notify(PendingRequest<TResult>[] requests) => Array.ForEach(requests, request => request._answer.TrySetResult(request.Result!));
+    private static void Notify(PendingRequest<TResult>[] requests) =>
+        Array.ForEach(requests, request => request._answer.TrySetResult(request.Result!));
 }

@@ -10,7 +10,9 @@ internal sealed class PendingWrites(NodeName self, DiskId disk, WriteInbox inbox
 {
     private readonly Queue<PendingWrite> _queued = new();
 
-    /// <summary>The writes in the log, in the order in which they were proposed. A completed write is removed once it is the first.</summary>
+    /// <summary>
+    /// The writes in the log, in the order in which they were proposed. A completed write is removed once it is the first.
+    /// </summary>
     private readonly Queue<PendingWrite> _proposed = new();
 
     /// <summary>Writes with <c>acks=leader</c> that are not known to be on this disk yet, by index.</summary>
@@ -29,7 +31,9 @@ internal sealed class PendingWrites(NodeName self, DiskId disk, WriteInbox inbox
     /// <summary>The number of writes that are in the log and not completed.</summary>
     public int ProposedCount { get; private set; }
 
-    /// <summary>Whether writes with <c>acks=leader</c> are queued. They are proposed immediately, because their clients do not wait for other nodes.</summary>
+    /// <summary>
+    /// Whether writes with <c>acks=leader</c> are queued. They are proposed immediately, because their clients do not wait for other nodes.
+    /// </summary>
     public bool HasLeaderAckWrites => _leaderAckCount > 0;
 
     public bool IsEmpty => _queued.Count == 0 && ProposedCount == 0;
@@ -37,10 +41,15 @@ internal sealed class PendingWrites(NodeName self, DiskId disk, WriteInbox inbox
     public void Queue(PendingWrite write)
     {
         _queued.Enqueue(write);
-        _leaderAckCount += write.Acks == Acks.Leader ? 1 : 0;
+        if (write.Acks == Acks.Leader)
+        {
+            _leaderAckCount++;
+        }
     }
 
-    /// <summary>Dequeues as many of the oldest writes as fit, but at least one. Writes that have timed out are completed, and not returned.</summary>
+    /// <summary>
+    /// Dequeues as many of the oldest writes as fit, but at least one. Writes that have timed out are completed, and not returned.
+    /// </summary>
     public List<PendingWrite> DequeueBatch(int maxBytes, TimeSpan now)
     {
         var batch = new List<PendingWrite>();
@@ -95,28 +104,35 @@ internal sealed class PendingWrites(NodeName self, DiskId disk, WriteInbox inbox
     }
 
     /// <summary>
-    /// Step 8: an entry was applied. Entries are applied in order, and terms never decrease along the log. So a waiting write with an index up to
-    /// this one, or with an earlier term, is this entry or is lost.
+    /// Step 8: an entry was applied. Entries are applied in order, and terms never decrease along the log. So the entry decides every
+    /// waiting write with an index up to its own, or with an earlier term: the write is this entry, or is lost.
     /// </summary>
     public void Applied(AppliedEntry entry, ReplicaView view)
     {
-        while (_proposed.TryPeek(out var write) && (write.Position!.Value.Index <= entry.Position.Index || write.Position.Value.Term < entry.Position.Term))
+        while (_proposed.TryPeek(out var write))
         {
+            var position = write.Position!.Value;
+            var isDecided = position.Index <= entry.Position.Index || position.Term < entry.Position.Term;
+            if (!isDecided)
+            {
+                break;
+            }
+
             _proposed.Dequeue();
-            if (write.Position == entry.Position)
+            if (position == entry.Position)
             {
                 Applied(write, entry.Outcome, view);
             }
             else
             {
-                Complete(write, new WriteResult.Lost(write.Position!.Value));
+                Complete(write, new WriteResult.Lost(position));
             }
         }
     }
 
     /// <summary>
-    /// Completes writes after a restart of the replica: entries up to <paramref name="applied"/> may have been applied without a report, so their
-    /// outcomes are looked up in the database.
+    /// Completes writes after a restart of the replica: entries up to <paramref name="applied"/> may have been applied without a report, so
+    /// their outcomes are looked up in the database.
     /// </summary>
     public void Resolve(long applied, Func<Position, PositionState> find, ReplicaView view)
     {
@@ -143,15 +159,21 @@ internal sealed class PendingWrites(NodeName self, DiskId disk, WriteInbox inbox
     }
 
     /// <summary>
-    /// Completes writes with <c>acks=leader</c> that are on this disk now, and writes with <c>acks=all</c> that are on every voter's disk. The latter
-    /// are also completed when this node no longer leads.
+    /// Completes writes with <c>acks=leader</c> that are on this disk now, and writes with <c>acks=all</c> that are on every voter's disk.
+    /// Writes with <c>acks=all</c> are also completed when this node no longer leads.
     /// </summary>
     public void CompleteReady(ReplicaView view)
     {
-        while (_awaitingLeaderSave.TryPeek(out var write) && (write.IsSettled || !IsOfThisTerm(write, view) || view.Saved >= write.Position!.Value.Index))
+        while (_awaitingLeaderSave.TryPeek(out var write))
         {
+            var awaitsSave = !write.IsSettled && IsOfThisTerm(write, view);
+            if (awaitsSave && view.Saved < write.Position!.Value.Index)
+            {
+                break;
+            }
+
             _awaitingLeaderSave.Dequeue();
-            if (!write.IsSettled && IsOfThisTerm(write, view))
+            if (awaitsSave)
             {
                 Complete(write, ResultOf(write, CountAcks(write, view)));
             }
@@ -252,14 +274,20 @@ internal sealed class PendingWrites(NodeName self, DiskId disk, WriteInbox inbox
     private static bool IsOfThisTerm(PendingWrite write, ReplicaView view) =>
         view.Role == Role.Leader && view.Term == write.Position!.Value.Term;
 
-    private static WriteResult ResultOf(PendingWrite write, AckCount count) =>
-        write.Acks == Acks.Leader ? new WriteResult.Accepted(write.Position!.Value, count.Acks, count.Voters)
-        : write.Acks == Acks.All && !count.All ? new WriteResult.AcksIncomplete(write.Position!.Value, write.Outcome!, count.Acks, count.Voters)
-        : new WriteResult.Applied(write.Position!.Value, write.Outcome!, count.Acks, count.Voters);
+    private static WriteResult ResultOf(PendingWrite write, AckCount count)
+    {
+        var position = write.Position!.Value;
+        return write.Acks switch
+        {
+            Acks.Leader => new WriteResult.Accepted(position, count.Acks, count.Voters),
+            Acks.All when !count.All => new WriteResult.AcksIncomplete(position, write.Outcome!, count.Acks, count.Voters),
+            _ => new WriteResult.Applied(position, write.Outcome!, count.Acks, count.Voters),
+        };
+    }
 
     /// <summary>
-    /// Counts the voters that are known to have a write on disk. A node that does not lead knows only about its own disk, and that a majority has
-    /// every applied write.
+    /// Counts the voters that are known to have a write on disk. A node that does not lead knows only about its own disk, and that a
+    /// majority has every applied write.
     /// </summary>
     private AckCount CountAcks(PendingWrite write, ReplicaView view)
     {
@@ -272,16 +300,29 @@ internal sealed class PendingWrites(NodeName self, DiskId disk, WriteInbox inbox
         var acks = configuration.Names(self, Disk) && view.Saved >= index ? 1 : 0;
         for (var i = 0; i < view.Followers.Count; i++)
         {
-            acks += view.Followers[i].Counts && view.Followers[i].Match >= index ? 1 : 0;
+            var follower = view.Followers[i];
+            if (follower.Counts && follower.Match >= index)
+            {
+                acks++;
+            }
         }
 
-        return new(write.Outcome is null ? acks : Math.Max(acks, configuration.Majority), configuration.Voters.Count);
+        if (write.Outcome is not null)
+        {
+            acks = Math.Max(acks, configuration.Majority);
+        }
+
+        return new AckCount(acks, configuration.Voters.Count);
     }
 
     private PendingWrite Dequeue()
     {
         var write = _queued.Dequeue();
-        _leaderAckCount -= write.Acks == Acks.Leader ? 1 : 0;
+        if (write.Acks == Acks.Leader)
+        {
+            _leaderAckCount--;
+        }
+
         return write;
     }
 
@@ -290,7 +331,11 @@ internal sealed class PendingWrites(NodeName self, DiskId disk, WriteInbox inbox
         if (!write.IsSettled)
         {
             write.Result = result;
-            ProposedCount -= write.Position is null ? 0 : 1;
+            if (write.Position is not null)
+            {
+                ProposedCount--;
+            }
+
             inbox.Completed();
             _completed.Add(write);
         }

@@ -3,8 +3,8 @@ using RestReplicas.Replication.Status;
 namespace RestReplicas.Replication.Pending;
 
 /// <summary>
-/// Requests that wait until the node's status meets a condition. Their number is limited. If there are only a few, the node's loop checks them
-/// itself, which is quickest. Otherwise another thread does, so that they do not slow the loop down.
+/// Requests that wait until the node's status meets a condition. Their number is limited. If there are only a few, the node's loop checks
+/// them itself, which is quickest. Otherwise another thread does, so that they do not slow the loop down.
 /// </summary>
 internal sealed class StatusWaiters(int capacity)
 {
@@ -34,7 +34,11 @@ internal sealed class StatusWaiters(int capacity)
             }
 
             _waiters.Add(waiter);
-            _unchecked = _unchecked is null ? null : now; // the new waiter must not be checked against an earlier status
+            if (_unchecked is not null)
+            {
+                // The new waiter must not be checked against an earlier status.
+                _unchecked = now;
+            }
         }
 
         try
@@ -90,7 +94,8 @@ internal sealed class StatusWaiters(int capacity)
                     return;
                 }
 
-                (status, _unchecked) = (_unchecked, null);
+                status = _unchecked;
+                _unchecked = null;
                 waiters = [.. _waiters];
             }
 

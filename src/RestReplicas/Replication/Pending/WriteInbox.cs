@@ -7,22 +7,26 @@ namespace RestReplicas.Replication.Pending;
 internal sealed class WriteInbox
 {
     private readonly Inbox<PendingWrite> _waiting = new();
-    private volatile int _turnFrom;
+    private volatile int _minPendingToWake;
     private int _pendingCount;
     private volatile bool _hasLeaderAckWrites;
 
     /// <summary>The number of writes that are not completed yet, whether they are in this inbox, in the queue or in the log.</summary>
     public int PendingCount => Volatile.Read(ref _pendingCount);
 
-    /// <summary>With fewer pending writes than this, including those in the log, <see cref="GroupCommit"/> waits, and proposes nothing.</summary>
+    /// <summary>
+    /// With fewer pending writes than this, including those in the log, <see cref="GroupCommit"/> waits, and proposes nothing.
+    /// </summary>
     public int MinPendingToWake
     {
-        get => _turnFrom;
-        set => _turnFrom = value;
+        get => _minPendingToWake;
+        set => _minPendingToWake = value;
     }
 
-    /// <summary>Whether the waiting writes need an iteration. Check this after each iteration, because writes that arrived during it started none.</summary>
-    public bool AreDue => (PendingCount >= _turnFrom || _hasLeaderAckWrites) && !_waiting.IsEmpty;
+    /// <summary>
+    /// Whether the waiting writes need an iteration. Check this after each iteration, because writes that arrived during it started none.
+    /// </summary>
+    public bool AreDue => (PendingCount >= _minPendingToWake || _hasLeaderAckWrites) && !_waiting.IsEmpty;
 
     /// <summary>Adds a write. Returns false if the inbox is closed.</summary>
     public bool Post(PendingWrite write)
@@ -45,7 +49,8 @@ internal sealed class WriteInbox
     /// <summary>See <see cref="Inbox{T}.Take"/>.</summary>
     public List<PendingWrite> Take()
     {
-        _hasLeaderAckWrites = false; // before Take: a write that arrives in between is dequeued, and causes one extra iteration at most
+        // Reset the flag first. A write that arrives in between is dequeued, and causes one extra iteration at most.
+        _hasLeaderAckWrites = false;
         return _waiting.Take();
     }
 

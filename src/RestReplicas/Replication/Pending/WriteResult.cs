@@ -4,8 +4,8 @@ using RestReplicas.Storage.Past;
 namespace RestReplicas.Replication.Pending;
 
 /// <summary>
-/// The disks that must have a write before its client gets the result (PROTOCOL.md, Replicating). This does not change the durability: a committed
-/// write is never lost.
+/// The disks that must have a write before its client gets the result (PROTOCOL.md, Replicating). This does not change the durability: a
+/// committed write is never lost.
 /// </summary>
 public enum Acks
 {
@@ -18,7 +18,9 @@ public enum Acks
 public abstract record WriteResult
 {
     /// <summary>Whether this attempt certainly wrote nothing.</summary>
-    public bool IsRefused => this is NotLeader or Overloaded or TooSlow or TooMuchWork or TooLarge or Unclear or StorageFull or NeedsLevel or HistoryGone or Lost;
+    public bool IsRefused =>
+        this is NotLeader or Overloaded or TooSlow or TooMuchWork or TooLarge or Unclear or StorageFull or NeedsLevel or HistoryGone
+            or Lost;
 
     /// <summary>Committed by a majority and applied here; with <c>acks=all</c>, also on the disk of every voter.</summary>
     /// <param name="Acks">The number of voters that are known to have the write on disk.</param>
@@ -62,7 +64,9 @@ public abstract record WriteResult
     /// <summary>The write had no effect: another leader's entries replaced it in the log.</summary>
     public sealed record Lost(Position Position) : WriteResult;
 
-    /// <summary>The outcome is not known, usually after a timeout. If the write's position is known, the outcome can be looked up with it.</summary>
+    /// <summary>
+    /// The outcome is not known, usually after a timeout. If the write's position is known, the outcome can be looked up with it.
+    /// </summary>
     public sealed record Unknown(Position? Position) : WriteResult
     {
         /// <summary>Whether the reason is that this node has no space to save or apply the write.</summary>

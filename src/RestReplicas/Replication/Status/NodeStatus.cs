@@ -25,7 +25,9 @@ public sealed record NodeStatus(
     /// <summary>Problems that an operator should fix.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
-    /// <summary>If this node does not lead because a related cluster takes precedence: the reason, and what to do. Otherwise null.</summary>
+    /// <summary>
+    /// If this node does not lead because a related cluster takes precedence: the reason, and what to do. Otherwise null.
+    /// </summary>
     public string? Yields { get; init; }
 
     /// <summary>The time when this node last knew of a leader of its cluster; null if it has known none since its start.</summary>

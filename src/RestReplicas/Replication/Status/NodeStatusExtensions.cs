@@ -5,7 +5,9 @@ namespace RestReplicas.Replication.Status;
 /// <summary>Converts a status to the terms of the HTTP API.</summary>
 public static class NodeStatusExtensions
 {
-    /// <summary>The leader's public URL, which may be this node's own. Null if no leader is known, or if its heartbeats are overdue.</summary>
+    /// <summary>
+    /// The leader's public URL, which may be this node's own. Null if no leader is known, or if its heartbeats are overdue.
+    /// </summary>
     public static string? LeaderUrl(this NodeStatus status) =>
         (status.View.Role == Role.Leader ? status.Address : status.LeaderElsewhere)?.PublicUrl;
 
@@ -29,7 +31,8 @@ public static class NodeStatusExtensions
     public static PeerStatus ToPeerStatus(this NodeStatus status, Moment now)
     {
         var view = status.View;
-        return new(status.Name.Value)
+        var (index, digest) = status.Digest;
+        return new PeerStatus(status.Name.Value)
         {
             Role = view.Role.ToString().ToLowerInvariant(),
             Serving = view.Serving,
@@ -41,7 +44,7 @@ public static class NodeStatusExtensions
             Saved = view.Saved,
             Commit = view.Commit,
             Applied = status.Applied.ToString(),
-            Digest = new(status.Digest.Index, status.Digest.Digest.Version, status.Digest.Digest.Sum.ToString("x32", CultureInfo.InvariantCulture)),
+            Digest = new NodeReport.DigestStatus(index, digest.Version, digest.Sum.ToString("x32", CultureInfo.InvariantCulture)),
             LogFrom = view.Base + 1,
             Damage = status.Damage,
             StorageLow = status.StorageLow,
@@ -54,13 +57,22 @@ public static class NodeStatusExtensions
             Leader = view.Leader?.Value,
             LeaderHeard = view.LeaderHeard,
             StalenessMs = view.Freshness?.Staleness(now)?.TotalMilliseconds,
-            Voters = view.Configuration is { } c ? [.. c.Voters.Select(v => new PeerStatus.VoterStatus(v.Name.Value, v.Disk.ToString()))] : null,
-            Followers = [.. view.Followers.Select(f => new PeerStatus.FollowerStatus(
-                f.Name.Value, f.Disk?.ToString(), f.Address?.PublicUrl, f.Match, f.LastAnswerAgo?.TotalMilliseconds, f.Counts))],
+            Voters = view.Configuration is { } configuration ? [.. configuration.Voters.Select(ToVoterStatus)] : null,
+            Followers = [.. view.Followers.Select(ToFollowerStatus)],
             Warnings = status.Warnings,
             Version = ProductVersion.Version,
             MaxLevel = ClusterLevel.Newest,
             Level = view.Level,
         };
     }
+
+    private static PeerStatus.VoterStatus ToVoterStatus(Voter voter) => new(voter.Name.Value, voter.Disk.ToString());
+
+    private static PeerStatus.FollowerStatus ToFollowerStatus(FollowerView follower) => new(
+        follower.Name.Value,
+        follower.Disk?.ToString(),
+        follower.Address?.PublicUrl,
+        follower.Match,
+        follower.LastAnswerAgo?.TotalMilliseconds,
+        follower.Counts);
 }

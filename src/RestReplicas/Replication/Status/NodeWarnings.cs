@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace RestReplicas.Replication.Status;
 
 /// <summary>
-/// Problems that an operator should fix, with one message per topic. Each new message is logged, and <c>GET /cluster</c> shows it until the problem
-/// ends. Can be used from any thread.
+/// Problems that an operator should fix, with one message per topic. Each new message is logged, and <c>GET /cluster</c> shows it until the
+/// problem ends. Can be used from any thread.
 /// </summary>
 public sealed class NodeWarnings(ILogger log)
 {
@@ -27,8 +27,10 @@ public sealed class NodeWarnings(ILogger log)
             return;
         }
 
-        _ = ImmutableInterlocked.Update(ref _current, (all, change) =>
-            change.sentence is null ? all.Remove(change.topic) : all.SetItem(change.topic, change.sentence), (topic, sentence));
+        ImmutableInterlocked.Update(
+            ref _current,
+            (all, change) => change.sentence is null ? all.Remove(change.topic) : all.SetItem(change.topic, change.sentence),
+            (topic, sentence));
         _sentences = [.. Volatile.Read(ref _current).Values];
         if (sentence is not null)
         {
