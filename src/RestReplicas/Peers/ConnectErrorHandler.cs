@@ -1,8 +1,9 @@
 namespace RestReplicas.Peers;
 
 /// <summary>
-/// Throws an <see cref="HttpRequestException"/> if a connection is reset as soon as it is established, as for any other connection that fails.
-/// <see cref="SocketsHttpHandler"/> throws a <see cref="SocketException"/> in this case, when it reads the remote address, before it sends anything.
+/// Throws an <see cref="HttpRequestException"/> if a connection is reset as soon as it is established, as for any other connection that
+/// fails. <see cref="SocketsHttpHandler"/> throws a <see cref="SocketException"/> in this case, when it reads the remote address, before it
+/// sends anything.
 /// </summary>
 public sealed class ConnectErrorHandler(SocketsHttpHandler inner) : DelegatingHandler(inner)
 {

@@ -1,8 +1,8 @@
 namespace RestReplicas.Peers;
 
 /// <summary>
-/// The status that a node reports, to its peers and in <c>GET /cluster</c>. Positions are written as <c>term.index</c>. A member is null if it does
-/// not apply to the node, or if the node did not answer.
+/// The status that a node reports, to its peers and in <c>GET /cluster</c>. Positions are written as <c>term.index</c>. A member is null if
+/// it does not apply to the node, or if the node did not answer.
 /// </summary>
 public abstract record NodeReport([property: JsonPropertyOrder(-1)] string Name)
 {
@@ -43,7 +43,9 @@ public abstract record NodeReport([property: JsonPropertyOrder(-1)] string Name)
     /// <summary>Whether its disk has less free space than its <c>Storage:Reserve</c>.</summary>
     public bool? StorageLow { get; init; }
 
-    /// <summary><c>not-configured</c>, <c>none</c>, <c>held</c> or <c>failsafe</c> (it leads although the lease is unknown or lost).</summary>
+    /// <summary>
+    /// <c>not-configured</c>, <c>none</c>, <c>held</c> or <c>failsafe</c> (it leads although the lease is unknown or lost).
+    /// </summary>
     public string? Lease { get; init; }
 
     /// <summary>Whether the node is stopping.</summary>
@@ -67,12 +69,15 @@ public abstract record NodeReport([property: JsonPropertyOrder(-1)] string Name)
     /// <param name="At">When the backup was started.</param>
     public sealed record BackupStatus(string? Name, DateTime? At)
     {
-        /// <summary>When this node last read a backup back and verified that it can be restored; null if not yet, or if the node has an earlier release.</summary>
+        /// <summary>
+        /// When this node last read a backup back and verified that it can be restored; null if not yet, or if the node has an earlier
+        /// release.
+        /// </summary>
         public DateTime? CheckedAt { get; init; }
 
         /// <summary>
-        /// The time up to which all writes can be restored from the backups and the archived log, as far as this node knows. Null if it does not know
-        /// yet, or runs an earlier release.
+        /// The time up to which all writes can be restored from the backups and the archived log, as far as this node knows. Null if it
+        /// does not know yet, or runs an earlier release.
         /// </summary>
         public DateTime? RestorableUntil { get; init; }
     }

@@ -8,8 +8,8 @@ public sealed partial class PeerClient
     private const int ChunkBytes = 128 * 1024;
 
     /// <summary>
-    /// Downloads the rest of a snapshot. Bytes that <paramref name="into"/> already has are not requested again, even after a connection failure.
-    /// Throws if several attempts in a row return no data.
+    /// Downloads the rest of a snapshot. Bytes that <paramref name="into"/> already has are not requested again, even after a connection
+    /// failure. Throws if several attempts in a row return no data.
     /// </summary>
     /// <param name="received">Called after every chunk with the number of bytes that are present.</param>
     internal async Task FetchSnapshot(
@@ -20,13 +20,14 @@ public sealed partial class PeerClient
             throw new HttpRequestException($"the address of {from} is not known");
         }
 
-        for (long before = -1; into.Length < snapshot.Bytes && into.Length > before;)
+        var before = -1L;
+        while (into.Length < snapshot.Bytes && into.Length > before)
         {
             before = into.Length;
             try
             {
                 await link.Snapshots.ExecuteAsync(
-                    async attempt => await Receive(new(url, PeerRoutes.Snapshot(snapshot.Id)), snapshot.Bytes, into, received, attempt),
+                    async attempt => await Receive(new Uri(url, PeerRoutes.Snapshot(snapshot.Id)), snapshot.Bytes, into, received, attempt),
                     cancellationToken);
             }
             catch (Exception e) when (PeerLink.ShouldRetry(e) && into.Length > before)
@@ -44,7 +45,7 @@ public sealed partial class PeerClient
             using var timeout = new CancellationTokenSource(_options.BatchLimit, _time);
             try
             {
-                using var request = CreateRequest(HttpMethod.Get, new(link.Url!, PeerRoutes.Entry(position)));
+                using var request = CreateRequest(HttpMethod.Get, new Uri(link.Url!, PeerRoutes.Entry(position)));
                 using var response = await _snapshots.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, timeout.Token);
                 if (response.StatusCode == HttpStatusCode.OK)
                 {
@@ -72,13 +73,19 @@ public sealed partial class PeerClient
         try
         {
             using var request = CreateRequest(HttpMethod.Get, url);
-            request.Headers.Range = into.Length == 0 ? null : new(into.Length, null);
+            request.Headers.Range = into.Length == 0 ? null : new RangeHeaderValue(from: into.Length, to: null);
             using var response = await _snapshots.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, either.Token);
             CheckRange(response, bytes, into);
             await using var body = await response.Content.ReadAsStreamAsync(either.Token);
             var chunk = new byte[ChunkBytes];
-            for (int read; into.Length < bytes && (read = await body.ReadAsync(chunk, either.Token)) > 0;)
+            while (into.Length < bytes)
             {
+                var read = await body.ReadAsync(chunk, either.Token);
+                if (read == 0)
+                {
+                    break;
+                }
+
                 stall.CancelAfter(_options.BatchLimit);
                 await into.WriteAsync(chunk.AsMemory(0, read), either.Token);
                 received(into.Length);
@@ -103,9 +110,10 @@ public sealed partial class PeerClient
         }
 
         var range = response.Content.Headers.ContentRange ?? new ContentRangeHeaderValue(0, bytes - 1, bytes);
-        if (range.From != into.Length || range.Length != bytes || response.Content.Headers.ContentLength != bytes - into.Length)
+        var length = response.Content.Headers.ContentLength;
+        if (range.From != into.Length || range.Length != bytes || length != bytes - into.Length)
         {
-            throw new InvalidDataException($"{response.Content.Headers.ContentLength} bytes from {range.From} of {range.Length} are not what is missing");
+            throw new InvalidDataException($"{length} bytes from {range.From} of {range.Length} are not what is missing");
         }
 
         into.Seek(0, SeekOrigin.End);

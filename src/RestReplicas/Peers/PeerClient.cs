@@ -1,3 +1,4 @@
+using System.Net.Http.Headers;
 using System.Security.Authentication;
 using Polly.CircuitBreaker;
 using RestReplicas.Credentials;
@@ -6,9 +7,9 @@ using RestReplicas.Tracing;
 namespace RestReplicas.Peers;
 
 /// <summary>
-/// Sends requests to the other nodes. Retries batches and snapshots, and has a circuit breaker for batches. Sends heartbeats, votes and read-index
-/// requests on connections of their own, and only once, because the next one replaces a retry. Every request ends with a response or with
-/// <see cref="RequestFailed"/>.
+/// Sends requests to the other nodes. Retries batches and snapshots, and has a circuit breaker for batches. Sends heartbeats, votes and
+/// read-index requests on connections of their own, and only once, because the next one replaces a retry. Every request ends with a
+/// response or with <see cref="RequestFailed"/>.
 /// </summary>
 public sealed partial class PeerClient : IDisposable
 {
@@ -33,7 +34,14 @@ public sealed partial class PeerClient : IDisposable
         TimeProvider time,
         ILogger<PeerClient> log)
         : this(
-            node, cluster, replication, time, log, () => new PeerHttpHandler(replication, credentials), new(credentials), credentials.ToPeers is not null)
+            node,
+            cluster,
+            replication,
+            time,
+            log,
+            handler: () => new PeerHttpHandler(replication, credentials),
+            secret: new PeerSecret(credentials),
+            hasTls: credentials.ToPeers is not null)
     {
     }
 
@@ -49,13 +57,18 @@ public sealed partial class PeerClient : IDisposable
         PeerSecret? secret = null,
         bool hasTls = false)
     {
-        _self = new(node.Name);
-        (_secret, _hasTls) = (secret ?? new(cluster.Secret), hasTls);
-        (_options, _time, _log) = (replication, time, log);
-        (_batches, _singleAttempt, _snapshots) = (Client(handler()), Client(handler()), Client(handler()));
+        _self = new NodeName(node.Name);
+        _secret = secret ?? new PeerSecret(cluster.Secret);
+        _hasTls = hasTls;
+        _options = replication;
+        _time = time;
+        _log = log;
+        _batches = CreateClient(handler());
+        _singleAttempt = CreateClient(handler());
+        _snapshots = CreateClient(handler());
         foreach (var (name, url) in cluster.Voters)
         {
-            SetPeerUrl(new(name), url);
+            SetPeerUrl(new NodeName(name), url);
         }
     }
 
@@ -87,7 +100,7 @@ public sealed partial class PeerClient : IDisposable
             return;
         }
 
-        var link = _peers.GetOrAdd(name, n => new(n, _options, _time));
+        var link = _peers.GetOrAdd(name, peer => new PeerLink(peer, _options, _time));
         if (url.Scheme == Uri.UriSchemeHttp || _hasTls)
         {
             link.Url = url;
@@ -109,16 +122,25 @@ public sealed partial class PeerClient : IDisposable
     /// </param>
     public void Send(Send send, Func<AppendRequest, AppendRequest?> fill, Action<Input> answer, bool fillOnThreadPool = false)
     {
-        if (_peers.GetValueOrDefault(send.To) is not { Url: not null } link || !(send.IsBatch || link.SingleRequests.Wait(0)))
+        if (_peers.GetValueOrDefault(send.To) is not { Url: not null } link)
+        {
+            answer(new RequestFailed(send.To, send.Sequence));
+            return;
+        }
+
+        // A single request takes one of the link's slots, and fails if none is free. SendOnce releases the slot.
+        if (!send.IsBatch && !link.SingleRequests.Wait(0))
         {
             answer(new RequestFailed(send.To, send.Sequence));
             return;
         }
 
         var cancellation = send.IsBatch ? link.BeginBatch() : default;
-        Task<Response?> Exchange() =>
+        var exchange = fillOnThreadPool ? Task.Run(StartExchange, CancellationToken.None) : StartExchange();
+        _ = CompleteExchange(link, send, exchange, answer);
+
+        Task<Response?> StartExchange() =>
             send.IsBatch ? SendBatch(link, (AppendRequest)send.Request, fill, cancellation) : SendOnce(link, send.Request);
-        _ = CompleteExchange(link, send, fillOnThreadPool ? Task.Run(Exchange, CancellationToken.None) : Exchange(), answer);
     }
 
     /// <summary>Null if the peer does not respond within the timeout.</summary>
@@ -131,11 +153,15 @@ public sealed partial class PeerClient : IDisposable
         timeout.CancelAfter(limit);
         try
         {
-            using var request = CreateRequest(HttpMethod.Get, new(url, PeerRoutes.Status));
+            using var request = CreateRequest(HttpMethod.Get, new Uri(url, PeerRoutes.Status));
             using var response = await _singleAttempt.SendAsync(request, timeout.Token);
-            return response.IsSuccessStatusCode && await response.Content.ReadFromJsonAsync<PeerStatus>(timeout.Token) is { } status
-                ? PeerStatusHeaders.Read(status, response.Headers)
-                : null;
+            if (!response.IsSuccessStatusCode)
+            {
+                return null;
+            }
+
+            var status = await response.Content.ReadFromJsonAsync<PeerStatus>(timeout.Token);
+            return status is null ? null : PeerStatusHeaders.Read(status, response.Headers);
         }
         catch (Exception e) when (e is HttpRequestException or IOException or JsonException
             || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
@@ -160,7 +186,7 @@ public sealed partial class PeerClient : IDisposable
         _snapshots.Dispose();
     }
 
-    private static HttpClient Client(HttpMessageHandler handler) => new(handler)
+    private static HttpClient CreateClient(HttpMessageHandler handler) => new(handler)
     {
         // Every exchange has a timeout of its own.
         Timeout = Timeout.InfiniteTimeSpan,
@@ -212,9 +238,14 @@ public sealed partial class PeerClient : IDisposable
     }
 
     private async Task<Response> Exchange(
-        HttpClient client, PeerLink link, Request request, ReadOnlyMemory<byte> bytes, CancellationToken cancellation, BatchSpans? spans = null)
+        HttpClient client,
+        PeerLink link,
+        Request request,
+        ReadOnlyMemory<byte> bytes,
+        CancellationToken cancellation,
+        BatchSpans? spans = null)
     {
-        using var message = CreateRequest(HttpMethod.Post, new(link.Url!, PeerRoutes.For(request)));
+        using var message = CreateRequest(HttpMethod.Post, new Uri(link.Url!, PeerRoutes.For(request)));
         message.Content = new ReadOnlyMemoryContent(bytes);
         message.Headers.TryAddWithoutValidation(PeerLevel.MaxLevelHeader, PeerLevel.Text(request.Header.MaxLevel));
         message.Headers.TryAddWithoutValidation(PeerLevel.LogHeader, PeerLevel.Text(request.Header.Level));
@@ -230,12 +261,21 @@ public sealed partial class PeerClient : IDisposable
         }
 
         var response = WireFormat.DecodeResponse(await answer.Content.ReadAsByteArrayAsync(cancellation));
-        return PeerRoutes.Answers(request, response)
-            ? response with { Header = response.Header with { MaxLevel = PeerLevel.Read(Value(PeerLevel.MaxLevelHeader)), Machine = MachineHeader.Read(Value(MachineHeader.Name)) } }
-            : throw new WireFormatException($"{response.GetType().Name} is no response to {request.GetType().Name}");
+        if (!PeerRoutes.Answers(request, response))
+        {
+            throw new WireFormatException($"{response.GetType().Name} is no response to {request.GetType().Name}");
+        }
 
-        string? Value(string header) => answer.Headers.TryGetValues(header, out var values) ? values.First() : null;
+        var header = response.Header with
+        {
+            MaxLevel = PeerLevel.Read(FirstValue(answer.Headers, PeerLevel.MaxLevelHeader)),
+            Machine = MachineHeader.Read(FirstValue(answer.Headers, MachineHeader.Name)),
+        };
+        return response with { Header = header };
     }
+
+    private static string? FirstValue(HttpResponseHeaders headers, string name) =>
+        headers.TryGetValues(name, out var values) ? values.First() : null;
 
     private HttpRequestMessage CreateRequest(HttpMethod method, Uri url)
     {

@@ -1,6 +1,8 @@
 namespace RestReplicas.Peers;
 
-/// <summary>The newest level that the sender can read, and the cluster's level as the sender knows it. The first release sends neither.</summary>
+/// <summary>
+/// The newest level that the sender can read, and the cluster's level as the sender knows it. The first release sends neither.
+/// </summary>
 internal static class PeerLevel
 {
     public const string MaxLevelHeader = "Replica-Level";
@@ -9,5 +11,6 @@ internal static class PeerLevel
     public static string Text(int level) => level.ToString(CultureInfo.InvariantCulture);
 
     /// <param name="value">The value of a header; null if there was none.</param>
-    public static int Read(string? value) => int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var level) ? level : ClusterLevel.First;
+    public static int Read(string? value) =>
+        int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var level) ? level : ClusterLevel.First;
 }

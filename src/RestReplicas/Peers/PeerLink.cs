@@ -56,7 +56,12 @@ internal sealed class PeerLink
         ResiliencePipelineBuilder Retrying(int retries, TimeSpan delay)
         {
             var pipeline = new ResiliencePipelineBuilder { TimeProvider = time };
-            return retries == 0 ? pipeline : pipeline.AddRetry(new RetryStrategyOptions
+            if (retries == 0)
+            {
+                return pipeline;
+            }
+
+            return pipeline.AddRetry(new RetryStrategyOptions
             {
                 MaxRetryAttempts = retries,
                 BackoffType = DelayBackoffType.Exponential,
@@ -72,7 +77,9 @@ internal sealed class PeerLink
 
     public ResiliencePipeline Batches { get; }
 
-    /// <summary>Retries downloads of snapshots. Attempts have no timeout, because they may take long. The reader must detect a stall.</summary>
+    /// <summary>
+    /// Retries downloads of snapshots. Attempts have no timeout, because they may take long. The reader must detect a stall.
+    /// </summary>
     public ResiliencePipeline Snapshots { get; }
 
     /// <summary>Limits the single requests in progress, and so the cost of a peer that hangs.</summary>

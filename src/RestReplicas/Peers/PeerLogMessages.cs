@@ -11,7 +11,8 @@ internal static partial class PeerLogMessages
     [LoggerMessage(103, LogLevel.Error, "{Peer} at {Url} refuses this node's Cluster:Secret; all nodes of a cluster need the same one")]
     public static partial void PeerRefusesSecret(this ILogger log, NodeName peer, Uri? url);
 
-    [LoggerMessage(104, LogLevel.Error, "{Peer} at {Url} belongs to another cluster: its data does not come from the same bootstrap as this node's")]
+    [LoggerMessage(
+        104, LogLevel.Error, "{Peer} at {Url} belongs to another cluster: its data does not come from the same bootstrap as this node's")]
     public static partial void PeerOfOtherCluster(this ILogger log, NodeName peer, Uri? url);
 
     [LoggerMessage(105, LogLevel.Error, "{Peer} sent a response that this version cannot read: {Reason}")]
@@ -41,6 +42,7 @@ internal static partial class PeerLogMessages
     [LoggerMessage(113, LogLevel.Error, "Refused a connection to the peer listener: {Remote} {Reason}")]
     public static partial void CertificateRefused(this ILogger log, string remote, string reason);
 
-    [LoggerMessage(114, LogLevel.Warning, "{Peer} reports the URL {Url}, but this node has no Tls:Authority, so it continues to use {Known}")]
+    [LoggerMessage(
+        114, LogLevel.Warning, "{Peer} reports the URL {Url}, but this node has no Tls:Authority, so it continues to use {Known}")]
     public static partial void PeerNeedsTls(this ILogger log, NodeName peer, string url, Uri? known);
 }

@@ -17,14 +17,28 @@ internal static class PeerRoutes
     public static string Snapshot(Guid id) => $"{Snapshots}{id:N}";
 
     /// <summary>Null if the path is not that of a snapshot.</summary>
-    public static Guid? SnapshotAt(string? path) =>
-        path?.StartsWith(Snapshots, StringComparison.Ordinal) == true && Guid.TryParseExact(path.AsSpan(Snapshots.Length), "N", out var id) ? id : null;
+    public static Guid? SnapshotAt(string? path)
+    {
+        if (path is null || !path.StartsWith(Snapshots, StringComparison.Ordinal))
+        {
+            return null;
+        }
+
+        return Guid.TryParseExact(path.AsSpan(Snapshots.Length), "N", out var id) ? id : null;
+    }
 
     public static string Entry(Position position) => $"{Entries}{position}";
 
     /// <summary>Null if the path is not that of an entry.</summary>
-    public static Position? EntryAt(string? path) =>
-        path?.StartsWith(Entries, StringComparison.Ordinal) == true && Position.TryParse(path.AsSpan(Entries.Length), out var position) ? position : null;
+    public static Position? EntryAt(string? path)
+    {
+        if (path is null || !path.StartsWith(Entries, StringComparison.Ordinal))
+        {
+            return null;
+        }
+
+        return Position.TryParse(path.AsSpan(Entries.Length), out var position) ? position : null;
+    }
 
     public static string For(Request request) => request switch
     {

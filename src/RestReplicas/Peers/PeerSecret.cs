@@ -8,8 +8,8 @@ namespace RestReplicas.Peers;
 /// hash, because a secret may have characters that a header cannot contain.
 /// </summary>
 /// <remarks>
-/// While the secret is being replaced, some nodes know only the previous one, and others may know only the new one. Nodes that know both
-/// send both, and accept either. The previous one is in the header that all versions read.
+/// While the secret is being replaced, some nodes know only the previous secret, and others may know only the new secret. Nodes that know
+/// both send both, and accept either. The previous secret is in the header that all versions read.
 /// </remarks>
 internal sealed class PeerSecret(Func<(string? Current, string? Previous)> secrets)
 {
@@ -39,7 +39,8 @@ internal sealed class PeerSecret(Func<(string? Current, string? Previous)> secre
     /// <inheritdoc cref="IsShownIn"/>
     public bool Matches(StringValues shown)
     {
-        var (sent, (current, previous)) = (shown.Count == 1 ? shown[0] ?? "" : "", Hashes());
+        var sent = shown is [{ } single] ? single : "";
+        var (current, previous) = Hashes();
         return AreEqual(sent, current) | (previous is not null && AreEqual(sent, previous));
     }
 
@@ -53,10 +54,22 @@ internal sealed class PeerSecret(Func<(string? Current, string? Previous)> secre
         }
     }
 
-    private (string Current, string? Previous) Hashes() => secrets() is var (current, previous) ? (Hash(current) ?? "none", Hash(previous)) : default;
+    private (string Current, string? Previous) Hashes()
+    {
+        var (current, previous) = secrets();
+        return (Hash(current) ?? "none", Hash(previous));
+    }
 
-    private string? Hash(string? secret) => string.IsNullOrEmpty(secret) ? null
-        : _hashes.GetOrAdd(secret, text => Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(text))));
+    private string? Hash(string? secret)
+    {
+        if (string.IsNullOrEmpty(secret))
+        {
+            return null;
+        }
 
-    private static bool AreEqual(string sent, string hash) => CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes(sent), Encoding.UTF8.GetBytes(hash));
+        return _hashes.GetOrAdd(secret, text => Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(text))));
+    }
+
+    private static bool AreEqual(string sent, string hash) =>
+        CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes(sent), Encoding.UTF8.GetBytes(hash));
 }

@@ -47,8 +47,8 @@ public sealed record PeerStatus(string Name) : NodeReport(Name)
     public string? Origin { get; init; }
 
     /// <summary>
-    /// Time since the node last knew a leader of its cluster; null if it has known none since its start. In a restored cluster: zero if the cluster
-    /// has ever had a leader, otherwise null.
+    /// Time since the node last knew a leader of its cluster; null if it has known none since its start. In a restored cluster: zero if the
+    /// cluster has ever had a leader, otherwise null.
     /// </summary>
     [JsonIgnore]
     public TimeSpan? LeaderAgo { get; init; }

@@ -5,7 +5,9 @@ namespace RestReplicas.Peers;
 /// <summary>The members of <see cref="PeerStatus"/> that are sent in headers.</summary>
 public static class PeerStatusHeaders
 {
-    /// <summary>The leader of a restored cluster also sends this header with every request, so that its followers record the cluster's origin.</summary>
+    /// <summary>
+    /// The leader of a restored cluster also sends this header with every request, so that its followers record the cluster's origin.
+    /// </summary>
     public const string RestoredFromHeader = "Replica-Restored-From";
 
     private const string NameHeader = "Replica-Cluster-Name";
@@ -28,9 +30,7 @@ public static class PeerStatusHeaders
         headers[OriginHeader] = status.Origin;
         headers[LeaderAgoHeader] = status.LeaderAgo?.TotalMilliseconds.ToString("F0", CultureInfo.InvariantCulture);
         headers[ReplacedByHeader] = status.ReplacedBy?.ToString();
-
-        // JSON escapes the characters that a header cannot contain.
-        headers[WarningsHeader] = status.Warnings.Count > 0 && JsonSerializer.Serialize(status.Warnings) is { Length: <= MaxWarningsLength } json ? json : null;
+        headers[WarningsHeader] = FormatWarnings(status.Warnings);
     }
 
     public static PeerStatus Read(PeerStatus status, HttpResponseHeaders headers) => status with
@@ -61,11 +61,29 @@ public static class PeerStatusHeaders
     private static string? Value(HttpResponseHeaders headers, string name) =>
         headers.TryGetValues(name, out var values) ? string.Join(", ", values) : null;
 
+    /// <summary>Returns null if there are no warnings, or if they are too long.</summary>
+    private static string? FormatWarnings(IReadOnlyList<string> warnings)
+    {
+        if (warnings.Count == 0)
+        {
+            return null;
+        }
+
+        // JSON escapes the characters that a header cannot contain.
+        var json = JsonSerializer.Serialize(warnings);
+        return json.Length <= MaxWarningsLength ? json : null;
+    }
+
     private static string[] ReadWarnings(string? json)
     {
+        if (json is null)
+        {
+            return [];
+        }
+
         try
         {
-            return json is null ? [] : JsonSerializer.Deserialize<string[]>(json) ?? [];
+            return JsonSerializer.Deserialize<string[]>(json) ?? [];
         }
         catch (JsonException)
         {

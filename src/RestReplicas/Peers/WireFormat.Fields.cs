@@ -18,11 +18,14 @@ internal static partial class WireFormat
         writer.Long(header.Term.Value);
     }
 
-    private static Header ReadHeader(ByteReader reader) => new(
-        ReadName(reader),
-        new(ReadGuid(reader)),
-        reader.Flag() ? new ClusterId(ReadGuid(reader)) : null,
-        new(reader.Natural()));
+    private static Header ReadHeader(ByteReader reader)
+    {
+        var from = ReadName(reader);
+        var disk = new DiskId(ReadGuid(reader));
+        ClusterId? cluster = reader.Flag() ? new ClusterId(ReadGuid(reader)) : null;
+        var term = new Term(reader.Natural());
+        return new Header(from, disk, cluster, term);
+    }
 
     private static NodeName ReadName(ByteReader reader)
     {
@@ -47,7 +50,15 @@ internal static partial class WireFormat
         writer.Long(value.At.Wall);
     }
 
-    private static Stamp ReadStamp(ByteReader reader) => new((ulong)reader.Long(), new(new(reader.Long()), reader.Long()));
+    private static Stamp ReadStamp(ByteReader reader)
+    {
+        var nonce = (ulong)reader.Long();
+        var clock = ReadDuration(reader);
+        var wall = reader.Long();
+        return new Stamp(nonce, new Moment(clock, wall));
+    }
+
+    private static TimeSpan ReadDuration(ByteReader reader) => TimeSpan.FromTicks(reader.Long());
 
     private static void Write(ByteWriter writer, NodeAddress value)
     {
@@ -91,7 +102,8 @@ internal static partial class WireFormat
         }
     }
 
-    private static StateDigest? ReadStateDigest(ByteReader reader) => reader.Flag() ? new(reader.Natural(), ReadDigest(reader)) : null;
+    private static StateDigest? ReadStateDigest(ByteReader reader) =>
+        reader.Flag() ? new StateDigest(reader.Natural(), ReadDigest(reader)) : null;
 
     private static void Write(ByteWriter writer, Digest value)
     {
@@ -102,8 +114,10 @@ internal static partial class WireFormat
 
     private static Digest ReadDigest(ByteReader reader)
     {
-        var (version, low, high) = (reader.Int(), (ulong)reader.Long(), (ulong)reader.Long());
-        return new(version, new(high, low));
+        var version = reader.Int();
+        var low = (ulong)reader.Long();
+        var high = (ulong)reader.Long();
+        return new Digest(version, new UInt128(high, low));
     }
 
     private static void Write(ByteWriter writer, Entry entry)
@@ -115,11 +129,18 @@ internal static partial class WireFormat
         writer.Blob(entry.Payload.Span);
     }
 
-    /// <summary>Accepts entries of unknown kinds: the node must stop when it applies one. If they were refused here, they would be sent again forever.</summary>
+    /// <summary>
+    /// Accepts entries of unknown kinds: the node must stop when it applies such an entry. An entry that was refused here would be sent
+    /// again forever.
+    /// </summary>
     private static Entry ReadEntry(ByteReader reader)
     {
-        var (position, kind, timestamp, checksum) = (reader.Position(), (EntryKind)reader.Byte(), reader.Long(), (uint)reader.Int());
-        var entry = new Entry(position, kind, timestamp, reader.Blob(), checksum);
+        var position = reader.Position();
+        var kind = (EntryKind)reader.Byte();
+        var timestamp = reader.Long();
+        var checksum = (uint)reader.Int();
+        var payload = reader.Blob();
+        var entry = new Entry(position, kind, timestamp, payload, checksum);
         return entry.IsIntact ? entry : throw new WireFormatException($"entry {position}, whose checksum is wrong");
     }
 }

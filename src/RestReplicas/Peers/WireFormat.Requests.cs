@@ -23,19 +23,7 @@ internal static partial class WireFormat
                 Write(writer, append);
                 break;
             case VoteRequest vote:
-                writer.Flag(vote.PreVote);
-                writer.Position(vote.Last);
-                writer.Flag(vote.Ordered);
-                writer.Flag(vote.Bootstrap is not null);
-                if (vote.Bootstrap is { } names)
-                {
-                    writer.Int(names.Count);
-                    foreach (var name in names)
-                    {
-                        writer.Text(name.Value);
-                    }
-                }
-
+                Write(writer, vote);
                 break;
             case AnnounceRequest announce:
                 Write(writer, announce.Address);
@@ -57,7 +45,7 @@ internal static partial class WireFormat
         Kind.Vote => ReadVote(reader),
         Kind.ReadIndex => new ReadIndexRequest(ReadHeader(reader)),
         Kind.Announce => new AnnounceRequest(ReadHeader(reader), ReadAddress(reader)),
-        Kind.Transfer => new TransferRequest(ReadHeader(reader), reader.Position(), ReadStamp(reader), new(reader.Long())),
+        Kind.Transfer => new TransferRequest(ReadHeader(reader), reader.Position(), ReadStamp(reader), ReadDuration(reader)),
         _ => throw new WireFormatException($"a request of unknown kind {(byte)kind}"),
     });
 
@@ -110,11 +98,15 @@ internal static partial class WireFormat
 
     private static AppendRequest ReadAppend(ByteReader reader)
     {
-        var (header, leader, previous, commit) = (ReadHeader(reader), ReadAddress(reader), reader.Position(), reader.Natural());
-        Echo? echo = reader.Flag() ? new Echo(ReadStamp(reader), new(reader.Long())) : null;
+        var header = ReadHeader(reader);
+        var leader = ReadAddress(reader);
+        var previous = reader.Position();
+        var commit = reader.Natural();
+        Echo? echo = reader.Flag() ? new Echo(ReadStamp(reader), ReadDuration(reader)) : null;
         var token = reader.Flag() ? reader.Text() : null;
         var offer = reader.Flag() ? new SnapshotOffer(ReadSnapshot(reader), reader.Flag(), reader.Flag()) : null;
-        var (mismatch, quiet) = (ReadStateDigest(reader), reader.Flag());
+        var mismatch = ReadStateDigest(reader);
+        var quiet = reader.Flag();
         var entries = new Entry[reader.Count()];
         var before = previous;
         for (var i = 0; i < entries.Length; i++)
@@ -129,18 +121,43 @@ internal static partial class WireFormat
             before = entry.Position;
         }
 
-        return new(header, leader, previous, entries, commit, echo, token, offer, mismatch, quiet);
+        return new AppendRequest(header, leader, previous, entries, commit, echo, token, offer, mismatch, quiet);
+    }
+
+    private static void Write(ByteWriter writer, VoteRequest vote)
+    {
+        writer.Flag(vote.PreVote);
+        writer.Position(vote.Last);
+        writer.Flag(vote.Ordered);
+        writer.Flag(vote.Bootstrap is not null);
+        if (vote.Bootstrap is { } names)
+        {
+            writer.Int(names.Count);
+            foreach (var name in names)
+            {
+                writer.Text(name.Value);
+            }
+        }
     }
 
     private static VoteRequest ReadVote(ByteReader reader)
     {
-        var (header, preVote, last, ordered) = (ReadHeader(reader), reader.Flag(), reader.Position(), reader.Flag());
-        NodeName[]? bootstrap = reader.Flag() ? new NodeName[reader.Count()] : null;
-        for (var i = 0; i < bootstrap?.Length; i++)
+        var header = ReadHeader(reader);
+        var preVote = reader.Flag();
+        var last = reader.Position();
+        var ordered = reader.Flag();
+        var bootstrap = reader.Flag() ? ReadNames(reader) : null;
+        return new VoteRequest(header, preVote, last, bootstrap, ordered);
+    }
+
+    private static NodeName[] ReadNames(ByteReader reader)
+    {
+        var names = new NodeName[reader.Count()];
+        for (var i = 0; i < names.Length; i++)
         {
-            bootstrap[i] = ReadName(reader);
+            names[i] = ReadName(reader);
         }
 
-        return new(header, preVote, last, bootstrap, ordered);
+        return names;
     }
 }

@@ -62,14 +62,15 @@ internal static partial class WireFormat
     /// <summary>Throws <see cref="WireFormatException"/>.</summary>
     public static Response DecodeResponse(ReadOnlyMemory<byte> message) => Decode<Response>(message, (kind, reader) =>
     {
-        var (header, wall) = (ReadHeader(reader), reader.Long());
+        var header = ReadHeader(reader);
+        var wall = reader.Long();
         return kind switch
         {
             Kind.Refused => new RefusedResponse(header, wall, Known((RequestRefusal)reader.Byte())),
             Kind.Appended => new AppendResponse(
                 header, wall, reader.Flag(), reader.Position(), ReadStamp(reader), ReadAddress(reader), ReadState(reader)),
             Kind.Voted => new VoteResponse(
-                header, wall, reader.Flag(), ReadRefusal(reader), new(reader.Long()), reader.Flag(), reader.Flag()),
+                header, wall, reader.Flag(), ReadRefusal(reader), ReadDuration(reader), reader.Flag(), reader.Flag()),
             Kind.ReadAt => new ReadIndexResponse(header, wall, ReadIndex(reader)),
             Kind.Announced => reader.Flag()
                 ? new AnnounceResponse(header, wall, ReadName(reader), ReadAddress(reader))
@@ -79,8 +80,11 @@ internal static partial class WireFormat
         };
     });
 
-    private static VoteRefusal? ReadRefusal(ByteReader reader) =>
-        reader.Byte() is var value && value == Granted ? null : Known((VoteRefusal)value);
+    private static VoteRefusal? ReadRefusal(ByteReader reader)
+    {
+        var value = reader.Byte();
+        return value == Granted ? null : Known((VoteRefusal)value);
+    }
 
     private static long? ReadIndex(ByteReader reader)
     {
