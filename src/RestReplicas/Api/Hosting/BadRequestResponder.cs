@@ -26,15 +26,7 @@ public sealed class BadRequestResponder(IServiceProvider services) : IObserver<K
             && request.Get<IBadRequestExceptionFeature>()?.Error is BadHttpRequestException fault
             && request.Get<IHttpResponseFeature>() is { HasStarted: false })
         {
-            // Kestrel has no stream for the body yet, so it is written after the headers, into the connection.
-            using var body = new MemoryStream();
-            var context = new DefaultHttpContext(new FeatureCollection(request)) { RequestServices = services, Response = { Body = body } };
-            context.Response.Headers.Connection = "close";
-            context.Response.Headers[ReplicaHeaders.NodeName] = services.GetRequiredService<Node>().Status.Name.Value;
-            _ = Problems.Of(fault).ExecuteAsync(context);
-            _ = request.GetRequiredFeature<IHttpResponseBodyFeature>().StartAsync();
-            var content = HttpMethods.IsHead(context.Request.Method) ? [] : body.ToArray();
-            _ = request.GetRequiredFeature<IConnectionTransportFeature>().Transport.Output.WriteAsync(content).AsTask();
+            Respond(request, fault);
         }
     }
 
@@ -44,5 +36,18 @@ public sealed class BadRequestResponder(IServiceProvider services) : IObserver<K
 
     public void OnError(Exception error)
     {
+    }
+
+    private void Respond(IFeatureCollection request, BadHttpRequestException fault)
+    {
+        // Kestrel has no stream for the body yet, so the body is written into the connection, after the headers.
+        using var body = new MemoryStream();
+        var context = new DefaultHttpContext(new FeatureCollection(request)) { RequestServices = services, Response = { Body = body } };
+        context.Response.Headers.Connection = "close";
+        context.Response.Headers[ReplicaHeaders.NodeName] = services.GetRequiredService<Node>().Status.Name.Value;
+        _ = Problems.Of(fault).ExecuteAsync(context);
+        _ = request.GetRequiredFeature<IHttpResponseBodyFeature>().StartAsync();
+        var content = HttpMethods.IsHead(context.Request.Method) ? [] : body.ToArray();
+        _ = request.GetRequiredFeature<IConnectionTransportFeature>().Transport.Output.WriteAsync(content).AsTask();
     }
 }

@@ -30,9 +30,9 @@ public sealed class ConnectionListenerFactory : IConnectionListenerFactory
         IOptions<SocketTransportOptions> options, LimitOptions limits, WriteOptions writes, ILoggerFactory logs)
     {
         options.Value.CreateBoundListenSocket = CreateListenSocket;
-        _transport = new(options, logs);
+        _transport = new SocketTransportFactory(options, logs);
         _addCloseHeader = AddCloseHeader;
-        Clients = new(limits.Connections > 0 ? limits.Connections : OpenFiles.MaxConnections(writes.RelayConnections));
+        Clients = new ConnectionLimit(limits.Connections > 0 ? limits.Connections : OpenFiles.MaxConnections(writes.RelayConnections));
     }
 
     public ConnectionLimit Clients { get; }
@@ -46,7 +46,8 @@ public sealed class ConnectionListenerFactory : IConnectionListenerFactory
     public async ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default)
     {
         var listener = await _transport.BindAsync(endpoint, cancellationToken);
-        return new Listener(this, Peers.HasListener(endpoint) ? Peers : Clients, listener, new ListenSocket(_listenSockets[endpoint]));
+        var limit = Peers.HasListener(endpoint) ? Peers : Clients;
+        return new Listener(this, limit, listener, new ListenSocket(_listenSockets[endpoint]));
     }
 
     /// <summary>

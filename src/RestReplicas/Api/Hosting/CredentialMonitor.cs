@@ -5,27 +5,37 @@ using RestReplicas.Replication;
 namespace RestReplicas.Api.Hosting;
 
 /// <summary>
-/// Loads keys, certificates and secrets again when their files change, and warns about files that cannot be used and certificates that expire
-/// soon. Reading the files notices every kind of change: in place, by rename, and behind the symlinks of container secrets.
+/// Loads keys, certificates and secrets again when their files change, and warns about files that cannot be used and certificates that
+/// expire soon. Reading the files notices every kind of change: in place, by rename, and behind the symlinks of container secrets.
 /// </summary>
 internal sealed class CredentialMonitor(NodeCredentials credentials, Node node, KeysFile keys) : BackgroundService
 {
     /// <summary>The time between two reads of the files. New content is used when it is found twice in a row, so within a second.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(0.5);
 
-    /// <summary>How long before its expiry a certificate causes a warning. One of 90 days is normally renewed earlier, when 30 are left.</summary>
+    /// <summary>
+    /// How long before its expiry a certificate causes a warning. A certificate for 90 days is normally renewed earlier, when 30 days are
+    /// left.
+    /// </summary>
     private static readonly TimeSpan WarnBefore = TimeSpan.FromDays(14);
 
-    /// <summary>Certificates of less than 70 days cause the warning when this part of their lifetime is left. They are normally renewed at a third.</summary>
+    /// <summary>
+    /// A certificate for less than 70 days causes the warning when this part of its lifetime is left. It is normally renewed when a third
+    /// is left.
+    /// </summary>
     private const double WarnBeforePart = 0.2;
 
     private void Poll()
     {
         credentials.Refresh();
         node.Warnings.Set("keys", keys.Refresh());
-        node.Warnings.Set("credential-files", credentials.Problems.ToList() is { Count: > 0 } problems
-            ? $"{string.Join(' ', problems)} The previous content stays in use." : null);
-        node.Warnings.Set("credentials", string.Join(' ', credentials.FindAdvice()) is { Length: > 0 } advice ? advice : null);
+
+        var problems = credentials.Problems.ToList();
+        var fileWarning = problems.Count > 0 ? $"{string.Join(' ', problems)} The previous content stays in use." : null;
+        node.Warnings.Set("credential-files", fileWarning);
+
+        var advice = string.Join(' ', credentials.FindAdvice());
+        node.Warnings.Set("credentials", advice.Length > 0 ? advice : null);
         node.Warnings.Set("forwarding", credentials.ForwardingProblem);
         foreach (var (name, expires, lifetime) in credentials.Certificates)
         {
@@ -54,8 +64,16 @@ internal sealed class CredentialMonitor(NodeCredentials credentials, Node node, 
             "peers" => ("The certificate that peers see", "Tls:PeerCertificate"),
             _ => ("The peers' certificate authority", "Tls:Authority"),
         };
-        return left <= TimeSpan.Zero ? $"{whose} expired at {CertificateErrors.At(expires)}. Replace the file of {setting}: no restart is needed."
-            : left < WarnBefore && left < lifetime * WarnBeforePart ? $"{whose} expires at {CertificateErrors.At(expires)}. Replace the file of {setting} by then: no restart is needed."
-            : null;
+        if (left <= TimeSpan.Zero)
+        {
+            return $"{whose} expired at {CertificateErrors.At(expires)}. Replace the file of {setting}: no restart is needed.";
+        }
+
+        if (left < WarnBefore && left < lifetime * WarnBeforePart)
+        {
+            return $"{whose} expires at {CertificateErrors.At(expires)}. Replace the file of {setting} by then: no restart is needed.";
+        }
+
+        return null;
     }
 }

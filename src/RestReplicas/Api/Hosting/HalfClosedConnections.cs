@@ -7,9 +7,9 @@ using RestReplicas.Api.Limits;
 namespace RestReplicas.Api.Hosting;
 
 /// <summary>
-/// Keeps connections open for a few seconds after the client has closed its sending half, as ncat and socat do when their input ends. Kestrel would
-/// close them immediately, without a response to the last request. HTTP/2 needs no such delay: it marks the end of each request, and many requests
-/// share a connection.
+/// Keeps connections open for a few seconds after the client has closed its sending half, as ncat and socat do when their input ends.
+/// Kestrel would close them immediately, without a response to the last request. HTTP/2 needs no such delay: it marks the end of each
+/// request, and many requests share a connection.
 /// </summary>
 public static class HalfClosedConnections
 {
@@ -17,7 +17,8 @@ public static class HalfClosedConnections
 
     public static void Configure(ListenOptions listener) => listener.Use(next => async connection =>
     {
-        var isHttp2 = connection.Features.Get<ITlsApplicationProtocolFeature>() is { } tls && tls.ApplicationProtocol.Span.SequenceEqual("h2"u8);
+        var tls = connection.Features.Get<ITlsApplicationProtocolFeature>();
+        var isHttp2 = tls is not null && tls.ApplicationProtocol.Span.SequenceEqual("h2"u8);
         using var gone = new CancellationTokenSource();
         await using var closing = connection.ConnectionClosed.Register(() => gone.CancelAfter(isHttp2 ? TimeSpan.Zero : Grace));
         connection.ConnectionClosed = gone.Token;
@@ -29,15 +30,17 @@ public static class HalfClosedConnections
 }
 
 /// <summary>
-/// Takes turns with other connections, and reports the end of the input only after everything before it was read. Otherwise Kestrel would treat a
-/// complete body as cut off if the client has closed its sending half.
+/// Takes turns with other connections, and reports the end of the input only after everything before it was read. Otherwise Kestrel would
+/// treat a complete body as cut off if the client has closed its sending half.
 /// </summary>
 internal sealed class ClientPipeReader(PipeReader input) : PipeReader
 {
     /// <summary>The number of bytes in a full read: what Kestrel reads in one turn if more has arrived.</summary>
     private const int FullRead = 4096;
 
-    /// <summary>After this many full reads, other connections get a turn, because reads run inline and Kestrel reads even a refused body to its end.</summary>
+    /// <summary>
+    /// After this many full reads, other connections get a turn, because reads run inline and Kestrel reads even a refused body to its end.
+    /// </summary>
     private const int FullReadsPerTurn = 16;
 
     private SequencePosition _examined;
@@ -54,7 +57,11 @@ internal sealed class ClientPipeReader(PipeReader input) : PipeReader
         }
 
         var result = await input.ReadAsync(cancellationToken);
-        _fullReads += result.Buffer.Length < FullRead ? 0 : 1;
+        if (result.Buffer.Length >= FullRead)
+        {
+            _fullReads++;
+        }
+
         return WithoutEnd(result);
     }
 
@@ -77,6 +84,9 @@ internal sealed class ClientPipeReader(PipeReader input) : PipeReader
 
     public override void Complete(Exception? exception = null) => input.Complete(exception);
 
-    private ReadResult WithoutEnd(ReadResult result) =>
-        result.IsCompleted && !result.Buffer.IsEmpty && !result.Buffer.End.Equals(_examined) ? new(result.Buffer, result.IsCanceled, isCompleted: false) : result;
+    private ReadResult WithoutEnd(ReadResult result)
+    {
+        var endsAfterNewBytes = result.IsCompleted && !result.Buffer.IsEmpty && !result.Buffer.End.Equals(_examined);
+        return endsAfterNewBytes ? new ReadResult(result.Buffer, result.IsCanceled, isCompleted: false) : result;
+    }
 }

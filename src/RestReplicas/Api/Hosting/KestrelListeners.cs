@@ -24,17 +24,7 @@ internal static class KestrelListeners
             Listen(kestrel, address, listener =>
             {
                 connections.Clients.Configure(listener);
-                if (ListenAddress.IsTls(address))
-                {
-                    listener.Use(WrongProtocol.RefuseWithoutTls);
-                    listener.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = _ => new(credentials.FromClients()) });
-                }
-                else
-                {
-                    listener.Use(WrongProtocol.RefuseHttp2(kestrel.Limits.KeepAliveTimeout));
-                }
-
-                HalfClosedConnections.Configure(listener);
+                ConfigureForClients(kestrel, listener, address, credentials);
             });
         }
 
@@ -44,16 +34,40 @@ internal static class KestrelListeners
             Listen(kestrel, address, listener =>
             {
                 connections.Peers.Configure(listener);
-                listener.Use(next => connection => ServePeer(connection, next, kestrel.ApplicationServices.GetRequiredService<Node>()));
-                listener.Protocols = HttpProtocols.Http1;
-                if (ListenAddress.IsTls(address))
+                ConfigureForPeers(kestrel.ApplicationServices, listener, address, credentials, refusals);
+            });
+        }
+    }
+
+    private static void ConfigureForClients(KestrelServerOptions kestrel, ListenOptions listener, Uri address, NodeCredentials credentials)
+    {
+        if (ListenAddress.IsTls(address))
+        {
+            listener.Use(WrongProtocol.RefuseWithoutTls);
+            listener.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = _ => ValueTask.FromResult(credentials.FromClients()) });
+        }
+        else
+        {
+            listener.Use(WrongProtocol.RefuseHttp2(kestrel.Limits.KeepAliveTimeout));
+        }
+
+        HalfClosedConnections.Configure(listener);
+    }
+
+    private static void ConfigureForPeers(
+        IServiceProvider services, ListenOptions listener, Uri address, NodeCredentials credentials, PeerRefusals refusals)
+    {
+        listener.Use(next => connection => ServePeer(connection, next, services.GetRequiredService<Node>()));
+        listener.Protocols = HttpProtocols.Http1;
+        if (ListenAddress.IsTls(address))
+        {
+            listener.UseHttps(new TlsHandshakeCallbackOptions
+            {
+                OnConnection = handshake =>
                 {
-                    listener.UseHttps(new TlsHandshakeCallbackOptions
-                    {
-                        OnConnection = handshake => new(credentials.FromPeers(
-                            refusal => Report(kestrel.ApplicationServices, refusals, handshake.Connection.RemoteEndPoint, refusal))),
-                    });
-                }
+                    var tls = credentials.FromPeers(refusal => Report(services, refusals, handshake.Connection.RemoteEndPoint, refusal));
+                    return ValueTask.FromResult(tls);
+                },
             });
         }
     }

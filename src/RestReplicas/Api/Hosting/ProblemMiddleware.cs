@@ -22,7 +22,8 @@ public static partial class ProblemMiddleware
         try
         {
             await next(context);
-            if (context.Response is { HasStarted: false, StatusCode: >= StatusCodes.Status400BadRequest, ContentLength: null, ContentType: null })
+            var response = context.Response;
+            if (response is { HasStarted: false, StatusCode: >= StatusCodes.Status400BadRequest, ContentLength: null, ContentType: null })
             {
                 await Answer(context);
             }
@@ -33,11 +34,12 @@ public static partial class ProblemMiddleware
             context.Response.Headers.Connection = "close";
             await Problems.Of(e).ExecuteAsync(context);
         }
-        catch (OperationCanceledException) when (!context.Response.HasStarted && ApiKey.Of(context) is { Revoked.IsCancellationRequested: true })
+        catch (OperationCanceledException) when (!context.Response.HasStarted && IsKeyRevoked(context))
         {
-            await (context.Features.Get<Attempts>() is { MayHaveWritten: true }
+            var problem = context.Features.Get<Attempts>() is { MayHaveWritten: true }
                 ? Problems.OutcomeUnknown(null, "The key was revoked or changed while the leader had the write.")
-                : Problems.KeyEnded()).ExecuteAsync(context);
+                : Problems.KeyEnded();
+            await problem.ExecuteAsync(context);
         }
         catch (Exception e) when (context.RequestAborted.IsCancellationRequested && e is OperationCanceledException or IOException)
         {
@@ -52,10 +54,13 @@ public static partial class ProblemMiddleware
         }
     }
 
+    private static bool IsKeyRevoked(HttpContext context) => ApiKey.Of(context) is { Revoked.IsCancellationRequested: true };
+
     /// <summary>Completes an error response that has no body yet.</summary>
     private static Task Answer(HttpContext context)
     {
-        var (request, response) = (context.Request, context.Response);
+        var request = context.Request;
+        var response = context.Response;
         if (HttpMethods.IsOptions(request.Method) && response.StatusCode == StatusCodes.Status405MethodNotAllowed)
         {
             // OPTIONS returns the methods of the route (RFC 9110 §9.3.7).
@@ -69,11 +74,20 @@ public static partial class ProblemMiddleware
 
     private static Problem Of(HttpRequest request, HttpResponse response) => response.StatusCode switch
     {
-        StatusCodes.Status404NotFound => Problems.NotFound($"There is no such route. /swagger lists them all.{RouteHints.OfPath(request.Path)}"),
-        StatusCodes.Status405MethodNotAllowed => Problems.MethodNotAllowed(
-            $"{request.Method} is not allowed here{(response.Headers.Allow is [{ } allowed] ? $", only {allowed}" : "")}. /swagger lists all routes.{RouteHints.OfMethod(request.Method, request.Path)}"),
+        StatusCodes.Status404NotFound => NoSuchRoute(request),
+        StatusCodes.Status405MethodNotAllowed => MethodNotAllowed(request, response),
         var status => Problems.InvalidRequest(status, "The request cannot be answered as it is."),
     };
+
+    private static Problem NoSuchRoute(HttpRequest request) =>
+        Problems.NotFound($"There is no such route. /swagger lists them all.{RouteHints.OfPath(request.Path)}");
+
+    private static Problem MethodNotAllowed(HttpRequest request, HttpResponse response)
+    {
+        var onlyAllowed = response.Headers.Allow is [{ } allowed] ? $", only {allowed}" : "";
+        var hint = RouteHints.OfMethod(request.Method, request.Path);
+        return Problems.MethodNotAllowed($"{request.Method} is not allowed here{onlyAllowed}. /swagger lists all routes.{hint}");
+    }
 
     [LoggerMessage(LogLevel.Error, "{Method} {Path} failed with an unhandled exception")]
     private static partial void LogUnhandledException(ILogger log, Exception e, string method, string path);

@@ -8,19 +8,33 @@ namespace RestReplicas.Api.Hosting;
 /// <summary>Traces requests for documents: those that their clients trace, and some of the others.</summary>
 internal sealed class RequestTracing(string node, int perSecond)
 {
-    /// <summary>The maximum number of clients' traces per second that a node takes part in, so that no client can flood the collector.</summary>
+    /// <summary>
+    /// The maximum number of clients' traces per second that a node takes part in, so that no client can flood the collector.
+    /// </summary>
     private const int MaxOfClients = 100;
 
     private readonly TokenBucketRateLimiter _ofClients = PerSecond(MaxOfClients);
     private readonly TokenBucketRateLimiter? _own = perSecond > 0 ? PerSecond(perSecond) : null;
 
-    public Task Serve(HttpContext context, RequestDelegate next) =>
-        context.Request.Path.StartsWithSegments("/v1") && IsTraced(context.Request, out var parent) ? Trace(context, next, parent) : next(context);
+    public Task Serve(HttpContext context, RequestDelegate next)
+    {
+        if (context.Request.Path.StartsWithSegments("/v1") && IsTraced(context.Request, out var parent))
+        {
+            return Trace(context, next, parent);
+        }
 
-    private bool IsTraced(HttpRequest request, out ActivityContext parent) =>
-        ActivityContext.TryParse(request.Headers.TraceParent, null, isRemote: true, out parent)
-            ? parent.TraceFlags.HasFlag(ActivityTraceFlags.Recorded) && Take(_ofClients)
-            : _own is not null && Take(_own);
+        return next(context);
+    }
+
+    private bool IsTraced(HttpRequest request, out ActivityContext parent)
+    {
+        if (ActivityContext.TryParse(request.Headers.TraceParent, traceState: null, isRemote: true, out parent))
+        {
+            return parent.TraceFlags.HasFlag(ActivityTraceFlags.Recorded) && Take(_ofClients);
+        }
+
+        return _own is not null && Take(_own);
+    }
 
     /// <summary>Traces a request, without text that a client made up: no path, and the name of a collection only if it is valid.</summary>
     private async Task Trace(HttpContext context, RequestDelegate next, ActivityContext parent)
@@ -59,7 +73,7 @@ internal sealed class RequestTracing(string node, int perSecond)
         }
     }
 
-    private static TokenBucketRateLimiter PerSecond(int count) => new(new()
+    private static TokenBucketRateLimiter PerSecond(int count) => new(new TokenBucketRateLimiterOptions
     {
         TokenLimit = count,
         TokensPerPeriod = count,
@@ -80,10 +94,13 @@ public static class RequestTracingSetup
     /// <summary>Traces requests if <c>Traces:To</c> is set. Otherwise adds nothing.</summary>
     public static WebApplication UseTraces(this WebApplication app)
     {
-        var (options, node) = (app.Services.GetRequiredService<TracingOptions>(), app.Services.GetRequiredService<NodeOptions>());
+        var options = app.Services.GetRequiredService<TracingOptions>();
+        var node = app.Services.GetRequiredService<NodeOptions>();
         if (options.To is { } to)
         {
-            var exporter = new TraceExporter(to, app.Services.GetRequiredService<ClusterOptions>(), node, app.Services.GetRequiredService<ILogger<TraceExporter>>());
+            var cluster = app.Services.GetRequiredService<ClusterOptions>();
+            var log = app.Services.GetRequiredService<ILogger<TraceExporter>>();
+            var exporter = new TraceExporter(to, cluster, node, log);
             app.Lifetime.ApplicationStopped.Register(exporter.Dispose);
             app.Use(new RequestTracing(node.Name, options.PerSecond).Serve);
         }

@@ -2,19 +2,28 @@ using RestReplicas.Api.Http;
 
 namespace RestReplicas.Api.Hosting;
 
-/// <summary>Suggests the route that a client may have meant by an unknown path or method. Each hint is empty, or a space and a sentence.</summary>
+/// <summary>
+/// Suggests the route that a client may have meant by an unknown path or method. Each hint is empty, or a space and a sentence.
+/// </summary>
 internal static class RouteHints
 {
-    public static string OfPath(PathString path) =>
-        NamesIn(path) is [not ("v1" or "cluster" or "health"), ..] and { Length: <= 2 } names && NameRules.CheckCollection(names[0]) is null
-            ? $" Documents are under /v1: /v1/{string.Join('/', names)}."
-            : "";
+    public static string OfPath(PathString path)
+    {
+        var names = NamesIn(path);
+        if (names.Length is 0 or > 2 || names[0] is "v1" or "cluster" or "health")
+        {
+            return "";
+        }
+
+        return NameRules.CheckCollection(names[0]) is null ? $" Documents are under /v1: /v1/{string.Join('/', names)}." : "";
+    }
 
     public static string OfMethod(string method, PathString path) => NamesIn(path) switch
     {
         ["v1", [not '_', ..] collection] => $" Name the document: /v1/{collection}/{{id}}.",
         ["v1", [not '_', ..] collection, _] when HttpMethods.IsPost(method) =>
-            $" PUT stores a document under the id in the URL, and POST /v1/{collection} generates an id. Search for documents with GET /v1/{collection}.",
+            $" PUT stores a document under the id in the URL, and POST /v1/{collection} generates an id. "
+            + $"Search for documents with GET /v1/{collection}.",
         _ => "",
     };
 

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using RestReplicas.Api.Limits;
 
@@ -30,8 +31,8 @@ public static class ServerSetup
             // connection.
             sockets.WaitForDataBeforeAllocatingBuffer = false;
 
-            // Thousands of clients may connect at the same time, for example after a failover. The kernel drops attempts beyond this number, and the
-            // clients try again a second later. Linux has the same limit (net.core.somaxconn). Kestrel's default is 512.
+            // Thousands of clients may connect at the same time, for example after a failover. The kernel drops attempts beyond this
+            // number, and the clients try again a second later. Linux has the same limit (net.core.somaxconn). Kestrel's default is 512.
             sockets.Backlog = 4096;
 
             // The unread input per connection. Kestrel's default is 1 MiB.
@@ -40,7 +41,7 @@ public static class ServerSetup
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
             var writes = kestrel.ApplicationServices.GetRequiredService<WriteOptions>();
-            kestrel.Limits.MinRequestBodyDataRate = new(writes.MinBodyRate, gracePeriod: TimeSpan.FromSeconds(5));
+            kestrel.Limits.MinRequestBodyDataRate = new MinDataRate(writes.MinBodyRate, gracePeriod: TimeSpan.FromSeconds(5));
             kestrel.AddServerHeader = false;
             kestrel.Limits.MaxRequestBodySize = null; // routes apply the limits of the settings
             kestrel.Limits.MaxRequestHeaderCount = 64;

@@ -12,18 +12,29 @@ public static partial class ShutdownTimeout
     private static readonly TimeSpan Total = TimeSpan.FromSeconds(8);
 
     /// <summary>Exits the process if the shutdown takes too long.</summary>
-    public static void Start(WebApplication app) =>
+    public static void Start(WebApplication app)
+    {
         // Callbacks run in reverse order of registration. Registering late starts the timer before leadership is
         // transferred, which takes time too.
-        app.Lifetime.ApplicationStarted.Register(() => app.Lifetime.ApplicationStopping.Register(() =>
-            new Thread(() =>
-            {
-                Thread.Sleep(Total);
-                LogTimeout(app.Logger, Total.TotalSeconds);
-                Environment.Exit(Environment.ExitCode);
-            })
-            { IsBackground = true, Name = "stop limit" }.Start()));
+        app.Lifetime.ApplicationStarted.Register(() => app.Lifetime.ApplicationStopping.Register(() => StartTimer(app)));
+    }
 
-    [LoggerMessage(LogLevel.Warning, "The shutdown took longer than {Seconds} s, perhaps because of a hanging disk or a long check. The process exits now, and the next start recovers.")]
+    private static void StartTimer(WebApplication app)
+    {
+        var timer = new Thread(() => ExitAfterTimeout(app)) { IsBackground = true, Name = "stop limit" };
+        timer.Start();
+    }
+
+    private static void ExitAfterTimeout(WebApplication app)
+    {
+        Thread.Sleep(Total);
+        LogTimeout(app.Logger, Total.TotalSeconds);
+        Environment.Exit(Environment.ExitCode);
+    }
+
+    [LoggerMessage(
+        LogLevel.Warning,
+        "The shutdown took longer than {Seconds} s, perhaps because of a hanging disk or a long check. "
+        + "The process exits now, and the next start recovers.")]
     private static partial void LogTimeout(ILogger log, double seconds);
 }

@@ -5,8 +5,8 @@ using Microsoft.AspNetCore.Http.Features;
 namespace RestReplicas.Api.Hosting;
 
 /// <summary>
-/// Answers clients that use <c>http://</c> on a port for TLS, or HTTP/2 on one without, with an explanation. Kestrel would close the connection
-/// without a response, or with one that a client of HTTP/2 cannot read.
+/// Sends an explanation to clients that use <c>http://</c> on a port with TLS, or HTTP/2 on a port without TLS. Kestrel would close the
+/// connection without a response, or with a response that an HTTP/2 client cannot read.
 /// </summary>
 internal static class WrongProtocol
 {
@@ -20,13 +20,20 @@ internal static class WrongProtocol
     private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(10);
 
     private static readonly byte[] AnswerInHttp1 = Encoding.ASCII.GetBytes(
-        $"HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nContent-Length: {NeedsTls.Length}\r\nConnection: close\r\n\r\n{NeedsTls}");
+        "HTTP/1.1 400 Bad Request\r\n"
+        + "Content-Type: text/plain\r\n"
+        + $"Content-Length: {NeedsTls.Length}\r\n"
+        + "Connection: close\r\n"
+        + "\r\n"
+        + NeedsTls);
 
     /// <summary>Frames of RFC 9113 §6: SETTINGS, the HEADERS and DATA of the first request's response, GOAWAY.</summary>
     private static readonly byte[] AnswerInHttp2 =
     [
-        .. Frame(4, 0, 0, []), .. Frame(1, 4, 1, [0x08, 3, .. "505"u8, 0x0f, 0x10, 10, .. "text/plain"u8]), .. Frame(0, 1, 1, Encoding.ASCII.GetBytes(NeedsHttp1)),
-        .. Frame(7, 0, 0, [0, 0, 0, 1, 0, 0, 0, 0]),
+        .. Frame(type: 4, flags: 0, stream: 0, []),
+        .. Frame(type: 1, flags: 4, stream: 1, [0x08, 3, .. "505"u8, 0x0f, 0x10, 10, .. "text/plain"u8]),
+        .. Frame(type: 0, flags: 1, stream: 1, Encoding.ASCII.GetBytes(NeedsHttp1)),
+        .. Frame(type: 7, flags: 0, stream: 0, [0, 0, 0, 1, 0, 0, 0, 0]),
     ];
 
     private static ReadOnlySpan<byte> Http2Preface => "PRI * HTTP/2.0\r\n"u8;
@@ -38,7 +45,8 @@ internal static class WrongProtocol
     public static Func<ConnectionDelegate, ConnectionDelegate> RefuseHttp2(TimeSpan timeout) =>
         next => connection => Check(connection, next, first => !first.StartsWith(Http2Preface), AnswerInHttp2, timeout);
 
-    private static async Task Check(ConnectionContext connection, ConnectionDelegate next, Func<ReadOnlySpan<byte>, bool> isRight, byte[] answer, TimeSpan limit)
+    private static async Task Check(
+        ConnectionContext connection, ConnectionDelegate next, Func<ReadOnlySpan<byte>, bool> isRight, byte[] answer, TimeSpan limit)
     {
         // Kestrel reads no request once it has asked a connection to close. If the connection stayed open, its client would still send one.
         var closing = connection.Features.GetRequiredFeature<IConnectionLifetimeNotificationFeature>().ConnectionClosedRequested;
@@ -63,5 +71,6 @@ internal static class WrongProtocol
         }
     }
 
-    private static byte[] Frame(byte type, byte flags, byte stream, byte[] payload) => [0, 0, (byte)payload.Length, type, flags, 0, 0, 0, stream, .. payload];
+    private static byte[] Frame(byte type, byte flags, byte stream, byte[] payload) =>
+        [0, 0, (byte)payload.Length, type, flags, 0, 0, 0, stream, .. payload];
 }
