@@ -44,11 +44,10 @@ internal sealed record ClusterConnection(string? Key, X509Certificate2Collection
     /// <exception cref="UserErrorException">A file cannot be read.</exception>
     public static ClusterConnection Of(ParseResult parsed)
     {
-        var authority = parsed.GetValue(AuthorityFile) ?? Variable(AuthorityVariable);
-        return new(
-            parsed.GetValue(KeyFile) is { } file ? Read(file, f => CheckKey(File.ReadAllText(f).Trim(), f))
-                : Variable(KeyVariable) is { Length: > 0 } key ? CheckKey(key, KeyVariable) : null,
-            string.IsNullOrEmpty(authority) ? null : Read(authority, ReadCertificates));
+        var authorityFile = parsed.GetValue(AuthorityFile) ?? Variable(AuthorityVariable);
+        var key = FindKey(parsed);
+        var authorities = string.IsNullOrEmpty(authorityFile) ? null : Read(authorityFile, ReadCertificates);
+        return new ClusterConnection(key, authorities);
     }
 
     /// <summary>Creates a client that sends the credentials and does not follow redirects.</summary>
@@ -57,8 +56,13 @@ internal sealed record ClusterConnection(string? Key, X509Certificate2Collection
         var handler = new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false, UseProxy = false };
         if (Authorities is not null)
         {
-            handler.SslOptions.CertificateChainPolicy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
-            handler.SslOptions.CertificateChainPolicy.CustomTrustStore.AddRange(Authorities);
+            var policy = new X509ChainPolicy
+            {
+                TrustMode = X509ChainTrustMode.CustomRootTrust,
+                RevocationMode = X509RevocationMode.NoCheck,
+            };
+            policy.CustomTrustStore.AddRange(Authorities);
+            handler.SslOptions.CertificateChainPolicy = policy;
         }
 
         var http = new HttpClient(new ConnectErrorHandler(handler)) { Timeout = timeout, BaseAddress = node };
@@ -66,7 +70,13 @@ internal sealed record ClusterConnection(string? Key, X509Certificate2Collection
         Add("Authorization", Variable("RESTREPLICAS_AUTHORIZATION"));
         return http;
 
-        void Add(string header, string? value) => _ = !string.IsNullOrEmpty(value) && http.DefaultRequestHeaders.TryAddWithoutValidation(header, value);
+        void Add(string header, string? value)
+        {
+            if (!string.IsNullOrEmpty(value))
+            {
+                http.DefaultRequestHeaders.TryAddWithoutValidation(header, value);
+            }
+        }
     }
 
     /// <summary>Checks that a node answers at the address, and connects to its cluster.</summary>
@@ -74,10 +84,13 @@ internal sealed record ClusterConnection(string? Key, X509Certificate2Collection
     public async Task<ReplicaStore> Open(Uri node, CancellationToken stop)
     {
         await Identify(node, ConnectTimeout, stop);
-        return new(new ReplicaStoreOptions { Nodes = node.AbsoluteUri.TrimEnd('/'), Timeout = CallTimeout, NodeTimeout = NodeTimeout }, CreateClient(Timeout.InfiniteTimeSpan));
+        var options = new ReplicaStoreOptions { Nodes = node.AbsoluteUri.TrimEnd('/'), Timeout = CallTimeout, NodeTimeout = NodeTimeout };
+        return new ReplicaStore(options, CreateClient(Timeout.InfiniteTimeSpan));
     }
 
-    /// <summary>Returns the name of a node and the id of its cluster, if it has one yet. Null if the key has no permission to read them.</summary>
+    /// <summary>
+    /// Returns the name of a node and the id of its cluster, if it has one yet. Null if the key has no permission to read them.
+    /// </summary>
     /// <exception cref="UserErrorException">No node answers, or it wants another key.</exception>
     public async Task<(string Name, string? Cluster)?> Identify(Uri node, TimeSpan limit, CancellationToken stop)
     {
@@ -89,7 +102,9 @@ internal sealed record ClusterConnection(string? Key, X509Certificate2Collection
             switch (response.StatusCode)
             {
                 case HttpStatusCode.Unauthorized:
-                    throw new UserErrorException($"{address} refuses the request: the key is missing or not valid. Set it with --key-file, RESTREPLICAS_API_KEY or RESTREPLICAS_AUTHORIZATION.");
+                    throw new UserErrorException(
+                        $"{address} refuses the request: the key is missing or not valid. "
+                        + "Set it with --key-file, RESTREPLICAS_API_KEY or RESTREPLICAS_AUTHORIZATION.");
                 case HttpStatusCode.BadRequest:
                     throw new HttpRequestException(HttpRequestError.InvalidResponse);
                 case HttpStatusCode.OK:
@@ -102,7 +117,8 @@ internal sealed record ClusterConnection(string? Key, X509Certificate2Collection
                     return null;
             }
         }
-        catch (Exception error) when (error is HttpRequestException or IOException || (error is OperationCanceledException && !stop.IsCancellationRequested))
+        catch (Exception error) when (error is HttpRequestException or IOException
+            || (error is OperationCanceledException && !stop.IsCancellationRequested))
         {
             throw new UserErrorException(Explain(node, error, limit));
         }
@@ -118,29 +134,56 @@ internal sealed record ClusterConnection(string? Key, X509Certificate2Collection
     {
         var address = node.GetLeftPart(UriPartial.Authority);
         var reason = (error.InnerException ?? error).Message.TrimEnd('.');
+        var withinLimit = limit is { TotalSeconds: var seconds } ? $" within {seconds:0} s" : "";
         return error switch
         {
-            { InnerException: SocketException { SocketErrorCode: SocketError.ConnectionRefused } } => $"Nobody listens at {address}: is the node running?",
-            OperationCanceledException => $"{address} does not answer{(limit is { TotalSeconds: var seconds } ? $" within {seconds:0} s" : "")}.",
-            HttpRequestException { HttpRequestError: HttpRequestError.ResponseEnded or HttpRequestError.InvalidResponse } when node.Scheme == Uri.UriSchemeHttp =>
+            { InnerException: SocketException { SocketErrorCode: SocketError.ConnectionRefused } } =>
+                $"Nobody listens at {address}: is the node running?",
+            OperationCanceledException => $"{address} does not answer{withinLimit}.",
+            HttpRequestException { HttpRequestError: HttpRequestError.ResponseEnded or HttpRequestError.InvalidResponse }
+                when node.Scheme == Uri.UriSchemeHttp =>
                 $"{address} closes the connection. It may expect TLS: try https:// instead of http://.",
-            HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } => error.InnerException switch
-            {
-                AuthenticationException when reason.Contains("certificate chain", StringComparison.Ordinal) =>
-                    $"{address} has a certificate from an authority that is not trusted here. Name the file with that authority's certificate: --authority FILE, or {AuthorityVariable}.",
-                AuthenticationException when reason.Contains("NameMismatch", StringComparison.Ordinal) => $"{address} has a certificate for another name. Use the name in the certificate.",
-                _ => $"{address} does not speak TLS: try http:// instead of https://. ({reason}.)",
-            },
+            HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } =>
+                ExplainTlsFailure(address, error.InnerException, reason),
             _ => $"{address} cannot be reached: {reason}.",
         };
     }
 
+    private static string ExplainTlsFailure(string address, Exception? cause, string reason) => cause switch
+    {
+        AuthenticationException when reason.Contains("certificate chain", StringComparison.Ordinal) =>
+            $"{address} has a certificate from an authority that is not trusted here. "
+            + $"Name the file with that authority's certificate: --authority FILE, or {AuthorityVariable}.",
+        AuthenticationException when reason.Contains("NameMismatch", StringComparison.Ordinal) =>
+            $"{address} has a certificate for another name. Use the name in the certificate.",
+        _ => $"{address} does not speak TLS: try http:// instead of https://. ({reason}.)",
+    };
+
     /// <summary>Returns an environment variable, without the line end that a file from Windows leaves in it.</summary>
     private static string? Variable(string name) => Environment.GetEnvironmentVariable(name)?.Trim();
 
-    private static string CheckKey(string key, string source) => key.Length > 0 && !key.AsSpan().ContainsAnyExceptInRange('!', '~')
-        ? key
-        : throw new UserErrorException($"{source} has no API key: a key is one word, alone in its file. For a certificate authority, use --authority.");
+    /// <summary>Returns the key from <c>--key-file</c>, or else from the environment; null if there is none.</summary>
+    private static string? FindKey(ParseResult parsed)
+    {
+        if (parsed.GetValue(KeyFile) is { } file)
+        {
+            var content = Read(file, File.ReadAllText);
+            return CheckKey(content.Trim(), file);
+        }
+
+        return Variable(KeyVariable) is { Length: > 0 } key ? CheckKey(key, KeyVariable) : null;
+    }
+
+    private static string CheckKey(string key, string source)
+    {
+        if (key.Length == 0 || key.AsSpan().ContainsAnyExceptInRange('!', '~'))
+        {
+            throw new UserErrorException(
+                $"{source} has no API key: a key is one word, alone in its file. For a certificate authority, use --authority.");
+        }
+
+        return key;
+    }
 
     private static X509Certificate2Collection ReadCertificates(string file)
     {

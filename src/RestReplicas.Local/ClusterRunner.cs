@@ -7,7 +7,9 @@ internal static class ClusterRunner
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>The pause between checks for a new leader. Each one asks every replica, so frequent checks would load an idle cluster.</summary>
+    /// <summary>
+    /// The pause between checks for a new leader. Each one asks every replica, so frequent checks would load an idle cluster.
+    /// </summary>
     private static readonly TimeSpan LeaderCheckInterval = TimeSpan.FromSeconds(1);
 
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);
@@ -22,7 +24,7 @@ internal static class ClusterRunner
         {
             foreach (var plan in options.Plans)
             {
-                clusters.Add(new(plan, options.Plans, redis.Address));
+                clusters.Add(new LocalCluster(plan, options.Plans, redis.Address));
             }
 
             await AnsiConsole.Status().StartAsync("Starting replicas, which then elect a leader", _ => WaitForLeaders(clusters, stop));
@@ -44,7 +46,8 @@ internal static class ClusterRunner
 
     private static async Task WaitForLeaders(List<LocalCluster> clusters, CancellationToken stop)
     {
-        var deadline = DateTime.UtcNow + (StartTimeout * clusters.Count);
+        var timeout = StartTimeout * clusters.Count;
+        var deadline = DateTime.UtcNow + timeout;
         foreach (var cluster in clusters)
         {
             while (!await cluster.UpdateLeader() && await Wait(PollInterval, stop))
@@ -56,7 +59,8 @@ internal static class ClusterRunner
 
                 if (DateTime.UtcNow > deadline)
                 {
-                    throw new UserErrorException($"No leader after {(StartTimeout * clusters.Count).TotalSeconds:0} s; the logs are {string.Join(", ", cluster.Replicas.Select(r => r.Member.Log))}.");
+                    var logs = string.Join(", ", cluster.Replicas.Select(r => r.Member.Log));
+                    throw new UserErrorException($"No leader after {timeout.TotalSeconds:0} s; the logs are {logs}.");
                 }
             }
         }
@@ -78,17 +82,31 @@ internal static class ClusterRunner
             StartCommand.Serve(cluster);
             if (await cluster.UpdateLeader())
             {
-                Console.WriteLine(cluster.Leader is { } leader ? $"{leader.Title} leads ({leader.Url})."
-                    : cluster.Plan.IsAlone ? "Nobody leads."
-                    : $"Nobody leads {cluster.Plan.Name}.");
+                Console.WriteLine(DescribeLeader(cluster));
             }
         }
     }
 
+    private static string DescribeLeader(LocalCluster cluster)
+    {
+        if (cluster.Leader is { } leader)
+        {
+            return $"{leader.Title} leads ({leader.Url}).";
+        }
+
+        return cluster.Plan.IsAlone ? "Nobody leads." : $"Nobody leads {cluster.Plan.Name}.";
+    }
+
     private static string StateOfOthers(LocalCluster cluster)
     {
-        var (running, majority) = (cluster.Replicas.Count(r => !r.Ended), (cluster.Replicas.Count / 2) + 1);
-        return running >= majority ? "the others go on" : running == 0 ? "no other runs" : $"the others need {majority - running} more to write";
+        var running = cluster.Replicas.Count(r => !r.Ended);
+        var majority = (cluster.Replicas.Count / 2) + 1;
+        if (running >= majority)
+        {
+            return "the others go on";
+        }
+
+        return running == 0 ? "no other runs" : $"the others need {majority - running} more to write";
     }
 
     /// <returns>False if the user stops the clusters.</returns>

@@ -41,19 +41,29 @@ internal static class CommandLine
         Each command has its own --help. The settings of the replicas can be changed in the environment: Documents__MaxBytes=4194304.
         """;
 
-    private static readonly Option<int> Replicas =
-        IntegerOption("--replicas", $"How many replicas, 1 to {MaxReplicas}; an odd number is best", "N", 1, MaxReplicas, 3);
+    private static readonly Option<int> Replicas = IntegerOption(
+        "--replicas",
+        $"How many replicas, 1 to {MaxReplicas}; an odd number is best",
+        unit: "N",
+        min: 1,
+        max: MaxReplicas,
+        defaultValue: 3);
 
-    private static readonly Option<int> Clusters =
-        IntegerOption("--clusters", $"How many clusters, 1 to {MaxClusters}; each cluster's ports are 100 higher than the previous cluster's", "N", 1, MaxClusters, 1);
+    private static readonly Option<int> Clusters = IntegerOption(
+        "--clusters",
+        $"How many clusters, 1 to {MaxClusters}; each cluster's ports are 100 higher than the previous cluster's",
+        unit: "N",
+        min: 1,
+        max: MaxClusters,
+        defaultValue: 1);
 
     private static readonly Option<int> Port = IntegerOption(
         "--port",
         "Public port of the first replica; the other replicas use the next ports, and peer ports are 1000 higher",
-        "P",
-        1,
-        ushort.MaxValue - 1000 - MaxReplicas,
-        8081);
+        unit: "P",
+        min: 1,
+        max: ushort.MaxValue - 1000 - MaxReplicas,
+        defaultValue: 8081);
 
     private static readonly Option<string> Redis = new("--redis")
     {
@@ -89,23 +99,7 @@ internal static class CommandLine
 
     private static int RunOwn(string[] args)
     {
-        var root = new RootCommand("Starts a cluster of RestReplicas on this machine and stops it again on Ctrl-C.")
-        {
-            Replicas, Clusters, Port, Redis, Data, Fresh, StartCommand.Create(Data), BackupCommand.Create(), VerifyCommand.Create(), ImportCommand.Create(), ExportCommand.Create(),
-        };
-        ServerCommand.All.ToList().ForEach(root.Add);
-        root.SetAction((parsed, stop) => ClusterRunner.Run(Read(parsed), stop));
-        foreach (var option in root.Options)
-        {
-            if (option is HelpOption help)
-            {
-                help.Action = new HelpWithExamples((HelpAction)help.Action!);
-            }
-
-            option.Recursive |= option is VersionOption;
-        }
-
-        var parsed = root.Parse(args);
+        var parsed = CreateRootCommand().Parse(args);
         if (parsed.Errors is [var error, ..] && parsed.Action is not SynchronousCommandLineAction { ClearsParseErrors: true })
         {
             Console.Error.WriteLine(Printable.Lines($"{error.Message.TrimEnd('.')}.{NearestName(parsed)} --help shows the options."));
@@ -114,23 +108,74 @@ internal static class CommandLine
 
         try
         {
-            return parsed.InvokeAsync(new() { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = StopTimeout }).GetAwaiter().GetResult();
+            var invocation = new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = StopTimeout };
+            return parsed.InvokeAsync(invocation).GetAwaiter().GetResult();
         }
-        catch (Exception failure) when (failure is UserErrorException or ReplicaStoreException or TimeoutException or UnauthorizedAccessException or IOException)
+        catch (IOException failure)
         {
-            Console.Error.WriteLine(Printable.Lines(failure is IOException ? $"An I/O error occurred in a file or on standard output: {failure.Message}" : failure.Message));
+            Console.Error.WriteLine(Printable.Lines($"An I/O error occurred in a file or on standard output: {failure.Message}"));
+            return 1;
+        }
+        catch (Exception failure)
+            when (failure is UserErrorException or ReplicaStoreException or TimeoutException or UnauthorizedAccessException)
+        {
+            Console.Error.WriteLine(Printable.Lines(failure.Message));
             return 1;
         }
     }
 
-    /// <summary>Returns a sentence that suggests the name most similar to the first unknown argument; empty if no name is similar.</summary>
+    private static RootCommand CreateRootCommand()
+    {
+        var root = new RootCommand("Starts a cluster of RestReplicas on this machine and stops it again on Ctrl-C.")
+        {
+            Replicas,
+            Clusters,
+            Port,
+            Redis,
+            Data,
+            Fresh,
+            StartCommand.Create(Data),
+            BackupCommand.Create(),
+            VerifyCommand.Create(),
+            ImportCommand.Create(),
+            ExportCommand.Create(),
+        };
+        foreach (var command in ServerCommand.All)
+        {
+            root.Add(command);
+        }
+
+        root.SetAction((parsed, stop) => ClusterRunner.Run(Read(parsed), stop));
+        foreach (var option in root.Options)
+        {
+            if (option is HelpOption help)
+            {
+                help.Action = new HelpWithExamples((HelpAction)help.Action!);
+            }
+            else if (option is VersionOption)
+            {
+                option.Recursive = true;
+            }
+        }
+
+        return root;
+    }
+
+    /// <summary>
+    /// Returns a sentence that suggests the name most similar to the first unknown argument; empty if no name is similar.
+    /// </summary>
     private static string NearestName(ParseResult parsed)
     {
+        if (parsed.UnmatchedTokens is not [var unknown, ..])
+        {
+            return "";
+        }
+
         var command = parsed.CommandResult.Command;
-        var options = command is RootCommand ? command.Options : command.Options.Concat(parsed.RootCommandResult.Command.Options.Where(o => o.Recursive));
-        return parsed.UnmatchedTokens is [var unknown, ..]
-            ? SpellingSuggestion.Suggest(unknown.Split('=')[0], command.Subcommands.Concat<Symbol>(options).Select(s => s.Name), " Did you mean {0}?")
-            : "";
+        var inherited = parsed.RootCommandResult.Command.Options.Where(option => option.Recursive);
+        var options = command is RootCommand ? command.Options : command.Options.Concat(inherited);
+        var names = command.Subcommands.Concat<Symbol>(options).Select(symbol => symbol.Name);
+        return SpellingSuggestion.Suggest(unknown.Split('=')[0], names, " Did you mean {0}?");
     }
 
     private static StartOptions Read(ParseResult parsed) => new(
@@ -154,7 +199,8 @@ internal static class CommandLine
     /// <returns>The address with a slash at its end, so that relative addresses are resolved below it.</returns>
     public static Uri? ParseUrl(ArgumentResult result, string text, string what)
     {
-        if (Uri.TryCreate(text.TrimEnd('/') + "/", UriKind.Absolute, out var url) && url is { Scheme: "http" or "https", Query: "", Fragment: "" })
+        var withSlash = text.TrimEnd('/') + "/";
+        if (Uri.TryCreate(withSlash, UriKind.Absolute, out var url) && url is { Scheme: "http" or "https", Query: "", Fragment: "" })
         {
             return url;
         }
@@ -188,10 +234,11 @@ internal static class CommandLine
     {
         var text = result.Tokens[0].Value;
         var colon = text.LastIndexOf(':');
-        var isAddress = colon > 0 && ushort.TryParse(text[(colon + 1)..], NumberStyles.None, CultureInfo.InvariantCulture, out var port) && port > 0;
+        var isAddress = colon > 0 && IsPort(text[(colon + 1)..]);
         if (text.AsSpan().ContainsAny('@', '/'))
         {
-            result.AddError($"{Name(result)} takes host:port, auto or none, but no URL and no password"); // the value may contain a password
+            // The message does not repeat the value, which may contain a password.
+            result.AddError($"{Name(result)} takes host:port, auto or none, but no URL and no password");
         }
         else if (!isAddress && text is not (StartOptions.OwnRedis or StartOptions.NoRedis))
         {
@@ -200,6 +247,9 @@ internal static class CommandLine
 
         return text;
     }
+
+    private static bool IsPort(string text) =>
+        ushort.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var port) && port > 0;
 
     private static string Name(ArgumentResult result) => ((OptionResult)result.Parent!).Option.Name;
 
@@ -212,9 +262,11 @@ internal static class CommandLine
             using var text = new StringWriter();
             parseResult.InvocationConfiguration.Output = text;
             var code = help.Invoke(parseResult);
-            Console.WriteLine(text.ToString().Replace(RootCommand.ExecutableName, ProgramPaths.Command, StringComparison.Ordinal).TrimEnd());
+            var usage = text.ToString().Replace(RootCommand.ExecutableName, ProgramPaths.Command, StringComparison.Ordinal);
+            var examples = (parseResult.CommandResult.Command as CommandWithExamples)?.Examples ?? Examples;
+            Console.WriteLine(usage.TrimEnd());
             Console.WriteLine();
-            Console.WriteLine(ProgramPaths.Adapt((parseResult.CommandResult.Command as CommandWithExamples)?.Examples ?? Examples));
+            Console.WriteLine(ProgramPaths.Adapt(examples));
             return code;
         }
     }

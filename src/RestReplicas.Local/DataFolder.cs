@@ -1,8 +1,9 @@
 namespace RestReplicas.Local;
 
 /// <summary>
-/// The folders of all clusters, each with a directory and a log file for each replica. A locked file prevents two programs from using a folder at the
-/// same time. That file also holds the number of replicas, because an existing cluster keeps its voters, whatever the options say.
+/// The folders of all clusters, each with a directory and a log file for each replica. A locked file prevents two programs from using a
+/// folder at the same time. That file also holds the number of replicas, because an existing cluster keeps its voters, whatever the options
+/// say.
 /// </summary>
 internal sealed class DataFolder : IDisposable
 {
@@ -39,7 +40,8 @@ internal sealed class DataFolder : IDisposable
         }
         catch (IOException) when (File.Exists(file))
         {
-            throw new UserErrorException($"{data} is in use by another local cluster; choose another folder with --data, and other ports with --port.");
+            throw new UserErrorException(
+                $"{data} is in use by another local cluster; choose another folder with --data, and other ports with --port.");
         }
     }
 
@@ -55,7 +57,8 @@ internal sealed class DataFolder : IDisposable
         if (count > 0 && count != cluster.Replicas && cluster.Members.Any(m => Directory.Exists(m.Directory)))
         {
             throw new UserErrorException(
-                $"{cluster.Data} holds a cluster of {count}: use --replicas {count}, or --fresh to remove it, or another folder with --data.");
+                $"{cluster.Data} holds a cluster of {count}: "
+                + $"use --replicas {count}, or --fresh to remove it, or another folder with --data.");
         }
 
         @lock.Position = 0;
@@ -66,9 +69,13 @@ internal sealed class DataFolder : IDisposable
     /// <summary>Deletes only replicas' directories, known by name and lock file: the folder may contain files of the user.</summary>
     private static void Clear(string data)
     {
-        foreach (var directory in Enumerable.Range(1, CommandLine.MaxReplicas).Select(i => Path.Combine(data, $"n{i}")).Where(d => File.Exists(Path.Combine(d, "lock"))))
+        for (var i = 1; i <= CommandLine.MaxReplicas; i++)
         {
-            Directory.Delete(directory, recursive: true);
+            var directory = Path.Combine(data, $"n{i}");
+            if (File.Exists(Path.Combine(directory, "lock")))
+            {
+                Directory.Delete(directory, recursive: true);
+            }
         }
     }
 }

@@ -14,7 +14,8 @@ internal static partial class JsonText
     /// <summary>Options for parsing documents, up to the greatest depth that can be set for a cluster.</summary>
     public static readonly JsonDocumentOptions Document = new() { MaxDepth = 1024 };
 
-    private static readonly SearchValues<byte> Escaped = SearchValues.Create([.. Enumerable.Range(0, 0x20).Select(i => (byte)i), (byte)'"', (byte)'\\', 0x7f]);
+    private static readonly SearchValues<byte> Escaped =
+        SearchValues.Create([.. Enumerable.Range(0, 0x20).Select(i => (byte)i), (byte)'"', (byte)'\\', 0x7f]);
 
     /// <summary>Writes a string without escapes if possible. The writer itself would escape emoji and non-breaking spaces.</summary>
     public static void WriteString(ReadOnlySpan<byte> text, Utf8JsonWriter json)
@@ -26,13 +27,18 @@ internal static partial class JsonText
         }
 
         Span<byte> quoted = stackalloc byte[text.Length + 2];
-        quoted[0] = quoted[^1] = (byte)'"';
+        quoted[0] = (byte)'"';
+        quoted[^1] = (byte)'"';
         text.CopyTo(quoted[1..]);
         json.WriteRawValue(quoted, skipInputValidation: true);
     }
 
     /// <summary>Removes the white space between the tokens of valid JSON, and leaves the tokens as they are.</summary>
-    public static byte[] Compact(ReadOnlySpan<byte> json) => Encoding.UTF8.GetBytes(SpaceOrString().Replace(Encoding.UTF8.GetString(json), "$1"));
+    public static byte[] Compact(ReadOnlySpan<byte> json)
+    {
+        var text = Encoding.UTF8.GetString(json);
+        return Encoding.UTF8.GetBytes(SpaceOrString().Replace(text, "$1"));
+    }
 
     [GeneratedRegex("""[ \t\r\n]+|("(?>[^"\\]+|\\.)*")""")]
     private static partial Regex SpaceOrString();

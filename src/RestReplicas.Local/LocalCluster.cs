@@ -12,7 +12,8 @@ internal sealed class LocalCluster(ClusterPlan plan, IReadOnlyList<ClusterPlan> 
 
     public ClusterPlan Plan { get; } = plan;
 
-    public IReadOnlyList<LocalReplica> Replicas { get; } = [.. plan.Members.Select(member => new LocalReplica(member, Settings(member, plan, all, redis)))];
+    public IReadOnlyList<LocalReplica> Replicas { get; } =
+        [.. plan.Members.Select(member => new LocalReplica(member, Settings(member, plan, all, redis)))];
 
     public Member? Leader { get; private set; }
 
@@ -22,11 +23,19 @@ internal sealed class LocalCluster(ClusterPlan plan, IReadOnlyList<ClusterPlan> 
     {
         var results = await Task.WhenAll(Plan.Members.Select(IsLeader));
         var leading = Plan.Members.Where((_, i) => results[i]).ToList();
-        _lastSeen = leading.Count > 0 ? DateTime.UtcNow : _lastSeen;
-
-        // During a change of leader, the old and the new one may both answer yes for a moment. Then the new one counts.
         var former = Leader;
-        Leader = leading.Find(m => m != former) ?? leading.FirstOrDefault() ?? (DateTime.UtcNow - _lastSeen < IgnoredGap ? former : null);
+        if (leading.Count > 0)
+        {
+            _lastSeen = DateTime.UtcNow;
+
+            // During a change of leader, the old and the new leader may both answer yes for a moment. Then the new leader counts.
+            Leader = leading.Find(m => m != former) ?? leading[0];
+        }
+        else if (DateTime.UtcNow - _lastSeen >= IgnoredGap)
+        {
+            Leader = null;
+        }
+
         return Leader != former;
     }
 

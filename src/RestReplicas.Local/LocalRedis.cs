@@ -19,7 +19,9 @@ internal sealed record LocalRedis(string? Address, string Description, GarnetSer
 
     public void Dispose() => Own?.Dispose();
 
-    /// <summary>Starts a server that listens only on the loopback interface, and never writes to disk, even if a client requests a save.</summary>
+    /// <summary>
+    /// Starts a server that listens only on the loopback interface, and never writes to disk, even if a client requests a save.
+    /// </summary>
     private static LocalRedis Start()
     {
         try
@@ -29,10 +31,13 @@ internal sealed record LocalRedis(string? Address, string Description, GarnetSer
         }
         catch (DllNotFoundException)
         {
-            return new(null, "none, because Garnet does not run on this system: leaders are elected without a lease (--redis host:port names another)");
+            return new LocalRedis(
+                Address: null,
+                "none, because Garnet does not run on this system: leaders are elected without a lease (--redis host:port names another)");
         }
 
-        // The system chooses a free port. It is held until just before Garnet binds it: on Windows, Garnet shares its port with no socket.
+        // The system chooses a free port. This socket holds the port until just before Garnet binds it, because on Windows, Garnet
+        // cannot share its port with another socket.
         using var held = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         held.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         var address = (IPEndPoint)held.LocalEndPoint!;
@@ -53,8 +58,10 @@ internal sealed record LocalRedis(string? Address, string Description, GarnetSer
     private static bool IsReachable(string address)
     {
         var colon = address.LastIndexOf(':');
+        var host = address[..colon];
+        var port = int.Parse(address[(colon + 1)..], CultureInfo.InvariantCulture);
         using var client = new TcpClient();
-        Task.WaitAny([client.ConnectAsync(address[..colon], int.Parse(address[(colon + 1)..], CultureInfo.InvariantCulture))], TimeSpan.FromSeconds(1));
+        Task.WaitAny([client.ConnectAsync(host, port)], TimeSpan.FromSeconds(1));
         return client.Connected;
     }
 }

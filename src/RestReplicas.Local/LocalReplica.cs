@@ -23,8 +23,10 @@ internal sealed class LocalReplica : IDisposable
 
     public LocalReplica(Member member, IReadOnlyDictionary<string, string> settings)
     {
-        (Member, _settings) = (member, settings);
-        _log = TextWriter.Synchronized(new StreamWriter(new FileStream(member.Log, FileMode.Create, FileAccess.Write, FileShare.ReadWrite, bufferSize: 0)) { AutoFlush = true });
+        Member = member;
+        _settings = settings;
+        var file = new FileStream(member.Log, FileMode.Create, FileAccess.Write, FileShare.ReadWrite, bufferSize: 0);
+        _log = TextWriter.Synchronized(new StreamWriter(file) { AutoFlush = true });
         Start();
     }
 

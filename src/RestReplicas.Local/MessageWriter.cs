@@ -1,6 +1,8 @@
 namespace RestReplicas.Local;
 
-/// <summary>Writes messages to a log, and drops those that cannot be written: a full disk must not stop the work that they report.</summary>
+/// <summary>
+/// Writes messages to a log, and drops those that cannot be written: a full disk must not stop the work that they report.
+/// </summary>
 internal sealed class MessageWriter(TextWriter log) : TextWriter
 {
     /// <summary>The last error that lost a message; null if none was lost.</summary>

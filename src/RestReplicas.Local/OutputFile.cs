@@ -4,8 +4,8 @@ using RestReplicas.Storage.Disk;
 namespace RestReplicas.Local;
 
 /// <summary>
-/// The output of a command. A file gets its name when it is complete; until then, it has a name that no other run uses. Symbolic links are followed.
-/// If the target is not a regular file, such as a pipe, the command writes into it and does not replace it.
+/// The output of a command. A file gets its name when it is complete; until then, it has a name that no other run uses. Symbolic links are
+/// followed. If the target is not a regular file, such as a pipe, the command writes into it and does not replace it.
 /// </summary>
 internal sealed class OutputFile : IDisposable
 {
@@ -24,15 +24,12 @@ internal sealed class OutputFile : IDisposable
         _target = Follow(path ?? StandardOutput);
         if (_target == Follow(StandardOutput))
         {
-            // For a pipe, use a FileStream: .NET's console stream hides that the reader has ended. For a file, use the console stream: a FileStream
-            // would not move the position from which other programs continue.
-            Content = !OperatingSystem.IsWindows() && new FileStream(new SafeFileHandle(1, ownsHandle: false), FileAccess.Write, BufferSize) is { CanSeek: false } pipe
-                ? pipe
-                : new BufferedStream(Console.OpenStandardOutput(), BufferSize);
+            Content = OpenStandardOutput();
         }
         else if (Path.Exists(_target) && (IsOpenFile(_target) || !FileStatus.IsPlainFile(_target)))
         {
-            Content = new FileStream(_target, FileStatus.IsPlainFile(_target) ? FileMode.Append : FileMode.Open, FileAccess.Write, FileShare.ReadWrite, BufferSize);
+            var mode = FileStatus.IsPlainFile(_target) ? FileMode.Append : FileMode.Open;
+            Content = new FileStream(_target, mode, FileAccess.Write, FileShare.ReadWrite, BufferSize);
         }
         else
         {
@@ -43,9 +40,9 @@ internal sealed class OutputFile : IDisposable
             }
 
             RemoveAbandoned(folder, Path.GetFileName(_target) + ".????????.???.partial");
-            var unfinished = Unfinished = $"{_target}.{Path.GetRandomFileName()}.partial";
-            Content = PrivateFile.Create(unfinished, FileShare.ReadWrite | FileShare.Delete);
-            _signals = [.. new[] { PosixSignal.SIGINT, PosixSignal.SIGTERM, PosixSignal.SIGHUP }.Select(signal => PosixSignalRegistration.Create(signal, _ => File.Delete(unfinished)))];
+            Unfinished = $"{_target}.{Path.GetRandomFileName()}.partial";
+            Content = PrivateFile.Create(Unfinished, FileShare.ReadWrite | FileShare.Delete);
+            _signals = DeleteOnSignals(Unfinished);
         }
     }
 
@@ -75,11 +72,36 @@ internal sealed class OutputFile : IDisposable
         Content.Dispose();
     }
 
+    private static Stream OpenStandardOutput()
+    {
+        // For a pipe, use a FileStream: .NET's console stream hides that the reader has ended.
+        if (!OperatingSystem.IsWindows())
+        {
+            var stream = new FileStream(new SafeFileHandle(1, ownsHandle: false), FileAccess.Write, BufferSize);
+            if (!stream.CanSeek)
+            {
+                return stream;
+            }
+        }
+
+        // For a file, use the console stream: a FileStream would not move the position from which other programs continue.
+        return new BufferedStream(Console.OpenStandardOutput(), BufferSize);
+    }
+
+    private static List<PosixSignalRegistration> DeleteOnSignals(string file)
+    {
+        PosixSignal[] signals = [PosixSignal.SIGINT, PosixSignal.SIGTERM, PosixSignal.SIGHUP];
+        return [.. signals.Select(signal => PosixSignalRegistration.Create(signal, _ => File.Delete(file)))];
+    }
+
     private static void RemoveAbandoned(string folder, string names)
     {
         try
         {
-            Directory.EnumerateFiles(folder, names).Where(file => File.GetLastWriteTimeUtc(file) < DateTime.UtcNow - LongestRun).ToList().ForEach(File.Delete);
+            var abandoned = Directory.EnumerateFiles(folder, names)
+                .Where(file => File.GetLastWriteTimeUtc(file) < DateTime.UtcNow - LongestRun)
+                .ToList();
+            abandoned.ForEach(File.Delete);
         }
         catch (UnauthorizedAccessException)
         {
@@ -97,7 +119,12 @@ internal sealed class OutputFile : IDisposable
         }
 
         path = Path.Combine(Follow(folder, left), Path.GetFileName(path));
-        return !IsOpenFile(path) && new FileInfo(path).LinkTarget is { } target ? Follow(Path.Combine(Path.GetDirectoryName(path)!, target), left - 1) : path;
+        if (IsOpenFile(path) || new FileInfo(path).LinkTarget is not { } target)
+        {
+            return path;
+        }
+
+        return Follow(Path.Combine(Path.GetDirectoryName(path)!, target), left - 1);
     }
 
     private static bool IsOpenFile(string path) => path.StartsWith("/proc/", StringComparison.Ordinal);

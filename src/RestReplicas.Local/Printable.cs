@@ -1,8 +1,8 @@
 namespace RestReplicas.Local;
 
 /// <summary>
-/// Makes text that others wrote safe to print. Terminals execute control characters, and some characters reverse the order of the text after them.
-/// All of these are escaped as in JSON: <c>\u001b</c>.
+/// Makes text that others wrote safe to print. Terminals execute control characters, and some characters reverse the order of the text
+/// after them. All of these are escaped as in JSON: <c>\u001b</c>.
 /// </summary>
 internal static partial class Printable
 {

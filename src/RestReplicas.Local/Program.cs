@@ -1,3 +1,8 @@
 using RestReplicas.Local;
 
-return args is [LocalReplica.Argument] ? ServerCommand.RunLocalReplica() : args is [ServerCommand.Serve, ..] ? ServerCommand.Run(args) : CommandLine.Run(args);
+return args switch
+{
+    [LocalReplica.Argument] => ServerCommand.RunLocalReplica(),
+    [ServerCommand.Serve, ..] => ServerCommand.Run(args),
+    _ => CommandLine.Run(args),
+};

@@ -6,9 +6,9 @@ internal static partial class ProgramPaths
     private const string Assembly = "RestReplicas.Local";
 
     /// <summary>The command that starts this program again: its executable, or the dotnet host with the path of its assembly.</summary>
-    public static IReadOnlyList<string> Self { get; } = Environment.ProcessPath is var program && Path.GetFileNameWithoutExtension(program) == "dotnet"
-        ? [program!, Path.Combine(AppContext.BaseDirectory, $"{Assembly}.dll")]
-        : [program!];
+    public static IReadOnlyList<string> Self { get; } = Path.GetFileNameWithoutExtension(Environment.ProcessPath) == "dotnet"
+        ? [Environment.ProcessPath!, Path.Combine(AppContext.BaseDirectory, $"{Assembly}.dll")]
+        : [Environment.ProcessPath!];
 
     /// <summary>The command with which the user runs this program: installed, or from its repository.</summary>
     public static string Command { get; } = File.Exists(Path.Combine(AppContext.BaseDirectory, "..", "..", "..", $"{Assembly}.csproj"))

@@ -21,7 +21,9 @@ internal static class ServerCommand
     public static int Run(string[] args)
     {
         var start = $"{ProgramPaths.Command} {Serve}";
-        var code = Run(args[0] == Serve ? args[1..] : args, new(ProgramPaths.Command, start, Path.GetFullPath("appsettings.json")));
+        var serverArgs = args[0] == Serve ? args[1..] : args;
+        var invocation = new Invocation(ProgramPaths.Command, start, Path.GetFullPath("appsettings.json"));
+        var code = Run(serverArgs, invocation);
         if (args is [Serve] && code != 0)
         {
             Console.Error.WriteLine($"'{start} --help' shows an example.");

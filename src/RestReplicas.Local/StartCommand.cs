@@ -54,7 +54,8 @@ internal static class StartCommand
         if (!SpinWait.SpinUntil(() => !File.Exists(request), StartTimeout))
         {
             File.Delete(request);
-            throw new UserErrorException($"No cluster runs in {data}: '{ProgramPaths.Command.TrimEnd('-', ' ')}' starts it, with all its replicas.");
+            var program = ProgramPaths.Command.TrimEnd('-', ' ');
+            throw new UserErrorException($"No cluster runs in {data}: '{program}' starts it, with all its replicas.");
         }
 
         Console.WriteLine($"{replica} runs again.");

@@ -13,7 +13,7 @@ internal sealed record StartOptions(int Clusters, int Replicas, int Port, string
     /// <summary>The first cluster has the same name, ports and files as if it were the only one, so that it keeps its data.</summary>
     public IReadOnlyList<ClusterPlan> Plans { get; } =
     [
-        new("restreplicas", Port, Data, Replicas, IsAlone: Clusters == 1),
+        new ClusterPlan("restreplicas", Port, Data, Replicas, IsAlone: Clusters == 1),
         .. Enumerable.Range(1, Clusters - 1)
             .Select(i => (Name: $"restreplicas-{i + 1}", Port: Port + (i * ClusterOffset)))
             .Select(next => new ClusterPlan(next.Name, next.Port, Path.Combine(Data, next.Name), Replicas, IsAlone: false)),
@@ -29,8 +29,14 @@ internal sealed record ClusterPlan(string Name, int Port, string Data, int Repli
     private const int PeerOffset = 1000;
 
     public IReadOnlyList<Member> Members { get; } =
-        [.. Enumerable.Range(0, Replicas).Select(i => $"n{i + 1}").Select((name, i) =>
-            new Member(name, IsAlone ? name : $"{name} of {Name}", Port + i, Port + i + PeerOffset, Path.Combine(Data, name)))];
+    [
+        .. Enumerable.Range(0, Replicas).Select(i =>
+        {
+            var name = $"n{i + 1}";
+            var title = IsAlone ? name : $"{name} of {Name}";
+            return new Member(name, title, Port + i, Port + i + PeerOffset, Path.Combine(Data, name));
+        }),
+    ];
 }
 
 /// <summary>One replica on this machine.</summary>

@@ -8,14 +8,21 @@ internal static class StartupSummary
     public static void Print(StartOptions options, LocalRedis lease, IReadOnlyList<LocalCluster> clusters)
     {
         var isAlone = clusters.Count == 1;
-        var table = new Table().Border(TableBorder.Rounded)
-            .AddColumns(isAlone ? ["replica", "for clients", "for peers", "process", ""] : ["cluster", "replica", "for clients", "process", ""]);
+        string[] columns = isAlone
+            ? ["replica", "for clients", "for peers", "process", ""]
+            : ["cluster", "replica", "for clients", "process", ""];
+        var table = new Table().Border(TableBorder.Rounded).AddColumns(columns);
         foreach (var cluster in clusters)
         {
             foreach (var replica in cluster.Replicas)
             {
-                var (member, process, role) = (replica.Member, $"{replica.ProcessId}", replica.Member == cluster.Leader ? "leads" : "");
-                table.AddRow(isAlone ? [member.Name, member.Url, member.PeerUrl, process, role] : [cluster.Plan.Name, member.Name, member.Url, process, role]);
+                var member = replica.Member;
+                var process = $"{replica.ProcessId}";
+                var role = member == cluster.Leader ? "leads" : "";
+                string[] row = isAlone
+                    ? [member.Name, member.Url, member.PeerUrl, process, role]
+                    : [cluster.Plan.Name, member.Name, member.Url, process, role];
+                table.AddRow(row);
             }
         }
 
@@ -60,7 +67,8 @@ internal static class StartupSummary
     private static string ToTry(IReadOnlyList<LocalCluster> clusters)
     {
         var shell = ShellSyntax.Current;
-        var (first, second) = (clusters[0].Plan.Members[0].Url, clusters[1].Plan.Members[0].Url);
+        var first = clusters[0].Plan.Members[0].Url;
+        var second = clusters[1].Plan.Members[0].Url;
         return $$"""
             Each cluster has a leader and collections of its own. Try, in {{shell.OtherTerminal}}:
 
