@@ -148,8 +148,8 @@ public sealed partial class Node
 
     private string WarnOfFullDisk()
     {
-        var limit = _storage.MaxDatabaseBytes >> 20;
-        var orLimit = _storage.MaxDatabaseBytes > 0 ? $", or the database has reached Storage:MaxDatabaseBytes, {limit} MiB" : "";
+        var limit = FormatSize(_storage.MaxDatabaseBytes);
+        var orLimit = _storage.MaxDatabaseBytes > 0 ? $", or the database has reached Storage:MaxDatabaseBytes, {limit}" : "";
         return $"'{_directory.Root}' has no space left, not even that of Storage:Reserve{orLimit}. "
             + "This node falls behind, and cannot lead. It continues by itself when it has more space.";
     }
@@ -157,12 +157,20 @@ public sealed partial class Node
     private string WarnOfLowDisk()
     {
         var orLimit = _storage.MaxDatabaseBytes > 0
-            ? $", or the database is closer than that to Storage:MaxDatabaseBytes, {_storage.MaxDatabaseBytes >> 20} MiB"
+            ? $", or the database is closer than that to Storage:MaxDatabaseBytes, {FormatSize(_storage.MaxDatabaseBytes)}"
             : "";
-        return $"'{_directory.Root}' has less free space than Storage:Reserve, which is {_storage.Reserve >> 20} MiB{orLimit}. "
+        return $"'{_directory.Root}' has less free space than Storage:Reserve, which is {FormatSize(_storage.Reserve)}{orLimit}. "
             + "If most voters are short of space, only deletes are accepted, and all other writes get 507. "
             + "Make room, or set Storage:Reserve lower if this volume is small: in addition to the data, it needs twice the reserve.";
     }
+
+    /// <summary>Formats a size in MiB, or in a smaller unit if it is less than 1 MiB. Rounds down.</summary>
+    private static string FormatSize(long bytes) => bytes switch
+    {
+        >= 1 << 20 => $"{bytes >> 20} MiB",
+        >= 1 << 10 => $"{bytes >> 10} KiB",
+        _ => $"{bytes} bytes",
+    };
 
     /// <summary>Warns if the cluster's time is ahead. The difference is rounded, because every change of the text is logged.</summary>
     private static string? WarnOfClocks(TimeSpan ahead)
