@@ -7,7 +7,7 @@ internal sealed class Progress(NodeName name, long next, TimeSpan since, long di
     public const int MaxOutstanding = 32;
 
     private readonly Dictionary<long, Outstanding> _outstanding = [];
-    private readonly DigestHistory _digests = new(digestEvery);
+    private readonly RecentDigests _digests = new(digestEvery);
 
     public NodeName Name => name;
 
@@ -47,7 +47,7 @@ internal sealed class Progress(NodeName name, long next, TimeSpan since, long di
     public long SentCommit { get; set; }
 
     /// <summary>The time when the newest answered message was sent.</summary>
-    public Moment? AnsweredSentAt { get; private set; }
+    public ClockReading? AnsweredSentAt { get; private set; }
 
     /// <summary>The highest sequence number of a message that the follower has answered.</summary>
     public long AnsweredSequence { get; private set; }
@@ -98,7 +98,7 @@ internal sealed class Progress(NodeName name, long next, TimeSpan since, long di
 
     /// <summary>Records a sent message.</summary>
     /// <param name="through">The last index that the batch may contain; 0 for a heartbeat.</param>
-    public void Sent(long sequence, Moment now, long through)
+    public void Sent(long sequence, ClockReading now, long through)
     {
         var sent = new Outstanding(now, through, Disk);
         _outstanding.Add(sequence, sent);
@@ -123,7 +123,7 @@ internal sealed class Progress(NodeName name, long next, TimeSpan since, long di
     }
 
     /// <summary>Handles a reply in the leader's term, whether or not the logs match. False if the message is from another term.</summary>
-    public bool HandleResponse(long sequence, AppendResponse response, LogTerms log, Moment now)
+    public bool HandleResponse(long sequence, AppendResponse response, LogTerms log, ClockReading now)
     {
         if (!_outstanding.Remove(sequence, out var sent))
         {
@@ -249,7 +249,7 @@ internal sealed class Progress(NodeName name, long next, TimeSpan since, long di
         Next = Math.Min(Next, log.LastIndex);
     }
 
-    private readonly record struct Outstanding(Moment At, long Through, DiskId? Disk)
+    private readonly record struct Outstanding(ClockReading At, long Through, DiskId? Disk)
     {
         public bool Batch => Through > 0;
     }

@@ -6,7 +6,7 @@ namespace RestReplicas.Protocol;
 /// </summary>
 public sealed partial class Replica
 {
-    private readonly DigestHistory _digests;
+    private readonly RecentDigests _digests;
     private string? _damaged;
     private long _verifiedIndex;
     private long? _disputedIndex;

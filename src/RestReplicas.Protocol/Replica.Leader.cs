@@ -245,7 +245,7 @@ public sealed partial class Replica
     /// </summary>
     private void SendAppend(Progress follower, Position previous, long through)
     {
-        var quorumAge = QuorumMoment is { } moment ? _now.Since(moment) : null;
+        var quorumAge = QuorumReading is { } reading ? _now.Since(reading) : null;
         Echo? echo = Serving && quorumAge is { } age && follower.Stamp is { } stamp ? new(stamp, age) : null;
         var batch = through > previous.Index;
         var sequence = SendTo(
@@ -258,7 +258,7 @@ public sealed partial class Replica
     }
 
     /// <summary>When this leader sent the newest messages that a majority has answered; null if no majority has answered in this term.</summary>
-    private Moment? QuorumMoment
+    private ClockReading? QuorumReading
     {
         get
         {
@@ -271,7 +271,7 @@ public sealed partial class Replica
 
     private void TickLeader()
     {
-        var heard = QuorumMoment is { } moment && moment.Clock > _leaderSince ? moment.Clock : _leaderSince;
+        var heard = QuorumReading is { } reading && reading.Clock > _leaderSince ? reading.Clock : _leaderSince;
         if (_now.Clock - heard >= _options.QuorumTimeout)
         {
             BecomeFollower(_term, $"no majority answered for {_options.QuorumTimeout.TotalMilliseconds:0} ms");
@@ -325,9 +325,9 @@ public sealed partial class Replica
 
     private void LeaveLeadership(string why)
     {
-        if (Serving && QuorumMoment is { } moment)
+        if (Serving && QuorumReading is { } reading)
         {
-            _staleness.Improve(new(moment, TimeSpan.Zero));
+            _staleness.Improve(new(reading, TimeSpan.Zero));
         }
 
         if (_transfer?.MachineTrouble is not null)

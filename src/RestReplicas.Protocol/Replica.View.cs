@@ -23,7 +23,7 @@ public sealed partial class Replica
         Saved: _saves.SavedIndex,
         Commit: _commit,
         Applied: _applied,
-        Freshness: Serving && QuorumMoment is { } moment ? new(moment, TimeSpan.Zero) : _role == Role.Leader ? null : _staleness.Best,
+        Freshness: Serving && QuorumReading is { } reading ? new(reading, TimeSpan.Zero) : _role == Role.Leader ? null : _staleness.Best,
         Lease: CurrentLease,
         Configuration: _configurations.InForce,
         Followers: [.. _followers.Values.Select(ViewOf)],

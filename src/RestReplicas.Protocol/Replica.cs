@@ -16,13 +16,13 @@ public sealed partial class Replica
     private readonly ulong _nonce;
     private readonly Jitter _jitter;
     private readonly LogTerms _log;
-    private readonly ConfigurationHistory _configurations;
+    private readonly LoggedConfigurations _configurations;
     private readonly StalenessTracker _staleness;
     private readonly TimeSpan _startedAt;
     private readonly List<Effect> _effects = [];
     private readonly bool _replacement;
 
-    private Moment _now;
+    private ClockReading _now;
     private TimeSpan _lastTick;
     private ClusterId? _cluster;
     private Term _term;
@@ -34,7 +34,7 @@ public sealed partial class Replica
     private ReplicaView? _view;
     private bool _ended;
 
-    public Replica(ReplicaOptions options, StartState start, Moment now)
+    public Replica(ReplicaOptions options, StartState start, ClockReading now)
     {
         _options = options;
         _newClusterId = start.NewClusterId;
@@ -77,7 +77,7 @@ public sealed partial class Replica
 
     /// <summary>Handles an input. Execute the returned effects in order; the list is valid until the next call.</summary>
     /// <exception cref="InvariantBrokenException">An invariant is broken. Stop the process.</exception>
-    public IReadOnlyList<Effect> Step(Input input, Moment now)
+    public IReadOnlyList<Effect> Step(Input input, ClockReading now)
     {
         Ensure.That(now.Clock >= _now.Clock, "the monotonic clock does not go back");
         _effects.Clear();

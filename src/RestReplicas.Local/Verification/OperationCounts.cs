@@ -14,7 +14,7 @@ internal sealed class OperationCounts
 
     public void Add(IEnumerable<Operation> history)
     {
-        foreach (var operation in history.Where(o => o.Client != HistoryChecker.Client))
+        foreach (var operation in history.Where(o => o.Client != OperationChecker.Client))
         {
             var row = $"{What(operation)}: {Result(operation)}";
             _rows[row] = _rows.GetValueOrDefault(row) + 1;

@@ -44,7 +44,7 @@ internal sealed class VerifyRun(IReadOnlyList<Uri> urls, TimeSpan length, int se
         {
             if (history.Any(o => o.Acknowledged))
             {
-                result = await new HistoryChecker(nodes, _collection, feed, () => _clock.Elapsed).Judge(history);
+                result = await new OperationChecker(nodes, _collection, feed, () => _clock.Elapsed).Judge(history);
             }
         }
         catch (Exception error)

@@ -24,8 +24,8 @@ public static class ClusterLevel
     /// <summary>Former versions of documents are stored, and can be read and restored.</summary>
     public const int History = 4;
 
-    /// <summary>Indexes store a time with an offset as its moment in UTC.</summary>
-    public const int Moments = 4;
+    /// <summary>Indexes store a time with an offset as its instant in UTC.</summary>
+    public const int Instants = 4;
 
     /// <summary>The newest level that this release reads and writes.</summary>
     public const int Newest = 4;

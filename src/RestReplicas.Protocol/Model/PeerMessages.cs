@@ -19,7 +19,7 @@ public sealed record Header(NodeName From, DiskId Disk, ClusterId? Cluster, Term
 
 /// <summary>A follower's clock in a reply. The leader echoes it, so the follower can compute its staleness (PROTOCOL.md, Reading).</summary>
 /// <param name="Nonce">Identifies the follower's process: after a restart, older stamps are ignored.</param>
-public readonly record struct Stamp(ulong Nonce, Moment At);
+public readonly record struct Stamp(ulong Nonce, ClockReading At);
 
 /// <summary>The receiver's newest stamp, as the leader returns it.</summary>
 /// <param name="QuorumAge">

@@ -81,7 +81,7 @@ public sealed record ReplicaView(
 /// An upper bound of a state's staleness: the state contains every write that was acknowledged at <c>majority</c> before
 /// <c>At − Extra</c> (PROTOCOL.md, Reading).
 /// </summary>
-public sealed record StalenessBound(Moment At, TimeSpan Extra)
+public sealed record StalenessBound(ClockReading At, TimeSpan Extra)
 {
     /// <summary>Allows for clocks whose rates differ by 1 ‰.</summary>
     private const double Drift = 1.001;
@@ -93,7 +93,7 @@ public sealed record StalenessBound(Moment At, TimeSpan Extra)
     /// The maximum staleness for a request that arrived by <paramref name="now"/>; null if it is unknown, because the wall clock and the monotonic
     /// clock disagree.
     /// </summary>
-    public TimeSpan? Staleness(Moment now) => (now.Since(At) + Extra) * Drift;
+    public TimeSpan? Staleness(ClockReading now) => (now.Since(At) + Extra) * Drift;
 }
 
 /// <summary>Whether this node holds the Redis lease.</summary>

@@ -16,7 +16,7 @@ public static class ClusterEndpoints
         builder.Services.AddSingleton<NeighbourClusters>();
         builder.Services.AddHostedService<LeaderSpreader>();
         builder.Services.AddSingleton<ClusterStatusCollector>();
-        builder.Services.AddSingleton<EventHistory>();
+        builder.Services.AddSingleton<EventJournal>();
         builder.Services.AddHostedService<ClusterEventRecorder>();
         builder.Services.AddSingleton<ClusterEventsHandler>();
         builder.Services.AddSingleton<MembershipHandler>();

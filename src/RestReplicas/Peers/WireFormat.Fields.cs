@@ -55,7 +55,7 @@ internal static partial class WireFormat
         var nonce = (ulong)reader.Long();
         var clock = ReadDuration(reader);
         var wall = reader.Long();
-        return new Stamp(nonce, new Moment(clock, wall));
+        return new Stamp(nonce, new ClockReading(clock, wall));
     }
 
     private static TimeSpan ReadDuration(ByteReader reader) => TimeSpan.FromTicks(reader.Long());

@@ -31,7 +31,7 @@ public sealed partial record Filter(MemberPath Path, IReadOnlyList<KeyRange> Ran
     public bool HoldsWithoutMember => Path.Names.Count > 0 && IsTrue(new("", default, 0, "{}"u8));
 
     /// <summary>
-    /// Returns the same filter for a state of <see cref="Protocol.ClusterLevel.Moments"/> or above, which compares times as instants.
+    /// Returns the same filter for a state of <see cref="Protocol.ClusterLevel.Instants"/> or above, which compares times as instants.
     /// </summary>
     public Filter WithInstants()
     {

@@ -1,7 +1,7 @@
 namespace RestReplicas.Queries;
 
 /// <summary>
-/// Compares times in RFC 3339 format with <c>Z</c> or an offset as instants, from <see cref="Protocol.ClusterLevel.Moments"/> on. The key
+/// Compares times in RFC 3339 format with <c>Z</c> or an offset as instants, from <see cref="Protocol.ClusterLevel.Instants"/> on. The key
 /// of an instant is its text in UTC without <c>Z</c> and trailing zeros, followed by a zero byte. So instants and all other texts have one
 /// common order: <c>2026-12-22</c>, <c>2026-12-22T00:00:00Z</c>, <c>2026-12-22T01:00:00.5+01:00</c>, <c>2026-12-23</c>.
 /// </summary>

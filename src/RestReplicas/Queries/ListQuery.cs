@@ -17,7 +17,7 @@ public sealed record ListQuery(string Collection, IReadOnlyList<Filter> Filters,
     /// <summary>If not null, all stored versions of the document with this id are listed, the newest first.</summary>
     public string? VersionsOf { get; init; }
 
-    /// <summary>Returns the same query for a state of <see cref="Protocol.ClusterLevel.Moments"/> or above.</summary>
+    /// <summary>Returns the same query for a state of <see cref="Protocol.ClusterLevel.Instants"/> or above.</summary>
     public ListQuery WithInstants() =>
         this with { Filters = [.. Filters.Select(filter => filter.WithInstants())], Order = Order with { HasInstants = true } };
 }

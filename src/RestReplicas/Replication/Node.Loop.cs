@@ -19,7 +19,7 @@ public sealed partial class Node
     private Replica? _replica;
     private ReplicaView? _lastView;
     private PendingWrites? _writes;
-    private Moment _now = NodeClock.Now;
+    private ClockReading _now = NodeClock.Now;
     private TimeSpan _tickAt;
     private TimeSpan _proposeAt = TimeSpan.MaxValue;
     private Position _applied;

@@ -112,12 +112,12 @@ public sealed partial class Node : IHostedService, IDisposable
     public int PendingWriteCount => _writeInbox.PendingCount;
 
     /// <summary>The current time of this node's two clocks.</summary>
-    public Moment Now
+    public ClockReading Now
     {
         get
         {
             var (clock, wall) = NodeClock.Now;
-            return new Moment(clock, wall + WallOffset);
+            return new ClockReading(clock, wall + WallOffset);
         }
     }
 

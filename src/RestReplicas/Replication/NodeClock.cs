@@ -21,7 +21,7 @@ public static class NodeClock
         }
     }
 
-    public static Moment Now => new(Elapsed, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+    public static ClockReading Now => new(Elapsed, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
 
     [DllImport("libc", EntryPoint = "clock_gettime")]
     private static extern int Read(int clock, out TimeSpec time);

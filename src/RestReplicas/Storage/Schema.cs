@@ -142,7 +142,7 @@ internal static class Schema
         CREATE TABLE removals ({RemovalColumns}) STRICT, WITHOUT ROWID;
         """,
 
-        // To the fourth level: what ClusterLevel.History needs, then what ClusterLevel.Moments needs.
+        // To the fourth level: what ClusterLevel.History needs, then what ClusterLevel.Instants needs.
         $"""
         CREATE TABLE moments (idx INTEGER PRIMARY KEY, term INTEGER NOT NULL, timestamp INTEGER NOT NULL) STRICT;
         CREATE INDEX moments_by_time ON moments (timestamp);

@@ -8,7 +8,9 @@ public abstract class PollingService(TimeSpan interval) : BackgroundService
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         using var timer = new PeriodicTimer(interval);
-        using var stop = stoppingToken.Register(timer.Dispose); // ends the loop without an exception, which the host might treat as a failure
+
+        // Ends the loop without an exception, which the host might treat as a failure.
+        using var stop = stoppingToken.Register(timer.Dispose);
         do
         {
             await Poll(stoppingToken);

@@ -40,7 +40,7 @@ internal sealed class CampaignTable
         }
 
         _operations.Add(history);
-        Answered += history.Count(o => o.Client != HistoryChecker.Client && o.Outcome is OperationOutcome.Done or OperationOutcome.Declined);
+        Answered += history.Count(o => o.Client != OperationChecker.Client && o.Outcome is OperationOutcome.Done or OperationOutcome.Declined);
     }
 
     public IEnumerable<string> Lines() =>

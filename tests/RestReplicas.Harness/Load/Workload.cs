@@ -77,7 +77,7 @@ internal sealed class Workload : IAsyncDisposable
     /// <summary>What the checker says, once the clients have stopped and all faults are over.</summary>
     /// <param name="untraceable">Whether the only disk that had a lost write may be gone.</param>
     public Task<CheckResult> Judge(Func<Operation, bool> untraceable) =>
-        new HistoryChecker(_cluster.Targets, _collection, _feed, () => Now) { Untraceable = untraceable }.Judge(Operations);
+        new OperationChecker(_cluster.Targets, _collection, _feed, () => Now) { Untraceable = untraceable }.Judge(Operations);
 
     /// <summary>Stops the clients, and fails the test if any response was wrong.</summary>
     public async Task Settle()

@@ -67,7 +67,7 @@ internal sealed partial class Bench
 
     public ClusterConfiguration Configuration { get; }
 
-    public Moment Now { get; private set; }
+    public ClockReading Now { get; private set; }
 
     public ReplicaView View => _replica.View;
 

@@ -76,7 +76,7 @@ internal static class Peers
         Grant(from, asked) with { Refusal = why, Silence = TimeSpan.FromMilliseconds(silence), EmptyDisk = false };
 
     /// <summary>All of that message is on this disk. A batch is taken to have been filled up to its last index.</summary>
-    public static AppendResponse Matched(int from, Send asked, Moment now, int? disk = null)
+    public static AppendResponse Matched(int from, Send asked, ClockReading now, int? disk = null)
     {
         var append = (AppendRequest)asked.Request;
         var index = Math.Max(append.Previous.Index, asked.Through);
@@ -90,7 +90,7 @@ internal static class Peers
             StateReport.Nothing);
     }
 
-    public static AppendResponse Mismatch(int from, Send asked, Moment now, Position hint, int? disk = null) =>
+    public static AppendResponse Mismatch(int from, Send asked, ClockReading now, Position hint, int? disk = null) =>
         Matched(from, asked, now, disk) with { Matched = false, Acknowledged = hint };
 
     /// <summary>A node of this cluster, or (cluster unknown) a new one, says where it is.</summary>

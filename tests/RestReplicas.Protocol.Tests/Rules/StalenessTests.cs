@@ -161,7 +161,7 @@ public sealed class StalenessTests : BenchTest
     [Fact]
     public void A_bound_allows_for_clocks_that_differ_in_rate_by_a_thousandth()
     {
-        var start = new Moment(TimeSpan.FromSeconds(1), 0);
+        var start = new ClockReading(TimeSpan.FromSeconds(1), 0);
         Assert.Equal(TimeSpan.FromMilliseconds(100_100), new StalenessBound(start, TimeSpan.FromSeconds(40))
             .Staleness(new(TimeSpan.FromSeconds(61), 60_000)));
     }

@@ -34,7 +34,7 @@ internal sealed partial class Stage
         _redis.Freed += () => _actors.ForEach(a => Post(RedisServer, a, () => Step(a, new LeaseFreed())));
     }
 
-    private Moment Now => new(_clock.Now, 1_800_000_000_000 + (long)_clock.Now.TotalMilliseconds);
+    private ClockReading Now => new(_clock.Now, 1_800_000_000_000 + (long)_clock.Now.TotalMilliseconds);
 
     /// <summary>What comes of one command.</summary>
     public IReadOnlyList<string> Play(string command)

@@ -59,7 +59,7 @@ internal sealed partial class SimNode(World world, NodeName name, SimDisk disk, 
 
     public ReplicaView View => _replica!.View;
 
-    public Moment Now => new(
+    public ClockReading Now => new(
         world.Schedule.Now * clockRate,
         Epoch + WallError + (long)world.Schedule.Now.TotalMilliseconds);
 

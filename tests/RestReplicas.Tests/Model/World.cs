@@ -60,7 +60,7 @@ internal sealed class World : IAsyncDisposable
 
     public Comparer<(string Id, Stored Stored)> OrderOf(string sort) => Comparer<(string Id, Stored Stored)>.Create((a, b) => NaiveList.Compare((a.Id, Sorted(a.Stored)), (b.Id, Sorted(b.Stored)), sort));
 
-    private string Sorted(Stored stored) => Nodes.HasHistory ? NaiveList.Moments(stored.Document.Text) : stored.Document.Text;
+    private string Sorted(Stored stored) => Nodes.HasHistory ? NaiveList.Instants(stored.Document.Text) : stored.Document.Text;
 
     private bool Holds(string document, string filter)
     {

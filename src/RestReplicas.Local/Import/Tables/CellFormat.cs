@@ -9,7 +9,7 @@ internal enum NumberMeaning
     Text,
 
     /// <summary>Days since the beginning of 1900 or 1904.</summary>
-    Moment,
+    Date,
 
     /// <summary>A number of days that is shown only as a time: a time of day, or a duration of less than a day.</summary>
     Time,
@@ -37,16 +37,16 @@ internal static partial class CellFormat
         (_, not null) when Elapsed().IsMatch(code) => NumberMeaning.Duration,
         (_, not null) => Literals().Replace(code, "").Split(';')[0] switch
         {
-            var shown when shown.AsSpan().ContainsAny("yYdD") => NumberMeaning.Moment,
+            var shown when shown.AsSpan().ContainsAny("yYdD") => NumberMeaning.Date,
             var shown when shown.AsSpan().ContainsAny("hHsS") => NumberMeaning.Time,
-            var shown when shown.Contains('m', StringComparison.OrdinalIgnoreCase) => NumberMeaning.Moment,
+            var shown when shown.Contains('m', StringComparison.OrdinalIgnoreCase) => NumberMeaning.Date,
             _ => NumberMeaning.Number,
         },
         (46 or 79, _) => NumberMeaning.Duration,
         ((>= 18 and <= 21) or 45 or 47, _) => NumberMeaning.Time,
 
         // The ids from 27 on are used in East Asia and Thailand.
-        ((>= 14 and <= 17) or 22 or (>= 27 and <= 36) or (>= 50 and <= 58) or (>= 71 and <= 81), _) => NumberMeaning.Moment,
+        ((>= 14 and <= 17) or 22 or (>= 27 and <= 36) or (>= 50 and <= 58) or (>= 71 and <= 81), _) => NumberMeaning.Date,
         _ => NumberMeaning.Number,
     };
 

@@ -7,7 +7,7 @@ namespace RestReplicas.Api.Access;
 /// Records who did what, in the log and as events named <c>access</c>. Records contain the names of keys, never the keys. Refusals are
 /// summed up once a minute, because anybody can cause them.
 /// </summary>
-public sealed partial class AccessLog(EventHistory history, ILogger<AccessLog> log) : PollingService(TimeSpan.FromMinutes(1))
+public sealed partial class AccessLog(EventJournal journal, ILogger<AccessLog> log) : PollingService(TimeSpan.FromMinutes(1))
 {
     public const string NoKey = "no key";
     public const string WrongKey = "a wrong key";
@@ -18,7 +18,7 @@ public sealed partial class AccessLog(EventHistory history, ILogger<AccessLog> l
     public void Did(string key, string request, int status)
     {
         LogDid(log, key, request, status);
-        history.Add(EventHistory.Access, new { key, request, status });
+        journal.Add(EventJournal.Access, new { key, request, status });
     }
 
     /// <param name="key">The name of a valid key, <see cref="NoKey"/> or <see cref="WrongKey"/>.</param>
@@ -32,7 +32,7 @@ public sealed partial class AccessLog(EventHistory history, ILogger<AccessLog> l
             LogChanged(log, change);
         }
 
-        history.Add(EventHistory.Access, new { changed = changes });
+        journal.Add(EventJournal.Access, new { changed = changes });
     }
 
     /// <summary>Records the refusals since the last call, as one sum for each key.</summary>
@@ -43,7 +43,7 @@ public sealed partial class AccessLog(EventHistory history, ILogger<AccessLog> l
         if (refused.Count > 0)
         {
             LogRefused(log, string.Join(", ", refused.Select(refusal => $"{refusal.Value} with {refusal.Key}")));
-            history.Add(EventHistory.Access, new { refused });
+            journal.Add(EventJournal.Access, new { refused });
         }
 
         return Task.CompletedTask;

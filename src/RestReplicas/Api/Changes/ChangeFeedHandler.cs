@@ -88,13 +88,13 @@ public sealed class ChangeFeedHandler(
 
     /// <summary>
     /// Waits until this node has applied the position that the client has reached on another node. Returns false if the position is not in
-    /// this history: this node has not reached it, although a leader has confirmed that the state here is current.
+    /// this cluster's log: this node has not reached it, although a leader has confirmed that the state here is current.
     /// </summary>
     private async Task<bool> WaitUntilReached(Position position, ServerSentEventWriter events, CancellationToken cancelled)
     {
         if (IsDecided(node.Status))
         {
-            return true; // Read has already checked that the position is in this history
+            return true; // Read has already checked that the position is in this cluster's log
         }
 
         do

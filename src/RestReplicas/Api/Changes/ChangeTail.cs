@@ -70,9 +70,9 @@ public sealed class ChangeTail(Node node, DocumentReader reader, ChangeOptions o
         }
     }
 
-    /// <summary>Reads a page after the position. Throws the exceptions of <see cref="DocumentReader.ReadHistory"/>.</summary>
+    /// <summary>Reads a page after the position. Throws the exceptions of <see cref="DocumentReader.ReadChanges"/>.</summary>
     /// <param name="since">
-    /// The position. If <see cref="Covers"/> returns true for it, the caller has checked that it is in this history.
+    /// The position. If <see cref="Covers"/> returns true for it, the caller has checked that it is in this cluster's log.
     /// </param>
     /// <param name="through">
     /// The index that the last page must reach. If the changes in memory end before it, the page is read from the log.
@@ -96,10 +96,10 @@ public sealed class ChangeTail(Node node, DocumentReader reader, ChangeOptions o
             }
         }
 
-        var page = reader.ReadHistory(since, MaxEntries, options.ReadBytes) switch
+        var page = reader.ReadChanges(since, MaxEntries, options.ReadBytes) switch
         {
-            ChangeHistory.Held held => new(held.Applied, [.. held.Changes.Select(changes => new FeedEvent(changes))], held.Through),
-            ChangeHistory.Gone gone => new(gone.Applied, [], since, Problems.ChangesGone(gone.Oldest)),
+            ChangeLogPage.Held held => new(held.Applied, [.. held.Changes.Select(changes => new FeedEvent(changes))], held.Through),
+            ChangeLogPage.Gone gone => new(gone.Applied, [], since, Problems.ChangesGone(gone.Oldest)),
             var other => new FeedPage(other.Applied, [], since, Problems.WriteLost(since)),
         };
         lock (_lock)
@@ -110,7 +110,7 @@ public sealed class ChangeTail(Node node, DocumentReader reader, ChangeOptions o
         return page;
     }
 
-    /// <summary>Whether the position is in this history; also true if that is not known.</summary>
+    /// <summary>Whether the position is in this cluster's log; also true if that is not known.</summary>
     public bool Holds(Position position) => reader.StateOf(position) is not PositionState.Lost;
 
     /// <summary>Waits until a change after <paramref name="at"/> matches, or the time is over.</summary>

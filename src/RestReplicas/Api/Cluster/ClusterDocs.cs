@@ -73,7 +73,7 @@ public static class ClusterDocs
     {
         Parameters =
         [
-            new("event", "query", "Only events of this name.", "status", [.. EventHistory.Names]),
+            new("event", "query", "Only events of this name.", "status", [.. EventJournal.Names]),
             new("limit", "query", "The maximum number of events of each name.", "100") { Range = _ => (1, EventFile.MaxEvents) },
         ],
         Answers =

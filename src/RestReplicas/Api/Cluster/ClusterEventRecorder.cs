@@ -4,8 +4,8 @@ using RestReplicas.Timing;
 
 namespace RestReplicas.Api.Cluster;
 
-/// <summary>Records the cluster's status as this node sees it, and the node's starts and stops, in the history.</summary>
-public sealed class ClusterEventRecorder(Node node, EventHistory history, ReplicationOptions replication) : PollingService(Interval)
+/// <summary>Records the cluster's status as this node sees it, and the node's starts and stops, in the journal.</summary>
+public sealed class ClusterEventRecorder(Node node, EventJournal journal, ReplicationOptions replication) : PollingService(Interval)
 {
     /// <summary>The interval for polling the status, which costs the node's loop nothing.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
@@ -18,13 +18,13 @@ public sealed class ClusterEventRecorder(Node node, EventHistory history, Replic
     public override async Task StopAsync(CancellationToken cancellationToken)
     {
         await base.StopAsync(cancellationToken);
-        history.Add(EventHistory.Process, new { state = "stopping" });
+        journal.Add(EventJournal.Process, new { state = "stopping" });
     }
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        history.Add(EventHistory.Process, new { state = "started", version = ProductVersion.Version });
-        node.HandoverStarted = (to, why) => history.Add(EventHistory.Transfer, new { to = to.Value, why });
+        journal.Add(EventJournal.Process, new { state = "started", version = ProductVersion.Version });
+        node.HandoverStarted = (to, why) => journal.Add(EventJournal.Transfer, new { to = to.Value, why });
         return base.ExecuteAsync(stoppingToken);
     }
 
@@ -34,7 +34,7 @@ public sealed class ClusterEventRecorder(Node node, EventHistory history, Replic
         RecordStatus(ClusterEvent.MembersOf(status));
         if (_silence.Update(status.At, status.Leads ? status.View.Followers : null) is { } silent)
         {
-            history.Add(EventHistory.Followers, new { silent });
+            journal.Add(EventJournal.Followers, new { silent });
         }
 
         return Task.CompletedTask;
@@ -50,7 +50,7 @@ public sealed class ClusterEventRecorder(Node node, EventHistory history, Replic
         var hasLeader = members["leader"] is not null;
         if (_last is null || changed.Exists(name => name is not "lastError" && (hasLeader || name is not ("role" or "term"))))
         {
-            history.Add(EventHistory.Status, ClusterEvent.Of(members, changed));
+            journal.Add(EventJournal.Status, ClusterEvent.Of(members, changed));
             _last = members;
         }
     }

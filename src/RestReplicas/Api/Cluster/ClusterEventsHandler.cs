@@ -7,11 +7,11 @@ namespace RestReplicas.Api.Cluster;
 
 /// <summary>
 /// Handles GET <c>/cluster/events</c>: the cluster's status as this node sees it, as server-sent events. Each event contains the whole
-/// status and names the members that changed, so clients need no history and miss nothing important when they reconnect. The other events
-/// of the history are sent under their names.
+/// status and names the members that changed, so clients need no earlier events and miss nothing important when they reconnect. The other
+/// events of the journal are sent under their names.
 /// </summary>
 public sealed class ClusterEventsHandler(
-    Node node, EventHistory history, IHostApplicationLifetime lifetime, ChangeOptions options, LimitOptions limits, ClientName clients,
+    Node node, EventJournal journal, IHostApplicationLifetime lifetime, ChangeOptions options, LimitOptions limits, ClientName clients,
     ILogger<ClusterEventsHandler> log)
 {
     /// <summary>The interval for polling the status, which costs the node's loop nothing.</summary>
@@ -34,7 +34,7 @@ public sealed class ClusterEventsHandler(
     {
         JsonObject? last = null;
         var sentAt = 0L;
-        for (var told = history.Last; ; await Task.Delay(Interval, cancelled))
+        for (var told = journal.Last; ; await Task.Delay(Interval, cancelled))
         {
             var status = node.Status;
             var members = ClusterEvent.MembersOf(status);
@@ -53,8 +53,8 @@ public sealed class ClusterEventsHandler(
                 sentAt = Stopwatch.GetTimestamp();
             }
 
-            var latest = history.Last;
-            foreach (var named in history.After(told).Where(e => e.Name != EventHistory.Status && e.Number <= latest))
+            var latest = journal.Last;
+            foreach (var named in journal.After(told).Where(e => e.Name != EventJournal.Status && e.Number <= latest))
             {
                 events.Write(named.Name, null, new RawJson(named.Json));
             }

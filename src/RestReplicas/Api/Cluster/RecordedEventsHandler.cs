@@ -6,17 +6,17 @@ namespace RestReplicas.Api.Cluster;
 /// <summary>Handles GET <c>/cluster/history</c>: the latest events of this node, from its disk.</summary>
 public static class RecordedEventsHandler
 {
-    public static IResult Get(HttpContext context, EventHistory history, NodeOptions node)
+    public static IResult Get(HttpContext context, EventJournal journal, NodeOptions node)
     {
         var query = new QueryStringReader(context.Request);
-        var name = query.OneOf("event", [.. EventHistory.Names]);
+        var name = query.OneOf("event", [.. EventJournal.Names]);
         var limit = (int?)query.Number("limit", 1, EventFile.MaxEvents, "events") ?? EventFile.MaxEvents;
         if (query.Finish() is { } problem)
         {
             return problem;
         }
 
-        var events = history.Latest(name, limit);
+        var events = journal.Latest(name, limit);
         context.Response.Headers.CacheControl = "no-store";
         var body = new { Node = node.Name, Items = events.Select(past => new RawJson(past.Json)) };
         return TypedResults.Json<object>(body, contentType: RequestBodyReader.MediaType);

@@ -84,7 +84,7 @@ public sealed record ReadRequirements(
         MinPosition = at.Position is { } position && !(MinPosition > position) ? position : MinPosition,
     };
 
-    public bool AreMetBy(NodeStatus status, Moment now) =>
+    public bool AreMetBy(NodeStatus status, ClockReading now) =>
         status.Damage is null
         && (Confirmed || Consistency != ReadConsistency.Leader || status.Leads)
         && (Confirmed || MaxStaleness is not { } bound || status.View.Freshness?.Staleness(now) <= bound)

@@ -10,7 +10,7 @@ namespace RestReplicas.Api.Neighbours;
 /// only for itself (<see cref="LeaderBalance"/>), and transfers leadership as an operator would.
 /// </summary>
 public sealed partial class LeaderSpreader(
-    Node node, ClusterOptions options, NeighbourClusters neighbours, ClusterStatusCollector cluster, EventHistory history,
+    Node node, ClusterOptions options, NeighbourClusters neighbours, ClusterStatusCollector cluster, EventJournal journal,
     ILogger<LeaderSpreader> log) : PollingService(TimeSpan.FromSeconds(5))
 {
     /// <summary>The time after an operator's transfer in which the leader is not moved.</summary>
@@ -61,7 +61,7 @@ public sealed partial class LeaderSpreader(
             $"{node.Status.Name} leads {move.Led} of the clusters on these machines, "
             + $"and {move.To} {(move.LedThere == 0 ? "none" : move.LedThere)}.";
         LogHandsOver(log, move.To, why);
-        history.Add(EventHistory.Transfer, new { to = move.To, why });
+        journal.Add(EventJournal.Transfer, new { to = move.To, why });
         await node.Transfer(new(move.To), CancellationToken.None);
     }
 

@@ -36,7 +36,7 @@ internal sealed class RelatedClusters(DataDirectory directory, PeerClient peers,
     public bool IsReplaced(ClusterId? cluster) => Enabled && LineageOf(cluster)?.ReplacedBy is not null;
 
     /// <summary>The status that this node reports to its peers.</summary>
-    public PeerStatus Report(NodeStatus status, Moment now)
+    public PeerStatus Report(NodeStatus status, ClockReading now)
     {
         var lineage = LineageOf(status.View.Configuration?.Cluster);
         return status.ToPeerStatus(now) with

@@ -28,7 +28,7 @@ public static class NodeStatusExtensions
     };
 
     /// <summary>The status that this node reports to its peers.</summary>
-    public static PeerStatus ToPeerStatus(this NodeStatus status, Moment now)
+    public static PeerStatus ToPeerStatus(this NodeStatus status, ClockReading now)
     {
         var view = status.View;
         var (index, digest) = status.Digest;

@@ -8,7 +8,8 @@ namespace RestReplicas.Replication.Status;
 /// </summary>
 public sealed class NodeWarnings(ILogger log)
 {
-    private ImmutableSortedDictionary<string, string> _current = ImmutableSortedDictionary<string, string>.Empty;
+    private readonly Lock _lock = new();
+    private volatile ImmutableSortedDictionary<string, string> _current = ImmutableSortedDictionary<string, string>.Empty;
     private volatile IReadOnlyList<string> _sentences = [];
 
     /// <summary>Called after every change, on the thread that made it.</summary>
@@ -21,17 +22,17 @@ public sealed class NodeWarnings(ILogger log)
     /// <param name="sentence">The problem, and the setting or command that fixes it. Null: there is no problem.</param>
     public void Set(string topic, string? sentence)
     {
-        var before = Volatile.Read(ref _current);
-        if (before.GetValueOrDefault(topic) == sentence)
+        if (_current.GetValueOrDefault(topic) == sentence)
         {
             return;
         }
 
-        ImmutableInterlocked.Update(
-            ref _current,
-            (all, change) => change.sentence is null ? all.Remove(change.topic) : all.SetItem(change.topic, change.sentence),
-            (topic, sentence));
-        _sentences = [.. Volatile.Read(ref _current).Values];
+        lock (_lock)
+        {
+            _current = sentence is null ? _current.Remove(topic) : _current.SetItem(topic, sentence);
+            _sentences = [.. _current.Values];
+        }
+
         if (sentence is not null)
         {
             log.Warned(sentence);

@@ -3,10 +3,14 @@ namespace RestReplicas.Storage.Hashes;
 /// <summary>A change of a row's hash by the entry at <paramref name="Index"/>.</summary>
 internal readonly record struct RowChange(long Index, DigestTable Table, long Row, UInt128 Hash);
 
-/// <summary>Collects the changes that the writer has made since the state check last read the database. Can be used from any thread.</summary>
+/// <summary>
+/// Collects the changes that the writer has made since the state check last read the database. Can be used from any thread.
+/// </summary>
 internal sealed class RowChanges
 {
-    /// <summary>This many changes take about 12 MB. If there are more, because writes are much faster than the check, the pass restarts.</summary>
+    /// <summary>
+    /// This many changes take about 12 MB. If there are more, because writes are much faster than the check, the pass restarts.
+    /// </summary>
     public const int Max = 1 << 18;
 
     private readonly Lock _lock = new();

@@ -4,9 +4,10 @@ using System.IO.Hashing;
 namespace RestReplicas.Storage.Hashes;
 
 /// <summary>
-/// The hash stored in each row of the replicated state (PROTOCOL.md, Damage): 128-bit XXH3 over a letter for the table and the row's columns. Numbers
-/// take eight bytes, little-endian. Text and blobs are preceded by their length. The hash detects damage by disks and bugs. A cryptographic hash
-/// costs twenty times as much and detects no more, because an attacker who can change a row can also change its hash.
+/// The hash stored in each row of the replicated state (PROTOCOL.md, Damage): 128-bit XXH3 over a letter for the table and the row's
+/// columns. Numbers take eight bytes, little-endian. Text and blobs are preceded by their length. The hash detects damage by disks and
+/// bugs. A cryptographic hash costs twenty times as much and detects no more, because an attacker who can change a row can also change its
+/// hash.
 /// </summary>
 internal ref struct RowHash
 {
@@ -22,23 +23,28 @@ internal ref struct RowHash
         _bytes[_length++] = (byte)table;
     }
 
-    public static UInt128 OfDocument(string collection, string id, Position version, long updatedAt, ReadOnlySpan<byte> body, long? expiresAt = null)
+    public static UInt128 OfDocument(
+        string collection, string id, Position version, long updatedAt, ReadOnlySpan<byte> body, long? expiresAt = null)
     {
         var hash = new RowHash('d').Add(collection).Add(id).Add(version).Add(updatedAt).Add(body);
         return (expiresAt is { } time ? hash.Add(time) : hash).Finish();
     }
 
-    public static UInt128 OfKey(string owner, string key, Position at, long timestamp, ReadOnlySpan<byte> fingerprint, ReadOnlySpan<byte> outcome) =>
+    public static UInt128 OfKey(
+        string owner, string key, Position at, long timestamp, ReadOnlySpan<byte> fingerprint, ReadOnlySpan<byte> outcome) =>
         new RowHash('k').Add(owner).Add(key).Add(at).Add(timestamp).Add(fingerprint).Add(outcome).Finish();
 
-    /// <summary>The digest does not contain this hash, because each node divides the keys into rows of <c>KeyHistory</c> differently.</summary>
+    /// <summary>
+    /// The digest does not contain this hash, because each node divides the keys into rows of <c>RecentKeys</c> differently.
+    /// </summary>
     public static UInt128 OfKeys(long last, long after, long forgotten, ReadOnlySpan<byte> keys) =>
         new RowHash('m').Add(last).Add(after).Add(forgotten).Add(keys).Finish();
 
     public static UInt128 OfIndex(string collection, string name, string path, Position version, long updatedAt) =>
         new RowHash('i').Add(collection).Add(name).Add(path).Add(version).Add(updatedAt).Finish();
 
-    public static UInt128 OfNode(string clusterName, ReadOnlySpan<byte> disk, ReadOnlySpan<byte> cluster, long term, ReadOnlySpan<byte> votedFor, long replacement) =>
+    public static UInt128 OfNode(
+        string clusterName, ReadOnlySpan<byte> disk, ReadOnlySpan<byte> cluster, long term, ReadOnlySpan<byte> votedFor, long replacement) =>
         new RowHash('n').Add(clusterName).Add(disk).Add(cluster).Add(term).Add(votedFor).Add(replacement).Finish();
 
     private RowHash Add(ReadOnlySpan<byte> value)

@@ -3,8 +3,8 @@ using RestReplicas.Storage.Disk;
 namespace RestReplicas.Storage.Indexes;
 
 /// <summary>
-/// Checks that every document is in the complete indexes of its collection. A document that is missing there would be left out of lists without any
-/// error, and the digest does not cover the contents of indexes.
+/// Checks that every document is in the complete indexes of its collection. A document that is missing there would be left out of lists
+/// without any error, and the digest does not cover the contents of indexes.
 /// </summary>
 /// <param name="damaged">Called with the number of an index that lacks a document.</param>
 internal sealed class IndexChecker(SqliteConnection connection, Action<long> damaged)
@@ -13,14 +13,15 @@ internal sealed class IndexChecker(SqliteConnection connection, Action<long> dam
         SELECT {IndexDefinition.Columns} FROM indexes i JOIN index_contents c USING (number)
         WHERE c.state = {(int)IndexState.Complete}
         """);
-    private readonly SqliteStatement _entry = connection.Prepare("SELECT document FROM index_entries WHERE number = ?1 AND key = ?2 AND id = ?3");
+    private readonly SqliteStatement _entry = connection.Prepare(
+        "SELECT document FROM index_entries WHERE number = ?1 AND key = ?2 AND id = ?3");
     private readonly List<IndexDefinition> _inUse = [];
     private bool _hasInstants;
 
     /// <summary>Reads which indexes are complete. Must be called in the transaction that then reads the documents.</summary>
     public void Begin()
     {
-        _hasInstants = Schema.LevelOf(connection) >= ClusterLevel.Moments;
+        _hasInstants = Schema.LevelOf(connection) >= ClusterLevel.Instants;
         _inUse.Clear();
         while (_complete.Step())
         {

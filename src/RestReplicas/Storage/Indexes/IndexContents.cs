@@ -13,7 +13,7 @@ namespace RestReplicas.Storage.Indexes;
 internal sealed partial class IndexContents(SqliteConnection connection)
 {
     private readonly IndexEntryTable _entries = new(connection);
-    private readonly RowFinder _rows = new(connection, isPast: false);
+    private readonly RowFinder _rows = RowFinder.Prepare(connection);
     private readonly SqliteStatement _save = connection.Prepare(
         "INSERT OR REPLACE INTO index_contents (number, state, filled, documents) VALUES (?1, ?2, ?3, ?4)");
     private readonly SqliteStatement _drop = connection.Prepare("DELETE FROM index_contents WHERE number = ?1");
@@ -101,11 +101,14 @@ internal sealed partial class IndexContents(SqliteConnection connection)
             return;
         }
 
-        _hasInstants = Schema.LevelOf(connection) >= ClusterLevel.Moments;
+        _hasInstants = Schema.LevelOf(connection) >= ClusterLevel.Instants;
         _contents.Clear();
         _unfinished.Clear();
         var rows = connection.Query<(long Number, long State, string Filled, long Documents, string? Collection, string? Path)>(
-            "SELECT c.number, c.state, c.filled, c.documents, i.collection, i.path FROM index_contents c LEFT JOIN indexes i USING (number)");
+            """
+            SELECT c.number, c.state, c.filled, c.documents, i.collection, i.path
+            FROM index_contents c LEFT JOIN indexes i USING (number)
+            """);
         foreach (var row in rows)
         {
             var content = new Content(row.Number) { State = (IndexState)row.State, Filled = row.Filled, Documents = row.Documents };

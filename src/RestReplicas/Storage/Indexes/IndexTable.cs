@@ -4,10 +4,14 @@ using RestReplicas.Storage.Hashes;
 
 namespace RestReplicas.Storage.Indexes;
 
-/// <summary>Writes the definitions of indexes, which are replicated and covered by the digest. Used inside transactions of the writer thread.</summary>
+/// <summary>
+/// Writes the definitions of indexes, which are replicated and covered by the digest. Used inside transactions of the writer thread.
+/// </summary>
 internal sealed class IndexTable(SqliteConnection connection, RunningDigest digest, IndexContents contents)
 {
-    /// <summary>The limit per collection, because each index adds work to every write. It must be the same on every node, so it is not a setting.</summary>
+    /// <summary>
+    /// The limit per collection, because each index adds work to every write. It must be the same on every node, so it is not a setting.
+    /// </summary>
     public const int MaxIndexes = 16;
 
     private readonly SqliteStatement _find = connection.Prepare(

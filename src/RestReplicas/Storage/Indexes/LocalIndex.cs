@@ -13,7 +13,7 @@ internal enum IndexState
     Complete = 2,
 
     /// <summary>
-    /// The index has an entry for every value, but was filled before <see cref="ClusterLevel.Moments"/>. Its times still have the keys of
+    /// The index has an entry for every value, but was filled before <see cref="ClusterLevel.Instants"/>. Its times still have the keys of
     /// their texts, and get the keys of their instants one by one. Meanwhile, lists look for both kinds of keys.
     /// </summary>
     Converting = 3,

@@ -84,7 +84,9 @@ internal sealed partial class ListExecutor
         return after with { Keys = [key] };
     }
 
-    /// <summary>Whether an index key is more than a day past a position in the list, so that all further documents belong after it.</summary>
+    /// <summary>
+    /// Whether an index key is more than a day past a position in the list, so that all further documents belong after it.
+    /// </summary>
     private bool IsADayAfter(ReadOnlySpan<byte> key, ListPosition last) => query.Order.IsDescending
         ? key.SequenceCompareTo(InstantKey.DayBefore(last.Keys[0])) < 0
         : key.SequenceCompareTo(InstantKey.DayAfter(last.Keys[0])) > 0;

@@ -34,7 +34,9 @@ internal sealed partial class ListExecutor(
 
     private ListCost Cost => new(_rowsRead, _index?.Name);
 
-    /// <summary>Throws <see cref="DamagedIndexException"/>, <see cref="DamagedVersionException"/> or <see cref="DamagedStateException"/>.</summary>
+    /// <summary>
+    /// Throws <see cref="DamagedIndexException"/>, <see cref="DamagedVersionException"/> or <see cref="DamagedStateException"/>.
+    /// </summary>
     public ListResult Read()
     {
         if (query.VersionsOf is { } id)

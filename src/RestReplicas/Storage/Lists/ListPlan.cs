@@ -12,7 +12,9 @@ internal enum ListWay
     /// <summary>The documents in the ranges are read in the order of the list.</summary>
     InOrder,
 
-    /// <summary>As <see cref="InOrder"/>, but documents can be up to a day away from their place, because the index is being converted.</summary>
+    /// <summary>
+    /// As <see cref="InOrder"/>, but documents can be up to a day away from their place, because the index is being converted.
+    /// </summary>
     NearlyInOrder,
 
     /// <summary>Every range is a single key, whose documents are in the order of ids. The ranges are merged in that order.</summary>

@@ -11,7 +11,9 @@ internal sealed class ListPlanner(SqliteConnection connection, ListQuery query, 
     internal const string CountEntriesQuery =
         "SELECT count(*) FROM (SELECT 1 FROM index_entries WHERE number = ?1 AND key >= ?2 AND key < ?3 LIMIT ?4)";
 
-    /// <summary>The plans to try, best first. If one has to sort too much, the next is tried. If all fail, the list needs an index.</summary>
+    /// <summary>
+    /// The plans to try, best first. If one has to sort too much, the next is tried. If all fail, the list needs an index.
+    /// </summary>
     public IEnumerable<ListPlan> Plans()
     {
         var isById = query.Order.IsById;
@@ -86,9 +88,12 @@ internal sealed class ListPlanner(SqliteConnection connection, ListQuery query, 
     /// <summary>Returns no indexes for a list of the past, because indexes contain only present documents.</summary>
     private List<LocalIndex> ReadIndexes() => query.At is null ? LocalIndex.ReadAll(connection, query.Collection) : [];
 
-    private List<LocalIndex> ReadUsableIndexes() => ReadIndexes().FindAll(index => index.IsUsable && !distrusted.Contains(index.Definition.Number));
+    private List<LocalIndex> ReadUsableIndexes() =>
+        ReadIndexes().FindAll(index => index.IsUsable && !distrusted.Contains(index.Definition.Number));
 
-    /// <summary>Returns a plan for each index whose path is filtered. It sorts the documents in the ranges that the filters allow.</summary>
+    /// <summary>
+    /// Returns a plan for each index whose path is filtered. It sorts the documents in the ranges that the filters allow.
+    /// </summary>
     private List<ListPlan> Filtered(List<LocalIndex> indexes)
     {
         var plans = new List<ListPlan>();

@@ -15,7 +15,10 @@ public abstract record ListResult(ListCost Cost)
         public ListCount? Count { get; init; }
     }
 
-    /// <summary>The previous page had another order: since then, the cluster's level changed the comparison of times (<see cref="Queries.InstantKey"/>).</summary>
+    /// <summary>
+    /// The previous page had another order: since then, the cluster's level changed the comparison of times
+    /// (<see cref="Queries.InstantKey"/>).
+    /// </summary>
     public sealed record OtherOrder() : ListResult(new ListCost(0, Index: null));
 
     /// <summary>The list cannot be sorted, because that would exceed the number of documents that may be read.</summary>

@@ -53,7 +53,9 @@ internal sealed class ListRows(SqliteConnection connection, string collection, P
         }
     }
 
-    /// <summary>Reads the rows at some keys, merged in the order of ids. A document can have several of the keys, but is read once.</summary>
+    /// <summary>
+    /// Reads the rows at some keys, merged in the order of ids. A document can have several of the keys, but is read once.
+    /// </summary>
     public IEnumerable<DocumentRow> AtKeys(IndexDefinition index, IReadOnlyList<KeyRange> keys, string afterId)
     {
         var open = new List<SqliteStatement>();

@@ -29,7 +29,9 @@ internal sealed class OutcomeRow
     /// <param name="insert">A statement with the parameters last, first and outcomes.</param>
     public void Write(SqliteStatement insert, long last) => insert.Bind(1, last).Bind(2, _first).Bind(3, _packed.Written.Span).Run();
 
-    /// <summary>Decodes the current row of <see cref="Query"/>. Throws <see cref="InvariantBrokenException"/> for malformed bytes.</summary>
+    /// <summary>
+    /// Decodes the current row of <see cref="Query"/>. Throws <see cref="InvariantBrokenException"/> for malformed bytes.
+    /// </summary>
     public static void Read(SqliteStatement row, Dictionary<long, Outcome> into)
     {
         var packed = new ByteReader(row.Blob(2).ToArray());

@@ -41,7 +41,9 @@ internal sealed partial class HistoryWriter
     public void WriteSizes() => _sizes.Write();
 
     /// <summary>Removes some of the versions that exceed the limits.</summary>
-    /// <param name="now">The time by this node's clock. The log's time is used if it is earlier, so that nothing is removed too early.</param>
+    /// <param name="now">
+    /// The time by this node's clock. The log's time is used if it is earlier, so that nothing is removed too early.
+    /// </param>
     /// <param name="others">The number of bytes in the file that are not history.</param>
     public void Trim(long now, long others)
     {
@@ -125,7 +127,9 @@ internal sealed partial class HistoryWriter
         return marked != 0;
     }
 
-    /// <summary>Removes a version. Returns the number of the previous one; 0 if there is none, or if the version was removed before.</summary>
+    /// <summary>
+    /// Removes a version. Returns the number of the previous one; 0 if there is none, or if the version was removed before.
+    /// </summary>
     private long RemoveAndFindPrevious(long number)
     {
         _findFormer ??= connection.Prepare($"SELECT {DocumentRow.Header.Columns}, collection FROM versions WHERE number = ?1");

@@ -9,12 +9,15 @@ namespace RestReplicas.Storage.Past;
 /// past). Used inside transactions of the writer thread, from <see cref="ClusterLevel.History"/> on. All nodes have the same moments, but
 /// each trims its own history.
 /// </summary>
-internal sealed partial class HistoryWriter(SqliteConnection connection, HistoryOptions options, DocumentRow.Writer rows, RemovalTable removals)
+internal sealed partial class HistoryWriter(
+    SqliteConnection connection, HistoryOptions options, DocumentRow.Writer rows, RemovalTable removals)
 {
     /// <summary>The milliseconds between regular moments.</summary>
     private const long Interval = 10_000;
 
-    /// <summary>A change of many documents has a moment of its own, unless the last moment is less than this many milliseconds old.</summary>
+    /// <summary>
+    /// A change of many documents has a moment of its own, unless the last moment is less than this many milliseconds old.
+    /// </summary>
     private const long ShortInterval = 1_000;
 
     private readonly HistorySizes _sizes = new(connection);
@@ -77,7 +80,9 @@ internal sealed partial class HistoryWriter(SqliteConnection connection, History
         return VersionTrail.Add(row.Trail, number);
     }
 
-    /// <summary>Stores the version of a row that is about to be removed. The last stored version is marked as that of a deleted document.</summary>
+    /// <summary>
+    /// Stores the version of a row that is about to be removed. The last stored version is marked as that of a deleted document.
+    /// </summary>
     public void KeepRemoved(string collection, in DocumentRow.Header row, Entry entry)
     {
         if (!_isActive)
@@ -97,7 +102,8 @@ internal sealed partial class HistoryWriter(SqliteConnection connection, History
     }
 
     /// <summary>
-    /// Stores the path of an index that is about to be deleted, as a document of an internal collection (<see cref="PastMoment.IndexesOf"/>).
+    /// Stores the path of an index that is about to be deleted, as a document of an internal collection
+    /// (<see cref="PastMoment.IndexesOf"/>).
     /// </summary>
     public void KeepIndex(Change deletion, Entry entry)
     {
@@ -132,12 +138,15 @@ internal sealed partial class HistoryWriter(SqliteConnection connection, History
         return VersionTrail.Add(deleted.Trail, deleted.Number);
     }
 
-    /// <summary>Records that an entry emptied a collection. Its documents end with this entry, although their rows are removed later.</summary>
+    /// <summary>
+    /// Records that an entry emptied a collection. Its documents end with this entry, although their rows are removed later.
+    /// </summary>
     public void Empty(string collection, Entry entry)
     {
         if (_isActive)
         {
-            connection.Execute("INSERT INTO emptied VALUES (@collection, @Index, @Timestamp)", new { collection, entry.Index, entry.Timestamp });
+            connection.Execute(
+                "INSERT INTO emptied VALUES (@collection, @Index, @Timestamp)", new { collection, entry.Index, entry.Timestamp });
         }
     }
 
@@ -170,7 +179,9 @@ internal sealed partial class HistoryWriter(SqliteConnection connection, History
         return existedAtMoment && !hasExpired && Reserve(collection, row.Bytes, entry.Index);
     }
 
-    /// <summary>Counts the size of a new version. Returns false if no history is stored now: then it begins again after this entry.</summary>
+    /// <summary>
+    /// Counts the size of a new version. Returns false if no history is stored now: then it begins again after this entry.
+    /// </summary>
     private bool Reserve(string collection, long bodyBytes, long index)
     {
         if (IsShort || options.Keep <= TimeSpan.Zero)

@@ -6,7 +6,8 @@ namespace RestReplicas.Storage.Rows;
 internal readonly partial struct DocumentRow
 {
     /// <summary>A version of a document that is to be written, with its hash.</summary>
-    public readonly struct Content(string collection, string id, Position version, long updatedAt, ReadOnlyMemory<byte> body, long? expiresAt)
+    public readonly struct Content(
+        string collection, string id, Position version, long updatedAt, ReadOnlyMemory<byte> body, long? expiresAt)
     {
         public string Collection => collection;
 
@@ -58,7 +59,8 @@ internal readonly partial struct DocumentRow
             return _insert.LastInserted;
         }
 
-        public void Replace(long number, in Content content, ReadOnlySpan<byte> trail) => Bind(_replace, content, trail).Bind(6, number).Run();
+        public void Replace(long number, in Content content, ReadOnlySpan<byte> trail) =>
+            Bind(_replace, content, trail).Bind(6, number).Run();
 
         /// <summary>Sets the hash and the expiry time of a row, which loses its links to former versions.</summary>
         public void SetHash(long number, UInt128 hash, long? expiresAt)

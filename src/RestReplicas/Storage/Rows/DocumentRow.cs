@@ -13,7 +13,9 @@ internal readonly partial struct DocumentRow(SqliteStatement statement)
     /// <summary>The columns of a row of <c>documents</c>.</summary>
     public const string Present = $"{Shared}, FALSE, NULL, NULL";
 
-    /// <summary>The columns of a row of <c>documents</c>, for reading the past: its version has ended if its collection was emptied.</summary>
+    /// <summary>
+    /// The columns of a row of <c>documents</c>, for reading the past: its version has ended if its collection was emptied.
+    /// </summary>
     public const string PresentWithEnd = $"{Shared}, FALSE, (SELECT idx {Emptying}), (SELECT timestamp {Emptying})";
 
     /// <summary>The columns of a row of <c>versions</c>.</summary>
@@ -81,12 +83,15 @@ internal readonly partial struct DocumentRow(SqliteStatement statement)
         return Long(Column.Index) < index && index <= end;
     }
 
-    /// <summary>Throws <see cref="DamagedStateException"/> or <see cref="DamagedVersionException"/> if the row does not match its hash.</summary>
+    /// <summary>
+    /// Throws <see cref="DamagedStateException"/> or <see cref="DamagedVersionException"/> if the row does not match its hash.
+    /// </summary>
     /// <param name="document">The result of <see cref="ToListed()"/>.</param>
     public void Verify(string collection, in ListedDocument document)
     {
         var blob = HashBlob;
-        if (HashOf(blob) == RowHash.OfDocument(collection, document.Id, document.Version, document.UpdatedAt, document.Body, ExpiryOf(blob)))
+        var computed = RowHash.OfDocument(collection, document.Id, document.Version, document.UpdatedAt, document.Body, ExpiryOf(blob));
+        if (computed == HashOf(blob))
         {
             return;
         }

@@ -3,7 +3,9 @@ using RestReplicas.Storage.Disk;
 namespace RestReplicas.Storage.Rows;
 
 /// <summary>Reads rows by their address.</summary>
-/// <param name="isPast">False to read only present documents. Files of earlier levels lack the tables that tell when a version ended.</param>
+/// <param name="isPast">
+/// False to read only present documents. Files of earlier levels lack the tables that tell when a version ended.
+/// </param>
 internal sealed class RowFinder(SqliteConnection connection, bool isPast) : IDisposable
 {
     private readonly SqliteStatement _present =
@@ -12,7 +14,12 @@ internal sealed class RowFinder(SqliteConnection connection, bool isPast) : IDis
 
     private SqliteStatement Former => _former ??= new(connection, $"SELECT {DocumentRow.Former} FROM versions d WHERE d.number = ?1");
 
-    /// <summary>Returns null if the row is no longer stored. The row is valid until the next one is read, or until <see cref="Reset"/>.</summary>
+    /// <summary>Returns a finder of present documents that is disposed with its connection.</summary>
+    public static RowFinder Prepare(SqliteConnection connection) => new(connection, isPast: false);
+
+    /// <summary>
+    /// Returns null if the row is no longer stored. The row is valid until the next one is read, or until <see cref="Reset"/>.
+    /// </summary>
     public DocumentRow? Find(RowAddress address)
     {
         var query = address.IsFormer ? Former : _present;

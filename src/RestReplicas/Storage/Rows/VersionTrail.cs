@@ -63,5 +63,6 @@ internal static class VersionTrail
 
     private static long Read(ReadOnlySpan<byte> trail, int at) => BinaryPrimitives.ReadInt64BigEndian(trail[(at * sizeof(long))..]);
 
-    private static void Write(Span<byte> trail, int at, long value) => BinaryPrimitives.WriteInt64BigEndian(trail[(at * sizeof(long))..], value);
+    private static void Write(Span<byte> trail, int at, long value) =>
+        BinaryPrimitives.WriteInt64BigEndian(trail[(at * sizeof(long))..], value);
 }

@@ -58,7 +58,8 @@ internal static class HashRebuilder
         {
             var row = new DocumentRow(rows);
             var expiresAt = canExpire ? row.ExpiresAt : null;
-            var content = new DocumentRow.Content(StateTable.CollectionOf(row), row.Id, row.Version, row.UpdatedAt, row.Body.ToArray(), expiresAt);
+            var collection = StateTable.CollectionOf(row);
+            var content = new DocumentRow.Content(collection, row.Id, row.Version, row.UpdatedAt, row.Body.ToArray(), expiresAt);
             writer.SetHash(row.Number, content.Hash, expiresAt);
             sum += content.Hash;
             if (expiresAt is { } time)
@@ -97,10 +98,10 @@ internal static class HashRebuilder
     private static void DeleteDamagedKeys(SqliteConnection connection, string table)
     {
         long last = 0;
-        using var rows = new SqliteStatement(connection, KeyHistory.SelectFrom(table));
+        using var rows = new SqliteStatement(connection, RecentKeys.SelectFrom(table));
         while (rows.Step())
         {
-            var row = new KeyHistory.Row(rows);
+            var row = new RecentKeys.Row(rows);
             if (!row.IsIntact)
             {
                 last = Math.Max(last, row.Last);

@@ -11,7 +11,8 @@ public sealed partial class DocumentReader
     private static readonly ListLimits AllIndexes = new(Documents: IndexTable.MaxIndexes, Rows: 100_000, Bytes: 1 << 20);
 
     /// <summary>Returns a document as it was at a moment.</summary>
-    public (Position Applied, PastMoment At, StoredDocument? Document) Get(string collection, string id, PastBound at, CancellationToken cancelled)
+    public (Position Applied, PastMoment At, StoredDocument? Document) Get(
+        string collection, string id, PastBound at, CancellationToken cancelled)
     {
         var query = ListAt(collection, at, OneDocument) with { Filters = [Filter.Parse(".id", $"\"{id}\"", out _)!] };
         var (applied, found) = List(query, cancelled);
@@ -44,7 +45,8 @@ public sealed partial class DocumentReader
             }
 
             var query = ListAt(name, at, limits with { Documents = 1, Rows = Math.Max(1, rowsLeft) }) with { IsCounted = true };
-            var executor = new ListExecutor(reader.Connection, query, moment, directory.Hidden, new HashSet<long>(), long.MaxValue, cancelled);
+            var executor = new ListExecutor(
+                reader.Connection, query, moment, directory.Hidden, new HashSet<long>(), long.MaxValue, cancelled);
             var page = (ListResult.Page)executor.Read();
             rowsLeft -= (int)page.Cost.Rows;
             if (page.Count is not { Documents: 0, IsExact: true })
@@ -63,7 +65,8 @@ public sealed partial class DocumentReader
         {
             var present = Indexes(collection).Indexes.Select(index => index.Name).ToHashSet();
             var former = (ListResult.Page)List(ListAt(PastMoment.IndexesOf(collection), at, AllIndexes), CancellationToken.None).Result;
-            return former.Items.Where(index => !present.Contains(index.Id)).Select(index => (index.Id, Encoding.UTF8.GetString(index.Body)));
+            var missing = former.Items.Where(index => !present.Contains(index.Id));
+            return missing.Select(index => (index.Id, Encoding.UTF8.GetString(index.Body)));
         }
         catch (HistoryGoneException)
         {

@@ -81,10 +81,10 @@ public sealed partial class DocumentReader(DataDirectory directory, StorageOptio
     /// Reads the changes after a position: at most <paramref name="most"/> entries and <paramref name="maxBytes"/>, but at least one entry
     /// if there is one.
     /// </summary>
-    public ChangeHistory ReadHistory(Position since, int most, int maxBytes) => Use(reader =>
+    public ChangeLogPage ReadChanges(Position since, int most, int maxBytes) => Use(reader =>
     {
         using var transaction = reader.Connection.BeginTransaction(deferred: true);
-        var changes = reader.History.Read(since, most, maxBytes);
+        var changes = reader.Changes.Read(since, most, maxBytes);
         transaction.Commit();
         return changes;
     });
@@ -93,7 +93,8 @@ public sealed partial class DocumentReader(DataDirectory directory, StorageOptio
 
     private List<Position?> ReadVersions(SqliteConnection connection, IEnumerable<(string Collection, string Id)> names)
     {
-        using var find = new SqliteStatement(connection, $"SELECT {DocumentRow.Header.Columns} FROM documents WHERE collection = ?1 AND id = ?2");
+        using var find = new SqliteStatement(
+            connection, $"SELECT {DocumentRow.Header.Columns} FROM documents WHERE collection = ?1 AND id = ?2");
         var versions = new List<Position?>();
         foreach (var (collection, id) in names)
         {

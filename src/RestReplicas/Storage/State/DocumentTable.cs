@@ -20,7 +20,7 @@ internal sealed class DocumentTable(
     CollectionCounts counts)
 {
     private readonly RowNumberCache _rowNumbers = new();
-    private readonly RowFinder _finder = new(connection, isPast: false);
+    private readonly RowFinder _finder = RowFinder.Prepare(connection);
     private readonly SqliteStatement _find = connection.Prepare(
         $"SELECT {DocumentRow.Header.Columns} FROM documents WHERE collection = ?1 AND id = ?2");
     private readonly SqliteStatement _findAt = connection.Prepare(
@@ -91,7 +91,8 @@ internal sealed class DocumentTable(
     private static DocumentRow.Content ContentOf(Change.Put put, Entry entry) =>
         new(put.Collection, put.Id, entry.Position, entry.Timestamp, put.Body, put.Expiry?.From(entry.Timestamp));
 
-    private bool IsHidden(Change change, in DocumentRow.Header row) => removals.Hidden.Contains(change.Collection, row.Version, row.ExpiresAt);
+    private bool IsHidden(Change change, in DocumentRow.Header row) =>
+        removals.Hidden.Contains(change.Collection, row.Version, row.ExpiresAt);
 
     private DocumentRow.Header? Find(string collection, string id)
     {

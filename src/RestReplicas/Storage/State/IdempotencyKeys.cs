@@ -6,7 +6,7 @@ namespace RestReplicas.Storage.State;
 
 /// <summary>
 /// Decides whether a request with an Idempotency-Key was applied before (PROTOCOL.md, The life of a write). From
-/// <see cref="ClusterLevel.KeysInMemory"/> on, the keys of clients and those of relays each have a <see cref="KeyHistory"/>, so that
+/// <see cref="ClusterLevel.KeysInMemory"/> on, the keys of clients and those of relays each have their <see cref="RecentKeys"/>, so that
 /// neither kind displaces the other. Keys that were recorded at earlier levels are in the <see cref="IdempotencyTable"/> until they expire.
 /// <para>
 /// The latest keys and their outcomes are only in the log, and are read from there after a start. They are saved in bulk: before the log is
@@ -16,7 +16,7 @@ namespace RestReplicas.Storage.State;
 internal sealed class IdempotencyKeys(
     SqliteConnection connection, RunningDigest digest, int most = IdempotencyTable.MaxRecords, int savedAtOnce = 4096)
 {
-    /// <summary>The tables of the two histories.</summary>
+    /// <summary>The tables of the keys of clients and of relays.</summary>
     public static readonly IReadOnlyList<string> Tables = ["client_keys", "relay_keys"];
 
     /// <summary>
@@ -36,8 +36,8 @@ internal sealed class IdempotencyKeys(
     /// Any thread may call <see cref="Knows"/> and <see cref="OnlySeemsForgotten"/>; everything else runs on the writer thread.
     /// </summary>
     private readonly Lock _lock = new();
-    private KeyHistory? _clients;
-    private KeyHistory? _relays;
+    private RecentKeys? _clients;
+    private RecentKeys? _relays;
     private long _applied;
     private bool _isLoaded;
 

@@ -18,7 +18,7 @@ internal sealed class ReadConnection(string file) : IDisposable
 
     private SqliteStatement? _document;
     private EntryReader? _entries;
-    private ChangeHistoryReader? _history;
+    private ChangeLogReader? _changes;
     private bool _hasInstants;
 
     public string File { get; } = file;
@@ -27,10 +27,10 @@ internal sealed class ReadConnection(string file) : IDisposable
 
     public EntryReader Entries => _entries ??= new(Connection);
 
-    public ChangeHistoryReader History => _history ??= new(Connection, Entries);
+    public ChangeLogReader Changes => _changes ??= new(Connection, Entries);
 
     /// <summary>
-    /// Whether the cluster has reached <see cref="ClusterLevel.Moments"/>. The level never falls, so a true result is cached.
+    /// Whether the cluster has reached <see cref="ClusterLevel.Instants"/>. The level never falls, so a true result is cached.
     /// </summary>
     public bool HasInstants
     {
@@ -38,7 +38,7 @@ internal sealed class ReadConnection(string file) : IDisposable
         {
             if (!_hasInstants)
             {
-                _hasInstants = Schema.LevelOf(Connection) >= ClusterLevel.Moments;
+                _hasInstants = Schema.LevelOf(Connection) >= ClusterLevel.Instants;
             }
 
             return _hasInstants;

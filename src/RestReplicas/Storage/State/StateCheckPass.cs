@@ -7,8 +7,8 @@ using static SQLitePCL.raw;
 namespace RestReplicas.Storage.State;
 
 /// <summary>
-/// Reads all rows once, table by table in the order of row numbers, and sums up their hashes. The sum covers the rows up to the last one read, and is
-/// updated when they change.
+/// Reads all rows once, table by table in the order of row numbers, and sums up their hashes. The sum covers the rows up to the last one
+/// read, and is updated when they change.
 /// </summary>
 internal sealed class StateCheckPass : IDisposable
 {

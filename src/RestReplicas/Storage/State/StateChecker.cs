@@ -4,12 +4,14 @@ using RestReplicas.Storage.Hashes;
 namespace RestReplicas.Storage.State;
 
 /// <summary>
-/// Checks the whole state continuously in the background: each row against its hash, and all rows against the digest. It reads in short transactions,
-/// so that the WAL can restart between them. The writer reports its changes; changes to rows that were already read are added to the sum.
+/// Checks the whole state continuously in the background: each row against its hash, and all rows against the digest. It reads in short
+/// transactions, so that the WAL can restart between them. The writer reports its changes; changes to rows that were already read are added
+/// to the sum.
 /// </summary>
 /// <param name="damaged">Called at most once, on the thread of the checker.</param>
 /// <param name="indexDamaged">Called on the same thread with the number of an index that lacks a document.</param>
-internal sealed partial class StateChecker(string file, long bytesPerSecond, Action<string> damaged, Action<long> indexDamaged, ILogger log) : IDisposable
+internal sealed partial class StateChecker(
+    string file, long bytesPerSecond, Action<string> damaged, Action<long> indexDamaged, ILogger log) : IDisposable
 {
     /// <summary>Interval between reads. Waking an idle processor costs as much as checking some dozens of rows.</summary>
     private static readonly TimeSpan TickEvery = TimeSpan.FromSeconds(1);

@@ -11,7 +11,8 @@ namespace RestReplicas.Storage.State;
 /// <param name="Check">Throws <see cref="DamagedStateException"/> if a row does not match its hash.</param>
 internal sealed record StateTable(string Rows, string Number, Func<SqliteStatement, CheckedRow> Check)
 {
-    public static readonly StateTable Documents = new($"SELECT {DocumentRow.Present}, d.collection FROM documents d", "number", CheckDocument);
+    public static readonly StateTable Documents =
+        new($"SELECT {DocumentRow.Present}, d.collection FROM documents d", "number", CheckDocument);
 
     public static IReadOnlyList<StateTable> Of(int level)
     {
@@ -23,7 +24,7 @@ internal sealed record StateTable(string Rows, string Number, Func<SqliteStateme
         ];
         if (level >= ClusterLevel.KeysInMemory)
         {
-            tables.AddRange(IdempotencyKeys.Tables.Select(table => new StateTable(KeyHistory.SelectFrom(table), "last", CheckKeys)));
+            tables.AddRange(IdempotencyKeys.Tables.Select(table => new StateTable(RecentKeys.SelectFrom(table), "last", CheckKeys)));
         }
 
         return tables;
@@ -54,7 +55,7 @@ internal sealed record StateTable(string Rows, string Number, Func<SqliteStateme
     /// <summary>The digest does not contain these rows, because each node divides the keys into rows differently.</summary>
     private static CheckedRow CheckKeys(SqliteStatement statement)
     {
-        var row = new KeyHistory.Row(statement).Verified();
+        var row = new RecentKeys.Row(statement).Verified();
         return new(row.Last, Hash: UInt128.Zero, row.Keys.Length);
     }
 }

@@ -38,7 +38,7 @@ internal sealed record PlantedFault(string Name, string Find, string Replace, in
         new("a leader serves before its noop is applied", "_role == Role.Leader && _applied >= _noopIndex", "_role == Role.Leader", 23),
 
         // Staleness.
-        new("a leader takes itself for fresh", "Serving && QuorumMoment is { } moment ? new(moment, TimeSpan.Zero)", "Serving && QuorumMoment is { } moment ? new(_now, TimeSpan.Zero)", 494),
+        new("a leader takes itself for fresh", "Serving && QuorumReading is { } reading ? new(reading, TimeSpan.Zero)", "Serving && QuorumReading is { } reading ? new(_now, TimeSpan.Zero)", 494),
         new("the quorum age is left out of the echo", "new(stamp, age)", "new(stamp, TimeSpan.Zero)", 5656),
         new("a stamp is echoed before the noop is applied", "Echo? echo = Serving && quorumAge", "Echo? echo = quorumAge", 178),
         new("a bound is used before its commit index is applied", "&& head.Commit <= applied", "", 1),

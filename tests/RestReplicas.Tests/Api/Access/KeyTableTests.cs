@@ -94,7 +94,7 @@ public sealed class KeyTableTests : IDisposable
 
         // Here, redirected and forwarded: the node that does it says who asked, and no other.
         await Eventually.Holds(
-            () => cluster.Nodes.Sum(node => node.Services.GetRequiredService<EventHistory>().Latest(EventHistory.Access, EventFile.MaxEvents)
+            () => cluster.Nodes.Sum(node => node.Services.GetRequiredService<EventJournal>().Latest(EventJournal.Access, EventFile.MaxEvents)
                 .Count(e => Encoding.UTF8.GetString(e.Json.Span).Contains("POST /cluster/transfer", StringComparison.Ordinal))) == 3);
     }
 

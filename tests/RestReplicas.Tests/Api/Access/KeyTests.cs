@@ -217,7 +217,7 @@ public sealed class KeyTests(KeyTests.KeyNode fixture) : IClassFixture<KeyTests.
     [Fact]
     public async Task Operators_are_told_by_name_what_was_done_and_once_a_minute_who_was_refused()
     {
-        var history = Node.Services.GetRequiredService<EventHistory>();
+        var history = Node.Services.GetRequiredService<EventJournal>();
         (await Node.Send("POST", "/cluster/transfer?to=n9", Keys.Header("ops"))).IsProblem(409, "refused");
         await Eventually.Holds(() => IsTold(""","key":"ops","request":"POST /cluster/transfer","status":409}"""));
         var impatient = new DefaultHttpContext { Request = { Method = "GET", Path = "/cluster/backup" }, RequestAborted = new(canceled: true) };
@@ -236,7 +236,7 @@ public sealed class KeyTests(KeyTests.KeyNode fixture) : IClassFixture<KeyTests.
         Assert.True(IsTold(""","refused":{"shop":1}}"""));
 
         // Also if the node has just summed up what it refused itself.
-        bool IsTold(string end) => history.Latest(EventHistory.Access, 2).Any(told => Encoding.UTF8.GetString(told.Json.Span).EndsWith(end, StringComparison.Ordinal));
+        bool IsTold(string end) => history.Latest(EventJournal.Access, 2).Any(told => Encoding.UTF8.GetString(told.Json.Span).EndsWith(end, StringComparison.Ordinal));
     }
 
     [Fact]

@@ -27,7 +27,7 @@ public sealed class KeysFileSequenceTests : FolderTest
         var path = Path.Combine(Folder, "keys.json");
         await using var node = await WebNode.StartAlone(Folder);
         var ring = new KeyRing();
-        using var log = new AccessLog(node.Services.GetService(typeof(EventHistory)) as EventHistory ?? throw new InvalidOperationException(), NullLogger<AccessLog>.Instance);
+        using var log = new AccessLog(node.Services.GetService(typeof(EventJournal)) as EventJournal ?? throw new InvalidOperationException(), NullLogger<AccessLog>.Instance);
         var file = new KeysFile(new() { KeysFile = path }, ring, log);
         Write("{}");
         file.Load();

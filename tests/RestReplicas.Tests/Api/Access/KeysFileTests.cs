@@ -32,7 +32,7 @@ public sealed class KeysFileTests : FolderTest, IAsyncLifetime
         await Answers(401, Shop);
         await Answers(200, ("X-Api-Key", Keys.Of("shop", "b")));
         await Eventually.Holds(
-            () => _node.Services.GetRequiredService<EventHistory>().Latest(EventHistory.Access, 1) is [var told]
+            () => _node.Services.GetRequiredService<EventJournal>().Latest(EventJournal.Access, 1) is [var told]
                 && JsonDocument.Parse(told.Json).RootElement.GetProperty("changed")[0].GetString().Names("'shop'", "changed"));
 
         await System.IO.File.WriteAllTextAsync(File, "{\"shop\": {", Cancelled); // in place

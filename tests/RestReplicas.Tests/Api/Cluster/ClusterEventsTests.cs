@@ -20,7 +20,7 @@ public class ClusterEventsTests
         var first = await here.Next("message");
         Assert.Equal((follower.Name, leader.Name, leader.Url, 0), (Text(first, "node"), Text(first, "leader"), Text(first, "leaderUrl"), first.GetProperty("changed").GetArrayLength()));
         Assert.Equal(["n1", "n2", "n3"], first.GetProperty("voters").EnumerateArray().Select(v => v.GetString()!).Order(StringComparer.Ordinal));
-        leader.Services.GetRequiredService<EventHistory>().Add(EventHistory.Access, new { key = "ops" });
+        leader.Services.GetRequiredService<EventJournal>().Add(EventJournal.Access, new { key = "ops" });
         SseItem<string> named;
         while ((named = await there.Next()).EventType == "message")
         {

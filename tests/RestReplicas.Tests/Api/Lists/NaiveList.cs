@@ -3,24 +3,24 @@ namespace RestReplicas.Tests.Api.Lists;
 /// <summary>The rules of filters and sorting once more, as plainly as they can be said, for documents whose numbers fit in a decimal.</summary>
 internal static partial class NaiveList
 {
-    /// <summary>The same in a cluster that compares times as moments.</summary>
+    /// <summary>The same in a cluster that compares times as instants.</summary>
     public static bool HoldsWithMoments(string document, string path, string relation, string value)
     {
-        var moments = string.Join(',', value.Split(',').Select(Moment));
+        var instants = string.Join(',', value.Split(',').Select(Instant));
         return relation switch
         {
             _ when path.StartsWith('[') => path[1..^1].Split(',').Any(one => HoldsWithMoments(document, one, relation, value)),
-            "eq" or "ne" or "in" => Holds(Moments(document), path, relation, moments),
-            "contains" when At(document, path) is { ValueKind: JsonValueKind.Array } => Holds(Moments(document), path, relation, moments),
-            "gt" or "gte" or "lt" or "lte" when moments != value => Holds(Moments(document), path, relation, moments),
+            "eq" or "ne" or "in" => Holds(Instants(document), path, relation, instants),
+            "contains" when At(document, path) is { ValueKind: JsonValueKind.Array } => Holds(Instants(document), path, relation, instants),
+            "gt" or "gte" or "lt" or "lte" when instants != value => Holds(Instants(document), path, relation, instants),
             _ => Holds(document, path, relation, value),
         };
     }
 
-    /// <summary>The document with the UTC of each time that has an offset, as texts that sort as moments.</summary>
-    public static string Moments(string document) => Texts().Replace(document, text => JsonSerializer.Serialize(Moment(JsonSerializer.Deserialize<string>(text.Value)!)));
+    /// <summary>The document with the UTC of each time that has an offset, as texts that sort as instants.</summary>
+    public static string Instants(string document) => Texts().Replace(document, text => JsonSerializer.Serialize(Instant(JsonSerializer.Deserialize<string>(text.Value)!)));
 
-    private static string Moment(string text) => Times().IsMatch(text)
+    private static string Instant(string text) => Times().IsMatch(text)
         ? DateTimeOffset.Parse(text, CultureInfo.InvariantCulture).UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.FFFFFFF", CultureInfo.InvariantCulture) + "\0"
         : text;
 

@@ -86,7 +86,7 @@ public sealed class LeaderSpreaderTests : FolderTest, IAsyncLifetime
         T Get<T>()
             where T : notnull => node.Services.GetRequiredService<T>();
         return new(
-            Get<Node>(), Get<ClusterOptions>(), Get<NeighbourClusters>(), Get<ClusterStatusCollector>(), Get<EventHistory>(),
+            Get<Node>(), Get<ClusterOptions>(), Get<NeighbourClusters>(), Get<ClusterStatusCollector>(), Get<EventJournal>(),
             NullLogger<LeaderSpreader>.Instance)
         {
             Patience = TimeSpan.FromSeconds(0.5),

@@ -3,7 +3,7 @@ using RestReplicas.Storage.Disk;
 namespace RestReplicas.Storage.Log;
 
 /// <summary>Reads changes from log entries and their outcomes. Must be used inside a transaction.</summary>
-internal sealed class ChangeHistoryReader(SqliteConnection connection, EntryReader entries)
+internal sealed class ChangeLogReader(SqliteConnection connection, EntryReader entries)
 {
     private readonly SqliteStatement _ends = connection.Prepare(LogEnds.Query);
     private readonly SqliteStatement _outcomes = connection.Prepare(OutcomeRow.Query);
@@ -13,7 +13,7 @@ internal sealed class ChangeHistoryReader(SqliteConnection connection, EntryRead
     /// there is one. Throws <see cref="DamagedEntryException"/> or <see cref="DamagedStateException"/> if entries or
     /// outcomes are damaged or missing.
     /// </summary>
-    public ChangeHistory Read(Position since, int most, int maxBytes)
+    public ChangeLogPage Read(Position since, int most, int maxBytes)
     {
         var (applied, oldest, termAtIndex) = LogEnds.Read(_ends, since.Index);
 
@@ -22,24 +22,24 @@ internal sealed class ChangeHistoryReader(SqliteConnection connection, EntryRead
         var isForeign = isAhead ? since.Term < applied.Term : since.Term != termAtIndex;
         if (isForeign)
         {
-            return new ChangeHistory.Foreign(applied);
+            return new ChangeLogPage.Foreign(applied);
         }
 
         if (isAhead)
         {
-            return new ChangeHistory.Ahead(applied);
+            return new ChangeLogPage.Ahead(applied);
         }
 
         if (since.Index < oldest.Index)
         {
-            return new ChangeHistory.Gone(applied, oldest);
+            return new ChangeLogPage.Gone(applied, oldest);
         }
 
         var last = Math.Min(applied.Index, since.Index + most);
         return Read(since, applied, last, maxBytes);
     }
 
-    private ChangeHistory.Held Read(Position since, Position applied, long last, int maxBytes)
+    private ChangeLogPage.Held Read(Position since, Position applied, long last, int maxBytes)
     {
         var read = entries.Read(since.Index + 1, last, maxBytes);
         if (read.Count == 0)

@@ -2,21 +2,21 @@ namespace RestReplicas.Storage.Log;
 
 /// <summary>The changes after a position, as found in this node's log. A closed set.</summary>
 /// <param name="Applied">The applied position at the time of the read.</param>
-public abstract record ChangeHistory(Position Applied)
+public abstract record ChangeLogPage(Position Applied)
 {
     /// <param name="Changes">In order, without entries that changed nothing.</param>
     /// <param name="Through">The last entry that was read; the requested position if there are no later entries.</param>
-    public sealed record Held(Position Applied, IReadOnlyList<ChangeSet> Changes, Position Through) : ChangeHistory(Applied);
+    public sealed record Held(Position Applied, IReadOnlyList<ChangeSet> Changes, Position Through) : ChangeLogPage(Applied);
 
     /// <summary>The entries after the position were trimmed.</summary>
     /// <param name="Oldest">The oldest position whose later changes are all still in the log.</param>
-    public sealed record Gone(Position Applied, Position Oldest) : ChangeHistory(Applied);
+    public sealed record Gone(Position Applied, Position Oldest) : ChangeLogPage(Applied);
 
     /// <summary>The position is not in this log, and never will be: its term contradicts the applied entries.</summary>
-    public sealed record Foreign(Position Applied) : ChangeHistory(Applied);
+    public sealed record Foreign(Position Applied) : ChangeLogPage(Applied);
 
     /// <summary>The position is above the applied index.</summary>
-    public sealed record Ahead(Position Applied) : ChangeHistory(Applied);
+    public sealed record Ahead(Position Applied) : ChangeLogPage(Applied);
 }
 
 /// <summary>The changes made by one entry.</summary>
@@ -31,7 +31,9 @@ public sealed record ChangeSet(Position At, long UpdatedAt, IReadOnlyList<Commit
     public string? Emptied => Changes is [{ Id: "", Collection: var collection }] ? collection : null;
 }
 
-/// <param name="Id">Empty if the collection was emptied. Later changes then report its documents as deleted, when their rows are removed.</param>
+/// <param name="Id">
+/// Empty if the collection was emptied. Later changes then report its documents as deleted, when their rows are removed.
+/// </param>
 /// <param name="Result">Created, replaced or deleted.</param>
 /// <param name="Body">The bytes that the client sent; empty if the document was deleted.</param>
 /// <param name="ExpiresAt">When the document expires, in Unix milliseconds; null if never.</param>

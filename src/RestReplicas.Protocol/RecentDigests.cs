@@ -5,7 +5,7 @@ namespace RestReplicas.Protocol;
 /// They also take one after each run of entries that they apply, so that their latest states can be compared when no more writes follow.
 /// Both lists are bounded.
 /// </summary>
-internal sealed class DigestHistory(long every)
+internal sealed class RecentDigests(long every)
 {
     private const int MaxMarks = 8;
     private const int MaxRecent = 64;

@@ -7,7 +7,7 @@ namespace RestReplicas.Telemetry;
 /// file for each name, so that many events of one name do not displace those of another. Nothing depends on them: a damaged file or a full
 /// disk is only logged. Can be used from any thread.
 /// </summary>
-public sealed partial class EventHistory : IDisposable
+public sealed partial class EventJournal : IDisposable
 {
     /// <summary>The cluster as this node sees it, with all members, like the unnamed events of <c>GET /cluster/events</c>.</summary>
     public const string Status = "status";
@@ -33,7 +33,7 @@ public sealed partial class EventHistory : IDisposable
     private readonly ILogger _log;
     private long _last;
 
-    public EventHistory(DataDirectory directory, NodeOptions node, TimeProvider time, ILogger<EventHistory> log)
+    public EventJournal(DataDirectory directory, NodeOptions node, TimeProvider time, ILogger<EventJournal> log)
     {
         _node = node.Name;
         _time = time;

@@ -4,12 +4,12 @@ using RestReplicas.Telemetry;
 
 namespace RestReplicas.Tests.Telemetry;
 
-public sealed class EventHistoryTests : FolderTest
+public sealed class EventJournalTests : FolderTest
 {
     private readonly RecordingLogger _log = new();
     private readonly DataDirectory _data;
 
-    public EventHistoryTests() => _data = Own(DataDirectory.Open(Folder, "test"));
+    public EventJournalTests() => _data = Own(DataDirectory.Open(Folder, "test"));
 
     private string StatusFile => Path.Combine(Folder, "events", "status.jsonl");
 
@@ -18,16 +18,16 @@ public sealed class EventHistoryTests : FolderTest
     {
         using (var history = Open())
         {
-            Add(history, EventHistory.Status, 0);
+            Add(history, EventJournal.Status, 0);
             for (var i = 0; i < 3_000; i++)
             {
-                Add(history, EventHistory.Access, i);
+                Add(history, EventJournal.Access, i);
             }
         }
 
         using var later = Open();
-        Assert.Equal([0], Numbers(later, EventHistory.Status));
-        Assert.Equal(Enumerable.Range(2_000, 1_000).Reverse(), Numbers(later, EventHistory.Access));
+        Assert.Equal([0], Numbers(later, EventJournal.Status));
+        Assert.Equal(Enumerable.Range(2_000, 1_000).Reverse(), Numbers(later, EventJournal.Access));
         Assert.Equal([2_999, 2_998, 0], Numbers(later, null, limit: 2));
         Assert.Empty(_log.Text);
     }
@@ -39,14 +39,14 @@ public sealed class EventHistoryTests : FolderTest
         {
             for (var i = 0; i < 40; i++)
             {
-                history.Add(EventHistory.Status, new { number = i, lastError = new string('x', 100_000) });
+                history.Add(EventJournal.Status, new { number = i, lastError = new string('x', 100_000) });
                 history.Dispose(); // waits for the disk
             }
         }
 
         Assert.InRange(new FileInfo(StatusFile).Length, 1, 3 * EventFile.MaxBytes);
         using var later = Open();
-        Assert.Equal(Enumerable.Range(30, 10).Reverse(), Numbers(later, EventHistory.Status));
+        Assert.Equal(Enumerable.Range(30, 10).Reverse(), Numbers(later, EventJournal.Status));
     }
 
     [Theory]
@@ -57,17 +57,17 @@ public sealed class EventHistoryTests : FolderTest
     {
         using (var history = Open())
         {
-            Add(history, EventHistory.Status, 1);
+            Add(history, EventJournal.Status, 1);
         }
 
         File.AppendAllText(StatusFile, damage);
         using (var history = Open())
         {
-            Add(history, EventHistory.Status, 2);
+            Add(history, EventJournal.Status, 2);
         }
 
         using var later = Open();
-        Assert.Equal([2, 1], Numbers(later, EventHistory.Status));
+        Assert.Equal([2, 1], Numbers(later, EventJournal.Status));
         Assert.Equal(2, File.ReadAllLines(StatusFile).Length);
     }
 
@@ -77,27 +77,27 @@ public sealed class EventHistoryTests : FolderTest
         var events = Path.GetDirectoryName(StatusFile)!;
         using (var history = Open())
         {
-            Add(history, EventHistory.Status, 0);
+            Add(history, EventJournal.Status, 0);
             history.Dispose();
             Directory.Delete(events, recursive: true);
             File.WriteAllText(events, "no directory");
-            Add(history, EventHistory.Status, 1);
+            Add(history, EventJournal.Status, 1);
             history.Dispose();
             await Eventually.Holds(() => _log.Text.Contains($"'{events}'", StringComparison.Ordinal));
-            Assert.Equal([1, 0], Numbers(history, EventHistory.Status));
+            Assert.Equal([1, 0], Numbers(history, EventJournal.Status));
 
             File.Delete(events);
-            Add(history, EventHistory.Status, 2);
+            Add(history, EventJournal.Status, 2);
         }
 
         using var later = Open();
-        Assert.Equal([2, 1, 0], Numbers(later, EventHistory.Status));
+        Assert.Equal([2, 1, 0], Numbers(later, EventJournal.Status));
     }
 
-    private EventHistory Open() => new(_data, new NodeOptions { Name = "n1" }, TimeProvider.System, new Logger<EventHistory>(new LoggerFactory([_log]))) { CloseTimeout = TimeSpan.FromMinutes(1) };
+    private EventJournal Open() => new(_data, new NodeOptions { Name = "n1" }, TimeProvider.System, new Logger<EventJournal>(new LoggerFactory([_log]))) { CloseTimeout = TimeSpan.FromMinutes(1) };
 
-    private static void Add(EventHistory history, string name, int number) => history.Add(name, new { number });
+    private static void Add(EventJournal history, string name, int number) => history.Add(name, new { number });
 
-    private static IEnumerable<int> Numbers(EventHistory history, string? name, int limit = EventFile.MaxEvents) =>
+    private static IEnumerable<int> Numbers(EventJournal history, string? name, int limit = EventFile.MaxEvents) =>
         history.Latest(name, limit).Select(e => JsonDocument.Parse(e.Json).RootElement.GetProperty("number").GetInt32());
 }

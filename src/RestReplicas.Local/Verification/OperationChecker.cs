@@ -10,7 +10,7 @@ internal sealed record CheckResult(IReadOnlyList<string> Violations, IReadOnlyLi
 
 /// <summary>Runs after all clients and faults: resolves unknown outcomes, reads every node's content, and runs all checks.</summary>
 /// <param name="feed">The reader of the change feed. It must have started before the first write.</param>
-internal sealed class HistoryChecker(IReadOnlyList<Target> nodes, string collection, FeedReader feed, Func<TimeSpan> clock)
+internal sealed class OperationChecker(IReadOnlyList<Target> nodes, string collection, FeedReader feed, Func<TimeSpan> clock)
 {
     public const string Client = "end";
     private const int MaxParallelRequests = 8;

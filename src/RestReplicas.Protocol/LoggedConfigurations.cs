@@ -4,7 +4,7 @@ namespace RestReplicas.Protocol;
 /// The configurations in the log, oldest first. The last one is in force, even before it is committed. If its entry is removed,
 /// the previous one is in force again.
 /// </summary>
-internal sealed class ConfigurationHistory(IEnumerable<(long Index, ClusterConfiguration Configuration)> configurations)
+internal sealed class LoggedConfigurations(IEnumerable<(long Index, ClusterConfiguration Configuration)> configurations)
 {
     private readonly List<(long Index, ClusterConfiguration Configuration)> _history = [.. configurations];
 

@@ -11,7 +11,7 @@ namespace RestReplicas.Storage.State;
 /// depend only on the applied entries, so all nodes know the same keys. They may save and delete rows at different times.
 /// </para>
 /// </summary>
-internal sealed class KeyHistory
+internal sealed class RecentKeys
 {
     private readonly TimeSpan _longest;
     private readonly int _most;
@@ -26,7 +26,7 @@ internal sealed class KeyHistory
     private long _forgotten;
 
     /// <summary>Throws <see cref="DamagedStateException"/>.</summary>
-    public KeyHistory(SqliteConnection connection, string table, TimeSpan longest, int most)
+    public RecentKeys(SqliteConnection connection, string table, TimeSpan longest, int most)
     {
         _longest = longest;
         _most = most;
@@ -80,7 +80,7 @@ internal sealed class KeyHistory
 
     /// <summary>
     /// Returns whether a key that a relay has just made counts as forgotten by mistake: it is unknown, and a forgotten key was made at the
-    /// same time or later. False if the history is full, because keys are then forgotten early.
+    /// same time or later. False if the maximum number of keys is known, because keys are then forgotten early.
     /// </summary>
     public bool ForgetsTooMuch(KeyHash key) => key.MadeAt <= _forgotten && _index.Count < _most && !Contains(key);
 
