@@ -10,14 +10,13 @@ internal static class Spawner
     private static readonly BlockingCollection<Action> Work = [];
     private static readonly string? SetPriv = Needs.Find("setpriv");
 
-    static Spawner() => new Thread(() =>
+    static Spawner()
     {
-        foreach (var work in Work.GetConsumingEnumerable())
-        {
-            work();
-        }
-    })
-    { IsBackground = true, Name = "spawner" }.Start();
+        // A run in the background of a script ignores these, and tests send them to the processes that they start.
+        Posix.StopIgnoring(Posix.SigInt);
+        Posix.StopIgnoring(Posix.SigQuit);
+        new Thread(Run) { IsBackground = true, Name = "spawner" }.Start();
+    }
 
     /// <summary>Starts the process under its own id: setpriv becomes the program.</summary>
     public static void Start(Process process)
@@ -45,5 +44,13 @@ internal static class Spawner
             }
         });
         started.Task.GetAwaiter().GetResult();
+    }
+
+    private static void Run()
+    {
+        foreach (var work in Work.GetConsumingEnumerable())
+        {
+            work();
+        }
     }
 }

@@ -155,12 +155,9 @@ public sealed class LocalTests : FolderTest
         Assert.True(Assert.Single(local.Output).Names(facts), local.Output[0]);
     }
 
-    /// <summary>
-    /// With Ctrl-C heeded, even where these tests run in the background of a shell, which has its children ignore it; and without
-    /// warmups, which are most of what a start takes.
-    /// </summary>
+    /// <summary>Without warmups, which are most of what a start takes.</summary>
     private ChildProcess Start(string[]? options = null, Dictionary<string, string?>? environment = null) =>
-        new("/usr/bin/env", ["--default-signal=INT", "Node__Rehearse=false", .. Cli.Local, "--port", $"{_port}", "--data", Folder, .. options ?? []], environment);
+        new("/usr/bin/env", ["Node__Rehearse=false", .. Cli.Local, "--port", $"{_port}", "--data", Folder, .. options ?? []], environment);
 
     /// <summary>The one that was announced last.</summary>
     private static string Leader(ChildProcess local) => local.Output.Last(l => l.Contains(" leads (", StringComparison.Ordinal))[..2];

@@ -31,7 +31,7 @@ public sealed class OwnFolderTests : FolderTest
     public async Task It_takes_no_settings_from_the_folder_no_Redis_if_asked_and_stops_in_order()
     {
         await File.WriteAllTextAsync(Path.Combine(Folder, "appsettings.json"), """{"Documents":{"MaxBytes":"those of another program"}}""", TestContext.Current.CancellationToken);
-        string[] command = ["--chdir", Folder, "--default-signal=INT", "Node__Rehearse=false", Programs.DotNet, Programs.Local, "--replicas", "1", "--redis", "none"];
+        string[] command = ["--chdir", Folder, "Node__Rehearse=false", Programs.DotNet, Programs.Local, "--replicas", "1", "--redis", "none"];
         await using var local = new ChildProcess("/usr/bin/env", [.. command, "--port", Ports.FreeForLocal().ToString(CultureInfo.InvariantCulture)]);
         await local.WaitForLine("Ctrl-C");
         Assert.Contains(local.Output, line => line.StartsWith("Redis: no Redis", StringComparison.Ordinal));

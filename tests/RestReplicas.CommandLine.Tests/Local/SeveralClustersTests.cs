@@ -40,7 +40,7 @@ public sealed class SeveralClustersTests : FolderTest
 
     private ChildProcess Start(params string[] options) => new(
         "/usr/bin/env",
-        ["--default-signal=INT", "Node__Rehearse=false", Programs.DotNet, Programs.Local, .. options, "--port", _port.ToString(CultureInfo.InvariantCulture), "--data", Folder]);
+        ["Node__Rehearse=false", Programs.DotNet, Programs.Local, .. options, "--port", _port.ToString(CultureInfo.InvariantCulture), "--data", Folder]);
 
     private static async Task<HttpStatusCode> Put(HttpClient http, Uri cluster) => (await http.Put($"{cluster}v1/orders/1?timeout=60000", "{}")).Status;
 

@@ -98,7 +98,7 @@ public sealed partial class VerifyTests(ServedCluster served) : ClusterTest
     private static async Task<(int Code, string Output)> Verify(IReadOnlyList<string> urls, int? writes = null)
     {
         string[] arguments = ["verify", "--nodes", string.Join(',', urls), "--seconds", writes is null ? "2" : "3600", "--seed", "7"];
-        await using var local = new ChildProcess("/usr/bin/env", ["--default-signal=INT", Programs.DotNet, Programs.Local, .. arguments]);
+        await using var local = new ChildProcess(Programs.DotNet, [Programs.Local, .. arguments]);
         if (writes is not null)
         {
             await Eventually.Holds(
