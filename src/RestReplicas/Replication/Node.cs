@@ -178,8 +178,9 @@ public sealed partial class Node : IHostedService, IDisposable
 
     private WriteResult? Refuse(Command command)
     {
-        // Only an early exit: the replica makes the decision.
         var status = Status;
+
+        // Only an early exit: the replica checks the leadership again.
         if (status is { Draining: true } or { View.Role: not Role.Leader })
         {
             return new WriteResult.NotLeader();

@@ -21,7 +21,7 @@ public sealed class SelectionProgress(Selection selection)
 
     public Selection Selection => selection;
 
-    /// <summary>The position of the first step; null if there is none.</summary>
+    /// <summary>The position of the first step of any attempt; null if there is none.</summary>
     public Position? Began { get; private set; }
 
     /// <summary>The number of steps that changed documents, including those of earlier attempts.</summary>
@@ -78,7 +78,7 @@ public sealed class SelectionProgress(Selection selection)
 
     /// <summary>
     /// Continues from what an earlier attempt stored under <see cref="StepKey"/>. Returns false if the request ends with this result:
-    /// it is no such replay, or the earlier attempt ended there.
+    /// it is not the replay of a step, or it is the stored end of the earlier attempt.
     /// </summary>
     internal bool TryContinueAfter(WriteResult result)
     {

@@ -89,7 +89,7 @@ public sealed class SelectionReader(DocumentReader reader, ListRunner runList, W
 
             try
             {
-                var decision = document.Version > bounds.NewestVersion
+                var decision = document.Version > bounds.SkipWrittenAfter
                     ? SelectionOperation.Decision.Skip
                     : selection.Operation.Decide(selection.Query.Collection, document, bounds.Work);
                 step.Add(document, decision);
@@ -112,7 +112,7 @@ public sealed class SelectionReader(DocumentReader reader, ListRunner runList, W
 public sealed record StepBounds(ListPosition After, int MaxDocuments, PatchBudget Work)
 {
     /// <summary>Documents that were written after this position are skipped; null if none are.</summary>
-    public Position? NewestVersion { get; init; }
+    public Position? SkipWrittenAfter { get; init; }
 
     /// <summary>Whether nothing was changed yet, so that the filters are checked (<see cref="Selection.CheckFilters"/>).</summary>
     public bool IsFirst { get; init; }

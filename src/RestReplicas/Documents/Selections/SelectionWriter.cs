@@ -20,12 +20,22 @@ public sealed class SelectionWriter(Node node, DocumentWriter writer, SelectionR
             return notFinal;
         }
 
-        // Each of these returns null to go on, or the result with which the attempt ends.
-        return await FindEarlierSteps(attempt, progress)
-            ?? await WriteSteps(attempt, progress, reserve)
-            ?? await WriteFinalChanges(attempt, progress)
-            ?? await StoreProgress(attempt, progress)
-            ?? ResultSoFar(progress);
+        if (await FindEarlierSteps(attempt, progress) is { } replayed)
+        {
+            return replayed;
+        }
+
+        if (await WriteSteps(attempt, progress, reserve) is { } endedEarly)
+        {
+            return endedEarly;
+        }
+
+        if (await WriteFinalChanges(attempt, progress) is { } failed)
+        {
+            return failed;
+        }
+
+        return await StoreProgress(attempt, progress) ?? ResultSoFar(progress);
     }
 
     /// <summary>
@@ -69,14 +79,14 @@ public sealed class SelectionWriter(Node node, DocumentWriter writer, SelectionR
         var work = new PatchBudget(limits.MaxPatchWork);
         var lastStart = Deadline.After(attempt.Deadline.Remaining * 3 / 4); // leaves time for the last step and for the response
 
-        // A request that a client repeats leaves alone what was written after its first step, however often it is repeated.
-        var newestVersion = progress.FirstStep;
+        // A DELETE or PATCH that a client repeats leaves alone what was written after its first step, however often it is repeated.
+        var skipWrittenAfter = progress.FirstStep;
         while (progress.Changed < selection.MaxDocuments && progress.Next is { } next)
         {
             attempt.Caller.Revoked.ThrowIfCancellationRequested();
             var bounds = new StepBounds(next, selection.MaxDocuments - progress.Changed, work)
             {
-                NewestVersion = newestVersion,
+                SkipWrittenAfter = skipWrittenAfter,
                 IsFirst = progress.Steps == 0 && selection.Query.After is null,
             };
             var key = progress.StepKey;

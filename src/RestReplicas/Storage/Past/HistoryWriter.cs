@@ -127,7 +127,7 @@ internal sealed partial class HistoryWriter(
     }
 
     /// <summary>Returns the trail for a new document. It is not empty if a deleted document with the same id has former versions.</summary>
-    public byte[] Create(string collection, string id)
+    public byte[] LinkToDeleted(string collection, string id)
     {
         if (!_isActive || FindDeleted(collection, id) is not { } deleted)
         {

@@ -4,7 +4,7 @@ using RestReplicas.Storage.Hashes;
 namespace RestReplicas.Storage.Rows;
 
 /// <summary>
-/// A stored version of a document: a row of the table <c>documents</c>, or of <c>versions</c> if it is a former one. Only this type knows
+/// A stored version of a document: a row of the table <c>documents</c>, or of <c>versions</c> if it is a former one. Only this type reads
 /// their columns. A query names its table <c>d</c>, and begins with one of the lists of columns below. The row is valid until its statement
 /// takes the next step.
 /// </summary>

@@ -143,7 +143,7 @@ internal sealed class DocumentTable(
     private void Insert(Change.Put put, Entry entry)
     {
         var content = ContentOf(put, entry);
-        var trail = history.Create(put.Collection, put.Id);
+        var trail = history.LinkToDeleted(put.Collection, put.Id);
         var number = rows.Insert(content, trail);
         digest.Add(DigestTable.Documents, number, content.Hash);
         _rowNumbers.Add(put.Collection, put.Id, number);
