@@ -14,7 +14,7 @@ public class ChangePageTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixt
         (await Node.Put("/v1/feedbytes/x", json)).Is(201);
         (await Node.Send("DELETE", "/v1/feedbytes/x")).Is(204);
 
-        var page = (await Node.Get($"/v1/_changes?since={since}&include=document")).Is(200);
+        var page = (await Node.Get($"/v1/feedbytes/_changes?since={since}&include=document")).Is(200);
 
         Assert.Contains($"\"document\":{json}}}", page.Text, StringComparison.Ordinal);
         Assert.Equal([true, false], Events(page).Select(e => e.GetProperty("changes")[0].TryGetProperty("document", out _)));
