@@ -118,7 +118,7 @@ public sealed class SelectionWriter(Node node, DocumentWriter writer, SelectionR
 
     /// <summary>
     /// A refusal says that nothing was changed. So a request that has changed something ends early instead, as between two steps, and
-    /// the request that continues it gets the refusal.
+    /// the request that continues it gets the refusal. Returns null in that case, too, so that the progress is stored.
     /// </summary>
     private async ValueTask<WriteResult?> WriteFinalChanges(WriteAttempt attempt, SelectionProgress progress)
     {
@@ -134,7 +134,7 @@ public sealed class SelectionWriter(Node node, DocumentWriter writer, SelectionR
             if (result is not WriteResult.Applied { Outcome: Outcome.Done })
             {
                 progress.FailAt(change);
-                return hasWritten && !IsForNextLeader(result, progress) ? ResultSoFar(progress) : result;
+                return hasWritten && !IsForNextLeader(result, progress) ? null : result;
             }
 
             hasWritten = true;

@@ -90,10 +90,12 @@ public sealed class PastHttpTests
             (await node.Put($"/v1/rooms/b{i}", "{}")).Is(201);
         }
 
+        (await node.Put("/v1/rooms/kept", "{}")).Is(201);
         string[] deleted = ["a", "b"];
         await CreateIndexes(deleted);
         await Task.Delay(1100, Cancelled); // the past has a moment in each second
         var accident = (await node.Send("DELETE", "/v1/rooms?all=true")).Is(200);
+        (await node.Put("/v1/rooms/kept", """{"new":true}""")).Is(201);
         await CreateIndexes(Enumerable.Range(0, IndexTable.MaxIndexes - freeIndexes).Select(i => $"new{i}"));
 
         var restore = $"/v1/rooms/_restore?.at={accident["Replica-At"]}";
@@ -101,6 +103,12 @@ public sealed class PastHttpTests
         var first = (await node.Send("POST", restore, headers)).Is(200);
         Assert.Equal($"{documents}", first.Member("restored"));
         Assert.NotNull(first.Member("next"));
+        if (hasKey)
+        {
+            (await node.Send("DELETE", "/v1/rooms/kept")).Is(204);
+            Assert.Equal(first.Text, (await node.Send("POST", restore, headers)).Is(200).Text);
+            (await node.Get("/v1/rooms/kept")).Is(404);
+        }
 
         var rest = $"{restore}&cursor={first.Member("next")}";
         var refusal = await node.Send("POST", rest, headers);
