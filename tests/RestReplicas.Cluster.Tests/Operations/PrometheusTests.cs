@@ -21,7 +21,6 @@ public sealed class PrometheusTests : ClusterTest
 
         cluster.Nodes[0].Settings["Backups__To"] = "/there/is/no/such/directory";
         await cluster.Start();
-        var leader = await cluster.Leader();
         var port = Ports.Free(1)[0];
         var compose = Path.Combine(Programs.Repository, "compose");
         File.Copy(Path.Combine(compose, "alerts.yml"), Path.Combine(Folder, "alerts.yml"));
@@ -40,7 +39,10 @@ public sealed class PrometheusTests : ClusterTest
             [$"--config.file={configuration}", $"--storage.tsdb.path={Path.Combine(Folder, "data")}", string.Create(CultureInfo.InvariantCulture, $"--web.listen-address=127.0.0.1:{port}")]);
         using var http = new HttpClient { BaseAddress = new($"http://127.0.0.1:{port}") };
 
-        await Finds("restreplicas_serving == 1", new Uri(leader.Url).Authority);
+        // On a busy machine, a leader may hand over.
+        await Eventually.Holds(
+            async () => await IsFound("restreplicas_serving == 1", new Uri((await cluster.Leader()).Url).Authority),
+            () => $"it sees who leads\n{string.Join('\n', prometheus.Output)}");
         await Finds("""ALERTS{alertname="ReplicaDown"}""", null);
         await Finds("""ALERTS{alertname="BackupOverdue"}""", new Uri(cluster.Nodes[0].Url).Authority);
         foreach (var (panel, query) in Panels())
@@ -55,7 +57,7 @@ public sealed class PrometheusTests : ClusterTest
                 () => $"'{panel}' has data, if {nameof(Empty)} names no reason against it: {query}");
         }
 
-        var follower = cluster.Nodes.First(node => node != leader);
+        var follower = (await cluster.Followers())[0];
         await follower.Kill();
         await Finds("""ALERTS{alertname="ReplicaDown"}""", new Uri(follower.Url).Authority);
         await Finds("""ALERTS{alertname="NoWrites"}""", null);
@@ -63,20 +65,22 @@ public sealed class PrometheusTests : ClusterTest
         await Eventually.Holds(
             async () => (await Ask("""ALERTS{alertname="NoWrites", job="restreplicas"}""")).Count == 1, () => "an alert says that nobody leads");
 
-        // One series, of that replica; null: none.
         Task Finds(string query, string? instance) => Eventually.Holds(
-            async () =>
+            () => IsFound(query, instance), () => $"{query} finds {instance ?? "nothing"}\n{string.Join('\n', prometheus.Output)}");
+
+        // One series, of that replica; null: none.
+        async Task<bool> IsFound(string query, string? instance)
+        {
+            try
             {
-                try
-                {
-                    return (await Ask(query)).Select(series => series.GetProperty("metric").GetProperty("instance").GetString()).SequenceEqual(instance is null ? [] : [instance]);
-                }
-                catch (HttpRequestException)
-                {
-                    return false;
-                }
-            },
-            () => $"{query} finds {instance ?? "nothing"}\n{string.Join('\n', prometheus.Output)}");
+                var instances = (await Ask(query)).Select(series => series.GetProperty("metric").GetProperty("instance").GetString());
+                return instances.SequenceEqual(instance is null ? [] : [instance]);
+            }
+            catch (HttpRequestException)
+            {
+                return false;
+            }
+        }
 
         async Task<List<JsonElement>> Ask(string query)
         {
