@@ -27,6 +27,20 @@ public static class ClusterLevel
     /// <summary>Indexes store a time with an offset as its instant in UTC.</summary>
     public const int Instants = 4;
 
-    /// <summary>The newest level that this release reads and writes.</summary>
+    /// <summary>Changes of many documents always have a moment, and so does every entry of a quiet cluster.</summary>
+    public const int ExactUndo = 5;
+
+    /// <summary>Commands and versions name their author.</summary>
+    public const int Authors = 5;
+
+    /// <summary>The change feed leaves out the content of versions that were forgotten.</summary>
+    public const int Erasure = 5;
+
+    /// <summary>The newest level that this release offers.</summary>
     public const int Newest = 4;
+
+    /// <summary>
+    /// The next level, which only tests reach. Its files will get more tables, and a cluster that had reached it would never get them.
+    /// </summary>
+    public const int Unfinished = 5;
 }

@@ -47,6 +47,7 @@ public static class ApiRegistration
             .AddSingleton<ListThreadPool>()
             .AddSingleton<IndexHandler>()
             .AddSingleton<PastHandler>()
+            .AddSingleton<MomentFinder>()
             .AddSingleton<RestoreHandler>()
             .AddSingleton<BatchHandler>()
             .AddSingleton<CollectionWriteHandler>();
@@ -57,7 +58,10 @@ public static class ApiRegistration
             .AddSingleton<DocumentLocks>()
             .AddSingleton<DocumentWriter>()
             .AddSingleton<DocumentPatcher>()
+            .AddSingleton<ClusterClock>()
             .AddSingleton<MomentWaiter>()
+            .AddSingleton<HistoryMonitor>()
+            .AddHostedService(services => services.GetRequiredService<HistoryMonitor>())
             .AddSingleton<ListRunner>(services => services.GetRequiredService<ListThreadPool>().TryRun)
             .AddSingleton<SelectionReader>()
             .AddSingleton<SelectionWriter>();

@@ -96,10 +96,9 @@ public sealed class BackupCreator(Node node, DataDirectory directory, StorageOpt
             cancellation.ThrowIfCancellationRequested();
             using (var connection = directory.OpenOn(SqliteConnections.OpenReader))
             {
-                SnapshotFile.CopyWithoutHistory(connection, file, cancellation.ThrowIfCancellationRequested);
+                SnapshotFile.CopyForBackup(connection, file, cancellation.ThrowIfCancellationRequested);
             }
 
-            SnapshotFile.Strip(file);
             return new BackupCopy.Made(file, SnapshotFile.Check(file).Applied);
         }
         catch (Exception e)

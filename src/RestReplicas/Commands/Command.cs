@@ -8,12 +8,49 @@ namespace RestReplicas.Commands;
 /// <param name="Changes">At least one, and at most one per document. All are applied, or none.</param>
 public sealed record Command(IdempotencyKey? Key, IReadOnlyList<Change> Changes)
 {
+    /// <summary>The length of an author is stored in one byte.</summary>
+    public const int MaxAuthorBytes = byte.MaxValue;
+
+    /// <summary>
+    /// Who made the changes, in UTF-8: the name of an API key, and perhaps <c>/</c> and a user. Empty if that is unknown.
+    /// </summary>
+    public ReadOnlyMemory<byte> Author { get; init; }
+
+    public CommandKind Kind { get; init; }
+
     /// <summary>The lowest level of the cluster at which all nodes can read the command.</summary>
-    public int Level => Changes.Max(change => change switch
+    public int Level
+    {
+        get
+        {
+            var level = Author.IsEmpty && Kind == CommandKind.Plain ? ClusterLevel.First : ClusterLevel.Authors;
+            for (var i = 0; i < Changes.Count; i++)
+            {
+                level = Math.Max(level, LevelOf(Changes[i]));
+            }
+
+            return level;
+        }
+    }
+
+    private static int LevelOf(Change change) => change switch
     {
         Change.Put { Expiry: not null } or Change.DeleteAll or Change.RemoveHidden => ClusterLevel.Expiry,
         Change.Forget => ClusterLevel.History,
+        Change.PutIndex { Path: ".updatedBy" } => ClusterLevel.Authors,
         Change.PutIndex { NeedsMoreIndexPaths: true } => ClusterLevel.MoreIndexPaths,
         _ => ClusterLevel.First,
-    });
+    };
+}
+
+/// <summary>Marks the commands that change many documents, so that the state before them is a moment. The numbers are stored.</summary>
+public enum CommandKind : byte
+{
+    Plain = 0,
+
+    /// <summary>A client's batch.</summary>
+    Batch = 1,
+
+    /// <summary>A step of a change by filter or of a restore, or the emptying of a collection.</summary>
+    Selection = 2,
 }

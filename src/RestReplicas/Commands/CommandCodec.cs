@@ -6,6 +6,9 @@ public static class CommandCodec
     /// <summary>The first byte of every payload. A node stops at a format that it does not know.</summary>
     private const byte Format = 1;
 
+    /// <summary>The format in which a command's kind and author follow, from <see cref="ClusterLevel.Authors"/> on.</summary>
+    private const byte FormatWithAuthor = 2;
+
     private enum KeyTag : byte
     {
         None = 0,
@@ -61,7 +64,7 @@ public static class CommandCodec
             && command.Changes.Any(change => change is Change.PutIndex or Change.DeleteIndex or Change.DeleteAll);
         Ensure.That(!changesCollection, "a change of a whole collection comes alone");
         var writer = new ByteWriter(256 + command.Changes.Sum(change => (change as Change.Put)?.Body.Length ?? 0));
-        writer.Byte(Format);
+        WriteHead(writer, command);
         Write(writer, command.Key, hashesKey);
         writer.Int(command.Changes.Count);
         for (var i = 0; i < command.Changes.Count; i++)
@@ -76,7 +79,7 @@ public static class CommandCodec
     public static Command Decode(ReadOnlyMemory<byte> payload)
     {
         var reader = new ByteReader(payload);
-        Ensure.That(reader.Byte() == Format, "a command is of a known format");
+        var (kind, author) = ReadHead(reader);
         var key = ReadKey(reader);
         var changes = new Change[reader.Count()];
         Ensure.That(changes.Length > 0, "a command changes or checks something");
@@ -86,7 +89,37 @@ public static class CommandCodec
         }
 
         Ensure.That(reader.AtEnd, "nothing follows a command");
-        return new(key, changes);
+        return new(key, changes) { Kind = kind, Author = author };
+    }
+
+    private static void WriteHead(ByteWriter writer, Command command)
+    {
+        if (command is { Kind: CommandKind.Plain, Author.IsEmpty: true })
+        {
+            writer.Byte(Format);
+            return;
+        }
+
+        Ensure.That(command.Author.Length <= Command.MaxAuthorBytes, "an author fits into a row");
+        writer.Byte(FormatWithAuthor);
+        writer.Byte((byte)command.Kind);
+        writer.Blob(command.Author.Span);
+    }
+
+    private static (CommandKind Kind, ReadOnlyMemory<byte> Author) ReadHead(ByteReader reader)
+    {
+        var format = reader.Byte();
+        if (format == Format)
+        {
+            return (CommandKind.Plain, default);
+        }
+
+        Ensure.That(format == FormatWithAuthor, "a command is of a known format");
+        var kind = (CommandKind)reader.Byte();
+        var author = reader.Blob();
+        Ensure.That(kind <= CommandKind.Selection, "a command is of a known kind");
+        Ensure.That(author.Length <= Command.MaxAuthorBytes, "an author fits into a row");
+        return (kind, author);
     }
 
     private static void Write(ByteWriter writer, IdempotencyKey? key, bool hashesKey)

@@ -39,6 +39,10 @@ public sealed record ClusterOptions
     public YieldToRelated Yield { get; set; } = YieldToRelated.Automatic;
 
     public bool Found { get; set; }
+
+    /// <summary>The newest level that this node offers. Tests of processes raise it with a variable of the environment.</summary>
+    internal int MaxLevel { get; set; } =
+        Environment.GetEnvironmentVariable("RESTREPLICAS_TESTS_UNFINISHED_LEVEL") == "1" ? ClusterLevel.Unfinished : ClusterLevel.Newest;
 }
 
 /// <summary>How a leader handles a voter that returns with another disk.</summary>

@@ -10,4 +10,13 @@ public sealed record HistoryOptions
 
     [Range(0, 1L << 50)]
     public long Bytes { get; init; }
+
+    /// <summary>How long a mistake should be possible to undo: a day, unless <see cref="Keep"/> is shorter.</summary>
+    internal TimeSpan UndoTime => TimeSpan.FromDays(Math.Min(1, Keep.TotalDays));
+
+    /// <summary>Without <see cref="Bytes"/>, the history may be as large as the rest of the file, or this large.</summary>
+    internal long LeastDefaultBytes { get; init; } = 1L << 30;
+
+    /// <summary>The number of moments that are kept for batches and for the entries of a quiet cluster.</summary>
+    internal long BriefMoments { get; init; } = 1_000_000;
 }

@@ -16,6 +16,13 @@ public sealed class DocumentWriter(Node node, DocumentLocks locks)
     public ValueTask<WriteResult> Write(WriteAttempt attempt, IReadOnlyList<Change> changes)
     {
         var command = new Command(attempt.Key, changes);
+        var author = attempt.Caller.Author;
+        var isPlain = author is null && attempt.Kind == CommandKind.Plain;
+        if (!isPlain && node.Status.View.Level >= ClusterLevel.Authors)
+        {
+            command = command with { Kind = attempt.Kind, Author = author is null ? default : Encoding.UTF8.GetBytes(author) };
+        }
+
         return node.Write(command, attempt.Acks, attempt.Deadline.Remaining, CancellationToken.None);
     }
 

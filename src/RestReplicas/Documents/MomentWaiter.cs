@@ -6,14 +6,11 @@ using RestReplicas.Timing;
 
 namespace RestReplicas.Documents;
 
-/// <summary>Waits until a moment has passed, because only then its state is final.</summary>
-public sealed class MomentWaiter(Node node, DocumentReader reader, DocumentWriter writer)
+/// <summary>Waits until a moment has passed, because only then its state is final. Only a leader can do this.</summary>
+public sealed class MomentWaiter(Node node, DocumentReader reader, ClusterClock clock)
 {
-    /// <summary>
-    /// Waits until the applied entries have reached a time, and writes an empty entry to advance them. Only a leader can do this.
-    /// Returns null once the state at that time is final, otherwise the reason why it is not.
-    /// </summary>
-    public async ValueTask<WriteResult?> WaitFor(PastBound at, Caller caller, Deadline deadline)
+    /// <summary>Returns null once the state at the bound is final, otherwise the reason why it is not.</summary>
+    public async ValueTask<WriteResult?> WaitFor(PastBound bound, Deadline deadline)
     {
         var status = node.Status;
         if (!status.Leads)
@@ -23,36 +20,53 @@ public sealed class MomentWaiter(Node node, DocumentReader reader, DocumentWrite
 
         if (status.View.Level < ClusterLevel.History)
         {
-            return new WriteResult.NeedsLevel(ClusterLevel.History);
+            return new WriteResult.NoHistory();
         }
 
-        if (at.Position is { } position)
+        if (bound.Position is { } position)
         {
-            return reader.StateOf(position) is PositionState.Committed or PositionState.Forgotten
-                ? null
-                : new WriteResult.Unclear(".at", $"Nothing was written at {position}, as far as this cluster knows.");
+            return IsApplied(position) ? null : NotWritten(bound);
         }
 
-        if (node.StopsTime && reader.Time < at.Time)
+        if (node.StopsTime && reader.Time < bound.Time)
         {
             var stoppedAt = Rfc3339.Of(reader.Time);
-            return new WriteResult.Unclear(".at", $"This replica's time stands still at {stoppedAt}. Read that state without .at.");
+            return new WriteResult.Unclear(
+                bound.Parameter, $"This replica's time stands still at {stoppedAt}. Read that state without {bound.Parameter}.");
         }
 
-        while (reader.Time < at.Time)
+        return await clock.RefuseAmbiguous(bound, deadline) ?? await WaitForTime(bound, deadline);
+    }
+
+    /// <summary>Like <see cref="WaitFor"/>, for the end of a period. That may be the position of an entry that is still to come.</summary>
+    public ValueTask<WriteResult?> WaitForEnd(PastBound until, Deadline deadline)
+    {
+        var followsApplied = until.Position is { Index: > 0 } position && IsApplied(position with { Index = position.Index - 1 });
+        return followsApplied ? default : WaitFor(until, deadline);
+    }
+
+    private static WriteResult.Unclear NotWritten(PastBound bound) =>
+        new(bound.Parameter, $"Nothing was written at {bound.Position}, as far as this cluster knows.");
+
+    private bool IsApplied(Position position) => reader.StateOf(position) is PositionState.Committed or PositionState.Forgotten;
+
+    private async ValueTask<WriteResult?> WaitForTime(PastBound bound, Deadline deadline)
+    {
+        while (reader.Time < bound.Time)
         {
-            var ahead = TimeSpan.FromMilliseconds(Math.Max(0, at.Time - node.Status.View.Time.At(node.Now.Clock)));
+            var ahead = TimeSpan.FromMilliseconds(Math.Max(0, bound.Time - clock.Now));
             if (ahead >= deadline.Remaining)
             {
-                return new WriteResult.Unclear(".at", $"{Rfc3339.Of(at.Time)} is in the future, by the cluster's clock.");
+                return new WriteResult.Unclear(
+                    bound.Parameter,
+                    $"{Rfc3339.Of(bound.Time)} is in the future: the cluster's time is {Rfc3339.Of(clock.Now)}. "
+                    + "A time without an offset is UTC.");
             }
 
             await Task.Delay(ahead);
-            var nothing = new Change.Check("moments", "-", new Condition.Absent());
-            var result = await writer.Write(new WriteAttempt(caller, Key: null, Acks.Majority, deadline), [nothing]);
-            if (result is not WriteResult.Applied)
+            if (reader.Time < bound.Time && await clock.AdvanceLog(deadline) is not WriteResult.Applied and var failure)
             {
-                return result;
+                return failure;
             }
         }
 

@@ -6,9 +6,20 @@ namespace RestReplicas.Documents;
 /// <summary>One attempt to execute a client's write on this node: who asks, and how long the write may take.</summary>
 /// <param name="Key">The idempotency key; null if there is none.</param>
 /// <param name="Acks">The disks that must have the write before there is a result.</param>
-public readonly record struct WriteAttempt(Caller Caller, IdempotencyKey? Key, Acks Acks, Deadline Deadline);
+public readonly record struct WriteAttempt(Caller Caller, IdempotencyKey? Key, Acks Acks, Deadline Deadline)
+{
+    /// <summary>Whether the write changes many documents.</summary>
+    public CommandKind Kind { get; init; }
+}
 
 /// <summary>The client that sent a request.</summary>
 /// <param name="KeyName">The name of its API key; null if the settings have no keys.</param>
 /// <param name="Revoked">Cancelled when the key is revoked. That ends waiting and further steps, but no write that is proposed.</param>
-public readonly record struct Caller(string? KeyName, CancellationToken Revoked);
+public readonly record struct Caller(string? KeyName, CancellationToken Revoked)
+{
+    /// <summary>The user for whom the program says that it writes; null if it names none.</summary>
+    public string? Actor { get; init; }
+
+    /// <summary>The name that is stored with versions (<see cref="Command.Author"/>); null if there is none.</summary>
+    public string? Author => Actor is null ? KeyName : $"{KeyName}/{Actor}";
+}

@@ -170,6 +170,29 @@ public sealed partial class PeerClient : IDisposable
         }
     }
 
+    /// <summary>False also if the peer does not respond within the timeout, or has an earlier release.</summary>
+    public async Task<bool> HasMoment(NodeName name, MomentQuestion question, TimeSpan limit, CancellationToken cancellationToken)
+    {
+        if (UrlOf(name) is not { } url)
+        {
+            return false;
+        }
+
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(limit);
+        try
+        {
+            using var request = CreateRequest(HttpMethod.Get, new Uri(url, PeerRoutes.Status));
+            request.Headers.Add(MomentQuestion.Header, question.ToString());
+            using var response = await _singleAttempt.SendAsync(request, timeout.Token);
+            return response.IsSuccessStatusCode && response.Headers.Contains(MomentQuestion.AnswerHeader);
+        }
+        catch (Exception e) when (e is HttpRequestException or IOException or OperationCanceledException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>Cancels all batches and their retries, because a former leader must stop sending.</summary>
     public void CancelBatches()
     {

@@ -28,7 +28,7 @@ public sealed partial record Filter(MemberPath Path, IReadOnlyList<KeyRange> Ran
     public bool IsOneOf => !Negated && Part is null && Or is null && Ranges.All(range => range.IsPoint);
 
     /// <summary>Whether documents without a member at the path match.</summary>
-    public bool HoldsWithoutMember => Path.Names.Count > 0 && IsTrue(new("", default, 0, "{}"u8));
+    public bool HoldsWithoutMember => (Path.Names.Count > 0 || Path.Equals(MemberPath.UpdatedBy)) && IsTrue(new("", default, 0, "{}"u8));
 
     /// <summary>
     /// Returns the same filter for a state of <see cref="Protocol.ClusterLevel.Instants"/> or above, which compares times as instants.
@@ -38,6 +38,8 @@ public sealed partial record Filter(MemberPath Path, IReadOnlyList<KeyRange> Ran
         var ranges = Path.Names.Count == 0 ? Ranges : [.. Ranges.Select(range => range.WithInstants())];
         return this with { Ranges = ranges, ComparesInstants = !ranges.SequenceEqual(Ranges), Or = Or?.WithInstants() };
     }
+
+    public bool Uses(MemberPath path) => Path.Equals(path) || Or?.Uses(path) == true;
 
     public bool Holds(in ListedDocument document) => IsTrue(document) || Or?.Holds(document) == true;
 

@@ -16,7 +16,7 @@ internal static partial class FilterValue
         if (path.Equals(MemberPath.UpdatedAt))
         {
             error = TimePeriod.Rule;
-            return TimePeriod.Parse(value.Trim('"').ToString()) is { } period ? [period] : null;
+            return TimePeriod.Parse(value.Trim('"').ToString()) is { } period ? [period.Keys] : null;
         }
 
         if (path.Equals(MemberPath.Version))
@@ -30,7 +30,7 @@ internal static partial class FilterValue
             return null;
         }
 
-        return value[0] != '"' && !path.Equals(MemberPath.Id) && ParseScalar(Encoding.UTF8.GetBytes(value.ToString())) is { } typed
+        return value[0] != '"' && path.Names.Count > 0 && ParseScalar(Encoding.UTF8.GetBytes(value.ToString())) is { } typed
             ? [KeyRange.Of(typed), KeyRange.Of(text)]
             : [KeyRange.Of(text)];
     }

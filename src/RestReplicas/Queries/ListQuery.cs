@@ -8,6 +8,13 @@ public sealed record ListQuery(string Collection, IReadOnlyList<Filter> Filters,
 {
     public required ListLimits Limits { get; init; }
 
+    /// <summary>Whether the past includes documents that have expired since, so that a wrong expiry can be undone.</summary>
+    public bool IncludesExpired { get; init; }
+
+    /// <summary>Whether the query filters or sorts by <see cref="MemberPath.UpdatedBy"/>.</summary>
+    public bool UsesAuthors =>
+        Filters.Any(filter => filter.Uses(MemberPath.UpdatedBy)) || Order.Paths.Any(by => by.Path == MemberPath.UpdatedBy);
+
     /// <summary>Whether all documents that match are counted, too.</summary>
     public bool IsCounted { get; init; }
 

@@ -21,12 +21,16 @@ public readonly ref struct ListedDocument(string id, Position version, long upda
 
     public ReadOnlySpan<byte> Body => _body;
 
+    /// <summary>Who wrote the version, in UTF-8; empty if that is unknown.</summary>
+    public ReadOnlySpan<byte> Author { get; init; }
+
     /// <summary>The key of the value at a path.</summary>
     public byte[] KeyAt(MemberPath path) => path switch
     {
         { Names.Count: > 0 } => ValueKey.Of(_body, path),
         _ when path == MemberPath.Id => ValueKey.OfString(Encoding.UTF8.GetBytes(id)),
         _ when path == MemberPath.Version => ValueKey.OfVersion(version),
+        _ when path == MemberPath.UpdatedBy => Author.IsEmpty ? [(byte)ValueKey.Kind.Missing] : ValueKey.OfString(Author),
         _ => ValueKey.OfTime(updatedAt),
     };
 

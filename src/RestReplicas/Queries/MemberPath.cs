@@ -3,7 +3,7 @@ namespace RestReplicas.Queries;
 /// <summary>
 /// The path of a value in a document: member names separated by dots, as in <c>customer.country</c>. In an array, a whole number is a
 /// zero-based index. A backslash escapes the next character: <c>a\.b</c> is one name. A path that ends with <c>[]</c> leads to each element
-/// of an array. A path that begins with a dot leads to the document's id, version or time of change.
+/// of an array. A path that begins with a dot leads to the document's id, version, time of change or author.
 /// </summary>
 public sealed partial class MemberPath : IEquatable<MemberPath>
 {
@@ -17,6 +17,7 @@ public sealed partial class MemberPath : IEquatable<MemberPath>
     public static readonly MemberPath Id = new([], false, ".id");
     public static readonly MemberPath Version = new([], false, ".version");
     public static readonly MemberPath UpdatedAt = new([], false, ".updatedAt");
+    public static readonly MemberPath UpdatedBy = new([], false, ".updatedBy");
 
     private readonly Step[] _steps;
 
@@ -56,8 +57,8 @@ public sealed partial class MemberPath : IEquatable<MemberPath>
 
         if (text is ['.', ..])
         {
-            error = @"A path that begins with a dot is .id, .version or .updatedAt. A dot inside a name is written \.";
-            return text switch { ".id" => Id, ".version" => Version, ".updatedAt" => UpdatedAt, _ => null };
+            error = @"A path that begins with a dot is .id, .version, .updatedAt or .updatedBy. A dot inside a name is written \.";
+            return text switch { ".id" => Id, ".version" => Version, ".updatedAt" => UpdatedAt, ".updatedBy" => UpdatedBy, _ => null };
         }
 
         var isEach = text.EndsWith("[]");

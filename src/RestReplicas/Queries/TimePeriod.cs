@@ -1,54 +1,142 @@
 namespace RestReplicas.Queries;
 
 /// <summary>
-/// The period that a time in a filter means: a year, month, day, minute, second or millisecond. So <c>lte=2026-01-31</c> includes that
-/// whole day. A time without an offset is UTC. Unix time can be in seconds or milliseconds.
+/// The period that a time in a parameter means: a year, month, day, minute, second or millisecond. So <c>lte=2026-01-31</c> includes that
+/// whole day. This is the parser for all parameters. It reads RFC 3339, what Go, Java, Python and PostgreSQL print, and Unix time.
 /// </summary>
-internal static class TimePeriod
+/// <param name="From">The beginning, in Unix milliseconds.</param>
+/// <param name="End">The first millisecond after the period.</param>
+internal readonly partial record struct TimePeriod(long From, long End)
 {
     public const string Rule =
         "'.updatedAt' is compared with a time, or with the first part of one: 2026-11-21T20:00:00.000Z, 2026-11-21, 2026-11. "
         + "A + in a URL is written %2B.";
 
-    private static readonly (string Format, Func<DateTimeOffset, DateTimeOffset> End)[] Formats =
-    [
-        ("yyyy", time => time.AddYears(1)),
-        ("yyyy-MM", time => time.AddMonths(1)),
-        ("yyyy-MM-dd", time => time.AddDays(1)),
-        ("yyyy-MM-dd'T'HH:mmK", time => time.AddMinutes(1)),
-        ("yyyy-MM-dd'T'HH:mm:ssK", time => time.AddSeconds(1)),
-        ("yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK", time => time.AddMilliseconds(1)),
-    ];
+    private const long Second = 1000;
+    private const long Minute = 60 * Second;
 
-    /// <summary>Returns the range of the period's keys, or null if the text is not a time.</summary>
-    public static KeyRange? Parse(string text) =>
-        Read(text) is var (from, end)
-            ? new(ValueKey.OfTime(from.ToUnixTimeMilliseconds()), ValueKey.OfTime(end.ToUnixTimeMilliseconds()))
-            : null;
+    private static readonly long Earliest = DateTimeOffset.MinValue.ToUnixTimeMilliseconds();
+    private static readonly long Latest = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
 
-    /// <summary>Returns the beginning and the end of the period, or null if the text is not a time.</summary>
-    public static (DateTimeOffset From, DateTimeOffset End)? Read(string text)
+    public KeyRange Keys => new(ValueKey.OfTime(From), ValueKey.OfTime(End));
+
+    /// <summary>Whether the text had a time of day.</summary>
+    public bool IsWithinDay => End - From <= Minute;
+
+    /// <summary>Returns null if the text is not a time.</summary>
+    public static TimePeriod? Parse(string text) => ParseUnixTime(text) ?? ParseDate(text);
+
+    /// <summary>Parses a text that begins with a year. A time without an offset is UTC.</summary>
+    public static TimePeriod? ParseDate(string text)
     {
-        // Accept a space between date and time, as in SQL, and a space before the offset, which was a + that the URL did not encode.
-        var written = text.Length > 10 && text[10] == ' ' ? $"{text[..10]}T{text[11..]}" : text;
-        written = written.Length > 16 && written[^6] == ' ' ? $"{written[..^6]}+{written[^5..]}" : written;
-        if (text.Length is 10 or 13 && text.All(char.IsAsciiDigit))
+        var match = Date().Match(text);
+        var year = Number(match, "year") ?? 0;
+        var month = Number(match, "month");
+        var day = Number(match, "day");
+        if (year < 1 || month is < 1 or > 12 || day < 1 || day > DateTime.DaysInMonth(year, month ?? 1))
         {
-            var number = long.Parse(text, CultureInfo.InvariantCulture);
-            return text.Length == 13
-                ? (DateTimeOffset.FromUnixTimeMilliseconds(number), DateTimeOffset.FromUnixTimeMilliseconds(number + 1))
-                : (DateTimeOffset.FromUnixTimeSeconds(number), DateTimeOffset.FromUnixTimeSeconds(number + 1));
+            return null;
         }
 
-        foreach (var (format, end) in Formats)
+        var first = new DateTimeOffset(year, month ?? 1, day ?? 1, 0, 0, 0, TimeSpan.Zero);
+        if (match.Groups["hour"].Success)
         {
-            if (DateTimeOffset.TryParseExact(written, format, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var from)
-                && from.Year < 9999)
-            {
-                return (from, end(from));
-            }
+            return WithinDay(first.ToUnixTimeMilliseconds(), match);
         }
 
-        return null;
+        if (year == DateTime.MaxValue.Year)
+        {
+            return null; // the end of the period may not exist
+        }
+
+        var end = (month, day) switch
+        {
+            (null, _) => first.AddYears(1),
+            (_, null) => first.AddMonths(1),
+            _ => first.AddDays(1),
+        };
+        return new(first.ToUnixTimeMilliseconds(), end.ToUnixTimeMilliseconds());
     }
+
+    /// <summary>Parses seconds (10 digits) or milliseconds (13 digits) since 1970, with any decimals.</summary>
+    private static TimePeriod? ParseUnixTime(string text)
+    {
+        if (UnixTime().Match(text) is not { Success: true } match)
+        {
+            return null;
+        }
+
+        var whole = match.Groups["whole"].ValueSpan;
+        var number = long.Parse(whole, CultureInfo.InvariantCulture);
+        return whole.Length == 13 ? new(number, number + 1) : WithinSecond(number * Second, match);
+    }
+
+    private static TimePeriod? WithinDay(long midnight, Match match)
+    {
+        var hour = Number(match, "hour")!.Value;
+        var minute = Number(match, "minute")!.Value;
+        var second = Number(match, "second");
+        if (hour > 23 || minute > 59 || second > 60 || ReadOffset(match) is not { } offset) // 60 is a leap second
+        {
+            return null;
+        }
+
+        var start = midnight + (((hour * 60) + minute - offset) * Minute);
+        var period = second is { } seconds ? WithinSecond(start + (seconds * Second), match) : new(start, start + Minute);
+        return period.From >= Earliest && period.From <= Latest ? period : null;
+    }
+
+    /// <summary>Decimals after the third are dropped, because the cluster's times are milliseconds.</summary>
+    private static TimePeriod WithinSecond(long start, Match match)
+    {
+        if (match.Groups["fraction"] is not { Success: true } fraction)
+        {
+            return new(start, start + Second);
+        }
+
+        var time = start + int.Parse(fraction.Value.PadRight(3, '0').AsSpan(0, 3), CultureInfo.InvariantCulture);
+        return new(time, time + 1);
+    }
+
+    /// <summary>Returns the minutes by which the time is ahead of UTC; null if the offset is out of range.</summary>
+    private static int? ReadOffset(Match match)
+    {
+        var hours = Number(match, "offsetHours") ?? 0;
+        var minutes = Number(match, "offsetMinutes") ?? 0;
+        if (hours > 23 || minutes > 59)
+        {
+            return null;
+        }
+
+        var offset = (hours * 60) + minutes;
+        return match.Groups["sign"].ValueSpan is "-" ? -offset : offset;
+    }
+
+    private static int? Number(Match match, string name) =>
+        match.Groups[name] is { Success: true } digits ? int.Parse(digits.ValueSpan, CultureInfo.InvariantCulture) : null;
+
+    [GeneratedRegex(@"^(?<whole>[0-9]{10}|[0-9]{13})(\.(?<fraction>[0-9]+))?\z", RegexOptions.ExplicitCapture)]
+    private static partial Regex UnixTime();
+
+    /// <summary>
+    /// A space in place of a sign was a + that the URL did not encode. The name of a zone only repeats what its offset says.
+    /// </summary>
+    [GeneratedRegex(
+        """
+        ^(?<year>[0-9]{4}) (-(?<month>[0-9]{2}) (-(?<day>[0-9]{2})
+        (
+            [Tt\ ] (?<hour>[0-9]{2}) : (?<minute>[0-9]{2}) (: (?<second>[0-9]{2}) ([.,] (?<fraction>[0-9]*))?)?
+            (
+                (
+                    [Zz] | \ UTC
+                    | \ ? (?<sign>[-+\ ]) (?<offsetHours>[0-9]{2} | [0-9](?=:)) (:? (?<offsetMinutes>[0-9]{2}))?
+                      (\ [A-Z]{3,5} | \ [-+\ ][0-9]{2,4})?                     # Go's name of the zone
+                )
+                (\[[A-Za-z0-9_/+\ -]+\])?                                       # Java's
+                (\ m=[-+\ ][0-9.]+)?                                            # Go's monotonic clock
+            )?
+        )?)?)?\z
+        """,
+        RegexOptions.ExplicitCapture | RegexOptions.IgnorePatternWhitespace)]
+    private static partial Regex Date();
 }

@@ -143,17 +143,18 @@ internal sealed record RecoverArguments(string Data, string? From, NodeName Name
         };
     }
 
-    /// <summary>Also reads times as <c>recover</c> prints them, and as the names of backups and log files have them.</summary>
+    /// <summary>Also reads times as the names of backups and log files have them.</summary>
     private static DateTimeOffset ReadTime(string text)
     {
-        string[] formats = ["yyyy-MM-dd HH:mm:ss 'UTC'", "yyyyMMdd'T'HHmmss'Z'", "yyyyMMdd'T'HHmmssfff'Z'"];
+        string[] formats = ["yyyyMMdd'T'HHmmss'Z'", "yyyyMMdd'T'HHmmssfff'Z'"];
         if (DateTimeOffset.TryParseExact(text, formats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time))
         {
             return time;
         }
 
-        return TimePeriod.Read(text)?.From
-            ?? throw new StartupException($"'{text}' is not a time: 2026-12-22T18:26 (UTC), or 2026-12-22T18:26:30+01:00.");
+        return TimePeriod.Parse(text) is { } period
+            ? DateTimeOffset.FromUnixTimeMilliseconds(period.From)
+            : throw new StartupException($"'{text}' is not a time: 2026-12-22T18:26 (UTC), or 2026-12-22T18:26:30+01:00.");
     }
 
     private static ClusterId ReadId(string text) => Guid.TryParse(text, out var id)

@@ -57,7 +57,8 @@ internal sealed partial class HiddenDocumentRemover(Node node, DocumentReader re
                 return step;
             }
 
-            var result = await node.Write(new Command(Key: null, step.Due), Acks.Majority, TimeLimit, stop);
+            var command = new Command(Key: null, step.Due) { Author = Encoding.UTF8.GetBytes(step.Author ?? "") };
+            var result = await node.Write(command, Acks.Majority, TimeLimit, stop);
             return result is WriteResult.Applied ? step : null;
         }
         catch (DamagedStateException e)

@@ -10,7 +10,7 @@ public sealed partial class Node
     /// <summary>
     /// How far the cluster's time may be ahead of the voters' clocks without a warning. Clocks that NTP sets differ by less.
     /// </summary>
-    private static readonly TimeSpan MaxAhead = TimeSpan.FromSeconds(10);
+    internal static readonly TimeSpan MaxAhead = TimeSpan.FromSeconds(10);
 
     /// <summary>The warning about a slow machine. It contains no measured values, because every change of its text is logged.</summary>
     private const string SlowMachine =
@@ -116,12 +116,12 @@ public sealed partial class Node
         }
     }
 
-    private static string? WarnOfLevels(ReplicaView view)
+    private string? WarnOfLevels(ReplicaView view)
     {
         if (view.Unreadable is { } level)
         {
             return $"This cluster is at level {level}, and this release, {ProductVersion.Version}, "
-                + $"reads levels up to {ClusterLevel.Newest}. It gets no data. Install a newer release.";
+                + $"reads levels up to {_cluster.MaxLevel}. It gets no data. Install a newer release.";
         }
 
         if (view.Followers.FirstOrDefault(follower => !follower.CanRead) is { } outdated)

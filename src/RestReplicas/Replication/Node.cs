@@ -191,7 +191,7 @@ public sealed partial class Node : IHostedService, IDisposable
             return new WriteResult.StorageFull();
         }
 
-        if (status.View.Level < ClusterLevel.Newest && status.View.Level < command.Level)
+        if (status.View.Level < command.Level)
         {
             return new WriteResult.NeedsLevel(command.Level);
         }

@@ -68,6 +68,13 @@ public sealed partial class DataDirectory : IDisposable
 
     internal DocumentCache Cache { get; }
 
+    /// <summary>The index of the last entry that forgot versions; 0 if there is none. It is set before readers see that entry.</summary>
+    internal long LastErasure
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>
     /// The documents that are hidden although their rows still exist. Updated before a transaction commits. So readers must get this after
     /// their query: it then contains all documents that were hidden in the state that they read.

@@ -67,6 +67,7 @@ public sealed partial class DatabaseWriter
                     _log.TrimThrough(Math.Min(_log.Base + TrimBatch, through));
                 }
                 while (_log.Base < through && _time.GetElapsedTime(started) < TrimLimit);
+                _stateMachine.Erasures.TrimThrough(_log.Base);
             });
         }
         catch (DamagedStateException e) when (IsRolledBack)

@@ -61,6 +61,7 @@ public sealed partial class DatabaseWriter : IDisposable
         _stateChecker = new(directory.Database, options.CheckBytesPerSecond, OnDamaged, RebuildIndex, logger);
         _stateMachine.Attach(_stateChecker.Changes);
         directory.Hidden = _stateMachine.Hidden;
+        directory.LastErasure = _stateMachine.Erasures.LastIndex;
     }
 
     /// <summary>Whether a request with this key was applied, as far as keys are remembered. Can be called from any thread.</summary>

@@ -50,6 +50,11 @@ internal sealed record HiddenDocuments(long Now, ImmutableDictionary<string, lon
         return rows.ToDictionary(row => row.Collection, row => row.Count);
     }
 
+    /// <summary>Whether <see cref="CountExpired"/> would read more than a thousand rows.</summary>
+    public bool HasManyExpired(SqliteConnection connection) =>
+        Schema.LevelOf(connection) >= ClusterLevel.Expiry
+        && connection.QueryFirstOrDefault<bool>("SELECT TRUE FROM removals WHERE at BETWEEN 1 AND @Now LIMIT 1 OFFSET 1000", new { Now });
+
     public bool WasEmptied(string collection, Position version) =>
         Emptied.TryGetValue(collection, out var index) && version.Index < index;
 }

@@ -105,7 +105,7 @@ internal static class Schema
         """;
 
     /// <summary>The tables with former versions of documents. They are empty in backups.</summary>
-    public static readonly IReadOnlyList<string> History = ["versions", "histories", "forgotten"];
+    public static readonly IReadOnlyList<string> History = ["versions", "histories", "forgotten", "brief_moments"];
 
     /// <summary>
     /// Begins all histories at the applied position, in empty tables. The table "moments" stays, because it is the same on all nodes.
@@ -165,6 +165,29 @@ internal static class Schema
         CREATE TABLE emptied ({EmptiedColumns}) STRICT, WITHOUT ROWID;
         INSERT INTO emptied SELECT collection, idx, 0 FROM removals WHERE at = 0;
         UPDATE index_contents SET state = iif(state = 2, 3, 0);
+        """,
+
+        // To the fifth level: for ClusterLevel.ExactUndo, Authors and Erasure. "unfinished" tells its files from those of a later release.
+        """
+        CREATE TABLE brief_moments (
+            idx INTEGER PRIMARY KEY,
+            term INTEGER NOT NULL,
+            timestamp INTEGER NOT NULL,
+            ordinal INTEGER NOT NULL
+        ) STRICT;
+        CREATE INDEX brief_moments_by_time ON brief_moments (timestamp);
+        CREATE TABLE activity (previous INTEGER NOT NULL, current INTEGER NOT NULL) STRICT;
+        INSERT INTO activity VALUES (0, 0);
+        CREATE TABLE emptiers (idx INTEGER PRIMARY KEY, author TEXT NOT NULL) STRICT;
+        CREATE TABLE erased (
+            collection TEXT NOT NULL,
+            id TEXT NOT NULL,
+            written_before INTEGER NOT NULL,
+            idx INTEGER NOT NULL,
+            PRIMARY KEY (collection, id)
+        ) STRICT, WITHOUT ROWID;
+        CREATE INDEX erased_by_entry ON erased (idx);
+        CREATE TABLE unfinished (only INTEGER PRIMARY KEY) STRICT;
         """,
     ];
 
@@ -248,7 +271,8 @@ internal static class Schema
         }
 
         var version = connection.QuerySingle<int>("PRAGMA user_version");
-        if (version > NewestVersion)
+        var isOfTests = connection.QuerySingle<bool>("SELECT EXISTS (SELECT 1 FROM sqlite_schema WHERE name = 'unfinished')");
+        if (version > NewestVersion && !isOfTests)
         {
             var release = connection.QuerySingle<string>("SELECT version FROM release");
             throw new StartupException(

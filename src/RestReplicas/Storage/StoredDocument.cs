@@ -8,6 +8,20 @@ public sealed record StoredDocument(string Id, Position Version, long UpdatedAt,
     /// <summary>When the document expires, in Unix milliseconds; null if never.</summary>
     public long? ExpiresAt { get; init; }
 
-    /// <summary>The time when a former version was replaced or removed, in Unix milliseconds; null for a present document.</summary>
-    public long? Until { get; init; }
+    /// <summary>Who wrote the version (<see cref="Command.Author"/>); null if that is unknown.</summary>
+    public string? UpdatedBy { get; init; }
+
+    /// <summary>The entry that replaced or removed a former version; null for a present document.</summary>
+    public LogPoint? End { get; init; }
+
+    /// <summary>Who deleted a former version; null if it was not deleted, or if that is unknown.</summary>
+    public string? DeletedBy { get; init; }
 }
+
+/// <summary>The index of an entry, and its timestamp in Unix milliseconds.</summary>
+public readonly record struct LogPoint(long Index, long Time);
+
+/// <summary>The last change of a document by a client: its deletion, or the write of its last version.</summary>
+/// <param name="Index">The index of that entry; null if an earlier level has stored only its time.</param>
+/// <param name="Time">The timestamp of that entry, in Unix milliseconds.</param>
+public readonly record struct LastChange(long? Index, long Time);

@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using RestReplicas.Backups;
 using RestReplicas.Credentials;
+using RestReplicas.Documents;
 using RestReplicas.Replication;
 using RestReplicas.Storage;
 
@@ -19,7 +20,13 @@ public sealed class MetricsCollector : IDisposable
     private readonly Lock _lock = new();
     private readonly MeterListener _listener = new();
 
-    public MetricsCollector(IMeterFactory meters, Node node, DataDirectory directory, NodeCredentials credentials, ScheduledBackups backups)
+    public MetricsCollector(
+        IMeterFactory meters,
+        Node node,
+        DataDirectory directory,
+        NodeCredentials credentials,
+        ScheduledBackups backups,
+        HistoryMonitor history)
     {
         _listener.InstrumentPublished = (instrument, listener) =>
         {
@@ -37,7 +44,7 @@ public sealed class MetricsCollector : IDisposable
         _listener.SetMeasurementEventCallback<double>((_, value, labels, family) => ((MetricFamily)family!).Record(value, labels));
         _listener.SetMeasurementEventCallback<long>((_, value, labels, family) => ((MetricFamily)family!).Record(value, labels));
         _listener.SetMeasurementEventCallback<int>((_, value, labels, family) => ((MetricFamily)family!).Record(value, labels));
-        NodeMetrics.Create(meters, node, directory, credentials, backups);
+        NodeMetrics.Create(meters, node, directory, credentials, backups, history);
         _listener.Start();
     }
 

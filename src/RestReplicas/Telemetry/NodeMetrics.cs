@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using RestReplicas.Backups;
 using RestReplicas.Credentials;
+using RestReplicas.Documents;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Status;
 using RestReplicas.Storage;
@@ -15,7 +16,12 @@ internal static class NodeMetrics
     private static readonly string[] Roles = ["leader", "follower", "learner"];
 
     public static void Create(
-        IMeterFactory meters, Node node, DataDirectory directory, NodeCredentials credentials, ScheduledBackups backups)
+        IMeterFactory meters,
+        Node node,
+        DataDirectory directory,
+        NodeCredentials credentials,
+        ScheduledBackups backups,
+        HistoryMonitor history)
     {
         var meter = meters.Create(Name);
 
@@ -67,6 +73,8 @@ internal static class NodeMetrics
             "The free space on the data disk for this node's user.",
             _ => new DriveInfo(directory.Generation).AvailableFreeSpace,
             "By");
+
+        Gauge("history.short", "Collections whose history was cut to less than a day on this node.", _ => history.ShortHistories);
 
         if (backups.Period is { } period)
         {

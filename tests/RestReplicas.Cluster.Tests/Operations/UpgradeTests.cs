@@ -41,7 +41,9 @@ public sealed class UpgradeTests : ClusterTest
         {
             Assert.NotEqual(HttpStatusCode.OK, (await Raise(cluster.Nodes[0])).Status);
             var past = await Task.WhenAll(upgraded.Select(node => Ask(node, "GET", "/v1?.at=2026-01-01")));
-            Assert.All(past, answer => Assert.Contains("POST /cluster/level", answer.Text, StringComparison.Ordinal));
+            var hasHistory = (await Ask(cluster.Nodes[0], "GET", "/cluster")).Text.Contains("\"level\":4", StringComparison.Ordinal);
+            var refusal = hasHistory ? "history-gone" : "only in backups";
+            Assert.All(past, answer => Assert.Contains(refusal, answer.Text, StringComparison.Ordinal));
             var leader = await cluster.Leader();
             var next = cluster.Nodes.Except(upgraded).OrderBy(node => node == leader).First();
             await load.Replace(next, Programs.Replica);

@@ -20,6 +20,9 @@ internal sealed class WebNode : IAsyncDisposable
     /// </summary>
     public static readonly (string Key, string Value) KeepsLeading = (nameof(KeepsLeading), "");
 
+    /// <summary>Makes the node offer <see cref="ClusterLevel.Unfinished"/>, which no setting can.</summary>
+    public static readonly (string Key, string Value) OffersNextLevel = (nameof(OffersNextLevel), "");
+
     /// <summary>For every node that is not told otherwise: no write and no save fails because the machine is busy for seconds.</summary>
     private static readonly string[] TimeLimits = ["--Writes:TimeLimit=00:00:50", "--Replication:SaveLimit=00:00:30"];
 
@@ -70,13 +73,18 @@ internal sealed class WebNode : IAsyncDisposable
             .. TimeLimits,
             .. voters.Select(v => $"--Cluster:Voters:{v.Key}={v.Value}"),
             .. (voters.Count > 1 ? WebCluster.Patient : []).Select(s => $"--{s.Key}={s.Value}"),
-            .. settings.Where(s => s != KeepsLeading).Select(s => $"--{s.Key}={s.Value}"),
+            .. settings.Where(s => s != KeepsLeading && s != OffersNextLevel).Select(s => $"--{s.Key}={s.Value}"),
         ];
         var app = Program.Build(args);
         var isAlone = voters.Count == 1 && settings.All(setting => setting.Key != "Replication:QuorumTimeout");
         if (isAlone || settings.Contains(KeepsLeading))
         {
             app.Services.GetRequiredService<ReplicationOptions>().QuorumTimeout = Eventually.Limit;
+        }
+
+        if (settings.Contains(OffersNextLevel))
+        {
+            app.Services.GetRequiredService<ClusterOptions>().MaxLevel = ClusterLevel.Unfinished;
         }
 
         app.Services.GetRequiredService<Node>().WallOffset = (long)ahead.TotalMilliseconds;

@@ -32,7 +32,7 @@ internal sealed class Following(World world, OpenPage open, string start)
             world.Nodes.Saw(next);
             await Learn(next);
             Assert.True(more || last <= ModelStore.IndexOf(next), $"the page ends at {next}, and says that there is no more, but {last} is");
-            var expected = Between(since, next, step.Collection);
+            var expected = Between(since, next, step.Collection, step.WithDocuments);
             Assert.InRange(answer.Json.GetProperty("events").GetArrayLength(), 0, step.Limit);
             Assert.Equal(expected.Where(one => one.Emptied is not null).Select(one => one.Emptied), answer.Json.GetProperty("emptied").EnumerateArray().Select(name => name.GetString()));
             var events = expected.Where(one => one.Emptied is null).ToList();
@@ -120,7 +120,7 @@ internal sealed class Following(World world, OpenPage open, string start)
 
         var unasked = changed.Select(change => change.At).Where(at => !Model.Remove(position, at)).ToList();
         Assert.True(unasked is [], $"{position}: nobody changed {string.Join(", ", unasked)}; meant were {string.Join(", ", expected?.Select(change => change.At) ?? [])}");
-        Model.Tell(position, [.. changed.Select(change => new Changed(change.At, "deleted", null))], null);
+        Model.Tell(position, [.. changed.Select(change => new Changed(change.At, "deleted", null))], null, AuthorOf(told.GetProperty("changes")[0]));
     }
 
     /// <summary>Why there is nothing to read on, and where there is.</summary>
@@ -160,11 +160,12 @@ internal sealed class Following(World world, OpenPage open, string start)
         Assert.Equal(expected.Select(one => Say(one, withDocuments)), told);
     }
 
-    private List<Event> Between(string since, string next, string? collection) =>
+    private List<Event> Between(string since, string next, string? collection, bool withDocuments = true) =>
     [
         .. from one in Model.Events
            where one.Key > ModelStore.IndexOf(since) && one.Key <= ModelStore.IndexOf(next)
-           let mine = one.Value with { Changes = [.. one.Value.Changes.Where(change => collection is null || change.At.Collection == collection)] }
+           let readable = one.Value.Changes.Where(change => !(withDocuments && Model.IsErased(change)))
+           let mine = one.Value with { Changes = [.. readable.Where(change => collection is null || change.At.Collection == collection)] }
            where mine.Changes.Count > 0 || (mine.Emptied is { } emptied && (collection ?? emptied) == emptied)
            select mine
     ];
@@ -181,9 +182,16 @@ internal sealed class Following(World world, OpenPage open, string start)
             world.Nodes.IsWhen(position, change.GetProperty("updatedAt").GetString());
             var at = new DocumentAt(change.GetProperty("collection").GetString()!, change.GetProperty("id").GetString()!);
             var left = Model.Events[ModelStore.IndexOf(position)].Changes.FirstOrDefault(made => made.At == at)?.Left;
+            Assert.Equal(Model.Events[ModelStore.IndexOf(position)].Author, AuthorOf(change));
             world.Nodes.IsWhen(left?.Expiry, change.TryGetProperty("expiresAt", out var expires) ? expires.GetString() : null);
             return $"{change.GetProperty("kind")} {at.Collection}/{at.Id} {(change.TryGetProperty("document", out var document) ? document.GetRawText() : "")}";
         }))}";
+    }
+
+    private static string? AuthorOf(JsonElement change)
+    {
+        var member = change.GetProperty("kind").GetString() == "deleted" ? "deletedBy" : "updatedBy";
+        return change.TryGetProperty(member, out var author) ? author.GetString() : null;
     }
 
     private static string Say(Event one, bool withDocuments) => one.Emptied is { } emptied ? $"{one.Position}: emptied {emptied}"

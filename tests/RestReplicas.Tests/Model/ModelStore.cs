@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace RestReplicas.Tests.Model;
 
 /// <param name="Version">The position of its write.</param>
-internal sealed record Stored(string Version, SmallDocument Document, Expiry? Expiry);
+internal sealed record Stored(string Version, SmallDocument Document, Expiry? Expiry, string? Author = null);
 
 /// <summary>When a document expires.</summary>
 /// <param name="At">To some seconds, if it is a length of life.</param>
@@ -30,7 +30,7 @@ internal sealed record Changed(DocumentAt At, string Kind, Stored? Left);
 /// <summary>What the feed tells of one position.</summary>
 /// <param name="Emptied">The collection that was emptied there; null: none.</param>
 /// <param name="Sent">The size of all that was written up to there, at most.</param>
-internal sealed record Event(string Position, IReadOnlyList<Changed> Changes, string? Emptied, long Sent);
+internal sealed record Event(string Position, IReadOnlyList<Changed> Changes, string? Emptied, long Sent, string? Author);
 
 /// <param name="Status">Of the change by itself.</param>
 internal sealed record Made(Kind Kind, DocumentAt At, int Status, SmallDocument? Left);
@@ -38,8 +38,8 @@ internal sealed record Made(Kind Kind, DocumentAt At, int Status, SmallDocument?
 /// <summary>
 /// What the documents of the project promise of a store, said as plainly as it can be: one change after the other. A copy of it is a backup.
 /// </summary>
-/// <param name="Clock">The cluster's.</param>
-internal sealed record ModelStore(Func<DateTimeOffset> Clock)
+/// <param name="Nodes">Tells the cluster's time and level, and who writes.</param>
+internal sealed record ModelStore(WorldNodes Nodes)
 {
     /// <summary>How long a key is known.</summary>
     public static readonly TimeSpan KeyLife = TimeSpan.FromHours(24);
@@ -48,6 +48,18 @@ internal sealed record ModelStore(Func<DateTimeOffset> Clock)
     private ImmutableList<(long Index, string Collection)> _emptied = [];
     private ImmutableHashSet<(DocumentAt At, string Version)> _forgotten = [];
     private ImmutableList<(DateTimeOffset At, KeyedWrite Write)> _keys = [];
+
+    /// <summary>For each document that has expired, the index of the version that did so. It has no past up to there.</summary>
+    private ImmutableDictionary<DocumentAt, long> _expired = [];
+
+    /// <summary>The same for the time before, if the id has expired more than once.</summary>
+    private ImmutableDictionary<DocumentAt, long> _expiredEarlier = [];
+
+    /// <summary>For each document, the index before which the feed has no content of it.</summary>
+    private ImmutableDictionary<DocumentAt, long> _erased = [];
+
+    /// <summary>The headers <c>Replica-At</c> and <c>Replica-Until</c> of changes of many documents.</summary>
+    public ImmutableList<(string At, string Until)> Undoable { get; set; } = [];
 
     public ImmutableSortedDictionary<long, Event> Events { get; private set; } = ImmutableSortedDictionary<long, Event>.Empty;
 
@@ -72,15 +84,86 @@ internal sealed record ModelStore(Func<DateTimeOffset> Clock)
     public long SentSince(string position) => Sent - Events.LastOrDefault(one => one.Key <= IndexOf(position)).Value?.Sent ?? Sent;
 
     /// <param name="before">Of the state before that entry.</param>
-    public Stored? Find(DocumentAt at, long before = long.MaxValue) =>
-        (_states.GetValueOrDefault(at) ?? []).FindLast(state => state.Index < before) is { Stored: { } stored } state
-            && !IsHidden(at, state, before) && !_forgotten.Contains((at, stored.Version)) ? stored : null;
+    public Stored? Find(DocumentAt at, long before = long.MaxValue)
+    {
+        var (index, stored) = StateBefore(at, before);
+        var isPresent = before == long.MaxValue;
+        var hasExpired = isPresent ? stored?.Expiry?.At <= Clock() : IsHiddenByExpiry(at, index, stored);
+        return hasExpired ? null : stored;
+    }
+
+    /// <summary>
+    /// The version that an undo gives back. That includes one of a document that has expired since, unless the id was used again.
+    /// </summary>
+    public Stored? FindToUndo(DocumentAt at, long before)
+    {
+        var (index, stored) = StateBefore(at, before);
+        var expired = _expired.GetValueOrDefault(at);
+        var isUsedAgain = index <= expired && StatesOf(at).Exists(state => state.Index > expired && state.Stored is not null);
+        return isUsedAgain || index <= _expiredEarlier.GetValueOrDefault(at) ? null : stored;
+    }
+
+    /// <summary>The index of the entry with which a client last wrote or deleted a document.</summary>
+    public long LastChange(DocumentAt at)
+    {
+        var written = StatesOf(at).FindLast(state => state.Stored is not null).Index;
+        if (_expired.GetValueOrDefault(at) == written)
+        {
+            return written;
+        }
+
+        var deletions = StatesOf(at).Select(state => state.Index)
+            .Concat(_emptied.Where(emptied => emptied.Collection == at.Collection).Select(emptied => emptied.Index));
+        return deletions.Where(index => index > written).DefaultIfEmpty(written).Min();
+    }
+
+    public IEnumerable<DocumentAt> DocumentsOf(string collection) =>
+        _states.Keys.Where(at => at.Collection == collection).OrderBy(at => at.Id, StringComparer.Ordinal);
 
     /// <summary>All that may be shown of a document's past and present, the newest first.</summary>
     public IEnumerable<Stored> VersionsOf(DocumentAt at) =>
-        (_states.GetValueOrDefault(at) ?? []).Select(state => state.Stored).OfType<Stored>().Where(one => !(one.Expiry?.At <= Clock()) && !_forgotten.Contains((at, one.Version))).Reverse();
+        from state in StatesOf(at).Reverse()
+        where state.Stored is not null && !IsHiddenByExpiry(at, state.Index, state.Stored)
+        where !_forgotten.Contains((at, state.Stored!.Version))
+        select state.Stored;
 
-    public void Forget(DocumentAt at) => _forgotten = _forgotten.Union(VersionsOf(at).Where(one => one != Find(at)).Select(one => (at, one.Version)));
+    public void Forget(DocumentAt at, string position)
+    {
+        var present = Find(at);
+        var former = StatesOf(at).Select(state => state.Stored).OfType<Stored>().Where(one => one != present);
+        _forgotten = _forgotten.Union(former.Select(one => (at, one.Version)));
+        if (Nodes.IsExact)
+        {
+            _erased = _erased.SetItem(at, IndexOf(present?.Version ?? position));
+        }
+    }
+
+    /// <summary>Remembers the headers of a change of many documents.</summary>
+    public void NoteUndoable(Answer answer)
+    {
+        Assert.Equal(Nodes.IsExact && answer["Replica-At"] is not null, answer["Replica-Until"] is not null);
+        if (answer["Replica-Until"] is { } until)
+        {
+            Undoable = Undoable.Add((answer["Replica-At"]!, until));
+        }
+    }
+
+    /// <summary>Whether the feed has lost the content of a change.</summary>
+    public bool IsErased(Changed change) => change.Left is { } left && IndexOf(left.Version) < _erased.GetValueOrDefault(change.At);
+
+    /// <summary>Must be called when time has passed.</summary>
+    public void NoteExpired()
+    {
+        foreach (var at in _states.Keys)
+        {
+            var (index, stored) = StateBefore(at, long.MaxValue);
+            if (stored?.Expiry?.At <= Clock() && _expired.GetValueOrDefault(at) != index)
+            {
+                _expiredEarlier = _expiredEarlier.SetItem(at, _expired.GetValueOrDefault(at));
+                _expired = _expired.SetItem(at, index);
+            }
+        }
+    }
 
     /// <summary>How many ids were ever used.</summary>
     public int IdsOf(string collection) => _states.Keys.Count(at => at.Collection == collection);
@@ -116,13 +199,18 @@ internal sealed record ModelStore(Func<DateTimeOffset> Clock)
             made.Add(new(change.Kind, change.At, status, left));
             if (change.Kind != Kind.Check)
             {
-                var stored = left is null ? null : new Stored(position, left, ExpiryOf(change, position, before));
+                var stored = left is null ? null : new Stored(position, left, ExpiryOf(change, position, before), Nodes.Author);
+                if (change.Former is not null)
+                {
+                    UndoExpiry(change.At);
+                }
+
                 Add(change.At, position, stored);
                 changed.Add(new(change.At, status switch { 201 => "created", 200 => "replaced", _ => "deleted" }, stored));
             }
         }
 
-        Tell(position, changed, null);
+        Tell(position, changed, null, Nodes.Author);
         return made;
     }
 
@@ -134,7 +222,7 @@ internal sealed record ModelStore(Func<DateTimeOffset> Clock)
         Indexes = keepsIndexes ? Indexes : Indexes.Except(Indexes.Where(index => index.Collection == collection));
         if (count > 0)
         {
-            Tell(position, [], collection);
+            Tell(position, [], collection, Nodes.Author);
         }
 
         return count;
@@ -154,13 +242,39 @@ internal sealed record ModelStore(Func<DateTimeOffset> Clock)
         return true;
     }
 
-    public void Tell(string position, IReadOnlyList<Changed> changes, string? emptied)
+    public void Tell(string position, IReadOnlyList<Changed> changes, string? emptied, string? author)
     {
         if (changes.Count > 0 || emptied is not null)
         {
-            Events = Events.Add(IndexOf(position), new(position, changes, emptied, Sent));
+            Events = Events.Add(IndexOf(position), new(position, changes, emptied, Sent, author));
         }
     }
+
+    /// <summary>A restored document has its past again, without the version that expired.</summary>
+    private void UndoExpiry(DocumentAt at)
+    {
+        var (index, last) = StatesOf(at).FindLast(state => state.Stored is not null);
+        if (Nodes.IsExact && _expired.GetValueOrDefault(at) == index)
+        {
+            _expired = _expired.SetItem(at, _expiredEarlier.GetValueOrDefault(at));
+            _forgotten = _forgotten.Add((at, last!.Version));
+        }
+    }
+
+    private DateTimeOffset Clock() => Nodes.Now;
+
+    private ImmutableList<(long Index, Stored? Stored)> StatesOf(DocumentAt at) => _states.GetValueOrDefault(at) ?? [];
+
+    /// <summary>The version before an entry, even if it has expired; null if there was none, or it is forgotten.</summary>
+    private (long Index, Stored? Stored) StateBefore(DocumentAt at, long before)
+    {
+        var (index, stored) = StatesOf(at).FindLast(state => state.Index < before);
+        var wasEmptied = _emptied.Exists(emptied => emptied.Collection == at.Collection && emptied.Index > index && emptied.Index < before);
+        return (index, stored is null || wasEmptied || _forgotten.Contains((at, stored.Version)) ? null : stored);
+    }
+
+    private bool IsHiddenByExpiry(DocumentAt at, long index, Stored? stored) =>
+        Nodes.IsExact ? index <= _expired.GetValueOrDefault(at) : stored?.Expiry?.At <= Clock();
 
     private bool IsHidden(DocumentAt at, (long Index, Stored? Stored) state, long before) =>
         state.Stored?.Expiry?.At <= Clock() || _emptied.Exists(emptied => emptied.Collection == at.Collection && emptied.Index > state.Index && emptied.Index < before);

@@ -7,6 +7,12 @@ internal sealed class Past(World world, Reading reading, Following feed)
 
     public async Task Do(PastStep step)
     {
+        if (step.Restores && step.Back % 2 == 0 && Model.Undoable.Count > 0)
+        {
+            var (at, until) = Model.Undoable[^(1 + (step.Back % Model.Undoable.Count))];
+            await Undo(step.Question.Collection, at, until);
+        }
+
         if (Model.Moments.Count == 0)
         {
             return;
@@ -17,6 +23,7 @@ internal sealed class Past(World world, Reading reading, Following feed)
         var moment = (await world.Nodes.Ask("GET", $"/v1/{collection}?.at={asked}", inSession: true)).Is(200)["Replica-At"]!;
         var before = ModelStore.IndexOf(moment);
         Assert.InRange(before, 1, ModelStore.IndexOf(asked));
+        Assert.True(moment == asked || !Model.Undoable.Exists(change => change.At == asked), $"{asked} has no moment of its own");
 
         var sort = Model.IdsOf(collection) > WorldNodes.MaxScan || step.Sort.Length == 0 ? "-.id" : step.Sort; // the past has no indexes
         Assert.Equal(
@@ -40,8 +47,9 @@ internal sealed class Past(World world, Reading reading, Following feed)
     {
         if (world.Nodes.HasHistory)
         {
-            (await world.Nodes.Ask("DELETE", $"/v1/{step.At.Collection}/{step.At.Id}/_versions")).Is(204);
-            Model.Forget(step.At);
+            await feed.Check(isAll: true); // the open page gets the content while it is there
+            var answer = (await world.Nodes.Ask("DELETE", $"/v1/{step.At.Collection}/{step.At.Id}/_versions")).Is(204);
+            Model.Forget(step.At, answer["Replica-Position"]!);
             await CheckVersions(step.At, null);
         }
     }
@@ -57,14 +65,47 @@ internal sealed class Past(World world, Reading reading, Following feed)
             items.Select(item => (Say(item), item.GetProperty("until").ValueKind == JsonValueKind.Null)));
     }
 
-    private static string Say(Stored stored) => $"{stored.Version} {stored.Document.Text}";
+    private static string Say(Stored stored) => $"{stored.Version} {stored.Document.Text} {stored.Author}";
 
-    private static string Say(JsonElement item) => $"{item.GetProperty("version")} {item.GetProperty("document").GetRawText()}";
+    private static string Say(JsonElement item) =>
+        $"{item.GetProperty("version")} {item.GetProperty("document").GetRawText()} "
+        + (item.TryGetProperty("updatedBy", out var author) ? author.GetString() : "");
+
+    /// <summary>Gives back what a change of many documents has changed or deleted, unless somebody has changed it since.</summary>
+    private async Task Undo(string collection, string at, string until)
+    {
+        var expected = new Queue<Meant>();
+        foreach (var document in Model.DocumentsOf(collection))
+        {
+            var then = Model.FindToUndo(document, ModelStore.IndexOf(at));
+            var now = Model.Find(document);
+            var isRestorable = then is not null && !(then.Expiry?.At <= world.Nodes.Now);
+            var differs = (now?.Document.Text, now?.Expiry) != (then?.Document.Text, then?.Expiry);
+            if (isRestorable && differs && Model.LastChange(document) < ModelStore.IndexOf(until))
+            {
+                expected.Enqueue(new(Kind.Put, document, null, false, 0) { Former = then });
+            }
+        }
+
+        var left = expected.Count;
+        for (var cursor = ""; cursor is not null;)
+        {
+            var url = $"/v1/{collection}/_restore?.at={at}&.until={until}&n[exists]=true{cursor}";
+            var answer = (await world.Nodes.Ask("POST", url)).Is(200);
+            Model.NoteUndoable(answer);
+            left -= answer.Json.GetProperty("restored").GetInt32();
+            cursor = answer.Member("next") is { } next ? $"&cursor={next}" : null;
+        }
+
+        await feed.Learn(expected: expected);
+        Assert.Equal(0, left);
+    }
 
     /// <summary>Those that are there stay, whatever they have become.</summary>
     private async Task Restore(string collection, string moment, List<(string Id, Stored Stored)> then)
     {
-        var gone = then.Where(item => Model.Find(new(collection, item.Id)) is null).ToList();
+        var gone = then.Where(item => Model.Find(new(collection, item.Id)) is null)
+            .Where(item => !(item.Stored.Expiry?.At <= world.Nodes.Now)).ToList();
         var changed = then.Count(item => Model.Find(new(collection, item.Id)) is { } now && now.Document.Text != item.Stored.Document.Text);
         var restored = 0;
         for (var cursor = ""; cursor is not null;)

@@ -85,6 +85,11 @@ internal sealed class Selecting(World world, Following feed)
             request.Key is null ? [] : [("Idempotency-Key", request.Key)]);
         var isFirst = request.Answer.Length == 0; // a repetition may name a moment from before a restore or an upgrade
         Model.Moments = answer["Replica-At"] is { } moment && isFirst && world.Nodes.HasHistory ? Model.Moments.Add(moment) : Model.Moments;
+        if (isFirst)
+        {
+            Model.NoteUndoable(answer);
+        }
+
         return answer;
     }
 }

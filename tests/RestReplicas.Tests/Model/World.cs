@@ -5,6 +5,8 @@ namespace RestReplicas.Tests.Model;
 /// <summary>A store that goes on: each step meets what those before it have left. All answers are compared with the model.</summary>
 internal sealed class World : IAsyncDisposable
 {
+    private static readonly string?[] Actors = ["ann", null, "Jörg/2", "bo"];
+
     private readonly Writing _writing;
     private readonly Reading _reading;
     private readonly Paging _paging;
@@ -13,13 +15,13 @@ internal sealed class World : IAsyncDisposable
     private readonly Past _past;
     private readonly Refusals _refusals;
     private readonly Moving _moving;
-    private (byte[] File, long Through, ModelStore Model)? _backup;
+    private (byte[] File, string Through, ModelStore Model)? _backup;
 
     private readonly OpenPage _open;
 
     private World(WorldNodes nodes, string start)
     {
-        (Nodes, Model, _open) = (nodes, new(() => Nodes!.Now), new(nodes.Url, start));
+        (Nodes, Model, _open) = (nodes, new(nodes), new(nodes.Url, start));
         (_writing, _reading, _following, _moving) = (new(this), new(this), new(this, _open, start), new(this));
         (_paging, _selecting, _past, _refusals) = (new(this, _reading), new(this, _following), new(this, _reading, _following), new(this));
     }
@@ -29,9 +31,9 @@ internal sealed class World : IAsyncDisposable
     public ModelStore Model { get; private set; }
 
     /// <summary>Null: the store did what it promises. Else what it did instead, and after how many steps.</summary>
-    public static async Task<(int Steps, string Difference)?> Differs(int voters, IReadOnlyList<Step> steps)
+    public static async Task<(int Steps, string Difference)?> Differs(int voters, int level, IReadOnlyList<Step> steps)
     {
-        var nodes = await WorldNodes.Start(voters);
+        var nodes = await WorldNodes.Start(voters, level);
         await using var world = new World(nodes, (await nodes.Ask("GET", "/v1/_changes")).Member("next")!);
         var done = 0;
         try
@@ -39,6 +41,7 @@ internal sealed class World : IAsyncDisposable
             foreach (var step in steps)
             {
                 done++;
+                nodes.Actor = Actors[done % Actors.Length];
                 var changesMany = step is EmptyStep or SelectStep or TimeStep or RestoreStep or PastStep { Restores: true };
                 await (changesMany ? world.Look() : Task.CompletedTask);
                 await world.Do(step);
@@ -66,7 +69,7 @@ internal sealed class World : IAsyncDisposable
     {
         var (name, value) = (filter.Split('=')[0].Split('[', ']'), filter.Split('=')[1]);
         var relation = name.ElementAtOrDefault(1) ?? "eq";
-        return Nodes.HasHistory ? NaiveList.HoldsWithMoments(document, name[0], relation, value) : NaiveList.Holds(document, name[0], relation, value);
+        return Nodes.HasHistory ? NaiveList.HoldsWithInstants(document, name[0], relation, value) : NaiveList.Holds(document, name[0], relation, value);
     }
 
     private Task Do(Step step) => step switch
@@ -86,7 +89,7 @@ internal sealed class World : IAsyncDisposable
         AgainStep again => _selecting.Do(again),
         IndexStep index => Do(index),
         MoveStep move => _moving.Do(move),
-        UpgradeStep => Nodes.HasHistory ? Task.CompletedTask : Upgrade(),
+        UpgradeStep => Nodes.IsUpgraded ? Task.CompletedTask : Upgrade(),
         TimeStep time => Pass(TimeSpan.FromHours(time.Hours)),
         RestartStep restart => Nodes.Restart(restart.Gently, WriteMuch),
         BackupStep => BackUp(),
@@ -129,6 +132,7 @@ internal sealed class World : IAsyncDisposable
     private Task Pass(TimeSpan time) => Nodes.Pass(time, async () =>
     {
         var tick = new WriteStep([new(Kind.Put, new("clock", "tick"), Guard.None, 1)], false, KeyUse.None, 0, Acknowledged.Unstated, Packing.None, Wanted.Unstated, true);
+        Model.NoteExpired();
         await _writing.Do(tick);
         return DateTimeOffset.Parse((await Nodes.Ask("GET", "/v1/clock/tick", inSession: true)).Is(200)["Last-Modified"]!, CultureInfo.InvariantCulture) > Nodes.Now.AddMinutes(-1);
     });
@@ -143,15 +147,18 @@ internal sealed class World : IAsyncDisposable
     private async Task BackUp()
     {
         var (file, through) = await Nodes.BackUp();
-        _backup = (file, through, Model with { });
+
+        // A backup without a log is like a log that has been trimmed up to it.
+        var model = Nodes.IsExact ? Model with { Known = through, Sent = Model.Sent + WorldNodes.LogBytes + 1 } : Model with { };
+        _backup = (file, through, model);
     }
 
     private async Task Restore()
     {
         if (_backup is var (file, through, model))
         {
-            await Nodes.Restore(file, through, _open);
-            Model = model with { Moments = [] }; // a backup has no former versions
+            await Nodes.Restore(file, ModelStore.IndexOf(through), _open);
+            Model = model with { Moments = [], Undoable = [] }; // a backup has no former versions
             _paging.ExpectNothing();
             _moving.Forget();
             await Pass(TimeSpan.FromMinutes(2)); // so that the next write begins a history

@@ -24,12 +24,29 @@ internal sealed class WorldNodes : IAsyncDisposable
     private readonly HashSet<string> _seen = [];
     private readonly HashSet<string> _lost = [];
     private readonly WebCluster _cluster;
+    private readonly int _level;
     private TimeSpan _ahead;
     private bool _isPassing;
     private string? _cookie;
     private int _asked;
 
-    private WorldNodes(WebCluster cluster) => _cluster = cluster;
+    private WorldNodes(WebCluster cluster, int level)
+    {
+        _cluster = cluster;
+        _level = level;
+    }
+
+    /// <summary>The user for whom the client writes; null if it names none.</summary>
+    public string? Actor { get; set; }
+
+    /// <summary>The author that a write gets now.</summary>
+    public string? Author => IsExact && Actor is not null ? $"/{Actor}" : null;
+
+    public bool IsExact => _cluster.Nodes.Any(node => node.Status.View.Level >= ClusterLevel.ExactUndo);
+
+    public bool IsUpgraded => _cluster.Nodes.Any(node => node.Status.View.Level == _level);
+
+    private (string, string)[] ActorHeaders => Actor is null ? [] : [("Replica-Actor", Uri.EscapeDataString(Actor))];
 
     public DateTimeOffset Now => DateTimeOffset.UtcNow + _ahead;
 
@@ -38,9 +55,9 @@ internal sealed class WorldNodes : IAsyncDisposable
     /// <summary>Of one that keeps its address.</summary>
     public string Url => _cluster["n1"].Url;
 
-    public static async Task<WorldNodes> Start(int voters)
+    public static async Task<WorldNodes> Start(int voters, int level)
     {
-        var cluster = WebCluster.Empty(voters, Small);
+        var cluster = WebCluster.Empty(voters, level > ClusterLevel.Newest ? [.. Small, WebNode.OffersNextLevel] : Small);
         if (Environment.GetEnvironmentVariable("RESTREPLICAS_EARLIER") is { Length: > 0 } earlier)
         {
             await Found(cluster, earlier);
@@ -52,7 +69,7 @@ internal sealed class WorldNodes : IAsyncDisposable
         }
 
         await cluster.Leader();
-        return new(cluster);
+        return new(cluster, level);
     }
 
     /// <summary>Lets an earlier release make the files of all nodes, so that the cluster has that release's level.</summary>
@@ -69,14 +86,14 @@ internal sealed class WorldNodes : IAsyncDisposable
     }
 
     public Task RaiseLevel() => Eventually.Holds(async () =>
-        await _cluster.Leader() is var leader && (leader.Status.View.Level == ClusterLevel.Newest || (await leader.Send("POST", "/cluster/level")).Status == 200));
+        await _cluster.Leader() is var leader && (leader.Status.View.Level == _level || (await leader.Send("POST", "/cluster/level")).Status == 200));
 
     /// <param name="inSession">With what the client has seen.</param>
     /// <param name="body">Made for each attempt.</param>
     public async Task<Answer> Ask(string method, string path, bool inSession = false, Func<HttpContent?>? body = null, params IEnumerable<(string Name, string Value)> headers)
     {
         var sent = inSession || _cluster.Voters.Count > 1 ? _cookie : null; // else a follower may not have the client's last write yet
-        (string, string)[] all = [.. headers, .. sent is null ? Array.Empty<(string, string)>() : [("Cookie", sent)]];
+        (string, string)[] all = [.. headers, .. ActorHeaders, .. sent is null ? Array.Empty<(string, string)>() : [("Cookie", sent)]];
         var node = _cluster.Nodes.ElementAt(_asked++ % _cluster.Nodes.Count);
         Answer answer;
         while ((answer = await Send(node)).Status == 307)
@@ -128,7 +145,7 @@ internal sealed class WorldNodes : IAsyncDisposable
     public Task<Answer> AskOddly(string method, string target, HttpContent? body, (string Name, string Value) header) => _cluster["n1"].SendRaw(method, target, body, header);
 
     /// <summary>As one of many clients: it can be called from any thread.</summary>
-    public Task<Answer> Put(string path, string json) => _cluster.Nodes.Single(node => node.Status.Leads).Put(path, json);
+    public Task<Answer> Put(string path, string json) => _cluster.Nodes.Single(node => node.Status.Leads).Put(path, json, ActorHeaders);
 
     public void Wrote(string position)
     {
@@ -201,11 +218,11 @@ internal sealed class WorldNodes : IAsyncDisposable
     }
 
     /// <returns>The backup, and the position up to which it has all.</returns>
-    public async Task<(byte[] File, long Through)> BackUp()
+    public async Task<(byte[] File, string Through)> BackUp()
     {
         var answer = (await (await _cluster.Leader()).Get("/cluster/backup")).Is(200);
         var name = answer["Content-Disposition"]!.Split('=')[1].Split(';')[0].Trim('"');
-        return (answer.Bytes, ModelStore.IndexOf(name[..^".db".Length]));
+        return (answer.Bytes, name[(name.LastIndexOf('-') + 1)..^".db".Length]);
     }
 
     public async Task Restore(byte[] backup, long through, OpenPage open)

@@ -16,16 +16,23 @@ public sealed class WorldTests
     [Fact, Trait("Speed", "Slow")]
     public Task Three_nodes_keep_them_too() => Run(voters: 3, seeds: 2);
 
-    private static async Task Run(int voters, int seeds)
+    /// <summary>With authors, exact undo, and a feed and backups without what was forgotten.</summary>
+    [Fact]
+    public Task A_node_at_the_next_level_keeps_them_too() => Run(voters: 1, seeds: 1, ClusterLevel.Unfinished);
+
+    [Fact, Trait("Speed", "Slow")]
+    public Task So_do_three_nodes_at_the_next_level() => Run(voters: 3, seeds: 1, ClusterLevel.Unfinished);
+
+    private static async Task Run(int voters, int seeds, int level = ClusterLevel.Newest)
     {
         var (first, last) = Setting("SEED") is { } one ? (one, one) : (1, Setting("SEEDS") ?? seeds);
         for (var seed = first; seed <= last; seed++)
         {
             var steps = Histories.Draw(seed, Setting("STEPS") ?? 500);
             var watch = Stopwatch.StartNew();
-            if (await World.Differs(voters, steps) is { } found)
+            if (await World.Differs(voters, level, steps) is { } found)
             {
-                var (shortest, difference) = await Shorten(voters, [.. steps.Take(found.Steps)], found.Difference);
+                var (shortest, difference) = await Shorten(voters, level, [.. steps.Take(found.Steps)], found.Difference);
                 Assert.Fail($"SEED={seed}, step {found.Steps}: {found.Difference}\n{shortest.Count} steps are enough: {difference}\nafter\n{string.Join('\n', shortest)}");
             }
 
@@ -34,7 +41,8 @@ public sealed class WorldTests
     }
 
     /// <summary>Leaves out what is not needed: each kind of step, then halves and ever less, down to single steps.</summary>
-    private static async Task<(IReadOnlyList<Step> Steps, string Difference)> Shorten(int voters, List<Step> steps, string difference)
+    private static async Task<(IReadOnlyList<Step> Steps, string Difference)> Shorten(
+        int voters, int level, List<Step> steps, string difference)
     {
         var watch = Stopwatch.StartNew();
         foreach (var kind in steps.Select(step => step.GetType()).Distinct().ToList())
@@ -54,7 +62,7 @@ public sealed class WorldTests
 
         async Task<bool> FailsWith(List<Step> fewer)
         {
-            if (fewer.Count == 0 || watch.Elapsed > ShortenLimit || await World.Differs(voters, fewer) is not { } still)
+            if (fewer.Count == 0 || watch.Elapsed > ShortenLimit || await World.Differs(voters, level, fewer) is not { } still)
             {
                 return false;
             }

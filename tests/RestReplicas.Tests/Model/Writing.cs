@@ -51,6 +51,7 @@ internal sealed class Writing(World world)
 
         if (known is null)
         {
+            Model.NoteUndoable(answer);
             _decided.Add((decided.Position, decided, request.Step.IsBatch));
             if (key is not null)
             {

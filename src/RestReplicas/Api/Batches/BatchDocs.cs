@@ -19,7 +19,7 @@ public static class BatchDocs
         + "Each document may occur only once. If one operation fails, nothing is changed. "
         + "In the problem, 'operation' is its index, from 0, and 'path' points to it in the body.")
     {
-        Parameters = [.. SharedDocs.WriteParameters, SharedDocs.BodyCoding],
+        Parameters = [.. SharedDocs.WriteParameters, SharedDocs.BodyCoding, SharedDocs.Actor],
         Bodies =
         [
             new(
@@ -49,7 +49,8 @@ public static class BatchDocs
                 """,
                 typeof(BatchBody),
                 SharedDocs.Preference,
-                SharedDocs.AtHeader),
+                SharedDocs.AtHeader,
+                SharedDocs.UntilHeader),
             SharedDocs.Accepted(
                 """{"position":"7.48213","results":[{"status":202,"collection":"books","id":"edda","version":"7.48213"}]}""",
                 SharedDocs.Preference) with

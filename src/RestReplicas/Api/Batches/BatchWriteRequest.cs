@@ -14,6 +14,8 @@ public sealed record BatchWriteRequest(Batch Batch, WriteConditions Conditions) 
 {
     public override bool HasPatches => Batch.HasPatches;
 
+    public override CommandKind Kind => CommandKind.Batch;
+
     public override ValueTask<WriteResult> Propose(DocumentWriter writer, WriteAttempt attempt, WriteBudget.Claim claim) =>
         Batch.HasPatches ? writer.ComputeAndWrite(attempt, Batch, claim.TryResize) : writer.Write(attempt, Batch.Changes);
 
@@ -24,7 +26,7 @@ public sealed record BatchWriteRequest(Batch Batch, WriteConditions Conditions) 
         return result with
         {
             Status = result.Done is null ? StatusCodes.Status202Accepted : StatusCodes.Status200OK,
-            Before = result.Done is null ? null : result.At,
+            Entries = result.Done is null ? null : new EntryRange(result.At, result.At),
             Body = WriteAnswer.Json(new BatchBody(result.At.ToString(), results)),
             Preference = PreferHeader.Applied(Conditions.Return, isWhole: hasAllDocuments),
         };

@@ -51,7 +51,8 @@ public sealed record ChangeFeedRequest(
     /// <summary>Returns those changes of a log entry that the request includes; null if there are none.</summary>
     public ChangeSet? Select(ChangeSet committed)
     {
-        var changes = committed.Changes.Where(change => Includes(change.Collection)).ToList();
+        // A client that asks for documents relies on getting one with each write. A later change of a forgotten version always follows.
+        var changes = committed.Changes.Where(change => Includes(change.Collection) && !(WithDocuments && change.IsErased)).ToList();
         if (changes.Count == 0)
         {
             return null;

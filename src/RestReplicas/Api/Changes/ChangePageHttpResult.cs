@@ -12,6 +12,9 @@ public sealed record ChangePageHttpResult(
     IReadOnlyList<ChangeSet> Events, Position Next, bool More, bool WithDocuments, IReadOnlyList<string> Emptied)
     : IResult
 {
+    /// <inheritdoc cref="ChangesBody.EmptiedBy"/>
+    public IReadOnlyDictionary<string, string>? EmptiedBy { get; init; }
+
     /// <param name="since">The position that <paramref name="page"/> was read from.</param>
     internal static ChangePageHttpResult Of(FeedPage page, Position since, ChangeFeedRequest request)
     {
@@ -33,7 +36,18 @@ public sealed record ChangePageHttpResult(
         return Page(page.Through, page.Through != page.Applied);
 
         ChangePageHttpResult Page(Position next, bool more) =>
-            new(events, next, more, request.WithDocuments, [.. emptied.Select(change => change.Emptied!)]);
+            new(events, next, more, request.WithDocuments, [.. emptied.Select(change => change.Emptied!)])
+            {
+                EmptiedBy = AuthorsOf(emptied),
+            };
+    }
+
+    /// <summary>Returns the author of each collection's last emptying; null if none is known.</summary>
+    private static Dictionary<string, string>? AuthorsOf(List<ChangeSet> emptyings)
+    {
+        var last = emptyings.GroupBy(emptying => emptying.Emptied).Select(ofCollection => ofCollection.Last());
+        var authors = last.Where(emptying => emptying.Author is not null).ToDictionary(each => each.Emptied!, each => each.Author!);
+        return authors.Count == 0 ? null : authors;
     }
 
     public Task ExecuteAsync(HttpContext httpContext)
@@ -43,7 +57,8 @@ public sealed record ChangePageHttpResult(
         response.Headers.CacheControl = "no-store";
 
         // Not cancelled: a client that has waited until the node stops, or until its key is revoked, also gets a page.
-        var body = new ChangesBody(Events.Select(committed => ChangeEvent.Of(committed, WithDocuments)), Next.ToString(), More, Emptied);
+        var events = Events.Select(committed => ChangeEvent.Of(committed, WithDocuments));
+        var body = new ChangesBody(events, Next.ToString(), More, Emptied) { EmptiedBy = EmptiedBy };
         return JsonSerializer.SerializeAsync(response.BodyWriter, body, JsonSerializerOptions.Web, CancellationToken.None);
     }
 }
@@ -56,7 +71,12 @@ public sealed record ChangePageHttpResult(
 /// Collections that were emptied before these events. Their documents no longer exist, but the events that name each one as deleted follow
 /// later. With <c>since=now</c>, the collections for which such events are still to come.
 /// </param>
-public sealed record ChangesBody(IEnumerable<ChangeEvent> Events, string Next, bool More, IReadOnlyList<string> Emptied);
+public sealed record ChangesBody(IEnumerable<ChangeEvent> Events, string Next, bool More, IReadOnlyList<string> Emptied)
+{
+    /// <summary>Who emptied these collections, by collection; missing if that is unknown for all.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, string>? EmptiedBy { get; init; }
+}
 
 /// <param name="Position">The write's position, which is also the id of a server-sent event.</param>
 /// <param name="Changes">The changes of the write; several if it was a batch.</param>
@@ -73,7 +93,9 @@ public sealed record ChangeEvent(string Position, IEnumerable<DocumentChange> Ch
             position,
             time,
             change.ExpiresAt is { } expiry ? Rfc3339.Of(expiry) : null,
-            withDocuments && change.Result != ChangeResult.Deleted ? new RawJson(change.Body) : null)));
+            withDocuments && change.Result != ChangeResult.Deleted ? new RawJson(change.Body) : null,
+            UpdatedBy: change.Result == ChangeResult.Deleted ? null : committed.Author,
+            DeletedBy: change.Result == ChangeResult.Deleted ? committed.Author : null)));
     }
 
     private static string KindOf(ChangeResult result) => result switch
@@ -89,6 +111,8 @@ public sealed record ChangeEvent(string Position, IEnumerable<DocumentChange> Ch
 /// <param name="UpdatedAt">When the change was written, by the cluster's clock.</param>
 /// <param name="ExpiresAt">When the document expires; null if never.</param>
 /// <param name="Document">The document as it was stored; only with <c>include=document</c>, and not if it was deleted.</param>
+/// <param name="UpdatedBy">Who wrote the version: the name of the API key, then <c>/</c> and the user, if the program named one.</param>
+/// <param name="DeletedBy">Who deleted the document, in the same form.</param>
 public sealed record DocumentChange(
     string Collection,
     string Id,
@@ -96,4 +120,6 @@ public sealed record DocumentChange(
     string Version,
     [property: DataType(DataType.DateTime)] string UpdatedAt,
     [property: DataType(DataType.DateTime), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? ExpiresAt,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] object? Document);
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] object? Document,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? UpdatedBy,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? DeletedBy);

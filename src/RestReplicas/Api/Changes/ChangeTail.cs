@@ -36,6 +36,9 @@ public sealed class ChangeTail(Node node, DocumentReader reader, ChangeOptions o
     private Position _start;
     private Position _end;
 
+    /// <summary>The applied index when the oldest changes in memory were read. They lack what later entries have forgotten.</summary>
+    private long _readAt = long.MaxValue;
+
     /// <summary>Keeps the latest changes in memory until the response ends.</summary>
     public void Join(HttpResponse response)
     {
@@ -82,7 +85,8 @@ public sealed class ChangeTail(Node node, DocumentReader reader, ChangeOptions o
         ref var shared = ref _shared[since.Index % _shared.Length];
         lock (_lock)
         {
-            if (through <= _end.Index && Covers(since))
+            var lastErasure = reader.LastErasure;
+            if (through <= _end.Index && Covers(since) && _readAt >= lastErasure)
             {
                 var first = _latest.FindLastIndex(change => change.At.Index <= since.Index) + 1;
                 var count = Math.Min(_latest.Count - first, MaxEntries);
@@ -90,7 +94,7 @@ public sealed class ChangeTail(Node node, DocumentReader reader, ChangeOptions o
             }
 
             if (shared is var (at, time, known) && at == since && Environment.TickCount64 - time < ShareLimit
-                && (known.Through != known.Applied || known.Through.Index >= through))
+                && known.Applied.Index >= lastErasure && (known.Through != known.Applied || known.Through.Index >= through))
             {
                 return known;
             }
@@ -196,6 +200,12 @@ public sealed class ChangeTail(Node node, DocumentReader reader, ChangeOptions o
 
     private void Append(FeedPage page)
     {
+        if (_readAt < reader.LastErasure)
+        {
+            DropChanges();
+        }
+
+        _readAt = Math.Min(_readAt, page.Applied.Index);
         _latest.AddRange(page.Events);
         _bytes += page.Events.Sum(change => change.Changes.Bytes);
         _end = page.Through;
@@ -218,11 +228,17 @@ public sealed class ChangeTail(Node node, DocumentReader reader, ChangeOptions o
 
     private void Restart(Position at)
     {
-        _start = at;
         _end = at;
-        _bytes = 0;
-        _latest.Clear();
+        DropChanges();
         _waiters.RemoveWhere(waiter => waiter.Met.TrySetResult());
+    }
+
+    private void DropChanges()
+    {
+        _start = _end;
+        _bytes = 0;
+        _readAt = long.MaxValue;
+        _latest.Clear();
     }
 
     private sealed record Waiter(string? Collection)

@@ -33,9 +33,12 @@ internal sealed class FeedEvent(ChangeSet changes)
         var size = changes.Changes.Sum(change => BytesPerChange + (withDocuments ? change.Body.Length : 0));
         var text = new ArrayBufferWriter<byte>(size);
         var (name, data) = changes.Emptied is { } collection
-            ? ("emptied", new { Position = At.ToString(), Collection = collection })
+            ? ("emptied", new EmptiedEvent(At.ToString(), collection, changes.Author))
             : (default(string), (object)ChangeEvent.Of(changes, withDocuments));
         ServerSentEventWriter.Format(text, name, At.ToString(), data);
         return text;
     }
+
+    private sealed record EmptiedEvent(
+        string Position, string Collection, [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? DeletedBy);
 }

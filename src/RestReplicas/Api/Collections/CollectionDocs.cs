@@ -7,6 +7,8 @@ namespace RestReplicas.Api.Collections;
 /// <summary>OpenAPI documentation of the routes of <see cref="CollectionWriteHandler"/>.</summary>
 public static class CollectionDocs
 {
+    public static readonly ParameterDocs AllowsAll = new("all", "query", "Allows filters that select all documents.", "true");
+
     private static readonly ParameterDocs[] Parameters =
     [
         SharedDocs.Collection,
@@ -30,6 +32,7 @@ public static class CollectionDocs
             // Postman would send the only allowed value by default.
             new("all", "query", "Deletes all documents of the collection in one step.", "true"),
             new("keep", "query", "With all=true: keeps the indexes.", "indexes", "indexes"),
+            SharedDocs.Actor,
         ],
         Answers =
         [
@@ -40,7 +43,7 @@ public static class CollectionDocs
                 """{"deleted":118,"next":null}""",
                 typeof(SelectionBody)),
         ],
-        Headers = [SharedDocs.AtHeader with { On = [200] }],
+        Headers = [SharedDocs.AtHeader with { On = [200] }, SharedDocs.UntilHeader with { On = [200] }],
         Problems = [.. SharedDocs.WriteProblems],
     };
 
@@ -51,14 +54,14 @@ public static class CollectionDocs
         + "Documents that the patch does not fit stay unchanged. A filter that selects all documents because none has its member is "
         + "refused, unless the patch sets that member or `all=true` is also given.")
     {
-        Parameters = [.. Parameters, SharedDocs.BodyCoding, new("all", "query", "Allows filters that select all documents.", "true")],
+        Parameters = [.. Parameters, SharedDocs.BodyCoding, AllowsAll, SharedDocs.Actor],
         Bodies = DocumentDocs.Patch.Bodies,
         Answers =
         [
             new(200, "The numbers of patched and of unfit documents. If 'next' is not null, repeat the request with 'next' as cursor.",
                 """{"patched":118,"unfit":0,"next":null}""", typeof(SelectionBody)),
         ],
-        Headers = [SharedDocs.AtHeader with { On = [200] }, .. DocumentDocs.Patch.Headers],
+        Headers = [SharedDocs.AtHeader with { On = [200] }, SharedDocs.UntilHeader with { On = [200] }, .. DocumentDocs.Patch.Headers],
         Problems =
         [
             .. SharedDocs.WriteProblems,

@@ -57,6 +57,10 @@ public sealed class CollectionWriteHandler(
         return null;
     }
 
+    /// <summary>Whether the client confirms, with <c>all=true</c>, filters that may select all documents.</summary>
+    internal static bool MeansAll(HttpRequest request, QueryStringReader query) =>
+        MaySelectAll(request) && query.OneOf("all", "true") is not null;
+
     /// <summary>Whether a filter also selects documents without its member. A misspelled name then selects all of them.</summary>
     private static bool MaySelectAll(HttpRequest request) => request.Query.Any(given =>
         given.Key.EndsWith("[ne]", StringComparison.Ordinal)
@@ -103,7 +107,7 @@ public sealed class CollectionWriteHandler(
         string collection, QueryStringReader query, SelectionOperation operation, ReadOnlyMemory<byte> body, HttpContext context)
     {
         var conditions = WriteConditions.Read(query, options);
-        var meansAll = MaySelectAll(context.Request) && query.OneOf("all", "true") is not null;
+        var meansAll = MeansAll(context.Request, query);
         var isLimited = query.Text("limit") is not null;
         if (ListRequest.Read(query, collection, limits) is not { } list)
         {
@@ -139,9 +143,11 @@ public sealed class CollectionWriteHandler(
 /// <summary>Deletes all documents of a collection in one change, whose result is their number.</summary>
 internal sealed record CollectionEmptyRequest(Change.DeleteAll Empty, WriteConditions Conditions) : DocumentWriteRequest(Empty, Conditions)
 {
+    public override CommandKind Kind => CommandKind.Selection;
+
     public override WriteAnswer Answer(WriteAnswer result)
     {
         var body = new SelectionBody { Deleted = long.Parse(result.Id!, CultureInfo.InvariantCulture) };
-        return new(result.At, StatusCodes.Status200OK) { Body = WriteAnswer.Json(body), Before = result.At };
+        return new(result.At, StatusCodes.Status200OK) { Body = WriteAnswer.Json(body), Entries = new EntryRange(result.At, result.At) };
     }
 }

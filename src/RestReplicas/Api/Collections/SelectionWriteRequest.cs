@@ -31,7 +31,8 @@ public sealed record SelectionWriteRequest(
             SelectionRestore => new SelectionBody { Restored = Progress.Changed, Changed = Progress.Skipped, Next = next },
             var other => throw new InvalidOperationException($"no answer for {other.GetType().Name}"),
         };
-        return new(result.At, StatusCodes.Status200OK) { Body = WriteAnswer.Json(body), Before = Progress.Began };
+        var entries = Progress is { Began: { } first, Ended: { } last } ? new EntryRange(first, last) : null;
+        return new(result.At, StatusCodes.Status200OK) { Body = WriteAnswer.Json(body), Entries = entries };
     }
 }
 

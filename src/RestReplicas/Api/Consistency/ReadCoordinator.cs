@@ -1,4 +1,3 @@
-using RestReplicas.Api.Access;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.LeaderRouting;
@@ -18,7 +17,13 @@ namespace RestReplicas.Api.Consistency;
 /// the state is read, so the state is at least as recent as the bound says.
 /// </summary>
 public sealed class ReadCoordinator(
-    Node node, DocumentReader reader, MomentWaiter moments, SessionCookie session, ReadOptions options, LeaderRouter router)
+    Node node,
+    DocumentReader reader,
+    MomentWaiter moments,
+    ClusterClock clock,
+    SessionCookie session,
+    ReadOptions options,
+    LeaderRouter router)
 {
     /// <summary>Serves a read that has no other parameters than its requirements.</summary>
     public Task<IResult> Serve(HttpContext context, Func<(Position Applied, IResult Answer)> read)
@@ -42,7 +47,7 @@ public sealed class ReadCoordinator(
     {
         if (requirements.NeedsHistory && node.Status.View.Level < ClusterLevel.History)
         {
-            return WriteAnswer.NeedsLevel(ClusterLevel.History);
+            return Problems.NoHistory();
         }
 
         if (inSession && session.Read(context.Request) is { } seen)
@@ -157,7 +162,7 @@ public sealed class ReadCoordinator(
         }
 
         return node.Status is { Leads: true, Damage: null }
-            ? await DecideAsLeader(requirements, ApiKey.CallerOf(context), deadline, cancelled)
+            ? await DecideAsLeader(requirements, deadline, cancelled)
             : new(new FallbackAnswer(WhyNot(requirements)));
     }
 
@@ -165,8 +170,7 @@ public sealed class ReadCoordinator(
     /// Decides on the leader, which cannot pass the read on to another node. It confirms a staleness bound with a majority, and waits for a
     /// required position that it has not applied yet. That position might not exist.
     /// </summary>
-    private async ValueTask<Decision> DecideAsLeader(
-        ReadRequirements requirements, Caller caller, Deadline deadline, CancellationToken cancelled)
+    private async ValueTask<Decision> DecideAsLeader(ReadRequirements requirements, Deadline deadline, CancellationToken cancelled)
     {
         if (requirements.MaxStaleness is not null && !(requirements = await Confirm(requirements, deadline, cancelled)).Confirmed)
         {
@@ -186,9 +190,14 @@ public sealed class ReadCoordinator(
             return granted;
         }
 
-        if (requirements.At is { } at && await moments.WaitFor(at, caller, deadline) is { } unknown)
+        if (requirements.At is { } at)
         {
-            return new(unknown is WriteResult.Unclear(var parameter, var why) ? Problems.InvalidRequest(parameter, why) : NotConfirmed());
+            if (await moments.WaitFor(at, deadline) is { } notFinal)
+            {
+                return new(Explain(notFinal));
+            }
+
+            requirements = requirements with { At = null };
         }
 
         var status = await node.WaitForStatus(s => requirements.AreMetBy(s, node.Now), deadline.Remaining, cancelled);
@@ -212,7 +221,7 @@ public sealed class ReadCoordinator(
     {
         var status = node.Status;
         var now = node.Now;
-        if (!requirements.AreMetBy(status, now) || (requirements.At is { } at && reader.Time < at.Time))
+        if (!requirements.AreMetBy(status, now) || (requirements.At is { } at && !IsSettled(at.Time)))
         {
             return null;
         }
@@ -224,6 +233,13 @@ public sealed class ReadCoordinator(
 
         return new Decision(Refusal: null, requirements.Confirmed ? TimeSpan.Zero : status.View.Freshness?.Staleness(now));
     }
+
+    /// <summary>Whether this node knows the state at a time without the leader.</summary>
+    private bool IsSettled(long time) => reader.Time >= time && !clock.MayBeAmbiguous(time);
+
+    /// <summary>Converts the reason why a moment cannot be read (<see cref="MomentWaiter"/>) to a response.</summary>
+    internal Problem Explain(WriteResult notFinal) =>
+        notFinal is WriteResult.Unclear(var parameter, var why) ? Problems.InvalidRequest(parameter, why) : NotConfirmed();
 
     private Problem WhyNot(ReadRequirements requirements) => requirements switch
     {

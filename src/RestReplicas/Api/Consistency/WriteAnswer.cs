@@ -34,8 +34,11 @@ public sealed record WriteAnswer(Position At, int Status) : IResult
     /// <summary>The entity tag of the written document; null if there are several.</summary>
     public string? ETag { get; init; }
 
-    /// <summary>The position of a change of many documents. <c>.at</c> with this position shows the state before the change.</summary>
-    public Position? Before { get; init; }
+    /// <summary>The entries of a change of many documents; null for other writes.</summary>
+    public EntryRange? Entries { get; init; }
+
+    /// <summary>The level of the cluster, which decides what a client can do with <see cref="Entries"/>.</summary>
+    public int Level { get; init; }
 
     /// <summary>The value of Preference-Applied; null if the client has no preference, or it was not followed.</summary>
     public string? Preference { get; init; }
@@ -90,6 +93,9 @@ public sealed record WriteAnswer(Position At, int Status) : IResult
 
             case WriteResult.NeedsLevel(var level):
                 return NeedsLevel(level);
+
+            case WriteResult.NoHistory:
+                return Problems.NoHistory();
 
             case WriteResult.HistoryGone(var first):
                 return Problems.PastGone(first);
@@ -169,7 +175,12 @@ public sealed record WriteAnswer(Position At, int Status) : IResult
         response.Headers.Location = Status == StatusCodes.Status202Accepted ? $"/v1/_positions/{At}" : Location;
         response.Headers.ETag = ETag;
         response.Headers["Preference-Applied"] = Preference;
-        response.Headers[ReplicaHeaders.At] = Before?.ToString();
+        if (Entries is var (first, last))
+        {
+            response.Headers[ReplicaHeaders.At] = Level >= ClusterLevel.History ? first.ToString() : null;
+            response.Headers[ReplicaHeaders.Until] = Level >= ClusterLevel.ExactUndo ? $"{last with { Index = last.Index + 1 }}" : null;
+        }
+
         response.Headers["Idempotency-Replayed"] = Replayed ? "true" : null;
         if (Body.IsEmpty)
         {
@@ -193,6 +204,9 @@ public sealed record WriteAnswer(Position At, int Status) : IResult
         return refusal;
     }
 }
+
+/// <summary>The first and the last entry of a request.</summary>
+public sealed record EntryRange(Position First, Position Last);
 
 /// <summary>The body of the response to a write.</summary>
 /// <param name="Id">The document's id.</param>

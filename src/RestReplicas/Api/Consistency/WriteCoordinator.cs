@@ -15,11 +15,18 @@ public sealed class WriteCoordinator(Node node, DocumentWriter writer, WriteBudg
 {
     public async Task<IResult> Execute(HttpContext context, WriteRequest write)
     {
+        // Earlier levels store no authors, and ignore the header.
+        if (ActorHeader.Read(context.Request, out var actor) is { } invalid && node.Status.View.Level >= ClusterLevel.Authors)
+        {
+            return invalid;
+        }
+
+        var caller = ApiKey.CallerOf(context) with { Actor = actor };
         var attempts = new Attempts(Deadline.After(write.Conditions.Timeout));
         while (true)
         {
             var status = node.Status;
-            if (await Propose(context, write, attempts) is { } answer)
+            if (await Propose(context, write, caller, attempts) is { } answer)
             {
                 return answer;
             }
@@ -39,7 +46,7 @@ public sealed class WriteCoordinator(Node node, DocumentWriter writer, WriteBudg
     }
 
     /// <summary>Proposes the write on this node. Returns null if another node should be asked, because this one does not lead.</summary>
-    private async Task<IResult?> Propose(HttpContext context, WriteRequest write, Attempts attempts)
+    private async Task<IResult?> Propose(HttpContext context, WriteRequest write, Caller caller, Attempts attempts)
     {
         var isFirst = repeated.Begin(write.Conditions.Key);
         IResult? answer = null;
@@ -52,7 +59,8 @@ public sealed class WriteCoordinator(Node node, DocumentWriter writer, WriteBudg
             }
             else
             {
-                var attempt = new WriteAttempt(ApiKey.CallerOf(context), write.Conditions.Key, write.Conditions.Acks, attempts.Deadline);
+                var conditions = write.Conditions;
+                var attempt = new WriteAttempt(caller, conditions.Key, conditions.Acks, attempts.Deadline) { Kind = write.Kind };
                 var result = await write.Propose(writer, attempt, claim);
                 var isForNextLeader = result is WriteResult.NotLeader or WriteResult.Lost && !attempts.AreOver;
                 answer = isForNextLeader ? null : AnswerTo(write, context, result, attempts);
@@ -92,6 +100,7 @@ public sealed class WriteCoordinator(Node node, DocumentWriter writer, WriteBudg
         }
 
         ReplicaHeaders.Of(context)?.Write(result);
-        return WriteAnswer.Of(write, result);
+        var answer = WriteAnswer.Of(write, result);
+        return answer is WriteAnswer { Entries: not null } ofMany ? ofMany with { Level = node.Status.View.Level } : answer;
     }
 }

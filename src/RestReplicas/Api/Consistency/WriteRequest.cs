@@ -11,6 +11,9 @@ public abstract record WriteRequest(WriteConditions Conditions)
     /// <summary>Whether the write is computed from stored documents, and so has to wait for other patches of them.</summary>
     public virtual bool HasPatches => false;
 
+    /// <summary>Whether the request's one entry changes many documents.</summary>
+    public virtual CommandKind Kind => CommandKind.Plain;
+
     /// <summary>Whether a part of the request may have been written although the rest was refused.</summary>
     public virtual bool MayHaveWritten => false;
 

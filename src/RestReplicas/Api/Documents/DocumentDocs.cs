@@ -63,7 +63,7 @@ public static class DocumentDocs
         "Store a document under a new id",
         "The id is a UUIDv7: it begins with the time in milliseconds, so ids sort by creation time.")
     {
-        Parameters = [Collection, .. WriteParameters, Expires, BodyCoding],
+        Parameters = [Collection, .. WriteParameters, Expires, BodyCoding, Actor],
         Bodies = [DocumentToSend],
         Answers = [Written(201, "Stored.", WrittenExample, Location, ETag, Preference), Accepted(WrittenExample, Preference)],
         Problems = [.. UnconditionalProblems, .. BodyProblems],
@@ -82,8 +82,8 @@ public static class DocumentDocs
         ],
         Answers =
         [
-            new(200, "The document.", Document, null, [ReadETag, LastModified, .. ExpiresHeaders, ContentEncodingHeader]),
-            new(304, "The document has not changed.", null, null, [ReadETag, LastModified, .. ExpiresHeaders]),
+            new(200, "The document.", Document, null, [ReadETag, LastModified, UpdatedByHeader, .. ExpiresHeaders, ContentEncodingHeader]),
+            new(304, "The document has not changed.", null, null, [ReadETag, LastModified, UpdatedByHeader, .. ExpiresHeaders]),
         ],
         Headers = [Vary with { On = [200, 304, 400, 406, 412] }, AtHeader with { On = [200, 304, 404, 406, 412] }],
         Problems =
@@ -105,6 +105,7 @@ public static class DocumentDocs
             IfMatch,
             new("If-None-Match", "header", "`*`: only if there is no document yet.", "*"),
             BodyCoding,
+            Actor,
         ],
         Bodies = [DocumentToSend],
         Answers =
@@ -122,7 +123,7 @@ public static class DocumentDocs
         "A merge patch (RFC 7396) sets members, and removes those that it sets to null. A JSON Patch (RFC 6902) applies its operations "
         + "atomically. All other values stay exactly as they were written, including the digits of numbers.")
     {
-        Parameters = [Collection, Id, CommittedAcks, .. WriteParameters[1..], Expires, IfMatch, BodyCoding],
+        Parameters = [Collection, Id, CommittedAcks, .. WriteParameters[1..], Expires, IfMatch, BodyCoding, Actor],
         Bodies =
         [
             new(
@@ -161,7 +162,7 @@ public static class DocumentDocs
 
     public static readonly RouteDocs Delete = new("deleteDocument", "Delete a document", "Returns 404 if the document does not exist.")
     {
-        Parameters = [Collection, Id, .. WriteParameters[..^1], IfMatch],
+        Parameters = [Collection, Id, .. WriteParameters[..^1], IfMatch, Actor],
         Answers = [Accepted(WrittenExample), new(204, "Deleted.")],
         Problems = [.. WriteProblems, Missing],
     };

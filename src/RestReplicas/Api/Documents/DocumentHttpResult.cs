@@ -17,6 +17,11 @@ public sealed record DocumentHttpResult(StoredDocument Document, ContentEncoding
         // Always sent, so that a missing header means an earlier release, or a proxy.
         response.Headers[ReplicaHeaders.Expires] = Document.ExpiresAt is { } expiry ? Rfc3339.Of(expiry) : "never";
         response.Headers.Expires = Document.ExpiresAt is { } time ? HttpDate(time) : null;
+        if (Document.UpdatedBy is { } author)
+        {
+            response.Headers[ReplicaHeaders.UpdatedBy] = ActorHeader.EncodeAuthor(author);
+        }
+
         if (NotModified)
         {
             response.StatusCode = StatusCodes.Status304NotModified;

@@ -74,11 +74,20 @@ public sealed class DocumentReadHandler(
             return coordinator.Serve(context, requirements.With(at), () => ReadPast(at, context));
         }
 
-        return coordinator.Serve(context, requirements, () =>
+        return coordinator.Serve(context, requirements, () => ReadPresent(context));
+    }
+
+    private async ValueTask<(Position Applied, IResult Answer)> ReadPresent(HttpContext context)
+    {
+        var (read, full) = reader.HasManyExpired()
+            ? await lists.Run(clients.Of(context), reader.Collections)
+            : (reader.Collections(), null);
+        if (full is not null)
         {
-            var (applied, collections) = reader.Collections();
-            return (applied, Answer(collections.Select(each => new CollectionCount(each.Collection, each.Count)), context));
-        });
+            return (default, full);
+        }
+
+        return (read.Applied, Answer(read.Collections.Select(each => new CollectionCount(each.Collection, each.Count)), context));
     }
 
     private async ValueTask<(Position Applied, IResult Answer)> ReadPast(PastBound at, HttpContext context)

@@ -158,6 +158,12 @@ public static partial class Problems
             Oldest = first?.Before,
         };
 
+    public static Problem NoHistory() =>
+        Refused(
+            "This cluster stores no history yet, so earlier states are only in backups: 'restreplicas open' reads one. "
+            + "To store the history from now on, upgrade all nodes and end the upgrade: "
+            + $"POST /cluster/level raises the cluster to level {ClusterLevel.History}.");
+
     public static Problem NotAcceptable(string detail) =>
         new("not-acceptable", 406, "The response is not available in that form.", detail) { Parameter = "Accept" };
 
@@ -242,6 +248,9 @@ public static partial class Problems
     {
         var advice = query.Order.Paths switch
         {
+            _ when query.At is not null =>
+                "Indexes do not contain the past. Read the list without sort and sort it yourself, "
+                + "or narrow it to a range of ids: .id[gte]=a&.id[lt]=b.",
             _ when filling is not null =>
                 $"The index '{filling}' will serve this sort once it is filled on this node: "
                 + $"GET /v1/{query.Collection}/_indexes/{filling} shows its progress.",

@@ -10,8 +10,6 @@ public static class ExpiryText
     /// <summary>The maximum duration: longer than anybody needs, and far below what a timestamp can hold.</summary>
     private const long MaxMilliseconds = 100L * 366 * 24 * 3600 * 1000;
 
-    private static readonly string[] TimeFormats = ["yyyy-MM-dd'T'HH:mm:ssK", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK"];
-
     /// <summary>Returns the error in the text, or null.</summary>
     public static string? Read(string text, out Expiry expiry)
     {
@@ -31,20 +29,19 @@ public static class ExpiryText
             return count == 0 ? "'expires' is zero: the document would expire immediately." : null;
         }
 
-        var isTime = DateTimeOffset.TryParseExact(
-            text, TimeFormats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time);
-        expiry = new(time.ToUnixTimeMilliseconds(), IsRelative: false);
-        return isTime && expiry.Milliseconds > 0 ? null : $"{Fault(number, unit)} {Rule}".TrimStart();
+        // Not Unix time: a duration that lacks its unit would be taken for one.
+        var time = TimePeriod.ParseDate(text) is { IsWithinDay: true } period ? period.From : 0;
+        expiry = new(time, IsRelative: false);
+        return time > 0 ? null : $"{Fault(number, unit)} {Rule}".TrimStart();
     }
 
     private static string Fault(string number, string unit) => unit switch
     {
         _ when number.Length == 0 => "",
         "" => $"'expires' has no unit: for seconds, write {number[..Math.Min(number.Length, 10)]}s.",
-        _ when unit.Contains(' ', StringComparison.Ordinal) =>
-            "'expires' contains a space. Separate date and time with a T, and write a + in a URL as %2B.",
         ['-', _, _, '-', _, _] => "'expires' is a day without a time.",
         ['-', ..] => "'expires' is not a valid time.",
+        _ when unit.Contains(' ', StringComparison.Ordinal) => "'expires' contains a space.",
         _ when unit.AsSpan().IndexOfAnyInRange('0', '9') < 0 => "'expires' has a unit other than s, m, h and d.",
         _ => "'expires' is not a whole number with a unit.",
     };

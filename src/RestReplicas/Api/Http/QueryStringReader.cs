@@ -1,6 +1,8 @@
 using System.Text.Unicode;
 using Microsoft.AspNetCore.WebUtilities;
 using RestReplicas.Api.Errors;
+using RestReplicas.Replication;
+using RestReplicas.Storage.State;
 
 namespace RestReplicas.Api.Http;
 
@@ -19,6 +21,9 @@ public sealed partial class QueryStringReader(HttpRequest request)
     private readonly List<KeyValuePair<string, string>> _given = Parse(request.QueryString);
 
     public Problem? Fault { get; private set; } = CheckEncoding(request.QueryString.Value);
+
+    /// <summary>The level of the cluster, on which some parameters depend.</summary>
+    public int Level => Service<Node>().Status.View.Level;
 
     /// <summary>Returns the single value of the parameter, or null if it is missing.</summary>
     public string? Text(string name)
@@ -108,10 +113,21 @@ public sealed partial class QueryStringReader(HttpRequest request)
     }
 
     /// <summary>Parses a moment of the past: a time or a position.</summary>
-    public PastBound? Moment(string name) =>
-        Text(name) is not { } text ? null : PastBound.Parse(text) ?? Refuse<PastBound>(name, PastBound.Rule);
+    public PastBound? Moment(string name)
+    {
+        if (Text(name) is not { } text)
+        {
+            return null;
+        }
+
+        var bound = PastBound.Parse(text, term => Service<DocumentReader>().MayHaveTerm(term));
+        return bound is null ? Refuse<PastBound>(name, PastBound.Rule) : bound with { Parameter = name };
+    }
 
     public void Refuse(string name, string detail) => Fault ??= Problems.InvalidRequest(name, detail);
+
+    private T Service<T>()
+        where T : notnull => request.HttpContext.RequestServices.GetRequiredService<T>();
 
     private T? Refuse<T>(string name, string detail)
     {

@@ -26,7 +26,13 @@ public sealed class ReplicaHeaders(Node node, SessionCookie? session, HttpContex
     /// </summary>
     public const string At = "Replica-At";
 
-    public static readonly IReadOnlyList<string> All = [NodeName, Role, Position, Staleness, Leader, Acks, Expires, At];
+    /// <summary>In the response to a change of many documents, the position after its last step.</summary>
+    public const string Until = "Replica-Until";
+
+    /// <summary>The author of a document's version, percent-encoded.</summary>
+    public const string UpdatedBy = "Replica-Updated-By";
+
+    public static readonly IReadOnlyList<string> All = [NodeName, Role, Position, Staleness, Leader, Acks, Expires, At, Until, UpdatedBy];
 
     private Position? _position;
     private string? _acks;

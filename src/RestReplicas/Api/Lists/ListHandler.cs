@@ -38,16 +38,24 @@ public sealed class ListHandler(
     }
 
     /// <summary>
-    /// Reads small pages in the order of ids on this thread while few are in progress, and all others on the threads for lists.
+    /// Reads a small page on this thread while few are in progress. It stops as soon as the page proves to be large, or to have hidden
+    /// documents between its own. Such pages, and all others, are read on the threads for lists.
     /// </summary>
     internal async ValueTask<(Position Applied, IResult Answer)> Read(ListRequest list, HttpContext context)
     {
-        if (list.Query is { Filters: [], Order.Paths: [] } && _atOnce.Hold(context, clients, 1) is null)
+        if (MayBeSmall(list.Query) && _atOnce.Hold(context, clients, 1) is null)
         {
-            var small = Read(list, ResponseBudget.SmallBytes, context);
-            if (small.Result is not ListResult.Page { Next: not null } page || page.Items.Count == list.Query.Limits.Documents)
+            var documents = list.Query.Limits.Documents;
+            var smallLimits = list.Query.Limits with
             {
-                return (small.Applied, Answer(list, small.Result, context));
+                Rows = Math.Min(documents + 1, list.Query.Limits.Rows),
+                PageBytes = ResponseBudget.SmallBytes,
+                Bytes = Math.Min(2 * ResponseBudget.SmallBytes, list.Query.Limits.Bytes),
+            };
+            var small = Read(list, smallLimits, context);
+            if (small.Result is ListResult.Page page && IsComplete(page, documents))
+            {
+                return (small.Applied, Answer(list, page, context));
             }
         }
 
@@ -55,17 +63,23 @@ public sealed class ListHandler(
         {
             // Reserves memory before the page is built. If there is not enough for a full page, a short one may still fit.
             var pageBytes = budget.Hold(context, storage.MaxPageBytes) is null ? storage.MaxPageBytes : ResponseBudget.SmallBytes;
-            var (applied, result) = Read(list, pageBytes, context);
+            var (applied, result) = Read(list, list.Query.Limits with { PageBytes = pageBytes }, context);
             return (applied, Answer(list, result, context));
         });
         return full is null ? read : (default, full);
     }
 
-    private (Position Applied, ListResult Result) Read(ListRequest list, long pageBytes, HttpContext context)
+    /// <summary>An empty page also needs a hint, for which the collections are counted.</summary>
+    private bool IsComplete(ListResult.Page page, int documents) =>
+        page.Items.Count == documents || (page.Next is null && (page.Items.Count > 0 || !reader.HasManyExpired()));
+
+    private bool MayBeSmall(ListQuery query) =>
+        query is { Filters: [], Order.Paths: [], At: null } && !(query.IsCounted && reader.HasManyExpired());
+
+    private (Position Applied, ListResult Result) Read(ListRequest list, ListLimits pageLimits, HttpContext context)
     {
         var started = Stopwatch.GetTimestamp();
-        var query = list.Query with { Limits = list.Query.Limits with { PageBytes = pageBytes } };
-        var (applied, result) = reader.List(query, context.RequestAborted);
+        var (applied, result) = reader.List(list.Query with { Limits = pageLimits }, context.RequestAborted);
         WriteCost(context, started, result.Cost);
         return (applied, result);
     }

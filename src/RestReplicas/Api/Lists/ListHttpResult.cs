@@ -2,6 +2,7 @@ using System.Text.Encodings.Web;
 using Microsoft.AspNetCore.Http.Extensions;
 using Microsoft.AspNetCore.WebUtilities;
 using RestReplicas.Api.Http;
+using RestReplicas.Storage;
 using RestReplicas.Storage.Lists;
 
 namespace RestReplicas.Api.Lists;
@@ -52,23 +53,7 @@ public sealed record ListHttpResult(ListResult.Page Page, string? Next, Projecti
         foreach (var document in Page.Items)
         {
             json.WriteStartObject();
-            if (!IsOfVersions)
-            {
-                json.WriteString("id", document.Id);
-            }
-
-            json.WriteString("version", document.Version.ToString());
-            json.WriteString("updatedAt", Rfc3339.Of(document.UpdatedAt));
-            if (IsOfVersions)
-            {
-                json.WriteString("until", document.Until is { } end ? Rfc3339.Of(end) : null);
-            }
-
-            if (document.ExpiresAt is { } time)
-            {
-                json.WriteString("expiresAt", Rfc3339.Of(time));
-            }
-
+            WriteFacts(json, document);
             json.WritePropertyName("document");
             var body = Fields?.Of(document.Body) ?? document.Body;
             if (body.Length <= ResponsePieces.Size)
@@ -105,6 +90,36 @@ public sealed record ListHttpResult(ListResult.Page Page, string? Next, Projecti
         await json.FlushAsync(httpContext.RequestAborted);
     }
 
+    /// <summary>Writes the members of an item before its document.</summary>
+    private void WriteFacts(Utf8JsonWriter json, StoredDocument document)
+    {
+        if (!IsOfVersions)
+        {
+            json.WriteString("id", document.Id);
+        }
+
+        json.WriteString("version", document.Version.ToString());
+        json.WriteString("updatedAt", Rfc3339.Of(document.UpdatedAt));
+        if (document.UpdatedBy is { } author)
+        {
+            json.WriteString("updatedBy", author);
+        }
+
+        if (IsOfVersions)
+        {
+            json.WriteString("until", document.End is { } end ? Rfc3339.Of(end.Time) : null);
+            if (document.DeletedBy is { } deleter)
+            {
+                json.WriteString("deletedBy", deleter);
+            }
+        }
+
+        if (document.ExpiresAt is { } time)
+        {
+            json.WriteString("expiresAt", Rfc3339.Of(time));
+        }
+    }
+
     /// <summary>The URL of this request, with the cursor of the next page.</summary>
     private string NextUrl(HttpRequest request)
     {
@@ -132,4 +147,6 @@ public sealed record PageBody(IReadOnlyList<PageItem> Items, string? Next, long?
 /// <param name="UpdatedAt">The time when the version was written, by the cluster's clock.</param>
 /// <param name="Document">The document, byte for byte.</param>
 /// <param name="ExpiresAt">When the document expires; null if never.</param>
-public sealed record PageItem(string Id, string Version, DateTimeOffset UpdatedAt, object Document, DateTimeOffset? ExpiresAt);
+/// <param name="UpdatedBy">Who wrote the version: the name of the API key, then <c>/</c> and the user, if the program named one.</param>
+public sealed record PageItem(
+    string Id, string Version, DateTimeOffset UpdatedAt, object Document, DateTimeOffset? ExpiresAt, string? UpdatedBy);

@@ -53,6 +53,13 @@ public sealed record ListRequest(
             At = at,
             Limits = new ListLimits(limit, options.MaxScan, options.MaxScanBytes),
         };
+        if (list.UsesAuthors && query.Level < ClusterLevel.Authors)
+        {
+            query.Refuse(
+                ".updatedBy", $"Authors are stored from cluster level {ClusterLevel.Authors} on, and this cluster has level {query.Level}.");
+            return null;
+        }
+
         return new ListRequest(list, filters, fields, queryKey);
     }
 

@@ -106,6 +106,13 @@ internal static class SharedDocs
         new("Prefer", "header", "With return=representation, the response contains the document.", "return=minimal"),
     ];
 
+    public static readonly ParameterDocs Actor = new(
+        ActorHeader.Name,
+        "header",
+        $"The user for whom the program writes, percent-encoded, at most {ActorHeader.MaxBytes} bytes. "
+        + "From cluster level 5 on, it is stored in `updatedBy` after the name of the key.",
+        "ann");
+
     public static readonly ParameterDocs CommittedAcks =
         WriteParameters[0] with
         {
@@ -168,6 +175,15 @@ internal static class SharedDocs
         + "A moment is stored every ten seconds, and before each change of many documents.",
         "2026-12-22T18:27");
 
+    public static readonly HeaderDocs UntilHeader = new(
+        ReplicaHeaders.Until,
+        "The position after the change, from cluster level 5 on. "
+        + "`_restore` with Replica-At as `.at` and this as `.until` undoes the change.",
+        "7.48214");
+
+    public static readonly HeaderDocs UpdatedByHeader = new(
+        ReplicaHeaders.UpdatedBy, "Who wrote the version, like `updatedBy` in lists, percent-encoded; missing if unknown.", "shop/ann");
+
     public static readonly HeaderDocs AtHeader = new(
         ReplicaHeaders.At,
         "With .at, the moment that was read. After a change of many documents, the moment before it. "
@@ -177,7 +193,7 @@ internal static class SharedDocs
     public static readonly Problem[] PastProblems =
     [
         Problems.PastGone(new(new(new(7), 41000), 1_795_000_000_000)),
-        WriteAnswer.NeedsLevel(ClusterLevel.History),
+        Problems.NoHistory(),
     ];
 
     public static readonly Problem[] WriteProblems =

@@ -46,7 +46,7 @@ public static class PastDocs
         "forgetVersions",
         "Remove the former versions of a document",
         "Removes them from every node, for the right to be forgotten. The document itself stays. "
-        + "The versions remain in backups and in the log until those are deleted.")
+        + "Older backups and the archived log keep the versions until they are deleted.")
     {
         Parameters = [Collection, Id, .. WriteParameters[..^1]],
         Answers = [Accepted("""{"id":"edda","version":"7.48213"}"""), new(204, "The versions were removed.")],
@@ -61,15 +61,17 @@ public static class PastDocs
     {
         Parameters =
         [
-            .. CollectionDocs.Delete.Parameters.Where(parameter => parameter.Name is not ("all" or "keep")),
+            .. CollectionDocs.Delete.Parameters.Where(parameter => parameter.Name is not ("all" or "keep") && parameter != Actor),
             At with { Required = () => Rfc3339.Of(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()) },
             new(
                 ".until",
                 "query",
-                "A time after the mistake, to undo changes too. "
+                "A time after the mistake, or its Replica-Until, to undo changes too. "
                 + "Documents that were deleted or last written before this time get their content of .at back.",
                 "2026-12-22T18:29"),
             new("preview", "query", "Only lists the documents that would be restored.", "true", "true"),
+            CollectionDocs.AllowsAll,
+            Actor,
         ],
         Answers =
         [
@@ -80,7 +82,7 @@ public static class PastDocs
                 """{"restored":155,"changed":12,"next":null}""",
                 typeof(SelectionBody)),
         ],
-        Headers = [AtHeader with { On = [200] }],
+        Headers = [AtHeader with { On = [200] }, UntilHeader with { On = [200] }],
         Problems = [.. WriteProblems, .. PastProblems, Problems.StorageFull()],
     };
 }
@@ -93,5 +95,13 @@ public sealed record VersionsBody(IReadOnlyList<VersionItem> Items, string? Next
 /// <param name="Until">The time when the version was replaced or deleted; null for the present one.</param>
 /// <param name="Document">The document as it was stored, byte by byte.</param>
 /// <param name="ExpiresAt">The time when the version was to expire; null if never.</param>
+/// <param name="UpdatedBy">Who wrote the version: the name of the API key, then <c>/</c> and the user, if the program named one.</param>
+/// <param name="DeletedBy">Who deleted the version, in the same form.</param>
 public sealed record VersionItem(
-    string Version, DateTimeOffset UpdatedAt, DateTimeOffset? Until, object Document, DateTimeOffset? ExpiresAt);
+    string Version,
+    DateTimeOffset UpdatedAt,
+    DateTimeOffset? Until,
+    object Document,
+    DateTimeOffset? ExpiresAt,
+    string? UpdatedBy,
+    string? DeletedBy);

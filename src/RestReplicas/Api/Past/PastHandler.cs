@@ -1,3 +1,4 @@
+using RestReplicas.Api.Access;
 using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Documents;
 using RestReplicas.Api.Errors;
@@ -56,7 +57,15 @@ public sealed class PastHandler(
             return Problems.InvalidRequest(condition, "This request takes no condition: it removes all former versions.");
         }
 
-        return await writes.Execute(context, new ForgetRequest(new Change.Forget(collection, id), conditions));
+        var answer = await writes.Execute(context, new ForgetRequest(new Change.Forget(collection, id), conditions));
+        if (answer is WriteAnswer { Replayed: false } written)
+        {
+            // Whoever restores an older backup has to repeat these requests.
+            var accessLog = context.RequestServices.GetRequiredService<AccessLog>();
+            accessLog.Did(ApiKey.Of(context)?.Name ?? AccessLog.NoKey, $"DELETE {path}", written.Status);
+        }
+
+        return answer;
     }
 }
 

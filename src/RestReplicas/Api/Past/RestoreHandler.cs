@@ -3,8 +3,13 @@ using RestReplicas.Api.Collections;
 using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
+using RestReplicas.Api.Limits;
 using RestReplicas.Api.Lists;
+using RestReplicas.Api.Lists.Hints;
+using RestReplicas.Documents;
 using RestReplicas.Documents.Selections;
+using RestReplicas.Replication;
+using RestReplicas.Replication.Pending;
 using RestReplicas.Storage.State;
 using RestReplicas.Timing;
 
@@ -12,12 +17,17 @@ namespace RestReplicas.Api.Past;
 
 /// <summary>Handles POST <c>_restore</c>, and its preview.</summary>
 public sealed class RestoreHandler(
+    Node node,
     ReadCoordinator reads,
     WriteCoordinator writes,
     ListHandler lists,
     DocumentReader reader,
     SelectionReader selectionReader,
     SelectionWriter selectionWriter,
+    MomentWaiter moments,
+    MomentFinder finder,
+    ResponseBudget budget,
+    StorageOptions storage,
     DocumentOptions limits,
     WriteOptions options)
 {
@@ -29,6 +39,7 @@ public sealed class RestoreHandler(
         var until = query.Moment(".until");
         var isPreview = query.OneOf("preview", "true") is not null;
         var isLimited = query.Text("limit") is not null;
+        var meansAll = CollectionWriteHandler.MeansAll(context.Request, query);
         CheckPeriod(query, at, until);
         if (ListRequest.Read(query, collection, limits, at, until?.Text ?? "") is not { } list)
         {
@@ -47,10 +58,17 @@ public sealed class RestoreHandler(
         }
 
         var maxDocuments = isLimited || isPreview ? list.Query.Limits.Documents : int.MaxValue;
-        var selection = new Selection(list.Query, new SelectionRestore(until, reader), maxDocuments);
-        return isPreview
+        var past = list.Query with { IncludesExpired = until is not null };
+        var selection = new Selection(past, new SelectionRestore(at!, until, node, reader, moments), maxDocuments)
+        {
+            CheckFilters = () => meansAll ? null : ListHints.OfSelection(list, patch: null, reader, limits),
+        };
+        var answer = isPreview
             ? await Preview(list, selection, conditions.Timeout, context)
             : await Write(list, selection, conditions with { Key = key }, context);
+        return answer is Problem { Type: Problems.HistoryGoneType } gone
+            ? await finder.AddAdvice(gone, collection, at!, context.RequestAborted)
+            : answer;
     }
 
     private static void CheckPeriod(QueryStringReader query, PastBound? at, PastBound? until)
@@ -63,7 +81,9 @@ public sealed class RestoreHandler(
                 + "For example, .at=2026-11-21T20:00.");
         }
 
-        if (until?.Position is null && until?.Time <= at?.Time)
+        var endsAtEarlierTime = until is { Position: null } && until.Time <= at?.Time;
+        var endsAtEarlierEntry = until?.Position?.Index <= at?.Position?.Index;
+        if (endsAtEarlierTime || endsAtEarlierEntry)
         {
             query.Refuse(".until", ".until ends the period to undo, so it must be later than .at.");
         }
@@ -106,12 +126,23 @@ public sealed class RestoreHandler(
 
         async ValueTask<(Position Applied, IResult Answer)> Read()
         {
-            if (await selectionReader.Preview(selection, Deadline.After(timeout / 2)) is not { } page)
+            var deadline = Deadline.After(timeout / 2);
+            if (await selection.Operation.Prepare(deadline) is { } notFinal)
             {
-                return (default, Problems.Busy("Too many lists are being read."));
+                return (default, Explain(notFinal));
             }
 
-            return (reader.Applied, lists.Answer(list, page, context));
+            // Reserves memory before the page is built. If there is not enough for a full page, a short one may still fit.
+            var pageBytes = budget.Hold(context, storage.MaxPageBytes) is null ? storage.MaxPageBytes : ResponseBudget.SmallBytes;
+            var (page, refusal) = await selectionReader.Preview(selection, pageBytes, deadline);
+            return page is null ? (default, Explain(refusal!)) : (reader.Applied, lists.Answer(list, page, context));
         }
     }
+
+    private Problem Explain(WriteResult refusal) => refusal switch
+    {
+        WriteResult.Overloaded => Problems.Busy("Too many lists are being read."),
+        WriteResult.HistoryGone(var first) => Problems.PastGone(first),
+        _ => reads.Explain(refusal),
+    };
 }

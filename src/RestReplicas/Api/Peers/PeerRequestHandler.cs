@@ -34,6 +34,12 @@ internal sealed class PeerRequestHandler(
         {
             var status = node.Report;
             PeerStatusHeaders.Write(status, context.Response.Headers);
+            var question = MomentQuestion.Parse(context.Request.Headers[MomentQuestion.Header]);
+            if (question is not null && status.Damage is null && reader.HasMoment(question.Collection, question.At))
+            {
+                context.Response.Headers[MomentQuestion.AnswerHeader] = "true";
+            }
+
             await context.Response.WriteAsJsonAsync(status, context.RequestAborted);
         }
         else if (isGet && PeerRoutes.SnapshotAt(path) is { } id && snapshots.Open(id) is { } file)

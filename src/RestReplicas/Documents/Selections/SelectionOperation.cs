@@ -1,5 +1,7 @@
 using RestReplicas.Documents.Patches;
+using RestReplicas.Replication.Pending;
 using RestReplicas.Storage;
+using RestReplicas.Timing;
 
 namespace RestReplicas.Documents.Selections;
 
@@ -9,10 +11,8 @@ public abstract class SelectionOperation
     /// <summary>Whether the operation writes documents, so that the request counts among the patches of a node.</summary>
     public abstract bool WritesDocuments { get; }
 
-    /// <summary>Reads what all documents of a step need.</summary>
-    public virtual void BeginStep()
-    {
-    }
+    /// <summary>Called on the leader before each attempt. Returns null if the operation can begin, otherwise the reason why not.</summary>
+    public virtual ValueTask<WriteResult?> Prepare(Deadline deadline) => default;
 
     /// <summary>Decides about one document. A change must require the version from which it was computed.</summary>
     /// <exception cref="PatchBudgetException">The document takes more work than is left.</exception>

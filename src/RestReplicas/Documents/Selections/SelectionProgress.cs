@@ -24,6 +24,9 @@ public sealed class SelectionProgress(Selection selection)
     /// <summary>The position of the first step of any attempt; null if there is none.</summary>
     public Position? Began { get; private set; }
 
+    /// <summary>The position of the last step of any attempt; null if there is none.</summary>
+    public Position? Ended { get; private set; }
+
     /// <summary>The number of steps that changed documents, including those of earlier attempts.</summary>
     public int Steps { get; private set; }
 
@@ -138,6 +141,7 @@ public sealed class SelectionProgress(Selection selection)
     private void CountStep(WriteResult result, Position written, int documents)
     {
         Began ??= written;
+        Ended = written;
         FirstStep ??= written;
         LatestStep = result;
         Steps++;

@@ -41,29 +41,46 @@ public sealed class SelectionReader(DocumentReader reader, ListRunner runList, W
     }
 
     /// <summary>
-    /// Lists the documents that would be changed, as they were read: as many as the selection allows, or those that are found in time.
-    /// Returns null if too many lists are being read.
+    /// Lists the documents that would be changed, as they were read: as many as the selection allows, as fit into a size, or as are found
+    /// in time. Returns the reason instead if there is no list.
     /// </summary>
-    public async ValueTask<ListResult.Page?> Preview(Selection selection, Deadline deadline)
+    public async ValueTask<(ListResult.Page? Page, WriteResult? Refusal)> Preview(Selection selection, long maxBytes, Deadline deadline)
     {
         var found = new List<StoredDocument>();
+        var bytes = 0L;
         var work = new PatchBudget(limits.MaxPatchWork);
         ListPosition? next = selection.Start;
         do
         {
-            var (step, _) = await Read(selection, new StepBounds(next, selection.MaxDocuments - found.Count, work));
+            var isFirst = found.Count == 0 && selection.Query.After is null;
+            var bounds = new StepBounds(next, selection.MaxDocuments - found.Count, work) { IsFirst = isFirst };
+            var (step, refusal) = await Read(selection, bounds);
             if (step is null)
             {
-                return null;
+                return (null, refusal);
             }
 
-            found.AddRange(step.Documents);
+            foreach (var document in step.Documents)
+            {
+                bytes += document.Body.Length;
+                if (found.Count > 0 && bytes > maxBytes)
+                {
+                    return (Page(new ListPosition([], found[^1].Id)), null);
+                }
+
+                found.Add(document);
+            }
+
             next = step.IsLast ? null : step.End;
         }
         while (next is not null && found.Count < selection.MaxDocuments && !deadline.IsOver);
 
-        var isAll = next is null && selection.Query.After is null;
-        return new ListResult.Page(found, next, new ListCost(found.Count, Index: null)) { Count = new(found.Count, IsExact: isAll) };
+        return (Page(next), null);
+
+        ListResult.Page Page(ListPosition? end) => new(found, end, new ListCost(found.Count, Index: null))
+        {
+            Count = new(found.Count, IsExact: end is null && selection.Query.After is null),
+        };
     }
 
     private Matches FindMatches(Selection selection, StepBounds bounds)
@@ -79,7 +96,6 @@ public sealed class SelectionReader(DocumentReader reader, ListRunner runList, W
     {
         var started = Stopwatch.GetTimestamp();
         var step = new SelectionStep(bounds.After);
-        selection.Operation.BeginStep();
         foreach (var document in page.Items)
         {
             if (!step.IsEmpty && (step.Bytes > _maxBytes || Stopwatch.GetElapsedTime(started) > MaxTime))

@@ -1,39 +1,78 @@
 using RestReplicas.Documents.Patches;
+using RestReplicas.Replication;
+using RestReplicas.Replication.Pending;
 using RestReplicas.Storage;
+using RestReplicas.Storage.Past;
 using RestReplicas.Storage.State;
+using RestReplicas.Timing;
 
 namespace RestReplicas.Documents.Selections;
 
 /// <summary>Writes documents of the past again, and skips those that exist with other content.</summary>
+/// <param name="at">The moment whose documents are restored.</param>
 /// <param name="until">
-/// The end of the period to undo: documents that were deleted or last written before it get their earlier content back. If null, all
+/// The end of the period to undo: documents that were deleted or last written before it get their earlier version back. If null, all
 /// missing documents are restored, and nothing else changes.
 /// </param>
-public sealed class SelectionRestore(PastBound? until, DocumentReader reader) : SelectionOperation
+public sealed class SelectionRestore(PastBound at, PastBound? until, Node node, DocumentReader reader, MomentWaiter moments)
+    : SelectionOperation
 {
-    /// <summary>The end of the period, in Unix milliseconds.</summary>
-    private long? _untilTime;
+    /// <summary>Null if there is no period.</summary>
+    private UndonePeriod? _period;
+
+    /// <summary>The cluster's time when the attempt began, in Unix milliseconds.</summary>
+    private long _now;
 
     public override bool WritesDocuments => true;
 
-    public override void BeginStep() => _untilTime = until is null ? null : reader.TimeOf(until);
+    private bool IsExact => node.Status.View.Level >= ClusterLevel.ExactUndo;
+
+    /// <summary>Waits until the period is over, because otherwise later writes would be undone, too.</summary>
+    public override async ValueTask<WriteResult?> Prepare(Deadline deadline)
+    {
+        if (await moments.WaitFor(at, deadline) is { } notFinal)
+        {
+            return notFinal;
+        }
+
+        if (until is not null && await moments.WaitForEnd(until, deadline) is { } notOver)
+        {
+            return notOver;
+        }
+
+        try
+        {
+            _now = Math.Max(reader.Time, node.Status.View.Time.At(node.Now.Clock));
+            _period = until is null ? null : new UndonePeriod(reader.TimeOf(until), IsExact ? until.Position?.Index : null);
+            return RefuseOtherMoment();
+        }
+        catch (HistoryGoneException e)
+        {
+            return new WriteResult.HistoryGone(e.First);
+        }
+    }
 
     /// <param name="document">The document as it was.</param>
     public override Decision Decide(string collection, StoredDocument document, PatchBudget work)
     {
         if (reader.Get(collection, document.Id).Document is not { } present)
         {
-            var isDeletedLater = reader.DeletedAt(collection, document.Id) >= _untilTime;
-            return isDeletedLater ? Decision.NothingToDo : Restore(collection, document, replaced: null);
+            return IsWanted(collection, document) ? Restore(collection, document, replaced: null) : Decision.NothingToDo;
         }
 
-        if (present.Body.AsSpan().SequenceEqual(document.Body))
+        var hasSameBody = present.Body.AsSpan().SequenceEqual(document.Body);
+        if (hasSameBody && present.ExpiresAt == document.ExpiresAt)
         {
             return Decision.NothingToDo;
         }
 
-        var isWrittenInPeriod = present.UpdatedAt < _untilTime;
-        return isWrittenInPeriod ? Restore(collection, document, present.Version) : Decision.Skip;
+        var isChangedInPeriod = _period?.Includes(new LastChange(present.Version.Index, present.UpdatedAt)) == true;
+        if (isChangedInPeriod && !HasExpired(document))
+        {
+            return Restore(collection, document, present.Version);
+        }
+
+        return hasSameBody ? Decision.NothingToDo : Decision.Skip;
     }
 
     /// <summary>Defines the indexes again that were deleted since the moment, unless filters select only some documents.</summary>
@@ -44,8 +83,40 @@ public sealed class SelectionRestore(PastBound? until, DocumentReader reader) : 
             return [];
         }
 
-        var deleted = reader.FormerIndexes(query.Collection, query.At!);
-        return deleted.Select(index => new Change.PutIndex(query.Collection, index.Name, index.Path));
+        var period = IsExact ? _period : null;
+        return
+            from index in reader.FormerIndexes(query.Collection, at)
+            where period is null || period.Includes(new LastChange(index.End!.Value.Index, index.End.Value.Time))
+            select new Change.PutIndex(query.Collection, index.Id, Encoding.UTF8.GetString(index.Body));
+    }
+
+    /// <summary>Such a version is never restored: it would vanish immediately, and take a living document with it.</summary>
+    private bool HasExpired(StoredDocument former) => former.ExpiresAt <= _now;
+
+    /// <summary>Whether a missing document is restored: nobody may have changed it after the period.</summary>
+    private bool IsWanted(string collection, StoredDocument former)
+    {
+        if (HasExpired(former))
+        {
+            return false;
+        }
+
+        return _period is null || reader.LastChangeOf(collection, former.Id) is not { } last || _period.Includes(last);
+    }
+
+    /// <summary>If a position has no moment of its own, an earlier one would be restored, and more undone than the client means.</summary>
+    private WriteResult.Unclear? RefuseOtherMoment()
+    {
+        if (!IsExact || at.Position is not { } position)
+        {
+            return null;
+        }
+
+        var earlier = reader.FindMoment(collection: "", at);
+        return earlier.Before.Index == position.Index ? null : new WriteResult.Unclear(
+            at.Parameter,
+            $"The state just before {position} is not stored. The last moment before it is {at.Parameter}={earlier.Before}, "
+            + $"of {Rfc3339.Of(earlier.Time)}. Restoring that one also undoes the changes between the two.");
     }
 
     private static Decision Restore(string collection, StoredDocument former, Position? replaced) =>

@@ -6,7 +6,7 @@ using RestReplicas.Timing;
 namespace RestReplicas.Documents.Selections;
 
 /// <summary>Changes the documents of a selection in the order of their ids, in atomic steps.</summary>
-public sealed class SelectionWriter(Node node, DocumentWriter writer, SelectionReader reader, MomentWaiter moments, DocumentOptions limits)
+public sealed class SelectionWriter(Node node, DocumentWriter writer, SelectionReader reader, DocumentOptions limits)
 {
     /// <summary>
     /// Makes one attempt. If it ends early after some steps, the result is that of the latest step, and the client continues at
@@ -15,9 +15,9 @@ public sealed class SelectionWriter(Node node, DocumentWriter writer, SelectionR
     public async ValueTask<WriteResult> Write(WriteAttempt attempt, SelectionProgress progress, MemoryReserver reserve)
     {
         progress.Begin(attempt.Key);
-        if (progress.Selection.Query.At is { } at && await moments.WaitFor(at, attempt.Caller, attempt.Deadline) is { } notFinal)
+        if (await progress.Selection.Operation.Prepare(attempt.Deadline) is { } refusal)
         {
-            return notFinal;
+            return refusal;
         }
 
         if (await FindEarlierSteps(attempt, progress) is { } replayed)
@@ -91,7 +91,7 @@ public sealed class SelectionWriter(Node node, DocumentWriter writer, SelectionR
             };
             var key = progress.StepKey;
             var write = new StepWrite(node, reader, selection, bounds, key);
-            var result = await writer.ComputeAndWrite(attempt with { Key = key }, write, reserve);
+            var result = await writer.ComputeAndWrite(attempt with { Key = key, Kind = CommandKind.Selection }, write, reserve);
             if (result.IsRefused || result is WriteResult.Applied { Outcome: Outcome.Stale })
             {
                 var hasAdvanced = progress.LatestStep is not null || next != start;

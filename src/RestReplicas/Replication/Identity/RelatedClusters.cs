@@ -42,6 +42,7 @@ internal sealed class RelatedClusters(DataDirectory directory, PeerClient peers,
         return status.ToPeerStatus(now) with
         {
             ClusterName = options.Name,
+            MaxLevel = options.MaxLevel,
             RestoredFrom = lineage?.RestoredFrom ?? [],
             Origin = lineage?.Origin,
             LeaderAgo = HasLed(status, lineage) switch

@@ -20,7 +20,7 @@ public abstract record WriteResult
     /// <summary>Whether this attempt certainly wrote nothing.</summary>
     public bool IsRefused =>
         this is NotLeader or Overloaded or TooSlow or TooMuchWork or TooLarge or Unclear or StorageFull or NeedsLevel or HistoryGone
-            or Lost;
+            or NoHistory or Lost;
 
     /// <summary>Committed by a majority and applied here; with <c>acks=all</c>, also on the disk of every voter.</summary>
     /// <param name="Acks">The number of voters that are known to have the write on disk.</param>
@@ -60,6 +60,9 @@ public abstract record WriteResult
 
     /// <summary>The cluster must be raised to this level first, so that all nodes can read the write. Nothing was queued.</summary>
     public sealed record NeedsLevel(int Level) : WriteResult;
+
+    /// <summary>Nothing was written, because the cluster is below <see cref="ClusterLevel.History"/>, and has no past to read.</summary>
+    public sealed record NoHistory : WriteResult;
 
     /// <summary>The write had no effect: another leader's entries replaced it in the log.</summary>
     public sealed record Lost(Position Position) : WriteResult;

@@ -61,7 +61,6 @@ public static class NodeStatusExtensions
             Followers = [.. view.Followers.Select(ToFollowerStatus)],
             Warnings = status.Warnings,
             Version = ProductVersion.Version,
-            MaxLevel = ClusterLevel.Newest,
             Level = view.Level,
         };
     }

@@ -23,11 +23,12 @@ internal ref struct RowHash
         _bytes[_length++] = (byte)table;
     }
 
-    public static UInt128 OfDocument(
-        string collection, string id, Position version, long updatedAt, ReadOnlySpan<byte> body, long? expiresAt = null)
+    /// <summary>An expiry time and an author are hashed only if there is one, so the hashes of earlier levels stay valid.</summary>
+    public static UInt128 OfDocument(string collection, in ListedDocument document, long? expiresAt = null)
     {
-        var hash = new RowHash('d').Add(collection).Add(id).Add(version).Add(updatedAt).Add(body);
-        return (expiresAt is { } time ? hash.Add(time) : hash).Finish();
+        var hash = new RowHash('d').Add(collection).Add(document.Id).Add(document.Version).Add(document.UpdatedAt).Add(document.Body);
+        hash = expiresAt is { } time ? hash.Add(time) : hash;
+        return (document.Author.IsEmpty ? hash : hash.Add(document.Author)).Finish();
     }
 
     public static UInt128 OfKey(
@@ -44,10 +45,15 @@ internal ref struct RowHash
         new RowHash('i').Add(collection).Add(name).Add(path).Add(version).Add(updatedAt).Finish();
 
     public static UInt128 OfNode(
-        string clusterName, ReadOnlySpan<byte> disk, ReadOnlySpan<byte> cluster, long term, ReadOnlySpan<byte> votedFor, long replacement) =>
+        string clusterName,
+        ReadOnlySpan<byte> disk,
+        ReadOnlySpan<byte> cluster,
+        long term,
+        ReadOnlySpan<byte> votedFor,
+        long replacement) =>
         new RowHash('n').Add(clusterName).Add(disk).Add(cluster).Add(term).Add(votedFor).Add(replacement).Finish();
 
-    private RowHash Add(ReadOnlySpan<byte> value)
+    private RowHash Add(scoped ReadOnlySpan<byte> value)
     {
         Add(value.Length);
         value.CopyTo(Reserve(value.Length));

@@ -54,7 +54,7 @@ internal sealed partial class ListExecutor
 
     private ListResult.Page Fetch(IReadOnlyList<(RowAddress Address, ListPosition Position)> sorted)
     {
-        using var finder = new RowFinder(connection, isPast: at is not null);
+        using var finder = new RowFinder(connection, isPast: past is not null);
         var items = new List<StoredDocument>();
         long bytes = 0;
         foreach (var (address, position) in sorted)
@@ -66,7 +66,7 @@ internal sealed partial class ListExecutor
                 return new(items, sorted[items.Count - 1].Position, Cost);
             }
 
-            items.Add(row.ToDocument(position.Id));
+            items.Add(row.ToDocument(row.ToListed(position.Id)));
         }
 
         return new(items, Next: null, Cost);

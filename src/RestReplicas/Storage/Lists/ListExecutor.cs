@@ -9,18 +9,18 @@ namespace RestReplicas.Storage.Lists;
 /// the page says where to continue. Otherwise all matching documents are read and sorted. Every document that is read is verified against
 /// its hash.
 /// </summary>
-/// <param name="at">The moment of the past that is read; null for the present.</param>
+/// <param name="past">Null if only present documents are read.</param>
 /// <param name="distrusted">Numbers of damaged indexes, which are not used.</param>
 internal sealed partial class ListExecutor(
     SqliteConnection connection,
     ListQuery query,
-    PastMoment? at,
+    PastView? past,
     HiddenDocuments hidden,
     IReadOnlySet<long> distrusted,
     long maxPageBytes,
     CancellationToken cancelled)
 {
-    private readonly ListRows _rows = new(connection, query.Collection, at);
+    private readonly ListRows _rows = new(connection, query.Collection, past);
     private readonly ListPlanner _planner = new(connection, query, distrusted);
     private long _rowsRead;
     private long _bytesRead;
@@ -96,7 +96,7 @@ internal sealed partial class ListExecutor(
             return new(page.Items.Count, IsExact: true);
         }
 
-        if (query.Filters is [] && at is null)
+        if (query.Filters is [] && past is null)
         {
             var expired = hidden.CountExpired(connection).GetValueOrDefault(query.Collection);
             return new(CollectionCounts.Read(connection, query.Collection) - expired, IsExact: true);
@@ -143,7 +143,7 @@ internal sealed partial class ListExecutor(
                     return new(items, last, Cost);
                 }
 
-                items.Add(row.ToDocument(document.Id));
+                items.Add(row.ToDocument(document));
                 last = query.Order.PositionOf(document);
             }
 
@@ -194,17 +194,8 @@ internal sealed partial class ListExecutor(
         return true;
     }
 
-    /// <summary>An expired version is hidden in the past, too. The emptying of a collection only ends a version.</summary>
-    private bool IsVisible(DocumentRow row, Position version)
-    {
-        if (at is null && query.VersionsOf is null)
-        {
-            return !hidden.Contains(query.Collection, version, row.ExpiresAt);
-        }
-
-        var hasExpired = row.ExpiresAt <= hidden.Now;
-        return !hasExpired && (at is null || row.ExistedBefore(at.Before.Index));
-    }
+    private bool IsVisible(DocumentRow row, Position version) =>
+        past?.Shows(row) ?? !hidden.Contains(query.Collection, version, row.Meta.ExpiresAt);
 
     private static bool IsAmong(ReadOnlySpan<byte> key, IReadOnlyList<byte[]> keys)
     {

@@ -6,8 +6,8 @@ using RestReplicas.Storage.Rows;
 namespace RestReplicas.Storage.Lists;
 
 /// <summary>The queries that read the rows of a list. Each row is valid until the next one is read.</summary>
-/// <param name="at">The moment of the past that is read; null for the present.</param>
-internal sealed class ListRows(SqliteConnection connection, string collection, PastMoment? at)
+/// <param name="past">Null if only present documents are read.</param>
+internal sealed class ListRows(SqliteConnection connection, string collection, PastView? past)
 {
     internal const string ById = $"""
         SELECT {DocumentRow.Present} FROM documents d
@@ -47,7 +47,7 @@ internal sealed class ListRows(SqliteConnection connection, string collection, P
     {
         var before = after is { Keys: [var key] } ? ValueKey.TimeOf(key) : long.MaxValue;
         using var history = new HistoryReader(connection, collection);
-        foreach (var row in history.VersionsOf(id, before))
+        foreach (var row in history.VersionsOf(past!, id, before))
         {
             yield return row;
         }
@@ -104,12 +104,12 @@ internal sealed class ListRows(SqliteConnection connection, string collection, P
             ranges = KeyRange.Intersect(ranges, [rest]);
         }
 
-        using var history = at is null ? null : new HistoryReader(connection, collection);
+        using var history = past is null ? null : new HistoryReader(connection, collection);
         foreach (var range in isDescending ? ranges.Reverse() : ranges)
         {
             var from = ValueKey.TextOf(range.From).ToArray();
             var to = ValueKey.TextOf(range.To) is { IsEmpty: false } end ? end.ToArray() : AboveIds;
-            foreach (var row in history?.At(at!, from, to, isDescending) ?? InIdRange(from, to, isDescending))
+            foreach (var row in history?.At(past!, from, to, isDescending) ?? InIdRange(from, to, isDescending))
             {
                 yield return row;
             }

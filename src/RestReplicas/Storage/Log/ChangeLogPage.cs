@@ -24,6 +24,9 @@ public abstract record ChangeLogPage(Position Applied)
 /// <param name="Changes">At least one.</param>
 public sealed record ChangeSet(Position At, long UpdatedAt, IReadOnlyList<CommittedChange> Changes)
 {
+    /// <summary>Who made the changes (<see cref="Command.Author"/>); null if that is unknown.</summary>
+    public string? Author { get; init; }
+
     /// <summary>Approximate size in memory, in bytes.</summary>
     public long Bytes => 128 + Changes.Sum(change => 160L + change.Body.Length);
 
@@ -37,4 +40,8 @@ public sealed record ChangeSet(Position At, long UpdatedAt, IReadOnlyList<Commit
 /// <param name="Result">Created, replaced or deleted.</param>
 /// <param name="Body">The bytes that the client sent; empty if the document was deleted.</param>
 /// <param name="ExpiresAt">When the document expires, in Unix milliseconds; null if never.</param>
-public sealed record CommittedChange(string Collection, string Id, ChangeResult Result, ReadOnlyMemory<byte> Body, long? ExpiresAt);
+public sealed record CommittedChange(string Collection, string Id, ChangeResult Result, ReadOnlyMemory<byte> Body, long? ExpiresAt)
+{
+    /// <summary>Whether the version was forgotten. Its body is then empty.</summary>
+    public bool IsErased { get; init; }
+}

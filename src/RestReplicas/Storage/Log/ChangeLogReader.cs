@@ -7,6 +7,7 @@ internal sealed class ChangeLogReader(SqliteConnection connection, EntryReader e
 {
     private readonly SqliteStatement _ends = connection.Prepare(LogEnds.Query);
     private readonly SqliteStatement _outcomes = connection.Prepare(OutcomeRow.Query);
+    private readonly ErasureTable _erasures = new(connection);
 
     /// <summary>
     /// Reads at most <paramref name="most"/> entries and <paramref name="maxBytes"/> of payload, but at least one entry if
@@ -54,6 +55,7 @@ internal sealed class ChangeLogReader(SqliteConnection connection, EntryReader e
 
         var outcomes = ReadOutcomes(read[0].Index, read[^1].Index);
         var changes = new List<ChangeSet>();
+        _erasures.Load();
         foreach (var entry in read.Where(entry => entry.Kind == EntryKind.Command))
         {
             if (!outcomes.TryGetValue(entry.Index, out var outcome))
@@ -61,9 +63,9 @@ internal sealed class ChangeLogReader(SqliteConnection connection, EntryReader e
                 throw new DamagedStateException($"The outcome of the entry at {entry.Position} is missing.");
             }
 
-            if (outcome is Outcome.Done done && Changes(entry, done) is { Count: > 0 } made)
+            if (outcome is Outcome.Done done && ChangesOf(entry, done) is { Changes.Count: > 0 } made)
             {
-                changes.Add(new ChangeSet(entry.Position, entry.Timestamp, made));
+                changes.Add(made);
             }
         }
 
@@ -83,23 +85,26 @@ internal sealed class ChangeLogReader(SqliteConnection connection, EntryReader e
         return outcomes;
     }
 
-    private static List<CommittedChange> Changes(Entry entry, Outcome.Done done)
+    private ChangeSet ChangesOf(Entry entry, Outcome.Done done)
     {
         var made = new List<CommittedChange>();
-        var changes = CommandCodec.Decode(entry.Payload).Changes;
-        for (var i = 0; i < changes.Count; i++)
+        var command = CommandCodec.Decode(entry.Payload);
+        for (var i = 0; i < command.Changes.Count; i++)
         {
-            var change = changes[i];
+            var change = command.Changes[i];
             if (IsReported(change, done, i))
             {
                 var put = change as Change.Put;
-                var body = put?.Body ?? default;
+                var isErased = put is not null && _erasures.Contains(put.Collection, put.Id, entry.Index);
+                var body = put is null || isErased ? default : put.Body;
                 var expiresAt = put?.Expiry?.From(entry.Timestamp);
-                made.Add(new CommittedChange(change.Collection, change.Id, done.Results[i], body, expiresAt));
+                made.Add(new CommittedChange(change.Collection, change.Id, done.Results[i], body, expiresAt) { IsErased = isErased });
             }
         }
 
-        return made;
+        // Forgetting removes the row of a hidden document, but is not what deleted it.
+        var hasAuthor = !command.Author.IsEmpty && command.Changes is not [Change.Forget];
+        return new(entry.Position, entry.Timestamp, made) { Author = hasAuthor ? Encoding.UTF8.GetString(command.Author.Span) : null };
     }
 
     /// <summary>Whether readers of changes see this change of a command.</summary>

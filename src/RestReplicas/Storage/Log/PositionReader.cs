@@ -25,6 +25,10 @@ internal static class PositionReader
         return hasTerm && position.Index <= last ? new PositionState.Pending() : new PositionState.Unknown();
     }
 
+    /// <summary>Whether the log has this term, or one so shortly before it that this node may only lag behind.</summary>
+    public static bool MayHaveTerm(SqliteConnection connection, Term term) =>
+        connection.QuerySingle<bool>("SELECT EXISTS (SELECT 1 FROM terms WHERE term BETWEEN @Value - 1000 AND @Value)", new { term.Value });
+
     private static PositionState StateOfApplied(SqliteConnection connection, long index)
     {
         if (index > 0 && index <= connection.QuerySingle<long>("SELECT idx FROM base"))

@@ -18,16 +18,12 @@ internal sealed class HistoryReader(SqliteConnection connection, string collecti
 
     private readonly RowFinder _rows = new(connection, isPast: true);
 
-    /// <summary>Returns the time when a missing document was deleted; 0 if it is unknown.</summary>
-    public static long DeletedAt(SqliteConnection connection, string collection, string id) => connection.QueryFirstOrDefault<long>(
-        """
-        SELECT deleted_at FROM versions WHERE deleted_at IS NOT NULL AND collection = @collection AND id = @id
-        UNION ALL
-        SELECT e.timestamp FROM documents d JOIN emptied e ON e.collection = d.collection AND e.idx > d.idx
-        WHERE d.collection = @collection AND d.id = @id
-        ORDER BY 1
-        """,
-        new { collection, id });
+    /// <summary>
+    /// Returns who emptied a collection with the entry at an index; null if that is unknown, or the entry did something else.
+    /// </summary>
+    public static string? EmptierAt(SqliteConnection connection, long index) => Schema.LevelOf(connection) < ClusterLevel.Authors
+        ? null
+        : connection.QueryFirstOrDefault<string>("SELECT author FROM emptiers WHERE idx = @index", new { index });
 
     /// <summary>Returns the collections that may have had documents, by name, each with the index at which its history begins.</summary>
     public static List<(string Name, long First)> Collections(SqliteConnection connection) => connection.Query<(string, long)>(
@@ -40,28 +36,42 @@ internal sealed class HistoryReader(SqliteConnection connection, string collecti
         """).AsList();
 
     /// <summary>
-    /// Returns one version of each document in a range of ids: the one at the moment, if there was one. The caller tells the others by
-    /// <see cref="DocumentRow.ExistedBefore"/>, after it has counted them as read.
+    /// Returns one version of each document in a range of ids: the one at the view's moment, if the view shows one. The caller tells the
+    /// others by <see cref="PastView.Shows"/>, after it has counted them as read.
     /// </summary>
     /// <param name="from">The first id, in UTF-8.</param>
     /// <param name="to">The id after the last one.</param>
-    public IEnumerable<DocumentRow> At(PastMoment moment, byte[] from, byte[] to, bool isDescending) =>
-        FindLastVersions(from, to, isDescending).Select(last => Seek(last, moment.Before.Index));
+    public IEnumerable<DocumentRow> At(PastView view, byte[] from, byte[] to, bool isDescending)
+    {
+        foreach (var address in FindLastVersions(from, to, isDescending))
+        {
+            var last = _rows.Read(address);
+            yield return view.HidesDocument(last) ? last : Seek(last, view.Moment!.Before.Index);
+        }
+    }
 
     /// <summary>Returns the versions of a document that were written before the entry with this index, the newest first.</summary>
-    public IEnumerable<DocumentRow> VersionsOf(string id, long before)
+    public IEnumerable<DocumentRow> VersionsOf(PastView view, string id, long before)
     {
-        var name = Encoding.UTF8.GetBytes(id);
-        foreach (var last in FindLastVersions(name, [.. name, 0], isDescending: false).Take(1))
+        if (FindLast(id) is not { } last || view.HidesDocument(last))
         {
-            for (DocumentRow? next = Seek(last, before); next is { } row; next = Previous(row))
+            yield break;
+        }
+
+        for (DocumentRow? next = Seek(last, before); next is { } row; next = Previous(row))
+        {
+            if (row.Version.Index < before)
             {
-                if (row.Version.Index < before)
-                {
-                    yield return row;
-                }
+                yield return row;
             }
         }
+    }
+
+    /// <summary>Returns the last stored version of a document; null if there is none.</summary>
+    public DocumentRow? FindLast(string id)
+    {
+        var name = Encoding.UTF8.GetBytes(id);
+        return FindLastVersions(name, [.. name, 0], isDescending: false).Select(_rows.Find).FirstOrDefault();
     }
 
     public void Dispose() => _rows.Dispose();
@@ -79,15 +89,15 @@ internal sealed class HistoryReader(SqliteConnection connection, string collecti
     /// <summary>Returns null if the previous version is not stored.</summary>
     private DocumentRow? Previous(DocumentRow row)
     {
-        var number = VersionTrail.Last(row.Trail);
+        var number = VersionTrail.Last(row.Meta.Trail);
         return number == 0 ? null : _rows.Find(RowAddress.OfFormer(number));
     }
 
     /// <summary>Follows the trail from a version to the one that existed before an entry. If there was none, returns a later one.</summary>
-    private DocumentRow Seek(RowAddress address, long index)
+    private DocumentRow Seek(DocumentRow row, long index)
     {
-        var row = _rows.Read(address);
-        while (VersionTrail.Find(row.Trail, index) is var number and not 0)
+        var address = row.Address;
+        while (VersionTrail.Find(row.Meta.Trail, index) is var number and not 0)
         {
             if (_rows.Find(RowAddress.OfFormer(number)) is not { } older)
             {

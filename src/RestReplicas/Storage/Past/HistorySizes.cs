@@ -6,7 +6,7 @@ namespace RestReplicas.Storage.Past;
 
 /// <summary>
 /// The table <c>histories</c>: for each collection, the size of its history and the index from which that is complete. What was added since
-/// the last moment is written to the table only at the next moment, which saves most writes a row update.
+/// the last lasting moment is written to the table only at the next one, which saves most writes a row update.
 /// </summary>
 internal sealed class HistorySizes(SqliteConnection connection)
 {
@@ -21,10 +21,17 @@ internal sealed class HistorySizes(SqliteConnection connection)
     /// <summary>The size of the whole history in bytes. Can be read from any thread.</summary>
     public long Total => Volatile.Read(ref _total);
 
-    /// <summary>The collection with the largest history.</summary>
+    /// <summary>The collection with the largest history. There must be one.</summary>
     public string Largest => _sizes.MaxBy(pair => pair.Value.Bytes).Key;
 
-    /// <param name="lastMoment">The index of the entry after the last moment.</param>
+    /// <summary>Returns the collection with the largest history, and the size of all histories, both without some collections.</summary>
+    public (string? Largest, long Total) Measure(Func<string, bool> isLeftOut)
+    {
+        var counted = _sizes.Where(pair => !isLeftOut(pair.Key)).ToList();
+        return counted.Count == 0 ? (null, 0) : (counted.MaxBy(pair => pair.Value.Bytes).Key, counted.Sum(pair => pair.Value.Bytes));
+    }
+
+    /// <param name="lastMoment">The index of the entry after the last lasting moment.</param>
     public void Load(long lastMoment)
     {
         var rows = connection.Query<(string Collection, long Settled, long Recent, long First)>(
@@ -51,7 +58,7 @@ internal sealed class HistorySizes(SqliteConnection connection)
         AddToTotal(bodyBytes + Overhead);
     }
 
-    /// <param name="isRecent">Whether the version was added since the last moment.</param>
+    /// <param name="isRecent">Whether the version was added since the last lasting moment.</param>
     public void RemoveVersion(string collection, long bodyBytes, bool isRecent)
     {
         var bytes = bodyBytes + Overhead;
@@ -133,7 +140,7 @@ internal sealed class HistorySizes(SqliteConnection connection)
 
     private sealed class Size
     {
-        /// <summary>The bytes of the versions that were added before the last moment.</summary>
+        /// <summary>The bytes of the versions that were added before the last lasting moment.</summary>
         public long Settled { get; set; }
 
         public long Recent { get; set; }

@@ -10,16 +10,17 @@ internal sealed partial class HistoryWriter
     /// <summary>The number of rows that one step reads. It is small, so that the writer soon checks its time limit again.</summary>
     private const int StepRows = 200;
 
-    /// <summary>Without <see cref="HistoryOptions.Bytes"/>, the history may be as large as the rest of the file, or this large.</summary>
-    private const long LeastDefaultBytes = 1L << 30;
-
     /// <summary>
     /// For each collection, the number up to which all its versions are removed. It cannot be derived from where the history begins: a
     /// short disk or a damaged version moves that beginning, and leaves the rows before it.
     /// </summary>
     private readonly Dictionary<string, long> _searched = [];
+
+    /// <summary>
+    /// For each collection whose oldest versions must stay so that a deletion can be undone, the time until which they stay.
+    /// </summary>
+    private readonly Dictionary<string, long> _protectedUntil = [];
     private bool _isDue;
-    private SqliteStatement? _findFormer;
 
     /// <summary>Whether there may be something to trim.</summary>
     public bool IsDue => _isDue || Bytes > DiskLimit;
@@ -37,9 +38,6 @@ internal sealed partial class HistoryWriter
 
     private long DiskLimit => IsShort ? 0 : Room;
 
-    /// <summary>Writes the changed sizes, once per transaction.</summary>
-    public void WriteSizes() => _sizes.Write();
-
     /// <summary>Removes some of the versions that exceed the limits.</summary>
     /// <param name="now">
     /// The time by this node's clock. The log's time is used if it is earlier, so that nothing is removed too early.
@@ -47,20 +45,15 @@ internal sealed partial class HistoryWriter
     /// <param name="others">The number of bytes in the file that are not history.</param>
     public void Trim(long now, long others)
     {
-        RemoveMomentsBefore(Math.Min(now, removals.Hidden.Now) - (long)options.Keep.TotalMilliseconds);
-        if (RemoveForgotten() || RemoveUnreachable())
+        now = Math.Min(now, removals.Hidden.Now);
+        var (firstMoment, hasMoreMoments) = _moments.Trim(now - (long)options.Keep.TotalMilliseconds);
+        if (hasMoreMoments || RemoveForgotten() || RemoveUnreachable(firstMoment))
         {
             return;
         }
 
-        var configured = options.Bytes > 0 ? options.Bytes : Math.Max(others, LeastDefaultBytes);
-        _isDue = Bytes > Math.Min(DiskLimit, configured);
-        if (_isDue)
-        {
-            RemoveFromLargest();
-        }
-
-        WriteSizes();
+        _isDue = TrimToHardLimit() || TrimToDefaultLimit(now, Math.Max(others, options.LeastDefaultBytes));
+        _sizes.Write();
     }
 
     /// <summary>Removes versions until the history takes at most this many bytes, however long that takes.</summary>
@@ -68,17 +61,17 @@ internal sealed partial class HistoryWriter
     {
         while (Bytes > bytes)
         {
-            RemoveFromLargest();
+            RemoveOldestOf(_sizes.Largest);
         }
 
-        WriteSizes();
+        _sizes.Write();
     }
 
     /// <summary>Drops the history of a collection up to and including a damaged version.</summary>
     public void Drop(string collection, long through)
     {
         _sizes.BeginAt(collection, through + 1);
-        WriteSizes();
+        _sizes.Write();
     }
 
     /// <summary>Marks the former versions of a document as forgotten, so that nobody can read them.</summary>
@@ -86,14 +79,13 @@ internal sealed partial class HistoryWriter
     public void Forget(string collection, string id, ReadOnlySpan<byte> trail)
     {
         var last = VersionTrail.Last(trail);
-        if (last == 0 && FindDeleted(collection, id) is { } deleted)
+        if (last == 0 && FindLast(collection, id) is { } deleted)
         {
             last = deleted.Number;
-            rows.SetDeletedAt(last, time: 0);
+            rows.UnmarkLast(last);
         }
 
         MarkForgotten(last);
-        _isDue = true;
     }
 
     /// <summary>Marks a version, and with it all earlier ones of its document.</summary>
@@ -103,13 +95,9 @@ internal sealed partial class HistoryWriter
         if (number > 0)
         {
             connection.Execute("INSERT OR IGNORE INTO forgotten VALUES (@number)", new { number });
+            _isDue = true;
         }
     }
-
-    /// <summary>Keeps the last moment before the time, because a read of that time needs it.</summary>
-    private void RemoveMomentsBefore(long time) => connection.Execute(
-        "DELETE FROM moments WHERE idx < (SELECT idx FROM moments WHERE timestamp < @time ORDER BY timestamp DESC, idx DESC LIMIT 1)",
-        new { time });
 
     /// <summary>Removes some of the versions that are marked as forgotten. Returns false if there are none.</summary>
     private bool RemoveForgotten()
@@ -123,7 +111,7 @@ internal sealed partial class HistoryWriter
 
         connection.Execute("DELETE FROM forgotten WHERE number = @marked", new { marked });
         MarkForgotten(next);
-        WriteSizes();
+        _sizes.Write();
         return marked != 0;
     }
 
@@ -132,24 +120,23 @@ internal sealed partial class HistoryWriter
     /// </summary>
     private long RemoveAndFindPrevious(long number)
     {
-        _findFormer ??= connection.Prepare($"SELECT {DocumentRow.Header.Columns}, collection FROM versions WHERE number = ?1");
-        if (!_findFormer.Bind(1, number).Step())
+        if (FindFormer(number) is not var (version, collection))
         {
-            _findFormer.Reset();
             return 0;
         }
 
-        var version = DocumentRow.Header.Read(_findFormer);
-        var collection = _findFormer.Text(DocumentRow.Header.AppendedColumn);
-        _findFormer.Reset();
         Remove(number, collection, version.Bytes);
-        return VersionTrail.Last(version.Trail);
+        return VersionTrail.Last(version.Meta.Trail);
     }
 
     /// <summary>Removes some of the versions that ended before the first moment. Returns false if there are none.</summary>
-    private bool RemoveUnreachable()
+    private bool RemoveUnreachable(long firstMoment)
     {
-        var firstMoment = connection.QuerySingle<long>("SELECT ifnull(min(idx), 0) FROM moments");
+        if (_level >= ClusterLevel.Authors)
+        {
+            connection.Execute("DELETE FROM emptiers WHERE idx < @firstMoment", new { firstMoment });
+        }
+
         var versions = ReadOldest(from: 0, to: VersionTrail.FirstNumber(firstMoment));
         foreach (var version in versions)
         {
@@ -159,14 +146,63 @@ internal sealed partial class HistoryWriter
         return versions.Count > 0;
     }
 
-    /// <summary>Removes some of the oldest versions of the collection with the largest history.</summary>
-    private void RemoveFromLargest()
+    /// <summary>Takes one step toward the limits of the disk and the settings. Returns false if the history is within them.</summary>
+    private bool TrimToHardLimit()
     {
-        var collection = _sizes.Largest;
-        var versions = ReadOldest(from: _searched.GetValueOrDefault(collection) + 1, to: long.MaxValue);
+        if (Bytes <= Math.Min(DiskLimit, options.Bytes > 0 ? options.Bytes : long.MaxValue))
+        {
+            return false;
+        }
+
+        RemoveOldestOf(_sizes.Largest);
+        return true;
+    }
+
+    /// <summary>
+    /// Takes one step toward the default limit. That limit shrinks when documents are deleted, so it spares a collection whose oldest
+    /// versions were deleted lately, and does not count it against the others. Returns false if the history is within the limit.
+    /// </summary>
+    private bool TrimToDefaultLimit(long now, long limit)
+    {
+        if (options.Bytes > 0 || Bytes <= limit)
+        {
+            return false;
+        }
+
+        var (largest, total) = _sizes.Measure(isLeftOut: collection => _protectedUntil.GetValueOrDefault(collection) > now);
+        if (largest is null || total <= limit)
+        {
+            return false;
+        }
+
+        var undoTime = (long)options.UndoTime.TotalMilliseconds;
+        var versions = ReadOldestOf(largest);
+        var deletions = versions.FindAll(old => old.Collection == largest && old.DeletedAt + undoTime > now);
+        if (deletions.Count > 0)
+        {
+            _protectedUntil[largest] = deletions.Max(old => old.DeletedAt) + undoTime;
+        }
+        else
+        {
+            Remove(largest, versions);
+        }
+
+        return true;
+    }
+
+    private void RemoveOldestOf(string collection) => Remove(collection, ReadOldestOf(collection));
+
+    /// <summary>Reads the next versions that may belong to a collection, with those of others between them.</summary>
+    private List<OldVersion> ReadOldestOf(string collection) =>
+        ReadOldest(from: _searched.GetValueOrDefault(collection) + 1, to: long.MaxValue);
+
+    /// <param name="versions">The result of <see cref="ReadOldestOf"/>.</param>
+    private void Remove(string collection, List<OldVersion> versions)
+    {
         foreach (var version in versions.Where(version => version.Collection == collection))
         {
             Remove(version.Number, collection, version.Bytes);
+            _sizes.BeginAt(collection, VersionTrail.IndexOf(version.Number) + 1);
         }
 
         if (versions.Count == 0)
@@ -174,19 +210,35 @@ internal sealed partial class HistoryWriter
             _sizes.Clear(collection);
         }
 
-        var last = versions.Count == 0 ? 0 : versions[^1].Number;
-        _searched[collection] = last;
-        _sizes.BeginAt(collection, VersionTrail.IndexOf(last) + 1);
+        _searched[collection] = versions.Count == 0 ? 0 : versions[^1].Number;
     }
 
     /// <summary>Reads the first versions of all collections with numbers in a range.</summary>
-    private List<(long Number, string Collection, long Bytes)> ReadOldest(long from, long to) => connection.Query<(long, string, long)>(
-        "SELECT number, collection, length(body) FROM versions WHERE number >= @from AND number < @to ORDER BY number LIMIT @StepRows",
-        new { from, to, StepRows }).AsList();
+    private List<OldVersion> ReadOldest(long from, long to)
+    {
+        // A version whose collection was emptied has ended before the entry that replaced or removed its row.
+        var found = connection.Query<(long Number, string Collection, long Bytes, long? DeletedAt, long EndIndex, long EndedAt)>(
+            """
+            SELECT number, collection, length(body), deleted_at, until, ended_at FROM versions
+            WHERE number >= @from AND number < @to ORDER BY number LIMIT @StepRows
+            """,
+            new { from, to, StepRows });
+        var versions = new List<OldVersion>();
+        foreach (var row in found)
+        {
+            var wasEmptied = row.EndIndex < VersionTrail.IndexOf(row.Number);
+            versions.Add(new(row.Number, row.Collection, row.Bytes, DeletedAt: wasEmptied ? row.EndedAt : row.DeletedAt ?? 0));
+        }
+
+        return versions;
+    }
 
     private void Remove(long number, string collection, long bodyBytes)
     {
         rows.DeleteFormer(number);
-        _sizes.RemoveVersion(collection, bodyBytes, isRecent: VersionTrail.IndexOf(number) >= _lastMoment.Index);
+        _sizes.RemoveVersion(collection, bodyBytes, isRecent: VersionTrail.IndexOf(number) >= _moments.LastLastingIndex);
     }
+
+    /// <param name="DeletedAt">When its document was deleted, in Unix milliseconds; 0 if it was not.</param>
+    private readonly record struct OldVersion(long Number, string Collection, long Bytes, long DeletedAt);
 }

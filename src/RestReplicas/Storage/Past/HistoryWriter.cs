@@ -5,109 +5,146 @@ using RestReplicas.Storage.Rows;
 namespace RestReplicas.Storage.Past;
 
 /// <summary>
-/// Chooses the moments (the past states that can be read), and stores the versions of documents that existed at them (PROTOCOL.md, The
-/// past). Used inside transactions of the writer thread, from <see cref="ClusterLevel.History"/> on. All nodes have the same moments, but
-/// each trims its own history.
+/// Stores the versions of documents that existed at a moment (PROTOCOL.md, The past). Used inside transactions of the writer thread, from
+/// <see cref="ClusterLevel.History"/> on. All nodes have the same moments, but each trims its own history.
 /// </summary>
 internal sealed partial class HistoryWriter(
     SqliteConnection connection, HistoryOptions options, DocumentRow.Writer rows, RemovalTable removals)
 {
-    /// <summary>The milliseconds between regular moments.</summary>
-    private const long Interval = 10_000;
+    private readonly MomentTable _moments = new(connection, options.BriefMoments);
+    private readonly HistorySizes _sizes = new(connection);
+    private int _level;
+
+    /// <summary>The entry that is being applied.</summary>
+    private LogPoint _entry;
+    private ReadOnlyMemory<byte> _author;
 
     /// <summary>
-    /// A change of many documents has a moment of its own, unless the last moment is less than this many milliseconds old.
+    /// Whether that entry undoes an expiry if it writes an expired document. Of all selections, only a restore does that.
     /// </summary>
-    private const long ShortInterval = 1_000;
+    private bool _revives;
 
-    private readonly HistorySizes _sizes = new(connection);
-    private bool _isActive;
-    private (long Index, long Time) _lastMoment;
-
-    /// <summary>The number of the next version that the current entry ends.</summary>
+    /// <summary>The number of the next version that this entry ends.</summary>
     private long _nextNumber;
-    private SqliteStatement? _addMoment;
-    private SqliteStatement? _findDeleted;
+    private SqliteStatement? _findLast;
+    private SqliteStatement? _findFormer;
     private SqliteStatement? _findEmptying;
+
+    private bool IsActive => _level >= ClusterLevel.History;
+
+    /// <summary>Whether the history records how a document ended.</summary>
+    private bool RecordsEnds => _level >= ClusterLevel.ExactUndo;
 
     /// <summary>Loads the values from the file, also after a rollback.</summary>
     public void Load()
     {
-        _isActive = Schema.LevelOf(connection) >= ClusterLevel.History;
-        if (!_isActive)
+        _level = Schema.LevelOf(connection);
+        if (!IsActive)
         {
             return;
         }
 
-        _lastMoment = connection.QueryFirstOrDefault<(long, long)>("SELECT idx, timestamp FROM moments ORDER BY idx DESC LIMIT 1");
-        _sizes.Load(_lastMoment.Index);
+        _moments.Load(_level);
+        _sizes.Load(_moments.LastLastingIndex);
         _searched.Clear();
+        _protectedUntil.Clear();
         _isDue = true;
     }
 
-    /// <summary>Decides, before an entry is applied, whether the present state is a moment.</summary>
-    /// <param name="before">The timestamp of the previous entry.</param>
-    public void Begin(Entry entry, long before, IReadOnlyList<Change> changes)
+    /// <summary>Must be called before an entry is applied.</summary>
+    /// <inheritdoc cref="MomentTable.Begin"/>
+    public void Begin(Entry entry, long before, Command? command)
     {
+        _entry = new(entry.Index, entry.Timestamp);
+        _author = command?.Author ?? default;
+        _revives = command?.Kind == CommandKind.Selection;
         _nextNumber = VersionTrail.FirstNumber(entry.Index);
-        if (!_isActive || !FollowsMoment(entry, before, changes))
+        if (IsActive && _moments.Begin(entry, before, command))
         {
-            return;
+            _isDue = true;
         }
 
-        _addMoment ??= connection.Prepare("INSERT INTO moments (idx, term, timestamp) VALUES (?1, ?2, ?3)");
-        _addMoment.Bind(1, entry.Index).Bind(2, entry.Term.Value).Bind(3, before).Run();
-        _lastMoment = (entry.Index, before);
-        _sizes.Settle();
-        _isDue = true;
+        if (_moments.LastLastingIndex == entry.Index)
+        {
+            _sizes.Settle();
+        }
+    }
+
+    /// <summary>Writes what is written once per transaction.</summary>
+    public void Finish()
+    {
+        _moments.Write();
+        _sizes.Write();
     }
 
     /// <summary>Stores the version of a row that is about to be replaced. Returns the trail for the version that replaces it.</summary>
-    public byte[] KeepReplaced(string collection, in DocumentRow.Header row, Entry entry)
+    public ReadOnlySpan<byte> KeepReplaced(string collection, DocumentRow.Header row)
     {
-        if (!_isActive)
+        if (!IsActive)
         {
             return [];
         }
 
-        if (!Admit(collection, row, entry))
+        var metadata = row.Meta;
+        var end = EndOf(collection, row);
+        var hasExpired = HasExpired(metadata, end);
+        if (hasExpired && RecordsEnds && !_revives)
         {
-            return row.Trail;
+            MarkForgotten(VersionTrail.Last(metadata.Trail)); // an expired document has no past, and this is a new one
+            return [];
+        }
+
+        if (hasExpired || !ExistedAtMoment(row) || !Reserve(collection, row.Bytes))
+        {
+            return metadata.Trail;
         }
 
         var number = _nextNumber++;
-        rows.CopyToFormer(row.Number, number, EndOf(collection, row, entry), isDeleted: false);
-        return VersionTrail.Add(row.Trail, number);
+        rows.CopyToFormer(row.Number, number, metadata, end, isLast: false);
+        return VersionTrail.Add(metadata.Trail, number);
     }
 
-    /// <summary>
-    /// Stores the version of a row that is about to be removed. The last stored version is marked as that of a deleted document.
-    /// </summary>
-    public void KeepRemoved(string collection, in DocumentRow.Header row, Entry entry)
+    /// <summary>Stores the version of a row that is about to be removed, or else records the end on the previous version.</summary>
+    public void KeepRemoved(string collection, DocumentRow.Header row)
     {
-        if (!_isActive)
+        if (!IsActive)
         {
             return;
         }
 
-        var end = EndOf(collection, row, entry);
-        if (Admit(collection, row, entry))
+        var metadata = row.Meta;
+        var end = EndOf(collection, row);
+        var hasExpired = HasExpired(metadata, end);
+        if (!hasExpired && ExistedAtMoment(row) && Reserve(collection, row.Bytes))
         {
-            rows.CopyToFormer(row.Number, _nextNumber++, end, isDeleted: true);
+            var hasAuthor = end == _entry && !_author.IsEmpty; // an emptying stores its author once
+            metadata = hasAuthor ? metadata with { LastChange = end.Index, DeletedBy = _author.Span } : metadata;
+            rows.CopyToFormer(row.Number, _nextNumber++, metadata, end, isLast: true);
+            return;
         }
-        else if (VersionTrail.Last(row.Trail) is var previous and not 0)
+
+        if (FindFormer(VersionTrail.Last(metadata.Trail)) is not var (previous, _))
         {
-            rows.SetDeletedAt(previous, end.Time);
+            return;
         }
+
+        if (!RecordsEnds)
+        {
+            rows.SetFormerMetadata(previous.Number, previous.Meta, end.Time);
+            return;
+        }
+
+        var last = hasExpired ? new LogPoint(row.Version.Index, row.UpdatedAt) : end;
+        rows.SetFormerMetadata(previous.Number, previous.Meta with { LastChange = last.Index, HasExpired = hasExpired }, last.Time);
     }
 
     /// <summary>
     /// Stores the path of an index that is about to be deleted, as a document of an internal collection
     /// (<see cref="PastMoment.IndexesOf"/>).
     /// </summary>
-    public void KeepIndex(Change deletion, Entry entry)
+    public void KeepIndex(Change deletion)
     {
-        if (!_isActive)
+        if (!IsActive)
         {
             return;
         }
@@ -116,77 +153,75 @@ internal sealed partial class HistoryWriter(
             "SELECT number, term, updated_at, CAST(path AS BLOB) FROM indexes WHERE collection = @Collection AND name = @Id",
             new { deletion.Collection, deletion.Id });
         var collection = PastMoment.IndexesOf(deletion.Collection);
-        if (index.Path is null || index.Number >= _lastMoment.Index || !Reserve(collection, index.Path.Length, entry.Index))
+        if (index.Path is null || index.Number >= _moments.LastIndex || !Reserve(collection, index.Path.Length))
         {
             return;
         }
 
         var version = new Position(new Term(index.Term), index.Number);
-        var content = new DocumentRow.Content(collection, deletion.Id, version, index.UpdatedAt, index.Path, expiresAt: null);
-        rows.InsertFormer(_nextNumber++, content, new(entry.Index, entry.Timestamp));
+        rows.InsertFormer(_nextNumber++, collection, new ListedDocument(deletion.Id, version, index.UpdatedAt, index.Path), _entry);
     }
 
     /// <summary>Returns the trail for a new document. It is not empty if a deleted document with the same id has former versions.</summary>
     public byte[] LinkToDeleted(string collection, string id)
     {
-        if (!_isActive || FindDeleted(collection, id) is not { } deleted)
+        if (!IsActive || FindLast(collection, id) is not { } last)
         {
             return [];
         }
 
-        rows.SetDeletedAt(deleted.Number, time: 0);
-        return VersionTrail.Add(deleted.Trail, deleted.Number);
+        if (last.Meta.HasExpired && _revives)
+        {
+            rows.SetFormerMetadata(last.Number, last.Meta with { HasExpired = false }, deletedAt: 0);
+            return VersionTrail.Add(last.Meta.Trail, last.Number);
+        }
+
+        rows.UnmarkLast(last.Number);
+        if (last.Meta.HasExpired)
+        {
+            MarkForgotten(last.Number);
+            return [];
+        }
+
+        return VersionTrail.Add(last.Meta.Trail, last.Number);
     }
 
-    /// <summary>
-    /// Records that an entry emptied a collection. Its documents end with this entry, although their rows are removed later.
-    /// </summary>
-    public void Empty(string collection, Entry entry)
+    /// <summary>Records that a collection is emptied. Its documents end with this entry, although their rows are removed later.</summary>
+    public void Empty(string collection)
     {
-        if (_isActive)
+        if (!IsActive)
         {
-            connection.Execute(
-                "INSERT INTO emptied VALUES (@collection, @Index, @Timestamp)", new { collection, entry.Index, entry.Timestamp });
+            return;
+        }
+
+        connection.Execute("INSERT INTO emptied VALUES (@collection, @Index, @Time)", new { collection, _entry.Index, _entry.Time });
+        if (!_author.IsEmpty)
+        {
+            var author = Encoding.UTF8.GetString(_author.Span);
+            connection.Execute("INSERT INTO emptiers VALUES (@Index, @author)", new { _entry.Index, author });
         }
     }
 
     /// <summary>Records that all rows of an emptied collection were removed.</summary>
     public void FinishEmptying(string collection, long index)
     {
-        if (_isActive)
+        if (IsActive)
         {
             connection.Execute("DELETE FROM emptied WHERE collection = @collection AND idx <= @index", new { collection, index });
         }
     }
 
-    /// <summary>Returns whether the state before the entry becomes a moment.</summary>
-    private bool FollowsMoment(Entry entry, long before, IReadOnlyList<Change> changes)
-    {
-        if (_lastMoment == default || entry.Timestamp / Interval > before / Interval)
-        {
-            return true;
-        }
+    private bool ExistedAtMoment(in DocumentRow.Header row) => row.Version.Index < _moments.LastIndex;
 
-        var changesMany = changes is [Change.DeleteAll] or [not Change.RemoveHidden, _, ..];
-        return changesMany && entry.Timestamp - _lastMoment.Time >= ShortInterval;
-    }
+    /// <summary>Below <see cref="ClusterLevel.ExactUndo"/>, a version also counts as expired if its collection was emptied first.</summary>
+    private bool HasExpired(in DocumentRow.Metadata metadata, LogPoint end) => metadata.ExpiresAt <= (RecordsEnds ? end.Time : _entry.Time);
 
-    /// <summary>Returns true, and counts its size, if a version is to be stored: it existed at a moment, and has not expired.</summary>
-    private bool Admit(string collection, in DocumentRow.Header row, Entry entry)
-    {
-        var existedAtMoment = row.Version.Index < _lastMoment.Index;
-        var hasExpired = row.ExpiresAt <= entry.Timestamp;
-        return existedAtMoment && !hasExpired && Reserve(collection, row.Bytes, entry.Index);
-    }
-
-    /// <summary>
-    /// Counts the size of a new version. Returns false if no history is stored now: then it begins again after this entry.
-    /// </summary>
-    private bool Reserve(string collection, long bodyBytes, long index)
+    /// <summary>Counts the size of a new version. Returns false if no history is stored now: it then begins after this entry.</summary>
+    private bool Reserve(string collection, long bodyBytes)
     {
         if (IsShort || options.Keep <= TimeSpan.Zero)
         {
-            _sizes.BeginAt(collection, index + 1);
+            _sizes.BeginAt(collection, _entry.Index + 1);
             return false;
         }
 
@@ -194,25 +229,41 @@ internal sealed partial class HistoryWriter(
         return true;
     }
 
-    /// <summary>Returns the last version of a deleted document; null if none is stored.</summary>
-    private DocumentRow.Header? FindDeleted(string collection, string id)
+    /// <summary>Returns the last stored version of a document that is gone; null if there is none.</summary>
+    private DocumentRow.Header? FindLast(string collection, string id)
     {
-        _findDeleted ??= connection.Prepare(
+        _findLast ??= connection.Prepare(
             $"SELECT {DocumentRow.Header.Columns} FROM versions WHERE deleted_at IS NOT NULL AND collection = ?1 AND id = ?2");
-        return DocumentRow.Header.Find(_findDeleted.Bind(1, collection).Bind(2, id));
+        return DocumentRow.Header.Find(_findLast.Bind(1, collection).Bind(2, id));
+    }
+
+    /// <param name="number">0 for no version.</param>
+    private (DocumentRow.Header Row, string Collection)? FindFormer(long number)
+    {
+        if (number == 0)
+        {
+            return null;
+        }
+
+        _findFormer ??= connection.Prepare($"SELECT {DocumentRow.Header.Columns}, collection FROM versions WHERE number = ?1");
+        (DocumentRow.Header, string)? found = _findFormer.Bind(1, number).Step()
+            ? (new DocumentRow.Header(_findFormer), _findFormer.Text(DocumentRow.Header.FirstAppended))
+            : null;
+        _findFormer.Reset();
+        return found;
     }
 
     /// <summary>A version ends with the entry that changes its row, unless its collection was emptied before.</summary>
-    private DocumentRow.End EndOf(string collection, in DocumentRow.Header row, Entry entry)
+    private LogPoint EndOf(string collection, in DocumentRow.Header row)
     {
         if (!removals.Hidden.WasEmptied(collection, row.Version))
         {
-            return new(entry.Index, entry.Timestamp);
+            return _entry;
         }
 
         _findEmptying ??= connection.Prepare("SELECT idx, timestamp FROM emptied WHERE collection = ?1 AND idx > ?2 ORDER BY idx");
         _findEmptying.Bind(1, collection).Bind(2, row.Version.Index).Step();
-        var end = new DocumentRow.End(Index: _findEmptying.Long(0), Time: _findEmptying.Long(1));
+        var end = new LogPoint(Index: _findEmptying.Long(0), Time: _findEmptying.Long(1));
         _findEmptying.Reset();
         return end;
     }

@@ -14,25 +14,39 @@ public sealed record PastMoment(Position Before, long Time)
 
     /// <summary>Finds the last moment before a time or position. This node must have applied the entries up to there.</summary>
     /// <exception cref="HistoryGoneException">This node no longer stores that moment of the collection.</exception>
-    internal static PastMoment Find(SqliteConnection connection, PastBound at, string collection)
-    {
-        var first = connection.QuerySingle<long>(
-            "SELECT ifnull(max(first), 0) FROM histories WHERE collection IN (@collection, '')", new { collection });
-        var found = at.Position is { Index: var index }
-            ? Read(connection, "WHERE idx <= @index ORDER BY idx DESC", new { index })
-            : Read(connection, "WHERE timestamp < @Time ORDER BY timestamp DESC, idx DESC", new { at.Time });
-        if (found is null || found.Before.Index < first)
-        {
-            throw new HistoryGoneException(Read(connection, "WHERE idx >= @first ORDER BY idx", new { first }));
-        }
+    internal static PastMoment Find(SqliteConnection connection, PastBound at, string collection) =>
+        TryFind(connection, at, collection) ?? throw new HistoryGoneException(First(connection, collection));
 
-        return found;
+    /// <summary>Returns null if this node no longer stores the moment of the collection.</summary>
+    internal static PastMoment? TryFind(SqliteConnection connection, PastBound at, string collection)
+    {
+        var found = at.Position is { Index: var index }
+            ? ReadOfEachTable(connection, "WHERE idx <= @index ORDER BY idx DESC", new { index })
+            : ReadOfEachTable(connection, "WHERE timestamp < @Time ORDER BY timestamp DESC, idx DESC", new { at.Time });
+        var last = found.MaxBy(moment => moment.Before.Index);
+        return last?.Before.Index >= FirstIndex(connection, collection) ? last : null;
     }
 
-    private static PastMoment? Read(SqliteConnection connection, string which, object values) =>
-        connection.Query<(long Term, long Index, long Time)>($"SELECT term, idx, timestamp FROM moments {which} LIMIT 1", values)
-            .Select(row => new PastMoment(new Position(new Term(row.Term), row.Index), row.Time))
-            .FirstOrDefault();
+    private static PastMoment? First(SqliteConnection connection, string collection)
+    {
+        var first = Math.Max(FirstIndex(connection, collection), connection.QuerySingle<long>("SELECT ifnull(min(idx), 0) FROM moments"));
+        return ReadOfEachTable(connection, "WHERE idx >= @first ORDER BY idx", new { first }).MinBy(moment => moment.Before.Index);
+    }
+
+    /// <summary>Returns the index from which the history of a collection is complete.</summary>
+    private static long FirstIndex(SqliteConnection connection, string collection) => connection.QuerySingle<long>(
+        "SELECT ifnull(max(first), 0) FROM histories WHERE collection IN (@collection, '')", new { collection });
+
+    /// <summary>Returns the first moment that a condition and an order select, of the lasting moments and of the brief ones.</summary>
+    private static IEnumerable<PastMoment> ReadOfEachTable(SqliteConnection connection, string which, object values)
+    {
+        string[] tables = Schema.LevelOf(connection) >= ClusterLevel.ExactUndo ? ["moments", "brief_moments"] : ["moments"];
+        return
+            from table in tables
+            let query = $"SELECT term, idx, timestamp FROM {table} {which} LIMIT 1"
+            from row in connection.Query<(long Term, long Index, long Time)>(query, values)
+            select new PastMoment(new Position(new Term(row.Term), row.Index), row.Time);
+    }
 }
 
 /// <summary>This node no longer stores the requested moment.</summary>

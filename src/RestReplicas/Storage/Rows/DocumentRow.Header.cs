@@ -5,26 +5,33 @@ namespace RestReplicas.Storage.Rows;
 internal readonly partial struct DocumentRow
 {
     /// <summary>What a writer needs to know of a row. It is read without the body, and stays valid after its statement is reset.</summary>
-    /// <param name="Bytes">The size of the body.</param>
-    public readonly record struct Header(long Number, Position Version, UInt128 Hash, long? ExpiresAt, byte[] Trail, long Bytes)
+    public readonly struct Header(SqliteStatement row)
     {
-        /// <summary>The columns that <see cref="Read"/> needs, of <c>documents</c> or <c>versions</c>.</summary>
-        public const string Columns = "number, term, idx, hash, length(body)";
+        /// <summary>The columns that the constructor reads, of <c>documents</c> or <c>versions</c>.</summary>
+        public const string Columns = "number, term, idx, updated_at, hash, length(body)";
 
         /// <summary>The number of the first column that a query appends for its own use.</summary>
-        public const int AppendedColumn = 5;
+        public const int FirstAppended = 6;
 
-        public static Header Read(SqliteStatement row)
-        {
-            var version = new Position(new Term(row.Long(1)), row.Long(2));
-            var blob = row.Blob(3);
-            return new(row.Long(0), version, HashOf(blob), ExpiryOf(blob), TrailOf(blob).ToArray(), Bytes: row.Long(4));
-        }
+        private readonly byte[] _blob = row.Blob(4).ToArray();
+
+        public long Number { get; } = row.Long(0);
+
+        public Position Version { get; } = new(new Term(row.Long(1)), row.Long(2));
+
+        public long UpdatedAt { get; } = row.Long(3);
+
+        /// <summary>The size of the body.</summary>
+        public long Bytes { get; } = row.Long(5);
+
+        public Metadata Meta => Metadata.Parse(_blob);
+
+        public long? ExpiresAt => Meta.ExpiresAt;
 
         /// <summary>Runs a query for one row, and resets it. Returns null if there is no such row.</summary>
         public static Header? Find(SqliteStatement query)
         {
-            Header? found = query.Step() ? Read(query) : null;
+            Header? found = query.Step() ? new Header(query) : null;
             query.Reset();
             return found;
         }

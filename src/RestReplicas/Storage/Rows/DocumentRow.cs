@@ -11,18 +11,18 @@ namespace RestReplicas.Storage.Rows;
 internal readonly partial struct DocumentRow(SqliteStatement statement)
 {
     /// <summary>The columns of a row of <c>documents</c>.</summary>
-    public const string Present = $"{Shared}, FALSE, NULL, NULL";
+    public const string Present = $"{Shared}, FALSE, NULL, NULL, NULL";
 
     /// <summary>
     /// The columns of a row of <c>documents</c>, for reading the past: its version has ended if its collection was emptied.
     /// </summary>
-    public const string PresentWithEnd = $"{Shared}, FALSE, (SELECT idx {Emptying}), (SELECT timestamp {Emptying})";
+    public const string PresentWithEnd = $"{Shared}, FALSE, (SELECT idx {Emptying}), (SELECT timestamp {Emptying}), NULL";
 
     /// <summary>The columns of a row of <c>versions</c>.</summary>
-    public const string Former = $"{Shared}, TRUE, d.until, d.ended_at";
+    public const string Former = $"{Shared}, TRUE, d.until, d.ended_at, d.deleted_at";
 
     /// <summary>The number of the first column that a query appends for its own use.</summary>
-    public const int FirstAppended = (int)Column.EndedAt + 1;
+    public const int FirstAppended = (int)Column.DeletedAt + 1;
 
     private const string Shared = "d.number, d.id, d.term, d.idx, d.updated_at, d.hash, d.body";
     private const string Emptying = "FROM emptied WHERE collection = d.collection AND idx > d.idx ORDER BY idx LIMIT 1";
@@ -39,6 +39,7 @@ internal readonly partial struct DocumentRow(SqliteStatement statement)
         IsFormer,
         EndIndex,
         EndedAt,
+        DeletedAt,
     }
 
     /// <summary>The statement, for the columns that its query appends.</summary>
@@ -62,25 +63,40 @@ internal readonly partial struct DocumentRow(SqliteStatement statement)
 
     public ReadOnlySpan<byte> Body => statement.Blob((int)Column.Body);
 
-    /// <summary>The stored hash, which is what the row adds to the digest.</summary>
-    public UInt128 Hash => HashOf(HashBlob);
+    public Metadata Meta => Metadata.Parse(statement.Blob((int)Column.Hash));
 
-    /// <summary>When the document expires, in Unix milliseconds; null if never.</summary>
-    public long? ExpiresAt => ExpiryOf(HashBlob);
-
-    /// <summary>The links to the earlier versions (<see cref="VersionTrail"/>).</summary>
-    public ReadOnlySpan<byte> Trail => TrailOf(HashBlob);
-
-    /// <summary>When the version was replaced or removed, in Unix milliseconds; null if it was not.</summary>
-    public long? EndedAt => OptionalLong(Column.EndedAt);
-
-    private ReadOnlySpan<byte> HashBlob => statement.Blob((int)Column.Hash);
+    /// <summary>The entry that replaced or removed the version, or emptied its collection; null if there is none.</summary>
+    public LogPoint? End => OptionalLong(Column.EndIndex) is { } index ? new LogPoint(index, Long(Column.EndedAt)) : null;
 
     /// <summary>Returns whether this was the document's version just before the entry with this index was applied.</summary>
-    public bool ExistedBefore(long index)
+    public bool ExistedBefore(long index) => Long(Column.Index) < index && index <= (End?.Index ?? long.MaxValue);
+
+    /// <summary>Returns whether this is the last stored version of a document that has expired, and was not deleted before.</summary>
+    public bool EndsInExpiry(long now)
     {
-        var end = OptionalLong(Column.EndIndex) ?? long.MaxValue;
-        return Long(Column.Index) < index && index <= end;
+        var metadata = Meta;
+        if (!Address.IsFormer)
+        {
+            return metadata.ExpiresAt <= (End?.Time ?? now);
+        }
+
+        // Below ClusterLevel.ExactUndo, it was not recorded what became of later versions that were not stored.
+        var isUnknown = metadata.LastChange is null && OptionalLong(Column.DeletedAt) > Long(Column.EndedAt);
+        return isUnknown ? metadata.ExpiresAt <= now : metadata.HasExpired;
+    }
+
+    /// <summary>Returns the last change of the document. This must be its last stored version.</summary>
+    public LastChange ReadLastChange()
+    {
+        if (!Address.IsFormer)
+        {
+            var wasEmptied = End is { } emptying && !EndsInExpiry(emptying.Time);
+            return wasEmptied ? new(End!.Value.Index, End.Value.Time) : new(Version.Index, UpdatedAt);
+        }
+
+        var time = Long(Column.DeletedAt);
+        long? ownEnd = time == Long(Column.EndedAt) ? Long(Column.EndIndex) : null;
+        return new(Meta.LastChange ?? ownEnd, time);
     }
 
     /// <summary>
@@ -89,9 +105,8 @@ internal readonly partial struct DocumentRow(SqliteStatement statement)
     /// <param name="document">The result of <see cref="ToListed()"/>.</param>
     public void Verify(string collection, in ListedDocument document)
     {
-        var blob = HashBlob;
-        var computed = RowHash.OfDocument(collection, document.Id, document.Version, document.UpdatedAt, document.Body, ExpiryOf(blob));
-        if (computed == HashOf(blob))
+        var metadata = Meta;
+        if (RowHash.OfDocument(collection, document, metadata.ExpiresAt) == metadata.Hash)
         {
             return;
         }
@@ -108,11 +123,23 @@ internal readonly partial struct DocumentRow(SqliteStatement statement)
     public ListedDocument ToListed() => ToListed(Id);
 
     /// <param name="id">The id by which the row was found.</param>
-    public ListedDocument ToListed(string id) => new(id, Version, UpdatedAt, Body);
+    public ListedDocument ToListed(string id) => new(id, Version, UpdatedAt, Body) { Author = Meta.Author };
 
     /// <summary>Copies the document out of the row.</summary>
-    /// <param name="id">The document's id, which callers have already.</param>
-    public StoredDocument ToDocument(string id) => new(id, Version, UpdatedAt, Body.ToArray()) { ExpiresAt = ExpiresAt, Until = EndedAt };
+    /// <param name="document">The result of <see cref="ToListed()"/>.</param>
+    public StoredDocument ToDocument(in ListedDocument document)
+    {
+        var metadata = Meta;
+        return new(document.Id, document.Version, document.UpdatedAt, document.Body.ToArray())
+        {
+            ExpiresAt = metadata.ExpiresAt,
+            UpdatedBy = NameOf(metadata.Author),
+            End = End,
+            DeletedBy = NameOf(metadata.DeletedBy),
+        };
+    }
+
+    private static string? NameOf(ReadOnlySpan<byte> utf8) => utf8.IsEmpty ? null : Encoding.UTF8.GetString(utf8);
 
     private long Long(Column column) => statement.Long((int)column);
 

@@ -21,10 +21,11 @@ internal static class HashRebuilder
         if (level >= ClusterLevel.History)
         {
             // The rebuilt rows have no links to former versions.
-            connection.Execute(string.Concat(Schema.History.Select(table => $"DELETE FROM {table};")) + Schema.BeginHistory);
+            var tables = connection.Query<string>("SELECT name FROM sqlite_schema").Intersect(Schema.History);
+            connection.Execute(string.Concat(tables.Select(table => $"DELETE FROM {table};")) + Schema.BeginHistory);
         }
 
-        var digest = RebuildDocuments(connection, canExpire: level >= ClusterLevel.Expiry);
+        var digest = RebuildDocuments(connection, level);
         digest += DeleteDamagedRecords(connection);
         digest += RebuildIndexDefinitions(connection);
         foreach (var table in level >= ClusterLevel.KeysInMemory ? IdempotencyKeys.Tables : [])
@@ -41,8 +42,10 @@ internal static class HashRebuilder
     }
 
     /// <summary>Computes the hash of each document, and schedules its expiry again. Returns the sum of the hashes.</summary>
-    private static UInt128 RebuildDocuments(SqliteConnection connection, bool canExpire)
+    private static UInt128 RebuildDocuments(SqliteConnection connection, int level)
     {
+        var canExpire = level >= ClusterLevel.Expiry;
+        var hasAuthors = level >= ClusterLevel.Authors;
         if (canExpire)
         {
             connection.Execute("DELETE FROM removals WHERE at > 0");
@@ -57,15 +60,17 @@ internal static class HashRebuilder
         while (rows.Step())
         {
             var row = new DocumentRow(rows);
-            var expiresAt = canExpire ? row.ExpiresAt : null;
+            var expiresAt = canExpire ? row.Meta.ExpiresAt : null;
             var collection = StateTable.CollectionOf(row);
-            var content = new DocumentRow.Content(collection, row.Id, row.Version, row.UpdatedAt, row.Body.ToArray(), expiresAt);
-            writer.SetHash(row.Number, content.Hash, expiresAt);
-            sum += content.Hash;
+            var document = hasAuthors ? row.ToListed() : row.ToListed() with { Author = [] };
+            var metadata = DocumentRow.Writer.MetadataOf(collection, document, expiresAt);
+            sum += metadata.Hash;
             if (expiresAt is { } time)
             {
-                removals.Add(time, content.Collection, content.Id, content.Version.Index);
+                removals.Add(time, collection, document.Id, document.Version.Index);
             }
+
+            writer.SetMetadata(row.Number, metadata);
         }
 
         return sum;

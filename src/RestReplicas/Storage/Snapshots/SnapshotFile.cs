@@ -25,7 +25,55 @@ internal static class SnapshotFile
     });
 
     /// <summary>Copies a single state like <see cref="Copy"/>, but without the history, which can be larger than the documents.</summary>
-    public static void CopyWithoutHistory(SqliteConnection connection, string into, Action check)
+    public static void CopyWithoutHistory(SqliteConnection connection, string into, Action check) =>
+        CopyTables(connection, into, check, rowsOf: _ => "TRUE");
+
+    /// <summary>
+    /// Copies a single state for a backup: without the history, and without the log, because both may contain documents that were
+    /// forgotten. Below <see cref="ClusterLevel.Erasure"/>, backups keep their log.
+    /// </summary>
+    public static void CopyForBackup(SqliteConnection connection, string into, Action check)
+    {
+        if (Schema.LevelOf(connection) < ClusterLevel.Erasure)
+        {
+            CopyWithoutHistory(connection, into, check);
+            Strip(into);
+            return;
+        }
+
+        // The latest idempotency keys are only in the log, and so are the last configuration and timestamp.
+        const string LastSaved = "(SELECT ifnull(max(last), 0) FROM old.client_keys)";
+        CopyTables(connection, into, check, rowsOf: table => table switch
+        {
+            "log" => $"idx >= {LastSaved} OR kind = {(int)EntryKind.Configuration}",
+            "outcomes" => $"last >= {LastSaved}",
+            "erased" => "FALSE",
+            _ => "TRUE",
+        });
+        Strip(into);
+        DropLog(into);
+    }
+
+    /// <summary>Saves the idempotency keys that are only in the log, and removes all entries. Deleted data is overwritten.</summary>
+    private static void DropLog(string file)
+    {
+        using var connection = SqliteConnections.OpenScratch(file);
+        connection.Execute("PRAGMA secure_delete = ON");
+        using var transaction = connection.BeginTransaction();
+        var log = new LogTable(connection);
+        if (log.LastIndex > log.Base)
+        {
+            new StateMachine(connection).Keys.SaveThrough(log.LastIndex, log.LastIndex);
+            log.TrimThrough(log.LastIndex);
+        }
+
+        // Deleting rows one by one leaves copies of some in the table's first page. Without a condition, SQLite clears that page.
+        connection.Execute("DELETE FROM log; DELETE FROM outcomes");
+        transaction.Commit();
+    }
+
+    /// <param name="rowsOf">Returns the condition for the rows of a table that are copied.</param>
+    private static void CopyTables(SqliteConnection connection, string into, Action check, Func<string, string> rowsOf)
     {
         if (Schema.LevelOf(connection) < ClusterLevel.History)
         {
@@ -37,6 +85,7 @@ internal static class SnapshotFile
         using var copy = SqliteConnections.OpenScratch(into);
         copy.Execute("ATTACH @DataSource AS old", new { connection.DataSource });
         CopyHeader(connection, copy);
+        copy.Execute("PRAGMA main.secure_delete = ON"); // rows that move to another page must leave nothing behind
         RunChecked(copy, check, () =>
         {
             using var transaction = copy.BeginTransaction(deferred: true);
@@ -46,7 +95,7 @@ internal static class SnapshotFile
             var tables = schema.Where(part => part.Type == "table").Select(part => part.Name);
             foreach (var name in tables.Where(table => !Schema.History.Contains(table)))
             {
-                copy.Execute($"INSERT INTO main.{name} SELECT * FROM old.{name}");
+                copy.Execute($"INSERT INTO main.{name} SELECT * FROM old.{name} WHERE {rowsOf(name)}");
             }
 
             copy.Execute(Schema.BeginHistory);

@@ -22,6 +22,11 @@ public sealed partial class DocumentReader
     public (Position Applied, ListResult Result) List(ListQuery query, CancellationToken cancelled)
     {
         var (applied, at, result) = Execute(query, executor => executor.Read(), cancelled);
+        if (query.VersionsOf is not null && result is ListResult.Page page)
+        {
+            return (applied, page with { Items = Read((reader, _) => WithEmptiers(reader.Connection, page.Items)) });
+        }
+
         return (applied, result with { At = at });
     }
 
@@ -38,13 +43,13 @@ public sealed partial class DocumentReader
         {
             var comparesValues = query is not { Filters: [], Order.Paths: [] };
             var atLevel = comparesValues && reader.HasInstants ? query.WithInstants() : query;
-            var moment = query.At is { } at ? PastMoment.Find(reader.Connection, at, query.Collection) : null;
-            return (applied, moment, AvoidDamage(reader.Connection, atLevel, moment, execute, cancelled));
+            var past = PastView.Of(reader.Connection, query, directory.Hidden.Now);
+            return (applied, past?.Moment, AvoidDamage(reader.Connection, atLevel, past, execute, cancelled));
         });
 
     /// <summary>Executes a query, and again without each index that proves to be damaged.</summary>
     private T AvoidDamage<T>(
-        SqliteConnection connection, ListQuery query, PastMoment? moment, Func<ListExecutor, T> execute, CancellationToken cancelled)
+        SqliteConnection connection, ListQuery query, PastView? past, Func<ListExecutor, T> execute, CancellationToken cancelled)
     {
         var pageBytes = Math.Min(options.MaxPageBytes, query.Limits.PageBytes);
         var distrusted = new HashSet<long>();
@@ -52,7 +57,7 @@ public sealed partial class DocumentReader
         {
             try
             {
-                return execute(new ListExecutor(connection, query, moment, directory.Hidden, distrusted, pageBytes, cancelled));
+                return execute(new ListExecutor(connection, query, past, directory.Hidden, distrusted, pageBytes, cancelled));
             }
             catch (DamagedVersionException e)
             {

@@ -19,12 +19,28 @@ public sealed partial class DocumentReader
         return (applied, found.At!, found is ListResult.Page { Items: [var document] } ? document : null);
     }
 
-    /// <summary>Returns the time of a bound. For a position, that is the first millisecond after the last moment before it.</summary>
-    public long TimeOf(PastBound at) =>
-        at.Position is null ? at.Time : Read((reader, _) => PastMoment.Find(reader.Connection, at, collection: "").Time + 1);
+    /// <inheritdoc cref="PastMoment.Find"/>
+    /// <param name="collection">Empty for no collection in particular.</param>
+    public PastMoment FindMoment(string collection, PastBound at) =>
+        Read((reader, _) => PastMoment.Find(reader.Connection, at, collection));
 
-    /// <inheritdoc cref="HistoryReader.DeletedAt"/>
-    public long DeletedAt(string collection, string id) => Read((reader, _) => HistoryReader.DeletedAt(reader.Connection, collection, id));
+    /// <summary>Whether this node can read a collection at a moment.</summary>
+    public bool HasMoment(string collection, PastBound at) => Read((reader, _) =>
+        Schema.LevelOf(reader.Connection) >= ClusterLevel.History && PastMoment.TryFind(reader.Connection, at, collection) is not null);
+
+    /// <inheritdoc cref="HistoryStatus.Read"/>
+    public HistoryStatus ReadHistoryStatus(long since) =>
+        Read((reader, _) => HistoryStatus.Read(reader.Connection, since, lastEntry: directory.Hidden.Now));
+
+    /// <summary>Returns the time of a bound. For a position, that is the first millisecond after the last moment before it.</summary>
+    public long TimeOf(PastBound at) => at.Position is null ? at.Time : FindMoment(collection: "", at).Time + 1;
+
+    /// <summary>Returns the last change of a document that is gone; null if none of its versions is stored.</summary>
+    public LastChange? LastChangeOf(string collection, string id) => Read((reader, _) =>
+    {
+        using var history = new HistoryReader(reader.Connection, collection);
+        return history.FindLast(id)?.ReadLastChange();
+    });
 
     /// <summary>
     /// Returns the collections that had documents at a moment, ordered by name. A count is null if it is no longer known, or if counting
@@ -45,8 +61,9 @@ public sealed partial class DocumentReader
             }
 
             var query = ListAt(name, at, limits with { Documents = 1, Rows = Math.Max(1, rowsLeft) }) with { IsCounted = true };
+            var past = PastView.Of(reader.Connection, query, directory.Hidden.Now);
             var executor = new ListExecutor(
-                reader.Connection, query, moment, directory.Hidden, new HashSet<long>(), long.MaxValue, cancelled);
+                reader.Connection, query, past, directory.Hidden, new HashSet<long>(), long.MaxValue, cancelled);
             var page = (ListResult.Page)executor.Read();
             rowsLeft -= (int)page.Cost.Rows;
             if (page.Count is not { Documents: 0, IsExact: true })
@@ -58,21 +75,31 @@ public sealed partial class DocumentReader
         return (applied, moment, found);
     });
 
-    /// <summary>Returns the known names and paths of indexes that a collection had at a moment and does not have at present.</summary>
-    public IEnumerable<(string Name, string Path)> FormerIndexes(string collection, PastBound at)
+    /// <summary>
+    /// Returns the known indexes that a collection had at a moment and does not have at present. The id of each is its name, and its body
+    /// is its path.
+    /// </summary>
+    public IEnumerable<StoredDocument> FormerIndexes(string collection, PastBound at)
     {
         try
         {
             var present = Indexes(collection).Indexes.Select(index => index.Name).ToHashSet();
             var former = (ListResult.Page)List(ListAt(PastMoment.IndexesOf(collection), at, AllIndexes), CancellationToken.None).Result;
-            var missing = former.Items.Where(index => !present.Contains(index.Id));
-            return missing.Select(index => (index.Id, Encoding.UTF8.GetString(index.Body)));
+            return former.Items.Where(index => !present.Contains(index.Id));
         }
         catch (HistoryGoneException)
         {
             return [];
         }
     }
+
+    /// <summary>An emptying stores its author once, and not in each version that it ended.</summary>
+    private static List<StoredDocument> WithEmptiers(SqliteConnection connection, IReadOnlyList<StoredDocument> versions) =>
+    [
+        .. versions.Select(version => version is { DeletedBy: null, End.Index: var end }
+            ? version with { DeletedBy = HistoryReader.EmptierAt(connection, end) }
+            : version),
+    ];
 
     private static ListQuery ListAt(string collection, PastBound at, ListLimits limits) =>
         new(collection, Filters: [], new ListOrder([]), After: null) { At = at, Limits = limits };

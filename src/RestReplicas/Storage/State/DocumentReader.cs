@@ -20,6 +20,9 @@ public sealed partial class DocumentReader(DataDirectory directory, StorageOptio
     /// <summary>The timestamp of the last entry that readers see. The states of all earlier moments are final.</summary>
     public long Time => Read((reader, _) => HiddenDocuments.Read(reader.Connection).Now);
 
+    /// <inheritdoc cref="DataDirectory.LastErasure"/>
+    public long LastErasure => directory.LastErasure;
+
     public (Position Applied, StoredDocument? Document) Get(string collection, string id)
     {
         var state = directory.Cache.Current;
@@ -59,6 +62,12 @@ public sealed partial class DocumentReader(DataDirectory directory, StorageOptio
     /// <inheritdoc cref="DueRemovals.Read"/>
     public DueRemovals ReadDue(long now, DueRemovals? before, int most) =>
         Read((reader, _) => DueRemovals.Read(reader.Connection, now, before, most));
+
+    /// <inheritdoc cref="PositionReader.MayHaveTerm"/>
+    public bool MayHaveTerm(Term term) => Read((reader, _) => PositionReader.MayHaveTerm(reader.Connection, term));
+
+    /// <summary>Whether so many expired documents still have rows that counting documents takes long.</summary>
+    public bool HasManyExpired() => Read((reader, _) => directory.Hidden.HasManyExpired(reader.Connection));
 
     public PositionState StateOf(Position position) => ReadState(position).State;
 

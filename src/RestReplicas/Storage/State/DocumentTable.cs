@@ -1,6 +1,7 @@
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Hashes;
 using RestReplicas.Storage.Indexes;
+using RestReplicas.Storage.Log;
 using RestReplicas.Storage.Past;
 using RestReplicas.Storage.Rows;
 
@@ -17,7 +18,8 @@ internal sealed class DocumentTable(
     IndexContents indexes,
     RemovalTable removals,
     HistoryWriter history,
-    CollectionCounts counts)
+    CollectionCounts counts,
+    ErasureTable erasures)
 {
     private readonly RowNumberCache _rowNumbers = new();
     private readonly RowFinder _finder = RowFinder.Prepare(connection);
@@ -47,18 +49,18 @@ internal sealed class DocumentTable(
         found is { } row && !IsHidden(change, row) ? row.Version : null;
 
     /// <param name="found">The result of <see cref="Find(Change)"/> for the same document.</param>
-    public ChangeResult Apply(Change change, DocumentRow.Header? found, Entry entry)
+    public ChangeResult Apply(Change change, DocumentRow.Header? found, Entry entry, ReadOnlySpan<byte> author)
     {
         switch (change)
         {
             case Change.Put put when found is { } old:
-                Replace(put, old, entry);
+                Replace(put, old, NewVersion(put, entry, author));
                 return IsHidden(put, old) ? ChangeResult.Created : ChangeResult.Replaced;
             case Change.Put put:
-                Insert(put, entry);
+                Insert(put, NewVersion(put, entry, author));
                 return ChangeResult.Created;
             case Change.Delete when found is { } old:
-                history.KeepRemoved(change.Collection, old, entry);
+                history.KeepRemoved(change.Collection, old);
                 Remove(change, old);
                 return ChangeResult.Deleted;
             case Change.RemoveHidden { Id: "", Version.Index: var index }:
@@ -66,11 +68,11 @@ internal sealed class DocumentTable(
                 history.FinishEmptying(change.Collection, index);
                 return ChangeResult.Checked;
             case Change.RemoveHidden removal when found is { } old && old.Version == removal.Version && IsHidden(removal, old):
-                history.KeepRemoved(change.Collection, old, entry);
+                history.KeepRemoved(change.Collection, old);
                 Remove(removal, old);
                 return ChangeResult.Deleted;
             case Change.Forget:
-                return Forget(change, found);
+                return Forget(change, found, entry);
             case Change.Check or Change.RemoveHidden:
                 return ChangeResult.Checked;
             default:
@@ -84,12 +86,15 @@ internal sealed class DocumentTable(
         var stored = counts.Remove(collection);
         var expired = removals.Hidden.CountExpired(connection).GetValueOrDefault(collection);
         removals.Empty(collection, entry.Index);
-        history.Empty(collection, entry);
+        history.Empty(collection);
         return stored - expired;
     }
 
-    private static DocumentRow.Content ContentOf(Change.Put put, Entry entry) =>
-        new(put.Collection, put.Id, entry.Position, entry.Timestamp, put.Body, put.Expiry?.From(entry.Timestamp));
+    private static ListedDocument NewVersion(Change.Put put, Entry entry, ReadOnlySpan<byte> author) =>
+        new(put.Id, entry.Position, entry.Timestamp, put.Body.Span) { Author = author };
+
+    private static DocumentRow.Metadata MetadataOf(Change.Put put, in ListedDocument document) =>
+        DocumentRow.Writer.MetadataOf(put.Collection, document, put.Expiry?.From(document.UpdatedAt));
 
     private bool IsHidden(Change change, in DocumentRow.Header row) =>
         removals.Hidden.Contains(change.Collection, row.Version, row.ExpiresAt);
@@ -124,31 +129,29 @@ internal sealed class DocumentTable(
         }
     }
 
-    private void Replace(Change.Put put, in DocumentRow.Header old, Entry entry)
+    private void Replace(Change.Put put, DocumentRow.Header old, in ListedDocument document)
     {
-        var content = ContentOf(put, entry);
-        indexes.Replace(put.Collection, old.Number, content.ToListed());
-        var trail = history.KeepReplaced(put.Collection, old, entry);
-        rows.Replace(old.Number, content, trail);
-        digest.Remove(DigestTable.Documents, old.Number, old.Hash);
-        digest.Add(DigestTable.Documents, old.Number, content.Hash);
+        indexes.Replace(put.Collection, old.Number, document);
+        var metadata = MetadataOf(put, document) with { Trail = history.KeepReplaced(put.Collection, old) };
+        rows.Replace(old.Number, document, metadata);
+        digest.Remove(DigestTable.Documents, old.Number, old.Meta.Hash);
+        digest.Add(DigestTable.Documents, old.Number, metadata.Hash);
         CancelExpiry(put, old);
-        ScheduleExpiry(content);
+        ScheduleExpiry(put, metadata.ExpiresAt, document.Version);
         if (removals.Hidden.WasEmptied(put.Collection, old.Version))
         {
             counts.Add(put.Collection, 1);
         }
     }
 
-    private void Insert(Change.Put put, Entry entry)
+    private void Insert(Change.Put put, in ListedDocument document)
     {
-        var content = ContentOf(put, entry);
-        var trail = history.LinkToDeleted(put.Collection, put.Id);
-        var number = rows.Insert(content, trail);
-        digest.Add(DigestTable.Documents, number, content.Hash);
+        var metadata = MetadataOf(put, document) with { Trail = history.LinkToDeleted(put.Collection, put.Id) };
+        var number = rows.Insert(put.Collection, document, metadata);
+        digest.Add(DigestTable.Documents, number, metadata.Hash);
         _rowNumbers.Add(put.Collection, put.Id, number);
-        indexes.Insert(put.Collection, number, content.ToListed());
-        ScheduleExpiry(content);
+        indexes.Insert(put.Collection, number, document);
+        ScheduleExpiry(put, metadata.ExpiresAt, document.Version);
         counts.Add(put.Collection, 1);
     }
 
@@ -156,7 +159,7 @@ internal sealed class DocumentTable(
     {
         indexes.Delete(change.Collection, change.Id, old.Number);
         rows.Delete(old.Number);
-        digest.Remove(DigestTable.Documents, old.Number, old.Hash);
+        digest.Remove(DigestTable.Documents, old.Number, old.Meta.Hash);
         CancelExpiry(change, old);
         if (!removals.Hidden.WasEmptied(change.Collection, old.Version))
         {
@@ -165,9 +168,10 @@ internal sealed class DocumentTable(
     }
 
     /// <summary>Removes the former versions of a document. A hidden document is a former version, too.</summary>
-    private ChangeResult Forget(Change change, DocumentRow.Header? found)
+    private ChangeResult Forget(Change change, DocumentRow.Header? found, Entry entry)
     {
-        history.Forget(change.Collection, change.Id, found?.Trail);
+        history.Forget(change.Collection, change.Id, found.HasValue ? found.Value.Meta.Trail : []);
+        erasures.Add(change.Collection, change.Id, before: VisibleVersion(change, found)?.Index ?? entry.Index, entry.Index);
         if (found is not { } row)
         {
             return ChangeResult.Checked;
@@ -179,15 +183,15 @@ internal sealed class DocumentTable(
             return ChangeResult.Deleted;
         }
 
-        rows.SetHash(row.Number, row.Hash, row.ExpiresAt); // without its trail
+        rows.SetMetadata(row.Number, row.Meta with { Trail = [] });
         return ChangeResult.Checked;
     }
 
-    private void ScheduleExpiry(in DocumentRow.Content content)
+    private void ScheduleExpiry(Change change, long? expiresAt, Position version)
     {
-        if (content.ExpiresAt is { } time)
+        if (expiresAt is { } time)
         {
-            removals.Add(time, content.Collection, content.Id, content.Version.Index);
+            removals.Add(time, change.Collection, change.Id, version.Index);
         }
     }
 

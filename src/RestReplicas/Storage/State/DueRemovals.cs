@@ -9,6 +9,9 @@ namespace RestReplicas.Storage.State;
 /// <param name="Next">When the next removal is due, in Unix milliseconds, perhaps in the past; null if there is nothing to remove.</param>
 public sealed record DueRemovals(IReadOnlyList<Change.RemoveHidden> Due, Change.RemoveHidden? Emptied, long? Next)
 {
+    /// <summary>Who emptied the collection; null if that is unknown, or if the documents have expired.</summary>
+    public string? Author { get; private init; }
+
     /// <summary>Returns the documents of an emptied collection, or else those that had expired at <paramref name="now"/>.</summary>
     /// <param name="before">The previous result, if all its documents have been removed; otherwise null.</param>
     internal static DueRemovals Read(SqliteConnection connection, long now, DueRemovals? before, int most)
@@ -34,7 +37,20 @@ public sealed record DueRemovals(IReadOnlyList<Change.RemoveHidden> Due, Change.
             WHERE collection = @collection AND id > @after AND idx < @index ORDER BY id LIMIT @most
             """,
             new { collection, after, index, most });
-        return new(due is [] ? [marker] : due, marker, Next: 0);
+        return new(due is [] ? [marker] : due, marker, Next: 0) { Author = ReadAuthor(connection, collection) };
+    }
+
+    /// <summary>The rows of several emptyings are removed together, so they have an author only if all emptyings have the same.</summary>
+    private static string? ReadAuthor(SqliteConnection connection, string collection)
+    {
+        if (Schema.LevelOf(connection) < ClusterLevel.Authors)
+        {
+            return null;
+        }
+
+        var authors = connection.Query<string?>(
+            "SELECT DISTINCT author FROM emptied LEFT JOIN emptiers USING (idx) WHERE collection = @collection", new { collection });
+        return authors.AsList() is [var only] ? only : null;
     }
 
     private static DueRemovals ReadExpired(SqliteConnection connection, long now, int most)

@@ -59,8 +59,9 @@ internal sealed class ReadConnection(string file) : IDisposable
                 return (applied, null);
             }
 
-            row.Verify(collection, row.ToListed(id));
-            return (applied, row.ToDocument(id));
+            var document = row.ToListed(id);
+            row.Verify(collection, document);
+            return (applied, row.ToDocument(document));
         }
         finally
         {

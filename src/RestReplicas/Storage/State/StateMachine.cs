@@ -31,9 +31,10 @@ internal sealed class StateMachine
         Indexes = new(connection);
         _removals = new(connection);
         _counts = new(connection);
+        Erasures = new(connection);
         var rows = new DocumentRow.Writer(connection);
         History = new(connection, history ?? new HistoryOptions(), rows, _removals);
-        _documents = new(connection, rows, _digest, Indexes, _removals, History, _counts);
+        _documents = new(connection, rows, _digest, Indexes, _removals, History, _counts, Erasures);
         _indexes = new(connection, _digest, Indexes);
         Keys = new(connection, _digest);
         _outcomes = connection.Prepare("INSERT INTO outcomes (last, first, outcomes) VALUES (?1, ?2, ?3)");
@@ -65,6 +66,8 @@ internal sealed class StateMachine
 
     public HistoryWriter History { get; }
 
+    public ErasureTable Erasures { get; }
+
     /// <summary>Tells the state check about every change.</summary>
     public void Attach(RowChanges changes) => _digest.Changes = changes;
 
@@ -92,7 +95,7 @@ internal sealed class StateMachine
         }
 
         var command = entry.Kind == EntryKind.Command ? CommandCodec.Decode(entry.Payload) : null;
-        History.Begin(entry, before, command?.Changes ?? []);
+        History.Begin(entry, before, command);
         var (outcome, encoded) = entry.Kind switch
         {
             EntryKind.Noop or EntryKind.Configuration => default,
@@ -109,7 +112,7 @@ internal sealed class StateMachine
     public void Finish()
     {
         _counts.Write();
-        History.WriteSizes();
+        History.Finish();
         Keys.Write(LastIndex);
         _outcomeRow.Write(_outcomes, LastIndex);
         _position.Bind(1, LastIndex).Bind(2, Last.Term.Value).Bind(3, _digest.Sum).Run();
@@ -126,6 +129,7 @@ internal sealed class StateMachine
         _counts.Discard();
         _removals.Load();
         History.Load();
+        Erasures.Load();
         Keys.Reload(LastIndex);
         Indexes.Reset();
     }
@@ -144,6 +148,7 @@ internal sealed class StateMachine
             }
 
             History.Load();
+            Erasures.Load();
             Indexes.Reset();
         }
     }
@@ -151,7 +156,7 @@ internal sealed class StateMachine
     private (Outcome Outcome, ReadOnlyMemory<byte> Encoded) Apply(Command command, Entry entry)
     {
         var known = Keys.Find(command.Key, entry.Timestamp);
-        var outcome = known ?? Apply(command.Changes, entry);
+        var outcome = known ?? ApplyChanges(command, entry);
         var encoded = OutcomeCodec.Encode(outcome);
         if (command.Key is { } key && IdempotencyKeys.IsFirst(outcome))
         {
@@ -161,17 +166,17 @@ internal sealed class StateMachine
         return (outcome, encoded);
     }
 
-    private Outcome Apply(IReadOnlyList<Change> changes, Entry entry) => changes switch
+    private Outcome ApplyChanges(Command command, Entry entry) => command.Changes switch
     {
-        [Change.PutIndex] => _indexes.Apply(changes[0], entry),
-        [Change.DeleteIndex] => DeleteIndex(changes[0], entry),
+        [Change.PutIndex put] => _indexes.Apply(put, entry),
+        [Change.DeleteIndex deletion] => DeleteIndex(deletion, entry),
         [Change.DeleteAll empty] => Empty(empty, entry),
-        _ => ApplyDocuments(changes, entry),
+        _ => ApplyDocuments(command.Changes, entry, command.Author.Span),
     };
 
     private Outcome DeleteIndex(Change change, Entry entry)
     {
-        History.KeepIndex(change, entry);
+        History.KeepIndex(change);
         return _indexes.Apply(change, entry);
     }
 
@@ -187,7 +192,7 @@ internal sealed class StateMachine
     }
 
     /// <summary>Applies all changes or none: every change is checked before the first one is applied.</summary>
-    private Outcome ApplyDocuments(IReadOnlyList<Change> changes, Entry entry)
+    private Outcome ApplyDocuments(IReadOnlyList<Change> changes, Entry entry, ReadOnlySpan<byte> author)
     {
         var found = new DocumentRow.Header?[changes.Count];
         for (var i = 0; i < found.Length; i++)
@@ -205,7 +210,7 @@ internal sealed class StateMachine
         for (var i = 0; i < results.Length; i++)
         {
             var change = changes[i];
-            results[i] = _documents.Apply(change, found[i], entry);
+            results[i] = _documents.Apply(change, found[i], entry, author);
             ids[i] = change.Id;
             _changed.Add((change.Collection, change.Id));
         }

@@ -37,7 +37,7 @@ internal sealed record StateTable(string Rows, string Number, Func<SqliteStateme
     {
         var row = new DocumentRow(statement);
         row.Verify(CollectionOf(row), row.ToListed());
-        return new(row.Number, row.Hash, row.Body.Length);
+        return new(row.Number, row.Meta.Hash, row.Body.Length);
     }
 
     private static CheckedRow CheckKey(SqliteStatement statement)

@@ -55,7 +55,7 @@ public sealed class ExpiryTests : FolderTest, IAsyncLifetime
     [InlineData("tomorrow", "12h")]
     [InlineData("2026-12-31", "without a time")]
     [InlineData("2026-13-01T00:00:00Z", "valid time")]
-    [InlineData("2026-12-31T12:00:00 01:00", "%2B")]
+    [InlineData("12 h", "a space")]
     public async Task What_is_neither_is_refused_with_what_is_wrong_with_it(string text, string fault)
     {
         var refused = (await _node.Put($"/v1/a/a?expires={text}", "{}")).IsProblem(400, "invalid-request").Names(fault);

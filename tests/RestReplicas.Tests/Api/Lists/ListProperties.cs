@@ -185,7 +185,7 @@ public class ListProperties
             tried =>
             {
                 var found = documents.Where(d => tried.filters.All(f => hasInstants
-                    ? NaiveList.HoldsWithMoments(d.Body, f.Path, f.Relation, f.Value)
+                    ? NaiveList.HoldsWithInstants(d.Body, f.Path, f.Relation, f.Value)
                     : NaiveList.Holds(d.Body, f.Path, f.Relation, f.Value))).Select(d => (d.Id, Body: hasInstants ? NaiveList.Instants(d.Body) : d.Body)).ToList();
                 found.Sort((a, b) => NaiveList.Compare(a, b, tried.sort));
                 Assert.Equal(found.Select(d => d.Id), Walk(world, tried.filters, tried.sort, tried.limits));

@@ -4,12 +4,12 @@ namespace RestReplicas.Tests.Api.Lists;
 internal static partial class NaiveList
 {
     /// <summary>The same in a cluster that compares times as instants.</summary>
-    public static bool HoldsWithMoments(string document, string path, string relation, string value)
+    public static bool HoldsWithInstants(string document, string path, string relation, string value)
     {
         var instants = string.Join(',', value.Split(',').Select(Instant));
         return relation switch
         {
-            _ when path.StartsWith('[') => path[1..^1].Split(',').Any(one => HoldsWithMoments(document, one, relation, value)),
+            _ when path.StartsWith('[') => path[1..^1].Split(',').Any(one => HoldsWithInstants(document, one, relation, value)),
             "eq" or "ne" or "in" => Holds(Instants(document), path, relation, instants),
             "contains" when At(document, path) is { ValueKind: JsonValueKind.Array } => Holds(Instants(document), path, relation, instants),
             "gt" or "gte" or "lt" or "lte" when instants != value => Holds(Instants(document), path, relation, instants),

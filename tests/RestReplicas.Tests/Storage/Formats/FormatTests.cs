@@ -37,6 +37,10 @@ public sealed class FormatTests : FolderTest
         Write(connection => Schema.Raise(connection, ClusterLevel.Newest));
         await Check(expected.RootElement, level);
         Assert.Equal(5 + ClusterLevel.Newest, Format());
+
+        Write(connection => Schema.Raise(connection, ClusterLevel.Unfinished));
+        await Check(expected.RootElement, level);
+        Assert.Equal(5 + ClusterLevel.Unfinished, Format());
     }
 
     /// <summary>The file is the snapshot that a learner of that version was sent: a backup is made in the same way.</summary>

@@ -56,7 +56,8 @@ internal sealed class DocumentSample(IReadOnlyList<StoredDocument> documents)
     private static List<byte[]> KeysOf(StoredDocument document, MemberPath path) =>
         path.Names.Count == 0 ? [View(document).KeyAt(path)] : View(document).KeysAt(path);
 
-    private static ListedDocument View(StoredDocument document) => new(document.Id, document.Version, document.UpdatedAt, document.Body);
+    private static ListedDocument View(StoredDocument document) =>
+        new(document.Id, document.Version, document.UpdatedAt, document.Body) { Author = Encoding.UTF8.GetBytes(document.UpdatedBy ?? "") };
 
     private static HashSet<MemberPath> FindPaths(IReadOnlyList<StoredDocument> documents)
     {

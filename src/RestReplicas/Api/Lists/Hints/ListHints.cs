@@ -53,12 +53,12 @@ internal static partial class ListHints
         {
             for (var filter = given.Filter; filter is not null; filter = filter.Or)
             {
-                if (!filter.HoldsWithoutMember || patch?.Sets(filter.Path.Names[0]) == true)
+                if (!filter.HoldsWithoutMember || (filter.Path.Names is [var member, ..] && patch?.Sets(member) == true))
                 {
                     continue;
                 }
 
-                var path = MemberPath.Of(filter.Path.Names);
+                var path = filter.Path.Names.Count == 0 ? filter.Path : MemberPath.Of(filter.Path.Names);
                 var having = list.Query with
                 {
                     Filters = [Filter.Parse($"{path.Text}[exists]", "true", out _)!],

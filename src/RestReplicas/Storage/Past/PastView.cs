@@ -1,0 +1,48 @@
+using RestReplicas.Storage.Rows;
+
+namespace RestReplicas.Storage.Past;
+
+/// <summary>Decides which stored versions a read of the past shows.</summary>
+/// <param name="Moment">The moment that is read; null to read all versions of a document.</param>
+/// <param name="Now">The timestamp of the last applied entry.</param>
+/// <param name="Expiry">Which versions are hidden because of an expiry.</param>
+internal sealed record PastView(PastMoment? Moment, long Now, ExpiryRule Expiry)
+{
+    /// <summary>Returns the view for a query; null if it reads only present documents.</summary>
+    /// <exception cref="HistoryGoneException">The query is for a moment that is no longer stored.</exception>
+    public static PastView? Of(SqliteConnection connection, ListQuery query, long now)
+    {
+        if (query is { At: null, VersionsOf: null })
+        {
+            return null;
+        }
+
+        var moment = query.At is { } at ? PastMoment.Find(connection, at, query.Collection) : null;
+        if (Schema.LevelOf(connection) < ClusterLevel.ExactUndo)
+        {
+            return new(moment, now, ExpiryRule.HideExpiredVersions);
+        }
+
+        return new(moment, now, query.IncludesExpired ? ExpiryRule.HideNothing : ExpiryRule.HideExpiredDocuments);
+    }
+
+    /// <summary>Whether a version and all earlier ones of its document are hidden.</summary>
+    public bool HidesDocument(DocumentRow row) => Expiry == ExpiryRule.HideExpiredDocuments && row.EndsInExpiry(Now);
+
+    public bool Shows(DocumentRow row)
+    {
+        var isHidden = Expiry == ExpiryRule.HideExpiredVersions ? row.Meta.ExpiresAt <= Now : HidesDocument(row);
+        return !isHidden && (Moment is null || row.ExistedBefore(Moment.Before.Index));
+    }
+}
+
+internal enum ExpiryRule
+{
+    /// <summary>Below <see cref="ClusterLevel.ExactUndo"/>: each version whose own expiry time has passed.</summary>
+    HideExpiredVersions,
+
+    /// <summary>All versions of a document that has expired. The expiry time of a replaced or deleted version hides nothing.</summary>
+    HideExpiredDocuments,
+
+    HideNothing,
+}

@@ -1,0 +1,179 @@
+using System.Buffers.Binary;
+using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Hashes;
+
+namespace RestReplicas.Storage.Rows;
+
+internal readonly partial struct DocumentRow
+{
+    /// <summary>
+    /// The blob in the column <c>hash</c>. It holds all that later levels added to a row, because SQLite reads a whole STRICT table to add
+    /// a column. Numbers are big-endian.
+    /// <code>
+    /// plain form:     hash (16), expiry time (8; 0 for none), trail. Without an expiry time and a trail, only the hash.
+    /// extended form:  hash (16), flags (1), the parts that the flags name, trail.
+    /// </code>
+    /// The first flag is always set, which no time does. The extended form is written only for an author or a deletion, from
+    /// <see cref="ClusterLevel.Authors"/> on.
+    /// </summary>
+    public readonly ref struct Metadata
+    {
+        private const int PlainLength = HashColumn.Size + sizeof(long);
+
+        /// <summary>The parts follow in this order. A name is its length (1) and its UTF-8.</summary>
+        [Flags]
+        private enum Parts : byte
+        {
+            Extended = 0x80,
+            Expiry = 1,
+            Author = 2,
+
+            /// <summary>The index of the last change (8), and the name of its author.</summary>
+            LastChange = 4,
+
+            /// <summary>Has no bytes.</summary>
+            Expired = 8,
+        }
+
+        /// <summary>
+        /// The stored hash, which is what the row adds to the digest. Zero, which matches no row, if the blob is malformed.
+        /// </summary>
+        public UInt128 Hash { get; init; }
+
+        /// <summary>When the version expires, in Unix milliseconds; null if never.</summary>
+        public long? ExpiresAt { get; init; }
+
+        /// <summary>Who wrote the version, in UTF-8; empty if that is unknown.</summary>
+        public ReadOnlySpan<byte> Author { get; init; }
+
+        /// <summary>The links to the earlier versions (<see cref="VersionTrail"/>).</summary>
+        public ReadOnlySpan<byte> Trail { get; init; }
+
+        /// <summary>
+        /// On the last stored version of a document that is gone: the index of the entry that deleted it, or that wrote the version that
+        /// expired. Null if there is no more to say than that the entry that ended this version deleted the document.
+        /// </summary>
+        public long? LastChange { get; init; }
+
+        /// <summary>With <see cref="LastChange"/>: whether the document has expired, and was not deleted.</summary>
+        public bool HasExpired { get; init; }
+
+        /// <summary>With <see cref="LastChange"/>: who deleted this version, in UTF-8; empty if that is unknown.</summary>
+        public ReadOnlySpan<byte> DeletedBy { get; init; }
+
+        public static Metadata Parse(ReadOnlySpan<byte> blob)
+        {
+            if (blob.Length <= HashColumn.Size)
+            {
+                return new() { Hash = HashColumn.Decode(blob) };
+            }
+
+            try
+            {
+                return ((Parts)blob[HashColumn.Size]).HasFlag(Parts.Extended) ? ParseExtended(blob) : ParsePlain(blob);
+            }
+            catch (Exception e) when (e is ArgumentOutOfRangeException or IndexOutOfRangeException)
+            {
+                return default;
+            }
+        }
+
+        public SqliteStatement BindTo(SqliteStatement statement, int at)
+        {
+            Span<byte> blob = stackalloc byte[PlainLength + sizeof(long) + 3 + Author.Length + DeletedBy.Length + Trail.Length];
+            BinaryPrimitives.WriteUInt128BigEndian(blob, Hash);
+            var rest = blob[HashColumn.Size..];
+            if (!Author.IsEmpty || LastChange is not null)
+            {
+                rest = WriteParts(rest);
+            }
+            else if (ExpiresAt is not null || !Trail.IsEmpty)
+            {
+                rest = Write(rest, ExpiresAt ?? 0);
+            }
+
+            Trail.CopyTo(rest);
+            return statement.Bind(at, blob[..(blob.Length - rest.Length + Trail.Length)]);
+        }
+
+        private static Metadata ParsePlain(ReadOnlySpan<byte> blob)
+        {
+            var time = BinaryPrimitives.ReadInt64BigEndian(blob[HashColumn.Size..]);
+            var trail = blob[PlainLength..];
+            long? expiresAt = time == 0 && !trail.IsEmpty ? null : time;
+            return new() { Hash = HashColumn.Decode(blob[..HashColumn.Size]), ExpiresAt = expiresAt, Trail = trail };
+        }
+
+        private static Metadata ParseExtended(ReadOnlySpan<byte> blob)
+        {
+            var parts = (Parts)blob[HashColumn.Size];
+            var rest = blob[(HashColumn.Size + 1)..];
+
+            // The parts are read in the order of these lines.
+            return new()
+            {
+                Hash = HashColumn.Decode(blob[..HashColumn.Size]),
+                ExpiresAt = parts.HasFlag(Parts.Expiry) ? ReadNumber(ref rest) : null,
+                Author = parts.HasFlag(Parts.Author) ? ReadName(ref rest) : [],
+                LastChange = parts.HasFlag(Parts.LastChange) ? ReadNumber(ref rest) : null,
+                DeletedBy = parts.HasFlag(Parts.LastChange) ? ReadName(ref rest) : [],
+                HasExpired = parts.HasFlag(Parts.Expired),
+                Trail = rest,
+            };
+        }
+
+        private static long ReadNumber(scoped ref ReadOnlySpan<byte> rest)
+        {
+            var number = BinaryPrimitives.ReadInt64BigEndian(rest);
+            rest = rest[sizeof(long)..];
+            return number;
+        }
+
+        private static ReadOnlySpan<byte> ReadName(scoped ref ReadOnlySpan<byte> rest)
+        {
+            var name = rest.Slice(1, rest[0]);
+            rest = rest[(1 + name.Length)..];
+            return name;
+        }
+
+        private static Span<byte> Write(Span<byte> rest, long number)
+        {
+            BinaryPrimitives.WriteInt64BigEndian(rest, number);
+            return rest[sizeof(long)..];
+        }
+
+        private static Span<byte> Write(Span<byte> rest, scoped ReadOnlySpan<byte> name)
+        {
+            rest[0] = checked((byte)name.Length);
+            name.CopyTo(rest[1..]);
+            return rest[(1 + name.Length)..];
+        }
+
+        /// <summary>Writes the flags and their parts. Returns the space after them.</summary>
+        private Span<byte> WriteParts(Span<byte> into)
+        {
+            var parts = HasExpired ? Parts.Extended | Parts.Expired : Parts.Extended;
+            var rest = into[1..];
+            if (ExpiresAt is { } time)
+            {
+                parts |= Parts.Expiry;
+                rest = Write(rest, time);
+            }
+
+            if (!Author.IsEmpty)
+            {
+                parts |= Parts.Author;
+                rest = Write(rest, Author);
+            }
+
+            if (LastChange is { } index)
+            {
+                parts |= Parts.LastChange;
+                rest = Write(Write(rest, index), DeletedBy);
+            }
+
+            into[0] = (byte)parts;
+            return rest;
+        }
+    }
+}

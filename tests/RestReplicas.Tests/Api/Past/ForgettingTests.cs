@@ -1,0 +1,95 @@
+using RestReplicas.Storage;
+
+namespace RestReplicas.Tests.Api.Past;
+
+public sealed class ForgettingTests
+{
+    private const string Name = "Madeupname";
+    private const string Feed = "/v1/guests/_changes?since=0&include=document";
+
+    [Fact]
+    public async Task No_answer_of_any_node_has_a_person_who_was_deleted_and_forgotten()
+    {
+        await using var cluster = await PastRequests.StartExact(3);
+        var leader = await cluster.Leader();
+        var follower = await cluster.Follower();
+        var since = (await leader.Put("/v1/guests/other", """{"name":"Stays"}""")).Is(201)["Replica-Position"];
+        await follower.CatchesUpWith(leader);
+        using var listening = await follower.Open("/v1/_changes", ("Accept", "text/event-stream")); // so that changes stay in memory
+        (await leader.Put("/v1/guests/g", $$"""{"name":"{{Name}}"}""")).Is(201);
+        var deleted = (await leader.Send("DELETE", "/v1/guests/g")).Is(204)["Replica-Position"];
+        string[] urls = [Feed, $"/v1/_changes?since={since}&include=document", "/v1/guests/g/_versions", $"/v1/guests?.at={deleted}"];
+        await follower.CatchesUpWith(leader);
+        foreach (var url in urls)
+        {
+            Assert.Contains(Name, (await follower.Get(url)).Is(200).Text, StringComparison.Ordinal);
+        }
+
+        (await leader.Send("DELETE", "/v1/guests/g/_versions")).Is(204);
+
+        foreach (var node in cluster.Nodes)
+        {
+            await node.CatchesUpWith(leader);
+            foreach (var url in urls)
+            {
+                Assert.DoesNotContain(Name, (await node.Get(url)).Is(200).Text, StringComparison.Ordinal);
+            }
+        }
+
+        var name = follower.Name;
+        await cluster.Stop(name);
+        var restarted = await cluster.Start(name);
+        Assert.Equal("created other,deleted g", Changes(await restarted.Get(Feed)));
+        Assert.Equal("created other,created g,deleted g", Changes(await restarted.Get("/v1/guests/_changes?since=0")));
+    }
+
+    [Fact]
+    public async Task The_feed_keeps_the_present_version_and_later_ones()
+    {
+        await using var cluster = await PastRequests.StartExact(1);
+        var node = await cluster.Leader();
+        (await node.Put("/v1/guests/g", $$"""{"name":"{{Name}}"}""")).Is(201);
+        (await node.Put("/v1/guests/g", "{}")).Is(200);
+
+        (await node.Send("DELETE", "/v1/guests/g/_versions")).Is(204);
+        (await node.Put("/v1/guests/g", "{}")).Is(200);
+
+        Assert.Equal("replaced g,replaced g", Changes(await node.Get(Feed)));
+    }
+
+    [Theory]
+    [InlineData(1, 20_000)]
+    [InlineData(3, 1500)]
+    [InlineData(200, 100)]
+    public async Task A_later_backup_has_none_of_her_bytes_and_still_knows_the_latest_idempotency_keys(int versions, int bytes)
+    {
+        await using var cluster = await PastRequests.StartExact(1);
+        var node = await cluster.Leader();
+        for (var i = 0; i < versions; i++)
+        {
+            await node.Put("/v1/guests/g", $$"""{"name":"{{Name}}","note":"{{new string('x', bytes)}}{{Name}}"}""");
+        }
+
+        var key = ("Idempotency-Key", "once");
+        var created = (await node.Post("/v1/orders", "{}", key, ("Replica-Actor", "ann"))).Is(201);
+        (await node.Send("DELETE", "/v1/guests/g")).Is(204);
+        (await node.Send("DELETE", "/v1/guests/g/_versions")).Is(204);
+
+        var backup = (await node.Get("/cluster/backup")).Is(200).Bytes;
+
+        Assert.Equal(-1, backup.AsSpan().IndexOf(Encoding.UTF8.GetBytes(Name)));
+        var file = Path.Combine(cluster.Folder, "backup.db");
+        var folder = Path.Combine(cluster.Folder, "restored");
+        await File.WriteAllBytesAsync(file, backup, Cancelled);
+        DataDirectory.Recover(Path.Combine(folder, "n1"), file, "restored", new("n1"), _ => { }, force: false);
+        await using var restored = await WebNode.StartAlone(folder, WebNode.OffersNextLevel, ("Cluster:Name", "restored"));
+        Assert.Equal(created.Member("id"), (await restored.Post("/v1/orders", "{}", key)).Is(201).Member("id"));
+        Assert.Equal("/ann", (await restored.Get("/v1/orders")).Each("updatedBy"));
+    }
+
+    private static string Changes(Answer page) => string.Join(
+        ',',
+        from told in page.Is(200).Json.GetProperty("events").EnumerateArray()
+        from change in told.GetProperty("changes").EnumerateArray()
+        select $"{change.GetProperty("kind")} {change.GetProperty("id")}");
+}

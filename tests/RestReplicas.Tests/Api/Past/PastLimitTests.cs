@@ -1,0 +1,180 @@
+using RestReplicas.Api.Lists;
+using RestReplicas.Queries;
+
+namespace RestReplicas.Tests.Api.Past;
+
+/// <summary>Requests about the past that ask for too much, or for something else than they seem to.</summary>
+public sealed partial class PastLimitTests
+{
+    [Fact]
+    public async Task What_may_read_much_runs_on_the_threads_for_lists()
+    {
+        await using var cluster = await WebCluster.Start(1, ("Reads:ListQueue", "1"), ("Limits:ClientPercent", "100"));
+        var node = await cluster.Leader();
+        await node.Fill("few", 3);
+        await node.Fill("emptied", 50);
+        node.Node.StopsTime = true; // so that the hidden rows stay
+        var at = (await node.Send("DELETE", "/v1/emptied?all=true")).Is(200)["Replica-At"];
+
+        using var release = new ManualResetEventSlim();
+        var blocking = node.Services.GetRequiredService<ListThreadPool>().Run(client: null, () => release.Wait(Eventually.Limit));
+        try
+        {
+            Assert.Equal("d0000,d0001,d0002", (await node.Get("/v1/few")).Each("id"));
+            (await node.Get($"/v1/few?.at={at}")).IsProblem(429, "overloaded");
+            (await node.Get("/v1/emptied?limit=5")).IsProblem(429, "overloaded");
+        }
+        finally
+        {
+            release.Set();
+            await blocking;
+        }
+    }
+
+    [Fact]
+    public async Task The_pages_of_a_preview_are_limited_in_bytes()
+    {
+        await using var cluster = await WebCluster.Start(1, ("Storage:MaxPageBytes", "4096"));
+        var node = await cluster.Leader();
+        await node.Fill("large", 10, $$"""{"s":"{{new string('x', 1000)}}"}""");
+        await cluster.Pass(TimeSpan.FromSeconds(20));
+        await cluster.Pass(TimeSpan.FromSeconds(20));
+        var at = (await node.Send("DELETE", "/v1/large?all=true")).Is(200)["Replica-At"];
+
+        var pages = new List<string>();
+        for (var cursor = ""; cursor is not null;)
+        {
+            var page = await node.Send("POST", $"/v1/large/_restore?.at={at}&preview=true{cursor}");
+            pages.Add(page.Each("id"));
+            cursor = page.Member("next") is { } next ? $"&cursor={next}" : null;
+        }
+
+        Assert.Equal(["d0000,d0001,d0002,d0003", "d0004,d0005,d0006,d0007", "d0008,d0009"], pages);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("&preview=true")]
+    public async Task A_period_that_ends_in_the_future_is_refused(string preview)
+    {
+        await using var cluster = await WebCluster.Start(1);
+        var (node, at) = await PatchRooms(cluster);
+        var localTime = Rfc3339.Of(node.Node.Now.Wall + 3_600_000);
+
+        var refusal = await node.Send("POST", $"/v1/rooms/_restore?.at={at}&.until={localTime}{preview}");
+
+        Assert.Equal(".until", refusal.IsProblem(400, "invalid-request").Names("in the future", "UTC").Member("parameter"));
+        Assert.Equal("""{"room":0}""", (await node.Get("/v1/rooms/d0000")).Text);
+    }
+
+    [Fact]
+    public async Task A_misspelt_filter_that_selects_everything_is_refused_unless_all_is_meant()
+    {
+        await using var cluster = await WebCluster.Start(1);
+        var (node, at) = await PatchRooms(cluster);
+        var restore = $"/v1/rooms/_restore?.at={at}&.until={Rfc3339.Of(node.Reader.Time + 1)}&romm[ne]=2";
+
+        (await node.Send("POST", restore)).IsProblem(400, "invalid-request").Names("'romm'", "They have 'room'", "all=true");
+        (await node.Send("POST", $"{restore}&preview=true")).IsProblem(400, "invalid-request").Names("'romm'");
+        Assert.Equal("3", (await node.Send("POST", $"{restore}&all=true")).Is(200).Member("restored"));
+    }
+
+    [Fact]
+    public async Task A_wrong_expiry_is_undone_although_the_content_is_the_same()
+    {
+        await using var cluster = await WebCluster.Start(1);
+        var node = await cluster.Leader();
+        (await node.Put("/v1/passes/a", "{}")).Is(201);
+        await cluster.Pass(TimeSpan.FromSeconds(20));
+        var wrong = (await node.Put("/v1/passes/a?expires=1h", "{}")).Is(200)["Replica-Position"];
+
+        var undone = await node.Send("POST", $"/v1/passes/_restore?.at={wrong}&.until={Rfc3339.Of(node.Reader.Time + 1)}");
+
+        Assert.Equal("1", undone.Is(200).Member("restored"));
+        Assert.Equal("never", (await node.Get("/v1/passes/a"))["Replica-Expires"]);
+    }
+
+    [Fact]
+    public async Task After_clocks_were_ahead_a_true_time_is_refused_with_times_that_work()
+    {
+        await using var cluster = await PastRequests.StartExact(3);
+        var leader = await cluster.Leader();
+        var follower = await cluster.Follower();
+        (await leader.Put("/v1/rooms/a", """{"n":1}""")).Is(201);
+        var beforeJump = Rfc3339.Of(leader.Reader.Time + 1);
+        await cluster.Pass(TimeSpan.FromHours(5));
+        await cluster.Pass(TimeSpan.FromHours(-5));
+        await leader.Until(status => status.View.Ahead > TimeSpan.FromHours(4));
+        (await leader.Put("/v1/rooms/a", """{"n":2}""")).Is(200);
+        await cluster.Pass(TimeSpan.FromSeconds(1));
+        await Task.Delay(100, Cancelled); // a gap between the write and the time that is asked for
+        await follower.CatchesUpWith(leader);
+        var trueTime = Rfc3339.Of(leader.Node.Now.Wall);
+
+        (await follower.Get($"/v1/rooms/a?.at={trueTime}")).Is(307);
+        (await leader.Send("POST", $"/v1/rooms/_restore?.at={trueTime}")).IsProblem(400, "invalid-request").Names("two meanings");
+        var ofTrueTime = Advised(await leader.Get($"/v1/rooms/a?.at={trueTime}"))[0];
+        var ofEarlierTime = Advised(await leader.Get($"/v1/rooms/a?.at={beforeJump}"))[1];
+
+        Assert.Equal("""{"n":1}""", (await leader.Get($"/v1/rooms/a?.at={ofEarlierTime}")).Is(200).Text);
+        Assert.Equal("""{"n":2}""", (await leader.Get($"/v1/rooms/a?.at={ofTrueTime}")).Is(200).Text);
+    }
+
+    [Fact]
+    public async Task Readers_that_wait_for_a_time_share_their_entries()
+    {
+        await using var cluster = await PastRequests.StartExact(1);
+        var node = await cluster.Leader();
+        (await node.Put("/v1/rooms/a", "{}")).Is(201);
+        var before = node.Reader.Applied.Index;
+        var soon = node.Node.Now.Wall + 500;
+        var watch = Stopwatch.StartNew();
+
+        var answers = await Task.WhenAll(Enumerable.Range(0, 100).Select(i => node.Get($"/v1/rooms/a?.at={Rfc3339.Of(soon + i)}")));
+
+        Assert.All(answers, answer => answer.Is(200));
+        Assert.InRange(node.Reader.Applied.Index - before, 1, 1 + (watch.ElapsedMilliseconds / 90)); // one in 100 ms at most
+    }
+
+    [Fact]
+    public async Task A_large_list_of_the_past_that_cannot_be_sorted_gets_advice_that_works()
+    {
+        await using var cluster = await WebCluster.Start(1, ("Documents:MaxScan", "100"), ("Documents:PageSize", "20"));
+        var node = await cluster.Leader();
+        await node.Fill("rooms", 150, """{"n":1}""");
+        await cluster.Pass(TimeSpan.FromSeconds(20));
+        var sorted = $"/v1/rooms?.at={node.Reader.Applied}&sort=n";
+
+        var refusal = (await node.Get(sorted)).IsProblem(422, "needs-index").Names("range of ids");
+
+        Assert.DoesNotContain("_indexes", refusal.Text, StringComparison.Ordinal);
+        (await node.Get($"{sorted}&.id[gte]=d0000&.id[lt]=d0050")).Is(200);
+    }
+
+    [Fact]
+    public async Task Unix_time_with_decimals_is_a_time()
+    {
+        await using var cluster = await WebCluster.Start(1);
+        var node = await cluster.Leader();
+        (await node.Put("/v1/rooms/a", "{}")).Is(201);
+        await cluster.Pass(TimeSpan.FromSeconds(20));
+
+        (await node.Get($"/v1/rooms/a?.at={(node.Reader.Time / 1000) - 1}.123456")).Is(200);
+    }
+
+    /// <summary>Patches three rooms, and returns the position before that.</summary>
+    private static async Task<(WebNode Node, string At)> PatchRooms(WebCluster cluster)
+    {
+        var node = await cluster.Leader();
+        await node.Fill("rooms", 3, """{"room":1}""");
+        await cluster.Pass(TimeSpan.FromSeconds(20));
+        var wrong = await node.Send("PATCH", "/v1/rooms?room=1", WebNode.Json("""{"room":0}"""u8.ToArray()));
+        return (node, wrong.Is(200)["Replica-At"]!);
+    }
+
+    private static List<string> Advised(Answer refusal) =>
+        [.. Advice().Matches(refusal.IsProblem(400, "invalid-request").Member("detail")!).Select(match => match.Groups[1].Value)];
+
+    [GeneratedRegex(@"use \.at=(\S+)\.( |$)")]
+    private static partial Regex Advice();
+}

@@ -1,0 +1,119 @@
+using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Past;
+using RestReplicas.Storage.State;
+
+namespace RestReplicas.Tests.Storage.Past;
+
+/// <summary>Which states are moments from <see cref="ClusterLevel.ExactUndo"/> on, and how long a deletion can be undone.</summary>
+public sealed class MomentTests
+{
+    private const long Hour = 3_600_000;
+
+    /// <summary>Restarts in between show that the counts of entries are saved.</summary>
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task An_entry_has_a_moment_if_it_is_marked_or_begins_an_interval_or_the_cluster_is_quiet(int seed)
+    {
+        var random = new Random(seed);
+        using var world = await StoreWorld.AtLevel(ClusterLevel.ExactUndo, new() { History = new() { Keep = TimeSpan.FromDays(3650) } });
+        var ofClients = new List<long>();
+        List<long> expected = [1];
+        var index = 1L;
+        var time = 0L;
+        for (var run = 0; run < 25; run++)
+        {
+            var pause = (long[])[1, 30, 95, 105, 3000, 25_000];
+            var step = pause[random.Next(pause.Length)];
+            var entries = new List<Entry>();
+            for (var left = random.Next(1, step > 1000 ? 3 : 130); left > 0; left--)
+            {
+                var interval = (time + step) / 10_000;
+                var isQuiet = ofClients.Count(other => other == interval - 1) <= 100 && ofClients.Count(other => other == interval) <= 100;
+                var command = Draw(random);
+                index++;
+                if (interval > time / 10_000 || isQuiet || command.Kind != CommandKind.Plain)
+                {
+                    expected.Add(index);
+                }
+
+                if (command.Changes[0] is Change.Put)
+                {
+                    ofClients.Add(interval);
+                }
+
+                time += step;
+                entries.Add(StoreWorld.Written(1, index, command, time));
+            }
+
+            await world.SaveAndApply([.. entries]);
+            world.Reopen();
+        }
+
+        Assert.Equal(expected, world.Query("SELECT idx FROM moments UNION ALL SELECT idx FROM brief_moments ORDER BY 1"));
+        Assert.InRange(expected.Count, 100, index - 100); // both quiet and busy times were tried
+    }
+
+    [Fact]
+    public async Task Only_the_newest_brief_moments_are_kept_and_those_of_selections_stay()
+    {
+        using var world = await StoreWorld.AtLevel(ClusterLevel.ExactUndo, new() { History = new() { BriefMoments = 5 } });
+        for (var index = 2; index <= 22; index++)
+        {
+            await world.Run(StoreWorld.Put("a") with { Kind = index == 4 ? CommandKind.Selection : CommandKind.Batch }, index);
+        }
+
+        await Eventually.Holds(() => world.Query("SELECT idx FROM brief_moments") is [18, 19, 20, 21, 22]);
+        Assert.Equal([1, 4], world.Query("SELECT idx FROM moments"));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_default_limit_spares_a_deletion_for_a_day_and_does_not_count_it_against_others(bool isEmptying)
+    {
+        var options = new HistoryOptions { LeastDefaultBytes = 5000 };
+        using var world = await StoreWorld.AtLevel(ClusterLevel.History, new() { History = options with { Bytes = 1 << 30 } });
+        var body = Encoding.UTF8.GetBytes(new string('1', 1000));
+        var ids = Enumerable.Range(0, 20).Select(i => $"d{i}").ToList();
+        var quiet = new Change.Put("quiet", "a", null, body);
+        await world.Run(new(null, [.. ids.Select(id => new Change.Put("things", id, null, body)), quiet]), 1);
+        await world.Run(new(null, [quiet]), Hour);
+        if (isEmptying)
+        {
+            await world.Run(new(null, [new Change.DeleteAll("things", KeepsIndexes: true)]), 2 * Hour);
+        }
+
+        // A program that goes on writes over the rows of an emptied collection.
+        Change End(string id) => isEmptying ? new Change.Put("things", id, null, body) : new Change.Delete("things", id, null);
+        await world.Run(new(null, [.. ids.Select(End)]), 2 * Hour);
+        await world.Run(StoreWorld.Put("later"), 30 * Hour);
+        world.Store.Dispose();
+        using var connection = SqliteConnections.OpenWriter(world.Data.Database, create: false);
+        var history = new StateMachine(connection, options).History;
+
+        Trim(history, now: 25 * Hour);
+        Assert.Equal([1, 20], world.Query("SELECT count(*) FROM versions GROUP BY collection ORDER BY collection"));
+
+        history.Load();
+        Trim(history, now: 27 * Hour);
+        Assert.Equal([1], world.Query("SELECT count(*) FROM versions GROUP BY collection"));
+    }
+
+    private static void Trim(HistoryWriter history, long now)
+    {
+        while (history.IsDue)
+        {
+            history.Trim(now, others: 0);
+        }
+    }
+
+    private static Command Draw(Random random) => random.Next(40) switch
+    {
+        0 => StoreWorld.Put("a") with { Kind = CommandKind.Batch },
+        1 => StoreWorld.Put("a") with { Kind = CommandKind.Selection },
+        2 or 3 => new(null, [new Change.RemoveHidden("things", "a", new(new(1), 1))]),
+        4 or 5 => new(null, [new Change.Check("moments", "-", new Condition.Absent())]),
+        _ => StoreWorld.Put("a"),
+    };
+}
