@@ -81,7 +81,7 @@ public sealed class ClusterClock(Node node, DocumentReader reader, DocumentWrite
             : $"use {bound.Parameter}={Rfc3339.Of(converted)}";
         return new WriteResult.Unclear(
             bound.Parameter,
-            $"Clocks were wrong, and the cluster's time is {view.Ahead:d\\.hh\\:mm\\:ss} ahead of the true time, "
+            $"Clocks were wrong, and the cluster's time is {TimeSpan.FromSeconds((long)view.Ahead.TotalSeconds)} ahead of the true time, "
             + $"so {Rfc3339.Of(bound.Time)} has two meanings. For the true time since the clocks were corrected, {ofTrueTime}. "
             + $"For a time before the clocks were wrong, or one from updatedAt, {AdvisePosition(bound)}.");
     }

@@ -107,6 +107,7 @@ internal sealed class Past(World world, Reading reading, Following feed)
         var gone = then.Where(item => Model.Find(new(collection, item.Id)) is null)
             .Where(item => !(item.Stored.Expiry?.At <= world.Nodes.Now)).ToList();
         var changed = then.Count(item => Model.Find(new(collection, item.Id)) is { } now && now.Document.Text != item.Stored.Document.Text);
+        changed += then.Count(item => Model.Find(new(collection, item.Id)) is null) - gone.Count; // their expiry time has passed
         var restored = 0;
         for (var cursor = ""; cursor is not null;)
         {

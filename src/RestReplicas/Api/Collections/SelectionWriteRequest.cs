@@ -52,7 +52,7 @@ public sealed record SelectionBody
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Restored { get; init; }
 
-    /// <summary>The number of documents that exist with other content than at the moment. They were not changed.</summary>
+    /// <summary>The number of documents that were not restored: they exist with other content, or their expiry time has passed.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Changed { get; init; }
 

@@ -190,6 +190,13 @@ public sealed class ReadCoordinator(
             return granted;
         }
 
+        // A Replica-Until is the position of the next entry. In an idle cluster, none would come.
+        var last = node.Status.View.Last;
+        if (requirements.NeedsHistory && requirements.MinPosition == last with { Index = last.Index + 1 })
+        {
+            await clock.AdvanceLog(deadline);
+        }
+
         if (requirements.At is { } at)
         {
             if (await moments.WaitFor(at, deadline) is { } notFinal)

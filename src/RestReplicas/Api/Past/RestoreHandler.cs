@@ -101,6 +101,13 @@ public sealed class RestoreHandler(
             return Problems.InvalidRequest("sort", "Whole documents are restored, in the order of their ids.");
         }
 
+        if (context.Request.ContentLength > "null".Length) // some clients send {} or null with every POST
+        {
+            return Problems.InvalidRequest(
+                StatusCodes.Status400BadRequest,
+                "This route takes no body: filters and preview=true belong in the URL. Nothing was restored.");
+        }
+
         return ApiKey.Of(context)?.Check(KeyScopes.Read, list.Query.Collection);
     }
 

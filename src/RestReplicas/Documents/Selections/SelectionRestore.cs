@@ -8,7 +8,7 @@ using RestReplicas.Timing;
 
 namespace RestReplicas.Documents.Selections;
 
-/// <summary>Writes documents of the past again, and skips those that exist with other content.</summary>
+/// <summary>Writes documents of the past again, and skips those that exist with other content or would expire immediately.</summary>
 /// <param name="at">The moment whose documents are restored.</param>
 /// <param name="until">
 /// The end of the period to undo: documents that were deleted or last written before it get their earlier version back. If null, all
@@ -44,7 +44,8 @@ public sealed class SelectionRestore(PastBound at, PastBound? until, Node node, 
         {
             _now = Math.Max(reader.Time, node.Status.View.Time.At(node.Now.Clock));
             _period = until is null ? null : new UndonePeriod(reader.TimeOf(until), IsExact ? until.Position?.Index : null);
-            return RefuseOtherMoment();
+            var moment = reader.FindMoment(collection: "", at);
+            return RefuseBackwards(moment) ?? RefuseOtherMoment(moment);
         }
         catch (HistoryGoneException e)
         {
@@ -57,7 +58,7 @@ public sealed class SelectionRestore(PastBound at, PastBound? until, Node node, 
     {
         if (reader.Get(collection, document.Id).Document is not { } present)
         {
-            return IsWanted(collection, document) ? Restore(collection, document, replaced: null) : Decision.NothingToDo;
+            return DecideAboutMissing(collection, document);
         }
 
         var hasSameBody = present.Body.AsSpan().SequenceEqual(document.Body);
@@ -93,30 +94,39 @@ public sealed class SelectionRestore(PastBound at, PastBound? until, Node node, 
     /// <summary>Such a version is never restored: it would vanish immediately, and take a living document with it.</summary>
     private bool HasExpired(StoredDocument former) => former.ExpiresAt <= _now;
 
-    /// <summary>Whether a missing document is restored: nobody may have changed it after the period.</summary>
-    private bool IsWanted(string collection, StoredDocument former)
+    private Decision DecideAboutMissing(string collection, StoredDocument former)
     {
-        if (HasExpired(former))
+        if (_period is not null && reader.LastChangeOf(collection, former.Id) is { } last)
         {
-            return false;
+            var hasExpiredUnchanged = last.Index == former.Version.Index;
+            if (hasExpiredUnchanged || !_period.Includes(last))
+            {
+                return Decision.NothingToDo;
+            }
         }
 
-        return _period is null || reader.LastChangeOf(collection, former.Id) is not { } last || _period.Includes(last);
+        return HasExpired(former) ? Decision.Skip : Restore(collection, former, replaced: null);
+    }
+
+    /// <summary>The handler has compared the two bounds if they have the same form. A time and a position are compared here.</summary>
+    private WriteResult.Unclear? RefuseBackwards(PastMoment moment)
+    {
+        var isBackwards = until?.Position is { } end ? end.Index < moment.Before.Index : until?.Time <= moment.Time;
+        return isBackwards ? new(until!.Parameter, ".until ends the period to undo, so it must be later than .at.") : null;
     }
 
     /// <summary>If a position has no moment of its own, an earlier one would be restored, and more undone than the client means.</summary>
-    private WriteResult.Unclear? RefuseOtherMoment()
+    private WriteResult.Unclear? RefuseOtherMoment(PastMoment moment)
     {
-        if (!IsExact || at.Position is not { } position)
+        if (!IsExact || at.Position is not { } position || position.Index == moment.Before.Index)
         {
             return null;
         }
 
-        var earlier = reader.FindMoment(collection: "", at);
-        return earlier.Before.Index == position.Index ? null : new WriteResult.Unclear(
+        return new WriteResult.Unclear(
             at.Parameter,
-            $"The state just before {position} is not stored. The last moment before it is {at.Parameter}={earlier.Before}, "
-            + $"of {Rfc3339.Of(earlier.Time)}. Restoring that one also undoes the changes between the two.");
+            $"The state just before {position} is not stored. The last moment before it is {at.Parameter}={moment.Before}, "
+            + $"of {Rfc3339.Of(moment.Time)}. Restoring that one also undoes the changes between the two.");
     }
 
     private static Decision Restore(string collection, StoredDocument former, Position? replaced) =>

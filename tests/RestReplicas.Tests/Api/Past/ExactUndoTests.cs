@@ -132,7 +132,7 @@ public sealed class ExactUndoTests
         await cluster.Pass(TimeSpan.FromHours(2));
 
         (await node.Get($"/v1/passes/a?.at={emptying["Replica-At"]}")).Is(200);
-        Assert.Equal("0", (await node.Undo("passes", emptying)).Is(200).Member("restored"));
+        Assert.Equal("""{"restored":0,"changed":1,"next":null}""", (await node.Undo("passes", emptying)).Is(200).Text);
     }
 
     [Fact]
@@ -146,6 +146,17 @@ public sealed class ExactUndoTests
         var refusal = await node.Send("POST", $"/v1/rooms/_restore?.at={at}&.until={at}000");
 
         Assert.Equal(".until", refusal.IsProblem(400, "invalid-request").Member("parameter"));
+    }
+
+    [Fact]
+    public async Task The_state_after_a_request_can_be_read_although_nobody_has_written_since()
+    {
+        await using var cluster = await PastRequests.StartExact(1);
+        var node = await cluster.Leader();
+        await node.Fill("rooms", 2);
+        var until = (await node.Send("DELETE", "/v1/rooms?.id=d0000")).Is(200)["Replica-Until"];
+
+        Assert.Equal("d0001", (await node.Get($"/v1/rooms?.at={until}")).Each("id"));
     }
 
     [Fact]

@@ -80,6 +80,19 @@ public sealed partial class PastLimitTests
     }
 
     [Fact]
+    public async Task A_body_is_refused_and_so_is_a_period_that_ends_before_it_begins()
+    {
+        await using var cluster = await WebCluster.Start(1);
+        var (node, at) = await PatchRooms(cluster);
+        var restore = $"/v1/rooms/_restore?.at={at}";
+        var earlier = Rfc3339.Of(node.Reader.Time - 3_600_000);
+
+        (await node.Post(restore, """{"preview":true}""")).IsProblem(400, "invalid-request").Names("no body");
+        (await node.Post(restore, "{}")).Is(200);
+        (await node.Send("POST", $"{restore}&.until={earlier}")).IsProblem(400, "invalid-request").Names("later than .at");
+    }
+
+    [Fact]
     public async Task A_wrong_expiry_is_undone_although_the_content_is_the_same()
     {
         await using var cluster = await WebCluster.Start(1);
