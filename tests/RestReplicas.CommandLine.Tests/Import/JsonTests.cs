@@ -103,6 +103,7 @@ public sealed class JsonTests
     [Theory]
     [InlineData("x.ndjson", "{0}\n{1}\n")]
     [InlineData("x.json", "[{0},{1}]")]
+    [InlineData("x.json", "{0} {1}")]
     public void A_file_is_an_export_only_if_nothing_would_be_lost(string name, string format)
     {
         string[] records = ["""{"id":"1","document":{"t":"a"}}""", """{"id":"2","document":{"t":"b"},"tags":["x"]}"""];
@@ -111,6 +112,17 @@ public sealed class JsonTests
         records[1] = """{"document":{"t":"new"}}""";
         var entries = Reading.Entries(name, Encoding.UTF8.GetBytes(string.Format(CultureInfo.InvariantCulture, format, records)));
         Assert.Equal(["1", null], entries.OfType<InputEntry.Document>().Select(d => d.Id));
+    }
+
+    [Theory]
+    [InlineData("x.ndjson")]
+    [InlineData("x.json")]
+    [InlineData("x")]
+    public void An_export_of_one_document_gives_that_document(string name)
+    {
+        var export = """{"id":"a","document":{"n":1}}""" + "\n";
+        Assert.Equal(["""{"n":1}"""], Reading.Documents(name, export));
+        Assert.Equal(["a"], Reading.Entries(name, Encoding.UTF8.GetBytes(export)).OfType<InputEntry.Document>().Select(d => d.Id));
     }
 
     [Theory]

@@ -50,7 +50,8 @@ internal sealed class WholeSource : IRecordSource
         _depth = form.Depth;
         _member = _depth == 2 ? member : null;
         _isNamed = options.Id is null && (member == Itself || records?.IsNamed == true);
-        var envelope = _isNamed ? null : records?.Envelope;
+        var content = _depth == 0 ? SurveyRoots() : records;
+        var envelope = _isNamed ? null : content?.Envelope;
         _record = new(options.Id, envelope);
         Count = form.Count;
         Description = $"{form.Description}{(envelope == Envelope.Export ? ", written by 'export'" : "")}, {Count} records";
@@ -67,6 +68,20 @@ internal sealed class WholeSource : IRecordSource
         {
             yield return _record.Read(value.Line, value.Bytes, _isNamed ? value.Name ?? value.Member : null);
         }
+    }
+
+    /// <summary>Reads the outermost values, where they are the records themselves.</summary>
+    private Content? SurveyRoots()
+    {
+        using var walker = new JsonWalker(_file.Open(), depth: 0);
+        Content? roots = null;
+        foreach (var value in walker.Walk())
+        {
+            roots ??= new Content(value);
+            roots.Add(value);
+        }
+
+        return roots;
     }
 
     /// <summary>Reads the whole text. The outermost array counts as a member with an empty name.</summary>
@@ -146,7 +161,7 @@ internal sealed class WholeSource : IRecordSource
     /// <summary>Where the records are in the text, how many there are, and how that is described to the user.</summary>
     private readonly record struct Form(int Depth, long Count, string Description);
 
-    /// <summary>The content of a member of the outermost object, or of the outermost array.</summary>
+    /// <summary>The content of a member of the outermost object, of the outermost array, or of the whole text.</summary>
     private sealed class Content(WalkedValue first)
     {
         public long Count { get; private set; }
