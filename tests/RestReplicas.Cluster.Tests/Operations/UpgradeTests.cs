@@ -37,13 +37,13 @@ public sealed class UpgradeTests : ClusterTest
     {
         await using var load = await Upgrade.Start(PrepareCluster(new() { RedisServers = 1, Patient = true }));
         var cluster = load.Cluster;
+        var isFoundedWithHistory = (await Ask(cluster.Nodes[0], "GET", "/cluster")).Text.Contains("\"level\":4", StringComparison.Ordinal);
+        var beforeFounding = isFoundedWithHistory ? """{"collections":[]}""" : "only in backups";
         for (var upgraded = new HashSet<ReplicaProcess>(); upgraded.Count < cluster.Nodes.Count;)
         {
             Assert.NotEqual(HttpStatusCode.OK, (await Raise(cluster.Nodes[0])).Status);
             var past = await Task.WhenAll(upgraded.Select(node => Ask(node, "GET", "/v1?.at=2026-01-01")));
-            var hasHistory = (await Ask(cluster.Nodes[0], "GET", "/cluster")).Text.Contains("\"level\":4", StringComparison.Ordinal);
-            var refusal = hasHistory ? "history-gone" : "only in backups";
-            Assert.All(past, answer => Assert.Contains(refusal, answer.Text, StringComparison.Ordinal));
+            Assert.All(past, answer => Assert.Contains(beforeFounding, answer.Text, StringComparison.Ordinal));
             var leader = await cluster.Leader();
             var next = cluster.Nodes.Except(upgraded).OrderBy(node => node == leader).First();
             await load.Replace(next, Programs.Replica);
@@ -53,7 +53,8 @@ public sealed class UpgradeTests : ClusterTest
         await Eventually.Holds(async () => (await Raise(cluster.Nodes[0])).Status == HttpStatusCode.OK, () => "the level rises");
         Assert.Matches("level [0-9]+", (await Raise(cluster.Nodes[0])).Text);
         var now = DateTimeOffset.UtcNow;
-        Assert.Equal(HttpStatusCode.Gone, (await Ask(await cluster.Leader(), "GET", "/v1?.at=2026-01-01")).Status);
+        var longAgo = await Ask(await cluster.Leader(), "GET", "/v1?.at=2026-01-01");
+        Assert.Equal(isFoundedWithHistory ? HttpStatusCode.OK : HttpStatusCode.Gone, longAgo.Status);
         foreach (var node in cluster.Nodes)
         {
             var then = await Ask(node, "GET", $"/v1?.at={now.AddSeconds(1):yyyy-MM-ddTHH:mm:ss.fffZ}");
