@@ -120,6 +120,7 @@ internal sealed class Network : IAsyncDisposable
         private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
         private readonly CancellationTokenSource _end = new();
         private readonly SemaphoreSlim _lookups = new(1);
+        private readonly ConcurrentStack<TcpClient> _waiting = new();
         private readonly Func<int, int, (Link There, Link Back)?> _links;
         private readonly int _target;
         private readonly Task _accepting;
@@ -150,9 +151,9 @@ internal sealed class Network : IAsyncDisposable
             {
                 while (true)
                 {
-                    var client = await _listener.AcceptTcpClientAsync(_end.Token);
+                    _waiting.Push(await _listener.AcceptTcpClientAsync(_end.Token));
                     running.RemoveAll(t => t.IsCompleted);
-                    running.Add(Task.Run(() => Forward(client))); // to find out who calls takes time: meanwhile others connect
+                    running.Add(Task.Run(ForwardNewest)); // to find out who calls takes time: meanwhile others connect
                 }
             }
             catch (OperationCanceledException)
@@ -161,15 +162,16 @@ internal sealed class Network : IAsyncDisposable
             }
         }
 
-        private async Task Forward(TcpClient client)
+        private async Task ForwardNewest()
         {
+            var (client, links) = await LookUpNewest();
             using var end = CancellationTokenSource.CreateLinkedTokenSource(_end.Token);
             using (client)
             using (var server = new TcpClient())
             {
                 try
                 {
-                    if (await FindLinks(client.Client, end.Token) is var (there, back))
+                    if (links is var (there, back))
                     {
                         await there.Pass(end.Token);
                         await server.ConnectAsync(IPAddress.Loopback, _target, end.Token);
@@ -190,15 +192,21 @@ internal sealed class Network : IAsyncDisposable
         }
 
         /// <summary>
-        /// Looks up one caller at a time, and none that has given up meanwhile. On a busy machine, callers that time out and connect again
-        /// would otherwise cause more lookups than can be finished.
+        /// Looks up one caller at a time, the newest first, and none that has given up meanwhile. On a busy machine, callers time out and
+        /// connect again faster than they are looked up, so the oldest would always give up during its own lookup.
         /// </summary>
-        private async Task<(Link There, Link Back)?> FindLinks(Socket client, CancellationToken cancellationToken)
+        private async Task<(TcpClient Client, (Link There, Link Back)? Links)> LookUpNewest()
         {
-            await _lookups.WaitAsync(cancellationToken);
+            await _lookups.WaitAsync(CancellationToken.None);
+            var client = _waiting.TryPop(out var newest) ? newest : throw new UnreachableException();
             try
             {
-                return Sockets.IsEstablished(client) ? _links(((IPEndPoint)client.RemoteEndPoint!).Port, Port) : null;
+                var isWaiting = !_end.IsCancellationRequested && Sockets.IsEstablished(client.Client);
+                return (client, isWaiting ? _links(((IPEndPoint)client.Client.RemoteEndPoint!).Port, Port) : null);
+            }
+            catch (Exception error) when (error is SocketException or IOException)
+            {
+                return (client, null);
             }
             finally
             {
