@@ -135,6 +135,7 @@ internal sealed class Following(World world, OpenPage open, string start)
 
         var oldest = answer.IsProblem(410, "history-gone").Member("oldest")!;
         Assert.True(ModelStore.IndexOf(oldest) > ModelStore.IndexOf(since) && Model.SentSince(since) > WorldNodes.LogBytes, $"what came after {since} is gone, and only {Model.SentSince(since)} bytes ago");
+        world.Nodes.Saw(oldest);
         return oldest;
     }
 
