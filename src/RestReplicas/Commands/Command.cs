@@ -12,7 +12,7 @@ public sealed record Command(IdempotencyKey? Key, IReadOnlyList<Change> Changes)
     public const int MaxAuthorBytes = byte.MaxValue;
 
     /// <summary>
-    /// Who made the changes, in UTF-8: the name of an API key, and perhaps <c>/</c> and a user. Empty if that is unknown.
+    /// The author of the changes, in UTF-8: the name of an API key, and perhaps <c>/</c> and a user. Empty if that is unknown.
     /// </summary>
     public ReadOnlyMemory<byte> Author { get; init; }
 

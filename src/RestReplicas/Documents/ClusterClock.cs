@@ -104,7 +104,7 @@ public sealed class ClusterClock(Node node, DocumentReader reader, DocumentWrite
         await Task.Delay(wait > TimeSpan.Zero ? wait : TimeSpan.Zero);
         lock (_lock)
         {
-            _nextTick = null; // whoever comes now needs a later entry
+            _nextTick = null; // a later caller needs a later entry
             _lastTickAt = Stopwatch.GetTimestamp();
         }
 

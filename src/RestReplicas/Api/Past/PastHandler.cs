@@ -60,7 +60,7 @@ public sealed class PastHandler(
         var answer = await writes.Execute(context, new ForgetRequest(new Change.Forget(collection, id), conditions));
         if (answer is WriteAnswer { Replayed: false } written)
         {
-            // Whoever restores an older backup has to repeat these requests.
+            // An operator who restores an older backup has to repeat these requests.
             var accessLog = context.RequestServices.GetRequiredService<AccessLog>();
             accessLog.Did(ApiKey.Of(context)?.Name ?? AccessLog.NoKey, $"DELETE {path}", written.Status);
         }
