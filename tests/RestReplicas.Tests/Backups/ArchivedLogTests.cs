@@ -1,3 +1,4 @@
+using RestReplicas.Backups;
 using RestReplicas.Recovery;
 
 namespace RestReplicas.Tests.Backups;
@@ -94,15 +95,20 @@ public sealed class ArchivedLogTests(CephServer ceph) : RestoreTest(ceph)
         {
             await Eventually.Holds(() => node.Node.Backup?.At is not null);
             await IsLogged(node);
+            var archived = node.Status.Applied.Index;
             Directory.Move(place, away);
             for (var i = 0; i < 8; i++)
             {
                 await node.Write($"{i}", $"\"{new string('x', 60_000)}\"");
             }
 
-            await Eventually.Holds(() => node.Status.Warnings.Any(warning => warning.Contains("cannot write the log", StringComparison.Ordinal)));
+            // A poll that is under way may have read entries that are trimmed by now. It must have failed before the storage is back.
+            await Eventually.Holds(() => !hasGap || node.Node.Store!.FirstEntry() > archived + 1);
+            node.Node.Warnings.Set(LogArchiver.Topic, null);
+            await Warns(node, "cannot write the log");
             Directory.Move(away, place);
-            await Eventually.Holds(() => !node.Status.Warnings.Any(warning => warning.Contains("cannot write the log", StringComparison.Ordinal)));
+            await (hasGap ? Warns(node, "cannot be restored") : IsLogged(node));
+            await Eventually.Holds(() => !node.Status.Warnings.Any(warning => warning.Names("cannot write the log")));
             Assert.Equal(hasGap, node.Status.Warnings.Any(warning => warning.Contains("cannot be restored", StringComparison.Ordinal)));
         }
 
