@@ -24,9 +24,24 @@ internal static class SnapshotFile
         copy.Bind(1, into).Run();
     });
 
-    /// <summary>Copies a single state like <see cref="Copy"/>, but without the history, which can be larger than the documents.</summary>
-    public static void CopyWithoutHistory(SqliteConnection connection, string into, Action check) =>
+    /// <summary>
+    /// Copies a single state like <see cref="Copy"/>, but without the history, which can be larger than the documents. In the copy, each
+    /// history that the database has counts as cut, so that the node that receives it warns.
+    /// </summary>
+    public static void CopyWithoutHistory(SqliteConnection connection, string into, Action check)
+    {
         CopyTables(connection, into, check, rowsOf: _ => "TRUE");
+        if (Schema.LevelOf(connection) < ClusterLevel.History)
+        {
+            return;
+        }
+
+        var histories = connection.Query<string>("SELECT collection FROM histories WHERE collection <> ''");
+        using var copy = SqliteConnections.OpenScratch(into);
+        using var transaction = copy.BeginTransaction();
+        copy.Execute("INSERT INTO histories SELECT @name, 0, idx + 1 FROM applied", histories.Select(name => new { name }));
+        transaction.Commit();
+    }
 
     /// <summary>
     /// Copies a single state for a backup: without the history, and without the log, because both may contain documents that were
@@ -36,7 +51,7 @@ internal static class SnapshotFile
     {
         if (Schema.LevelOf(connection) < ClusterLevel.Erasure)
         {
-            CopyWithoutHistory(connection, into, check);
+            CopyTables(connection, into, check, rowsOf: _ => "TRUE");
             Strip(into);
             return;
         }

@@ -80,6 +80,8 @@ public sealed class RoomForCopiesTests : FolderTest
         receiver.Install(await world.SendSnapshot(receiver), new(new(1), null));
         Assert.Equal(world.Body("d7"), receiver.Body("d7"));
         Assert.Equal([9L * Documents], world.Query("SELECT count(*) FROM versions"));
+        Assert.Equal(["things"], receiver.Reader.ReadHistoryStatus(since: _time - 120_000).CutCollections);
+        Assert.Empty(world.Reader.ReadHistoryStatus(since: _time - 120_000).CutCollections);
 
         async Task<long> SnapshotBytes(long room)
         {
