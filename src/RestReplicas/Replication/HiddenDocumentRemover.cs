@@ -38,7 +38,7 @@ internal sealed partial class HiddenDocumentRemover(Node node, DocumentReader re
             var began = NodeClock.Elapsed;
             seen = status.Applied.Index;
             step = CanRemove(status) ? await Remove(step, stoppingToken) : null;
-            var pause = step?.Due.Count == DocumentsPerStep ? (NodeClock.Elapsed - began) * PauseFactor : Pause;
+            var pause = step is { IsFull: true } ? (NodeClock.Elapsed - began) * PauseFactor : Pause;
             await Task.Delay(pause, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }

@@ -1,4 +1,5 @@
 using Dapper;
+using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Storage.State;
 
@@ -12,7 +13,13 @@ public sealed record DueRemovals(IReadOnlyList<Change.RemoveHidden> Due, Change.
     /// <summary>Who emptied the collection; null if that is unknown, or if the documents have expired.</summary>
     public string? Author { get; private init; }
 
-    /// <summary>Returns the documents of an emptied collection, or else those that had expired at <paramref name="now"/>.</summary>
+    /// <summary>Whether the documents are as many, or as large, as one step may remove.</summary>
+    public bool IsFull { get; private init; }
+
+    /// <summary>
+    /// Returns the documents of an emptied collection, or else those that had expired at <paramref name="now"/>, as many as belong to one
+    /// <see cref="RemovalStep"/>.
+    /// </summary>
     /// <param name="before">The previous result, if all its documents have been removed; otherwise null.</param>
     internal static DueRemovals Read(SqliteConnection connection, long now, DueRemovals? before, int most)
     {
@@ -30,14 +37,15 @@ public sealed record DueRemovals(IReadOnlyList<Change.RemoveHidden> Due, Change.
     {
         var marker = new Change.RemoveHidden(collection, Id: "", new Position(new Term(0), index));
         var after = before?.Emptied == marker ? before.Due[^1].Id : "";
-        var due = Query(
+        var (due, isFull) = Query(
             connection,
+            most,
             """
-            SELECT collection, id, term, idx FROM documents
+            SELECT collection, id, term, idx, length(body) FROM documents
             WHERE collection = @collection AND id > @after AND idx < @index ORDER BY id LIMIT @most
             """,
             new { collection, after, index, most });
-        return new(due is [] ? [marker] : due, marker, Next: 0) { Author = ReadAuthor(connection, collection) };
+        return new(due is [] ? [marker] : due, marker, Next: 0) { Author = ReadAuthor(connection, collection), IsFull = isFull };
     }
 
     /// <summary>The rows of several emptyings are removed together, so they have an author only if all emptyings have the same.</summary>
@@ -55,19 +63,23 @@ public sealed record DueRemovals(IReadOnlyList<Change.RemoveHidden> Due, Change.
 
     private static DueRemovals ReadExpired(SqliteConnection connection, long now, int most)
     {
-        var due = Query(
+        var (due, isFull) = Query(
             connection,
+            most,
             """
-            SELECT r.collection, r.id, d.term, d.idx FROM (SELECT * FROM removals WHERE at <= @now ORDER BY at LIMIT @most) r
+            SELECT r.collection, r.id, d.term, d.idx, length(d.body)
+            FROM (SELECT * FROM removals WHERE at <= @now ORDER BY at LIMIT @most) r
             JOIN documents d ON d.collection = r.collection AND d.id = r.id
             """,
             new { now, most });
-        return new(due, Emptied: null, connection.QuerySingle<long?>("SELECT min(at) FROM removals"));
+        return new(due, Emptied: null, connection.QuerySingle<long?>("SELECT min(at) FROM removals")) { IsFull = isFull };
     }
 
-    private static List<Change.RemoveHidden> Query(SqliteConnection connection, string sql, object values)
+    private static (List<Change.RemoveHidden> Due, bool IsFull) Query(SqliteConnection connection, int most, string sql, object values)
     {
-        var rows = connection.Query<(string Collection, string Id, long Term, long Index)>(sql, values);
-        return [.. rows.Select(row => new Change.RemoveHidden(row.Collection, row.Id, new Position(new Term(row.Term), row.Index)))];
+        var found = connection.Query<(string Collection, string Id, long Term, long Index, long Bytes)>(sql, values);
+        var rows = RemovalStep.Take(found, row => row.Bytes);
+        var due = rows.ConvertAll(row => new Change.RemoveHidden(row.Collection, row.Id, new Position(new Term(row.Term), row.Index)));
+        return (due, IsFull: rows.Count == most || rows.Sum(row => row.Bytes) >= RemovalStep.MaxBytes);
     }
 }

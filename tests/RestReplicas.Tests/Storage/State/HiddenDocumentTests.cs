@@ -51,6 +51,30 @@ public sealed class HiddenDocumentTests
         Assert.Equal([("things", 0L)], world.Reader.Collections().Collections); // c is gone, and its row still there, but also an index
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Large_documents_are_removed_a_few_at_a_time(bool isEmptied)
+    {
+        using var world = await AtLevel(ClusterLevel.Expiry);
+        var body = Encoding.UTF8.GetBytes(new string('1', 1 << 20));
+        for (var i = 0; i < 10; i++)
+        {
+            await world.Run(new(null, [new Change.Put("things", $"d{i}", null, body, Expiry.At(isEmptied ? null : 100))]));
+        }
+
+        await world.Run(isEmptied ? new(null, [Emptied]) : Put("other"), timestamp: 100);
+        DueRemovals? step = null;
+        foreach (var expected in (int[])[4, 4, 2])
+        {
+            step = world.Reader.ReadDue(100, step, most: 200);
+            Assert.Equal((expected, expected == 4), (step.Due.Count, step.IsFull));
+            await world.Run(new(null, step.Due), timestamp: 100);
+        }
+
+        Assert.Equal([0], world.Query("SELECT count(*) FROM documents WHERE id <> 'other'"));
+    }
+
     [Fact]
     public async Task What_is_gone_stays_gone_after_a_restart_or_a_forced_recovery_and_in_a_snapshot()
     {
