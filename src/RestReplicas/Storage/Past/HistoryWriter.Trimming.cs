@@ -104,7 +104,8 @@ internal sealed partial class HistoryWriter
     {
         var marked = connection.QueryFirstOrDefault<long>("SELECT number FROM forgotten");
         var next = marked;
-        for (var left = StepRows; next != 0 && left > 0; left--)
+        var bytesBefore = Bytes;
+        for (var left = StepRows; next != 0 && left > 0 && bytesBefore - Bytes < RemovalStep.MaxBytes; left--)
         {
             next = RemoveAndFindPrevious(next);
         }
@@ -216,18 +217,27 @@ internal sealed partial class HistoryWriter
     /// <summary>Reads the first versions of all collections with numbers in a range.</summary>
     private List<OldVersion> ReadOldest(long from, long to)
     {
-        // A version whose collection was emptied has ended before the entry that replaced or removed its row.
-        var found = connection.Query<(long Number, string Collection, long Bytes, long? DeletedAt, long EndIndex, long EndedAt)>(
+        var found = connection.Query<(long Number, string Collection, long Bytes, long? Deleted, long EndIndex, long Ended, byte[] Meta)>(
             """
-            SELECT number, collection, length(body), deleted_at, until, ended_at FROM versions
+            SELECT number, collection, length(body), deleted_at, until, ended_at, hash FROM versions
             WHERE number >= @from AND number < @to ORDER BY number LIMIT @StepRows
             """,
             new { from, to, StepRows });
         var versions = new List<OldVersion>();
-        foreach (var row in found)
+        foreach (var row in RemovalStep.Take(found, row => row.Bytes))
         {
-            var wasEmptied = row.EndIndex < VersionTrail.IndexOf(row.Number);
-            versions.Add(new(row.Number, row.Collection, row.Bytes, DeletedAt: wasEmptied ? row.EndedAt : row.DeletedAt ?? 0));
+            var deletedAt = row.Deleted ?? 0;
+            if (row.EndIndex < VersionTrail.IndexOf(row.Number))
+            {
+                deletedAt = row.Ended; // its collection was emptied before the entry that replaced or removed its row
+            }
+            else if (DocumentRow.Metadata.Parse(row.Meta).IsIdReused)
+            {
+                // Versions that were not stored may lie between its end and the deletion.
+                deletedAt = Math.Max(deletedAt, row.Ended + MomentTable.Interval);
+            }
+
+            versions.Add(new(row.Number, row.Collection, row.Bytes, deletedAt));
         }
 
         return versions;

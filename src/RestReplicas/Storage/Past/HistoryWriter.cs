@@ -170,19 +170,15 @@ internal sealed partial class HistoryWriter(
             return [];
         }
 
-        if (last.Meta.HasExpired && _revives)
+        if (last.Meta.HasExpired && !_revives)
         {
-            rows.SetFormerMetadata(last.Number, last.Meta with { HasExpired = false }, deletedAt: 0);
-            return VersionTrail.Add(last.Meta.Trail, last.Number);
-        }
-
-        rows.UnmarkLast(last.Number);
-        if (last.Meta.HasExpired)
-        {
+            rows.UnmarkLast(last.Number);
             MarkForgotten(last.Number);
             return [];
         }
 
+        var wasDeleted = !last.Meta.HasExpired;
+        rows.SetFormerMetadata(last.Number, last.Meta with { HasExpired = false, IsIdReused = wasDeleted && RecordsEnds }, deletedAt: 0);
         return VersionTrail.Add(last.Meta.Trail, last.Number);
     }
 

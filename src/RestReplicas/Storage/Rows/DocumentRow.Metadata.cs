@@ -33,6 +33,9 @@ internal readonly partial struct DocumentRow
 
             /// <summary>Has no bytes.</summary>
             Expired = 8,
+
+            /// <summary>Has no bytes.</summary>
+            IdReused = 16,
         }
 
         /// <summary>
@@ -61,6 +64,9 @@ internal readonly partial struct DocumentRow
         /// <summary>With <see cref="LastChange"/>: who deleted this version, in UTF-8; empty if that is unknown.</summary>
         public ReadOnlySpan<byte> DeletedBy { get; init; }
 
+        /// <summary>Whether the document was deleted after this version, and another one was created with its id.</summary>
+        public bool IsIdReused { get; init; }
+
         public static Metadata Parse(ReadOnlySpan<byte> blob)
         {
             if (blob.Length <= HashColumn.Size)
@@ -83,7 +89,7 @@ internal readonly partial struct DocumentRow
             Span<byte> blob = stackalloc byte[PlainLength + sizeof(long) + 3 + Author.Length + DeletedBy.Length + Trail.Length];
             BinaryPrimitives.WriteUInt128BigEndian(blob, Hash);
             var rest = blob[HashColumn.Size..];
-            if (!Author.IsEmpty || LastChange is not null)
+            if (!Author.IsEmpty || LastChange is not null || IsIdReused)
             {
                 rest = WriteParts(rest);
             }
@@ -118,6 +124,7 @@ internal readonly partial struct DocumentRow
                 LastChange = parts.HasFlag(Parts.LastChange) ? ReadNumber(ref rest) : null,
                 DeletedBy = parts.HasFlag(Parts.LastChange) ? ReadName(ref rest) : [],
                 HasExpired = parts.HasFlag(Parts.Expired),
+                IsIdReused = parts.HasFlag(Parts.IdReused),
                 Trail = rest,
             };
         }
@@ -152,7 +159,9 @@ internal readonly partial struct DocumentRow
         /// <summary>Writes the flags and their parts. Returns the space after them.</summary>
         private Span<byte> WriteParts(Span<byte> into)
         {
-            var parts = HasExpired ? Parts.Extended | Parts.Expired : Parts.Extended;
+            var parts = Parts.Extended;
+            parts |= HasExpired ? Parts.Expired : 0;
+            parts |= IsIdReused ? Parts.IdReused : 0;
             var rest = into[1..];
             if (ExpiresAt is { } time)
             {

@@ -68,25 +68,30 @@ public sealed class MomentTests
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task The_default_limit_spares_a_deletion_for_a_day_and_does_not_count_it_against_others(bool isEmptying)
+    [InlineData(ClusterLevel.History, false, false)]
+    [InlineData(ClusterLevel.History, true, true)]
+    [InlineData(ClusterLevel.ExactUndo, false, false)]
+    [InlineData(ClusterLevel.ExactUndo, false, true)]
+    [InlineData(ClusterLevel.ExactUndo, true, true)]
+    public async Task The_default_limit_spares_a_deletion_for_a_day_and_does_not_count_it_against_others(
+        int level, bool isEmptying, bool reusesIds)
     {
         var options = new HistoryOptions { LeastDefaultBytes = 5000 };
-        using var world = await StoreWorld.AtLevel(ClusterLevel.History, new() { History = options with { Bytes = 1 << 30 } });
+        using var world = await StoreWorld.AtLevel(level, new() { History = options with { Bytes = 1 << 30 } });
         var body = Encoding.UTF8.GetBytes(new string('1', 1000));
         var ids = Enumerable.Range(0, 20).Select(i => $"d{i}").ToList();
         var quiet = new Change.Put("quiet", "a", null, body);
         await world.Run(new(null, [.. ids.Select(id => new Change.Put("things", id, null, body)), quiet]), 1);
         await world.Run(new(null, [quiet]), Hour);
-        if (isEmptying)
+        Change[] deletion = isEmptying
+            ? [new Change.DeleteAll("things", KeepsIndexes: true)]
+            : [.. ids.Select(id => new Change.Delete("things", id, null))];
+        await world.Run(new(null, deletion), 2 * Hour);
+        if (reusesIds)
         {
-            await world.Run(new(null, [new Change.DeleteAll("things", KeepsIndexes: true)]), 2 * Hour);
+            await world.Run(new(null, [.. ids.Select(id => new Change.Put("things", id, null, body))]), 2 * Hour);
         }
 
-        // A program that goes on writes over the rows of an emptied collection.
-        Change End(string id) => isEmptying ? new Change.Put("things", id, null, body) : new Change.Delete("things", id, null);
-        await world.Run(new(null, [.. ids.Select(End)]), 2 * Hour);
         await world.Run(StoreWorld.Put("later"), 30 * Hour);
         world.Store.Dispose();
         using var connection = SqliteConnections.OpenWriter(world.Data.Database, create: false);
@@ -98,6 +103,34 @@ public sealed class MomentTests
         history.Load();
         Trim(history, now: 27 * Hour);
         Assert.Equal([1], world.Query("SELECT count(*) FROM versions GROUP BY collection"));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Large_versions_are_removed_a_few_at_a_time(bool areForgotten)
+    {
+        using var world = await StoreWorld.AtLevel(ClusterLevel.ExactUndo);
+        var body = Encoding.UTF8.GetBytes(new string('1', 1 << 20));
+        for (var hour = 1; hour <= 11; hour++)
+        {
+            await world.Run(new(null, [new Change.Put("things", "a", null, body)]), hour * Hour);
+        }
+
+        await world.Run(StoreWorld.Delete("a"), 12 * Hour);
+        world.Store.Dispose();
+        using var connection = SqliteConnections.OpenWriter(world.Data.Database, create: false);
+        var history = new StateMachine(connection, new HistoryOptions { Bytes = areForgotten ? 0 : 1 }).History;
+        if (areForgotten)
+        {
+            history.Forget("things", "a", trail: []);
+        }
+
+        foreach (var left in (long[])[7, 3, 0])
+        {
+            history.Trim(12 * Hour, others: 0);
+            Assert.Equal([left], world.Query("SELECT count(*) FROM versions"));
+        }
     }
 
     private static void Trim(HistoryWriter history, long now)

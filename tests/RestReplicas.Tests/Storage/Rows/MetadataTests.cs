@@ -40,6 +40,7 @@ public sealed class MetadataTests
                 LastChange = lastChange,
                 DeletedBy = Bytes(random, lastChange is null ? 0 : random.Next(256)),
                 HasExpired = lastChange is not null && random.Next(2) == 0,
+                IsIdReused = random.Next(4) == 0,
                 Trail = Bytes(random, 8 * random.Next(4)),
             };
             var blob = Convert.FromHexString(Hex(written));
@@ -60,7 +61,7 @@ public sealed class MetadataTests
 
     private static string Describe(DocumentRow.Metadata metadata) =>
         $"{metadata.Hash} {metadata.ExpiresAt} {Convert.ToHexString(metadata.Author)} {metadata.LastChange} {metadata.HasExpired} "
-        + $"{Convert.ToHexString(metadata.DeletedBy)} {Convert.ToHexString(metadata.Trail)}";
+        + $"{metadata.IsIdReused} {Convert.ToHexString(metadata.DeletedBy)} {Convert.ToHexString(metadata.Trail)}";
 
     private static string Hex(DocumentRow.Metadata metadata)
     {
