@@ -176,7 +176,7 @@ internal sealed class PostgreSqlScript(TextWriter script, bool areChanges, Actio
         }
 
         return !int.TryParse(number[(exponent + 1)..], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var power)
-            || Math.Abs(power) > MaxDigits;
+            || power is > MaxDigits or < -MaxDigits;
     }
 
     private static bool IsText(ref Utf8JsonReader reader)

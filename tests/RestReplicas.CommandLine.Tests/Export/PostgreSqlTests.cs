@@ -26,11 +26,11 @@ public sealed class PostgreSqlTests(PostgreSqlProcess database) : IClassFixture<
     [Fact]
     public async Task What_jsonb_refuses_is_there_as_text_and_named()
     {
-        string[] refused = ["""{"a":"\u0000"}""", """{"\ud800":1}""", """{"a":["\udc00\ud800"]}""", """{"a":1e999999}""", """{"a":-1E-999999999999}""", $$"""{"a":{{new string('9', 200_000)}}}"""];
+        string[] refused = ["""{"a":"\u0000"}""", """{"\ud800":1}""", """{"a":["\udc00\ud800"]}""", """{"a":1e999999}""", """{"a":-1E-999999999999}""", """{"a":1e-2147483648}""", $$"""{"a":{{new string('9', 200_000)}}}"""];
         string[] taken = ["""{"a":"\\u0000 \ud83d\ude00\t"}""", """{"a":1e9999}""", "{\"a\"\t:1}", string.Concat(Enumerable.Repeat("{\"a\":", 1000)) + "1" + new string('}', 1000)];
         await Take([.. refused.Concat(taken).Select((text, i) => new ExportedDocument("odd", i.ToString("d2", CultureInfo.InvariantCulture), Encoding.UTF8.GetBytes(text)))]);
 
-        Assert.Matches("^6 .* odd .*jsonb", Assert.Single(_warnings));
+        Assert.Matches("^7 .* odd .*jsonb", Assert.Single(_warnings));
         Assert.Equal(refused, (await database.Ask("SELECT document #>> '{}' FROM odd WHERE jsonb_typeof(document) = 'string' ORDER BY id")).Output);
         Assert.Equal(["4"], (await database.Ask("SELECT count(*) FROM odd WHERE jsonb_typeof(document) = 'object'")).Output);
     }
