@@ -31,7 +31,8 @@ public sealed class RestoreAccidentTests(CephServer ceph) : RestoreTest(ceph)
     {
         (string Key, string Value)[] settings = [.. Settings(), ("Backups:Every", "00:00:01"), ("Backups:Keep", "1")];
         string real;
-        await using (var original = await WebNode.StartAlone(Folder, [.. settings, ("Backups:Every", "00:00:20")]))
+        (string, string)[] keepsAll = [.. settings, ("Backups:Every", "00:00:20"), ("Backups:Keep", "1000")]; // the restore reads them
+        await using (var original = await WebNode.StartAlone(Folder, keepsAll))
         {
             await Write(original, "real");
             real = IdOf(original);
