@@ -103,12 +103,13 @@ public sealed class RestoreAccidentTests(CephServer ceph) : RestoreTest(ceph)
             await IsLogged(node);
             await Write(node, "before");
             before = $"{await Pause():O}";
+            await node.Write("after"); // the new key's backup may be made at once, and must be too late for that time
             File.Move(Write("new", "another key of sixteen characters"), settings[1].Value, overwrite: true);
             await Write(node, "with");
             await Write(node, "without");
         }
 
-        Assert.Equal("before with without", await RestoredIds(settings));
+        Assert.Equal("after before with without", await RestoredIds(settings));
         Assert.Contains("once for each key", await Refusal(settings, "--at", before), StringComparison.Ordinal);
         Assert.Equal("before", await RestoredIds(settings, "--at", before, $"--Backups:KeyFile={old}"));
         Assert.Contains("another key", (await Recover(settings[..1], $"--Backups:KeyFile={old}")).Missing, StringComparison.Ordinal);
