@@ -77,7 +77,7 @@ public sealed class BackupScheduleTests : BackupTest
 
         await Warns(first, "no room");
         await Eventually.Holds(async () => (await Backup(first)).GetProperty("at").ValueKind == JsonValueKind.String);
-        await Eventually.Holds(() => first.Node.Status.Warnings.Count == 0);
+        await Eventually.Holds(() => WarningsOf(first).Count == 0);
         var metrics = (await first.Get("/metrics")).Text;
         Assert.Matches("\nrestreplicas_backup_failures_total [1-9]", metrics);
         Assert.Matches("\nrestreplicas_backup_success_timestamp_seconds [1-9][0-9]{9}\n", metrics);

@@ -17,4 +17,8 @@ public abstract class BackupTest : FolderTest
 
     /// <summary>Writes the file for Backups:KeyFile, with that end of its line.</summary>
     protected string WriteKey(string end = "") => Write("key", "correct horse battery staple" + end);
+
+    /// <summary>All warnings but the one that any node has while other programs keep the machine busy.</summary>
+    private protected static List<string> WarningsOf(WebNode node) =>
+        [.. node.Status.Warnings.Where(warning => !warning.StartsWith("This machine is slow", StringComparison.Ordinal))];
 }

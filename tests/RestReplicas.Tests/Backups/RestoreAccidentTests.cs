@@ -60,7 +60,7 @@ public sealed class RestoreAccidentTests(CephServer ceph) : RestoreTest(ceph)
             await using var drill = await WebNode.StartAlone(LastFolder, [.. settings, ("Cluster:Name", "drill")]);
             await Write(drill, "test");
             Assert.Equal("real test", await Ids(drill));
-            Assert.Empty(drill.Status.Warnings);
+            Assert.Empty(WarningsOf(drill));
         }
 
         Assert.Equal("real", await RestoredIds(settings));
@@ -86,7 +86,7 @@ public sealed class RestoreAccidentTests(CephServer ceph) : RestoreTest(ceph)
             await using var attempt = await Restore(settings, "--at", at);
             await IsLogged(attempt);
             Assert.Equal(expected, await Ids(attempt));
-            Assert.Empty(attempt.Status.Warnings);
+            Assert.Empty(WarningsOf(attempt));
         }
 
         Assert.Equal("one two", await RestoredIds(settings));
@@ -198,7 +198,7 @@ public sealed class RestoreAccidentTests(CephServer ceph) : RestoreTest(ceph)
         await using (var node = await WebNode.StartAlone(Folder, settings))
         {
             await Write(node, "new");
-            Assert.Empty(node.Status.Warnings);
+            Assert.Empty(WarningsOf(node));
         }
 
         Assert.Equal("new old", await RestoredIds(settings));

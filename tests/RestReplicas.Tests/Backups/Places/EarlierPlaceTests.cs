@@ -94,7 +94,7 @@ public sealed class EarlierPlaceTests : BackupTest
             await Eventually.Holds(() => node.Node.Report.Backup?.CheckedAt is not null, Warnings);
             await Eventually.Holds(() => Warnings() == "", Warnings);
 
-            string Warnings() => string.Join('\n', node.Status.Warnings);
+            string Warnings() => string.Join('\n', WarningsOf(node));
         }
 
         Assert.Empty(files.Except(Files()));
