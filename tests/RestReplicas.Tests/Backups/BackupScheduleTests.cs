@@ -15,9 +15,11 @@ public sealed class BackupScheduleTests : BackupTest
     {
         var backups = Directory.CreateDirectory(Path.Combine(Folder, "backups")).FullName;
         using var store = BackupStores.Open(backups, new());
+        var every = TimeSpan.FromSeconds(2);
         (string, string)[] settings =
         [
-            .. WebCluster.Patient, ("Writes:TimeLimit", "00:00:50"), ("Backups:To", backups), ("Backups:KeyFile", WriteKey("\n")), ("Backups:Every", "00:00:02"), ("Backups:Keep", $"{Kept}"),
+            .. WebCluster.Patient, ("Writes:TimeLimit", "00:00:50"), ("Backups:To", backups), ("Backups:KeyFile", WriteKey("\n")),
+            ("Backups:Every", $"{every}"), ("Backups:Keep", $"{Kept}"),
             ("Replication:ReplaceAfter", "00:00:01"), ("Storage:LogWindowBytes", "65536"), ("Storage:LogBytes", "65536"),
             ("Logging:LogLevel:RestReplicas.Backups", "Information"), ("Logging:Console:LogLevel:Default", "None"),
         ];
@@ -45,9 +47,12 @@ public sealed class BackupScheduleTests : BackupTest
             await cluster.Kill(cluster.Nodes.Single(node => node != returned && node != leader).Name);
             await Contains(store, await Put(leader, "last"));
             await Eventually.Holds(() => returning.Text.Contains("backup restreplicas-", StringComparison.Ordinal));
+
+            // Backups:Keep counts periods. If a backup takes longer than a turn, its period has one of each node.
+            await Eventually.Holds(async () =>
+                (await store.List("restreplicas", Cancelled)).DistinctBy(backup => backup.Name.Period(every)).Count() is >= 1 and <= Kept);
         }
 
-        Assert.InRange((await store.List("restreplicas", Cancelled)).Count, 1, Kept + 2); // two nodes may have made one at the same time
         await RecoverCommand.Run(["--from", backups, "--data", Path.Combine(Folder, "n1"), "--name", "n1", "--force", $"--Backups:KeyFile={WriteKey("\r\n")}"]);
         var before = (await store.List("restreplicas", Cancelled)).MaxBy(backup => backup.Name.Position)!.Name;
         await using var restored = await WebNode.StartAlone(Folder, settings);
