@@ -142,7 +142,7 @@ public sealed class BackupScheduleTests : BackupTest
             ("Backups:LogEvery", "00:00:00.1"),
         ];
         await using var node = await WebNode.StartAlone(Folder, settings);
-        await Eventually.Holds(async () => (await Backup(node)).GetProperty("checkedAt").ValueKind == JsonValueKind.String);
+        await Eventually.Holds(() => node.Node.Backup?.CheckedAt is not null);
         Assert.Equal(DateTime.UtcNow, (await Backup(node)).GetProperty("checkedAt").GetDateTime(), TimeSpan.FromMinutes(5));
 
         await Eventually.Holds(async () =>
