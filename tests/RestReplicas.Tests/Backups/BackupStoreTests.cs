@@ -96,9 +96,11 @@ public sealed class BackupStoreTests(CephServer ceph) : BackupTest
     {
         using var server = new TcpListener(IPAddress.Loopback, 0);
         server.Start();
-        using var store = new S3Store("s3://backups", ceph.Options("") with { S3Endpoint = $"http://{server.LocalEndpoint}" }) { AnswerTimeout = TimeSpan.FromSeconds(5) };
+        using var store = new S3Store("s3://backups", ceph.Options("") with { S3Endpoint = $"http://{server.LocalEndpoint}" });
+        store.AnswerTimeout = Eventually.Limit;
         var opening = store.Open(Name("shop", 1), Cancelled);
         using var connection = await server.AcceptTcpClientAsync(Cancelled);
+        store.AnswerTimeout = TimeSpan.FromSeconds(1); // for the reads alone: the request has its limit already
         await connection.GetStream().WriteAsync("HTTP/1.1 200 OK\r\nContent-Length: 10\r\n\r\n1234"u8.ToArray(), Cancelled);
         await using var backup = await opening;
         Assert.Contains($"{Name("shop", 1)}", (await Assert.ThrowsAsync<IOException>(() => Task.Run(() => backup.CopyTo(Stream.Null), Cancelled).WaitAsync(Eventually.Limit, Cancelled))).Message, StringComparison.Ordinal);
