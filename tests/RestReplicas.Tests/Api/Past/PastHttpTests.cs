@@ -12,7 +12,7 @@ public sealed class PastHttpTests
     public async Task A_month_that_was_deleted_by_mistake_comes_back_and_what_is_new_stays()
     {
         await using var cluster = await WebCluster.Start(3);
-        var (leader, follower) = (await cluster.Leader(), await cluster.Follower());
+        var leader = await cluster.Leader();
         await Book(leader, "bookings", 1, 40);
         (await leader.Put("/v1/bookings/_indexes/rooms", """{"path":"room"}""")).Is(201);
         await Task.Delay(1100, TestContext.Current.CancellationToken); // an accident is cured to the last second before it
@@ -22,9 +22,9 @@ public sealed class PastHttpTests
         var before = accident["Replica-At"]!;
         (await leader.Put("/v1/bookings/b07", """{"arrival":"2027-08-07","guest":"new"}""")).Is(201);
         (await leader.Put("/v1/bookings/later", """{"arrival":"2027-08-30"}""")).Is(201);
-        await follower.CatchesUpWith(leader);
         foreach (var node in cluster.Nodes)
         {
+            await node.CatchesUpWith(leader);
             var then = (await node.Get($"/v1/bookings?.at={before}&{August}&sort=-room&limit=3", ("Prefer", "count=exact"))).Is(200);
             Assert.Equal(("40", "b40,b39,b38"), (then.Member("count"), Ids(then)));
             Assert.Equal(then.Text, (await node.Get($"/v1/bookings?.at={then["Replica-At"]}&{August}&sort=-room&limit=3", ("Prefer", "count=exact"))).Is(200).Text);
