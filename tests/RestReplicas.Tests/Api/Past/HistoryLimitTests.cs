@@ -39,7 +39,9 @@ public sealed class HistoryLimitTests
         await cluster["n2"].CatchesUpWith(cut);
         var restore = $"/v1/quiet/_restore?.at={at}";
 
-        (await cut.Send("POST", restore)).IsProblem(410, "history-gone").Names("POST /cluster/transfer?to=n2");
+        // A refusal names only a node that has answered the leader within a second.
+        await Eventually.Holds(async () =>
+            (await cut.Send("POST", restore)).IsProblem(410, "history-gone").Member("detail").Names("POST /cluster/transfer?to=n2"));
         await cut.Until(status => status.Warnings.Any(warning => warning.Contains("quiet was cut", StringComparison.Ordinal)));
         Assert.Matches(@"(?m)^restreplicas_history_short [12]$", (await cut.Get("/metrics")).Is(200).Text);
         Assert.Contains("restreplicas_history_short 0", (await cluster["n2"].Get("/metrics")).Text, StringComparison.Ordinal);
