@@ -133,7 +133,7 @@ public sealed class PastHttpTests
     [Fact]
     public async Task A_moment_on_a_quiet_cluster_is_known_as_soon_as_it_is_over()
     {
-        await using var cluster = await WebCluster.Start(3);
+        await using var cluster = await WebCluster.Start(3, PastRequests.PatientReads);
         var leader = await cluster.Leader();
         await Book(leader, "quiet", 1, 2);
         await Task.Delay(5, TestContext.Current.CancellationToken);

@@ -3,10 +3,13 @@ namespace RestReplicas.Tests.Api.Past;
 /// <summary>What tests of the past ask of a node again and again.</summary>
 internal static class PastRequests
 {
+    /// <summary>A read of a moment that the log has not reached waits for an entry, so it needs as much time as a write.</summary>
+    public static readonly (string Key, string Value) PatientReads = ("Reads:TimeLimit", "00:00:50");
+
     /// <summary>Starts a cluster that has reached <see cref="ClusterLevel.ExactUndo"/>.</summary>
     public static async Task<WebCluster> StartExact(int voters, params (string Key, string Value)[] settings)
     {
-        var cluster = await WebCluster.Start(voters, [WebNode.OffersNextLevel, .. settings]);
+        var cluster = await WebCluster.Start(voters, [WebNode.OffersNextLevel, PatientReads, .. settings]);
         await (await cluster.Leader()).Until(status => status.View.Level >= ClusterLevel.ExactUndo);
         return cluster;
     }
