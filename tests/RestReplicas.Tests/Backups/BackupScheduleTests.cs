@@ -71,7 +71,11 @@ public sealed class BackupScheduleTests : BackupTest
     public async Task A_node_that_cannot_make_it_says_why_and_the_next_one_does()
     {
         await using var cluster = await WebCluster.Start(
-            3, ("Backups:To", Path.Combine(Folder, "later")), ("Backups:Every", "00:00:04"), ("Backups:LogEvery", "00:00:00.2"));
+            3,
+            WebNode.KeepsLeading,
+            ("Backups:To", Path.Combine(Folder, "later")),
+            ("Backups:Every", "00:00:04"),
+            ("Backups:LogEvery", "00:00:00.2"));
         var leader = await cluster.Leader();
         var first = cluster.Nodes.Where(node => node != leader).MinBy(node => node.Name)!;
         await Warns(first, $"no directory '{Path.Combine(Folder, "later")}'");

@@ -172,7 +172,7 @@ public sealed class RestoreAccidentTests(CephServer ceph) : RestoreTest(ceph)
 
         await Recover(settings);
         var voters = WebNode.Voters(2);
-        await using (var leader = await WebNode.Start("n1", LastFolder, voters, settings))
+        await using (var leader = await WebNode.Start("n1", LastFolder, voters, [.. settings, WebNode.KeepsLeading]))
         await using (var learner = await WebNode.Start("n2", LastFolder, voters, second))
         {
             await leader.Until(status => status.Leads);

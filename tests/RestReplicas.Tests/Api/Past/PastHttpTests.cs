@@ -11,7 +11,7 @@ public sealed class PastHttpTests
     [Fact]
     public async Task A_month_that_was_deleted_by_mistake_comes_back_and_what_is_new_stays()
     {
-        await using var cluster = await WebCluster.Start(3);
+        await using var cluster = await WebCluster.Start(3, WebNode.KeepsLeading);
         var leader = await cluster.Leader();
         await Book(leader, "bookings", 1, 40);
         (await leader.Put("/v1/bookings/_indexes/rooms", """{"path":"room"}""")).Is(201);
@@ -133,7 +133,7 @@ public sealed class PastHttpTests
     [Fact]
     public async Task A_moment_on_a_quiet_cluster_is_known_as_soon_as_it_is_over()
     {
-        await using var cluster = await WebCluster.Start(3, PastRequests.PatientReads);
+        await using var cluster = await WebCluster.Start(3, WebNode.KeepsLeading, PastRequests.PatientReads);
         var leader = await cluster.Leader();
         await Book(leader, "quiet", 1, 2);
         await Task.Delay(5, TestContext.Current.CancellationToken);
