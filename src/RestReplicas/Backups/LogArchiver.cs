@@ -33,12 +33,13 @@ internal sealed class LogArchiver(BackupOptions options, IBackupNode node, Known
     /// <param name="isLast">Whether the node stops. It then writes all that it has applied, also if it does not lead.</param>
     public async Task Poll(bool isLast, CancellationToken cancellation)
     {
+        var now = time.GetUtcNow().UtcDateTime; // first, so that the state has every write that was acknowledged until then
         if (node.State is not { } state || !(state.Leads || isLast || HasPassed(_lookedAt, options.LogEvery * (LookEvery - 0.5))))
         {
             return;
         }
 
-        var look = new Look(time.GetUtcNow().UtcDateTime - state.Staleness, state.Applied);
+        var look = new Look(now - state.Staleness, state.Applied);
         _lookedAt = time.GetTimestamp();
         try
         {

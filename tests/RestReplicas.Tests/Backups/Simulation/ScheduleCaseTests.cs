@@ -55,6 +55,20 @@ public sealed class ScheduleCaseTests
     }
 
     [Fact]
+    public async Task A_write_during_a_poll_is_not_reported_as_restorable_before_it_is_archived()
+    {
+        var cluster = _site.Create();
+        await _site.Settle();
+        var node = cluster.Nodes[0];
+        node.BeforeNextClockReading = () => cluster.Write();
+
+        await node.Archiver.Poll(isLast: false, Cancelled);
+
+        Assert.Equal(cluster.Count, node.Promised);
+        Assert.Equal(cluster.Count, (await _site.Recover()).History.Count);
+    }
+
+    [Fact]
     public async Task A_new_backup_stays_although_a_wrong_clock_makes_it_the_oldest()
     {
         var cluster = _site.Create();

@@ -62,7 +62,15 @@ internal sealed class SimNode : TimeProvider, IBackupNode
         }
     }
 
-    public override DateTimeOffset GetUtcNow() => _cluster.Clock;
+    /// <summary>What happens while the node's thread is held up just before it next reads the clock; null for nothing.</summary>
+    public Action? BeforeNextClockReading { get; set; }
+
+    public override DateTimeOffset GetUtcNow()
+    {
+        BeforeNextClockReading?.Invoke();
+        BeforeNextClockReading = null;
+        return _cluster.Clock;
+    }
 
     public override long GetTimestamp() => _place.Now.Ticks;
 
