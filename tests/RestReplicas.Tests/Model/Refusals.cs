@@ -3,9 +3,12 @@ namespace RestReplicas.Tests.Model;
 /// <summary>Requests with something odd in them. Each is answered, or refused with a reason; and a write that cannot be changes nothing, which all later steps would see.</summary>
 internal sealed class Refusals(World world)
 {
+    /// <summary>A valid position, which no world reaches.</summary>
+    private const string Unreached = "7.48213";
+
     private static readonly string[] Odd =
     [
-        "", "%00", "x%00", "%2F", "..", "%2e%2e", "%c0%af", "%ed%a0%80", "%ff", "%", "%zz", "+", "_", "_x", "*", "-1", "01.1", "1.1%00", "7.48213", "99999999999999999999.1", "NaN", "null",
+        "", "%00", "x%00", "%2F", "..", "%2e%2e", "%c0%af", "%ed%a0%80", "%ff", "%", "%zz", "+", "_", "_x", "*", "-1", "01.1", "1.1%00", Unreached, "99999999999999999999.1", "NaN", "null",
         "x'%20OR%20'1'='1", "';DROP%20TABLE%20documents;--", "\"", "{}", "[eq]", "a[in]", "a.b.c", "%0d%0aX:%20y", "%D9%A1.%D9%A1", "%F0%9F%98%80", "AAAA", "====", new('x', 200), new('9', 400), new('.', 3000),
     ];
 
@@ -29,7 +32,10 @@ internal sealed class Refusals(World world)
         var isRead = method is "GET" or "HEAD";
         (string, string) header = isRead ? (One(Headers), One(Odd)) : ("Idempotency-Key", "two words"); // which no write can have
         var answer = await world.Nodes.AskOddly(method, target, isRead ? null : WebNode.Json(Encoding.UTF8.GetBytes(One(Bodies))), header);
-        Assert.True(answer.Status < (isRead ? 500 : 0) || answer.Status is >= 400 and < 500, $"{answer.Status} to {method} {target} with {header}: {answer.Text}");
+        var isRefused = answer.Status is >= 400 and < 500;
+        var hasWaitedInVain = answer.Status == 504 && target.EndsWith($"={Unreached}", StringComparison.Ordinal);
+        var isAnswered = isRead && (answer.Status < 400 || hasWaitedInVain);
+        Assert.True(isRefused || isAnswered, $"{answer.Status} to {method} {target} with {header}: {answer.Text}");
         if (answer.Status >= 400 && method != "HEAD")
         {
             answer.IsProblem(answer.Status, answer.Member("type")!);
