@@ -11,9 +11,6 @@ public sealed class ScheduledBackups : BackgroundService
     /// <summary>How often the schedule looks at the key and the clock. It lists the place less often.</summary>
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long a stopping node waits for its last log file. Supervisors kill a process that takes too long to stop.</summary>
-    private static readonly TimeSpan LastWriteLimit = TimeSpan.FromSeconds(3);
-
     /// <summary>The time after which a node warns that writing the log takes too long.</summary>
     private static readonly TimeSpan LogLimit = TimeSpan.FromMinutes(5);
 
@@ -54,6 +51,9 @@ public sealed class ScheduledBackups : BackgroundService
 
     /// <summary>How often this node failed to make a backup, or to list the existing ones.</summary>
     public long Failures => _schedule.Failures;
+
+    /// <summary>How long a stopping node waits for its last log file. Supervisors kill a process that takes too long to stop.</summary>
+    internal TimeSpan LastWriteLimit { get; set; } = TimeSpan.FromSeconds(3);
 
     /// <summary>Archives the last writes. The node accepts no more by now, and closes its log afterwards.</summary>
     public override async Task StopAsync(CancellationToken cancellationToken)

@@ -1,3 +1,4 @@
+using RestReplicas.Backups;
 using RestReplicas.Recovery;
 
 namespace RestReplicas.Tests.Backups;
@@ -147,6 +148,7 @@ public sealed class RestoreAccidentTests(CephServer ceph) : RestoreTest(ceph)
         {
             await Eventually.Holds(() => node.Node.Backup?.At is not null);
             await node.Write("last");
+            node.Services.GetRequiredService<ScheduledBackups>().LastWriteLimit = Eventually.Limit;
             await node.Shutdown();
         }
 
