@@ -34,26 +34,39 @@ internal sealed partial class S3Answers : IDisposable
 
     private async Task Serve(Func<string, string?> answer)
     {
-        var piece = new byte[1 << 16];
         try
         {
             while (true)
             {
                 using var client = await _listener.AcceptTcpClientAsync();
-                var (stream, request) = (client.GetStream(), "");
-                for (int read; !IsWhole(request) && (read = await stream.ReadAsync(piece)) > 0;)
-                {
-                    request += Encoding.Latin1.GetString(piece, 0, read);
-                }
-
-                await stream.WriteAsync(Encoding.Latin1.GetBytes(answer(request) ?? ""));
-                while (Stops && await stream.ReadAsync(piece) > 0)
-                {
-                }
+                await Answer(client.GetStream(), answer);
             }
         }
-        catch (Exception e) when (e is SocketException or IOException or ObjectDisposedException)
+        catch (Exception e) when (e is SocketException or InvalidOperationException)
         {
+            // The listener was disposed.
+        }
+    }
+
+    private async Task Answer(NetworkStream stream, Func<string, string?> answer)
+    {
+        var piece = new byte[1 << 16];
+        var request = "";
+        try
+        {
+            for (int read; !IsWhole(request) && (read = await stream.ReadAsync(piece)) > 0;)
+            {
+                request += Encoding.Latin1.GetString(piece, 0, read);
+            }
+
+            await stream.WriteAsync(Encoding.Latin1.GetBytes(answer(request) ?? ""));
+            while (Stops && await stream.ReadAsync(piece) > 0)
+            {
+            }
+        }
+        catch (IOException)
+        {
+            // The client has given up, and may come again.
         }
     }
 
