@@ -1,6 +1,7 @@
 using System.Net.Http.Headers;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Logging;
+using RestReplicas.Backups;
 using RestReplicas.Peers;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Pending;
@@ -28,10 +29,12 @@ internal sealed class WebNode : IAsyncDisposable
 
     private readonly WebApplication _app;
     private readonly HttpClient _http;
+    private readonly ScheduledBackups _backups;
 
     private WebNode(WebApplication app, string listens)
     {
         _app = app;
+        _backups = app.Services.GetRequiredService<ScheduledBackups>();
         Url = listens;
         _http = new(new ConnectErrorHandler(new() { AllowAutoRedirect = false, UseProxy = false, UseCookies = false })) { BaseAddress = new(listens), Timeout = Eventually.Limit };
     }
@@ -214,5 +217,9 @@ internal sealed class WebNode : IAsyncDisposable
     {
         _http.Dispose();
         await _app.DisposeAsync();
+
+        // Unlike those of a process that has ended, its threads could go on changing a place that the test reads or deletes next.
+        var backups = _backups.ExecuteTask ?? Task.CompletedTask;
+        await backups.WaitAsync(Eventually.Limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 }
