@@ -18,6 +18,7 @@ public sealed class MembersTests
         await fourth.Until(s => s.View.Role == Role.Learner && fourth.Body("before") is not null);
         leader = await cluster.Leader(); // on a busy machine it may be another one
         Assert.Equal(3, (await Put(leader, "as-learner")).Voters);
+        await KnowsThatItHasAll(leader, fourth);
 
         var change = Assert.IsType<ConfigurationResult.Done>(await leader.Node.ChangeVoters(new("n4"), votes: true, Limit, Cancelled));
 
@@ -32,7 +33,9 @@ public sealed class MembersTests
         await using var cluster = await WebCluster.Start(2);
         var third = await cluster.Start("n3");
         await third.Until(s => s.View.Role == Role.Learner);
-        Assert.IsType<ConfigurationResult.Done>(await (await cluster.Leader()).Node.ChangeVoters(new("n3"), votes: true, Limit, Cancelled));
+        var leader = await cluster.Leader();
+        await KnowsThatItHasAll(leader, third);
+        Assert.IsType<ConfigurationResult.Done>(await leader.Node.ChangeVoters(new("n3"), votes: true, Limit, Cancelled));
         Assert.IsType<TransferResult.Done>(await (await cluster.Leader()).Node.Transfer(new NodeName("n3"), Cancelled));
         await third.Until(s => s.Leads);
         await Put(third, "before");
@@ -93,6 +96,13 @@ public sealed class MembersTests
         Assert.NotEqual(old, status.Disk);
         var written = Assert.IsType<WriteResult.Applied>(await leader.Write("everywhere", acks: Acks.All));
         Assert.Equal((3, 3), (written.Acks, written.Voters));
+    }
+
+    /// <summary>A learner gets a vote by what it has told the leader, which may hear of it after the learner has applied all.</summary>
+    private static async Task KnowsThatItHasAll(WebNode leader, WebNode learner)
+    {
+        var name = learner.Status.Name;
+        await leader.Until(s => s.View.Followers.Any(follower => follower.Name == name && follower.Match == s.View.Last.Index));
     }
 
     private static async Task<WriteResult.Applied> Put(WebNode leader, string id) =>
