@@ -16,7 +16,7 @@ public class DamagedStateTests
         var follower = await cluster.Follower();
         (await leader.Put("/v1/books/edda?acks=all", """{"title":"Edda"}""")).Is(201);
         (await leader.Put("/v1/books/saga?acks=all", """{"title":"Saga"}""")).Is(201);
-        await follower.CatchesUpWith(leader);
+        await Task.WhenAll(cluster.Nodes.Select(node => node.CatchesUpWith(leader))); // the digests of all are compared
         Tamper(follower);
 
         (await follower.Get("/v1/books/saga")).Is(200);
