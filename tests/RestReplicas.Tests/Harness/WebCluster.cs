@@ -81,7 +81,8 @@ internal sealed class WebCluster : IAsyncDisposable
         await Eventually.Holds(
             () =>
             {
-                leader = Nodes.SingleOrDefault(node => node.Node.Status.Leads);
+                // For a moment, one that was replaced may seem to lead beside its successor.
+                leader = Nodes.Where(node => node.Status.Leads).ToList() is [var only] ? only : null;
                 return leader is not null && leader.Status.View.Followers.Count(f => f.LastAnswerAgo is not null) >= Nodes.Count - 1 && Nodes.All(node => node == leader
                     || node.Node.Status is { LeaderElsewhere: { } elsewhere, View.Freshness: not null } && elsewhere == leader.Node.Status.Address);
             });
