@@ -25,11 +25,11 @@ public sealed class FollowerTests(WebClusterFixture fixture) : IClassFixture<Web
     {
         foreach (var answer in new[]
         {
-            (await _follower.Put("/v1/redirects/a~b?acks=all&timeout=1000", "{}")).Is(307),
-            (await _follower.Send("DELETE", "/v1/redirects/a~b?acks=all&timeout=1000")).Is(307),
+            await WhileItHearsItsLeader(307, () => _follower.Put("/v1/redirects/a~b?acks=all&timeout=50000", "{}")),
+            await WhileItHearsItsLeader(307, () => _follower.Send("DELETE", "/v1/redirects/a~b?acks=all&timeout=50000")),
         })
         {
-            Assert.Equal(_leader.Url + "/v1/redirects/a~b?acks=all&timeout=1000", answer["Location"]);
+            Assert.Equal(_leader.Url + "/v1/redirects/a~b?acks=all&timeout=50000", answer["Location"]);
             Assert.Equal("no-store", answer["Cache-Control"]);
             Assert.Equal((_follower.Name, "follower", _leader.Url), (answer["Replica-Node"], answer["Replica-Role"], answer["Replica-Leader"]));
             Assert.Null(answer["Replica-Position"]);
@@ -99,7 +99,7 @@ public sealed class FollowerTests(WebClusterFixture fixture) : IClassFixture<Web
         var position = (await _leader.Put("/v1/local/x", "{}")).Is(201)["Replica-Position"]!;
         await HasApplied(_follower, position);
 
-        var answer = (await _follower.Get($"/v1/local/x?minPosition={position}&maxStaleness=20000")).Is(200);
+        var answer = await WhileItHearsItsLeader(200, () => _follower.Get($"/v1/local/x?minPosition={position}&maxStaleness=20000"));
 
         Assert.Equal((_follower.Name, "follower", _leader.Url), (answer["Replica-Node"], answer["Replica-Role"], answer["Replica-Leader"]));
         Assert.Equal($"\"{position}\"", answer["ETag"]);
@@ -292,6 +292,11 @@ public sealed class FollowerTests(WebClusterFixture fixture) : IClassFixture<Web
             (await node.Get("/health/follower?maxStaleness=0")).Is(503);
         }
     }
+
+    /// <summary>A follower names no leader while heartbeats are overdue. Its answers have that status all the same.</summary>
+    private static Task<Answer> WhileItHearsItsLeader(int status, Func<Task<Answer>> ask) => Eventually.Gives(
+        async () => (await ask()).Is(status) is var answer && answer["Replica-Leader"] is not null ? answer : null,
+        () => "the follower names its leader");
 
     /// <summary>The node's own answer. While the machine is so busy that it hears nothing within Reads:CatchUp, it sends its readers on.</summary>
     private static async Task<Answer> Here(WebNode node, string path, params (string Name, string Value)[] headers)
