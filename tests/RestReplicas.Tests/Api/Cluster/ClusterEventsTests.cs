@@ -18,11 +18,17 @@ public class ClusterEventsTests
         Assert.Equal("since", (await leader.Get("/cluster/events?since=1.1")).IsProblem(400, "invalid-request").Member("parameter"));
 
         var first = await here.Next("message");
-        Assert.Equal((follower.Name, leader.Name, leader.Url, 0), (Text(first, "node"), Text(first, "leader"), Text(first, "leaderUrl"), first.GetProperty("changed").GetArrayLength()));
+        Assert.Equal(0, first.GetProperty("changed").GetArrayLength());
+        while (Text(first, "leaderUrl") is null) // heartbeats are overdue
+        {
+            first = await here.Next("message");
+        }
+
+        Assert.Equal((follower.Name, leader.Name, leader.Url), (Text(first, "node"), Text(first, "leader"), Text(first, "leaderUrl")));
         Assert.Equal(["n1", "n2", "n3"], first.GetProperty("voters").EnumerateArray().Select(v => v.GetString()!).Order(StringComparer.Ordinal));
         leader.Services.GetRequiredService<EventJournal>().Add(EventJournal.Access, new { key = "ops" });
         SseItem<string> named;
-        while ((named = await there.Next()).EventType == "message")
+        while ((named = await there.Next()).EventType is "message" or EventJournal.Followers)
         {
         }
 
