@@ -56,7 +56,9 @@ public sealed class MajorityLossTests
         var others = cluster.Nodes.Where(node => node != leader).Select(node => node.Name).ToArray();
         await Task.WhenAll(others.Select(cluster.Kill));
 
-        var write = leader.Put("/v1/books/x?timeout=400", "{}");
+        var write = Eventually.Gives( // 429: its time was over before it was in the log, and nothing happened
+            async () => await leader.Put("/v1/books/x?timeout=400", "{}") is { Status: not 429 } answer ? answer : null,
+            () => "the write enters the log");
         var read = leader.Get("/v1/books/x?timeout=400&consistency=linearizable");
 
         var unknown = (await write).IsProblem(504, "outcome-unknown", "unknown");
@@ -93,12 +95,11 @@ public sealed class MajorityLossTests
 
         // However it is written, and also if it is repeated.
         Assert.Equal("true", (await Ask(Put)).IsProblem(504, "acks-incomplete", "committed")["Idempotency-Replayed"]);
-        (await leader.Put("/v1/books/y", "{}")).Is(201);
         (await leader.Put("/v1/books/z", "{}")).Is(201); // a patch of x would wait for the other one
         Assert.All(
             await Task.WhenAll(
                 Ask(limit => leader.Merge($"/v1/books/x?acks=all&timeout={limit}", "{}")),
-                Ask(limit => leader.Send("DELETE", $"/v1/books/y?acks=all&timeout={limit}")),
+                Ask(Delete),
                 Ask(limit => leader.Post($"/v1/books?acks=all&timeout={limit}", "{}")),
                 Ask(limit => leader.Post($"/v1/_batch?acks=all&timeout={limit}", """{"operations":[{"op":"patch","collection":"books","id":"z","patch":{}}]}"""))),
             answer => answer.IsProblem(504, "acks-incomplete", "committed"));
@@ -106,13 +107,20 @@ public sealed class MajorityLossTests
         // A refusal is what it is, however many have it.
         (await Ask(limit => leader.Put($"/v1/books/x?acks=all&timeout={limit}", "{}", ("If-None-Match", "*")))).IsProblem(412, "precondition-failed");
 
-        // On a busy machine, a majority may have nothing on disk in half a second.
+        // Each attempt has a document of its own: one whose outcome is unknown deletes it all the same.
+        async Task<Answer> Delete(int limit)
+        {
+            (await leader.Put($"/v1/books/y{limit}", "{}")).Is(201);
+            return await leader.Send("DELETE", $"/v1/books/y{limit}?acks=all&timeout={limit}");
+        }
+
+        // On a busy machine, a majority may have nothing on disk in half a second, or the write is not even in the log by then.
         static async Task<Answer> Ask(Func<int, Task<Answer>> write)
         {
             for (var limit = 500; ; limit *= 2)
             {
                 var answer = await write(limit);
-                if (limit > 10_000 || answer.Member("type") != "outcome-unknown")
+                if (limit > 10_000 || answer.Member("type") is not ("outcome-unknown" or "overloaded"))
                 {
                     return answer;
                 }
