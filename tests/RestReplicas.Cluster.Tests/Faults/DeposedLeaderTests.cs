@@ -39,10 +39,18 @@ public sealed class DeposedLeaderTests : ClusterTest
 
         using var second = await cluster.Put("/v1/books/edda", """{"edition":2}""", except: minority);
 
-        using var read = await follower.Http.GetAsync("/v1/books/edda?consistency=linearizable&timeout=2000", Cancelled);
+        // Every read is refused. One that ends while heartbeats are overdue says "no-leader".
+        var refusal = "";
+        await Eventually.Holds(
+            async () =>
+            {
+                var read = await follower.Http.Get("/v1/books/edda?consistency=linearizable&timeout=2000");
+                Assert.Equal(HttpStatusCode.ServiceUnavailable, read.Status);
+                return !(refusal = read.Text).Contains("no-leader", StringComparison.Ordinal);
+            },
+            () => refusal);
 
-        Assert.Equal(HttpStatusCode.ServiceUnavailable, read.StatusCode);
-        Assert.Contains("no-quorum", await read.Content.ReadAsStringAsync(Cancelled), StringComparison.Ordinal);
+        Assert.Contains("no-quorum", refusal, StringComparison.Ordinal);
         Assert.Equal("""{"edition":1}""", await follower.Http.GetStringAsync("/v1/books/edda", Cancelled)); // what it would have had to tell
         Assert.Equal("leader", (await old.Http.Get("/v1/books/edda")).Header("Replica-Role")); // as it sees itself
     }
