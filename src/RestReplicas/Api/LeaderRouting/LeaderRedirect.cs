@@ -1,21 +1,28 @@
 using RestReplicas.Api.Access;
-using RestReplicas.Replication;
+using RestReplicas.Replication.Status;
 
 namespace RestReplicas.Api.LeaderRouting;
 
 /// <summary>
 /// Decides which clients a follower redirects to the leader. For the others it forwards the request (<see cref="HttpForwarder"/>).
 /// </summary>
-public sealed class LeaderRedirect(Node node, WriteOptions options, AccessOptions access)
+public sealed class LeaderRedirect(WriteOptions options, AccessOptions access)
 {
     /// <summary>
     /// Whether to redirect the client to the leader, instead of forwarding the request. After a redirect, clients send all credentials
     /// again except Authorization. So they are not redirected to a node that is not a member, or from https to http.
     /// </summary>
-    public bool Applies(HttpRequest request) =>
-        options.OnFollower == OnFollower.Redirect && request.Headers.Authorization.Count == 0 && !IsForeignToLeader(request)
-        && node.Status is var status && IsMember(status.View, status.ConfiguredVoters) && !(request.IsHttps
-            && status.LeaderElsewhere?.PublicUrl.StartsWith(Uri.UriSchemeHttp + ":", StringComparison.OrdinalIgnoreCase) == true);
+    /// <param name="status">The status that names the leader to redirect to. A later one may name another leader, or none.</param>
+    public bool Applies(HttpRequest request, NodeStatus status)
+    {
+        if (options.OnFollower != OnFollower.Redirect || request.Headers.Authorization.Count > 0 || IsForeignToLeader(request, status))
+        {
+            return false;
+        }
+
+        var isLeaderPlain = status.LeaderElsewhere?.PublicUrl.StartsWith("http:", StringComparison.OrdinalIgnoreCase) == true;
+        return IsMember(status.View, status.ConfiguredVoters) && !(request.IsHttps && isLeaderPlain);
+    }
 
     /// <summary>Redirects with 307, which preserves method and body. It is not cached, because leaders change.</summary>
     public static Task Send(HttpResponse response, string url)
@@ -44,8 +51,8 @@ public sealed class LeaderRedirect(Node node, WriteOptions options, AccessOption
     /// pages. For a page of any other origin, the browser sends the origin 'null' after a redirect (Fetch §4.4),
     /// which the leader refuses. The leader may also allow fewer origins.
     /// </summary>
-    private bool IsForeignToLeader(HttpRequest request) =>
+    private bool IsForeignToLeader(HttpRequest request, NodeStatus status) =>
         request.Headers.Origin.Count > 0
         && PageRequests.NeedsOriginCheck(request, access)
-        && !(WebOrigin.Parse(request.Headers.Origin) is { } page && WebOrigin.Parse(node.Status.Address.PublicUrl) == page);
+        && !(WebOrigin.Parse(request.Headers.Origin) is { } page && WebOrigin.Parse(status.Address.PublicUrl) == page);
 }

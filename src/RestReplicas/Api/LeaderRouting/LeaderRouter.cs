@@ -36,7 +36,7 @@ public sealed class LeaderRouter(Node node, LeaderRedirect redirect, HttpForward
             return null;
         }
 
-        var redirects = redirect.Applies(request);
+        var redirects = redirect.Applies(request, status);
         if (status.LeaderElsewhere is not { } leader || HttpForwarder.IsMarked(request) || (attempts.IsEndless && !redirects))
         {
             attempts.AreOver = true;

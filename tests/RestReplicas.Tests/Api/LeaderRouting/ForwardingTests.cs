@@ -129,6 +129,18 @@ public sealed class ForwardingTests(ForwardingTests.Behind fixture) : IClassFixt
         Assert.Equal(isMember, LeaderRedirect.IsMember(Views.Following(1, 1) with { Leader = new(leader) }, [new("n4")]));
     }
 
+    [Theory]
+    [InlineData("https://db.example", true)]
+    [InlineData("http://db.example", false)]
+    public void An_https_client_is_redirected_by_the_leaders_address_that_it_would_get(string url, bool isRedirected)
+    {
+        var known = fixture.Cluster.Nodes.First().Status;
+        var view = Views.Following(1, 1) with { Leader = new("n2"), LeaderHeard = true, LeaderAddress = known.Address with { PublicUrl = url } };
+        var request = new DefaultHttpContext { Request = { IsHttps = true } }.Request;
+
+        Assert.Equal(isRedirected, new LeaderRedirect(new(), new()).Applies(request, known with { View = view }));
+    }
+
     /// <summary>By the leader itself, and by a follower that has its answer from the leader.</summary>
     [Fact]
     public async Task Paths_have_the_prefix_under_which_a_proxy_publishes_the_node()
