@@ -86,11 +86,18 @@ internal sealed class TemporaryData : IDisposable
         }
         else
         {
-            RemoveOwn();
+            RemoveForGood();
         }
     }
 
-    private void OnExit(object? sender, EventArgs arguments) => RemoveOwn();
+    private void OnExit(object? sender, EventArgs arguments) => RemoveForGood();
+
+    /// <summary>The process is about to end, but until then its other threads go on with the restore.</summary>
+    private void RemoveForGood()
+    {
+        DataFolders.StopCreating();
+        RemoveOwn();
+    }
 
     private void RemoveOwn()
     {

@@ -89,7 +89,7 @@ public sealed partial class DataDirectory
             Directory.Delete(created, recursive: true);
         }
 
-        Directory.CreateDirectory(nameless);
+        DataFolders.Create(nameless);
         DurableFiles.Replace(Path.Combine(nameless, Unfinished), []);
         Directory.Move(nameless, created);
         DurableFiles.SyncDirectory(path);

@@ -103,7 +103,7 @@ public sealed partial class DataDirectory
     {
         var time = DateTime.UtcNow.ToString("yyyyMMdd'T'HHmmss.fff'Z'", CultureInfo.InvariantCulture);
         var quarantine = Path.Combine(path, QuarantinePrefix + time);
-        Directory.CreateDirectory(quarantine);
+        DataFolders.Create(quarantine);
         File.WriteAllText(Path.Combine(quarantine, "why"), reason + "\n");
         var pointer = Path.Combine(path, Current);
         if (File.Exists(pointer))

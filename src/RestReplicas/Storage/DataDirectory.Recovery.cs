@@ -18,7 +18,9 @@ public sealed partial class DataDirectory
         {
             CreateRoot(path);
             RefuseData(path);
-            return Directory.CreateDirectory(Path.Combine(path, SnapshotsName)).FullName;
+            var scratch = Path.Combine(path, SnapshotsName);
+            DataFolders.Create(scratch);
+            return scratch;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -108,7 +108,7 @@ public sealed partial class DataDirectory : IDisposable
             var directory = OpenOrReplace(path, clusterName, lockFile, cacheBytes);
             foreach (var part in (string[])[directory.RolledBack, directory.Snapshots, directory.Incoming])
             {
-                Directory.CreateDirectory(part);
+                DataFolders.Create(part);
             }
 
             DurableFiles.SyncDirectory(path);
@@ -151,17 +151,7 @@ public sealed partial class DataDirectory : IDisposable
     /// <summary>
     /// Creates the directory so that only this user can read it, because it contains all documents. An existing one keeps its permissions.
     /// </summary>
-    private static void CreateRoot(string path)
-    {
-        if (OperatingSystem.IsWindows() || Directory.Exists(path))
-        {
-            Directory.CreateDirectory(path);
-            return;
-        }
-
-        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        Directory.CreateDirectory(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-    }
+    private static void CreateRoot(string path) => DataFolders.Create(path, isPrivate: true);
 
     private static FileStream LockDirectory(string path)
     {

@@ -135,7 +135,7 @@ internal sealed class EventFile
         try
         {
             byte[] lines = [.. events.SelectMany(saved => (byte[])[.. saved.Json.Span, (byte)'\n'])];
-            Directory.CreateDirectory(Path.GetDirectoryName(_path)!);
+            DataFolders.Create(Path.GetDirectoryName(_path)!);
             if (replaces)
             {
                 DurableFiles.Replace(_path, lines);
