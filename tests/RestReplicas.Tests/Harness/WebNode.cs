@@ -219,7 +219,8 @@ internal sealed class WebNode : IAsyncDisposable
         await _app.DisposeAsync();
 
         // Unlike those of a process that has ended, its threads could go on changing a place that the test reads or deletes next.
+        // One that waits for a place that does not answer changes nothing, and is left behind.
         var backups = _backups.ExecuteTask ?? Task.CompletedTask;
-        await backups.WaitAsync(Eventually.Limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await backups.WaitAsync(TimeSpan.FromSeconds(10)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 }
