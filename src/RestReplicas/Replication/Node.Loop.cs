@@ -5,6 +5,12 @@ namespace RestReplicas.Replication;
 /// <summary>The loop. Only the thread that runs an iteration may access its state.</summary>
 public sealed partial class Node
 {
+    /// <summary>
+    /// How long a read waits for its confirmation on a stopping node. The leader may not reach that node any more, and the client must have
+    /// a response before its connection is closed.
+    /// </summary>
+    private static readonly TimeSpan DrainingReadLimit = TimeSpan.FromSeconds(1);
+
     /// <summary>EX_SOFTWARE: shows a supervisor that the process did not end normally.</summary>
     private const int ExitCode = 70;
 
@@ -91,7 +97,7 @@ public sealed partial class Node
         if (isTick)
         {
             _writes.Expire(View, _now.Clock);
-            _reads.Expire(_now.Clock);
+            _reads.Expire(_now.Clock, maxWait: _draining ? DrainingReadLimit : null);
         }
 
         ScheduleTick(isTick);

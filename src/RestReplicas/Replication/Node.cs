@@ -205,7 +205,8 @@ public sealed partial class Node : IHostedService, IDisposable
     /// </summary>
     public Task<long?> ConfirmRead(TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var read = new PendingRead(NodeClock.Elapsed + timeout);
+        var now = NodeClock.Elapsed;
+        var read = new PendingRead(now + timeout) { Arrived = now };
         if (!_reads.Post(read))
         {
             return Task.FromResult<long?>(null);

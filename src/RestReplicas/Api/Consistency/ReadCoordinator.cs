@@ -131,7 +131,7 @@ public sealed class ReadCoordinator(
         {
             if (await node.ConfirmRead(deadline.Remaining, CancellationToken.None) is null)
             {
-                return new(NotConfirmed());
+                return GiveUp(NotConfirmed());
             }
 
             requirements = requirements with { Confirmed = true };
@@ -174,7 +174,7 @@ public sealed class ReadCoordinator(
     {
         if (requirements.MaxStaleness is not null && !(requirements = await Confirm(requirements, deadline, cancelled)).Confirmed)
         {
-            return new(TooStale(requirements));
+            return GiveUp(TooStale(requirements));
         }
 
         // If a majority confirms this leader, no later term exists. A position with a later term is then from before the cluster was
@@ -213,8 +213,11 @@ public sealed class ReadCoordinator(
             requirements = requirements with { Seen = null }; // only this leader could have assigned that position, and it has not
         }
 
-        return TryServe(requirements) ?? new(TooStale(requirements));
+        return TryServe(requirements) ?? GiveUp(TooStale(requirements));
     }
+
+    /// <summary>A stopping node gives up before the client's time is over, so the leader may still answer.</summary>
+    private Decision GiveUp(Problem refusal) => new(node.Status.Draining ? new FallbackAnswer(refusal) : refusal);
 
     /// <summary>Step 4 of a read: confirms with the leader that the state of this node is current.</summary>
     private async ValueTask<ReadRequirements> Confirm(ReadRequirements requirements, Deadline deadline, CancellationToken cancelled) =>

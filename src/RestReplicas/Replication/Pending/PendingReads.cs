@@ -97,15 +97,16 @@ internal sealed class PendingReads(TimeSpan retryAfter, int most)
         }
     }
 
-    public void Expire(TimeSpan now)
+    /// <param name="maxWait">The time after which a read times out although its deadline is later; null for none.</param>
+    public void Expire(TimeSpan now, TimeSpan? maxWait = null)
     {
         DequeueNew();
-        Expire(_waiting, now);
-        Expire(_requested, now);
+        Expire(_waiting, now, maxWait);
+        Expire(_requested, now, maxWait);
         _requestInProgress = _requested.Count > 0; // if all its reads have timed out, the request must not delay the next one
         foreach (var (reads, _) in _confirmed.UnorderedItems.ToList())
         {
-            Expire(reads, now);
+            Expire(reads, now, maxWait);
             if (reads.Count == 0)
             {
                 _confirmed.Remove(reads, out _, out _);
@@ -122,9 +123,9 @@ internal sealed class PendingReads(TimeSpan retryAfter, int most)
 
     private void DequeueNew() => _waiting.AddRange(_inbox.Take());
 
-    private void Expire(List<PendingRead> reads, TimeSpan now) => reads.RemoveAll(read =>
+    private void Expire(List<PendingRead> reads, TimeSpan now, TimeSpan? maxWait) => reads.RemoveAll(read =>
     {
-        var expired = now >= read.Deadline;
+        var expired = now >= read.Deadline || now - read.Arrived >= maxWait;
         if (expired)
         {
             Complete(read, null);
@@ -141,4 +142,7 @@ internal sealed class PendingReads(TimeSpan retryAfter, int most)
 }
 
 /// <summary>Waits for an index from the leader, then until it is applied here. The result is null if that took too long.</summary>
-internal sealed class PendingRead(TimeSpan deadline) : PendingRequest<long?>(deadline);
+internal sealed class PendingRead(TimeSpan deadline) : PendingRequest<long?>(deadline)
+{
+    public TimeSpan Arrived { get; init; }
+}

@@ -53,6 +53,27 @@ public sealed class DrainingTests : FolderTest
         Assert.Contains("Connection: close", await ReadHead(client));
     }
 
+    /// <summary>Two of four voters are no majority, so the leader confirms nothing.</summary>
+    [Fact]
+    public async Task A_read_that_waits_for_its_confirmation_is_sent_to_the_leader()
+    {
+        await using var cluster = await WebCluster.Start(4, WebNode.KeepsLeading);
+        var leader = await cluster.Leader();
+        var followers = cluster.Nodes.Where(node => node != leader).ToList();
+        await cluster.Kill(followers[1].Name);
+        await cluster.Kill(followers[2].Name);
+        var stopping = followers[0];
+        var waiting = stopping.Node.ConfirmRead(TimeSpan.FromDays(1), Cancelled);
+
+        await stopping.Node.Drain();
+
+        Assert.Null(await waiting.WaitAsync(Patience, Cancelled));
+        var answer = await Eventually.Gives( // 503 while heartbeats are overdue
+            async () => await stopping.Get("/v1/books/x?consistency=linearizable") is { Status: not 503 } other ? other : null,
+            () => "the node names its leader");
+        Assert.StartsWith(leader.Url, answer.Is(307)["Location"], StringComparison.Ordinal);
+    }
+
     /// <summary>HttpClient keeps such a connection if another one became free for the request that opened it.</summary>
     [Fact]
     public async Task The_first_request_of_a_connection_is_awaited_and_answered()
