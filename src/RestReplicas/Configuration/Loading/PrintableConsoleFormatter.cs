@@ -7,7 +7,7 @@ namespace RestReplicas.Configuration.Loading;
 /// Wraps a plain-text formatter of .NET, and escapes control characters and those that change the direction of text. Log entries contain
 /// untrusted text: paths, names in certificates, messages of servers.
 /// </summary>
-internal sealed class PrintableConsoleFormatter(string name, IServiceProvider services) : ConsoleFormatter(name)
+internal sealed class PrintableConsoleFormatter(ConsoleFormatter real) : ConsoleFormatter(real.Name)
 {
     private static readonly SearchValues<char> Escaped = SearchValues.Create(
     [
@@ -17,15 +17,16 @@ internal sealed class PrintableConsoleFormatter(string name, IServiceProvider se
         '\u061C', '\u200E', '\u200F', '\u202A', '\u202B', '\u202C', '\u202D', '\u202E', '\u2066', '\u2067', '\u2068', '\u2069',
     ]);
 
-    private readonly Lazy<ConsoleFormatter> _real = new(
-        () => services.GetServices<ConsoleFormatter>().First(f => f.Name == name && f is not PrintableConsoleFormatter));
-
-    /// <summary>Registers this formatter before those of .NET, because the console uses the first one with a given name.</summary>
+    /// <summary>
+    /// Wraps the formatters that are registered, and puts them first, because the console uses the first one with a given name. They are
+    /// created with the console, since a node may log its first line while its services are being disposed.
+    /// </summary>
     public static void Add(IServiceCollection services)
     {
-        foreach (var name in (string[])[ConsoleFormatterNames.Simple, ConsoleFormatterNames.Systemd])
+        var registered = services.Where(service => service.ServiceType == typeof(ConsoleFormatter));
+        foreach (var type in registered.Select(service => service.ImplementationType).OfType<Type>().ToList())
         {
-            services.Insert(0, ServiceDescriptor.Singleton<ConsoleFormatter>(provider => new PrintableConsoleFormatter(name, provider)));
+            services.Insert(0, ServiceDescriptor.Singleton(provider => Create(provider, type)));
         }
     }
 
@@ -43,7 +44,13 @@ internal sealed class PrintableConsoleFormatter(string name, IServiceProvider se
 
         var entry = new LogEntry<string>(
             logEntry.LogLevel, logEntry.Category, logEntry.EventId, Escape(text), exception: null, (state, _) => state);
-        _real.Value.Write(entry, scopeProvider, textWriter);
+        real.Write(entry, scopeProvider, textWriter);
+    }
+
+    private static ConsoleFormatter Create(IServiceProvider provider, Type type)
+    {
+        var formatter = (ConsoleFormatter)ActivatorUtilities.CreateInstance(provider, type);
+        return formatter.Name == ConsoleFormatterNames.Json ? formatter : new PrintableConsoleFormatter(formatter);
     }
 
     private static string Escape(string text) => text.AsSpan().ContainsAny(Escaped) ? string.Concat(text.Select(EscapeOne)) : text;

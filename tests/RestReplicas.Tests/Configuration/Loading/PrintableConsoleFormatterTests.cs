@@ -41,9 +41,10 @@ public sealed class PrintableConsoleFormatterTests
             PrintableConsoleFormatter.Add(services);
         }
 
-        using var provider = services.BuildServiceProvider();
+        var provider = services.BuildServiceProvider();
         using var output = new StringWriter();
         var formatter = provider.GetServices<ConsoleFormatter>().First(f => f.Name == name); // as the console does
+        provider.Dispose(); // a node may log its first line after that
         formatter.Write(new LogEntry<string>(LogLevel.Warning, "category", 7, message, exception, (state, _) => state), null, output);
         return output.ToString();
     }
