@@ -139,7 +139,7 @@ internal sealed partial class HistoryWriter
         }
 
         var versions = ReadOldest(from: 0, to: VersionTrail.FirstNumber(firstMoment));
-        foreach (var version in versions)
+        foreach (var version in RemovalStep.Take(versions, version => version.Bytes))
         {
             Remove(version.Number, version.Collection, version.Bytes);
         }
@@ -197,9 +197,10 @@ internal sealed partial class HistoryWriter
     private List<OldVersion> ReadOldestOf(string collection) =>
         ReadOldest(from: _searched.GetValueOrDefault(collection) + 1, to: long.MaxValue);
 
-    /// <param name="versions">The result of <see cref="ReadOldestOf"/>.</param>
-    private void Remove(string collection, List<OldVersion> versions)
+    /// <param name="oldest">The result of <see cref="ReadOldestOf"/>.</param>
+    private void Remove(string collection, List<OldVersion> oldest)
     {
+        var versions = RemovalStep.Take(oldest, version => version.Collection == collection ? version.Bytes : 0);
         foreach (var version in versions.Where(version => version.Collection == collection))
         {
             Remove(version.Number, collection, version.Bytes);
@@ -224,7 +225,7 @@ internal sealed partial class HistoryWriter
             """,
             new { from, to, StepRows });
         var versions = new List<OldVersion>();
-        foreach (var row in RemovalStep.Take(found, row => row.Bytes))
+        foreach (var row in found)
         {
             var deletedAt = row.Deleted ?? 0;
             if (row.EndIndex < VersionTrail.IndexOf(row.Number))

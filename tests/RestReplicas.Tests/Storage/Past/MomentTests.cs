@@ -105,6 +105,23 @@ public sealed class MomentTests
         Assert.Equal([1], world.Query("SELECT count(*) FROM versions GROUP BY collection"));
     }
 
+    [Fact]
+    public async Task A_deletion_is_spared_behind_large_versions_that_its_batch_has_replaced()
+    {
+        var options = new HistoryOptions { LeastDefaultBytes = 5000 };
+        using var world = await StoreWorld.AtLevel(ClusterLevel.ExactUndo, new() { History = options with { Bytes = 1 << 30 } });
+        var body = Encoding.UTF8.GetBytes(new string('1', 1 << 20));
+        var puts = Enumerable.Range(0, 6).Select(i => new Change.Put("things", $"d{i}", null, body)).ToList();
+        await world.Run(new(null, puts), 1);
+        await world.Run(new(null, [.. puts[..5], new Change.Delete("things", "d5", null)]), Hour);
+        world.Store.Dispose();
+        using var connection = SqliteConnections.OpenWriter(world.Data.Database, create: false);
+
+        Trim(new StateMachine(connection, options).History, now: Hour);
+
+        Assert.Equal([6], world.Query("SELECT count(*) FROM versions"));
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
