@@ -25,4 +25,4 @@ page docs/clients.md TypeScript
 grep -q '"/v1/{collection}/{id}"' restreplicas.ts
 
 step "A program with the clients of NSwag and Kiota works through a follower"
-dotnet run --configuration Release --project tests/RestReplicas.Clients.Tests -- -method '*A_CSharp_program*' -explicit only
+tests_pass dotnet run --configuration Release --project tests/RestReplicas.Clients.Tests -- -method '*A_CSharp_program*' -explicit only

@@ -67,6 +67,15 @@ until_true() {
 # dotnet: with the network outside, from which packages come. Scripts are in one of their own.
 dotnet() { nsenter --net=/proc/1/ns/net dotnet "$@"; }
 
+# tests_pass COMMAND...: runs tests with xUnit's own command line, which also exits with 0 if a filter selects none, or all are skipped.
+tests_pass() {
+    local log summary='Total: ([0-9]+), Errors: 0, Failed: 0, Skipped: ([0-9]+), Not Run: ([0-9]+)'
+    log=$(mktemp)
+    "$@" -noColor | tee "$log"
+    [[ $(<"$log") =~ $summary ]] && ((BASH_REMATCH[1] > BASH_REMATCH[2] + BASH_REMATCH[3])) && return
+    echo "No test has passed: $*" && return 1
+}
+
 # installed: the command restreplicas, as the .NET tool.
 installed() {
     ! command -v restreplicas >/dev/null || return 0

@@ -4,4 +4,4 @@ source tests/pages/lib.bash
 # docs/development.md, Tests: the simulation is as good as the faults that it finds.
 
 step "Every fault that is planted into the protocol is found"
-command dotnet run --configuration Release --project tests/RestReplicas.Protocol.Tests -- -class '*PlantedFaultTests' -explicit only
+tests_pass command dotnet run --configuration Release --project tests/RestReplicas.Protocol.Tests -- -class '*PlantedFaultTests' -explicit only

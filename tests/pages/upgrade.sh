@@ -23,7 +23,7 @@ build() {
 tests=tests/RestReplicas.Cluster.Tests
 upgrade_tests() {
     RESTREPLICAS_EARLIER=$(program "$1") \
-        command dotnet $tests/bin/Release/net10.0/RestReplicas.Cluster.Tests.dll -method "*UpgradeTests.$2" -explicit only
+        tests_pass command dotnet $tests/bin/Release/net10.0/RestReplicas.Cluster.Tests.dll -method "*UpgradeTests.$2" -explicit only
 }
 
 dotnet build $tests --configuration Release --nologo --verbosity quiet
@@ -35,7 +35,7 @@ done
 
 step "The world begins with the files of $released, and ends the upgrade on its way"
 SEED=3 RESTREPLICAS_EARLIER=$(program "$released") \
-    dotnet run --configuration Release --project tests/RestReplicas.Tests -- -method '*WorldTests.One_node*'
+    tests_pass dotnet run --configuration Release --project tests/RestReplicas.Tests -- -method '*WorldTests.One_node*'
 
 # This release has the newest level that nodes offer outside tests.
 step "from a5aa2d1, node by node under load: there, back, and to the unfinished level"
