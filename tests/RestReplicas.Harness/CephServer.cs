@@ -30,7 +30,7 @@ public sealed class CephServer : SkippingFixture
         _process!.StandardInput.Close();
         await _process.WaitForExitAsync();
         _process.Dispose();
-        _directory.Delete(recursive: true);
+        Leftovers.Delete(_directory.FullName);
     }
 
     /// <summary>For backups in a folder of the bucket.</summary>

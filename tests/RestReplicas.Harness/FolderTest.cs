@@ -16,7 +16,7 @@ public abstract class FolderTest : IAsyncDisposable
             (owned as IDisposable)?.Dispose();
         }
 
-        Directory.Delete(Folder, recursive: true);
+        Leftovers.Delete(Folder);
     }
 
     /// <summary>It is disposed after the test and before the folder goes, the last one first.</summary>

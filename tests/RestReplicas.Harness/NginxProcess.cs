@@ -34,7 +34,7 @@ internal sealed partial class NginxProcess : Balancer
     public override async ValueTask DisposeAsync()
     {
         await base.DisposeAsync();
-        Directory.Delete(_folder, recursive: true);
+        Leftovers.Delete(_folder);
     }
 
     /// <summary>One process, which can be ended by its id. As in Debian, another site is the default of the same port.</summary>

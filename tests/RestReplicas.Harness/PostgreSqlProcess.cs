@@ -44,7 +44,7 @@ public sealed class PostgreSqlProcess : SkippingFixture
         _server!.Signal(Posix.SigInt); // ends its own processes, and removes the memory that they share
         await _server.WaitForExit();
         await _server.DisposeAsync();
-        Directory.Delete(_folder, recursive: true);
+        Leftovers.Delete(_folder);
     }
 
     private static string Program(string name) =>

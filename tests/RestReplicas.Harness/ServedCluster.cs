@@ -45,6 +45,6 @@ public class ServedCluster : IAsyncLifetime
     {
         GC.SuppressFinalize(this);
         await Cluster.End(showLogs: false);
-        Directory.Delete(Folder, recursive: true);
+        Leftovers.Delete(Folder);
     }
 }

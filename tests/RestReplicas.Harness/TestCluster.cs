@@ -218,7 +218,7 @@ internal sealed class TestCluster
         }
 
         KeepLogs(showLogs);
-        Directory.Delete(_folder, recursive: true);
+        Leftovers.Delete(_folder);
         if (Testbed is not null)
         {
             await Testbed.DisposeAsync();

@@ -114,7 +114,7 @@ internal sealed class RestoredWorld : IAsyncDisposable
         }
 
         await _network.DisposeAsync();
-        Directory.Delete(_root, recursive: true);
+        Leftovers.Delete(_root);
     }
 
     private static (string Key, string Value)[] Hasty =>

@@ -107,6 +107,6 @@ internal sealed class WebCluster : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await Task.WhenAll(Nodes.Select(node => node.DisposeAsync().AsTask()));
-        _directory.Delete(recursive: true);
+        Leftovers.Delete(_directory.FullName);
     }
 }

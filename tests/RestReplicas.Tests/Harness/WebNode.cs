@@ -1,7 +1,6 @@
 using System.Net.Http.Headers;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Logging;
-using RestReplicas.Backups;
 using RestReplicas.Peers;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Pending;
@@ -29,12 +28,10 @@ internal sealed class WebNode : IAsyncDisposable
 
     private readonly WebApplication _app;
     private readonly HttpClient _http;
-    private readonly ScheduledBackups _backups;
 
     private WebNode(WebApplication app, string listens)
     {
         _app = app;
-        _backups = app.Services.GetRequiredService<ScheduledBackups>();
         Url = listens;
         _http = new(new ConnectErrorHandler(new() { AllowAutoRedirect = false, UseProxy = false, UseCookies = false })) { BaseAddress = new(listens), Timeout = Eventually.Limit };
     }
@@ -217,10 +214,5 @@ internal sealed class WebNode : IAsyncDisposable
     {
         _http.Dispose();
         await _app.DisposeAsync();
-
-        // Unlike those of a process that has ended, its threads could go on changing a place that the test reads or deletes next.
-        // One that waits for a place that does not answer changes nothing, and is left behind.
-        var backups = _backups.ExecuteTask ?? Task.CompletedTask;
-        await backups.WaitAsync(TimeSpan.FromSeconds(10)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 }

@@ -15,6 +15,6 @@ public class WebNodeFixture : IAsyncLifetime
     {
         GC.SuppressFinalize(this);
         await Node.DisposeAsync();
-        _directory.Delete(recursive: true);
+        Leftovers.Delete(_directory.FullName);
     }
 }

@@ -303,7 +303,7 @@ internal sealed class StoreWorld : IDisposable
     public void Dispose()
     {
         Close();
-        Directory.Delete(_root, recursive: true);
+        Leftovers.Delete(_root);
     }
 
     private void Keep(Input input)
