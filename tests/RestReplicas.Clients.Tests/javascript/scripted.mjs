@@ -176,25 +176,43 @@ async function play(client, rule, calls) {
     return Number(status) ? answer(Number(status), ONE, { 'Replica-Position': position, 'Replica-Cluster': cluster, ETag: '"1.1"', 'Replica-Expires': 'never' })
       : answer(307, undefined, { Location: status.includes(':') ? status : `http://${status}${path}` });
   });
+
+  // The store reads lists of nodes in the background, and only their bodies show when it has.
+  const { json } = Response.prototype;
+  let listsRead = 0;
+  /** @this {Response} */
+  async function counting() {
+    const value = await json.call(this);
+    listsRead += value.servers ? 1 : 0;
+    return value;
+  }
+
+  Object.assign(Response.prototype, { json: counting });
   for (const [name, script] of calls.map(call => call.split(/: (.*)/))) {
     requests = script.split(', ');
     const count = requests.length;
     const asked = /\./.test(name) ? { minPosition: name } : /\d/.test(name) ? { maxStaleness: Number(name) } : name === 'get' ? {} : name === 'past' ? { '.at': '2.5' } : { consistency: /** @type {'local'} */ (name) };
     await (name === 'put' ? nodes.counters.put('a', {}) : nodes.counters.get('a', asked));
     same([requests.length, new Set(nodes.got.slice(-count).map(({ headers }) => headers['idempotency-key'])).size], [0, 1], `${rule}: ${script}`);
-    await new Promise(resolve => setTimeout(resolve, 110)); // what was just written is read from the leader
+    do {
+      await new Promise(resolve => setTimeout(resolve, 110)); // what was just written is read from the leader
+    } while (listsRead < nodes.lists.length);
   }
+
+  Object.assign(Response.prototype, { json });
 }
 
 /** @typedef {{ number: number, node: string, method: string, path: string, headers: Record<string, string>, body: string, signal: AbortSignal }} Got */
 /** @param {Client} client @param {(got: Got) => Response | Promise<Response>} respond @param {string} addresses */
 function scripted(client, respond, options = {}, addresses = 'http://n1') {
   /** @type {Got[]} */ const got = [];
+  /** @type {string[]} */ const lists = []; // the nodes that were asked for the list of nodes
   const store = new client.ReplicaStore(addresses, {
     apiKey: 'rr_key', nodeTimeout: 10_000, ...options,
     fetch: async (address, request) => {
       const url = new URL(String(address));
       if (url.pathname.startsWith('/swagger')) {
+        lists.push(url.host);
         return answer(200, '{"servers":[{"url":"/"},{"url":"http://n2"}]}');
       }
 
@@ -204,7 +222,7 @@ function scripted(client, respond, options = {}, addresses = 'http://n1') {
       return respond(/** @type {Got} */ (got.at(-1)));
     },
   });
-  return { store, got, counters: store.collection('counters') };
+  return { store, got, lists, counters: store.collection('counters') };
 }
 
 /** @param {Record<string, string | undefined>} headers */
