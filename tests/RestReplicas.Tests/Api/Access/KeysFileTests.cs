@@ -1,4 +1,6 @@
+using System.Runtime.CompilerServices;
 using RestReplicas.Api.Access;
+using RestReplicas.Api.Changes;
 using RestReplicas.Telemetry;
 
 namespace RestReplicas.Tests.Api.Access;
@@ -62,6 +64,8 @@ public sealed class KeysFileTests : FolderTest, IAsyncLifetime
         using var status = await _node.Open("/cluster/events", Keys.Header("ops"));
         var (ended, stays) = (changes.Content.ReadAsStringAsync(Cancelled), status.Content.ReadAsStringAsync(Cancelled));
         var wait = _node.Get("/v1/_changes?wait=600000", Shop);
+        var tail = _node.Services.GetRequiredService<ChangeTail>();
+        await Eventually.Holds(() => Volatile.Read(ref ClientsOf(tail)) == 2); // the long poll has passed the check of its key, too
 
         await System.IO.File.WriteAllTextAsync(File, Both("b").Replace("\"Scopes\": \"read\"", $"\"PreviousHash\": \"{Keys.Hash(Keys.Of("shop"))}\", \"Scopes\": \"read\"", StringComparison.Ordinal), Cancelled);
         await Answers(200, ("X-Api-Key", Keys.Of("shop", "b")));
@@ -91,6 +95,9 @@ public sealed class KeysFileTests : FolderTest, IAsyncLifetime
         var thrown = Assert.Throws<StartupException>(() => KeysFile.Parse("keys.json", content, new Dictionary<string, KeyOptions> { ["twice"] = new() }));
         Assert.True(thrown.Message.Names(["keys.json", .. places]), thrown.Message);
     }
+
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_clients")]
+    private static extern ref int ClientsOf(ChangeTail tail);
 
     private void Mount(string version, string content)
     {
