@@ -57,6 +57,18 @@ public abstract class BrowserTest : ClusterTest
         """,
         new[] { method, url, key });
 
+    /// <summary>
+    /// For tests that count complaints. A node has 800 ms for a page's write; the page repeats it after a 504, but the browser complains.
+    /// With this, a slow node is silent instead, and the page repeats the write without a complaint.
+    /// </summary>
+    private protected Task GiveNodesTime() => Page.AddInitScriptAsync(
+        """
+        {
+          const send = window.fetch.bind(window);
+          window.fetch = (url, options) => send(String(url).replace(/(?<=[?&]timeout=)[0-9]+/, '60000'), options);
+        }
+        """);
+
     /// <summary>Lets nodes say something else of the cluster.</summary>
     private protected Task ChangeStatus(Action<JsonNode> change) => Page.RouteAsync("**/cluster", async route =>
     {

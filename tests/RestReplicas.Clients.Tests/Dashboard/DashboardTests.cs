@@ -83,6 +83,7 @@ public sealed class DashboardTests(ServedCluster served) : BrowserTest
         const string Edda = "/v1/dashboard/edda";
         await served.Put(Edda, Document);
         await served.Put("/v1/dashboard/other", """{"title":"Other","pages":7}""");
+        await GiveNodesTime();
         await Page.GotoAsync($"{follower.Url}/#/data/dashboard");
         await Expect(Page.GetByRole(AriaRole.Row)).ToHaveCountAsync(3);
 

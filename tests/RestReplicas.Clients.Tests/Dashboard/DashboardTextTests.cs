@@ -13,6 +13,7 @@ public sealed class DashboardTextTests(ServedCluster served) : BrowserTest
         const string Document = "{ \"a\u202eb\": \"x\u2066y\u007f\",\t\"escaped\":\"\\u202Ez\\u00f8\", \"שלום\":\"עולם\" }";
         var (leader, _) = await served.Roles();
         await served.Put("/v1/texts/odd", Document);
+        await GiveNodesTime();
         await Page.GotoAsync($"{leader.Url}/#/data/texts");
         await Expect(Page.GetByRole(AriaRole.Columnheader, new() { Name = @"a\u202eb" })).ToBeVisibleAsync();
         await Expect(Page.GetByRole(AriaRole.Cell, new() { Name = @"x\u2066y\u007f" })).ToBeVisibleAsync();
