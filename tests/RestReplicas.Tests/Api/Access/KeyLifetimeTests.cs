@@ -59,9 +59,15 @@ public sealed class KeyLifetimeTests : FolderTest
             (await node.Put($"/v1/orders/{i}", large, Keys.Header("ops"))).Is(201);
         }
 
+        // Callbacks run in reverse order, so this one runs after that of the download.
+        var ring = node.Services.GetRequiredService<KeyRing>();
+        var revoked = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var registration = ring.Find(Keys.Of("ops"))!.Revoked.Register(() => revoked.SetResult());
+
         using var client = new SlowClient(node); // the kernel may take the whole page on behalf of others
         using var response = await client.Open(target, TestContext.Current.CancellationToken, Keys.Header("ops"));
-        node.Services.GetRequiredService<KeyRing>().Replace([]);
+        ring.Replace([]);
+        await revoked.Task.WaitAsync(Soon, Cancelled);
 
         var rest = response.Content.CopyToAsync(Stream.Null, TestContext.Current.CancellationToken).WaitAsync(Soon, TestContext.Current.CancellationToken);
         await Assert.ThrowsAnyAsync<Exception>(() => rest);
