@@ -156,6 +156,7 @@ public sealed class DashboardDataTests(ServedCluster served) : BrowserTest
         await Browser.Picture(Page, "sums");
         await Filter("price", "lt", "1");
         await Expect(Page.Locator(".sums td")).ToHaveTextAsync(["double", "2", "0.30", "all", "2", "0.30"]);
+        await Expect(Page.Locator("tbody a")).ToHaveTextAsync(["0", "1"]); // changes are followed from the list's position on
         await served.Put("/v1/nights/5", """{"typ":"Süß","price":-1.5}""");
         await Expect(Page.Locator(".sums td")).ToHaveTextAsync(["double", "2", "0.30", "Süß", "1", "-1.5", "all", "3", "-1.20"]);
 
