@@ -8,11 +8,14 @@ public sealed class WarmupTests : ClusterTest
     {
         var cluster = PrepareCluster(new() { Replicas = 1, Settings = { ["Node__Rehearse"] = "true" } });
         var node = cluster.Nodes[0];
-        var stage = Path.Combine(node.Settings["Node__DataDirectory"]!, "rehearsal");
-        var starting = cluster.Start();
-        await Eventually.Holds(() => Directory.Exists(stage), () => "a warmup has begun");
-        await Eventually.Holds(() => !Directory.Exists(stage), () => "the warmup has ended");
-        await starting;
+        var data = Directory.CreateDirectory(node.Settings["Node__DataDirectory"]!).FullName;
+        var removed = new TaskCompletionSource();
+        using var watcher = new FileSystemWatcher(data, "rehearsal"); // the folder may come and go between two polls
+        watcher.Deleted += (_, _) => removed.TrySetResult();
+        watcher.EnableRaisingEvents = true;
+        await cluster.Start();
+        await Eventually.Holds(() => removed.Task.IsCompleted, () => "a warmup has begun and ended");
+        await Eventually.Holds(() => node.Process.Output.Any(line => line.Contains("serves as leader", StringComparison.Ordinal)));
         var saying = node.Process.Output.Where(line => line.Contains("serves as leader", StringComparison.Ordinal));
         Assert.Contains("n1 serves", Assert.Single(saying), StringComparison.Ordinal);
         Assert.DoesNotContain(node.Process.Output, line => line.Contains("warmup failed", StringComparison.Ordinal)); // that the warmup failed
