@@ -69,7 +69,9 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
         await File.WriteAllLinesAsync(file, Enumerable.Range(0, Documents).Select(i => $$"""{"id":"{{i:d4}}"}"""), Cancelled);
         Assert.Equal(0, await ImportRun.Run(new([file], served.Urls[0], "emptied", new() { Id = "id" }, Replace: false, Strict: false, DryRun: false, Connection)));
         using var http = new HttpClient(new EmptyingHandler());
-        using var store = new ReplicaStore(new ReplicaStoreOptions { Nodes = served.Urls[0].OriginalString }, http);
+        var limit = Eventually.Limit; // the handler's requests count as time of the one for the first page
+        using var store = new ReplicaStore(
+            new ReplicaStoreOptions { Nodes = served.Urls[0].OriginalString, Timeout = limit, NodeTimeout = limit }, http);
         var before = await store.GetPositionAsync(Cancelled);
 
         using var all = new ConsistentState();
