@@ -19,6 +19,5 @@ public abstract class BackupTest : FolderTest
     protected string WriteKey(string end = "") => Write("key", "correct horse battery staple" + end);
 
     /// <summary>All warnings but the one that any node has while other programs keep the machine busy.</summary>
-    private protected static List<string> WarningsOf(WebNode node) =>
-        [.. node.Status.Warnings.Where(warning => !warning.StartsWith("This machine is slow", StringComparison.Ordinal))];
+    private protected static List<string> WarningsOf(WebNode node) => node.Status.WarningsExceptSlowness();
 }

@@ -40,7 +40,7 @@ public sealed class DiskNameTests : FolderTest
         for (var i = 1; i <= 3; i++)
         {
             var status = await nodes[i - 1].Until(s => s.Warnings.Any(warning => warning.Names($"Node:Name=n{i}")));
-            Assert.Single(status.Warnings);
+            Assert.Single(status.WarningsExceptSlowness());
             Assert.NotEqual(Role.Leader, status.View.Role);
             await nodes[i - 1].DisposeAsync();
         }
@@ -51,8 +51,9 @@ public sealed class DiskNameTests : FolderTest
     {
         var voters = new Dictionary<string, string> { ["N1"] = $"http://127.0.0.1:{Ports.Free()}" };
         await using var node = await WebNode.Start("n1", Folder, voters, ("Node:PeerUrl", voters["N1"]));
-        var status = await node.Until(s => s.Warnings.Count > 0);
-        Assert.True(Assert.Single(status.Warnings).Names("N1", "n1", "Node:Name", "Cluster:Voters"), status.Warnings[0]);
+        var status = await node.Until(s => s.WarningsExceptSlowness().Count > 0);
+        var warning = Assert.Single(status.WarningsExceptSlowness());
+        Assert.True(warning.Names("N1", "n1", "Node:Name", "Cluster:Voters"), warning);
     }
 
     /// <summary>Null: the copy has started, because the original did not answer within a second, and was stopped again.</summary>
