@@ -13,7 +13,8 @@ namespace RestReplicas.CommandLine.Tests.Import;
 [Collection(ToolCommands.Name)]
 public sealed class ImportClusterTests(ServedCluster served) : FolderTest
 {
-    private HttpClient Http { get; } = new() { BaseAddress = served.Urls[0] };
+    /// <summary>It waits long, because a thread of low priority copies the data for a backup.</summary>
+    private HttpClient Http { get; } = new() { BaseAddress = served.Urls[0], Timeout = Eventually.Limit };
 
     private static ClusterConnection Connection => new(null, null);
 
