@@ -18,6 +18,7 @@ public sealed class RelatedClustersTests
         await world.Start("n2", "n3");
         await world.SettlesWith(restored: true);
         await world.Yields("n2", "Cluster:Yield");
+        await world.Yields("n3", "Cluster:Yield"); // each of them must have written it down
 
         world.LoseSight();
         await StaysWithout(world);
