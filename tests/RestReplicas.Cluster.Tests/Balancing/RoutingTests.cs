@@ -16,7 +16,7 @@ public sealed class RoutingTests(RoutedClusters clusters) : IClassFixture<Routed
                 (await cluster.Put($"/v1/{collection}/a?acks=all", $$"""{"name":"{{name}}"}""")).Dispose();
             }
 
-            await cluster.AllHave("/v1/log-old/a");
+            await cluster.AllHave("/v1/prefix/a"); // the last one
         }
 
         (string Path, string Found)[] asked =
