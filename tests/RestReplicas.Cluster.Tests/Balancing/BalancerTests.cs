@@ -191,6 +191,7 @@ public sealed partial class BalancerTests(BalancedCluster balanced) : IClassFixt
             () => $"Swagger UI shows the operations:\n{string.Join('\n', browser.Complaints.Concat(answers.Select(a => $"{a}")))}");
 
         await Execute("Documents-putDocument", "201");
+        await balanced.Cluster.AllHave("/v1/books/edda"); // nginx may ask any node
         await Execute("Documents-getDocument", "200");
 
         await Browser.Picture(page, "prefixed");
