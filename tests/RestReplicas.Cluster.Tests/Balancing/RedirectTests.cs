@@ -33,6 +33,8 @@ public sealed class RedirectTests : ClusterTest
         await using var curl = new ChildProcess(
             Needs.Program("curl"), [.. Options, .. request, string.Create(CultureInfo.InvariantCulture, $"{node.Url}/v1/written/{number}")]);
         var code = await curl.WaitForExit();
-        return string.Create(CultureInfo.InvariantCulture, $"{string.Join('\n', curl.Output.SkipLast(1))}\nexit {code}, {curl.Output[^1]}");
+        var lines = curl.Output.ToLookup(line => line.StartsWith("status ", StringComparison.Ordinal)); // errors may be read after it
+        var (errors, status) = (string.Join('\n', lines[false]), string.Join('\n', lines[true]));
+        return string.Create(CultureInfo.InvariantCulture, $"{errors}\nexit {code}, {status}");
     }
 }
