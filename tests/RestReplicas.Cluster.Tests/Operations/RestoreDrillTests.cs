@@ -70,7 +70,8 @@ public sealed class RestoreDrillTests(CephServer ceph) : ClusterTest, IClassFixt
         await using (var opened = new ChildProcess(Programs.DotNet, [Programs.Local, "open", "--from", place[0].Item2, "--at", $"{moment:O}"], settings.ToDictionary(s => s.Key, s => (string?)s.Value)))
         {
             await opened.WaitForLine("shows the state");
-            using var http = new HttpClient { BaseAddress = new(opened.Output[^1].Split(' ')[0]) };
+            var ready = opened.Output.Single(line => line.Contains("shows the state", StringComparison.Ordinal)); // warnings may follow it
+            using var http = new HttpClient { BaseAddress = new(ready.Split(' ')[0]) };
             Assert.Equal(digest, await Digest(http));
             Assert.Equal("{}", await http.GetStringAsync("/v1/drill/brief", Cancelled)); // it has expired since
         }
