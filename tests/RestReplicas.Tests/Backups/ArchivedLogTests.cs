@@ -105,7 +105,9 @@ public sealed class ArchivedLogTests(CephServer ceph) : RestoreTest(ceph)
             // A poll that is under way may have read entries that are trimmed by now. It must have failed before the storage is back.
             await Eventually.Holds(() => !hasGap || node.Node.Store!.FirstEntry() > archived + 1);
             node.Node.Warnings.Set(LogArchiver.Topic, null);
-            await Warns(node, "cannot write the log");
+
+            // Not by the status, which has the earlier warning until the node publishes the next one.
+            await Eventually.Holds(() => node.Node.Warnings.Messages.Any(warning => warning.Names("cannot write the log")));
             Directory.Move(away, place);
             await (hasGap ? Warns(node, "cannot be restored") : IsLogged(node));
             await Eventually.Holds(() => !node.Status.Warnings.Any(warning => warning.Names("cannot write the log")));
