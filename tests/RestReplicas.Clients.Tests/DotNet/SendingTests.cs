@@ -99,7 +99,8 @@ public sealed class SendingTests
             : new HttpResponseMessage(HttpStatusCode.TooManyRequests) { Content = new StringContent("""{"outcome":"none"}"""), Headers = { RetryAfter = new(TimeSpan.FromHours(1)) } });
 
         var error = await Assert.ThrowsAsync<ReplicaStoreException>(
-            () => Counters(nodes.Store(timeout: TimeSpan.FromSeconds(1))).PutAsync("a", One, idempotencyKey: "mine", cancellationToken: Cancelled));
+            () => Counters(nodes.Store(timeout: TimeSpan.FromSeconds(4)))
+                .PutAsync("a", One, idempotencyKey: "mine", cancellationToken: Cancelled));
 
         Assert.Equal((WriteOutcome.Unknown, "mine", null, "1.9"), (error.Outcome, error.IdempotencyKey, error.StatusCode, error.Position));
         Assert.InRange(nodes.Got.Count, 1, 3); // and a last time when its own is over

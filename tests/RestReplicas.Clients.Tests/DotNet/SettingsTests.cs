@@ -38,7 +38,8 @@ public sealed class SettingsTests
         var nodes = new ScriptedNodes(got => got.Number == 1 ? Refusal(HttpStatusCode.ServiceUnavailable, "no-leader") : Written());
         var services = new ServiceCollection().AddSingleton<ILogger<ReplicaStore>>(log);
         services.ConfigureHttpClientDefaults(clients => clients.AddHttpMessageHandler(() => new ResilienceHandler()));
-        services.AddRestReplicas(Settings(("Nodes", "http://n1"), ("ApiKey", "rr_key"))).ConfigurePrimaryHttpMessageHandler(() => nodes);
+        var settings = Settings(("Nodes", "http://n1"), ("ApiKey", "rr_key"), ("NodeTimeout", "00:00:10"));
+        services.AddRestReplicas(settings).ConfigurePrimaryHttpMessageHandler(() => nodes);
         await using var provider = services.BuildServiceProvider();
 
         await provider.GetRequiredService<ReplicaStore>().Collection<Counter>("counters").PutAsync("a", new("é", 1), cancellationToken: Cancelled);
