@@ -132,6 +132,7 @@ public sealed class HistoryProperties
         await world.Run(StoreWorld.Put("a", "2"), 20_000);
         await world.Run(StoreWorld.Put("a", "3"), 30_000);
         await world.Run(StoreWorld.Put("a", "4"), 40_000);
+        await world.Saves(world.Enqueue(new(new(1), null), null)); // by then the store has trimmed, and needs the file's lock no more
         world.Tamper("UPDATE versions SET updated_at = 7 WHERE idx = 3");
         var moment = PastBound.Parse("1.4")!;
         Assert.Throws<HistoryGoneException>(() => world.Reader.Get("things", "a", moment, TestContext.Current.CancellationToken));
