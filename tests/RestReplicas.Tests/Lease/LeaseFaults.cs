@@ -138,8 +138,13 @@ public sealed class LeaseFaults
         await Eventually.Holds(() => a.Connected == servers && b.Connected == servers);
         await Eventually.Holds(async () => await a.Renew(granted.Token) is Granted); // a busy machine may be too slow for the limit of a call
         await Eventually.Holds(async () => (await b.Acquire() as HeldByOther)?.Token == granted.Token);
-        await a.Release(granted.Token);
-        await Eventually.Holds(() => world.Heard.Contains("b"));
+
+        // Events have a connection of their own, which may come back later. One that is sent until then is lost.
+        await Eventually.Holds(async () =>
+        {
+            await a.Release(granted.Token);
+            return world.Heard.Contains("b");
+        });
     }
 
     [Theory, InlineData(1), InlineData(3)]
