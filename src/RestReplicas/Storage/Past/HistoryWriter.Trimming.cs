@@ -144,6 +144,7 @@ internal sealed partial class HistoryWriter
             Remove(version.Number, version.Collection, version.Bytes);
         }
 
+        _sizes.Write();
         return versions.Count > 0;
     }
 

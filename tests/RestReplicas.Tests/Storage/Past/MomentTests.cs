@@ -123,9 +123,10 @@ public sealed class MomentTests
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Large_versions_are_removed_a_few_at_a_time(bool areForgotten)
+    [InlineData("too large")]
+    [InlineData("too old")]
+    [InlineData("forgotten")]
+    public async Task Large_versions_are_removed_a_few_at_a_time_and_each_step_saves_the_size(string reason)
     {
         using var world = await StoreWorld.AtLevel(ClusterLevel.ExactUndo);
         var body = Encoding.UTF8.GetBytes(new string('1', 1 << 20));
@@ -135,17 +136,25 @@ public sealed class MomentTests
         }
 
         await world.Run(StoreWorld.Delete("a"), 12 * Hour);
+        await world.Run(StoreWorld.Put("later"), 20 * Hour);
         world.Store.Dispose();
         using var connection = SqliteConnections.OpenWriter(world.Data.Database, create: false);
-        var history = new StateMachine(connection, new HistoryOptions { Bytes = areForgotten ? 0 : 1 }).History;
-        if (areForgotten)
+        var options = reason switch
+        {
+            "too large" => new HistoryOptions { Bytes = 1 },
+            "too old" => new HistoryOptions { Keep = TimeSpan.FromHours(1) },
+            _ => new HistoryOptions(),
+        };
+        var history = new StateMachine(connection, options).History;
+        if (reason == "forgotten")
         {
             history.Forget("things", "a", trail: []);
         }
 
         foreach (var left in (long[])[7, 3, 0])
         {
-            history.Trim(12 * Hour, others: 0);
+            history.Trim(20 * Hour, others: 0);
+            Assert.Equal([history.Bytes], world.Query("SELECT sum(bytes) FROM histories"));
             Assert.Equal([left], world.Query("SELECT count(*) FROM versions"));
         }
     }
