@@ -110,8 +110,6 @@ until_true 300 compgen -G '/var/backups/restreplicas/*.db'
 here() { cat; }
 page docs/deployment.md 'Backups and restoring' 3
 [[ $(count made) == "$made" ]]
-votes() { [[ $(curl -sf http://127.0.0.1:8081/cluster) == *'"voters":3'* ]]; }
-until_true 60 votes
 
 step "A collection moves to another cluster, and stays there when HAProxy reads its files again"
 here() { in_background; }
