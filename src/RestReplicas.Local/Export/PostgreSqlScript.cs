@@ -203,7 +203,7 @@ internal sealed class PostgreSqlScript(TextWriter script, bool areChanges, Actio
             return $"CREATE INDEX ON \"{table}\" (updated_at);";
         }
 
-        if (member is not { NeedsMoreIndexPaths: false })
+        if (member is not { IsEach: false, Names: [_, ..] })
         {
             warn($"The index of {collection} on {path} is not carried over.");
             return null;

@@ -36,6 +36,12 @@ public static class ClusterLevel
     /// <summary>The change feed leaves out the content of versions that were forgotten.</summary>
     public const int Erasure = 5;
 
+    /// <summary>Indexes can have several paths.</summary>
+    public const int CompoundIndexes = 5;
+
+    /// <summary>Indexes also store a time with an offset such as <c>+01</c> or <c>+0100</c> as its instant.</summary>
+    public const int ShortOffsets = 5;
+
     /// <summary>The newest level that this release offers.</summary>
     public const int Newest = 4;
 

@@ -10,11 +10,10 @@ public abstract record Change(string Collection, string Id, Condition? Condition
 
     public sealed record Delete(string Collection, string Id, Condition? Condition) : Change(Collection, Id, Condition);
 
-    /// <summary>Creates an index, or changes the path of an existing one. It must be the only change of its command.</summary>
-    /// <param name="NeedsMoreIndexPaths">
-    /// Whether releases before <see cref="ClusterLevel.MoreIndexPaths"/> cannot parse the path. It is not written to the log.
-    /// </param>
-    public sealed record PutIndex(string Collection, string Name, string Path, bool NeedsMoreIndexPaths = false)
+    /// <summary>Creates an index, or changes the paths of an existing one. It must be the only change of its command.</summary>
+    /// <param name="Path">The paths, separated by commas.</param>
+    /// <param name="Level">The lowest level at which all nodes can parse the paths. It is not written to the log.</param>
+    public sealed record PutIndex(string Collection, string Name, string Path, int Level = ClusterLevel.First)
         : Change(Collection, Name, null);
 
     /// <summary>It must be the only change of its command.</summary>

@@ -37,8 +37,7 @@ public sealed record Command(IdempotencyKey? Key, IReadOnlyList<Change> Changes)
     {
         Change.Put { Expiry: not null } or Change.DeleteAll or Change.RemoveHidden => ClusterLevel.Expiry,
         Change.Forget => ClusterLevel.History,
-        Change.PutIndex { Path: ".updatedBy" } => ClusterLevel.Authors,
-        Change.PutIndex { NeedsMoreIndexPaths: true } => ClusterLevel.MoreIndexPaths,
+        Change.PutIndex index => index.Level,
         _ => ClusterLevel.First,
     };
 }

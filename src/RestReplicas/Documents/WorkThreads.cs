@@ -18,11 +18,13 @@ public sealed class WorkThreads : IDisposable
 
     public WorkThreads(string name)
     {
-        for (var i = 0; i < Environment.ProcessorCount; i++)
+        for (var i = 0; i < Count; i++)
         {
             new Thread(Work) { IsBackground = true, Name = name }.Start();
         }
     }
+
+    public static int Count => Environment.ProcessorCount;
 
     /// <summary>Runs work on one of the threads. The caller must limit how long it takes, and how much of it is queued.</summary>
     /// <param name="client">The name under which the client takes turns; null if it is unknown.</param>

@@ -62,7 +62,7 @@ public sealed partial record Filter
                     : null;
             case "[like]" when HasText(path, out error):
                 return FilterValue.ReadText(value, out error) is { } like
-                    ? Liking(path, FoldedText.Of(Encoding.UTF8.GetString(ValueKey.TextOf(like))), out error)
+                    ? Liking(path, FoldedText.Of(ValueKey.TextOf(like)), out error)
                     : null;
             case "[prefix]" or "[contains]" or "[like]":
                 return null;
@@ -93,7 +93,7 @@ public sealed partial record Filter
     /// <summary>
     /// Matches texts, also as members of arrays, whose folded form contains the given folded part (<see cref="FoldedText"/>).
     /// </summary>
-    private static Filter? Liking(MemberPath path, string part, out string error)
+    private static Filter? Liking(MemberPath path, byte[] part, out string error)
     {
         error = "'like' takes a part of a text.";
         return part.Length == 0 ? null : new Filter(path.Each, [Texts, Texts.OfMembers()]) { Like = part };

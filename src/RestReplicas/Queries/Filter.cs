@@ -12,36 +12,49 @@ public sealed partial record Filter(MemberPath Path, IReadOnlyList<KeyRange> Ran
     public byte[]? Part { get; init; }
 
     /// <summary>
-    /// The folded text that the folded value must contain (<see cref="FoldedText"/>); null if there is no such condition.
+    /// The folded text, in UTF-8, that the folded value must contain (<see cref="FoldedText"/>); null if there is no such condition.
     /// </summary>
-    public string? Like { get; init; }
+    public byte[]? Like { get; init; }
 
     /// <summary>An alternative: a document matches if it meets either condition.</summary>
     public Filter? Or { get; init; }
 
     /// <summary>
-    /// Whether times are compared as instants (<see cref="InstantKey"/>) instead of as texts. True if a bound is an instant.
+    /// The times that are compared as instants (<see cref="InstantKey"/>) instead of as texts. None unless a bound is an instant.
     /// </summary>
-    public bool ComparesInstants { get; init; }
+    public InstantForms Instants { get; init; }
+
+    /// <summary>The part of a text that <c>like</c> or <c>contains</c> looks for; null for other operators.</summary>
+    public byte[]? SearchedText => Like ?? Part;
+
+    /// <summary>This filter and its alternatives: one for each path.</summary>
+    public IEnumerable<Filter> Alternatives => Or is null ? [this] : Or.Alternatives.Prepend(this);
 
     /// <summary>Whether the value must be one of those in <see cref="Ranges"/>.</summary>
-    public bool IsOneOf => !Negated && Part is null && Or is null && Ranges.All(range => range.IsPoint);
+    public bool IsOneOf => !Negated && SearchedText is null && Or is null && Ranges.All(range => range.IsPoint);
 
     /// <summary>Whether documents without a member at the path match.</summary>
     public bool HoldsWithoutMember => (Path.Names.Count > 0 || Path.Equals(MemberPath.UpdatedBy)) && IsTrue(new("", default, 0, "{}"u8));
 
-    /// <summary>
-    /// Returns the same filter for a state of <see cref="Protocol.ClusterLevel.Instants"/> or above, which compares times as instants.
-    /// </summary>
-    public Filter WithInstants()
+    /// <summary>Returns the same filter for a state that compares times as instants.</summary>
+    public Filter WithInstants(InstantForms forms)
     {
-        var ranges = Path.Names.Count == 0 ? Ranges : [.. Ranges.Select(range => range.WithInstants())];
-        return this with { Ranges = ranges, ComparesInstants = !ranges.SequenceEqual(Ranges), Or = Or?.WithInstants() };
+        var ranges = Path.Names.Count == 0 ? Ranges : [.. Ranges.Select(range => range.WithInstants(forms))];
+        var instants = ranges.SequenceEqual(Ranges) ? InstantForms.None : forms;
+        return this with { Ranges = ranges, Instants = instants, Or = Or?.WithInstants(forms) };
     }
 
     public bool Uses(MemberPath path) => Path.Equals(path) || Or?.Uses(path) == true;
 
     public bool Holds(in ListedDocument document) => IsTrue(document) || Or?.Holds(document) == true;
+
+    /// <summary>
+    /// Whether a document with this key in an index may match, without the alternatives. The keys of arrays, of long texts and of instants
+    /// do not tell. The filter must not be negated.
+    /// </summary>
+    public bool MayHoldFor(ReadOnlySpan<byte> key) =>
+        key.Length >= ValueKey.MaxLength || key is [(byte)ValueKey.Kind.Array] or [(byte)ValueKey.Kind.Array, byte.MaxValue]
+        || InstantKey.MayBeInstant(key) || IsIn(key);
 
     private bool IsTrue(in ListedDocument document)
     {
@@ -61,13 +74,18 @@ public sealed partial record Filter(MemberPath Path, IReadOnlyList<KeyRange> Ran
         return Negated;
     }
 
-    private bool IsIn(byte[] key)
+    private bool IsIn(ReadOnlySpan<byte> key)
     {
-        var compared = ComparesInstants ? InstantKey.Of(key) : key;
-        foreach (var range in Ranges)
+        if (Like is not null)
         {
-            if (range.Contains(compared) && (Part is null || range.IsPoint || ValueKey.TextOf(key).IndexOf(Part) >= 0)
-                && (Like is null || FoldedText.Of(Encoding.UTF8.GetString(ValueKey.TextOf(key))).Contains(Like, StringComparison.Ordinal)))
+            return FoldedText.Contains(ValueKey.TextOf(key), Like);
+        }
+
+        var compared = Instants == InstantForms.None ? key : InstantKey.Of(key.ToArray(), Instants);
+        for (var i = 0; i < Ranges.Count; i++)
+        {
+            var range = Ranges[i];
+            if (range.Contains(compared) && (Part is null || range.IsPoint || ValueKey.TextOf(key).IndexOf(Part) >= 0))
             {
                 return true;
             }

@@ -1,7 +1,7 @@
 namespace RestReplicas.Queries;
 
 /// <summary>
-/// Compares times in RFC 3339 format with <c>Z</c> or an offset as instants, from <see cref="Protocol.ClusterLevel.Instants"/> on. The key
+/// Compares times with <c>Z</c> or an offset as instants, as far as the cluster's level allows (<see cref="InstantForms"/>). The key
 /// of an instant is its text in UTC without <c>Z</c> and trailing zeros, followed by a zero byte. So instants and all other texts have one
 /// common order: <c>2026-12-22</c>, <c>2026-12-22T00:00:00Z</c>, <c>2026-12-22T01:00:00.5+01:00</c>, <c>2026-12-23</c>.
 /// </summary>
@@ -17,21 +17,31 @@ internal static class InstantKey
     /// <summary>The keys of texts that begin with a digit. Only these can be times.</summary>
     public static readonly KeyRange Candidates = new(ValueKey.OfString("0"u8), ValueKey.OfString(":"u8));
 
+    public static InstantForms FormsAt(int level) => level switch
+    {
+        >= ClusterLevel.ShortOffsets => InstantForms.ShortOffsets,
+        >= ClusterLevel.Instants => InstantForms.Rfc3339,
+        _ => InstantForms.None,
+    };
+
+    /// <summary>Whether the key of a value, or of an array's member, may be that of an instant.</summary>
+    public static bool MayBeInstant(ReadOnlySpan<byte> key) => ValueKey.TextOf(key) is [_, _, _, _, (byte)'-', .., 0];
+
     /// <summary>
     /// Converts the key of a value, or of an array's member, to the key of its instant. Returns the key unchanged if
     /// the value is not a time.
     /// </summary>
-    public static byte[] Of(byte[] key)
+    public static byte[] Of(byte[] key, InstantForms forms = InstantForms.ShortOffsets)
     {
         var start = key is [(byte)ValueKey.Kind.Array, ..] ? 2 : 1;
         var hasLengthOfTime = key.Length > start + MinuteLength && key.Length <= start + MaxLength;
-        if (!hasLengthOfTime || key[start - 1] != (byte)ValueKey.Kind.String || key[start + 4] != '-')
+        if (forms == InstantForms.None || !hasLengthOfTime || key[start - 1] != (byte)ValueKey.Kind.String || key[start + 4] != '-')
         {
             return key;
         }
 
         ReadOnlySpan<byte> text = key.AsSpan(start);
-        var zone = text[^(text[^1] is (byte)'Z' or (byte)'z' ? 1 : 6)..];
+        var zone = text[^ZoneLength(text, forms)..];
         if (text.Length - zone.Length < MinuteLength
             || ReadMinute(text, zone) is not { } minute
             || ReadSeconds(text[MinuteLength..^zone.Length], text[10]) is not { } seconds)
@@ -50,16 +60,16 @@ internal static class InstantKey
     /// Like <see cref="Of"/>, for the bound of a range, which may be the key that follows a value's key. Reads a space before an offset as
     /// a <c>+</c> that was not encoded in the URL.
     /// </summary>
-    public static byte[] OfBound(byte[] key)
+    public static byte[] OfBound(byte[] key, InstantForms forms)
     {
         var isNext = key is [.., 0];
         var text = key[..^(isNext ? 1 : 0)];
-        if (text.Length > MinuteLength + 6 && text[^6] == ' ')
+        if (text.AsSpan().LastIndexOf((byte)' ') is > MinuteLength and var space)
         {
-            text[^6] = (byte)'+';
+            text[space] = (byte)'+';
         }
 
-        var instant = Of(text);
+        var instant = Of(text, forms);
         if (instant == text)
         {
             return key;
@@ -134,6 +144,34 @@ internal static class InstantKey
         return [.. kind.AsSpan(0, kindLength), .. Encoding.ASCII.GetBytes(text)];
     }
 
+    /// <summary>Returns the length of <c>Z</c>, <c>+01</c>, <c>+0100</c> or <c>+01:00</c> at the end of a text that may be a time.</summary>
+    private static int ZoneLength(ReadOnlySpan<byte> text, InstantForms forms)
+    {
+        if (text[^1] is (byte)'Z' or (byte)'z')
+        {
+            return 1;
+        }
+
+        // Without seconds, 2026-12-22T10:00-11 is rather a period.
+        var sign = text.LastIndexOfAny((byte)'+', (byte)'-');
+        var isShort = forms >= InstantForms.ShortOffsets && sign > MinuteLength && text.Length - sign is 3 or 5;
+        return isShort ? text.Length - sign : 6;
+    }
+
+    /// <summary>Returns the minutes that a zone is ahead of UTC; null if the text is not a zone.</summary>
+    private static int? ReadOffset(ReadOnlySpan<byte> zone)
+    {
+        if (zone.Length == 1)
+        {
+            return 0;
+        }
+
+        var hours = Digits(zone[1..]);
+        var minutes = zone.Length == 3 ? 0 : Digits(zone[^2..]);
+        var hasSeparators = zone[0] is (byte)'+' or (byte)'-' && (zone.Length < 6 || zone[3] == ':');
+        return hasSeparators && hours < 24 && minutes < 60 ? ((hours * 60) + minutes) * (zone[0] == '-' ? -1 : 1) : null;
+    }
+
     /// <summary>Parses the time down to the minute, and converts it to UTC; null if the text has another format.</summary>
     private static DateTime? ReadMinute(ReadOnlySpan<byte> text, ReadOnlySpan<byte> zone)
     {
@@ -142,17 +180,13 @@ internal static class InstantKey
         var day = Digits(text[8..]);
         var hour = Digits(text[11..]);
         var minute = Digits(text[14..]);
-        var offset = zone.Length == 1 ? 0 : (Digits(zone[1..]) * 60) + Digits(zone[4..]);
         var hasSeparators = text[7] == '-' && text[10] is (byte)'T' or (byte)'t' or (byte)' ' && text[13] == ':';
         var isDay = year is > 0 and < 10_000 && month is > 0 and <= 12 && day > 0 && day <= DateTime.DaysInMonth(year, month);
-        var isZone = zone.Length == 1
-            || (zone[0] is (byte)'+' or (byte)'-' && zone[3] == ':' && offset < 24 * 60 && Digits(zone[4..]) < 60);
-        if (!hasSeparators || !isDay || hour >= 24 || minute >= 60 || !isZone)
+        if (!hasSeparators || !isDay || hour >= 24 || minute >= 60 || ReadOffset(zone) is not { } minutesAhead)
         {
             return null;
         }
 
-        var minutesAhead = zone[0] == '-' ? -offset : offset;
         var time = new DateTime(year, month, day, hour, minute, 0).Ticks - (minutesAhead * TimeSpan.TicksPerMinute);
         return time < 0 || time > DateTime.MaxValue.Ticks ? null : new(time);
     }

@@ -21,7 +21,12 @@ public readonly record struct KeyRange(byte[] From, byte[] To)
     /// Returns the range, with instants (<see cref="InstantKey"/>) instead of bounds that are times. The range of a prefix, which ends with
     /// the greatest byte, is returned unchanged.
     /// </summary>
-    public KeyRange WithInstants() => To is [.., byte.MaxValue] ? this : new(InstantKey.OfBound(From), InstantKey.OfBound(To));
+    public KeyRange WithInstants(InstantForms forms) =>
+        To is [.., byte.MaxValue] ? this : new(InstantKey.OfBound(From, forms), InstantKey.OfBound(To, forms));
+
+    /// <summary>Returns the part of the range that is left when a scan has reached a key. It includes that key, and may be empty.</summary>
+    public KeyRange Remaining(byte[] key, bool isDescending) =>
+        isDescending ? this with { To = Min(To, ValueKey.Next(key)) } : this with { From = Max(From, key) };
 
     /// <summary>Returns the ranges of the keys that both lists contain.</summary>
     public static IReadOnlyList<KeyRange> Intersect(IReadOnlyList<KeyRange> some, IReadOnlyList<KeyRange> others) =>

@@ -24,9 +24,12 @@ public sealed record ListQuery(string Collection, IReadOnlyList<Filter> Filters,
     /// <summary>If not null, all stored versions of the document with this id are listed, the newest first.</summary>
     public string? VersionsOf { get; init; }
 
-    /// <summary>Returns the same query for a state of <see cref="Protocol.ClusterLevel.Instants"/> or above.</summary>
-    public ListQuery WithInstants() =>
-        this with { Filters = [.. Filters.Select(filter => filter.WithInstants())], Order = Order with { HasInstants = true } };
+    /// <summary>The number of paths that the filters look at, which tells how much work each document takes.</summary>
+    public int FilteredPaths => Filters.Sum(filter => filter.Alternatives.Count());
+
+    /// <summary>Returns the same query for a state that compares times as instants.</summary>
+    public ListQuery WithInstants(InstantForms forms) =>
+        this with { Filters = [.. Filters.Select(filter => filter.WithInstants(forms))], Order = Order with { Instants = forms } };
 }
 
 /// <param name="Documents">Maximum number of documents on a page.</param>
@@ -36,11 +39,25 @@ public sealed record ListQuery(string Collection, IReadOnlyList<Filter> Filters,
 /// Maximum size of the bodies on a page, in bytes. It applies only if it is below the limit in the settings. A page
 /// has at least one document.
 /// </param>
-public sealed record ListLimits(int Documents, int Rows, long Bytes, long PageBytes = long.MaxValue);
+public sealed record ListLimits(int Documents, int Rows, long Bytes, long PageBytes = long.MaxValue)
+{
+    /// <summary>The time after which the pages that clients ask for end.</summary>
+    public static readonly TimeSpan PageTime = TimeSpan.FromSeconds(1);
+
+    /// <summary>The time after which a page ends with a cursor, or a count with what it has.</summary>
+    public TimeSpan Time { get; init; } = TimeSpan.MaxValue;
+
+    /// <summary>The time after which a sort without an index is refused.</summary>
+    public TimeSpan SortTime { get; init; } = TimeSpan.MaxValue;
+}
 
 /// <summary>The position of a document in a list.</summary>
 /// <param name="Keys">Keys of the values that the list is sorted by, cut to <see cref="ValueKey.MaxLength"/>.</param>
-public sealed record ListPosition(IReadOnlyList<byte[]> Keys, string Id);
+public sealed record ListPosition(IReadOnlyList<byte[]> Keys, string Id)
+{
+    /// <summary>Whether the position is of an order with <see cref="InstantForms.ShortOffsets"/>.</summary>
+    public bool HasShortOffsets { get; init; }
+}
 
 public sealed record SortPath(MemberPath Path, bool Descending);
 
@@ -52,8 +69,11 @@ public sealed record ListOrder(IReadOnlyList<SortPath> Paths) : IComparer<ListPo
 {
     public const int MaxPaths = 4;
 
-    /// <summary>Whether times are sorted as instants (<see cref="InstantKey"/>).</summary>
-    public bool HasInstants { get; init; }
+    /// <summary>The times that are sorted as instants (<see cref="InstantKey"/>).</summary>
+    public InstantForms Instants { get; init; }
+
+    /// <summary>The paths before the id.</summary>
+    public IEnumerable<MemberPath> ValuePaths => Paths.Select(by => by.Path).TakeWhile(path => !path.Equals(MemberPath.Id));
 
     public bool IsDescending => Paths is [.., { Descending: true }];
 
@@ -65,10 +85,10 @@ public sealed record ListOrder(IReadOnlyList<SortPath> Paths) : IComparer<ListPo
         var keys = new byte[Paths.Count][];
         for (var i = 0; i < keys.Length; i++)
         {
-            keys[i] = document.SortKeyAt(Paths[i].Path, HasInstants);
+            keys[i] = document.SortKeyAt(Paths[i].Path, Instants);
         }
 
-        return new(keys, document.Id);
+        return new(keys, document.Id) { HasShortOffsets = keys.Length > 0 && Instants == InstantForms.ShortOffsets };
     }
 
     /// <summary>
@@ -76,7 +96,7 @@ public sealed record ListOrder(IReadOnlyList<SortPath> Paths) : IComparer<ListPo
     /// and times now sort differently.
     /// </summary>
     public bool Includes(ListPosition position) =>
-        position.Keys.Zip(Paths).All(by => by.Second.Path.Names.Count == 0 || IsKeyOfThisOrder(by.First));
+        position.Keys.Zip(Paths).All(by => by.Second.Path.Names.Count == 0 || IsKeyOfThisOrder(by.First, position.HasShortOffsets));
 
     public int Compare(ListPosition? x, ListPosition? y)
     {
@@ -93,6 +113,14 @@ public sealed record ListOrder(IReadOnlyList<SortPath> Paths) : IComparer<ListPo
     }
 
     /// <summary>Whether a time in the key has the form by which this order sorts: converted to UTC, or as it was written.</summary>
-    private bool IsKeyOfThisOrder(byte[] key) =>
-        HasInstants ? InstantKey.Of(key) == key : ValueKey.TextOf(key) is not [_, _, _, _, (byte)'-', .., 0];
+    private bool IsKeyOfThisOrder(byte[] key, bool hasShortOffsets)
+    {
+        if (InstantKey.MayBeInstant(key))
+        {
+            // The times with short offsets may have moved past it.
+            return Instants == (hasShortOffsets ? InstantForms.ShortOffsets : InstantForms.Rfc3339);
+        }
+
+        return InstantKey.Of(key, Instants) == key;
+    }
 }

@@ -41,20 +41,18 @@ public readonly ref struct ListedDocument(string id, Position version, long upda
     public List<byte[]> KeysAt(MemberPath path) => ValueKey.OfEach(_body, path);
 
     /// <summary>The key by which the document is sorted.</summary>
-    /// <param name="hasInstants">See <see cref="InstantKey"/>.</param>
-    public byte[] SortKeyAt(MemberPath path, bool hasInstants)
+    public byte[] SortKeyAt(MemberPath path, InstantForms instants)
     {
         var key = KeyAt(path);
-        return ValueKey.Cut(hasInstants && path.Names.Count > 0 ? InstantKey.Of(key) : key);
+        return ValueKey.Cut(path.Names.Count > 0 ? InstantKey.Of(key, instants) : key);
     }
 
-    /// <summary>The keys under which an index on the path has the document: one, or one for each member of an array.</summary>
-    /// <param name="hasInstants">See <see cref="InstantKey"/>.</param>
-    public IReadOnlyList<byte[]> IndexKeys(MemberPath path, bool hasInstants)
+    /// <summary>The keys that an index has for a path of the document: one, or one for each member of an array.</summary>
+    public IReadOnlyList<byte[]> IndexKeys(MemberPath path, InstantForms instants)
     {
         if (!path.IsEach)
         {
-            return [SortKeyAt(path, hasInstants)];
+            return [SortKeyAt(path, instants)];
         }
 
         var keys = ValueKey.OfEach(_body, path, MaxMembers + 1);
@@ -63,6 +61,6 @@ public readonly ref struct ListedDocument(string id, Position version, long upda
             return [ValueKey.ManyMembers];
         }
 
-        return [.. keys.Select(key => ValueKey.Cut(hasInstants ? InstantKey.Of(key) : key)).Distinct(ValueKey.Comparer)];
+        return [.. keys.Select(key => ValueKey.Cut(InstantKey.Of(key, instants))).Distinct(ValueKey.Comparer)];
     }
 }

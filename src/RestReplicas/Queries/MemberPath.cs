@@ -10,8 +10,6 @@ public sealed partial class MemberPath : IEquatable<MemberPath>
     /// <summary>Maximum length in characters, including backslashes.</summary>
     public const int MaxLength = 256;
 
-    private const int MaxIndexName = 64;
-
     private const string Special = @"\.[],-";
 
     public static readonly MemberPath Id = new([], false, ".id");
@@ -36,9 +34,6 @@ public sealed partial class MemberPath : IEquatable<MemberPath>
     /// Whether the path leads to each element of an array. A value that is not an array is treated as an array with this one element.
     /// </summary>
     public bool IsEach { get; }
-
-    /// <summary>Whether releases before <see cref="ClusterLevel.MoreIndexPaths"/> cannot parse the path.</summary>
-    public bool NeedsMoreIndexPaths => IsEach || Names.Count == 0;
 
     /// <summary>The path to each member of the array at this path.</summary>
     public MemberPath Each => IsEach || Names.Count == 0 ? this : new(Names, isEach: true);
@@ -106,15 +101,6 @@ public sealed partial class MemberPath : IEquatable<MemberPath>
         }
 
         return true;
-    }
-
-    /// <summary>A name for an index on the path: <c>by-customer-country</c>.</summary>
-    public string SuggestIndexName()
-    {
-        var words = new string([.. Text.Select(c => char.IsAsciiLetterOrDigit(c) ? c : ' ')])
-            .Split(' ', StringSplitOptions.RemoveEmptyEntries);
-        var name = string.Join('-', words.Prepend("by"));
-        return name.Length > MaxIndexName ? name[..MaxIndexName] : name;
     }
 
     public bool Equals(MemberPath? other) => other is not null && Text == other.Text;

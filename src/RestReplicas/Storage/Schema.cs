@@ -167,7 +167,8 @@ internal static class Schema
         UPDATE index_contents SET state = iif(state = 2, 3, 0);
         """,
 
-        // To the fifth level: for ClusterLevel.ExactUndo, Authors and Erasure. "unfinished" tells its files from those of a later release.
+        // To the fifth level: for ClusterLevel.ExactUndo, Authors, Erasure and ShortOffsets.
+        // "unfinished" tells its files from those of a later release.
         """
         CREATE TABLE brief_moments (
             idx INTEGER PRIMARY KEY,
@@ -187,6 +188,7 @@ internal static class Schema
             PRIMARY KEY (collection, id)
         ) STRICT, WITHOUT ROWID;
         CREATE INDEX erased_by_entry ON erased (idx);
+        UPDATE index_contents SET state = iif(state IN (2, 3), 3, 0);
         CREATE TABLE unfinished (only INTEGER PRIMARY KEY) STRICT;
         """,
     ];
@@ -205,8 +207,12 @@ internal static class Schema
     }
 
     /// <summary>Returns the cluster level that the file's format belongs to.</summary>
-    public static int LevelOf(SqliteConnection connection) =>
-        connection.QuerySingle<int>("PRAGMA user_version") - FirstVersion + ClusterLevel.First;
+    public static int LevelOf(SqliteConnection connection)
+    {
+        using var version = connection.Rent("PRAGMA user_version");
+        version.Step();
+        return (int)version.Long(0) - FirstVersion + ClusterLevel.First;
+    }
 
     /// <summary>
     /// Upgrades the file to the format of a level. This is part of the transaction that applies the level, so after a crash the file has

@@ -16,6 +16,8 @@ public sealed record StoredDocument(string Id, Position Version, long UpdatedAt,
 
     /// <summary>Who deleted a former version; null if it was not deleted, or if that is unknown.</summary>
     public string? DeletedBy { get; init; }
+
+    public ListedDocument ToListed() => new(Id, Version, UpdatedAt, Body) { Author = Encoding.UTF8.GetBytes(UpdatedBy ?? "") };
 }
 
 /// <summary>The index of an entry, and its timestamp in Unix milliseconds.</summary>

@@ -12,4 +12,6 @@ public readonly struct Deadline(TimeSpan limit)
     public static Deadline After(TimeSpan limit) => new(limit);
 
     public TimeSpan AtMost(TimeSpan limit) => limit < Remaining ? limit : Remaining;
+
+    public TimeSpan AtLeast(TimeSpan limit) => limit > Remaining ? limit : Remaining;
 }

@@ -63,13 +63,13 @@ internal sealed class World : IAsyncDisposable
 
     public Comparer<(string Id, Stored Stored)> OrderOf(string sort) => Comparer<(string Id, Stored Stored)>.Create((a, b) => NaiveList.Compare((a.Id, Sorted(a.Stored)), (b.Id, Sorted(b.Stored)), sort));
 
-    private string Sorted(Stored stored) => Nodes.HasHistory ? NaiveList.Instants(stored.Document.Text) : stored.Document.Text;
+    private string Sorted(Stored stored) => NaiveList.Instants(Nodes.Level, stored.Document.Text);
 
     private bool Holds(string document, string filter)
     {
         var (name, value) = (filter.Split('=')[0].Split('[', ']'), filter.Split('=')[1]);
         var relation = name.ElementAtOrDefault(1) ?? "eq";
-        return Nodes.HasHistory ? NaiveList.HoldsWithInstants(document, name[0], relation, value) : NaiveList.Holds(document, name[0], relation, value);
+        return NaiveList.HoldsAt(Nodes.Level, document, name[0], relation, value);
     }
 
     private Task Do(Step step) => step switch

@@ -52,6 +52,8 @@ internal sealed class WorldNodes : IAsyncDisposable
 
     public bool HasHistory => _cluster.Nodes.Any(node => node.Status.View.Level >= ClusterLevel.History);
 
+    public int Level => _cluster.Nodes.Max(node => node.Status.View.Level);
+
     /// <summary>Of one that keeps its address.</summary>
     public string Url => _cluster["n1"].Url;
 

@@ -66,7 +66,7 @@ public sealed record WriteAnswer(Position At, int Status) : IResult
 
             case WriteResult.TooSlow:
                 return Problems.Busy(
-                    "The timeout expired while the write waited for other writes, so nothing was written. "
+                    "The timeout expired while the write waited for other requests, so nothing was written. "
                     + "Send fewer at a time, or raise timeout.");
 
             case WriteResult.TooMuchWork:
@@ -211,8 +211,6 @@ public sealed record EntryRange(Position First, Position Last);
 /// <summary>The body of the response to a write.</summary>
 /// <param name="Id">The document's id.</param>
 /// <param name="Version">The position of the write, which is the document's version.</param>
-/// <param name="Hint">
-/// After a POST of a document that contains an id, a message that the document was stored under another id. Otherwise null.
-/// </param>
+/// <param name="Hint">A possible mistake in the request, such as a POST of a document that has an id of its own. Otherwise null.</param>
 public sealed record WrittenBody(
     string Id, string Version, [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Hint = null);

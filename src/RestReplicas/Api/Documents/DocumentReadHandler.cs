@@ -8,6 +8,7 @@ using RestReplicas.Api.Lists;
 using RestReplicas.Api.Lists.Hints;
 using RestReplicas.Storage;
 using RestReplicas.Storage.State;
+using RestReplicas.Timing;
 
 namespace RestReplicas.Api.Documents;
 
@@ -69,18 +70,19 @@ public sealed class DocumentReadHandler(
             return Task.FromResult<IResult>(problem);
         }
 
+        var deadline = Deadline.After(requirements.Timeout);
         if (at is not null)
         {
-            return coordinator.Serve(context, requirements.With(at), () => ReadPast(at, context));
+            return coordinator.Serve(context, requirements.With(at), () => ReadPast(at, deadline, context));
         }
 
-        return coordinator.Serve(context, requirements, () => ReadPresent(context));
+        return coordinator.Serve(context, requirements, () => ReadPresent(deadline, context));
     }
 
-    private async ValueTask<(Position Applied, IResult Answer)> ReadPresent(HttpContext context)
+    private async ValueTask<(Position Applied, IResult Answer)> ReadPresent(Deadline deadline, HttpContext context)
     {
         var (read, full) = reader.HasManyExpired()
-            ? await lists.Run(clients.Of(context), reader.Collections)
+            ? await lists.Run(clients.Of(context), deadline, reader.Collections)
             : (reader.Collections(), null);
         if (full is not null)
         {
@@ -90,10 +92,10 @@ public sealed class DocumentReadHandler(
         return (read.Applied, Answer(read.Collections.Select(each => new CollectionCount(each.Collection, each.Count)), context));
     }
 
-    private async ValueTask<(Position Applied, IResult Answer)> ReadPast(PastBound at, HttpContext context)
+    private async ValueTask<(Position Applied, IResult Answer)> ReadPast(PastBound at, Deadline deadline, HttpContext context)
     {
         var bounds = new ListLimits(Documents: 1, limits.MaxScan, limits.MaxScanBytes);
-        var (read, full) = await lists.Run(clients.Of(context), () => reader.Collections(at, bounds, context.RequestAborted));
+        var (read, full) = await lists.Run(clients.Of(context), deadline, () => reader.Collections(at, bounds, context.RequestAborted));
         context.Response.Headers[ReplicaHeaders.At] = read.At?.Before.ToString();
         if (full is not null)
         {

@@ -1,4 +1,3 @@
-using System.Text.Encodings.Web;
 using RestReplicas.Documents.Json;
 using RestReplicas.Storage.Past;
 
@@ -10,8 +9,6 @@ namespace RestReplicas.Api.Errors;
 /// </summary>
 public static partial class Problems
 {
-    private static readonly JsonSerializerOptions ReadableJson = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
-
     /// <summary>The values of <c>outcome</c>: whether the request had an effect.</summary>
     public static class Outcomes
     {
@@ -243,27 +240,8 @@ public static partial class Problems
             "That Idempotency-Key was used for another request.",
             "A key identifies one request: method, path, conditions and body. Nothing was changed; use a fresh key.");
 
-    /// <param name="filling">The index that will serve the sort once it is built; null if there is none.</param>
-    public static Problem NeedsIndex(ListQuery query, string? filling)
-    {
-        var advice = query.Order.Paths switch
-        {
-            _ when query.At is not null =>
-                "Indexes do not contain the past. Read the list without sort and sort it yourself, "
-                + "or narrow it to a range of ids: .id[gte]=a&.id[lt]=b.",
-            _ when filling is not null =>
-                $"The index '{filling}' will serve this sort once it is filled on this node: "
-                + $"GET /v1/{query.Collection}/_indexes/{filling} shows its progress.",
-            [var only] =>
-                $"PUT /v1/{query.Collection}/_indexes/{only.Path.SuggestIndexName()} with Content-Type: application/json and the body "
-                + $"{JsonSerializer.Serialize(new { path = only.Path.Text }, ReadableJson)} makes an index that serves this sort.",
-            _ => "An index serves a sort by one path. Sort by one path, or add a filter that uses an index and matches few documents.",
-        };
-        var detail =
-            $"A page may read at most {query.Limits.Rows} documents (Documents:MaxScan), and no more bytes than Documents:MaxScanBytes. "
-            + advice;
-        return new("needs-index", 422, "Too many documents would have to be read to sort them.", detail) { Parameter = "sort" };
-    }
+    public static Problem NeedsIndex(string detail) =>
+        new("needs-index", 422, "Too many documents would have to be read to sort them.", detail) { Parameter = "sort" };
 
     public static Problem Overloaded() =>
         new("overloaded", 429, "Too many writes are waiting.", "Nothing was queued. Retry later.") { RetryAfter = 1 };

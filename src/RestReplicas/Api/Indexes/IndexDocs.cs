@@ -7,7 +7,9 @@ namespace RestReplicas.Api.Indexes;
 /// <summary>OpenAPI documentation of the routes of <see cref="IndexHandler"/>.</summary>
 public static class IndexDocs
 {
-    private const string Index = """{"name":"by-author","path":"author.name","version":"7.48213","state":"building","progress":0.42}""";
+    private const string Index =
+        """{"name":"by-author","path":"author.name","version":"7.48213","state":"building","progress":0.42,"paths":["author.name"]}""";
+
     private const string Written = """{"id":"by-author","version":"7.48213"}""";
 
     private static readonly ParameterDocs Name = new("name", "path", "A letter, then letters, digits, `_` or `-`; at most 64.", "by-author")
@@ -21,7 +23,8 @@ public static class IndexDocs
     public static readonly RouteDocs List = new(
         "listIndexes",
         "The indexes of a collection",
-        "Once an index is ready, it serves all filters on its path except 'ne', and a sort by that path alone. "
+        "Once an index is ready, it serves filters for single values on its first paths, with a range or a sort on the following ones. "
+        + "It also serves 'like' and 'contains' on any of its paths. "
         + "Each node builds its own copy in the background. "
         + "An index contains the values as sorting compares them: of a string, only the first 255 bytes.")
     {
@@ -30,7 +33,7 @@ public static class IndexDocs
         Problems = SharedDocs.ReadProblems,
     };
 
-    public static readonly RouteDocs Get = new("getIndex", "An index", "Returns the index's path, and its progress on this node.")
+    public static readonly RouteDocs Get = new("getIndex", "An index", "Returns the index's paths, and its progress on this node.")
     {
         Parameters = [SharedDocs.Collection, Name, .. SharedDocs.ReadParameters],
         Answers = [new(200, "The index.", Index, typeof(IndexBody))],
@@ -39,12 +42,19 @@ public static class IndexDocs
 
     public static readonly RouteDocs Put = new(
         "putIndex",
-        "Index a path",
-        "Every node builds the index in the background, without blocking writes. If the index exists with another path, it is rebuilt; "
-        + "with the same path, nothing changes. A collection can have at most 16 indexes.")
+        "Index one path or several",
+        "Every node builds the index in the background, without blocking writes. If the index exists with other paths, it is rebuilt; "
+        + "with the same paths, nothing changes. A collection can have at most 16 indexes.")
     {
         Parameters = [SharedDocs.Collection, Name, .. SharedDocs.WriteParameters[..^1], SharedDocs.BodyCoding],
-        Bodies = [new(RequestBodyReader.MediaType, "The path, and nothing else.", """{"path":"author.name"}""", typeof(IndexPath))],
+        Bodies =
+        [
+            new(
+                RequestBodyReader.MediaType,
+                """One path, or up to four: {"paths":["status","at"]}.""",
+                """{"path":"author.name"}""",
+                typeof(IndexPath)),
+        ],
         Answers =
         [
             SharedDocs.Written(200, "An index with that name already existed.", Written, SharedDocs.ETag),

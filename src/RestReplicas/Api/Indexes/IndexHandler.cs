@@ -2,7 +2,6 @@ using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Documents;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
-using RestReplicas.Documents.Json;
 using RestReplicas.Storage;
 using RestReplicas.Storage.State;
 
@@ -27,12 +26,12 @@ public sealed class IndexHandler(
             return bodyProblem;
         }
 
-        if (ReadPath(body.Bytes, out var path) is { } error)
+        if (IndexRequest.Read(body.Bytes, out var error) is not var (paths, hint))
         {
             return Problems.InvalidDocument(error);
         }
 
-        return await Execute(new Change.PutIndex(collection, name, path!.Text, path.NeedsMoreIndexPaths), body.Bytes, context);
+        return await Execute(new Change.PutIndex(collection, name, paths.Text, paths.Level), body.Bytes, context, hint);
     }
 
     public Task<IResult> Delete(string collection, string name, HttpContext context) =>
@@ -51,7 +50,7 @@ public sealed class IndexHandler(
         return (applied, found is null ? Problems.NotFound(Missing) : TypedResults.Ok(IndexBody.Of(found)));
     });
 
-    private async Task<IResult> Execute(Change change, ReadOnlyMemory<byte> body, HttpContext context)
+    private async Task<IResult> Execute(Change change, ReadOnlyMemory<byte> body, HttpContext context, string? hint = null)
     {
         var path = $"/v1/{change.Collection}/_indexes/{change.Id}";
         if (WriteConditions.Read(context.Request, path, body, options, out var conditions) is { } problem)
@@ -64,45 +63,33 @@ public sealed class IndexHandler(
             return Problems.InvalidRequest(condition, "An index has no version to compare: PUT replaces any existing definition.");
         }
 
-        var write = new DocumentWriteRequest(change, conditions with { Return = ReturnPreference.Unstated });
+        var write = new DocumentWriteRequest(change, conditions with { Return = ReturnPreference.Unstated }, hint);
         var answer = await writes.Execute(context, write);
         return answer is Problem { Status: StatusCodes.Status404NotFound } missing ? missing with { Detail = Missing } : answer;
     }
-
-    /// <summary>Returns the error in the body, or null.</summary>
-    private static ValidationError? ReadPath(byte[] body, out MemberPath? path)
-    {
-        path = null;
-        var detail = """The body must contain one path, and nothing else: {"path": "customer.country"}.""";
-        using var json = JsonDocument.Parse(body, new JsonDocumentOptions { MaxDepth = 1024 });
-        if (json.RootElement.EnumerateObject().ToList() is not [{ Name: "path", Value.ValueKind: JsonValueKind.String } only])
-        {
-            return new(detail, 0, "");
-        }
-
-        path = MemberPath.Parse(only.Value.GetString(), out detail);
-        return path is null ? new(detail, 0, "/path") : null;
-    }
 }
 
-/// <summary>The definition of an index, for the OpenAPI document.</summary>
+/// <summary>The definition of an index, for the OpenAPI document. It has either <c>path</c> or <c>paths</c>.</summary>
 /// <param name="Path">The path of the indexed values in a document: names separated by dots.</param>
-public sealed record IndexPath(string Path);
+/// <param name="Paths">Up to four paths, of which one can end with <c>[]</c>.</param>
+public sealed record IndexPath(string? Path, IReadOnlyList<string>? Paths = null);
 
 /// <summary>The answer to <c>GET /v1/{collection}/_indexes</c>.</summary>
 public sealed record IndexesBody(IReadOnlyList<IndexBody> Indexes);
 
 /// <summary>An index.</summary>
-/// <param name="Path">The path of the indexed values.</param>
+/// <param name="Path">The first of its paths.</param>
 /// <param name="Version">The position of the write that defined it.</param>
 /// <param name="State"><c>building</c>, or <c>ready</c> once this node uses the index.</param>
 /// <param name="Progress">How much of the index this node has built, from 0 to 1.</param>
-public sealed record IndexBody(string Name, string Path, string Version, string State, double Progress)
+/// <param name="Paths">The paths of the indexed values.</param>
+public sealed record IndexBody(string Name, string Path, string Version, string State, double Progress, IReadOnlyList<string> Paths)
 {
     public static IndexBody Of(StoredIndex index) => new(
         index.Name,
-        index.Path,
+        index.Paths[0],
         index.Version.ToString(),
         index.Progress is null ? "ready" : "building",
-        Math.Round(index.Progress ?? 1, 2));
+        Math.Round(index.Progress ?? 1, 2),
+        index.Paths);
 }

@@ -12,6 +12,9 @@ public static class Cursor
 {
     private const byte Format = 2;
 
+    /// <summary>The same format, for a position with <see cref="ListPosition.HasShortOffsets"/>.</summary>
+    private const byte FormatWithShortOffsets = 3;
+
     private const int ChecksumLength = 8;
 
     private const int MaxLength = 4096;
@@ -20,7 +23,7 @@ public static class Cursor
     public static string After(ListPosition position, ReadOnlySpan<byte> queryKey)
     {
         var packed = new ByteWriter(256);
-        packed.Byte(Format);
+        packed.Byte(position.HasShortOffsets ? FormatWithShortOffsets : Format);
         packed.Int(position.Keys.Count);
         foreach (var key in position.Keys)
         {
@@ -43,7 +46,8 @@ public static class Cursor
         try
         {
             var packed = new ByteReader(bytes.AsMemory(ChecksumLength));
-            if (packed.Byte() != Format)
+            var format = packed.Byte();
+            if (format is not (Format or FormatWithShortOffsets))
             {
                 return null;
             }
@@ -56,7 +60,7 @@ public static class Cursor
 
             var id = packed.Text();
             return packed.AtEnd && keys.All(key => key.Length is > 0 and <= ValueKey.MaxLength) && NameRules.CheckId(id) is null
-                ? new(keys, id)
+                ? new(keys, id) { HasShortOffsets = format == FormatWithShortOffsets }
                 : null;
         }
         catch (InvariantBrokenException)

@@ -21,7 +21,8 @@ public static class ListDocs
         "filters",
         "query",
         $"All other parameters are filters: path=value or path[operator]=value. The operators are {Filter.Operators}. "
-        + "Up to 16 filters, which must all match. A value that is a number, true, false or null matches both that value and the same "
+        + "Up to 16 filters, which must all match; but eq or in, repeated for one path, matches any of the values. "
+        + "A value that is a number, true, false or null matches both that value and the same "
         + "text, but with gt, gte, lt and lte only the value. A value in double quotes is a string. "
         + ".id, .version and .updatedAt are paths, too. A member with the name of a parameter needs an operator: limit[eq]=5.",
         """{"customer.country[in]":"IS,NO","total[gte]":"10"}""")
@@ -83,7 +84,7 @@ public static class ListDocs
             .. PastProblems,
             Problems.NoCoding(),
             PerClientLimit.Full("lists", "Reads:ListQueue"),
-            Problems.NeedsIndex(SortedQuery, null),
+            IndexAdvice.For(SortedQuery, new(Building: null, new(Rows: 0, Index: null)), ClusterLevel.Newest),
         ],
     };
 }

@@ -3,13 +3,16 @@ using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Limits;
 using RestReplicas.Api.Lists.Hints;
+using RestReplicas.Replication;
 using RestReplicas.Storage.Lists;
 using RestReplicas.Storage.State;
+using RestReplicas.Timing;
 
 namespace RestReplicas.Api.Lists;
 
 /// <summary>Handles GET and HEAD of a page of documents.</summary>
 public sealed class ListHandler(
+    Node node,
     ReadCoordinator coordinator,
     ListThreadPool threadPool,
     DocumentReader reader,
@@ -19,6 +22,12 @@ public sealed class ListHandler(
     DocumentOptions limits,
     StorageOptions storage)
 {
+    /// <summary>A page with more filtered paths is not small, because each of them takes a search of each document.</summary>
+    private const int MaxSmallPaths = 4;
+
+    /// <summary>Nor is one whose filter has more ranges, because each of them takes a search in an index.</summary>
+    private const int MaxSmallRanges = 8;
+
     /// <summary>
     /// Limits how many small pages are read on the thread pool and sent at the same time. Others are read on the threads for lists, so that
     /// heartbeats do not wait for a thread: whether a page is small is known only after it was read.
@@ -32,16 +41,17 @@ public sealed class ListHandler(
         var at = query.Moment(".at");
         var list = ListRequest.Read(query, collection, limits, at);
         list = list is null ? null : list with { Query = list.Query with { IsCounted = PreferHeader.WantsCount(context.Request) } };
+        var deadline = Deadline.After(requirements.Timeout);
         return query.Finish() is { } problem
             ? Task.FromResult<IResult>(ForeignParameters.AddTo(problem))
-            : coordinator.Serve(context, requirements.With(at), () => Read(list!, context));
+            : coordinator.Serve(context, requirements.With(at), () => Read(list!, deadline, context));
     }
 
     /// <summary>
-    /// Reads a small page on this thread while few are in progress. It stops as soon as the page proves to be large, or to have hidden
-    /// documents between its own. Such pages, and all others, are read on the threads for lists.
+    /// Reads a small page on this thread while few are in progress. It stops as soon as the page proves to be large, or to read other
+    /// documents than its own. Such pages, and all others, are read on the threads for lists.
     /// </summary>
-    internal async ValueTask<(Position Applied, IResult Answer)> Read(ListRequest list, HttpContext context)
+    internal async ValueTask<(Position Applied, IResult Answer)> Read(ListRequest list, Deadline deadline, HttpContext context)
     {
         if (MayBeSmall(list.Query) && _atOnce.Hold(context, clients, 1) is null)
         {
@@ -53,28 +63,49 @@ public sealed class ListHandler(
                 Bytes = Math.Min(2 * ResponseBudget.SmallBytes, list.Query.Limits.Bytes),
             };
             var small = Read(list, smallLimits, context);
-            if (small.Result is ListResult.Page page && IsComplete(page, documents))
+            if (small.Result is ListResult.Page page && IsComplete(page, list.Query))
             {
                 return (small.Applied, Answer(list, page, context));
             }
         }
 
-        var (read, full) = await threadPool.Run(clients.Of(context), () =>
+        var (read, full) = await threadPool.Run(clients.Of(context), deadline, () =>
         {
             // Reserves memory before the page is built. If there is not enough for a full page, a short one may still fit.
             var pageBytes = budget.Hold(context, storage.MaxPageBytes) is null ? storage.MaxPageBytes : ResponseBudget.SmallBytes;
-            var (applied, result) = Read(list, list.Query.Limits with { PageBytes = pageBytes }, context);
+            var sortTime = deadline.AtLeast(ListLimits.PageTime);
+            var (applied, result) = Read(list, list.Query.Limits with { PageBytes = pageBytes, SortTime = sortTime }, context);
             return (applied, Answer(list, result, context));
         });
         return full is null ? read : (default, full);
     }
 
-    /// <summary>An empty page also needs a hint, for which the collections are counted.</summary>
-    private bool IsComplete(ListResult.Page page, int documents) =>
-        page.Items.Count == documents || (page.Next is null && (page.Items.Count > 0 || !reader.HasManyExpired()));
+    /// <summary>An empty page also needs a hint, for which documents are examined and the collections are counted.</summary>
+    private bool IsComplete(ListResult.Page page, ListQuery query)
+    {
+        if (page.Items.Count == 0)
+        {
+            return page.Next is null && query.Filters is [] && !reader.HasManyExpired();
+        }
 
-    private bool MayBeSmall(ListQuery query) =>
-        query is { Filters: [], Order.Paths: [], At: null } && !(query.IsCounted && reader.HasManyExpired());
+        return page.Next is null || page.Items.Count == query.Limits.Documents;
+    }
+
+    private bool MayBeSmall(ListQuery query)
+    {
+        if (query.At is not null || query.VersionsOf is not null)
+        {
+            return false;
+        }
+
+        if (query.IsCounted)
+        {
+            return query.Filters is [] && !reader.HasManyExpired();
+        }
+
+        var isSimple = query.Filters.All(filter => filter is { Like: null, Ranges.Count: <= MaxSmallRanges });
+        return isSimple && query.FilteredPaths <= MaxSmallPaths;
+    }
 
     private (Position Applied, ListResult Result) Read(ListRequest list, ListLimits pageLimits, HttpContext context)
     {
@@ -104,7 +135,7 @@ public sealed class ListHandler(
 
         if (result is not ListResult.Page page)
         {
-            return Problems.NeedsIndex(list.Query, (result as ListResult.NeedsIndex)?.Building);
+            return IndexAdvice.For(list.Query, (ListResult.NeedsIndex)result, node.Status.View.Level);
         }
 
         var bytes = page.Items.Sum(item => (long)item.Body.Length);

@@ -51,7 +51,7 @@ public sealed record ListRequest(
         var list = new ListQuery(collection, [.. filters.Select(given => given.Filter)], order, after)
         {
             At = at,
-            Limits = new ListLimits(limit, options.MaxScan, options.MaxScanBytes),
+            Limits = new ListLimits(limit, options.MaxScan, options.MaxScanBytes) { Time = ListLimits.PageTime },
         };
         if (list.UsesAuthors && query.Level < ClusterLevel.Authors)
         {
@@ -84,14 +84,9 @@ public sealed record ListRequest(
             {
                 query.Refuse(name, error);
             }
-            else if (filters.FindIndex(given => given.Name == name) is >= 0 and var same)
+            else if (filter.IsOneOf && filters.FindIndex(given => given.Name == name) is >= 0 and var same)
             {
-                // Several filters with one name match any of the values. Many programs send them so: status=open&status=paid.
-                if (!filter.IsOneOf)
-                {
-                    query.Refuse(name, $"'{name}' is given more than once.");
-                }
-
+                // Several values for one name match any of them. Many programs send them so: status=open&status=paid.
                 var before = filters[same];
                 filters[same] = new(name, $"{before.Value},{value}", filter with { Ranges = [.. before.Filter.Ranges, .. filter.Ranges] });
             }

@@ -1,6 +1,7 @@
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Limits;
 using RestReplicas.Documents;
+using RestReplicas.Timing;
 
 namespace RestReplicas.Api.Lists;
 
@@ -10,9 +11,12 @@ public sealed class ListThreadPool(ReadOptions options, LimitOptions limits) : I
     private readonly WorkThreads _threads = new("lists");
     private readonly PerClientLimit _limit = new(options.ListQueue, limits.ClientPercent, "lists", "Reads:ListQueue");
 
-    /// <summary>Reads on one of the threads. Returns the problem instead if too many lists are queued or running.</summary>
+    /// <summary>
+    /// Reads on one of the threads. Returns the problem instead if too many lists are queued or running, or if other lists use all threads
+    /// until the deadline.
+    /// </summary>
     /// <param name="client">See <see cref="ClientName"/>.</param>
-    public async ValueTask<(T? Value, Problem? Problem)> Run<T>(string? client, Func<T> read)
+    public async ValueTask<(T? Value, Problem? Problem)> Run<T>(string? client, Deadline deadline, Func<T> read)
     {
         if (_limit.Change(client, 0, 1) is { } full)
         {
@@ -21,7 +25,17 @@ public sealed class ListThreadPool(ReadOptions options, LimitOptions limits) : I
 
         try
         {
-            return (await _threads.Run(read, client), null);
+            var isClaimed = false;
+            var reading = _threads.Run(() => TryClaim() ? read() : default, client);
+            if (_limit.Taken > WorkThreads.Count && !await Ends(reading, deadline) && TryClaim())
+            {
+                return (default, Problems.Busy("The timeout expired while the request waited for other lists."));
+            }
+
+            return (await reading, null);
+
+            // Either the thread begins the read, or the request gives up.
+            bool TryClaim() => !Interlocked.Exchange(ref isClaimed, true);
         }
         finally
         {
@@ -29,9 +43,15 @@ public sealed class ListThreadPool(ReadOptions options, LimitOptions limits) : I
         }
     }
 
-    /// <summary>Reads for no client in particular. Returns null if too many lists are queued or running.</summary>
-    public async ValueTask<T?> TryRun<T>(Func<T> read)
-        where T : class => (await Run(client: null, read)).Value;
+    /// <summary>Reads for no client in particular. Returns null if the read was not begun.</summary>
+    public async ValueTask<T?> TryRun<T>(Deadline deadline, Func<T> read)
+        where T : class => (await Run(client: null, deadline, read)).Value;
 
     public void Dispose() => _threads.Dispose();
+
+    private static async ValueTask<bool> Ends(Task task, Deadline deadline)
+    {
+        await task.WaitAsync(deadline.Remaining).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return task.IsCompleted;
+    }
 }

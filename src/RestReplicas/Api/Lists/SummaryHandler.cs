@@ -4,6 +4,7 @@ using RestReplicas.Api.Http;
 using RestReplicas.Api.Limits;
 using RestReplicas.Api.Lists.Hints;
 using RestReplicas.Storage.State;
+using RestReplicas.Timing;
 
 namespace RestReplicas.Api.Lists;
 
@@ -28,14 +29,15 @@ public sealed class SummaryHandler(
         var requirements = ReadRequirements.Read(context.Request, query, options);
         var at = query.Moment(".at");
         var request = SummaryRequest.Read(query, collection, limits, at);
+        var deadline = Deadline.After(requirements.Timeout);
         return query.Finish() is { } problem
             ? Task.FromResult<IResult>(ForeignParameters.AddTo(problem))
-            : coordinator.Serve(context, requirements.With(at), () => Read(request!, context));
+            : coordinator.Serve(context, requirements.With(at), () => Read(request!, deadline, context));
     }
 
-    private async ValueTask<(Position Applied, IResult Answer)> Read(SummaryRequest request, HttpContext context)
+    private async ValueTask<(Position Applied, IResult Answer)> Read(SummaryRequest request, Deadline deadline, HttpContext context)
     {
-        var (read, full) = await threadPool.Run(clients.Of(context), () =>
+        var (read, full) = await threadPool.Run(clients.Of(context), deadline, () =>
         {
             var started = Stopwatch.GetTimestamp();
             var (applied, at, page) = reader.Summarize(request.List.Query, request.Create, context.RequestAborted);

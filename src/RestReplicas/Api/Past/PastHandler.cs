@@ -4,6 +4,7 @@ using RestReplicas.Api.Documents;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Lists;
+using RestReplicas.Timing;
 
 namespace RestReplicas.Api.Past;
 
@@ -41,7 +42,8 @@ public sealed class PastHandler(
             Limits = new ListLimits(limit, limits.MaxScan, limits.MaxScanBytes),
         };
         var list = new ListRequest(versions, Filters: [], Fields: null, queryKey);
-        return reads.Serve(context, requirements, () => lists.Read(list, context));
+        var deadline = Deadline.After(requirements.Timeout);
+        return reads.Serve(context, requirements, () => lists.Read(list, deadline, context));
     }
 
     public async Task<IResult> Forget(string collection, string id, HttpContext context)

@@ -148,7 +148,7 @@ public sealed class RestoreHandler(
 
     private Problem Explain(WriteResult refusal) => refusal switch
     {
-        WriteResult.Overloaded => Problems.Busy("Too many lists are being read."),
+        WriteResult.Overloaded or WriteResult.TooSlow => Problems.Busy("Too many lists are being read."),
         WriteResult.HistoryGone(var first) => Problems.PastGone(first),
         _ => reads.Explain(refusal),
     };

@@ -15,6 +15,9 @@ public sealed class SelectionReader(DocumentReader reader, ListRunner runList, W
 {
     private const int MaxDocuments = 200;
 
+    /// <summary>Finding a step's documents takes at most this share of the time that is left, so that the step can be written.</summary>
+    private const int PagesInTimeout = 4;
+
     /// <summary>The name under which all steps together take turns with clients' request bodies.</summary>
     private const string WorkerClient = "changes by filter";
 
@@ -27,9 +30,9 @@ public sealed class SelectionReader(DocumentReader reader, ListRunner runList, W
     /// <exception cref="PatchBudgetException">The first document alone takes more work than is left.</exception>
     public async ValueTask<(SelectionStep? Step, WriteResult? Refusal)> Read(Selection selection, StepBounds bounds)
     {
-        if (await runList(() => FindMatches(selection, bounds)) is not { } matches)
+        if (await runList(bounds.Deadline, () => FindMatches(selection, bounds)) is not { } matches)
         {
-            return (null, new WriteResult.Overloaded());
+            return (null, bounds.Deadline.IsOver ? new WriteResult.TooSlow() : new WriteResult.Overloaded());
         }
 
         if (matches.Refusal is not null)
@@ -49,15 +52,16 @@ public sealed class SelectionReader(DocumentReader reader, ListRunner runList, W
         var found = new List<StoredDocument>();
         var bytes = 0L;
         var work = new PatchBudget(limits.MaxPatchWork);
-        ListPosition? next = selection.Start;
+        var start = selection.Start;
+        ListPosition? next = start;
         do
         {
             var isFirst = found.Count == 0 && selection.Query.After is null;
-            var bounds = new StepBounds(next, selection.MaxDocuments - found.Count, work) { IsFirst = isFirst };
+            var bounds = new StepBounds(next, selection.MaxDocuments - found.Count, work, deadline) { IsFirst = isFirst };
             var (step, refusal) = await Read(selection, bounds);
             if (step is null)
             {
-                return (null, refusal);
+                return refusal is WriteResult.TooSlow && next != start ? (Page(next), null) : (null, refusal);
             }
 
             foreach (var document in step.Documents)
@@ -86,7 +90,10 @@ public sealed class SelectionReader(DocumentReader reader, ListRunner runList, W
     private Matches FindMatches(Selection selection, StepBounds bounds)
     {
         var documents = Math.Min(MaxDocuments, bounds.MaxDocuments);
-        var pageLimits = new ListLimits(documents, limits.MaxScan, limits.MaxScanBytes, PageBytes: limits.MaxBatchBytes / 2);
+        var pageLimits = new ListLimits(documents, limits.MaxScan, limits.MaxScanBytes, PageBytes: limits.MaxBatchBytes / 2)
+        {
+            Time = bounds.Deadline.AtMost(ListLimits.PageTime * PagesInTimeout) / PagesInTimeout,
+        };
         var query = selection.Query with { After = bounds.After, Limits = pageLimits };
         var page = (ListResult.Page)reader.List(query, CancellationToken.None).Result;
         return new Matches(page, bounds.IsFirst && page.Items.Count > 0 ? selection.CheckFilters() : null);
@@ -125,7 +132,8 @@ public sealed class SelectionReader(DocumentReader reader, ListRunner runList, W
 /// <param name="After">The position after which its documents follow.</param>
 /// <param name="MaxDocuments">The number of documents that the request may still change.</param>
 /// <param name="Work">The work that the request's patches may still take.</param>
-public sealed record StepBounds(ListPosition After, int MaxDocuments, PatchBudget Work)
+/// <param name="Deadline">The request's deadline.</param>
+public sealed record StepBounds(ListPosition After, int MaxDocuments, PatchBudget Work, Deadline Deadline)
 {
     /// <summary>Documents that were written after this position are skipped; null if none are.</summary>
     public Position? SkipWrittenAfter { get; init; }
@@ -138,5 +146,7 @@ public sealed record StepBounds(ListPosition After, int MaxDocuments, PatchBudge
 /// <param name="Refusal">The reason why they must not be changed; null if there is none.</param>
 public sealed record Matches(ListResult.Page Page, WriteResult? Refusal);
 
-/// <summary>Reads on one of the threads that all lists share. Returns null if too many lists are queued or running.</summary>
-public delegate ValueTask<Matches?> ListRunner(Func<Matches> read);
+/// <summary>
+/// Reads on one of the threads that all lists share. Returns null if too many lists are queued, or if none of the threads is free in time.
+/// </summary>
+public delegate ValueTask<Matches?> ListRunner(Deadline deadline, Func<Matches> read);

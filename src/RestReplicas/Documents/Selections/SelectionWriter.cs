@@ -84,7 +84,7 @@ public sealed class SelectionWriter(Node node, DocumentWriter writer, SelectionR
         while (progress.Changed < selection.MaxDocuments && progress.Next is { } next)
         {
             attempt.Caller.Revoked.ThrowIfCancellationRequested();
-            var bounds = new StepBounds(next, selection.MaxDocuments - progress.Changed, work)
+            var bounds = new StepBounds(next, selection.MaxDocuments - progress.Changed, work, attempt.Deadline)
             {
                 SkipWrittenAfter = skipWrittenAfter,
                 IsFirst = progress.Steps == 0 && selection.Query.After is null,

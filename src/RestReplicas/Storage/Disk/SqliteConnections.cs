@@ -80,6 +80,16 @@ internal static class SqliteConnections
     /// <summary>Prepares a statement that is disposed with its connection.</summary>
     public static SqliteStatement Prepare(this SqliteConnection connection, string sql) => new(connection, sql);
 
+    /// <summary>
+    /// Returns a statement that is kept for the next caller when it is disposed, because preparing it takes longer than a small query. It
+    /// must be disposed only once. The text must be a constant.
+    /// </summary>
+    public static SqliteStatement Rent(this SqliteConnection connection, string sql)
+    {
+        var pool = (connection as OwningConnection)?.PoolOf(sql);
+        return pool is { Count: > 0 } ? pool.Pop() : new(connection, sql) { Pool = pool };
+    }
+
     private static OwningConnection Open(string file, SqliteOpenMode mode, string setup)
     {
         // Without the driver's pool, because closing the last connection must copy the WAL to the file.
@@ -130,8 +140,13 @@ internal static class SqliteConnections
     /// <summary>Disposes its statements when it closes, because a remaining one would keep the file open.</summary>
     private sealed class OwningConnection(string settings) : SqliteConnection(settings)
     {
+        private readonly Dictionary<string, Stack<SqliteStatement>> _pools = new(ReferenceEqualityComparer.Instance);
+
+        public Stack<SqliteStatement> PoolOf(string sql) => CollectionsMarshal.GetValueRefOrAddDefault(_pools, sql, out _) ??= [];
+
         public override void Close()
         {
+            _pools.Clear();
             while (Handle is { } database && raw.sqlite3_next_stmt(database, null) is { } statement)
             {
                 statement.Dispose();

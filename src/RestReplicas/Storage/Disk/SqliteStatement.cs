@@ -10,6 +10,8 @@ namespace RestReplicas.Storage.Disk;
 /// </summary>
 internal sealed class SqliteStatement : IDisposable
 {
+    private const int MaxPooled = 4;
+
     private readonly sqlite3 _database;
     private readonly sqlite3_stmt _statement;
 
@@ -18,6 +20,9 @@ internal sealed class SqliteStatement : IDisposable
         _database = connection.Handle ?? throw new InvalidOperationException("The connection is not open.");
         Check(sqlite3_prepare_v3(_database, sql, SQLITE_PREPARE_PERSISTENT, out _statement));
     }
+
+    /// <summary>The unused statements with the same text, which this one joins when it is disposed; null if it is not rented.</summary>
+    public Stack<SqliteStatement>? Pool { get; init; }
 
     public SqliteStatement Bind(int at, long value)
     {
@@ -81,7 +86,18 @@ internal sealed class SqliteStatement : IDisposable
     /// <summary>Ends the execution, so that the statement can run again. Errors were already reported by <see cref="Step"/>.</summary>
     public void Reset() => _ = sqlite3_reset(_statement);
 
-    public void Dispose() => _statement.Dispose();
+    public void Dispose()
+    {
+        if (Pool is { Count: < MaxPooled } && !_statement.IsClosed)
+        {
+            Reset();
+            Pool.Push(this);
+        }
+        else
+        {
+            _statement.Dispose();
+        }
+    }
 
     private void Check(int result)
     {

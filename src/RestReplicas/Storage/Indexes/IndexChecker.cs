@@ -16,12 +16,12 @@ internal sealed class IndexChecker(SqliteConnection connection, Action<long> dam
     private readonly SqliteStatement _entry = connection.Prepare(
         "SELECT document FROM index_entries WHERE number = ?1 AND key = ?2 AND id = ?3");
     private readonly List<IndexDefinition> _inUse = [];
-    private bool _hasInstants;
+    private InstantForms _instants;
 
     /// <summary>Reads which indexes are complete. Must be called in the transaction that then reads the documents.</summary>
     public void Begin()
     {
-        _hasInstants = Schema.LevelOf(connection) >= ClusterLevel.Instants;
+        _instants = InstantKey.FormsAt(Schema.LevelOf(connection));
         _inUse.Clear();
         while (_complete.Step())
         {
@@ -44,7 +44,7 @@ internal sealed class IndexChecker(SqliteConnection connection, Action<long> dam
 
     private bool Contains(IndexDefinition index, long number, in ListedDocument document)
     {
-        foreach (var key in document.IndexKeys(index.Path, _hasInstants))
+        foreach (var key in index.Paths.KeysOf(document, _instants))
         {
             var isThere = _entry.Bind(1, index.Number).Bind(2, key).Bind(3, document.Id).Step() && _entry.Long(0) == number;
             _entry.Reset();

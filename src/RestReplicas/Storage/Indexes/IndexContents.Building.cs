@@ -31,10 +31,10 @@ internal sealed partial class IndexContents
         do
         {
             // The server's own members, such as the id, are never compared as instants.
-            entries = content.Path!.Names.Count > 0 ? _entries.ReadAfter(content.Number, content.Converted) : [];
+            entries = content.Paths!.Paths is [{ Names.Count: > 0 }] ? _entries.ReadAfter(content.Number, content.Converted) : [];
             foreach (var entry in entries)
             {
-                var instant = InstantKey.Of(entry.Key);
+                var instant = InstantKey.Of(entry.Key, _instants);
                 if (instant != entry.Key)
                 {
                     Remove(content, [entry.Key], entry.Id);
@@ -82,7 +82,7 @@ internal sealed partial class IndexContents
     {
         var document = row.ToListed();
         row.Verify(content.Collection!, document);
-        Add(content, document.IndexKeys(content.Path!, _hasInstants), document.Id, row.Number);
+        Add(content, content.Paths!.KeysOf(document, _instants), document.Id, row.Number);
         content.Filled = document.Id;
         content.Documents++;
     }

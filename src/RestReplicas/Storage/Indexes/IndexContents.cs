@@ -5,7 +5,7 @@ using RestReplicas.Storage.Rows;
 namespace RestReplicas.Storage.Indexes;
 
 /// <summary>
-/// The entries of the indexes: for every document of a collection, the key of the value at the path, or the keys of an array's members.
+/// The entries of the indexes: for every document of a collection, the key of the values at the paths, or a key for each member of an array.
 /// Each node builds its own entries (PROTOCOL.md, Damage), in the order of ids. A change of a document that is already in an index updates
 /// that index. The digest does not cover these entries, because they can be built again from the documents. Used inside transactions of the
 /// writer thread.
@@ -22,7 +22,7 @@ internal sealed partial class IndexContents(SqliteConnection connection)
     private readonly Dictionary<string, List<Content>> _contents = [];
     private readonly List<Content> _unfinished = [];
     private bool _isLoaded;
-    private bool _hasInstants;
+    private InstantForms _instants;
 
     /// <summary>True if an index must be built or cleared.</summary>
     public bool HasWork
@@ -48,7 +48,7 @@ internal sealed partial class IndexContents(SqliteConnection connection)
     {
         foreach (var content in Covering(collection, document.Id))
         {
-            Add(content, document.IndexKeys(content.Path!, _hasInstants), document.Id, number);
+            Add(content, content.Paths!.KeysOf(document, _instants), document.Id, number);
         }
     }
 
@@ -57,7 +57,7 @@ internal sealed partial class IndexContents(SqliteConnection connection)
     {
         foreach (var content in Covering(collection, document.Id))
         {
-            var keys = document.IndexKeys(content.Path!, _hasInstants);
+            var keys = content.Paths!.KeysOf(document, _instants);
             var oldKeys = OldKeys(number, content);
 
             // While an index is converted, it is unknown which of the old keys it has.
@@ -101,7 +101,7 @@ internal sealed partial class IndexContents(SqliteConnection connection)
             return;
         }
 
-        _hasInstants = Schema.LevelOf(connection) >= ClusterLevel.Instants;
+        _instants = InstantKey.FormsAt(Schema.LevelOf(connection));
         _contents.Clear();
         _unfinished.Clear();
         var rows = connection.Query<(long Number, long State, string Filled, long Documents, string? Collection, string? Path)>(
@@ -112,10 +112,10 @@ internal sealed partial class IndexContents(SqliteConnection connection)
         foreach (var row in rows)
         {
             var content = new Content(row.Number) { State = (IndexState)row.State, Filled = row.Filled, Documents = row.Documents };
-            if (row.Collection is not null && MemberPath.Parse(row.Path!, out _) is { } path)
+            if (row.Collection is not null && IndexPaths.Parse(row.Path!) is { } paths)
             {
                 content.Collection = row.Collection;
-                content.Path = path;
+                content.Paths = paths;
                 _contents.TryAdd(row.Collection, []);
                 _contents[row.Collection].Add(content);
             }
@@ -168,10 +168,10 @@ internal sealed partial class IndexContents(SqliteConnection connection)
     private IReadOnlyList<byte[]> OldKeys(long number, Content content)
     {
         var document = _rows.Read(RowAddress.OfPresent(number)).ToListed();
-        var keys = document.IndexKeys(content.Path!, _hasInstants);
+        var keys = content.Paths!.KeysOf(document, _instants);
         if (content.State == IndexState.Converting)
         {
-            keys = [.. keys, .. document.IndexKeys(content.Path!, hasInstants: false)];
+            keys = [.. keys, .. content.Paths.KeysOf(document, InstantForms.None)];
         }
 
         _rows.Reset();
@@ -193,7 +193,7 @@ internal sealed partial class IndexContents(SqliteConnection connection)
         /// <summary>Null if the index was deleted.</summary>
         public string? Collection { get; set; }
 
-        public MemberPath? Path { get; set; }
+        public IndexPaths? Paths { get; set; }
 
         /// <summary>
         /// The last entry that the conversion has checked. It begins at the texts that begin with a digit. It is not stored: after a start,

@@ -25,7 +25,7 @@ internal sealed class IndexTable(SqliteConnection connection, RunningDigest dige
         var found = Find(change.Collection, change.Id);
         switch (change)
         {
-            case Change.PutIndex put when found?.Path.Text == put.Path:
+            case Change.PutIndex put when found?.Paths.Text == put.Path:
                 return Done(ChangeResult.Replaced, put);
             case Change.PutIndex when found is null && NamesIn(change.Collection).Count >= MaxIndexes:
                 return new Outcome.TooManyIndexes();
@@ -46,8 +46,7 @@ internal sealed class IndexTable(SqliteConnection connection, RunningDigest dige
 
     private static Outcome.Done Done(ChangeResult result, Change change) => new([result], [change.Id]);
 
-    private static MemberPath Parse(string path) =>
-        MemberPath.Parse(path, out _) ?? throw new InvariantBrokenException("an index is on a path");
+    private static IndexPaths Parse(string paths) => IndexPaths.Parse(paths) ?? throw new InvariantBrokenException("an index is on paths");
 
     private IndexDefinition? Find(string collection, string name)
     {
@@ -63,7 +62,7 @@ internal sealed class IndexTable(SqliteConnection connection, RunningDigest dige
 
     private void Insert(IndexDefinition index)
     {
-        _insert.Bind(1, index.Number).Bind(2, index.Collection).Bind(3, index.Name).Bind(4, index.Path.Text)
+        _insert.Bind(1, index.Number).Bind(2, index.Collection).Bind(3, index.Name).Bind(4, index.Paths.Text)
             .Bind(5, index.Version.Term.Value).Bind(6, index.UpdatedAt).Bind(7, index.Hash).Run();
         digest.Add(DigestTable.Indexes, index.Number, index.Hash);
         contents.Begin(index.Number);

@@ -13,8 +13,8 @@ internal enum IndexState
     Complete = 2,
 
     /// <summary>
-    /// The index has an entry for every value, but was filled before <see cref="ClusterLevel.Instants"/>. Its times still have the keys of
-    /// their texts, and get the keys of their instants one by one. Meanwhile, lists look for both kinds of keys.
+    /// The index has an entry for every value, but was filled at a level with fewer <see cref="InstantForms"/>. Some times still have the
+    /// keys of their texts, and get the keys of their instants one by one. Meanwhile, lists look for both kinds of keys.
     /// </summary>
     Converting = 3,
 }
@@ -30,7 +30,7 @@ internal sealed record LocalIndex(IndexDefinition Definition, IndexState State, 
     {
         const int StateColumn = IndexDefinition.FirstAppended;
         const int DocumentsColumn = StateColumn + 1;
-        using var rows = new SqliteStatement(connection, $"""
+        using var rows = connection.Rent($"""
             SELECT {IndexDefinition.Columns}, c.state, c.documents FROM indexes i LEFT JOIN index_contents c USING (number)
             WHERE i.collection = ?1 ORDER BY i.name
             """);
@@ -48,6 +48,6 @@ internal sealed record LocalIndex(IndexDefinition Definition, IndexState State, 
     public StoredIndex ToStored(long collectionSize)
     {
         double? progress = IsUsable ? null : Math.Min(0.99, (double)Documents / Math.Max(1, collectionSize));
-        return new(Definition.Name, Definition.Path.Text, Definition.Version, progress);
+        return new(Definition.Name, [.. Definition.Paths.Paths.Select(path => path.Text)], Definition.Version, progress);
     }
 }

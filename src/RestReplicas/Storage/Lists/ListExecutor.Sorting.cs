@@ -5,10 +5,50 @@ namespace RestReplicas.Storage.Lists;
 // Sorts the documents of a list that no index has in the right order.
 internal sealed partial class ListExecutor
 {
+    /// <summary>Reads the groups of documents with the same values at the first paths of the sort, until the page is complete.</summary>
+    private ListResult.Page? SortGroups(ListPlan.PartlyInOrder plan)
+    {
+        var (slice, sorted) = plan;
+        var paths = query.Order.Paths;
+
+        // What follows the group's values may come in any order. One direction for all of it takes the fewest searches.
+        var directions = Enumerable.Range(0, slice.FreePaths.Count() + 1).Select(i => paths[Math.Min(i, sorted - 1)].Descending);
+        var start = query.After is { } after ? new IndexStart([.. after.Keys.Take(sorted)], Id: null) : null;
+        var rows = new IndexRows(connection, slice, [.. directions]).From(start);
+        return Sort(slice.Paths.HasEach ? rows.DistinctBy(row => row.Number) : rows, IsInLaterGroup);
+
+        bool IsInLaterGroup(DocumentRow row, ListPosition last)
+        {
+            for (var i = 0; i < sorted; i++)
+            {
+                if (slice.Paths.ValueIn(IndexRows.KeyOf(row), slice.Fixed + i).SequenceCompareTo(last.Keys[i]) is not 0 and var order)
+                {
+                    return paths[i].Descending ? order < 0 : order > 0;
+                }
+            }
+
+            return false;
+        }
+    }
+
+    /// <summary>Reads from a day before the page to a day after it, because documents can be so far away from their place.</summary>
+    private ListResult.Page? SortDays(IndexSlice slice)
+    {
+        var isDescending = query.Order.Paths[0].Descending;
+        var start = query.After is { Keys: [var first, ..] }
+            ? new IndexStart([isDescending ? InstantKey.DayAfter(first) : InstantKey.DayBefore(first)], Id: null)
+            : null;
+        return Sort(new IndexRows(connection, slice, [isDescending, isDescending]).From(start), IsADayAfter);
+
+        bool IsADayAfter(DocumentRow row, ListPosition last) => isDescending
+            ? IndexRows.KeyOf(row).SequenceCompareTo(InstantKey.DayBefore(last.Keys[0])) < 0
+            : IndexRows.KeyOf(row).SequenceCompareTo(InstantKey.DayAfter(last.Keys[0])) > 0;
+    }
+
     /// <summary>Sorts the rows and returns the first page, or null if they exceed the limits.</summary>
     /// <param name="rows">All candidates, in any order.</param>
-    /// <param name="isNearlyInOrder">See <see cref="ListWay.NearlyInOrder"/>.</param>
-    private ListResult.Page? Sort(IEnumerable<DocumentRow> rows, bool isNearlyInOrder)
+    /// <param name="isBeyond">Whether a row and all rows that follow it belong after a position in the list.</param>
+    private ListResult.Page? Sort(IEnumerable<DocumentRow> rows, Func<DocumentRow, ListPosition, bool> isBeyond)
     {
         // The queue removes the last document in list order first. It keeps one more than fits on a page, to see whether there is a next
         // page.
@@ -16,12 +56,12 @@ internal sealed partial class ListExecutor
         foreach (var row in rows)
         {
             var isFull = kept.Count > query.Limits.Documents;
-            if (isNearlyInOrder && isFull && kept.TryPeek(out _, out var last) && IsADayAfter(ListRows.IndexKeyOf(row), last))
+            if (isFull && kept.TryPeek(out _, out var last) && isBeyond(row, last))
             {
                 break;
             }
 
-            if (IsSpent)
+            if (_budget.IsSpent)
             {
                 return null;
             }
@@ -71,23 +111,4 @@ internal sealed partial class ListExecutor
 
         return new(items, Next: null, Cost);
     }
-
-    /// <summary>Returns where to continue in an index whose documents can be up to a day away from their place in the list.</summary>
-    private ListPosition? ADayBefore(ListPosition? after)
-    {
-        if (after is null)
-        {
-            return null;
-        }
-
-        var key = query.Order.IsDescending ? InstantKey.DayAfter(after.Keys[0]) : InstantKey.DayBefore(after.Keys[0]);
-        return after with { Keys = [key] };
-    }
-
-    /// <summary>
-    /// Whether an index key is more than a day past a position in the list, so that all further documents belong after it.
-    /// </summary>
-    private bool IsADayAfter(ReadOnlySpan<byte> key, ListPosition last) => query.Order.IsDescending
-        ? key.SequenceCompareTo(InstantKey.DayBefore(last.Keys[0])) < 0
-        : key.SequenceCompareTo(InstantKey.DayAfter(last.Keys[0])) > 0;
 }

@@ -1,6 +1,8 @@
+using RestReplicas.Storage.Rows;
+
 namespace RestReplicas.Storage.Lists;
 
-// Adds up the documents of a list.
+// Counts and adds up the documents of a list.
 internal sealed partial class ListExecutor
 {
     /// <summary>
@@ -8,17 +10,22 @@ internal sealed partial class ListExecutor
     /// read in the order of ids.
     /// </summary>
     /// <param name="create">Creates an empty summary.</param>
-    public SummaryPage Summarize(Func<Summary> create) => AddUp(create(), _planner.PlanCount()) ?? AddUp(create(), _planner.PlanIds())!;
+    public SummaryPage Summarize(Func<Summary> create) =>
+        TryInTurn(_planner.PlansForAll(), _ => query.Limits.Time, (plan, _) => AddUp(create(), plan))!;
 
     /// <summary>Null if the plan uses an index and exceeds a page: the next page could not continue in the order of ids.</summary>
     private SummaryPage? AddUp(Summary summary, ListPlan plan)
     {
-        Begin(plan.Index);
-        var rows = plan.Index is null ? _rows.InOrder(plan, isDescending: false, query.After) : _rows.Candidates(plan);
-        var last = query.After;
+        var rows = plan is ListPlan.ByIds(var ranges) ? _rows.InRanges(ranges, isDescending: false, query.After?.Id) : AllRows(plan);
+        if (rows is null)
+        {
+            return null;
+        }
+
+        var lastId = query.After?.Id;
         foreach (var row in rows)
         {
-            if (IsSpent)
+            if (_budget.IsSpent)
             {
                 return Unfinished();
             }
@@ -30,12 +37,53 @@ internal sealed partial class ListExecutor
                 return Unfinished();
             }
 
-            last = new([], document.Id);
+            lastId = document.Id;
         }
 
         return new(summary, Next: null, Cost);
 
-        SummaryPage? Unfinished() => plan.Index is null ? new(summary, last, Cost) : null;
+        SummaryPage? Unfinished() => plan is ListPlan.ByIds ? new(summary, lastId is null ? null : new([], lastId), Cost) : null;
+    }
+
+    private ListResult.Page WithCount(ListResult.Page page)
+    {
+        var count = Count(page);
+        return page with { Count = count, Cost = page.Cost with { Rows = _budget.Rows } };
+    }
+
+    private ListCount Count(ListResult.Page page)
+    {
+        if (query.After is null && page.Next is null)
+        {
+            return new(page.Items.Count, IsExact: true);
+        }
+
+        if (query.Filters is [] && past is null)
+        {
+            var expired = hidden.CountExpired(connection).GetValueOrDefault(query.Collection);
+            return new(CollectionCounts.Read(connection, query.Collection) - expired, IsExact: true);
+        }
+
+        return TryInTurn(_planner.PlansForAll(), _ => query.Limits.Time, (plan, _) => AllRows(plan) is { } rows ? Count(rows) : null)!;
+    }
+
+    private ListCount Count(IEnumerable<DocumentRow> rows)
+    {
+        long count = 0;
+        foreach (var row in rows)
+        {
+            if (_budget.IsSpent)
+            {
+                return new(count, IsExact: false);
+            }
+
+            if (Matches(row, Examine(row)))
+            {
+                count++;
+            }
+        }
+
+        return new(count, IsExact: true);
     }
 }
 

@@ -1,6 +1,6 @@
-using RestReplicas.Storage.Indexes;
 using RestReplicas.Storage.Past;
 using RestReplicas.Storage.Rows;
+using RestReplicas.Timing;
 
 namespace RestReplicas.Storage.Lists;
 
@@ -22,17 +22,12 @@ internal sealed partial class ListExecutor(
 {
     private readonly ListRows _rows = new(connection, query.Collection, past);
     private readonly ListPlanner _planner = new(connection, query, distrusted);
-    private long _rowsRead;
-    private long _bytesRead;
-    private long _maxRows;
-    private long _maxBytes;
+    private readonly ListBudget _budget = new(query, cancelled);
 
-    /// <summary>The index that the current plan reads.</summary>
-    private IndexDefinition? _index;
+    /// <summary>The plan that is being executed.</summary>
+    private ListPlan _plan = new ListPlan.ByIds([KeyRange.All]);
 
-    private bool IsSpent => _rowsRead >= _maxRows || _bytesRead >= _maxBytes;
-
-    private ListCost Cost => new(_rowsRead, _index?.Name);
+    private ListCost Cost => new(_budget.Rows, _plan.IndexNames);
 
     /// <summary>
     /// Throws <see cref="DamagedIndexException"/>, <see cref="DamagedVersionException"/> or <see cref="DamagedStateException"/>.
@@ -41,8 +36,8 @@ internal sealed partial class ListExecutor(
     {
         if (query.VersionsOf is { } id)
         {
-            Begin(index: null);
-            return Walk(_rows.VersionsOf(id, query.After));
+            Begin(_plan, Deadline.After(query.Limits.Time));
+            return Walk(_rows.VersionsOf(id, query.After), isLastPlan: true)!;
         }
 
         if (query.After is { } after && !query.Order.Includes(after))
@@ -50,131 +45,137 @@ internal sealed partial class ListExecutor(
             return new ListResult.OtherOrder();
         }
 
-        foreach (var plan in _planner.Plans())
+        if (TryInTurn(_planner.Plans(), TimeOfPage, Execute) is { } page)
         {
-            if (Execute(plan) is { } page)
-            {
-                return query.IsCounted ? WithCount(page) : page;
-            }
+            return query.IsCounted ? WithCount(page) : page;
         }
 
-        return new ListResult.NeedsIndex(_planner.FindIndexOfOrder(), new ListCost(_rowsRead, Index: null));
-    }
-
-    /// <summary>Returns null if a sort would exceed the limits.</summary>
-    private ListResult.Page? Execute(ListPlan plan)
-    {
-        Begin(plan.Index);
-        var isDescending = query.Order.IsDescending;
-        return plan.Way switch
+        return new ListResult.NeedsIndex(_planner.FindUnfinishedIndex(), new ListCost(_budget.Rows, Index: null))
         {
-            ListWay.InOrder => Walk(_rows.InOrder(plan, isDescending, query.After)),
-            ListWay.NearlyInOrder => Sort(_rows.InOrder(plan, isDescending, ADayBefore(query.After)), isNearlyInOrder: true),
-            ListWay.MergeKeys => Walk(_rows.AtKeys(plan.Index!, plan.Ranges, query.After?.Id ?? "")),
-            _ => Sort(_rows.Candidates(plan), isNearlyInOrder: false),
+            IsOutOfTime = _budget.IsOutOfTime,
         };
     }
 
-    /// <summary>Starts a plan. Each plan has the limits of a whole page, whatever earlier plans have read.</summary>
-    private void Begin(IndexDefinition? index)
+    /// <summary>Returns the result of the first plan that has one. The plans before the last share the time of one page.</summary>
+    /// <param name="timeOfLast">Returns how long the last plan may take.</param>
+    /// <param name="execute">Gets a plan, and whether it is the last one.</param>
+    private T? TryInTurn<T>(List<ListPlan> plans, Func<ListPlan, TimeSpan> timeOfLast, Func<ListPlan, bool, T?> execute)
+        where T : class
     {
-        _index = index;
-        _maxRows = _rowsRead + query.Limits.Rows;
-        _maxBytes = _bytesRead + query.Limits.Bytes;
-    }
-
-    private ListResult.Page WithCount(ListResult.Page page)
-    {
-        var count = Count(page);
-        return page with { Count = count, Cost = page.Cost with { Rows = _rowsRead } };
-    }
-
-    private ListCount Count(ListResult.Page page)
-    {
-        if (query.After is null && page.Next is null)
+        var shared = Deadline.After(query.Limits.Time);
+        for (var i = 0; i < plans.Count; i++)
         {
-            return new(page.Items.Count, IsExact: true);
-        }
-
-        if (query.Filters is [] && past is null)
-        {
-            var expired = hidden.CountExpired(connection).GetValueOrDefault(query.Collection);
-            return new(CollectionCounts.Read(connection, query.Collection) - expired, IsExact: true);
-        }
-
-        var plan = _planner.PlanCount();
-        Begin(plan.Index);
-        long count = 0;
-        foreach (var row in _rows.Candidates(plan))
-        {
-            if (IsSpent)
+            var isLast = i == plans.Count - 1;
+            Begin(plans[i], isLast ? Deadline.After(timeOfLast(plans[i])) : shared);
+            if (execute(plans[i], isLast) is { } result)
             {
-                return new(count, IsExact: false);
-            }
-
-            if (Matches(row, Examine(row)))
-            {
-                count++;
+                return result;
             }
         }
 
-        return new(count, IsExact: true);
+        return null;
     }
 
+    /// <summary>A sort cannot end early with a cursor, so it has more time.</summary>
+    private TimeSpan TimeOfPage(ListPlan plan) =>
+        plan is ListPlan.InOrder || (plan is ListPlan.ByIds && query.Order.IsById) ? query.Limits.Time : query.Limits.SortTime;
+
+    private void Begin(ListPlan plan, Deadline deadline)
+    {
+        _plan = plan;
+        _budget.Begin(plan, deadline);
+    }
+
+    /// <summary>Returns null if the plan exceeds its limits.</summary>
+    private ListResult.Page? Execute(ListPlan plan, bool isLast)
+    {
+        var order = query.Order;
+        switch (plan)
+        {
+            case ListPlan.ByIds(var ranges) when order.IsById:
+                return Walk(_rows.InRanges(ranges, order.IsDescending, query.After?.Id), isLast);
+            case ListPlan.Search search when order.IsById:
+                var found = new KeySearch(connection, query, _budget).Find(search, order.IsDescending, query.After?.Id);
+                return found is null ? null : Walk(found, isLastPlan: true);
+            case ListPlan.InOrder(var slice):
+                var paths = order.ValuePaths.Count();
+                var start = query.After is { } after ? new IndexStart([.. after.Keys.Take(paths)], after.Id) : null;
+                bool[] descending = [.. order.Paths.Take(paths).Select(by => by.Descending), order.IsDescending];
+                return Walk(new IndexRows(connection, slice, descending).From(start), isLast);
+            case ListPlan.PartlyInOrder partly:
+                return SortGroups(partly);
+            case ListPlan.NearlyInOrder(var slice):
+                return SortDays(slice);
+            default:
+                return AllRows(plan) is { } rows ? Sort(rows, isBeyond: (_, _) => false) : null;
+        }
+    }
+
+    /// <summary>Reads the documents that may match, each once, in any order. Returns null if the plan exceeds its limits.</summary>
+    private IEnumerable<DocumentRow>? AllRows(ListPlan plan) => plan switch
+    {
+        ListPlan.ByIds(var ranges) => _rows.InRanges(ranges, isDescending: false, afterId: null),
+        ListPlan.Unordered(var slice) => IndexRows.All(connection, slice),
+        ListPlan.Search search => new KeySearch(connection, query, _budget).Find(search, isDescending: false, afterId: null),
+        _ => throw new InvariantBrokenException("a plan that reads all documents is of a known kind"),
+    };
+
+    /// <summary>Returns null if a limit is reached before the page is full, and another plan follows.</summary>
     /// <param name="rows">Rows in the order of the list, starting at the page.</param>
-    private ListResult.Page Walk(IEnumerable<DocumentRow> rows)
+    private ListResult.Page? Walk(IEnumerable<DocumentRow> rows, bool isLastPlan)
     {
         var items = new List<StoredDocument>();
         long bytes = 0;
-        ListPosition? last = null;
+        ListPosition? reached = null;
         foreach (var row in rows)
         {
             if (items.Count == query.Limits.Documents)
             {
-                return new(items, last, Cost);
+                return new(items, PositionOf(items[^1]), Cost);
+            }
+
+            if (reached is not null)
+            {
+                return isLastPlan ? new(items, reached, Cost) : null;
             }
 
             var document = Examine(row);
             if (Matches(row, document))
             {
-                bytes += row.Body.Length;
+                bytes += document.Body.Length;
                 if (items.Count > 0 && bytes > maxPageBytes)
                 {
-                    return new(items, last, Cost);
+                    return new(items, PositionOf(items[^1]), Cost);
                 }
 
                 items.Add(row.ToDocument(document));
-                last = query.Order.PositionOf(document);
             }
 
-            if (IsSpent)
-            {
-                return new(items, query.Order.PositionOf(document), Cost);
-            }
+            reached = _budget.IsSpent ? query.Order.PositionOf(document) : null;
         }
 
         return new(items, Next: null, Cost);
     }
 
+    private ListPosition PositionOf(StoredDocument item) => query.Order.PositionOf(item.ToListed());
+
     /// <summary>Counts a row as read, and verifies it against its hash and against the index entry that led to it.</summary>
     private ListedDocument Examine(DocumentRow row)
     {
-        cancelled.ThrowIfCancellationRequested();
         var document = row.ToListed();
-        _rowsRead++;
-        _bytesRead += document.Body.Length;
+        _budget.CountDocument(document.Body.Length);
         row.Verify(query.Collection, document);
-        if (_index is { } index && !HasKey(document, index.Path, ListRows.IndexKeyOf(row)))
+        if (_plan.Scanned is { } slice && !HasKey(document, slice.Paths, IndexRows.KeyOf(row)))
         {
-            throw new DamagedIndexException(index.Number);
+            throw new DamagedIndexException(slice.Number);
         }
 
         return document;
     }
 
     /// <summary>An index that is being converted can still have a time under the key of its text.</summary>
-    private bool HasKey(in ListedDocument document, MemberPath path, ReadOnlySpan<byte> key) =>
-        IsAmong(key, document.IndexKeys(path, query.Order.HasInstants)) || IsAmong(key, document.IndexKeys(path, hasInstants: false));
+    private bool HasKey(in ListedDocument document, IndexPaths paths, ReadOnlySpan<byte> key) =>
+        IsAmong(key, paths.KeysOf(document, query.Order.Instants)) || IsAmong(key, paths.KeysOf(document, InstantForms.None));
 
     private bool Matches(DocumentRow row, in ListedDocument document)
     {
@@ -183,9 +184,9 @@ internal sealed partial class ListExecutor(
             return false;
         }
 
-        foreach (var filter in query.Filters)
+        for (var i = 0; i < query.Filters.Count; i++)
         {
-            if (!filter.Holds(document))
+            if (!query.Filters[i].Holds(document))
             {
                 return false;
             }
@@ -199,9 +200,9 @@ internal sealed partial class ListExecutor(
 
     private static bool IsAmong(ReadOnlySpan<byte> key, IReadOnlyList<byte[]> keys)
     {
-        foreach (var other in keys)
+        for (var i = 0; i < keys.Count; i++)
         {
-            if (key.SequenceEqual(other))
+            if (key.SequenceEqual(keys[i]))
             {
                 return true;
             }

@@ -23,7 +23,11 @@ public abstract record ListResult(ListCost Cost)
 
     /// <summary>The list cannot be sorted, because that would exceed the number of documents that may be read.</summary>
     /// <param name="Building">The index that can sort the list once it is complete on this node; null if there is none.</param>
-    public sealed record NeedsIndex(string? Building, ListCost Cost) : ListResult(Cost);
+    public sealed record NeedsIndex(string? Building, ListCost Cost) : ListResult(Cost)
+    {
+        /// <summary>Whether the sort was given up because of <see cref="ListLimits.SortTime"/> instead.</summary>
+        public bool IsOutOfTime { get; init; }
+    }
 }
 
 /// <summary>The number of documents that match, on all pages.</summary>
@@ -31,5 +35,5 @@ public abstract record ListResult(ListCost Cost)
 public sealed record ListCount(long Documents, bool IsExact);
 
 /// <param name="Rows">Number of documents read.</param>
-/// <param name="Index">The index that was used; null if none was.</param>
+/// <param name="Index">The names of the indexes that were used; null if none was.</param>
 public sealed record ListCost(long Rows, string? Index);

@@ -17,7 +17,7 @@ internal sealed class CollectionCounts(SqliteConnection connection)
     /// <summary>Reads the written count, on any connection.</summary>
     public static long Read(SqliteConnection connection, string collection)
     {
-        using var count = new SqliteStatement(connection, "SELECT documents FROM collections WHERE name = ?1");
+        using var count = connection.Rent("SELECT documents FROM collections WHERE name = ?1");
         return count.Bind(1, collection).Step() ? count.Long(0) : 0;
     }
 

@@ -8,8 +8,10 @@ namespace RestReplicas.Storage.Rows;
 /// </param>
 internal sealed class RowFinder(SqliteConnection connection, bool isPast) : IDisposable
 {
+    private const string ByNumber = "FROM documents d WHERE d.number = ?1";
+
     private readonly SqliteStatement _present =
-        new(connection, $"SELECT {(isPast ? DocumentRow.PresentWithEnd : DocumentRow.Present)} FROM documents d WHERE d.number = ?1");
+        connection.Rent(isPast ? $"SELECT {DocumentRow.PresentWithEnd} {ByNumber}" : $"SELECT {DocumentRow.Present} {ByNumber}");
     private SqliteStatement? _former;
 
     private SqliteStatement Former => _former ??= new(connection, $"SELECT {DocumentRow.Former} FROM versions d WHERE d.number = ?1");

@@ -42,7 +42,7 @@ public sealed partial class DocumentReader
         Read((reader, applied) =>
         {
             var comparesValues = query is not { Filters: [], Order.Paths: [] };
-            var atLevel = comparesValues && reader.HasInstants ? query.WithInstants() : query;
+            var atLevel = comparesValues ? query.WithInstants(reader.Instants) : query;
             var past = PastView.Of(reader.Connection, query, directory.Hidden.Now);
             return (applied, past?.Moment, AvoidDamage(reader.Connection, atLevel, past, execute, cancelled));
         });

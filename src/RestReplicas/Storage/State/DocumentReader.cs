@@ -136,15 +136,7 @@ public sealed partial class DocumentReader(DataDirectory directory, StorageOptio
         return collections;
     }
 
-    /// <summary>Reads in a deferred transaction, whose first query determines the state that all its queries see.</summary>
-    private T Read<T>(Func<ReadConnection, Position, T> read) => Use(reader =>
-    {
-        using var transaction = reader.Connection.BeginTransaction(deferred: true);
-        var (term, index) = reader.Connection.QuerySingle<(long, long)>("SELECT term, idx FROM applied");
-        var result = read(reader, new Position(new Term(term), index));
-        transaction.Commit();
-        return result;
-    });
+    private T Read<T>(Func<ReadConnection, Position, T> read) => Use(reader => reader.InTransaction(read));
 
     private T Use<T>(Func<ReadConnection, T> read)
     {

@@ -19,7 +19,6 @@ internal sealed class ReadConnection(string file) : IDisposable
     private SqliteStatement? _document;
     private EntryReader? _entries;
     private ChangeLogReader? _changes;
-    private bool _hasInstants;
 
     public string File { get; } = file;
 
@@ -29,20 +28,16 @@ internal sealed class ReadConnection(string file) : IDisposable
 
     public ChangeLogReader Changes => _changes ??= new(Connection, Entries);
 
-    /// <summary>
-    /// Whether the cluster has reached <see cref="ClusterLevel.Instants"/>. The level never falls, so a true result is cached.
-    /// </summary>
-    public bool HasInstants
-    {
-        get
-        {
-            if (!_hasInstants)
-            {
-                _hasInstants = Schema.LevelOf(Connection) >= ClusterLevel.Instants;
-            }
+    /// <summary>The times that this state compares as instants.</summary>
+    public InstantForms Instants => InstantKey.FormsAt(Schema.LevelOf(Connection));
 
-            return _hasInstants;
-        }
+    /// <summary>Reads in a transaction, whose queries all see the state at the position that <paramref name="read"/> gets.</summary>
+    public T InTransaction<T>(Func<ReadConnection, Position, T> read)
+    {
+        Run("BEGIN");
+        var result = read(this, ReadApplied());
+        Run("COMMIT");
+        return result;
     }
 
     /// <summary>Reads a document, even a hidden one. Throws <see cref="DamagedStateException"/> if it does not match its hash.</summary>
@@ -70,4 +65,17 @@ internal sealed class ReadConnection(string file) : IDisposable
     }
 
     public void Dispose() => Connection.Dispose();
+
+    private Position ReadApplied()
+    {
+        using var applied = Connection.Rent("SELECT term, idx FROM applied");
+        applied.Step();
+        return new Position(new Term(applied.Long(0)), applied.Long(1));
+    }
+
+    private void Run(string sql)
+    {
+        using var statement = Connection.Rent(sql);
+        statement.Run();
+    }
 }

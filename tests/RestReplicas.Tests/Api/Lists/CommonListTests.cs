@@ -43,8 +43,20 @@ public class CommonListTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixt
         Assert.Equal("a c", await Walk("/v1/several?tags[contains]=red"));
         Assert.Equal("a b", await Walk("/v1/several?status[in]=open, paid"));
         Assert.Equal("b c", await Walk("/v1/several?[status,tags[]][contains]=l&limit=1"));
-        (await Node.Get("/v1/several?status[gt]=a&status[gt]=b")).IsProblem(400, "invalid-request");
-        (await Node.Get("/v1/several?status[ne]=a&status[ne]=b")).IsProblem(400, "invalid-request");
+    }
+
+    [Fact]
+    public async Task Any_other_filter_that_is_given_twice_must_match_twice()
+    {
+        await Node.Put("/v1/twice/a", """{"name":"Ida Falk","status":"a","tags":["red","blue"]}""");
+        await Node.Put("/v1/twice/b", """{"name":"Ida Berg","status":"b","tags":["red"]}""");
+        await Node.Put("/v1/twice/c", """{"name":"Jon Falk","status":"c"}""");
+
+        Assert.Equal("a", await Walk("/v1/twice?name[like]=ida&name[like]=falk"));
+        Assert.Equal("a", await Walk("/v1/twice?[name,status][like]=ida&[name,status][like]=falk"));
+        Assert.Equal("a", await Walk("/v1/twice?tags[contains]=red&tags[contains]=blue"));
+        Assert.Equal("c", await Walk("/v1/twice?status[ne]=a&status[ne]=b"));
+        Assert.Equal("b c", await Walk("/v1/twice?status[gt]=a&status[gt]=A&limit=1"));
     }
 
     [Fact]

@@ -43,7 +43,7 @@ public class ListProperties
         from separator in Gen.Elements('T', 'T', ' ')
         from hour in Gen.Elements("00:00:00", "00:30:00", "12:00:00", "23:30:00", "23:59:59")
         from fraction in Gen.Elements("", "", ".0", ".5", ".500", ".1234567")
-        from zone in Gen.Elements("Z", "Z", "+00:00", "+01:00", "-05:00", "-03:30", "+05:45", "+14:00", "-11:00", "")
+        from zone in Gen.Elements("Z", "Z", "+00:00", "+01:00", "-05:00", "-03:30", "+05:45", "+14:00", "-11:00", "", "+01", "-05", "+0545")
         from length in Gen.Elements(4, 7, 10, 16, 19, 99, 99, 99, 99, 99, 99, 99)
         select $"{day}{separator}{hour}{fraction}{zone}" is var text && length < text.Length ? text[..length] : text;
 
@@ -76,16 +76,23 @@ public class ListProperties
     [InlineData("a", "a.a", "b.0", "b.1", "c.b")]
     [InlineData("a[]", "b[]")]
     [InlineData("a[]", "b", ".updatedAt")]
+    [InlineData("a,b", "b,a", "c")]
+    [InlineData("a,b,c", "c,b.0,a,b")]
+    [InlineData("a[],b", "a,b[],c", "c,a[]")]
     public async Task Pages_together_are_what_filters_and_sort_say(params string[] indexed)
     {
         using var world = new StoreWorld();
         var documents = Documents.Draw(120).Select((body, i) => (Id: $"d{i * 37 % 120:D3}", Body: body)).ToList();
         await world.RunAll([.. documents.Take(60).Select(d => StoreWorld.Put(d.Id, d.Body)), .. documents.Take(30).Select(d => StoreWorld.Put(d.Id))]);
-        await world.RunAll([.. indexed.Select(path => new Command(null, [new Change.PutIndex("things", MemberPath.Parse(path, out _)!.SuggestIndexName() + path.Length, path)]))]);
+        await world.RunAll([.. indexed.Select(path => new Command(null, [new Change.PutIndex("things", IndexPaths.Parse(path)!.SuggestName() + path.Length, path)]))]);
         await world.RunAll([.. documents.Select(d => StoreWorld.Put(d.Id, d.Body))]);
         await Eventually.Holds(() => world.Reader.Indexes("things").Indexes.All(i => i.Progress is null));
 
-        Compare(world, documents, Filters, hasInstants: false);
+        Compare(world, documents, Filters, ClusterLevel.First);
+        foreach (var paths in indexed.Where(paths => !paths.StartsWith('.')))
+        {
+            CompareLists(world, documents, ListsOf(paths.Split(',')), ClusterLevel.First, tries: 150);
+        }
     }
 
     [Fact]
@@ -103,7 +110,15 @@ public class ListProperties
     [InlineData("2026-12-22 10:00-11:00")] // a part of that day
     [InlineData("2026-12-22T00:00:00")]
     [InlineData("2026-12-22T00:00:00 01:00")]
-    [InlineData("2026-12-22T00:00:00+0100")]
+    [InlineData("2026-12-22T00:00:00+0100", "2026-12-21T23:00:00\0")]
+    [InlineData("2026-12-22 10:30:00+01", "2026-12-22T09:30:00\0")]
+    [InlineData("2026-12-22 10:30:00.250-0330", "2026-12-22T14:00:00.25\0")]
+    [InlineData("2026-12-22T10:30-11")]
+    [InlineData("2026-12-22T10:30+0100")]
+    [InlineData("2026-12-22 10:30:00+1")]
+    [InlineData("2026-12-22 10:30:00+010")]
+    [InlineData("2026-12-22 10:30:00+24")]
+    [InlineData("2026-12-22 10:30:00+0160")]
     [InlineData("2026-12-22T00:00:00.Z")]
     [InlineData("2026-12-22T00:00:00.5xZ")]
     [InlineData("2026-02-29T00:00:00Z")]
@@ -121,42 +136,50 @@ public class ListProperties
     }
 
     /// <summary>An upgrade moves them in indexes in the background, and lists and writes go on meanwhile.</summary>
-    [Fact]
-    public async Task Times_are_texts_below_a_level_and_moments_above_it_with_an_index_and_without()
+    [Theory]
+    [InlineData(ClusterLevel.First, ClusterLevel.Instants)]
+    [InlineData(ClusterLevel.First, ClusterLevel.ShortOffsets)]
+    [InlineData(ClusterLevel.Instants, ClusterLevel.ShortOffsets)]
+    public async Task Times_are_texts_below_a_level_and_moments_above_it_with_an_index_and_without(int before, int level)
     {
         var times = Gen.OneOf(Times, Times, Times, Gen.Elements(Literals.Where(text => !text.Contains(',')).ToArray()));
         var texts = times.Select(text => System.Text.Json.JsonSerializer.Serialize(text));
         var bodies = DocumentsOf(Gen.OneOf(texts, texts, texts.ArrayOf(3).Select(items => $"[{string.Join(',', items)}]"), Gen.Elements(Values)));
         var documents = bodies.Draw(150).Select((body, i) => (Id: $"d{i * 37 % 150:D3}", Body: body)).ToList();
-        using var world = new StoreWorld();
+        using var world = await StoreWorld.AtLevel(before);
         await world.RunAll([.. documents.Select(d => StoreWorld.Put(d.Id, d.Body)), Index("i", "a"), Index("j", "a[]"), Index("k", "b[]"), Index("l", "b.0"), Index("m", "missing")]);
         await Eventually.Holds(() => world.Reader.Indexes("things").Indexes.All(i => i.Progress is null));
-        Compare(world, documents, FiltersOf(times), hasInstants: false);
+        Compare(world, documents, FiltersOf(times), before);
 
         OpenWith(room: 0); // indexes wait for it
         await Eventually.Holds(() => world.IsLow);
-        Assert.IsType<ListPage>(After("2026-12-31T12:00:00Z"));
-        await world.Raise(ClusterLevel.Newest);
-        Assert.IsType<ListResult.OtherOrder>(After("2026-12-31T12:00:00Z"));
-        Assert.IsType<ListPage>(After("2026-12-31T12:00:00\0"));
+        var cursor = before == ClusterLevel.First ? "2026-12-31T12:00:00Z" : "2026-12-31T12:00:00\0";
+        Assert.IsType<ListPage>(After(cursor));
+        await world.Raise(level);
+        Assert.IsType<ListResult.OtherOrder>(After(cursor));
+        Assert.IsType<ListPage>(After("2026-12-31T12:00:00\0", hasShortOffsets: level >= ClusterLevel.ShortOffsets));
         Assert.IsType<ListPage>(After("text"));
         Assert.IsType<ListPage>(After("", path: "missing", rows: 10)); // an index without times is in order, however many keys are equal
-        Compare(world, documents, FiltersOf(times), hasInstants: true);
+        Compare(world, documents, FiltersOf(times), level);
         documents = [.. documents.Skip(10).Zip(bodies.Draw(70).Cast<string?>().Concat(Enumerable.Repeat<string?>(null, 70)), (d, body) => (d.Id, body ?? d.Body))];
         await world.RunAll([.. documents.Take(70).Select(d => StoreWorld.Put(d.Id, d.Body)), .. Enumerable.Range(0, 10).Select(i => StoreWorld.Delete($"d{i * 37 % 150:D3}"))]);
-        Compare(world, documents, FiltersOf(times), hasInstants: true);
+        Compare(world, documents, FiltersOf(times), level);
 
         OpenWith(room: long.MaxValue);
         await world.RunAll([Index("i2", "a"), Index("j2", "a[]"), Index("k2", "b[]"), Index("l2", "b.0"), Index("m2", "missing")]);
         await Eventually.Holds(() => world.Query("SELECT count(*) FROM index_contents WHERE state <> 2").Single() == 0);
-        Compare(world, documents, FiltersOf(times), hasInstants: true);
+        Compare(world, documents, FiltersOf(times), level);
         Assert.Equal(0, world.Query("SELECT count(*) FROM (SELECT key, id FROM index_entries e JOIN indexes USING (number) GROUP BY path, key, id HAVING count(*) <> 2)").Single());
+
+        await world.RunAll([Index("n", "a,b"), Index("o", "b[],a")]);
+        await Eventually.Holds(() => world.Reader.Indexes("things").Indexes.All(i => i.Progress is null));
+        CompareLists(world, documents, Gen.OneOf(ListsOf(["a", "b"], times), ListsOf(["b[]", "a"], times)), level, tries: 100);
         Assert.Empty(world.Damage);
 
         static Command Index(string name, string path) => new(null, [new Change.PutIndex("things", name, path)]);
 
-        ListResult After(string text, string path = "c", int rows = 1000) => world.Reader.List(
-            new("things", [], new([new(MemberPath.Of(path), Descending: path != "c")]), new([ValueKey.OfString(System.Text.Encoding.UTF8.GetBytes(text))], "d")) { Limits = new(1, rows, long.MaxValue) },
+        ListResult After(string text, string path = "c", int rows = 1000, bool hasShortOffsets = false) => world.Reader.List(
+            new("things", [], new([new(MemberPath.Of(path), Descending: path != "c")]), new([ValueKey.OfString(System.Text.Encoding.UTF8.GetBytes(text))], "d") { HasShortOffsets = hasShortOffsets }) { Limits = new(1, rows, long.MaxValue) },
             TestContext.Current.CancellationToken).Result;
 
         void OpenWith(long room)
@@ -168,7 +191,7 @@ public class ListProperties
     }
 
     /// <summary>Compares lists of the world with those of the plainest rules.</summary>
-    private static void Compare(StoreWorld world, List<(string Id, string Body)> documents, Gen<(string Path, string Relation, string Value)> filters, bool hasInstants)
+    private static void Compare(StoreWorld world, List<(string Id, string Body)> documents, Gen<(string Path, string Relation, string Value)> filters, int level)
     {
         var any = from some in filters.ArrayOf(2) from many in Gen.Choose(0, 2) from sort in Sorts from limits in Limits select (filters: some.Take(many).ToList(), sort, limits);
 
@@ -180,17 +203,46 @@ public class ListProperties
                     from limits in Limits
                     let only = isList ? ("a", "in", string.Join(',', others.Select(other => other.Value))) : filter with { Path = "a" }
                     select (filters: new List<(string Path, string Relation, string Value)> { only }, sort, limits: limits with { Documents = 1 + (limits.Documents % 5) });
+        var lists = Gen.OneOf(any, any, any, alike).Select(list => new TriedList(list.filters, list.sort, list.limits));
+        CompareLists(world, documents, lists, level, tries: 200);
+    }
+
+    private static void CompareLists(StoreWorld world, List<(string Id, string Body)> documents, Gen<TriedList> lists, int level, int tries)
+    {
+        var instants = documents.ToDictionary(d => d.Id, d => NaiveList.Instants(level, d.Body));
         Prop.ForAll(
-            Gen.OneOf(any, any, any, alike).ToArbitrary(),
+            lists.ToArbitrary(),
             tried =>
             {
-                var found = documents.Where(d => tried.filters.All(f => hasInstants
-                    ? NaiveList.HoldsWithInstants(d.Body, f.Path, f.Relation, f.Value)
-                    : NaiveList.Holds(d.Body, f.Path, f.Relation, f.Value))).Select(d => (d.Id, Body: hasInstants ? NaiveList.Instants(d.Body) : d.Body)).ToList();
-                found.Sort((a, b) => NaiveList.Compare(a, b, tried.sort));
-                Assert.Equal(found.Select(d => d.Id), Walk(world, tried.filters, tried.sort, tried.limits));
+                var matching = documents.Where(d => tried.Filters.All(f => NaiveList.HoldsAt(level, d.Body, f.Path, f.Relation, f.Value)));
+                var found = matching.Select(d => (d.Id, Body: instants[d.Id])).ToList();
+                found.Sort((a, b) => NaiveList.Compare(a, b, tried.Sort));
+                Assert.Equal(found.Select(d => d.Id), Walk(world, tried.Filters, tried.Sort, tried.Limits));
             })
-        .Holds(200);
+        .Holds(tries);
+    }
+
+    /// <summary>Lists that an index serves: many values for its first paths, any filters on the next, and a sort by the following.</summary>
+    private static Gen<TriedList> ListsOf(string[] paths, Gen<string>? literals = null)
+    {
+        var values = literals ?? Gen.Elements(Literals);
+        var searches = from part in Gen.Elements("a", "u", "1", "l", "0") from relation in Gen.Elements("like", "contains")
+                       select (Path: "", Relation: relation, Value: part);
+        return from fixedPaths in Gen.Choose(0, paths.Length)
+               from lists in values.ArrayOf(12).Select(items => string.Join(',', items)).ArrayOf(fixedPaths)
+               from count in Gen.Elements(0, 0, 1, 1, 2)
+               from others in Gen.OneOf(FiltersOf(values), searches).ArrayOf(count)
+               from sortedFrom in Gen.Elements(fixedPaths, fixedPaths, fixedPaths, 0)
+               from sortedPaths in Gen.Elements(0, 1, 2, 4, 4)
+               from directions in Gen.Elements("", "-").ArrayOf(5)
+               from last in Gen.Elements("", "", "", ".id", "c.b")
+               from limits in Limits
+               let next = paths[Math.Min(fixedPaths, paths.Length - 1)]
+               let sorted = paths.Skip(sortedFrom).Take(sortedPaths).Append(last).Where(path => path != "" && !path.EndsWith(']'))
+               select new TriedList(
+                   [.. lists.Select((list, i) => (paths[i], "in", list)), .. others.Select(other => other with { Path = next })],
+                   string.Join(',', sorted.Take(ListOrder.MaxPaths).Select((path, i) => directions[i] + path)),
+                   limits with { Documents = 1 + (limits.Documents % 12) });
     }
 
     private static Gen<string> DocumentsOf(Gen<string> values) =>
@@ -256,6 +308,11 @@ public class ListProperties
         while (after is not null);
 
         return seen;
+    }
+
+    private sealed record TriedList(List<(string Path, string Relation, string Value)> Filters, string Sort, ListLimits Limits)
+    {
+        public override string ToString() => $"{string.Join('&', Filters)} sort={Sort} {Limits}";
     }
 
     /// <summary>Of a JSON string the text, for that is how a client writes it.</summary>

@@ -1,16 +1,21 @@
+using Microsoft.Extensions.DependencyInjection;
 using RestReplicas.Api.Lists;
+using RestReplicas.Documents;
+using RestReplicas.Timing;
 
 namespace RestReplicas.Tests.Api.Lists;
 
 public class LongReadsTests
 {
+    private static Deadline Patient => Deadline.After(TimeSpan.FromMinutes(5));
+
     [Fact]
     public async Task A_long_read_holds_no_thread_of_the_pool_and_tells_what_came_of_it()
     {
         using var reads = Pool(1);
 
-        await Assert.ThrowsAsync<InvalidDataException>(async () => await reads.Run<int>(null, () => throw new InvalidDataException()));
-        Assert.True(await reads.Run(null, () => Thread.CurrentThread.IsThreadPoolThread) is (false, null));
+        await Assert.ThrowsAsync<InvalidDataException>(async () => await reads.Run<int>(null, Patient, () => throw new InvalidDataException()));
+        Assert.True(await reads.Run(null, Patient, () => Thread.CurrentThread.IsThreadPoolThread) is (false, null));
     }
 
     [Fact]
@@ -19,14 +24,14 @@ public class LongReadsTests
         using var reads = Pool(4);
         using var end = new ManualResetEventSlim();
 
-        var ofOne = Enumerable.Range(0, 2).Select(_ => reads.Run("one", Wait).AsTask()).ToList();
-        Assert.Contains("Limits:ClientPercent", (await reads.Run("one", Wait)).Problem?.Detail, StringComparison.Ordinal);
-        var ofOthers = new[] { "another", null }.Select(client => reads.Run(client, Wait).AsTask()).ToList();
-        Assert.Contains("(Reads:ListQueue)", (await reads.Run("other", Wait)).Problem?.Detail, StringComparison.Ordinal);
+        var ofOne = Enumerable.Range(0, 2).Select(_ => reads.Run("one", Patient, Wait).AsTask()).ToList();
+        Assert.Contains("Limits:ClientPercent", (await reads.Run("one", Patient, Wait)).Problem?.Detail, StringComparison.Ordinal);
+        var ofOthers = new[] { "another", null }.Select(client => reads.Run(client, Patient, Wait).AsTask()).ToList();
+        Assert.Contains("(Reads:ListQueue)", (await reads.Run("other", Patient, Wait)).Problem?.Detail, StringComparison.Ordinal);
 
         end.Set();
         Assert.All(await Task.WhenAll(ofOne.Concat(ofOthers)), read => Assert.True(read is (true, null)));
-        Assert.True(await reads.Run("one", Wait) is (true, null));
+        Assert.True(await reads.Run("one", Patient, Wait) is (true, null));
 
         bool Wait() => end.Wait(TimeSpan.FromSeconds(60));
     }
@@ -37,11 +42,11 @@ public class LongReadsTests
         using var reads = Pool(1000);
         using var begin = new ManualResetEventSlim();
         using var taken = new CountdownEvent(Environment.ProcessorCount);
-        var busy = Enumerable.Range(0, Environment.ProcessorCount).Select(_ => reads.Run(null, () => taken.Signal() | begin.Wait(TimeSpan.FromSeconds(60))).AsTask()).ToList();
+        var busy = Enumerable.Range(0, Environment.ProcessorCount).Select(_ => reads.Run(null, Patient, () => taken.Signal() | begin.Wait(TimeSpan.FromSeconds(60))).AsTask()).ToList();
         Assert.True(taken.Wait(TimeSpan.FromSeconds(60), TestContext.Current.CancellationToken));
         using var served = new ManualResetEventSlim();
-        var many = Enumerable.Range(0, 300).Select(i => reads.Run("many", () => i == 0 || served.Wait(TimeSpan.FromSeconds(60))).AsTask()).ToList();
-        var single = reads.Run("single", () =>
+        var many = Enumerable.Range(0, 300).Select(i => reads.Run("many", Patient, () => i == 0 || served.Wait(TimeSpan.FromSeconds(60))).AsTask()).ToList();
+        var single = reads.Run("single", Patient, () =>
         {
             served.Set();
             return true;
@@ -52,6 +57,40 @@ public class LongReadsTests
         Assert.All(many, read => Assert.True(read.Result.Value, "the others' read did not wait for all of these"));
         await single;
         await Task.WhenAll(busy);
+    }
+
+    [Fact]
+    public async Task Requests_wait_for_a_thread_only_until_their_timeout_and_then_do_nothing()
+    {
+        await using var cluster = await WebCluster.Start(1);
+        var node = await cluster.Leader();
+        (await node.Put("/v1/things/a", """{"name":"Ida"}""")).Is(201);
+        (await node.Get("/v1/things?name[like]=ida&timeout=1")).Is(200);
+        using var release = new ManualResetEventSlim();
+        using var taken = new CountdownEvent(WorkThreads.Count);
+        var threads = node.Services.GetRequiredService<ListThreadPool>();
+        var busy = Enumerable.Range(0, WorkThreads.Count).Select(_ => threads.Run(null, Patient, Block).AsTask()).ToList();
+        try
+        {
+            await Eventually.Holds(() => taken.IsSet);
+            (await node.Get("/v1/things?name[like]=ida&timeout=50")).IsProblem(429, "overloaded").Names("timeout expired");
+            (await node.Get("/v1/things/_summary?timeout=50")).IsProblem(429, "overloaded").Names("timeout expired");
+            (await node.Send("DELETE", "/v1/things?name=Ida&timeout=50")).IsProblem(429, "overloaded").Names("nothing was written");
+            Assert.Contains("Ida", (await node.Get("/v1/things?name=Ida")).Is(200).Text, StringComparison.Ordinal);
+        }
+        finally
+        {
+            release.Set();
+            await Task.WhenAll(busy);
+        }
+
+        Assert.Contains("Ida", (await node.Get("/v1/things?name[like]=ida")).Is(200).Text, StringComparison.Ordinal);
+
+        bool Block()
+        {
+            taken.Signal();
+            return release.Wait(Eventually.Limit);
+        }
     }
 
     private static ListThreadPool Pool(int most) => new(new ReadOptions { ListQueue = most }, new LimitOptions());

@@ -3,29 +3,33 @@ namespace RestReplicas.Tests.Api.Lists;
 /// <summary>The rules of filters and sorting once more, as plainly as they can be said, for documents whose numbers fit in a decimal.</summary>
 internal static partial class NaiveList
 {
-    /// <summary>The same in a cluster that compares times as instants.</summary>
-    public static bool HoldsWithInstants(string document, string path, string relation, string value)
+    /// <summary>The same in a cluster of a level, which may compare times as instants.</summary>
+    public static bool HoldsAt(int level, string document, string path, string relation, string value)
     {
-        var instants = string.Join(',', value.Split(',').Select(Instant));
+        var instants = string.Join(',', value.Split(',').Select(text => Instant(level, text)));
         return relation switch
         {
-            _ when path.StartsWith('[') => path[1..^1].Split(',').Any(one => HoldsWithInstants(document, one, relation, value)),
-            "eq" or "ne" or "in" => Holds(Instants(document), path, relation, instants),
-            "contains" when At(document, path) is { ValueKind: JsonValueKind.Array } => Holds(Instants(document), path, relation, instants),
-            "gt" or "gte" or "lt" or "lte" when instants != value => Holds(Instants(document), path, relation, instants),
+            _ when path.StartsWith('[') => path[1..^1].Split(',').Any(one => HoldsAt(level, document, one, relation, value)),
+            "eq" or "ne" or "in" => Holds(Instants(level, document), path, relation, instants),
+            "contains" when At(document, path) is { ValueKind: JsonValueKind.Array } => Holds(Instants(level, document), path, relation, instants),
+            "gt" or "gte" or "lt" or "lte" when instants != value => Holds(Instants(level, document), path, relation, instants),
             _ => Holds(document, path, relation, value),
         };
     }
 
     /// <summary>The document with the UTC of each time that has an offset, as texts that sort as instants.</summary>
-    public static string Instants(string document) => Texts().Replace(document, text => JsonSerializer.Serialize(Instant(JsonSerializer.Deserialize<string>(text.Value)!)));
+    public static string Instants(int level, string document) =>
+        Texts().Replace(document, text => JsonSerializer.Serialize(Instant(level, JsonSerializer.Deserialize<string>(text.Value)!)));
 
-    private static string Instant(string text) => Times().IsMatch(text)
+    private static string Instant(int level, string text) => (level >= 4 && Times().IsMatch(text)) || (level >= 5 && ShortTimes().IsMatch(text))
         ? DateTimeOffset.Parse(text, CultureInfo.InvariantCulture).UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.FFFFFFF", CultureInfo.InvariantCulture) + "\0"
         : text;
 
     [GeneratedRegex(@"^\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)\z")]
     private static partial Regex Times();
+
+    [GeneratedRegex(@"^\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?[+-]\d\d(\d\d)?\z")]
+    private static partial Regex ShortTimes();
 
     [GeneratedRegex("\"\\d{4}-[^\"]*\"")]
     private static partial Regex Texts();

@@ -1,5 +1,6 @@
 using RestReplicas.Api.Lists;
 using RestReplicas.Queries;
+using RestReplicas.Timing;
 
 namespace RestReplicas.Tests.Api.Past;
 
@@ -17,7 +18,8 @@ public sealed partial class PastLimitTests
         var at = (await node.Send("DELETE", "/v1/emptied?all=true")).Is(200)["Replica-At"];
 
         using var release = new ManualResetEventSlim();
-        var blocking = node.Services.GetRequiredService<ListThreadPool>().Run(client: null, () => release.Wait(Eventually.Limit));
+        var threads = node.Services.GetRequiredService<ListThreadPool>();
+        var blocking = threads.Run(client: null, Deadline.After(Eventually.Limit), () => release.Wait(Eventually.Limit));
         try
         {
             Assert.Equal("d0000,d0001,d0002", (await node.Get("/v1/few")).Each("id"));

@@ -39,10 +39,12 @@ public sealed partial class IndexTests
     }
 
     [Theory]
-    [InlineData(ListRows.Ascending, "SEARCH e USING PRIMARY KEY (number=? AND (key,id)>(?,?) AND key<?)")]
-    [InlineData(ListRows.Downwards, "SEARCH e USING PRIMARY KEY (number=? AND key>? AND (key,id)<(?,?))")]
-    [InlineData(ListRows.AtKey, "SEARCH e USING PRIMARY KEY (number=? AND key=? AND id>?)")]
-    [InlineData(ListPlanner.CountEntriesQuery, "SEARCH index_entries USING PRIMARY KEY (number=? AND key>? AND key<?)")]
+    [InlineData(IndexRows.Ascending, "SEARCH e USING PRIMARY KEY (number=? AND (key,id)>(?,?) AND key<?)")]
+    [InlineData(IndexRows.Downwards, "SEARCH e USING PRIMARY KEY (number=? AND key>? AND (key,id)<(?,?))")]
+    [InlineData(IndexRows.FirstKey, "SEARCH index_entries USING PRIMARY KEY (number=? AND key>? AND key<?)")]
+    [InlineData(IndexRows.LastKey, "SEARCH index_entries USING PRIMARY KEY (number=? AND key>? AND key<?)")]
+    [InlineData(KeySearch.Keys, "SEARCH index_entries USING PRIMARY KEY (number=? AND key>? AND key<?)")]
+    [InlineData(IndexSlicer.CountEntriesQuery, "SEARCH index_entries USING PRIMARY KEY (number=? AND key>? AND key<?)")]
     [InlineData(ListRows.ById, "SEARCH d USING INDEX sqlite_autoindex_documents_1 (collection=? AND id>? AND id<?)")]
     [InlineData(ListRows.ByIdDownwards, "SEARCH d USING INDEX sqlite_autoindex_documents_1 (collection=? AND id>? AND id<?)")]
     public async Task SQLite_searches_and_never_sorts(string sql, string search)

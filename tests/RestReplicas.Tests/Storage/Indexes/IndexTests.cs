@@ -20,7 +20,7 @@ public sealed partial class IndexTests : StoreTest
         Assert.Equal(new(new(1), 2), World.Reader.Indexes("things").Indexes.Single().Version);
         Assert.Equal(ChangeResult.Replaced, Result(await World.Run(Index("by-n", @"m\.x"))));
         var index = World.Reader.Indexes("things").Indexes.Single();
-        Assert.Equal(("by-n", @"m\.x", new Position(new(1), 4)), (index.Name, index.Path, index.Version));
+        Assert.Equal(("by-n", @"m\.x", new Position(new(1), 4)), (index.Name, index.Paths.Single(), index.Version));
         Assert.Equal(ChangeResult.Deleted, Result(await World.Run(NoIndex("by-n"))));
         Assert.Equal(new Outcome.NotFound(0), await World.Run(NoIndex("by-n")));
         Assert.Empty(World.Reader.Indexes("things").Indexes);

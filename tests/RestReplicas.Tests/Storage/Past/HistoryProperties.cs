@@ -194,7 +194,7 @@ public sealed class HistoryProperties
                 try
                 {
                     Assert.Equal(
-                        expected.Where(d => NaiveList.Holds(d.Body, "n", "gte", $"{least}")).Order(Comparer<(string Id, string Body)>.Create((a, b) => NaiveList.Compare((a.Id, NaiveList.Instants(a.Body)), (b.Id, NaiveList.Instants(b.Body)), sort))),
+                        expected.Where(d => NaiveList.Holds(d.Body, "n", "gte", $"{least}")).Order(Comparer<(string Id, string Body)>.Create((a, b) => NaiveList.Compare((a.Id, NaiveList.Instants(ClusterLevel.Instants, a.Body)), (b.Id, NaiveList.Instants(ClusterLevel.Instants, b.Body)), sort))),
                         Walk(world, collection, at!, least, sort, random.Next(1, 5)));
                 }
                 catch (HistoryGoneException gone) when (!isWhole)

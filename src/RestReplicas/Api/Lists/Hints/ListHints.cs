@@ -4,6 +4,7 @@ using RestReplicas.Documents.Patches;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Storage.Lists;
 using RestReplicas.Storage.State;
+using RestReplicas.Timing;
 
 namespace RestReplicas.Api.Lists.Hints;
 
@@ -39,7 +40,7 @@ internal static partial class ListHints
             return missing is [] ? null : OfWords(missing, Sample(list, page, reader, context.RequestAborted));
         }
 
-        var ofFilters = list.Filters is [] ? null : OfFilters(list, page, Sample(list, page, reader, context.RequestAborted));
+        var ofFilters = list.Filters is [] ? null : OfFilters(list, page, reader, context.RequestAborted);
         return ofFilters ?? OfCollection(list, page, reader, context);
     }
 
@@ -49,6 +50,7 @@ internal static partial class ListHints
     /// </summary>
     public static WriteResult.Unclear? OfSelection(ListRequest list, Patch? patch, DocumentReader reader, DocumentOptions limits)
     {
+        var deadline = Deadline.After(ListLimits.PageTime);
         foreach (var given in list.Filters)
         {
             for (var filter = given.Filter; filter is not null; filter = filter.Or)
@@ -63,7 +65,7 @@ internal static partial class ListHints
                 {
                     Filters = [Filter.Parse($"{path.Text}[exists]", "true", out _)!],
                     After = null,
-                    Limits = new(1, limits.MaxScan, limits.MaxScanBytes),
+                    Limits = new(1, limits.MaxScan, limits.MaxScanBytes) { Time = deadline.Remaining },
                 };
                 if (reader.List(having, CancellationToken.None).Result is ListResult.Page { Items: [] } none)
                 {
@@ -79,8 +81,9 @@ internal static partial class ListHints
         return null;
     }
 
-    private static string? OfFilters(ListRequest list, ListResult.Page page, DocumentSample sample)
+    private static string? OfFilters(ListRequest list, ListResult.Page page, DocumentReader reader, CancellationToken cancelled)
     {
+        var sample = Sample(list, page, reader, cancelled);
         if (sample.Count == 0)
         {
             return null;
@@ -94,8 +97,35 @@ internal static partial class ListHints
 
         return page.Next is null
             ? null
-            : $"None of the {page.Cost.Rows} documents read for this page matches, and there are more: continue with 'next'. "
-                + "An index would find matches directly.";
+            : $"None of the {page.Cost.Rows} documents read for this page matches, and there are more: continue with 'next'."
+                + OfMissingIndexes(list.Query, reader);
+    }
+
+    /// <summary>Names the paths of a filter that an index would serve, and that have none. Empty if there is no such filter.</summary>
+    private static string OfMissingIndexes(ListQuery query, DocumentReader reader)
+    {
+        var indexed = reader.Indexes(query.Collection).Indexes.Select(index => index.Paths[0]).ToList();
+        foreach (var filter in query.At is null ? query.Filters : [])
+        {
+            var isSearch = filter.SearchedText is not null;
+            if (filter.Negated || (filter.Or is not null && !isSearch) || filter.Path.Equals(MemberPath.Id))
+            {
+                continue;
+            }
+
+            var paths = filter.Alternatives.Select(each => each.Path.Text);
+            var missing = isSearch
+                ? paths.Where(path => !indexed.Contains(path)).Select(WithoutBrackets).Except(indexed).ToList()
+                : paths.Except(indexed).ToList();
+            if (missing.Count > 0)
+            {
+                return $" An index on {string.Join(" and one on ", missing.Select(path => $"'{path}'"))} would find matches directly.";
+            }
+        }
+
+        return "";
+
+        static string WithoutBrackets(string path) => path.EndsWith("[]", StringComparison.Ordinal) ? path[..^2] : path;
     }
 
     /// <summary>Suggests a collection with a similar name if the requested one has no documents.</summary>

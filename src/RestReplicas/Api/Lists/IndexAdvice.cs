@@ -1,0 +1,52 @@
+using System.Text.Encodings.Web;
+using RestReplicas.Api.Errors;
+using RestReplicas.Storage.Lists;
+
+namespace RestReplicas.Api.Lists;
+
+/// <summary>Explains why a list could not be sorted, and which index would sort it.</summary>
+internal static class IndexAdvice
+{
+    private static readonly JsonSerializerOptions Readable = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+
+    /// <param name="level">The level of the cluster.</param>
+    public static Problem For(ListQuery query, ListResult.NeedsIndex refusal, int level)
+    {
+        var limit = refusal.IsOutOfTime
+            ? "The sort took longer than the request's timeout, which you can raise."
+            : $"A page may read at most {query.Limits.Rows} documents (Documents:MaxScan), and no more bytes than Documents:MaxScanBytes.";
+        return Problems.NeedsIndex($"{limit} {Remedy(query, refusal.Building, level)}");
+    }
+
+    private static string Remedy(ListQuery query, string? building, int level)
+    {
+        if (query.At is not null)
+        {
+            return "Indexes do not contain the past. Read the list without sort and sort it yourself, "
+                + "or narrow it to a range of ids: .id[gte]=a&.id[lt]=b.";
+        }
+
+        if (building is not null)
+        {
+            return $"The index '{building}' will serve this sort once it is filled on this node: "
+                + $"GET /v1/{query.Collection}/_indexes/{building} shows its progress.";
+        }
+
+        var sorted = query.Order.ValuePaths.ToList();
+        var canCombine = level >= ClusterLevel.CompoundIndexes;
+        var paths = IndexPaths.Of(canCombine ? [.. FixedPaths(query, sorted), .. sorted] : sorted, out _)!;
+        object body = paths.Count == 1 ? new { path = paths.Text } : new { paths = paths.Paths.Select(path => path.Text) };
+        var request = $"PUT /v1/{query.Collection}/_indexes/{paths.SuggestName()} with Content-Type: application/json and the body "
+            + $"{JsonSerializer.Serialize(body, Readable)} makes an index that serves this sort.";
+        return paths.Count == 1 || canCombine
+            ? request
+            : $"Indexes on several paths need cluster level {ClusterLevel.CompoundIndexes} (POST /cluster/level). Then {request}";
+    }
+
+    /// <summary>The paths of filters for one value, as many as an index has room for before the sorted paths.</summary>
+    private static IEnumerable<MemberPath> FixedPaths(ListQuery query, List<MemberPath> sorted)
+    {
+        var paths = query.Filters.Where(filter => filter.IsOneOf).Select(filter => filter.Path).Except(sorted).ToList();
+        return paths.Where(path => !path.IsEach).Concat(paths.Where(path => path.IsEach).Take(1)).Take(IndexPaths.MaxPaths - sorted.Count);
+    }
+}

@@ -1,0 +1,67 @@
+using RestReplicas.Timing;
+
+namespace RestReplicas.Storage.Lists;
+
+/// <summary>Counts what a list reads, and tells when the current plan has reached a limit.</summary>
+internal sealed class ListBudget(ListQuery query, CancellationToken cancelled)
+{
+    /// <summary>
+    /// The clock is read after each so many bytes were searched, which takes some milliseconds. So a small page is never cut short, however
+    /// slow the machine is.
+    /// </summary>
+    private const long WorkBetweenClockReadings = 4 << 20;
+
+    /// <summary>Finding a row or a key takes as long as searching about so many bytes.</summary>
+    private const int RowOverhead = 256;
+
+    private const int KeyOverhead = 32;
+
+    /// <summary>How often a document may be searched.</summary>
+    private readonly int _passes = Math.Max(1, query.FilteredPaths);
+
+    private long _bytes;
+    private long _work;
+    private long _maxRows;
+    private long _maxBytes;
+    private Deadline _deadline;
+
+    /// <summary>The number of documents that all plans have read.</summary>
+    public long Rows { get; private set; }
+
+    public long RowsLeft => _maxRows - Rows;
+
+    public bool IsOutOfTime { get; private set; }
+
+    public bool IsSpent => RowsLeft <= 0 || _bytes >= _maxBytes || IsOutOfTime;
+
+    /// <summary>Starts a plan, which may read as much as a whole page, whatever earlier plans have read.</summary>
+    public void Begin(ListPlan plan, Deadline deadline)
+    {
+        _maxRows = Rows + Math.Min(query.Limits.Rows, plan.MaxRows);
+        _maxBytes = _bytes + query.Limits.Bytes;
+        _deadline = deadline;
+        _work = 0;
+        IsOutOfTime = false;
+    }
+
+    public void CountDocument(int bytes)
+    {
+        cancelled.ThrowIfCancellationRequested();
+        Rows++;
+        _bytes += bytes;
+        AddWork((long)(bytes + RowOverhead) * _passes);
+    }
+
+    public void CountKey(int bytes) => AddWork(bytes + KeyOverhead);
+
+    private void AddWork(long bytes)
+    {
+        _work += bytes;
+        if (_work >= WorkBetweenClockReadings)
+        {
+            cancelled.ThrowIfCancellationRequested();
+            _work = 0;
+            IsOutOfTime = _deadline.IsOver;
+        }
+    }
+}

@@ -1,0 +1,137 @@
+using RestReplicas.Queries;
+using RestReplicas.Storage.Lists;
+using static RestReplicas.Tests.Storage.StoreWorld;
+
+namespace RestReplicas.Tests.Storage.Indexes;
+
+// Indexes on several paths, and searches in the keys of indexes.
+public sealed partial class IndexTests
+{
+    [Theory]
+    [InlineData("status,at", "status=open", "-at", "d0950 d0900 d0850")]
+    [InlineData("status,at", "status=paid", "-at", "d0999 d0998 d0997")]
+    [InlineData("status,at", "status=open&at[gt]=100", "at", "d0150 d0200 d0250")]
+    [InlineData("status,at", "status[in]=open,paid&at[lte]=901", "-at", "d0901 d0900 d0899")]
+    [InlineData("status,at", "status=open&at=50", "", "d0050")]
+    [InlineData("status,at", "", "status,at", "d0000 d0050 d0100")]
+    [InlineData("status,at", "", "-status,-at", "d0999 d0998 d0997")]
+    [InlineData("status,at", "", "status,-at", "d0950 d0900 d0850")]
+    [InlineData("status,at", "", "-status,at", "d0001 d0002 d0003")]
+    [InlineData("status", "", "status,-.id", "d0950 d0900 d0850")]
+    [InlineData("at", "", "-at,status", "d0999 d0998 d0997")]
+    [InlineData("tags[],at", "tags[contains]=t7", "-at", "d0997 d0987 d0977")]
+    [InlineData("status,tags[],at", "status=paid&tags[][in]=t7,x7", "-at", "d0997 d0987 d0977")]
+    [InlineData("status,g,at,.updatedAt", "status=paid&g=1", "-at,.updatedAt", "d0999 d0997 d0995")]
+    public async Task An_index_on_several_paths_reads_only_the_page(string paths, string filters, string sort, string ids)
+    {
+        await RunAndFill([Index("i", paths), .. Enumerable.Range(0, 1000).Select(Order)]);
+
+        var query = Query(sort, filters) with { Limits = new(Documents: 3, Rows: 5, long.MaxValue) };
+        var page = Assert.IsType<ListResult.Page>(World.Reader.List(query, Cancelled).Result);
+
+        Assert.Equal(ids, IdsOf(page));
+        Assert.Equal("i", page.Cost.Index);
+        Assert.InRange(page.Cost.Rows, page.Items.Count, 4);
+    }
+
+    [Fact]
+    public async Task The_index_that_applies_the_most_filters_is_read()
+    {
+        Command[] indexes = [Index("a", "at"), Index("b", "status"), Index("c", "status,at"), Index("d", "name")];
+        await RunAndFill([.. indexes, .. Enumerable.Range(0, 1000).Select(Order)]);
+
+        Assert.Equal(new ListCost(3, "c"), Page(World, "-at", "status=open", limit: 3).Cost);
+        Assert.Equal(new ListCost(1, "d"), Page(World, "-at", "status=paid&name=Müller 7", limit: 3).Cost);
+        Assert.Equal(new ListCost(1, "d"), Page(World, "", "status=paid&name=Müller 7", limit: 3).Cost);
+    }
+
+    [Theory]
+    [InlineData("name", "name[like]=ULLER 77", "", 11)]
+    [InlineData("name[]", "name[like]=ULLER 77", "-at", 11)]
+    [InlineData("name", "name[contains]=üller 77", "-.id", 11)]
+    [InlineData("name", "name[like]=uller 7&name[like]=79", "", 12)]
+    [InlineData("status,name", "status=paid&name[like]=uller 75", "", 10)]
+    [InlineData("at,name", "name[like]=uller 77", "", 11)]
+    [InlineData("tags[]", "tags[like]=none", "", 0)]
+    public async Task A_search_reads_only_the_documents_that_match(string paths, string filters, string sort, int found)
+    {
+        await RunAndFill([Index("i", paths), .. Enumerable.Range(0, 1000).Select(Order)]);
+
+        var page = Page(World, sort, filters);
+
+        Assert.Equal(found, page.Items.Count);
+        Assert.Equal(new ListCost(found, "i"), page.Cost);
+    }
+
+    [Fact]
+    public async Task A_search_in_several_paths_uses_the_index_of_each_and_reads_what_their_keys_do_not_tell()
+    {
+        await World.Raise(ClusterLevel.Instants);
+        Command[] special =
+        [
+            Put("array", """{"name":["x","a needle"]}"""),
+            Put("long", $$"""{"name":"{{new string('x', 300)}} needle"}"""),
+            Put("other", """{"status":"Needle"}"""),
+            Put("time", """{"name":"2026-12-22T10:30:00+01:00"}"""),
+        ];
+        await RunAndFill([Index("i", "name"), Index("j", "status"), .. special, .. Enumerable.Range(0, 300).Select(Order)]);
+
+        var page = Page(World, "", "[name,status][like]=needle");
+
+        Assert.Equal("array long other", IdsOf(page));
+        Assert.Equal(new ListCost(4, "i, j"), page.Cost);
+        Assert.Equal("time", IdsOf(Page(World, "", "name[contains]=10:30:00+01")));
+        Assert.Null(Page(World, "", "[name,at][like]=needle").Cost.Index);
+    }
+
+    [Fact]
+    public async Task A_frequent_part_is_found_in_order_unless_its_documents_come_last()
+    {
+        var late = Enumerable.Range(0, 150).Select(i => Put($"e{i:D3}", """{"name":"urgent"}"""));
+        await RunAndFill([Index("i", "name"), .. Enumerable.Range(0, 800).Select(Order), .. late]);
+
+        Assert.Equal(new ListCost(1, Index: null), Page(World, "", "name[like]=muller", limit: 1).Cost);
+        Assert.Equal("e000", IdsOf(Page(World, "", "name[like]=urgent", limit: 1)));
+        Assert.Equal(new ListCost(95 + 1, "i"), Page(World, "", "name[like]=urgent", limit: 1).Cost);
+    }
+
+    [Fact]
+    public async Task A_search_does_not_trust_an_entry_that_leads_to_another_document()
+    {
+        await RunAndFill([Index("i", "name"), .. Enumerable.Range(0, 200).Select(Order)]);
+        World.Tamper("UPDATE index_entries SET document = document + 1 WHERE id = 'd0177'");
+
+        Assert.Equal("d0177", IdsOf(Page(World, "", "name[like]=muller 177")));
+    }
+
+    [Fact]
+    public async Task A_page_ends_with_a_cursor_and_a_sort_is_refused_when_its_time_is_over()
+    {
+        var text = new string('x', 100_000);
+        await World.RunAll([.. Enumerable.Range(0, 20).Select(i => Put($"d{i:D2}", $$"""{"n":{{i}},"text":"{{text}}"}"""))]);
+        var costly = Query("", "[text,a,b,c,d,e,f,g,h,i,n][eq]=19");
+        var limits = costly.Limits with { Time = TimeSpan.Zero, SortTime = TimeSpan.Zero };
+
+        var pages = new List<ListResult.Page>();
+        do
+        {
+            var query = costly with { Limits = limits, After = pages.LastOrDefault()?.Next };
+            pages.Add(Assert.IsType<ListResult.Page>(World.Reader.List(query, Cancelled).Result));
+        }
+        while (pages[^1].Next is not null);
+
+        Assert.Equal(["", "", "", "", "d19"], pages.Select(IdsOf));
+        var sorted = costly with { Limits = limits, Order = Query("n", "").Order };
+        Assert.True(Assert.IsType<ListResult.NeedsIndex>(World.Reader.List(sorted, Cancelled).Result).IsOutOfTime);
+        var counted = costly with { Limits = limits, IsCounted = true };
+        Assert.Equal(new ListCount(0, IsExact: false), ((ListResult.Page)World.Reader.List(counted, Cancelled).Result).Count);
+        Assert.Equal("d19", IdsOf((ListResult.Page)World.Reader.List(Query("n", "n=19") with { Limits = limits }, Cancelled).Result));
+    }
+
+    private static string IdsOf(ListResult.Page page) => string.Join(' ', page.Items.Select(item => item.Id));
+
+    private static Command Order(int i) => Put(
+        $"d{i:D4}",
+        $$"""{"status":"{{(i % 50 == 0 ? "open" : "paid")}}","at":{{i}},"g":{{i % 2}},"name":"Müller {{i}}","""
+            + $$""" "tags":["t{{i % 10}}","x{{i % 10}}"]}""");
+}
