@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Runtime.Intrinsics;
 
 namespace RestReplicas.Queries;
 
@@ -87,7 +88,7 @@ public static class FoldedText
     private static int FoldPiece(ref ReadOnlySpan<byte> text, scoped Span<byte> folded)
     {
         var end = Math.Min(text.Length, PieceBytes);
-        Ascii.ToLower(text[..end], folded, out var read);
+        var read = FoldAscii(text[..end], folded);
         var written = read;
         while (read < end)
         {
@@ -113,6 +114,31 @@ public static class FoldedText
 
         text = text[read..];
         return written;
+    }
+
+    /// <summary>
+    /// Folds the beginning of a text in blocks, as long as they are ASCII. Returns the number of bytes. <see cref="Ascii"/> can do that,
+    /// too, but takes longer for texts as short as names.
+    /// </summary>
+    private static int FoldAscii(ReadOnlySpan<byte> text, Span<byte> folded)
+    {
+        var blockBytes = Vector128<byte>.Count;
+        var done = 0;
+        while (done < text.Length && text.Length >= blockBytes)
+        {
+            var start = Math.Min(done, text.Length - blockBytes); // the last block overlaps the one before
+            var block = Vector128.Create(text[start..]);
+            if (block.ExtractMostSignificantBits() != 0)
+            {
+                break;
+            }
+
+            var isUpper = Vector128.LessThan(block - Vector128.Create((byte)'A'), Vector128.Create((byte)26));
+            (block | (isUpper & Vector128.Create((byte)0x20))).CopyTo(folded[start..]);
+            done = start + blockBytes;
+        }
+
+        return done;
     }
 
     private static int Fold(Rune character, Span<byte> folded)

@@ -69,6 +69,17 @@ public sealed class FoldedTextTests
     }
 
     [Fact]
+    public void Of_ASCII_only_the_capitals_change_in_texts_of_any_length()
+    {
+        var ascii = string.Concat(Characters[..128]);
+        for (var start = 0; start < ascii.Length; start++)
+        {
+            Assert.Equal(ascii[start..].ToLowerInvariant(), FoldedText.Of(ascii[start..]));
+            Assert.Equal(ascii[..start].ToLowerInvariant(), FoldedText.Of(ascii[..start]));
+        }
+    }
+
+    [Fact]
     public void A_folded_text_stays_as_it_is()
     {
         var folded = FoldedText.Of(string.Concat(Characters));
