@@ -77,7 +77,8 @@ public sealed partial class Replica
     // Step 3 of PROTOCOL.md, The life of a write: append the commands and save them. Replicate sends them.
     private void OnPropose(Propose proposal)
     {
-        if (!Serving || HoldsWrites)
+        var isDisplaced = proposal.OnlyAt is { } required && required != new Position(_term, _log.LastIndex + 1);
+        if (!Serving || HoldsWrites || isDisplaced)
         {
             Emit(new NotProposed());
             return;

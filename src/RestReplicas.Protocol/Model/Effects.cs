@@ -74,7 +74,10 @@ public sealed record MarkDamaged(string Why) : Effect;
 /// <summary>The proposed commands were appended, at <paramref name="First"/> and the positions after it.</summary>
 public sealed record Proposed(Position First, int Count) : Effect;
 
-/// <summary>Nothing was appended: this replica does not lead, does not serve yet, or is transferring leadership.</summary>
+/// <summary>
+/// Nothing was appended: this replica does not lead, does not serve yet, or is transferring leadership; or another entry has taken
+/// <see cref="Propose.OnlyAt"/>.
+/// </summary>
 public sealed record NotProposed : Effect;
 
 /// <summary>The transfer cannot start: this replica does not lead, is already transferring, or has no suitable successor.</summary>

@@ -15,7 +15,8 @@ public sealed record Tick(TimeSpan Late = default) : Input
 
 /// <summary>Append client commands, in this order. The same step gives <see cref="Proposed"/> or <see cref="NotProposed"/>.</summary>
 /// <param name="ToAll">A client waits until all voters have the commands, so they are sent to all followers immediately.</param>
-public sealed record Propose(IReadOnlyList<ReadOnlyMemory<byte>> Payloads, bool ToAll = false) : Input;
+/// <param name="OnlyAt">The position that the first command must get, because commands name each other's positions; null for any.</param>
+public sealed record Propose(IReadOnlyList<ReadOnlyMemory<byte>> Payloads, bool ToAll = false, Position? OnlyAt = null) : Input;
 
 /// <summary>A linearizable read. Ends in one <see cref="ReadConfirmed"/> or <see cref="ReadFailed"/>.</summary>
 public sealed record Read(long Id) : Input;

@@ -277,7 +277,7 @@ public static class CommandCodec
         }));
         if (refusal is Refusal.PatchFailed(var error))
         {
-            Write(writer, error);
+            PatchErrorCodec.Write(writer, error);
         }
     }
 
@@ -286,21 +286,7 @@ public static class CommandCodec
         RefusalTag.None => null,
         RefusalTag.NotFound => new Refusal.NotFound(),
         RefusalTag.PreconditionFailed => new Refusal.PreconditionFailed(),
-        RefusalTag.PatchFailed => new Refusal.PatchFailed(ReadFault(reader)),
+        RefusalTag.PatchFailed => new Refusal.PatchFailed(PatchErrorCodec.Read(reader)),
         _ => throw new InvariantBrokenException("a refusal is of a known kind"),
     };
-
-    internal static void Write(ByteWriter writer, PatchError error)
-    {
-        writer.Byte((byte)error.Kind);
-        writer.Int(error.Operation);
-        writer.Text(error.Target);
-    }
-
-    internal static PatchError ReadFault(ByteReader reader)
-    {
-        var kind = (PatchErrorKind)reader.Byte();
-        Ensure.That(kind <= PatchErrorKind.TooDeep, "a patch failed for a known reason");
-        return new(kind, reader.Int(), reader.Text());
-    }
 }

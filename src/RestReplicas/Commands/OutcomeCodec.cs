@@ -77,7 +77,7 @@ public static class OutcomeCodec
             case Outcome.PatchFailed failed:
                 writer.Int(failed.Change);
                 writer.Position(failed.Current);
-                CommandCodec.Write(writer, failed.Error);
+                PatchErrorCodec.Write(writer, failed.Error);
                 break;
             case Outcome.Stale stale:
                 writer.Int(stale.Change);
@@ -97,7 +97,7 @@ public static class OutcomeCodec
         Tag.Done => ReadDone(reader),
         Tag.PreconditionFailed => new Outcome.PreconditionFailed(reader.Int(), reader.Flag() ? reader.Position() : null),
         Tag.NotFound => new Outcome.NotFound(reader.Int()),
-        Tag.PatchFailed => new Outcome.PatchFailed(reader.Int(), reader.Position(), CommandCodec.ReadFault(reader)),
+        Tag.PatchFailed => new Outcome.PatchFailed(reader.Int(), reader.Position(), PatchErrorCodec.Read(reader)),
         Tag.Stale => new Outcome.Stale(reader.Int()),
         Tag.KeyMismatch => new Outcome.KeyMismatch(),
         Tag.KeyForgotten => new Outcome.KeyForgotten(),

@@ -34,4 +34,10 @@ public enum PatchErrorKind : byte
 
     /// <summary>The result exceeds the maximum depth of a document.</summary>
     TooDeep = 8,
+
+    /// <summary>The value to increment is not a number. <see cref="PatchErrorCodec"/> does not store this number.</summary>
+    NotANumber = 9,
+
+    /// <summary>The value to increment, or the sum, has too many digits. <see cref="PatchErrorCodec"/> does not store this number.</summary>
+    NumberTooLong = 10,
 }

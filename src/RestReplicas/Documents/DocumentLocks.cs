@@ -3,49 +3,59 @@ using RestReplicas.Timing;
 namespace RestReplicas.Documents;
 
 /// <summary>
-/// Locks that let at most one patch per document run on this node; others wait in order of arrival. Without them, only one
+/// Locks that let at most one patch per document be computed on this node; others wait in order of arrival. Without them, only one
 /// of several concurrent patches of a document would succeed, and the others would be computed in vain.
 /// </summary>
 public sealed class DocumentLocks
 {
-    /// <summary>The locks of documents that somebody holds or waits for.</summary>
-    private readonly Dictionary<DocumentName, (SemaphoreSlim Lock, int Users)> _locks = [];
+    /// <summary>The documents whose lock somebody holds or waits for, or whose patches are queued.</summary>
+    private readonly Dictionary<DocumentName, Entry> _entries = [];
 
-    /// <summary>Returns the document's lock, which is kept as long as it has users.</summary>
+    /// <summary>Returns the document's entry, which is kept as long as it has users.</summary>
     /// <param name="more">1 for a new user, -1 for one that leaves.</param>
-    internal SemaphoreSlim Find(DocumentName document, int more)
+    internal Entry Find(DocumentName document, int more)
     {
-        lock (_locks)
+        lock (_entries)
         {
-            var (known, users) = _locks.GetValueOrDefault(document);
-            known ??= new SemaphoreSlim(1);
-            if (users + more == 0)
+            var entry = CollectionsMarshal.GetValueRefOrAddDefault(_entries, document, out _) ??= new Entry(new SemaphoreSlim(1));
+            entry.Users += more;
+            if (entry.Users == 0)
             {
-                _locks.Remove(document);
-            }
-            else
-            {
-                _locks[document] = (known, users + more);
+                _entries.Remove(document);
             }
 
-            return known;
+            return entry;
         }
+    }
+
+    internal sealed class Entry(SemaphoreSlim semaphore)
+    {
+        public SemaphoreSlim Lock => semaphore;
+
+        public int Users { get; set; }
+
+        /// <summary>The last patch that was queued; null if there is none. Only the holder of the lock uses it.</summary>
+        public QueuedPut? LastQueued { get; set; }
     }
 }
 
-/// <summary>Holds the locks of some documents until it is disposed.</summary>
+/// <summary>Holds the locks of some documents until they are released, or it is disposed.</summary>
 /// <param name="documents">The documents, in an order that all callers use, to prevent deadlocks.</param>
 public sealed class DocumentLock(DocumentLocks locks, IReadOnlyList<DocumentName> documents) : IDisposable
 {
-    private int _joined;
+    private readonly List<DocumentLocks.Entry> _joined = new(documents.Count);
     private int _taken;
+
+    /// <summary>The last queued patch of the only document; null if there is none, or it has its result.</summary>
+    internal QueuedPut? LastQueued => _joined[0].LastQueued is { HasResult: false } queued ? queued : null;
 
     /// <summary>Acquires the locks. Returns false if the time is over first.</summary>
     public async ValueTask<bool> Take(Deadline deadline, CancellationToken cancelled)
     {
         for (; _taken < documents.Count; _taken++)
         {
-            if (!await locks.Find(documents[_joined++], more: 1).WaitAsync(deadline.Remaining, cancelled))
+            _joined.Add(locks.Find(documents[_taken], more: 1));
+            if (!await _joined[^1].Lock.WaitAsync(deadline.Remaining, cancelled))
             {
                 return false;
             }
@@ -56,13 +66,42 @@ public sealed class DocumentLock(DocumentLocks locks, IReadOnlyList<DocumentName
 
     public void Dispose()
     {
-        while (_joined > 0)
+        Release();
+        for (var i = 0; i < _joined.Count; i++)
         {
-            var left = locks.Find(documents[--_joined], more: -1);
-            if (_joined < _taken)
+            locks.Find(documents[i], more: -1);
+        }
+
+        _joined.Clear();
+    }
+
+    /// <summary>Waits for the results of the documents' queued patches. Returns false if the time is over first.</summary>
+    internal async ValueTask<bool> WaitForQueued(Deadline deadline, CancellationToken cancelled)
+    {
+        foreach (var entry in _joined)
+        {
+            if (entry.LastQueued is { } queued && !await queued.WaitForResult(deadline, cancelled))
             {
-                left.Release();
+                return false;
             }
+        }
+
+        return true;
+    }
+
+    /// <summary>Releases the lock of the only document, and leaves a queued put to the next patch.</summary>
+    /// <param name="queued">Null if the write does not change the document.</param>
+    internal void PassOn(QueuedPut? queued)
+    {
+        _joined[0].LastQueued = queued ?? LastQueued;
+        Release();
+    }
+
+    private void Release()
+    {
+        while (_taken > 0)
+        {
+            _joined[--_taken].Lock.Release();
         }
     }
 }

@@ -6,25 +6,18 @@ using RestReplicas.Storage.Past;
 
 namespace RestReplicas.Documents;
 
-/// <summary>The entry for writes. Every change that a client causes becomes a command in <see cref="Write"/>.</summary>
+/// <summary>The entry for writes. Every change that a client causes becomes a command here.</summary>
 public sealed class DocumentWriter(Node node, DocumentLocks locks)
 {
+    /// <summary>Avoids useless work. A node that does not lead would refuse the command anyway.</summary>
+    private bool CanWrite => node.Status is { Leads: true, Damage: null };
+
     /// <summary>
     /// Proposes changes as one command. Returns <see cref="WriteResult.NotLeader"/> immediately if this node does not lead. A write
     /// is not cancelled when its client disconnects, because it may happen anyway: the deadline ends the wait.
     /// </summary>
-    public ValueTask<WriteResult> Write(WriteAttempt attempt, IReadOnlyList<Change> changes)
-    {
-        var command = new Command(attempt.Key, changes);
-        var author = attempt.Caller.Author;
-        var isPlain = author is null && attempt.Kind == CommandKind.Plain;
-        if (!isPlain && node.Status.View.Level >= ClusterLevel.Authors)
-        {
-            command = command with { Kind = attempt.Kind, Author = author is null ? default : Encoding.UTF8.GetBytes(author) };
-        }
-
-        return node.Write(command, attempt.Acks, attempt.Deadline.Remaining, CancellationToken.None);
-    }
+    public ValueTask<WriteResult> Write(WriteAttempt attempt, IReadOnlyList<Change> changes) =>
+        node.Write(CommandOf(attempt, changes), attempt.Acks, attempt.Deadline.Remaining, CancellationToken.None);
 
     /// <summary>
     /// Computes changes and writes them, until they are applied to the same versions that they were computed from ("The life of a
@@ -32,57 +25,119 @@ public sealed class DocumentWriter(Node node, DocumentLocks locks)
     /// </summary>
     public async ValueTask<WriteResult> ComputeAndWrite(WriteAttempt attempt, ComputedWrite write, MemoryReserver reserve)
     {
-        // Avoids useless work. A node that does not lead would refuse the command anyway.
-        if (node.Status is not { Leads: true, Damage: null })
+        if (!CanWrite)
         {
             return new WriteResult.NotLeader();
         }
 
         // The locks are held until the outcome is known or the time is over.
         using var documentLock = new DocumentLock(locks, write.Locks);
+        var revoked = attempt.Caller.Revoked;
+        if (!await documentLock.Take(attempt.Deadline, revoked) || !await documentLock.WaitForQueued(attempt.Deadline, revoked))
+        {
+            return new WriteResult.Overloaded();
+        }
+
+        WriteResult result;
+        do
+        {
+            var (changes, known) = await Prepare(attempt, write.Compute, reserve);
+            result = known ?? await Write(attempt, changes);
+        }
+        while (ShouldRepeat(result, attempt));
+        return result;
+    }
+
+    /// <summary>
+    /// Like <see cref="ComputeAndWrite"/>, but concurrent patches of a document share a commit. If the first try is stale, the patch waits
+    /// for those before it. So one failure costs each patch that was computed from it only one more entry.
+    /// </summary>
+    public async ValueTask<WriteResult> Patch(WriteAttempt attempt, DocumentPatch patch, MemoryReserver reserve)
+    {
+        var result = CanWrite ? await PatchAfterQueued(attempt, patch, reserve) : new WriteResult.NotLeader();
+        return ShouldRepeat(result, attempt) ? await ComputeAndWrite(attempt, patch, reserve) : result;
+    }
+
+    private static bool ShouldRepeat(WriteResult result, WriteAttempt attempt) =>
+        result is WriteResult.Applied { Outcome: Outcome.Stale } && !attempt.Deadline.IsOver;
+
+    /// <summary>Computes a patch from the last queued one, if there is one, and holds the lock only until the patch is queued.</summary>
+    private async ValueTask<WriteResult> PatchAfterQueued(WriteAttempt attempt, DocumentPatch patch, MemoryReserver reserve)
+    {
+        using var documentLock = new DocumentLock(locks, patch.Locks);
         if (!await documentLock.Take(attempt.Deadline, attempt.Caller.Revoked))
         {
             return new WriteResult.Overloaded();
         }
 
+        var basis = documentLock.LastQueued is { } last && patch.CanFollow(last.Put) ? last : null;
+        if (basis is null && !await documentLock.WaitForQueued(attempt.Deadline, attempt.Caller.Revoked))
+        {
+            return new WriteResult.Overloaded();
+        }
+
+        var (changes, known) = await Prepare(attempt, () => basis is null ? patch.Compute() : patch.ComputeAfter(basis.Put), reserve);
+        if (known is not null)
+        {
+            return known;
+        }
+
+        var (write, refusal) = node.Queue(CommandOf(attempt, changes), attempt.Acks, attempt.Deadline.Remaining, basis?.Write);
+        if (write is null)
+        {
+            return refusal!;
+        }
+
+        // A repeated request changes nothing, so all patches that were computed from it would be stale.
+        var isRepeated = attempt.Key is { } key && node.Knows(key);
+        documentLock.PassOn(changes is [Change.Put put] && !isRepeated ? new QueuedPut(put, write) : null);
+        return await write.Answer;
+    }
+
+    /// <summary>Computes changes, and reserves memory for them. Returns a result instead if nothing is to be proposed.</summary>
+    private async ValueTask<Computation> Prepare(WriteAttempt attempt, Func<ValueTask<Computation>> compute, MemoryReserver reserve)
+    {
         try
         {
-            WriteResult result;
-            do
+            var computed = await compute();
+            if (computed.Result is not null)
             {
-                var (changes, known) = await write.Compute();
-                if (known is not null)
-                {
-                    return known;
-                }
-
-                if (attempt.Deadline.IsOver)
-                {
-                    return new WriteResult.TooSlow();
-                }
-
-                if (!reserve(changes.OfType<Change.Put>().Sum(put => put.Body.Length)))
-                {
-                    return new WriteResult.Overloaded();
-                }
-
-                result = await Write(attempt, changes);
+                return computed;
             }
-            while (result is WriteResult.Applied { Outcome: Outcome.Stale } && !attempt.Deadline.IsOver);
-            return result;
+
+            if (attempt.Deadline.IsOver)
+            {
+                return Computation.Of(new WriteResult.TooSlow());
+            }
+
+            var bytes = computed.Changes.OfType<Change.Put>().Sum(put => put.Body.Length);
+            return reserve(bytes) ? computed : Computation.Of(new WriteResult.Overloaded());
         }
         catch (DamagedStateException e)
         {
             node.ReportDamage(e.Message);
-            return new WriteResult.NotLeader();
+            return Computation.Of(new WriteResult.NotLeader());
         }
         catch (PatchBudgetException)
         {
-            return new WriteResult.TooMuchWork();
+            return Computation.Of(new WriteResult.TooMuchWork());
         }
         catch (HistoryGoneException e)
         {
-            return new WriteResult.HistoryGone(e.First);
+            return Computation.Of(new WriteResult.HistoryGone(e.First));
         }
+    }
+
+    private Command CommandOf(WriteAttempt attempt, IReadOnlyList<Change> changes)
+    {
+        var command = new Command(attempt.Key, changes);
+        var author = attempt.Caller.Author;
+        var isPlain = author is null && attempt.Kind == CommandKind.Plain;
+        if (isPlain || node.Status.View.Level < ClusterLevel.Authors)
+        {
+            return command;
+        }
+
+        return command with { Kind = attempt.Kind, Author = author is null ? default : Encoding.UTF8.GetBytes(author) };
     }
 }

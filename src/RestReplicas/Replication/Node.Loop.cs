@@ -204,8 +204,10 @@ public sealed partial class Node
         }
 
         RecordTracedPositions(batch);
+        var next = new Position(View.Term, View.Last.Index + 1);
+        var namesPositions = PendingWrite.ResolveBases(batch, next);
         var proposal = new Propose([.. batch.Select(write => write.Payload)], ToAll: batch.Exists(write => write.Acks == Acks.All));
-        var answer = Step(proposal);
+        var answer = Step(namesPositions ? proposal with { OnlyAt = next } : proposal);
         if (answer is Proposed(var first, _))
         {
             _writes.Proposed(batch, first);

@@ -133,9 +133,17 @@ public sealed partial class Node : IHostedService, IDisposable
     /// </summary>
     public ValueTask<WriteResult> Write(Command command, Acks acks, TimeSpan timeout, CancellationToken cancellationToken)
     {
+        var (write, refusal) = Queue(command, acks, timeout, earlier: null);
+        return write is null ? new(refusal!) : new(write.Answer.WaitAsync(cancellationToken));
+    }
+
+    /// <summary>Like <see cref="Write"/>, but returns the queued write, or else the reason why nothing was queued.</summary>
+    /// <param name="earlier">The write from whose document the command was computed (<see cref="WriteBasis"/>); null if none.</param>
+    internal (PendingWrite? Write, WriteResult? Refusal) Queue(Command command, Acks acks, TimeSpan timeout, PendingWrite? earlier)
+    {
         if (Refuse(command) is { } refusal)
         {
-            return new(refusal);
+            return (null, refusal);
         }
 
         if (command.Key is { Hash.IsRelays: true } key && Status.View is { } view && view.Ahead >= MaxAhead)
@@ -143,7 +151,7 @@ public sealed partial class Node : IHostedService, IDisposable
             if (!view.Serving)
             {
                 // A leader knows the stored keys only once it serves. The relay repeats the request then.
-                return new(new WriteResult.NotLeader());
+                return (null, new WriteResult.NotLeader());
             }
 
             if (OnlySeemsOld(key, view))
@@ -152,20 +160,17 @@ public sealed partial class Node : IHostedService, IDisposable
             }
         }
 
-        var payload = CommandCodec.Encode(command, Volatile.Read(ref _store)?.HashesKeys == true);
+        var hashesKey = Volatile.Read(ref _store)?.HashesKeys == true;
+        var basis = earlier is null ? null : new WriteBasis(earlier, command, hashesKey);
+        var payload = basis?.EncodeStale() ?? CommandCodec.Encode(command, hashesKey);
         if (payload.Length > _options.MaxEntryBytes)
         {
-            return new(new WriteResult.TooLarge(payload.Length, _options.MaxEntryBytes));
+            return (null, new WriteResult.TooLarge(payload.Length, _options.MaxEntryBytes));
         }
 
         // Step 2: queued. From here on the loop always completes the write.
-        var write = new PendingWrite(payload, acks, NodeClock.Elapsed + timeout);
-        if (!Post(write))
-        {
-            return new(new WriteResult.NotLeader());
-        }
-
-        return new(write.Answer.WaitAsync(cancellationToken));
+        var write = new PendingWrite(payload, acks, NodeClock.Elapsed + timeout) { Basis = basis };
+        return Post(write) ? (write, null) : (null, new WriteResult.NotLeader());
     }
 
     /// <summary>Whether a relay's key must count as a client's: it is new, but seems old because the cluster's time is ahead.</summary>

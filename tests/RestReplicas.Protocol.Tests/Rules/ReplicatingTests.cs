@@ -17,6 +17,16 @@ public sealed class ReplicatingTests : BenchTest
     }
 
     [Fact]
+    public void Commands_that_need_a_position_are_appended_there_or_not_at_all()
+    {
+        var last = Bench.View.Last;
+        var proposal = new Propose([new byte[1]], OnlyAt: last with { Index = last.Index + 1 });
+        Assert.Contains(Bench.Step(proposal), effect => effect is Proposed);
+        Assert.Contains(Bench.Step(proposal), effect => effect is NotProposed);
+        Assert.Equal(proposal.OnlyAt, Bench.View.Last);
+    }
+
+    [Fact]
     public void Two_followers_are_a_majority_without_the_leaders_own_copy_but_it_is_applied_only_from_disk()
     {
         Bench.Propose();

@@ -28,6 +28,7 @@ internal sealed record SmallDocument(IReadOnlyList<(string Name, string Raw)> Me
     {
         (Kind.Merge, 0) => $$"""{"n":{{Number(value)}},"m":{{value}}}""",
         (Kind.Merge, _) => """{"g":null}""",
+        (_, 0) when IsIncrement(value) => $$"""[{"op":"increment","path":"/n","value":{{Amount(value)}}},{"op":"increment","path":"/c","value":1}]""",
         (_, 0) => $$"""[{"op":"replace","path":"/n","value":{{Number(value)}}}]""",
         _ => """[{"op":"add","path":"/g","value":7.0},{"op":"test","path":"/n","value":1}]""",
     };
@@ -37,6 +38,7 @@ internal sealed record SmallDocument(IReadOnlyList<(string Name, string Raw)> Me
     {
         (Kind.Merge, 0) => With("n", Number(value)).With("m", $"{value}"),
         (Kind.Merge, _) => new([.. Members.Where(member => member.Name != "g")]),
+        (_, 0) when IsIncrement(value) => Plus("n", Amount(value)).Plus("c", "1"),
         (_, 0) => With("n", Number(value)),
         _ => N == 1 ? With("g", "7.0") : null,
     };
@@ -51,6 +53,18 @@ internal sealed record SmallDocument(IReadOnlyList<(string Name, string Raw)> Me
     private SmallDocument With(string name, string raw) => Members.Any(member => member.Name == name)
         ? new([.. Members.Select(member => member.Name == name ? (name, raw) : member)])
         : new([.. Members, (name, raw)]);
+
+    private SmallDocument Plus(string name, string amount)
+    {
+        var before = Members.FirstOrDefault(member => member.Name == name).Raw ?? "0";
+        var sum = decimal.Parse(before, NumberStyles.Float, CultureInfo.InvariantCulture) + decimal.Parse(amount, CultureInfo.InvariantCulture);
+        return With(name, sum.ToString(CultureInfo.InvariantCulture));
+    }
+
+    /// <summary>An earlier release that founds the cluster may not know the operation.</summary>
+    private static bool IsIncrement(int value) => value % 4 == 0 && Environment.GetEnvironmentVariable("RESTREPLICAS_EARLIER") is not { Length: > 0 };
+
+    private static string Amount(int value) => value % 8 == 0 ? "-1" : "0.50";
 
     private static string Number(int value) => Numbers[value % Numbers.Length];
 }

@@ -70,9 +70,16 @@ internal sealed class WriteAnswer(Answer answer, Decided decided, Wanted wanted,
                 result.TryGetProperty("document", out var document) ? document.GetRawText() : null)));
     }
 
-    /// <summary>What a patch made is known as long as it is there.</summary>
+    /// <summary>What a patch made is known as long as it is there, or the log has it.</summary>
     private bool IsShown(Made made) => wanted == Wanted.Representation
-        && (!isReplayed || made.Kind is Kind.Put or Kind.Post || model.Find(made.At)?.Version == decided.Position);
+        && (!isReplayed || made.Kind is Kind.Put or Kind.Post || model.Find(made.At)?.Version == decided.Position || IsInLog(made));
+
+    /// <summary>Only the answer tells whether the log was trimmed.</summary>
+    private bool IsInLog(Made made) =>
+        !model.IsErased(new(made.At, "replaced", new(decided.Position, made.Left!, Expiry: null)))
+        && (answer.Json.TryGetProperty("results", out var results)
+            ? results[decided.Made.ToList().IndexOf(made)].TryGetProperty("document", out _)
+            : answer["Preference-Applied"] is not null);
 
     private string? Applied(bool isWhole) => wanted switch
     {

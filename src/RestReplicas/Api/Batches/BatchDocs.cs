@@ -87,7 +87,7 @@ public sealed record BatchToRun(IReadOnlyList<BatchToRunOperation> Operations);
 /// <param name="Op">put, post, patch, delete or check.</param>
 /// <param name="Id">The document's id. Not for post, which generates one.</param>
 /// <param name="Document">For put and post: a JSON object, stored byte for byte.</param>
-/// <param name="Patch">For patch: an object is merged (RFC 7396), an array is a JSON Patch (RFC 6902).</param>
+/// <param name="Patch">For patch: an object is merged (RFC 7396), an array is a JSON Patch (RFC 6902), also with increment.</param>
 /// <param name="IfMatch">The version that the document must have, or * for any.</param>
 /// <param name="IfNoneMatch">For put and check: *, if the document must not exist.</param>
 /// <param name="Expires">For put, post and patch: when the document expires, like the parameter of PUT.</param>

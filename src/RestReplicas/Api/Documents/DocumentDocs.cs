@@ -121,7 +121,9 @@ public static class DocumentDocs
         "patchDocument",
         "Change parts of a document",
         "A merge patch (RFC 7396) sets members, and removes those that it sets to null. A JSON Patch (RFC 6902) applies its operations "
-        + "atomically. All other values stay exactly as they were written, including the digits of numbers.")
+        + """atomically. It may also have {"op":"increment","path":"/loans","value":1}, which adds exactly, also decimals; a missing """
+        + "member counts as 0. With Prefer: return=representation, the response has the new number. "
+        + "All other values stay exactly as they were written, including the digits of numbers.")
     {
         Parameters = [Collection, Id, CommittedAcks, .. WriteParameters[1..], Expires, IfMatch, BodyCoding, Actor],
         Bodies =
@@ -133,7 +135,8 @@ public static class DocumentDocs
             new(
                 PatchBodyReader.JsonPatchType,
                 "The operations, which are applied atomically.",
-                """[{"op":"test","path":"/pages","value":300},{"op":"replace","path":"/pages","value":301}]""",
+                """[{"op":"test","path":"/pages","value":300},{"op":"replace","path":"/pages","value":301},"""
+                + """{"op":"increment","path":"/loans","value":1}]""",
                 typeof(IReadOnlyList<object>),
                 limits => limits.Documents.MaxPatchOperations),
         ],
@@ -150,7 +153,8 @@ public static class DocumentDocs
         ],
         Problems =
         [
-            .. WriteProblems, Missing, Problems.InvalidPatch(new("'op' is one of: add, remove, replace, move, copy, test.", 8, "/0/op")),
+            .. WriteProblems, Missing,
+            Problems.InvalidPatch(new("'op' is one of: add, remove, replace, move, copy, test, increment.", 8, "/0/op")),
             Problems.PatchFailed(new(new(7), 48100), new(PatchErrorKind.TestFailed, 0, "/pages")),
             Problems.PatchFailed(new(new(7), 48100), new(PatchErrorKind.TooLarge, 1, "/chapters/-")),
             .. BodyProblems[1..^1],

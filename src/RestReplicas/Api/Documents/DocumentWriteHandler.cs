@@ -115,7 +115,7 @@ public sealed record PatchWriteRequest(DocumentPatch Patch, WriteConditions Cond
     public override bool HasPatches => true;
 
     public override ValueTask<WriteResult> Propose(DocumentWriter writer, WriteAttempt attempt, WriteBudget.Claim claim) =>
-        writer.ComputeAndWrite(attempt, Patch, claim.TryResize);
+        writer.Patch(attempt, Patch, claim.TryResize);
 
     public override WriteAnswer Answer(WriteAnswer result)
     {

@@ -190,9 +190,9 @@ public static partial class Problems
     /// </summary>
     public static Problem PatchFailed(Position current, PatchError error)
     {
-        var (type, status, title) = error.Kind < PatchErrorKind.NotAnObject
-            ? ("patch-conflict", 409, "The document does not match what the patch expects.")
-            : ("patch-unprocessable", 422, "The patched document would not be valid.");
+        var (type, status, title) = error.Kind is PatchErrorKind.NotAnObject or PatchErrorKind.TooLarge or PatchErrorKind.TooDeep
+            ? ("patch-unprocessable", 422, "The patched document would not be valid.")
+            : ("patch-conflict", 409, "The document does not match what the patch expects.");
         var why = error.Kind switch
         {
             PatchErrorKind.TestFailed => "The value at the path differs from the tested one.",
@@ -201,6 +201,9 @@ public static partial class Problems
             PatchErrorKind.OutOfBounds => "The array has no such element.",
             PatchErrorKind.NotAContainer => "The path leads into a value that is neither an object nor an array.",
             PatchErrorKind.WholeDocument => "A patch cannot remove the document. DELETE does.",
+            PatchErrorKind.NotANumber => "Only a number or a missing member can be incremented: 'replace' the value with a number first.",
+            PatchErrorKind.NumberTooLong =>
+                $"The number or the sum has more than {ExactNumber.MaxDigits} digits before or after the point, when written out.",
             PatchErrorKind.NotAnObject => "A document is a JSON object.",
             PatchErrorKind.TooLarge => "The document would exceed Documents:MaxBytes, or the batch Documents:MaxBatchBytes.",
             _ => "The document would have more levels than Documents:MaxDepth allows.",

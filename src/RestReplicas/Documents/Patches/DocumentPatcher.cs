@@ -1,8 +1,10 @@
+using RestReplicas.Storage;
+using RestReplicas.Storage.Log;
 using RestReplicas.Storage.State;
 
 namespace RestReplicas.Documents.Patches;
 
-/// <summary>Applies patches to committed documents.</summary>
+/// <summary>Applies patches to stored documents.</summary>
 public sealed class DocumentPatcher(DocumentReader reader, WorkThreads threads, DocumentOptions limits)
 {
     /// <summary>
@@ -23,15 +25,16 @@ public sealed class DocumentPatcher(DocumentReader reader, WorkThreads threads, 
             return Refuse(put, document.Version, new Refusal.PreconditionFailed());
         }
 
-        var (body, fault) = patch.Apply(document.Body, limits, work);
-        if (fault is not null)
-        {
-            return Refuse(put, document.Version, new Refusal.PatchFailed(fault));
-        }
-
-        var expiry = put.Expiry ?? Expiry.At(document.ExpiresAt);
-        return new Change.Put(put.Collection, put.Id, new Condition.Unchanged(document.Version), body, expiry);
+        return Apply(put with { Expiry = put.Expiry ?? Expiry.At(document.ExpiresAt) }, patch, document.Body, document.Version, work);
     }
+
+    /// <summary>
+    /// Applies the patch to the document of a queued put. The node sets the version that the result requires
+    /// (<see cref="Replication.Pending.PendingWrite.Basis"/>).
+    /// </summary>
+    /// <exception cref="PatchBudgetException">The patch takes too much work.</exception>
+    public Change ApplyAfter(Change.Put queued, Change.Put put, Patch patch, PatchBudget work) =>
+        Apply(put with { Expiry = put.Expiry ?? queued.Expiry }, patch, queued.Body, version: default, work);
 
     /// <summary>Returns the document at that version, or null if it has changed since.</summary>
     public ReadOnlyMemory<byte>? Read(DocumentName name, Position version) =>
@@ -39,9 +42,35 @@ public sealed class DocumentPatcher(DocumentReader reader, WorkThreads threads, 
             ? document.Body
             : default(ReadOnlyMemory<byte>?);
 
+    /// <summary>Returns the documents that an entry wrote, as far as the log still has them, and they were not forgotten.</summary>
+    public IReadOnlyDictionary<DocumentName, ReadOnlyMemory<byte>?> ReadLogged(Position at)
+    {
+        try
+        {
+            // A term begins with an entry of its leader, so the entry before a command has the same term.
+            var page = reader.ReadChanges(since: at with { Index = at.Index - 1 }, most: 1, maxBytes: 1);
+            var changes = page is ChangeLogPage.Held { Changes: [var entry] } && entry.At == at ? entry.Changes : [];
+            return changes.Where(change => !change.Body.IsEmpty)
+                .ToDictionary(change => new DocumentName(change.Collection, change.Id), change => (ReadOnlyMemory<byte>?)change.Body);
+        }
+        catch (Exception e) when (e is DamagedEntryException or DamagedStateException)
+        {
+            // The write has succeeded, so its response is still sent, without the documents.
+            return new Dictionary<DocumentName, ReadOnlyMemory<byte>?>();
+        }
+    }
+
     /// <summary>Computes changes on a dedicated thread, where they delay nobody, with all the work that a request may take.</summary>
     internal Task<IReadOnlyList<Change>> ComputeLarge(Func<PatchBudget, IReadOnlyList<Change>> compute) =>
         threads.Run(() => compute(new PatchBudget(limits.MaxPatchWork)));
+
+    private Change Apply(Change.Put put, Patch patch, ReadOnlyMemory<byte> document, Position version, PatchBudget work)
+    {
+        var (body, fault) = patch.Apply(document, limits, work);
+        return fault is null
+            ? put with { Condition = new Condition.Unchanged(version), Body = body }
+            : Refuse(put, version, new Refusal.PatchFailed(fault));
+    }
 
     private static Change.Check Refuse(Change.Put put, Position? seen, Refusal refusal) =>
         new(put.Collection, put.Id, new Condition.Unchanged(seen), refusal);

@@ -10,10 +10,13 @@ public enum PatchVerb
     Move,
     Copy,
     Test,
+
+    /// <summary>Adds to a number. It is not in RFC 6902.</summary>
+    Increment,
 }
 
 /// <param name="From">The source, for <c>move</c> and <c>copy</c>.</param>
-/// <param name="Value">The value, for <c>add</c>, <c>replace</c> and <c>test</c>.</param>
+/// <param name="Value">The value, for <c>add</c>, <c>replace</c>, <c>test</c> and <c>increment</c>.</param>
 public sealed record PatchOperation(PatchVerb Verb, JsonPointer Path, JsonPointer? From, RawJsonValue? Value);
 
 /// <summary>Parses a JSON Patch (RFC 6902): operations that are applied in order, all or none.</summary>
@@ -27,6 +30,7 @@ public static class JsonPatch
         ["move"] = PatchVerb.Move,
         ["copy"] = PatchVerb.Copy,
         ["test"] = PatchVerb.Test,
+        ["increment"] = PatchVerb.Increment,
     };
 
     /// <summary>Returns the operations, or the error and the value that caused it.</summary>
@@ -76,6 +80,11 @@ public static class JsonPatch
             return Fault(NoPointer("path"), operation["path"] ?? operation, at + "/path");
         }
 
+        if (verb == PatchVerb.Increment)
+        {
+            return ReadIncrement(operation, path, at);
+        }
+
         var from = verb is PatchVerb.Move or PatchVerb.Copy ? ReadPointer(operation["from"]) : null;
         if (from is null && verb is PatchVerb.Move or PatchVerb.Copy)
         {
@@ -91,6 +100,23 @@ public static class JsonPatch
         return value is null && verb is PatchVerb.Add or PatchVerb.Replace or PatchVerb.Test
             ? Fault($"'{op.GetString()}' needs a 'value', which may be null.", operation, at)
             : (new(verb, path, from, value), null);
+    }
+
+    private static (PatchOperation?, ValidationError?) ReadIncrement(RawJsonValue operation, JsonPointer path, string at)
+    {
+        if (operation["value"] is not { Kind: JsonValueKind.Number } amount)
+        {
+            const string NeedsNumber = "'increment' needs a 'value' that is a number, without quotes: 1, or -0.5 to subtract.";
+            return Fault(NeedsNumber, operation["value"] ?? operation, at + "/value");
+        }
+
+        if (ExactNumber.Parse(amount.Text.Span) is null)
+        {
+            var tooLong = $"'increment' takes numbers of up to {ExactNumber.MaxDigits} digits before and after the point, when written out.";
+            return Fault(tooLong, amount, at + "/value");
+        }
+
+        return (new(PatchVerb.Increment, path, From: null, amount), null);
     }
 
     private static JsonPointer? ReadPointer(RawJsonValue? value) =>

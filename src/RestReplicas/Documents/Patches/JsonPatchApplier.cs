@@ -8,6 +8,11 @@ namespace RestReplicas.Documents.Patches;
 /// <param name="maxDepth">The maximum number of levels. It must be small enough for recursion.</param>
 public sealed class JsonPatchApplier(long maxBytes, int maxDepth, PatchBudget work)
 {
+    /// <summary>The cost of a digit of a sum: as much as parsing this number of bytes.</summary>
+    private const long BytesPerDigit = 4;
+
+    private static readonly RawJsonValue Zero = RawJsonValue.Parse("0"u8.ToArray());
+
     private PatchErrorKind _fault;
     private string _pointer = "";
 
@@ -62,9 +67,36 @@ public sealed class JsonPatchApplier(long maxBytes, int maxDepth, PatchBudget wo
                 return Put(without, path, PatchVerb.Add, moved);
             case PatchVerb.Remove:
                 return Edit(document, path.Tokens, PatchVerb.Remove, null);
+            case PatchVerb.Increment:
+                return Increment(document, path, operation.Value!);
             default:
                 return Put(document, path, operation.Verb, operation.Value!);
         }
+    }
+
+    /// <summary>A missing member counts as 0. The object that gets it must exist, as for <c>add</c>.</summary>
+    private RawJsonValue? Increment(RawJsonValue document, JsonPointer path, RawJsonValue amount)
+    {
+        var found = Find(document, path);
+        if (found is null && _fault != PatchErrorKind.NoSuchMember)
+        {
+            return null;
+        }
+
+        if (found is { Kind: not JsonValueKind.Number })
+        {
+            return Fail<RawJsonValue>(PatchErrorKind.NotANumber);
+        }
+
+        var number = found ?? Zero;
+        if (ExactNumber.Parse(number.Text.Span)?.Plus(ExactNumber.Parse(amount.Text.Span)!.Value) is not { } sum)
+        {
+            return Fail<RawJsonValue>(PatchErrorKind.NumberTooLong);
+        }
+
+        var text = Encoding.ASCII.GetBytes(sum.ToString());
+        work.Read(number.Size + amount.Size + (BytesPerDigit * text.Length));
+        return Put(document, path, found is null ? PatchVerb.Add : PatchVerb.Replace, RawJsonValue.Parse(text));
     }
 
     private RawJsonValue? Put(RawJsonValue document, JsonPointer path, PatchVerb verb, RawJsonValue value)

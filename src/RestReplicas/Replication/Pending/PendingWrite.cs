@@ -5,7 +5,10 @@ namespace RestReplicas.Replication.Pending;
 /// <summary>A client's write, from the queue to its result.</summary>
 internal sealed class PendingWrite(ReadOnlyMemory<byte> payload, Acks acks, TimeSpan deadline) : PendingRequest<WriteResult>(deadline)
 {
-    public ReadOnlyMemory<byte> Payload => payload;
+    public ReadOnlyMemory<byte> Payload { get; private set; } = payload;
+
+    /// <summary>Null unless the command was computed from an earlier write, and is not proposed yet.</summary>
+    public WriteBasis? Basis { get; set; }
 
     public Acks Acks => acks;
 
@@ -17,4 +20,24 @@ internal sealed class PendingWrite(ReadOnlyMemory<byte> payload, Acks acks, Time
 
     /// <summary>Null until the write is applied.</summary>
     public Outcome? Outcome { get; set; }
+
+    /// <summary>
+    /// Encodes the writes of a batch that have a <see cref="Basis"/>. Returns whether there are any: the batch must then be appended at
+    /// that position, or not at all.
+    /// </summary>
+    public static bool ResolveBases(List<PendingWrite> batch, Position first)
+    {
+        var hasBases = false;
+        for (var i = 0; i < batch.Count; i++)
+        {
+            if (batch[i].Basis is { } basis)
+            {
+                batch[i].Payload = basis.EncodeIn(batch, i, first);
+                batch[i].Basis = null; // otherwise the last write would keep all earlier ones in memory
+                hasBases = true;
+            }
+        }
+
+        return hasBases;
+    }
 }

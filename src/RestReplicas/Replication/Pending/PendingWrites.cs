@@ -331,6 +331,7 @@ internal sealed class PendingWrites(NodeName self, DiskId disk, WriteInbox inbox
         if (!write.IsSettled)
         {
             write.Result = result;
+            write.Basis = null;
             if (write.Position is not null)
             {
                 ProposedCount--;

@@ -16,6 +16,14 @@ public class PatchProperties
     private static readonly Gen<string> Scalars = Gen.Elements(
         "0", "-0", "1", "1.0", "1e400", "12e-1", "null", "true", "false", "\"\"", "\"\\u00e9\\n\"", "123456789012345678901234567890");
 
+    /// <summary>Numbers whose sums fit in a decimal.</summary>
+    private static readonly Gen<string> Numbers =
+        from sign in Gen.Elements("", "-")
+        from whole in Gen.Elements("0", "1", "9", "10", "999999999")
+        from fraction in Gen.Elements("", ".0", ".1", ".25", ".90", ".000001")
+        from exponent in Gen.Elements("", "", "e0", "e1", "E+5", "e-1", "E-05")
+        select sign + whole + fraction + exponent;
+
     private static readonly Gen<string> Pointers = Gen.OneOf(
         from tokens in Gen.ListOf(Names, 3)
         select string.Concat(tokens.Select(t => "/" + t.Replace("~", "~0", StringComparison.Ordinal).Replace("/", "~1", StringComparison.Ordinal))),
@@ -23,7 +31,7 @@ public class PatchProperties
         select string.Concat(tokens.Select(t => "/" + t)));
 
     private static readonly Gen<string> Operations =
-        from verb in Gen.Elements("add", "remove", "replace", "move", "copy", "test")
+        from verb in Gen.Elements("add", "remove", "replace", "move", "copy", "test", "increment")
         from path in Pointers
         from origin in Pointers
         from value in Values(2)
@@ -79,6 +87,14 @@ public class PatchProperties
         var (operations, _) = JsonPatch.Read(
             Parse($$"""[{"op":"add","path":{{Quote(pointer)}},"value":{{document}}},{"op":"test","path":{{Quote(pointer)}},"value":{{document}}}]"""), "", most: 2);
         return new JsonPatchApplier(1 << 20, 64, Patched.Limitless).Apply(Parse(document), operations).Fault is null;
+    });
+
+    [Fact]
+    public void An_increment_adds_as_decimals_do() => Check(Numbers, Numbers, (number, amount) =>
+    {
+        var sum = decimal.Parse(number, NumberStyles.Float, CultureInfo.InvariantCulture) + decimal.Parse(amount, NumberStyles.Float, CultureInfo.InvariantCulture);
+        var patched = Patched.Apply($$"""{"n":{{number}}}""", $$"""[{"op":"increment","path":"/n","value":{{amount}}}]""").Result;
+        return JsonElement.Parse(patched!).GetProperty("n").GetDecimal() == sum;
     });
 
     [Fact]

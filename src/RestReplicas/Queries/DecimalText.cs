@@ -1,0 +1,15 @@
+using System.Numerics;
+
+namespace RestReplicas.Queries;
+
+/// <summary>Writes decimal numbers of any size as JSON, without an exponent.</summary>
+internal static class DecimalText
+{
+    /// <param name="scale">How many of the digits follow the point.</param>
+    public static string Of(BigInteger digits, int scale)
+    {
+        var text = BigInteger.Abs(digits).ToString(CultureInfo.InvariantCulture).PadLeft(scale + 1, '0');
+        var sign = digits.Sign < 0 ? "-" : "";
+        return scale == 0 ? sign + text : $"{sign}{text[..^scale]}.{text[^scale..]}";
+    }
+}

@@ -1,0 +1,59 @@
+using RestReplicas.Replication.Pending;
+
+namespace RestReplicas.Tests.Replication.Pending;
+
+public class WriteBasisTests
+{
+    private static readonly Position First = new(new(3), 10);
+    private static readonly Position Logged = new(new(3), 7);
+    private static readonly Position NoVersion = new(new(long.MaxValue), long.MaxValue);
+
+    private readonly PendingWrite _earlier = Unrelated();
+
+    [Fact]
+    public void A_write_requires_the_position_that_its_basis_gets_in_the_same_batch()
+    {
+        var second = After(_earlier);
+        var third = After(second);
+        Assert.True(PendingWrite.ResolveBases([Unrelated(), _earlier, Unrelated(), second, third], First));
+        Assert.Equal((First with { Index = 11 }, First with { Index = 13 }), (RequiredBy(second), RequiredBy(third)));
+        Assert.False(PendingWrite.ResolveBases([Unrelated(), second, third], First));
+    }
+
+    [Fact]
+    public void A_write_requires_the_position_that_its_basis_has_in_the_log()
+    {
+        _earlier.Position = Logged;
+        Assert.Equal(Logged, Resolve());
+        _earlier.Result = new WriteResult.Applied(Logged, new Outcome.Done([], []), Acks: 2, Voters: 3);
+        Assert.Equal(Logged, Resolve());
+    }
+
+    [Fact]
+    public void A_write_is_stale_if_its_basis_has_failed()
+    {
+        _earlier.Result = new WriteResult.TooSlow();
+        Assert.Equal(NoVersion, Resolve());
+        _earlier.Position = Logged;
+        _earlier.Result = new WriteResult.StorageFull();
+        Assert.Equal(NoVersion, Resolve());
+    }
+
+    private static PendingWrite Unrelated() => new(new byte[1], Acks.Majority, TimeSpan.MaxValue);
+
+    private static PendingWrite After(PendingWrite earlier)
+    {
+        var basis = new WriteBasis(earlier, WebNode.Put("x", "{}"), hashesKey: false);
+        return new(basis.EncodeStale(), Acks.Majority, TimeSpan.MaxValue) { Basis = basis };
+    }
+
+    private static Position RequiredBy(PendingWrite write) =>
+        Assert.IsType<Condition.Unchanged>(CommandCodec.Decode(write.Payload).Changes[0].Condition).Version!.Value;
+
+    private Position Resolve()
+    {
+        var write = After(_earlier);
+        PendingWrite.ResolveBases([write], First);
+        return RequiredBy(write);
+    }
+}
