@@ -2,11 +2,14 @@ using System.Numerics;
 
 namespace RestReplicas.Queries;
 
-/// <summary>The exact sum, the minimum and the maximum of numbers.</summary>
+/// <summary>The exact sum, the average, the minimum and the maximum of numbers.</summary>
 public sealed class NumberTotals
 {
     /// <summary>A number with this many characters, including point and sign, always fits in a <see cref="decimal"/> exactly.</summary>
     private const int MaxDigits = 28;
+
+    /// <summary>An average has up to this many decimal places more than the numbers.</summary>
+    private const int AveragePlaces = 16;
 
     private BigInteger _digits;
     private int _scale;
@@ -19,13 +22,16 @@ public sealed class NumberTotals
     public decimal Greatest { get; private set; } = decimal.MinValue;
 
     /// <summary>The sum as JSON, with as many decimal places as the numbers have.</summary>
-    public string Sum
+    public string Sum => DecimalText.Of(_digits, _scale);
+
+    /// <summary>The mean as JSON, rounded half away from zero, without zeros at its end. <see cref="Count"/> must not be 0.</summary>
+    public string Average
     {
         get
         {
-            var digits = BigInteger.Abs(_digits).ToString(CultureInfo.InvariantCulture).PadLeft(_scale + 1, '0');
-            var sign = _digits.Sign < 0 ? "-" : "";
-            return _scale == 0 ? sign + digits : $"{sign}{digits[..^_scale]}.{digits[^_scale..]}";
+            var doubled = 2 * _digits * BigInteger.Pow(10, AveragePlaces);
+            var rounded = (doubled + (_digits.Sign * Count)) / (2 * Count);
+            return DecimalText.Of(rounded, _scale + AveragePlaces).TrimEnd('0').TrimEnd('.');
         }
     }
 

@@ -87,6 +87,9 @@ public sealed class SummaryGroup(IReadOnlyList<byte[]> keys, IReadOnlyList<JsonE
 /// </param>
 public sealed record GroupPath(MemberPath Path, int? TimeLength)
 {
+    /// <summary>The zone whose years, months or days group the times that have an offset; null to group all by their text.</summary>
+    public TimeZoneInfo? Zone { get; init; }
+
     /// <summary>
     /// The key of the document's group. Documents whose value is missing, an array or an object are in the group of null; with
     /// <see cref="TimeLength"/>, also those whose value is not a time.
@@ -101,6 +104,7 @@ public sealed record GroupPath(MemberPath Path, int? TimeLength)
 
         if (TimeLength is { } length)
         {
+            key = Zone is null ? key : ZonedTime.DayOf(key, Zone);
             return IsTime(ValueKey.TextOf(key), length) ? key[..(1 + length)] : [(byte)ValueKey.Kind.Null];
         }
 

@@ -27,9 +27,21 @@ internal readonly partial record struct TimePeriod(long From, long End)
     public static TimePeriod? Parse(string text) => ParseUnixTime(text) ?? ParseDate(text);
 
     /// <summary>Parses a text that begins with a year. A time without an offset is UTC.</summary>
-    public static TimePeriod? ParseDate(string text)
+    public static TimePeriod? ParseDate(string text) => Of(Date().Match(text));
+
+    /// <summary>
+    /// Parses a time in a document; null unless it has seconds and an offset. <c>2026-12-22 10:00-11:00</c> is a range, and only in a URL
+    /// does a space stand for a +.
+    /// </summary>
+    public static TimePeriod? ParseWithOffset(string text)
     {
         var match = Date().Match(text);
+        var hasOffset = match.Groups["utc"].Success || match.Groups["sign"].ValueSpan is "+" or "-";
+        return hasOffset && match.Groups["second"].Success ? Of(match) : null;
+    }
+
+    private static TimePeriod? Of(Match match)
+    {
         var year = Number(match, "year") ?? 0;
         var month = Number(match, "month");
         var day = Number(match, "day");
@@ -128,7 +140,7 @@ internal readonly partial record struct TimePeriod(long From, long End)
             [Tt\ ] (?<hour>[0-9]{2}) : (?<minute>[0-9]{2}) (: (?<second>[0-9]{2}) ([.,] (?<fraction>[0-9]*))?)?
             (
                 (
-                    [Zz] | \ UTC
+                    (?<utc>[Zz] | \ UTC)
                     | \ ? (?<sign>[-+\ ]) (?<offsetHours>[0-9]{2} | [0-9](?=:)) (:? (?<offsetMinutes>[0-9]{2}))?
                       (\ [A-Z]{3,5} | \ [-+\ ][0-9]{2,4})?                     # Go's name of the zone
                 )

@@ -10,7 +10,8 @@ public static class SummaryDocs
     public static readonly RouteDocs Get = new(
         "getSummary",
         "Sums over documents",
-        "Counts the matching documents by group, with sums, minima and maxima of their numbers. Decimals are added exactly. "
+        "Counts the matching documents by group, with sums, averages, minima and maxima of their numbers. "
+        + "Decimals are added exactly. "
         + "If there are more documents than a page may read, continue with 'next', and combine the results of all pages by group.")
     {
         Parameters =
@@ -21,9 +22,21 @@ public static class SummaryDocs
                 "query",
                 "Up to 3 paths to group by; by default there is one group. Times can be grouped by the year, month or day in their text.",
                 "date[month],status"),
+            new(
+                ".zone",
+                "query",
+                "The time zone whose years, months or days group the times that have an offset: a name from the tz database. "
+                + "Times without an offset are grouped by their text. Filters do not use the zone.",
+                "Europe/Berlin"),
             new("sum", "query", "Up to 8 paths of numbers to add up.", "price"),
             new("min", "query", "Up to 8 paths of numbers. The minimum of each is returned.", "price"),
             new("max", "query", "Up to 8 paths of numbers. The maximum of each is returned.", "price"),
+            new(
+                ".avg",
+                "query",
+                "Up to 8 paths of numbers. The average of each is returned in 'avg', and its sum in 'sum'. If the documents take several "
+                + "pages, no page has 'avg': add up the pages, and divide 'sum' by 'count' minus 'skipped'.",
+                "price"),
             new("cursor", "query", "'next' of the previous page. The other parameters must be the same.", "MS9ib29rcy9lZGRh")
             {
                 Length = (1, 4096),
@@ -36,9 +49,10 @@ public static class SummaryDocs
             new(
                 200,
                 "The groups, in the order of their values. Missing members, null, arrays and objects form the group null. "
-                + "'skipped' counts the documents that have no number at a path, or a number of more than 28 digits.",
+                + "'skipped' counts the documents that have no number at a path, or a number of more than 28 digits. "
+                + "'hint' may say why there are no groups or numbers.",
                 """{"items":[{"by":{"date":"2026-12","status":"paid"},"count":312,"sum":{"price":34320.50},"max":{"price":149}"""
-                + ""","skipped":{"price":2}}],"next":null}""",
+                + ""","avg":{"price":110.711290322580645161},"skipped":{"price":2}}],"next":null}""",
                 typeof(SummaryBody)),
         ],
         Headers = [ListDocs.Cost with { On = [200, 429] }, AtHeader with { On = [200] }],

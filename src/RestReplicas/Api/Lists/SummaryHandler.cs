@@ -7,7 +7,7 @@ using RestReplicas.Storage.State;
 
 namespace RestReplicas.Api.Lists;
 
-/// <summary>Counts the documents of each group, and returns the sums, minima and maxima of their numbers.</summary>
+/// <summary>Counts the documents of each group, and returns the sums, averages, minima and maxima of their numbers.</summary>
 public sealed class SummaryHandler(
     ReadCoordinator coordinator,
     ListThreadPool threadPool,
@@ -29,7 +29,7 @@ public sealed class SummaryHandler(
         var at = query.Moment(".at");
         var request = SummaryRequest.Read(query, collection, limits, at);
         return query.Finish() is { } problem
-            ? Task.FromResult<IResult>(ForeignParameters.AddTo(problem))
+            ? Task.FromResult<IResult>(SummaryHints.AddTo(problem))
             : coordinator.Serve(context, requirements.With(at), () => Read(request!, context));
     }
 
@@ -47,7 +47,8 @@ public sealed class SummaryHandler(
                 return (applied, tooLarge);
             }
 
-            var body = new SummaryBody([.. page.Summary.Groups.Select(request.ToBody)], next);
+            var items = page.Summary.Groups.Select(group => request.ToBody(group, request.IsWhole(page)));
+            var body = new SummaryBody([.. items], next, SummaryHints.Of(request, page, reader, context));
             return (applied, (IResult)TypedResults.Json(body, Readable));
         });
         return full is null ? read : (default, full);
@@ -59,14 +60,17 @@ public sealed class SummaryHandler(
 /// <param name="Next">
 /// The <c>cursor</c> for the remaining documents; null if none remain. The same groups may come again: add them up.
 /// </param>
-public sealed record SummaryBody(IReadOnlyList<SummaryItem> Items, string? Next);
+/// <param name="Hint">Why a result may not be the expected one. It is text for people, and may change.</param>
+public sealed record SummaryBody(
+    IReadOnlyList<SummaryItem> Items, string? Next, [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Hint);
 
 /// <summary>Documents with the same values.</summary>
 /// <param name="By">The values, by the paths that <c>group</c> names.</param>
 /// <param name="Count">The number of documents.</param>
-/// <param name="Sum">The exact sums, by path.</param>
+/// <param name="Sum">The exact sums, by the paths that <c>sum</c> and <c>.avg</c> name.</param>
 /// <param name="Min">The least numbers, by path; none if there is no number.</param>
 /// <param name="Max">The greatest numbers, by path; none if there is no number.</param>
+/// <param name="Avg">The averages, by path; none if there is no number, or if the documents take several pages.</param>
 /// <param name="Skipped">The number of documents without a number at the path, or with one of more than 28 digits, by path.</param>
 public sealed record SummaryItem(
     IReadOnlyDictionary<string, JsonElement> By,
@@ -74,4 +78,5 @@ public sealed record SummaryItem(
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] IReadOnlyDictionary<string, JsonElement>? Sum,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] IReadOnlyDictionary<string, decimal>? Min,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] IReadOnlyDictionary<string, decimal>? Max,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] IReadOnlyDictionary<string, JsonElement>? Avg,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] IReadOnlyDictionary<string, long>? Skipped);

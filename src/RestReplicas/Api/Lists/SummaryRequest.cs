@@ -1,4 +1,5 @@
 using RestReplicas.Api.Http;
+using RestReplicas.Storage.Lists;
 
 namespace RestReplicas.Api.Lists;
 
@@ -9,13 +10,15 @@ public sealed partial record SummaryRequest(
     IReadOnlyList<GroupPath> Groups,
     IReadOnlyList<MemberPath> Sums,
     IReadOnlyList<MemberPath> Minima,
-    IReadOnlyList<MemberPath> Maxima)
+    IReadOnlyList<MemberPath> Maxima,
+    IReadOnlyList<MemberPath> Averages)
 {
     public const int MaxGroupPaths = 3;
 
     public const int MaxPaths = 8;
 
-    private readonly IReadOnlyList<MemberPath> _numbers = [.. Sums.Concat(Minima).Concat(Maxima).Distinct()];
+    /// <summary>The paths of all numbers, in the order of <see cref="SummaryGroup.Numbers"/>.</summary>
+    public IReadOnlyList<MemberPath> Numbers { get; } = [.. Sums.Concat(Minima).Concat(Maxima).Concat(Averages).Distinct()];
 
     /// <summary>Parses the parameters. Returns null after an error, which is recorded in <paramref name="query"/>.</summary>
     public static SummaryRequest? Read(QueryStringReader query, string collection, DocumentOptions limits, PastBound? at)
@@ -30,30 +33,67 @@ public sealed partial record SummaryRequest(
             }
         }
 
-        var groups = ReadGroups(query, query.Text("group"));
-        var numbers = (string[])["sum", "min", "max"];
-        var paths = numbers.Select(name => ReadNumbers(query, name, query.Text(name))).ToList();
-        var shared = numbers.Prepend("group").Select(name => query.Text(name) ?? "");
-        return ListRequest.Read(query, collection, limits, at, shared) is { } list ? new(list, groups, paths[0], paths[1], paths[2]) : null;
+        var groups = InZone(query, ReadGroups(query, query.Text("group")));
+        var sums = ReadNumbers(query, "sum");
+        var minima = ReadNumbers(query, "min");
+        var maxima = ReadNumbers(query, "max");
+        var averages = ReadNumbers(query, ".avg");
+        var list = ListRequest.Read(query, collection, limits, at, SharedByPages(query));
+        return list is null ? null : new(list, groups, sums, minima, maxima, averages);
     }
 
-    public Summary Create() => new(Groups, _numbers);
+    public Summary Create() => new(Groups, Numbers);
 
-    public SummaryItem ToBody(SummaryGroup group)
+    /// <summary>Whether a page has all matching documents. Only then it has averages: those of a part would be taken for the whole.</summary>
+    public bool IsWhole(SummaryPage page) => List.Query.After is null && page.Next is null;
+
+    /// <param name="isWhole">See <see cref="IsWhole"/>.</param>
+    public SummaryItem ToBody(SummaryGroup group, bool isWhole)
     {
-        var totals = _numbers.Zip(group.Numbers).ToDictionary(number => number.First, number => number.Second);
+        var totals = Numbers.Zip(group.Numbers).ToDictionary(number => number.First, number => number.Second);
         var skipped = totals.Where(total => total.Value.Count < group.Count)
             .ToDictionary(total => total.Key.Text, total => group.Count - total.Value.Count);
         return new(
             Groups.Zip(group.Values).ToDictionary(value => value.First.Path.Text, value => value.Second),
             group.Count,
-            Of(Sums, total => JsonElement.Parse(total.Sum)),
+            Of(Sums.Union(Averages), total => JsonElement.Parse(total.Sum)),
             Of(Minima.Where(path => totals[path].Count > 0), total => total.Least),
             Of(Maxima.Where(path => totals[path].Count > 0), total => total.Greatest),
+            Of(Averages.Where(path => isWhole && totals[path].Count > 0), total => JsonElement.Parse(total.Average)),
             skipped.Count == 0 ? null : skipped);
 
         Dictionary<string, T>? Of<T>(IEnumerable<MemberPath> paths, Func<NumberTotals, T> value) =>
             paths.ToDictionary(path => path.Text, path => value(totals[path])) is { Count: > 0 } values ? values : null;
+    }
+
+    /// <summary>Parameters that earlier releases lack count only if they are given, so that cursors stay valid during an upgrade.</summary>
+    private static IEnumerable<string> SharedByPages(QueryStringReader query) =>
+    [
+        .. from name in (string[])["group", "sum", "min", "max"] select query.Text(name) ?? "",
+        .. from name in (string[])[".avg", ".zone"] where query.Text(name) is not null select $"{name}={query.Text(name)}",
+    ];
+
+    private static List<GroupPath> InZone(QueryStringReader query, List<GroupPath> groups)
+    {
+        if (query.Text(".zone") is not { } name)
+        {
+            return groups;
+        }
+
+        var zone = ZonedTime.FindZone(name);
+        if (zone is null)
+        {
+            var advice = ZonedTime.FindZone("Europe/Berlin") is null
+                ? "Its machine lacks the tz database: on Linux, install tzdata; on Windows, use names such as W. Europe Standard Time."
+                : "Write a name from the tz database, with its capitals: Europe/Berlin, America/New_York, UTC. A + is written %2B.";
+            query.Refuse(".zone", $"This node knows no time zone of that name. {advice}");
+        }
+        else if (groups.TrueForAll(group => group.TimeLength is null))
+        {
+            query.Refuse(".zone", "'.zone' applies only to groups of times, such as group=at[day]. In a filter, give the time an offset.");
+        }
+
+        return groups.ConvertAll(group => group with { Zone = zone });
     }
 
     private static List<GroupPath> ReadGroups(QueryStringReader query, string? text)
@@ -80,8 +120,9 @@ public sealed partial record SummaryRequest(
         return groups;
     }
 
-    private static List<MemberPath> ReadNumbers(QueryStringReader query, string name, string? text)
+    private static List<MemberPath> ReadNumbers(QueryStringReader query, string name)
     {
+        var text = query.Text(name);
         var paths = text is null ? [] : ListRequest.ReadPaths(query, name, text, MaxPaths).Distinct().ToList();
         if (paths.Exists(path => path.IsEach || path.Names.Count == 0))
         {

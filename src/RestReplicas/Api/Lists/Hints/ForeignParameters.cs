@@ -27,6 +27,8 @@ internal static class ForeignParameters
         ("count $count _count total $inlinecount include_count includeCount withCount with_count total_count "
             + "totalCount skipTotal count_total",
             "To count the matching documents, send the header Prefer: count=exact."),
+        ("group groupBy group_by sum avg .avg aggregate distinct",
+            "Groups, sums and averages are at /v1/{collection}/_summary?group=status&sum=total&.avg=total."),
         ("pretty _pretty prettyPrint indent human timings", "Responses are compact JSON: use jq to format them."),
         ("format _format output alt accept type", "Responses are always JSON."),
         ("expand _expand embed _embed populate relations include_docs joins", "Documents are always whole, and not joined with others."),

@@ -121,7 +121,7 @@ internal static partial class ListHints
         return hint.Length > 0 ? hint : null;
     }
 
-    private static DocumentSample Sample(ListRequest list, ListResult.Page page, DocumentReader reader, CancellationToken cancelled)
+    public static DocumentSample Sample(ListRequest list, ListResult.Page page, DocumentReader reader, CancellationToken cancelled)
     {
         var rows = (int)Math.Clamp(page.Cost.Rows, Rows, MaxRows);
         var all = new ListQuery(list.Query.Collection, [], new([]), null)
@@ -133,7 +133,7 @@ internal static partial class ListHints
     }
 
     /// <summary>Returns a hint for one of the members that no document has, preferably for one that was probably misspelt.</summary>
-    private static string? OfWords(IReadOnlyList<MemberPath> missing, DocumentSample sample) =>
+    public static string? OfWords(IReadOnlyList<MemberPath> missing, DocumentSample sample) =>
         missing.Where(path => !sample.Has(path)).Select(path => (Path: path, Advice: Advice(path.Text, path, sample)))
             .OrderBy(word => word.Advice.Length == 0).Select(word => NoMember(word.Path, sample.Count) + word.Advice).FirstOrDefault();
 
