@@ -38,6 +38,6 @@ public enum PatchErrorKind : byte
     /// <summary>The value to increment is not a number. <see cref="PatchErrorCodec"/> does not store this number.</summary>
     NotANumber = 9,
 
-    /// <summary>The value to increment, or the sum, has too many digits. <see cref="PatchErrorCodec"/> does not store this number.</summary>
+    /// <summary>The value to increment, or the sum, is too long. <see cref="PatchErrorCodec"/> does not store this number.</summary>
     NumberTooLong = 10,
 }

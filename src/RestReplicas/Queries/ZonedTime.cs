@@ -32,7 +32,7 @@ internal static partial class ZonedTime
         return ValueKey.OfString(day);
     }
 
-    /// <summary>Most times have the form of <see cref="InstantKey"/>, which is read faster than those of <see cref="TimePeriod"/>.</summary>
+    /// <summary>Most times have the form of <see cref="InstantKey"/>, which is parsed faster than by <see cref="TimePeriod"/>.</summary>
     private static DateTime? ReadUtc(byte[] key)
     {
         var instant = InstantKey.Of(key);

@@ -26,7 +26,7 @@ public sealed class Batch(IReadOnlyList<BatchOperation> operations, long maxByte
             .ThenBy(name => name.Id, StringComparer.Ordinal),
     ];
 
-    /// <summary>Returns the document that an operation wrote; null if there is none, or an earlier request patched it too long ago.</summary>
+    /// <summary>Returns the document that an operation wrote; null if there is none, or it was patched too long ago.</summary>
     /// <param name="at">The position of the batch.</param>
     /// <param name="isReplayed">Whether an earlier request wrote the batch.</param>
     public ReadOnlyMemory<byte>? WrittenDocument(int number, Position at, bool isReplayed)

@@ -67,9 +67,12 @@ public sealed class DocumentPatcher(DocumentReader reader, WorkThreads threads, 
     private Change Apply(Change.Put put, Patch patch, ReadOnlyMemory<byte> document, Position version, PatchBudget work)
     {
         var (body, fault) = patch.Apply(document, limits, work);
-        return fault is null
-            ? put with { Condition = new Condition.Unchanged(version), Body = body }
-            : Refuse(put, version, new Refusal.PatchFailed(fault));
+        if (fault is not null)
+        {
+            return Refuse(put, version, new Refusal.PatchFailed(fault));
+        }
+
+        return new Change.Put(put.Collection, put.Id, new Condition.Unchanged(version), body, put.Expiry);
     }
 
     private static Change.Check Refuse(Change.Put put, Position? seen, Refusal refusal) =>

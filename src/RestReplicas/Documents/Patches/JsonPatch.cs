@@ -112,7 +112,7 @@ public static class JsonPatch
 
         if (ExactNumber.Parse(amount.Text.Span) is null)
         {
-            var tooLong = $"'increment' takes numbers of up to {ExactNumber.MaxDigits} digits before and after the point, when written out.";
+            var tooLong = $"'increment' takes up to {ExactNumber.MaxDigits} digits before and after the point, when written out.";
             return Fault(tooLong, amount, at + "/value");
         }
 

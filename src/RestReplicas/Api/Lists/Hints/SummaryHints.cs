@@ -5,7 +5,7 @@ using RestReplicas.Storage.State;
 
 namespace RestReplicas.Api.Lists.Hints;
 
-/// <summary>Explains why sums have no groups, no numbers or no averages. What lists can explain is left to <see cref="ListHints"/>.</summary>
+/// <summary>Explains why sums have no groups, no numbers or no averages. <see cref="ListHints"/> explains the filters.</summary>
 internal static class SummaryHints
 {
     private const string AveragesOfPages =
@@ -60,7 +60,8 @@ internal static class SummaryHints
 
         var withoutValues = request.Groups.Where((_, i) => groups.TrueForAll(group => group.Values[i].ValueKind == JsonValueKind.Null));
         var withoutNumbers = request.Numbers.Where((_, i) => groups.TrueForAll(group => group.Numbers[i].Count == 0));
-        var hints = withoutValues.Select(by => OfGroup(by, sample.Value)).Concat(withoutNumbers.Select(path => OfNumber(path, sample.Value)));
+        var hints = withoutValues.Select(by => OfGroup(by, sample.Value))
+            .Concat(withoutNumbers.Select(path => OfNumber(path, sample.Value)));
         return list.Query.After is null ? hints.FirstOrDefault(hint => hint is not null) : null;
     }
 
