@@ -1,0 +1,54 @@
+using RestReplicas.Schemas.Values;
+
+namespace RestReplicas.Schemas.Patterns;
+
+/// <summary>
+/// A regular expression of ECMA-262 that is matched without backtracking. The engine of .NET that does not backtrack has no lookarounds,
+/// gives <c>\d</c> and <c>$</c> other meanings, and cannot count its work.
+/// </summary>
+internal sealed class Pattern
+{
+    private const int AutomatonCost = 2_000;
+    private const int SearchCost = 25;
+    private const int DfaByteCost = 4;
+
+    private readonly Nfa _nfa;
+    private readonly (Nfa Body, PositionFacts Fact)[] _lookarounds;
+    private readonly AsciiDfa? _dfa;
+
+    /// <param name="budget">Limits what is needed to match at all.</param>
+    /// <param name="dfaBudget">Limits what makes matching faster. Once it is spent, patterns do without.</param>
+    /// <exception cref="FormatException">The pattern is not valid, needs backtracking, or is too large.</exception>
+    public Pattern(ReadOnlySpan<byte> source, WorkBudget budget, WorkBudget dfaBudget)
+    {
+        var parser = new PatternParser(source.ToArray(), budget);
+        _nfa = new NfaBuilder(isBackward: false, budget).Build(parser.Parse());
+        _lookarounds = [.. parser.Lookarounds.Select(look => (new NfaBuilder(isBackward: look.IsAhead, budget).Build(look.Body), look.Fact))];
+        budget.Spend((1 + _lookarounds.Length) * AutomatonCost);
+        _dfa = AsciiDfaBuilder.TryBuild(_nfa, dfaBudget);
+        Excerpt = Wording.Shorten(source);
+    }
+
+    /// <summary>The beginning of the source, for messages.</summary>
+    public string Excerpt { get; }
+
+    public static FormatException TooLarge() => new("The patterns of the schema are too large together. Use fewer or shorter ones.");
+
+    /// <summary>Returns whether the pattern matches anywhere in the text.</summary>
+    /// <param name="matcher">Is created when it is first needed. The caller reuses and disposes it.</param>
+    public bool IsMatch(ReadOnlySpan<byte> text, WorkBudget budget, ref NfaMatcher? matcher)
+    {
+        if (!budget.Spend(SearchCost + ((long)text.Length * DfaByteCost)))
+        {
+            return false;
+        }
+
+        if (_dfa is not null && Ascii.IsValid(text))
+        {
+            return _dfa.IsMatch(text);
+        }
+
+        matcher ??= new(budget);
+        return matcher.IsMatch(_nfa, _lookarounds, text);
+    }
+}

@@ -1,0 +1,117 @@
+using System.Numerics;
+
+namespace RestReplicas.Schemas.Values;
+
+/// <summary>A JSON number of any size and precision: <c>Sign × 0.Digits × 10^Magnitude</c>. It refers to its text.</summary>
+internal readonly struct ExactNumber
+{
+    /// <summary>The cost of parsing a byte of a number, and of comparing it.</summary>
+    public const int ByteCost = 3;
+
+    /// <summary>The limits of a schema stay below this magnitude, so comparing them with a clamped exponent is exact.</summary>
+    public const long MaxSchemaMagnitude = 1_000_000_000_000_000;
+
+    private const long ClampedExponent = 100 * MaxSchemaMagnitude;
+
+    private readonly ReadOnlyMemory<byte> _text;
+    private readonly int _firstDigit;
+    private readonly int _endOfDigits;
+    private readonly int _endOfMantissa;
+    private readonly long _exponent;
+
+    public ExactNumber(ReadOnlyMemory<byte> text)
+    {
+        _text = text;
+        var span = text.Span;
+        var point = -1;
+        var end = 0;
+        for (; end < span.Length && span[end] is not ((byte)'e' or (byte)'E'); end++)
+        {
+            if (span[end] == '.')
+            {
+                point = end;
+            }
+            else if (span[end] > '0')
+            {
+                _firstDigit = _endOfDigits == 0 ? end : _firstDigit;
+                _endOfDigits = end + 1;
+            }
+        }
+
+        _endOfMantissa = end;
+        if (_endOfDigits == 0)
+        {
+            return;
+        }
+
+        point = point < 0 ? end : point;
+        _exponent = end < span.Length ? ParseExponent(span[(end + 1)..]) : 0;
+        Sign = span[0] == '-' ? -1 : 1;
+        DigitCount = _endOfDigits - _firstDigit - (_firstDigit < point && point < _endOfDigits ? 1 : 0);
+        Magnitude = _exponent + point - _firstDigit + (point < _firstDigit ? 1 : 0);
+    }
+
+    public int Sign { get; }
+
+    public long Magnitude { get; }
+
+    /// <summary>The digits from the first to the last that is not zero. The decimal point may be among them.</summary>
+    public ReadOnlySpan<byte> Digits => _text.Span[_firstDigit.._endOfDigits];
+
+    public int DigitCount { get; }
+
+    /// <summary>The power of ten of the last digit.</summary>
+    public long Scale => Magnitude - DigitCount;
+
+    public bool IsInteger => Scale >= 0;
+
+    /// <summary>Whether the exponent is too long for <see cref="Magnitude"/> to be exact.</summary>
+    public bool IsClamped => Math.Abs(_exponent) == ClampedExponent;
+
+    public ReadOnlySpan<byte> Text => _text.Span;
+
+    /// <summary>Returns the magnitude of a clamped number. It takes quadratic time.</summary>
+    public BigInteger ComputeExactMagnitude()
+    {
+        var exponent = BigInteger.Parse(Encoding.ASCII.GetString(Text[(_endOfMantissa + 1)..]), CultureInfo.InvariantCulture);
+        return exponent + (Magnitude - _exponent);
+    }
+
+    public int CompareTo(in ExactNumber other)
+    {
+        if (Sign != other.Sign)
+        {
+            return Sign.CompareTo(other.Sign);
+        }
+
+        return Sign * (Magnitude == other.Magnitude ? CompareDigits(other) : Magnitude.CompareTo(other.Magnitude));
+    }
+
+    private int CompareDigits(in ExactNumber other)
+    {
+        var left = Digits;
+        var right = other.Digits;
+        for (int leftAt = 0, rightAt = 0; leftAt < left.Length && rightAt < right.Length; leftAt++, rightAt++)
+        {
+            leftAt += left[leftAt] == '.' ? 1 : 0;
+            rightAt += right[rightAt] == '.' ? 1 : 0;
+            if (left[leftAt] != right[rightAt])
+            {
+                return left[leftAt].CompareTo(right[rightAt]);
+            }
+        }
+
+        return DigitCount.CompareTo(other.DigitCount);
+    }
+
+    private static long ParseExponent(ReadOnlySpan<byte> text)
+    {
+        var exponent = 0L;
+        foreach (var digit in text.TrimStart("+-"u8))
+        {
+            exponent = Math.Min((exponent * 10) + (digit - '0'), ClampedExponent);
+        }
+
+        return text[0] == '-' ? -exponent : exponent;
+    }
+}
