@@ -19,7 +19,8 @@ internal sealed class CycleCheck(SchemaSource source)
         if (known == InProgress)
         {
             throw source.Refusal(
-                schema.Source, "The schema refers to itself with $ref without descending into a member or an item, so a check would never end.");
+                schema.Source,
+                "The schema refers to itself with $ref without descending into a member or an item, so a check would never end.");
         }
 
         if (depth + Math.Max(known, 1) > MaxChain)

@@ -13,7 +13,8 @@ internal sealed partial class KeywordCompiler
         var additional = FindSubschema("additionalProperties");
         if (named is not null || patterned is not null || additional is not null)
         {
-            var patterns = patterned?.AsMembers().Select(member => (compiler.CompilePattern(member.Name), compiler.Subschema(member.Value)));
+            var patterns = patterned?.AsMembers()
+                .Select(member => (compiler.CompilePattern(member.Name), compiler.Subschema(member.Value)));
             var schemas = ReadTable(named, (_, schema) => compiler.Subschema(schema));
             _keywords.Add(new PropertiesKeyword(schemas, [.. patterns ?? []], additional));
         }

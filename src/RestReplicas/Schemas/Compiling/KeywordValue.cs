@@ -2,7 +2,7 @@ using RestReplicas.Schemas.Values;
 
 namespace RestReplicas.Schemas.Compiling;
 
-/// <summary>The value of a keyword, or a part of that value. Each method reads it as one type, and refuses the schema if it is another.</summary>
+/// <summary>The value of a keyword, or a part of it. Each method reads one type, and refuses the schema for any other.</summary>
 internal sealed class KeywordValue(SchemaSource source, string keyword, int index)
 {
     /// <summary>Counts beyond it are beyond any document.</summary>

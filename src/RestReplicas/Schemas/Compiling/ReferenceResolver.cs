@@ -9,7 +9,7 @@ internal sealed class ReferenceResolver(JsonTree tree)
 
     private readonly string _ownAddress = ReadOwnAddress(tree);
 
-    /// <summary>The children of the containers that references have passed, so that many references do not search one large <c>$defs</c>.</summary>
+    /// <summary>The children of the containers that references have passed, so that a large <c>$defs</c> is read once.</summary>
     private readonly Dictionary<int, Dictionary<string, int>> _children = [];
 
     public int Resolve(KeywordValue reference)

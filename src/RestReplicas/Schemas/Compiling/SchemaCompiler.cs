@@ -56,7 +56,9 @@ internal sealed class SchemaCompiler(SchemaSource source)
 
     /// <summary>Returns the node of a subschema, which gets its keywords later.</summary>
     public SchemaNode Subschema(KeywordValue value) =>
-        value.Type is JsonTypes.Object or JsonTypes.Boolean ? NodeAt(value.Index) : throw value.Expected("a schema (an object or a boolean)");
+        value.Type is JsonTypes.Object or JsonTypes.Boolean
+            ? NodeAt(value.Index)
+            : throw value.Expected("a schema (an object or a boolean)");
 
     public SchemaNode Resolve(KeywordValue reference) => NodeAt(_references.Resolve(reference));
 

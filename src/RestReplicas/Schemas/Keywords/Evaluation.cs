@@ -7,9 +7,11 @@ namespace RestReplicas.Schemas.Keywords;
 internal sealed class Evaluation(JsonTree document, WorkBudget budget) : IDisposable
 {
     private const int MaxFailures = 10;
-    private const int SchemaCost = 25;
+    private const int SchemaCost = 45;
     private const int KeywordCost = 15;
-    private const int FailureCost = 2_500;
+    private const int FailureCost = 3_500;
+    private const int NumberCost = 30;
+    private const int NameComparisonCost = 12;
 
     /// <summary>Null while only the answer counts.</summary>
     private List<Failure>? _failures;
@@ -90,13 +92,16 @@ internal sealed class Evaluation(JsonTree document, WorkBudget budget) : IDispos
     public ExactNumber ReadNumber(int value)
     {
         var number = document.NumberOf(value);
-        budget.Spend(30 + ((long)number.Text.Length * ExactNumber.ByteCost));
+        budget.Spend(NumberCost + ((long)number.Text.Length * ExactNumber.ByteCost));
         return number;
     }
 
     /// <summary>Returns the value of a member, or null.</summary>
-    public int? FindMember(int value, byte[] name) =>
-        budget.Spend(document.CountOf(value) * (12L + (name.Length / 16))) ? document.FindMember(value, name) : null;
+    public int? FindMember(int value, byte[] name)
+    {
+        long costOfMember = NameComparisonCost + (name.Length / 16);
+        return budget.Spend(document.CountOf(value) * costOfMember) ? document.FindMember(value, name) : null;
+    }
 
     public void Dispose()
     {

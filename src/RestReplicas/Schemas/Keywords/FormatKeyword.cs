@@ -28,7 +28,9 @@ internal sealed class FormatKeyword : Assertion
             $@"^{Day}[Tt]{Minute}:([0-5]\d|60)(\.\d+)?([Zz]|[+-]{Minute})$",
             "a date and a time with Z or an offset, such as 2030-12-31T18:30:00Z",
             text => DayExists(text) && SecondExists(text)),
-        ["email"] = new($@"^({Atom}(\.{Atom})*|{QuotedName})@({Label}(\.{Label})*|{Address})$", "an e-mail address such as ada@example.com"),
+        ["email"] = new(
+            $@"^({Atom}(\.{Atom})*|{QuotedName})@({Label}(\.{Label})*|{Address})$",
+            "an e-mail address such as ada@example.com"),
         ["uuid"] = new($"^{Hex}{{8}}(-{Hex}{{4}}){{3}}-{Hex}{{12}}$", "a UUID such as 123e4567-e89b-42d3-a456-426614174000"),
     };
 

@@ -34,7 +34,7 @@ internal sealed class MultipleOfKeyword(ExactNumber divisor) : Assertion(JsonTyp
     private const int MaxSmallDigits = 18;
 
     private const int SmallDigitCost = 12;
-    private const int LargeDigitCost = 300;
+    private const int LargeDigitCost = 450;
 
     private readonly BigInteger _modulus = BigInteger.Parse(
         Encoding.ASCII.GetString(divisor.Digits).Replace(".", "", StringComparison.Ordinal), CultureInfo.InvariantCulture);

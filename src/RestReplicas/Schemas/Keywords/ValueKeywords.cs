@@ -83,7 +83,7 @@ internal sealed class SizeKeyword(JsonTypes type, long min, long max) : Assertio
         }
 
         var text = run.Document.TextOf(value);
-        run.Budget.Spend(10 + text.Length);
+        run.Budget.Spend(2L * text.Length);
         return Utf8Text.CountCodePoints(text);
     }
 }

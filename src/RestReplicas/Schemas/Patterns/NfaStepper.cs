@@ -9,8 +9,8 @@ internal sealed class NfaStepper(WorkBudget budget) : IDisposable
     public const int NoCharacter = -1;
 
     private const int StepCost = 20;
-    private const int StateCost = 9;
-    private const int RangeSearchCost = 25;
+    private const int StateCost = 10;
+    private const int RangeSearchCost = 35;
 
     private StateSet _following = new();
 

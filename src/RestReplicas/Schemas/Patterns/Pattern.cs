@@ -4,7 +4,7 @@ namespace RestReplicas.Schemas.Patterns;
 
 /// <summary>
 /// A regular expression of ECMA-262 that is matched without backtracking. The engine of .NET that does not backtrack has no lookarounds,
-/// gives <c>\d</c> and <c>$</c> other meanings, and cannot count its work.
+/// gives <c>\d</c> and <c>$</c> other meanings, takes 70 to 900 KB to construct a short pattern, and cannot count its work.
 /// </summary>
 internal sealed class Pattern
 {
@@ -23,7 +23,9 @@ internal sealed class Pattern
     {
         var parser = new PatternParser(source.ToArray(), budget);
         _nfa = new NfaBuilder(isBackward: false, budget).Build(parser.Parse());
-        _lookarounds = [.. parser.Lookarounds.Select(look => (new NfaBuilder(isBackward: look.IsAhead, budget).Build(look.Body), look.Fact))];
+        _lookarounds = parser.Lookarounds
+            .Select(lookaround => (new NfaBuilder(isBackward: lookaround.IsAhead, budget).Build(lookaround.Body), lookaround.Fact))
+            .ToArray();
         budget.Spend((1 + _lookarounds.Length) * AutomatonCost);
         _dfa = AsciiDfaBuilder.TryBuild(_nfa, dfaBudget);
         Excerpt = Wording.Shorten(source);

@@ -94,6 +94,13 @@ internal sealed partial class PatternParser
         return char.IsAsciiLetterUpper((char)letter) ? Complement(set) : set;
     }
 
+    private CodePointSet SetOf(int codePoint)
+    {
+        // The sets of ASCII characters exist already.
+        Spend(codePoint < 128 ? 0 : SetCost);
+        return CodePointSet.Of(codePoint);
+    }
+
     private CodePointSet Complement(CodePointSet set)
     {
         Spend(SetCost + (set.Ranges.Length * RangeCost));
@@ -153,7 +160,8 @@ internal sealed partial class PatternParser
     }
 
     private static int ParseHex(ReadOnlySpan<byte> digits) =>
-        uint.TryParse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var value) && value <= CodePointSet.MaxCodePoint
+        uint.TryParse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var value)
+        && value <= CodePointSet.MaxCodePoint
             ? (int)value
             : throw new FormatException("An escape with \\x or \\u is not valid. Write \\x41, \\u0041 or \\u{1F600}.");
 }

@@ -81,8 +81,8 @@ internal sealed partial class PatternParser(byte[] source, WorkBudget budget)
         '.' => new PatternNode.Character(CodePointSet.Dot),
         '\\' when TrySkip("b"u8) => new PatternNode.Condition(PositionFacts.WordBoundary),
         '\\' when TrySkip("B"u8) => new PatternNode.Condition(PositionFacts.WordBoundary, IsNegated: true),
-        '\\' => new PatternNode.Character(TryParseClassEscape() ?? CodePointSet.Of(ParseCharacterEscape())),
-        var literal => new PatternNode.Character(CodePointSet.Of(literal)),
+        '\\' => new PatternNode.Character(TryParseClassEscape() ?? SetOf(ParseCharacterEscape())),
+        var literal => new PatternNode.Character(SetOf(literal)),
     };
 
     private PatternNode ParseGroup()

@@ -3,7 +3,7 @@ using RestReplicas.Schemas.Values;
 
 namespace RestReplicas.Schemas.Patterns;
 
-/// <summary>A sparse set (Briggs and Torczon): its memory needs no clearing, so a large automaton costs nothing until it is active.</summary>
+/// <summary>A sparse set (Briggs and Torczon): its memory needs no clearing, so only active states take time.</summary>
 internal sealed class StateSet : IDisposable
 {
     private int[] _states = [];

@@ -3,6 +3,8 @@ namespace RestReplicas.Schemas.Values;
 /// <summary>A dictionary whose keys are bytes: the names of members, or canonical values. Any number of threads may read it.</summary>
 internal sealed class ByteTable<T>
 {
+    private const long LookupCost = 50;
+
     private readonly Dictionary<byte[], T>.AlternateLookup<ReadOnlySpan<byte>> _entries =
         new Dictionary<byte[], T>(ByteComparer.Instance).GetAlternateLookup<ReadOnlySpan<byte>>();
 
@@ -16,5 +18,5 @@ internal sealed class ByteTable<T>
     public T? Find(ReadOnlySpan<byte> key) => _entries.TryGetValue(key, out var value) ? value : default;
 
     /// <summary>As <see cref="Find(ReadOnlySpan{byte})"/>, and pays for it.</summary>
-    public T? Find(ReadOnlySpan<byte> key, WorkBudget budget) => budget.Spend(50L + key.Length) ? Find(key) : default;
+    public T? Find(ReadOnlySpan<byte> key, WorkBudget budget) => budget.Spend(LookupCost + key.Length) ? Find(key) : default;
 }

@@ -23,29 +23,19 @@ internal readonly struct ExactNumber
     {
         _text = text;
         var span = text.Span;
-        var point = -1;
-        var end = 0;
-        for (; end < span.Length && span[end] is not ((byte)'e' or (byte)'E'); end++)
-        {
-            if (span[end] == '.')
-            {
-                point = end;
-            }
-            else if (span[end] > '0')
-            {
-                _firstDigit = _endOfDigits == 0 ? end : _firstDigit;
-                _endOfDigits = end + 1;
-            }
-        }
-
-        _endOfMantissa = end;
+        var exponentMark = span.IndexOfAny("eE"u8);
+        var mantissa = exponentMark < 0 ? span : span[..exponentMark];
+        _endOfDigits = mantissa.LastIndexOfAnyInRange((byte)'1', (byte)'9') + 1;
         if (_endOfDigits == 0)
         {
             return;
         }
 
-        point = point < 0 ? end : point;
-        _exponent = end < span.Length ? ParseExponent(span[(end + 1)..]) : 0;
+        var point = mantissa.IndexOf((byte)'.');
+        point = point < 0 ? mantissa.Length : point;
+        _firstDigit = mantissa.IndexOfAnyInRange((byte)'1', (byte)'9');
+        _endOfMantissa = mantissa.Length;
+        _exponent = exponentMark < 0 ? 0 : ParseExponent(span[(exponentMark + 1)..]);
         Sign = span[0] == '-' ? -1 : 1;
         DigitCount = _endOfDigits - _firstDigit - (_firstDigit < point && point < _endOfDigits ? 1 : 0);
         Magnitude = _exponent + point - _firstDigit + (point < _firstDigit ? 1 : 0);
