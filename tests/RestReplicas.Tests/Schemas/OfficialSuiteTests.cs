@@ -62,7 +62,7 @@ public class OfficialSuiteTests
             foreach (var test in group.GetProperty("tests").EnumerateArray())
             {
                 var outcome = schema is null ? FindReason(text, error!) : Judge(schema, test);
-                yield return outcome ?? $"wrong ({Path.GetFileName(file)}: {group.GetProperty("description")}: {error?.Detail ?? $"{test}"})";
+                yield return outcome ?? $"wrong: {Path.GetFileName(file)}, {group.GetProperty("description")}, {test} {error}";
             }
         }
     }
@@ -82,6 +82,7 @@ public class OfficialSuiteTests
 
         // By default, draft 2020-12 checks no format.
         var description = test.GetProperty("description").GetString();
-        return CheckedFormats.Any(format => description == $"invalid {format} string is only an annotation by default") ? "checked format" : null;
+        var isCheckedHere = CheckedFormats.Any(format => description == $"invalid {format} string is only an annotation by default");
+        return isCheckedHere ? "checked format" : null;
     }
 }
