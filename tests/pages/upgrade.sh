@@ -37,11 +37,10 @@ step "The world begins with the files of $released, and ends the upgrade on its 
 SEED=3 RESTREPLICAS_EARLIER=$(program "$released") \
     tests_pass dotnet run --configuration Release --project tests/RestReplicas.Tests -- -method '*WorldTests.One_node*'
 
-# This release has the newest level that nodes offer outside tests.
-step "from a5aa2d1, node by node under load: there, back, and to the unfinished level"
+step "from a5aa2d1, node by node under load: there, back, and to the new level"
 build a5aa2d1
 upgrade_tests a5aa2d1 'Until_the_upgrade_is_ended*'
-RESTREPLICAS_TESTS_UNFINISHED_LEVEL=1 upgrade_tests a5aa2d1 'An_upgrade_that_is_ended*'
+upgrade_tests a5aa2d1 'An_upgrade_that_is_ended*'
 
 url=http://127.0.0.1:8081
 

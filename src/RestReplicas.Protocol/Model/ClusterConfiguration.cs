@@ -80,7 +80,7 @@ public sealed record ClusterConfiguration(ClusterId Cluster, IReadOnlyList<Voter
     /// <summary>Decodes the payload of a <c>configuration</c> entry.</summary>
     /// <param name="reads">The newest level that the caller can read.</param>
     /// <exception cref="InvariantBrokenException">The level is newer. Skipping the entry would be unsafe.</exception>
-    public static ClusterConfiguration Decode(ReadOnlySpan<byte> payload, int reads = ClusterLevel.Unfinished)
+    public static ClusterConfiguration Decode(ReadOnlySpan<byte> payload, int reads = ClusterLevel.Newest)
     {
         var wire = JsonSerializer.Deserialize<Wire>(payload)!;
         Ensure.That(wire.Format >= ClusterLevel.First && wire.Format <= reads, $"the cluster is at level {wire.Format}, and this release reads levels up to {reads}");

@@ -42,11 +42,9 @@ public static class ClusterLevel
     /// <summary>Indexes also store a time with an offset such as <c>+01</c> or <c>+0100</c> as its instant.</summary>
     public const int ShortOffsets = 5;
 
-    /// <summary>The newest level that this release offers.</summary>
-    public const int Newest = 4;
+    /// <summary>Collections can have unique indexes and a schema.</summary>
+    public const int Rules = 5;
 
-    /// <summary>
-    /// The next level, which only tests reach. Its files will get more tables, and a cluster that had reached it would never get them.
-    /// </summary>
-    public const int Unfinished = 5;
+    /// <summary>The newest level that this release offers.</summary>
+    public const int Newest = 5;
 }

@@ -46,6 +46,7 @@ public static class ApiRegistration
             .AddSingleton<PatchBodyReader>()
             .AddSingleton<ListThreadPool>()
             .AddSingleton<IndexHandler>()
+            .AddSingleton<SchemaHandler>()
             .AddSingleton<PastHandler>()
             .AddSingleton<MomentFinder>()
             .AddSingleton<RestoreHandler>()
@@ -56,6 +57,7 @@ public static class ApiRegistration
         builder.Services
             .AddSingleton(_ => new WorkThreads("large requests"))
             .AddSingleton<DocumentLocks>()
+            .AddSingleton<SchemaChecker>()
             .AddSingleton<DocumentWriter>()
             .AddSingleton<DocumentPatcher>()
             .AddSingleton<ClusterClock>()

@@ -33,6 +33,7 @@ public static class V1Endpoints
         MapCollections(v1, services);
         MapPast(v1, services);
         MapIndexes(v1, services);
+        MapSchemas(v1, services);
         MapSingleDocuments(v1, services);
         RefuseOtherMethods(v1);
     }
@@ -71,12 +72,35 @@ public static class V1Endpoints
         v1.MapDelete("/{collection}", collections.Delete).WithMetadata(CollectionDocs.Delete, KeyRequirement.Write);
         v1.MapPatch("/{collection}", collections.PatchMatching).WithMetadata(CollectionDocs.Patch, KeyRequirement.Write);
 
-        // Routing ignores case, and a document may be called _Summary.
-        Task<IResult> GetSummary(string collection, HttpContext context)
-        {
-            var lastSegment = context.Request.Path.Value!.TrimEnd('/').Split('/')[^1];
-            return lastSegment == "_summary" ? summaries.Get(collection, context) : reads.Get(collection, lastSegment, context);
-        }
+        Task<IResult> GetSummary(string collection, HttpContext context) =>
+            DocumentId(context) is { } id ? reads.Get(collection, id, context) : summaries.Get(collection, context);
+    }
+
+    private static void MapSchemas(RouteGroupBuilder v1, IServiceProvider services)
+    {
+        var schemas = services.GetRequiredService<SchemaHandler>();
+        var reads = services.GetRequiredService<DocumentReadHandler>();
+        var writes = services.GetRequiredService<DocumentWriteHandler>();
+
+        v1.MapMethods("/{collection}/_schema", Read, Get).WithMetadata(SchemaDocs.Get, KeyRequirement.Read);
+        v1.MapPut("/{collection}/_schema", Put).WithMetadata(SchemaDocs.Put, KeyRequirement.Write);
+        v1.MapDelete("/{collection}/_schema", Delete).WithMetadata(SchemaDocs.Delete, KeyRequirement.Write);
+
+        Task<IResult> Get(string collection, HttpContext context) =>
+            DocumentId(context) is { } id ? reads.Get(collection, id, context) : schemas.Get(collection, context);
+
+        Task<IResult> Put(string collection, HttpContext context) =>
+            DocumentId(context) is { } id ? writes.Put(collection, id, context) : schemas.Put(collection, context);
+
+        Task<IResult> Delete(string collection, HttpContext context) =>
+            DocumentId(context) is { } id ? writes.Delete(collection, id, context) : schemas.Delete(collection, context);
+    }
+
+    /// <summary>Routing ignores case, and a document may be called _Summary or _Schema. Returns that id; null for the route itself.</summary>
+    private static string? DocumentId(HttpContext context)
+    {
+        var lastSegment = context.Request.Path.Value!.TrimEnd('/').Split('/')[^1];
+        return lastSegment.Any(char.IsAsciiLetterUpper) ? lastSegment : null;
     }
 
     private static void MapPast(RouteGroupBuilder v1, IServiceProvider services)

@@ -6,6 +6,18 @@ public abstract record Change(string Collection, string Id, Condition? Condition
     /// <param name="Body">The bytes that the client sent, unchanged.</param>
     /// <param name="Expiry">Null if the document does not expire.</param>
     public sealed record Put(string Collection, string Id, Condition? Condition, ReadOnlyMemory<byte> Body, Expiry? Expiry = null)
+        : Change(Collection, Id, Condition)
+    {
+        /// <summary>
+        /// The number of the schema that the leader checked the body against; 0 for none. If the collection has another one when the change
+        /// is applied, the command is stale.
+        /// </summary>
+        public long Schema { get; init; }
+    }
+
+    /// <summary>Takes the place of a put whose document does not fit the schema. The command fails.</summary>
+    /// <param name="Schema">The number of that schema, as in <see cref="Put.Schema"/>.</param>
+    public sealed record Invalid(string Collection, string Id, Condition? Condition, long Schema, IReadOnlyList<Violation> Violations)
         : Change(Collection, Id, Condition);
 
     public sealed record Delete(string Collection, string Id, Condition? Condition) : Change(Collection, Id, Condition);
@@ -20,8 +32,8 @@ public abstract record Change(string Collection, string Id, Condition? Condition
     public sealed record DeleteIndex(string Collection, string Name) : Change(Collection, Name, null);
 
     /// <summary>
-    /// Removes all documents of the collection, and its indexes unless <paramref name="KeepsIndexes"/>. The outcome contains the number of
-    /// documents in place of an id. Must be the only change of its command.
+    /// Removes all documents of the collection, and its plain indexes unless <paramref name="KeepsIndexes"/>. The outcome contains the
+    /// number of documents in place of an id. Must be the only change of its command.
     /// </summary>
     public sealed record DeleteAll(string Collection, bool KeepsIndexes) : Change(Collection, "", null);
 

@@ -26,12 +26,26 @@ public abstract record Outcome
 
     /// <summary>
     /// Nothing was changed, and no idempotency record was stored: the document of change number <paramref name="Change"/>
-    /// is not the version that the leader computed the change from. The leader computes it again.
+    /// is not the version that the leader computed the change from, or the collection's rules are not those that the leader applied.
+    /// The leader computes it again.
     /// </summary>
     public sealed record Stale(int Change) : Outcome;
 
     /// <summary>Nothing was changed: the collection has the maximum number of indexes.</summary>
     public sealed record TooManyIndexes : Outcome;
+
+    /// <summary>Nothing was changed: a change would give a value of a unique index to a second document.</summary>
+    /// <param name="Holder">The id of the document that has the value.</param>
+    public sealed record NotUnique(int Change, string Index, string Holder) : Outcome;
+
+    /// <summary>Nothing was changed: with this change, the document or the command has too many values of unique indexes.</summary>
+    public sealed record TooManyValues(int Change, string Index) : Outcome;
+
+    /// <summary>Nothing was changed: the document of a change does not fit the schema.</summary>
+    public sealed record SchemaViolation(int Change, IReadOnlyList<Violation> Violations) : Outcome;
+
+    /// <summary>Nothing was changed: a unique index with that name has another definition.</summary>
+    public sealed record OtherDefinition : Outcome;
 
     /// <summary>Nothing was changed: the idempotency key was used for another request.</summary>
     public sealed record KeyMismatch : Outcome;

@@ -16,6 +16,10 @@ public static class OutcomeCodec
         Stale = 6,
         TooManyIndexes = 7,
         KeyForgotten = 8,
+        NotUnique = 9,
+        TooManyValues = 10,
+        SchemaViolation = 11,
+        OtherDefinition = 12,
     }
 
     public static ReadOnlyMemory<byte> Encode(Outcome outcome)
@@ -48,6 +52,10 @@ public static class OutcomeCodec
             Outcome.KeyMismatch => Tag.KeyMismatch,
             Outcome.KeyForgotten => Tag.KeyForgotten,
             Outcome.TooManyIndexes => Tag.TooManyIndexes,
+            Outcome.NotUnique => Tag.NotUnique,
+            Outcome.TooManyValues => Tag.TooManyValues,
+            Outcome.SchemaViolation => Tag.SchemaViolation,
+            Outcome.OtherDefinition => Tag.OtherDefinition,
             Outcome.Replayed { First: not Outcome.Replayed } => Tag.Replayed,
             _ => throw new InvariantBrokenException("an outcome is of a known kind, and a first one is not a replay"),
         }));
@@ -82,6 +90,19 @@ public static class OutcomeCodec
             case Outcome.Stale stale:
                 writer.Int(stale.Change);
                 break;
+            case Outcome.NotUnique refused:
+                writer.Int(refused.Change);
+                writer.Text(refused.Index);
+                writer.Text(refused.Holder);
+                break;
+            case Outcome.TooManyValues refused:
+                writer.Int(refused.Change);
+                writer.Text(refused.Index);
+                break;
+            case Outcome.SchemaViolation refused:
+                writer.Int(refused.Change);
+                Violation.Write(writer, refused.Violations);
+                break;
             case Outcome.Replayed replayed:
                 writer.Position(replayed.At);
                 Write(writer, replayed.First);
@@ -102,6 +123,10 @@ public static class OutcomeCodec
         Tag.KeyMismatch => new Outcome.KeyMismatch(),
         Tag.KeyForgotten => new Outcome.KeyForgotten(),
         Tag.TooManyIndexes => new Outcome.TooManyIndexes(),
+        Tag.NotUnique => new Outcome.NotUnique(reader.Int(), reader.Text(), reader.Text()),
+        Tag.TooManyValues => new Outcome.TooManyValues(reader.Int(), reader.Text()),
+        Tag.SchemaViolation => new Outcome.SchemaViolation(reader.Int(), Violation.Read(reader)),
+        Tag.OtherDefinition => new Outcome.OtherDefinition(),
         Tag.Replayed when !first => new Outcome.Replayed(reader.Position(), Read(reader, first: true)),
         _ => throw new InvariantBrokenException("an outcome is of a known kind, and a first one is not a replay"),
     };

@@ -40,9 +40,8 @@ public sealed record ClusterOptions
 
     public bool Found { get; set; }
 
-    /// <summary>The newest level that this node offers. Tests of processes raise it with a variable of the environment.</summary>
-    internal int MaxLevel { get; set; } =
-        Environment.GetEnvironmentVariable("RESTREPLICAS_TESTS_UNFINISHED_LEVEL") == "1" ? ClusterLevel.Unfinished : ClusterLevel.Newest;
+    /// <summary>The newest level that this node offers. Tests lower it, to see how a cluster behaves before its upgrade is ended.</summary>
+    internal int MaxLevel { get; set; } = ClusterLevel.Newest;
 }
 
 /// <summary>How a leader handles a voter that returns with another disk.</summary>

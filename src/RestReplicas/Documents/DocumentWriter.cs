@@ -7,7 +7,7 @@ using RestReplicas.Storage.Past;
 namespace RestReplicas.Documents;
 
 /// <summary>The entry for writes. Every change that a client causes becomes a command here.</summary>
-public sealed class DocumentWriter(Node node, DocumentLocks locks)
+public sealed class DocumentWriter(Node node, DocumentLocks locks, SchemaChecker schemas)
 {
     /// <summary>Avoids useless work. A node that does not lead would refuse the command anyway.</summary>
     private bool CanWrite => node.Status is { Leads: true, Damage: null };
@@ -16,8 +16,18 @@ public sealed class DocumentWriter(Node node, DocumentLocks locks)
     /// Proposes changes as one command. Returns <see cref="WriteResult.NotLeader"/> immediately if this node does not lead. A write
     /// is not cancelled when its client disconnects, because it may happen anyway: the deadline ends the wait.
     /// </summary>
-    public ValueTask<WriteResult> Write(WriteAttempt attempt, IReadOnlyList<Change> changes) =>
-        node.Write(CommandOf(attempt, changes), attempt.Acks, attempt.Deadline.Remaining, CancellationToken.None);
+    public async ValueTask<WriteResult> Write(WriteAttempt attempt, IReadOnlyList<Change> changes)
+    {
+        WriteResult result;
+        do
+        {
+            // A put is stale if it was not checked against the present schema, as when this node did not serve yet.
+            var (checkedChanges, known) = CanWrite ? await CheckSchemas(attempt, changes) : Computation.Of(changes);
+            result = known ?? await Propose(attempt, checkedChanges);
+        }
+        while (ShouldRepeat(result, attempt) && changes.Any(change => change is Change.Put));
+        return result;
+    }
 
     /// <summary>
     /// Computes changes and writes them, until they are applied to the same versions that they were computed from ("The life of a
@@ -42,7 +52,7 @@ public sealed class DocumentWriter(Node node, DocumentLocks locks)
         do
         {
             var (changes, known) = await Prepare(attempt, write.Compute, reserve);
-            result = known ?? await Write(attempt, changes);
+            result = known ?? await Propose(attempt, changes);
         }
         while (ShouldRepeat(result, attempt));
         return result;
@@ -100,6 +110,11 @@ public sealed class DocumentWriter(Node node, DocumentLocks locks)
         try
         {
             var computed = await compute();
+            if (computed.Result is null && attempt.Kind != CommandKind.Selection) // a step applies the rules itself
+            {
+                computed = await CheckSchemas(attempt, computed.Changes);
+            }
+
             if (computed.Result is not null)
             {
                 return computed;
@@ -127,6 +142,22 @@ public sealed class DocumentWriter(Node node, DocumentLocks locks)
             return Computation.Of(new WriteResult.HistoryGone(e.First));
         }
     }
+
+    private async ValueTask<Computation> CheckSchemas(WriteAttempt attempt, IReadOnlyList<Change> changes)
+    {
+        try
+        {
+            return await schemas.Check(attempt, changes);
+        }
+        catch (DamagedStateException e)
+        {
+            node.ReportDamage(e.Message);
+            return Computation.Of(new WriteResult.NotLeader());
+        }
+    }
+
+    private ValueTask<WriteResult> Propose(WriteAttempt attempt, IReadOnlyList<Change> changes) =>
+        node.Write(CommandOf(attempt, changes), attempt.Acks, attempt.Deadline.Remaining, CancellationToken.None);
 
     private Command CommandOf(WriteAttempt attempt, IReadOnlyList<Change> changes)
     {

@@ -14,6 +14,13 @@ public sealed partial record Filter
     /// <param name="value">At least one character.</param>
     public static Filter? Parse(string name, string value, out string error)
     {
+        if (name.StartsWith(MemberPath.Valid.Text, StringComparison.Ordinal))
+        {
+            error = "The filter for documents that fit the schema, or do not, is .valid=true or .valid=false.";
+            var isValid = name[MemberPath.Valid.Text.Length..] is "" or "[eq]" && value is "true" or "false";
+            return isValid ? new(MemberPath.Valid, [KeyRange.All], Negated: value == "false") : null;
+        }
+
         var end = name is ['[', ..] ? IndexOf(name, ']', 1) : name.Length;
         if (end == name.Length || MemberPath.SplitList(name[1..end]) is not [_, _, ..])
         {

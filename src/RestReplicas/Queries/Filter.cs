@@ -24,6 +24,9 @@ public sealed partial record Filter(MemberPath Path, IReadOnlyList<KeyRange> Ran
     /// </summary>
     public InstantForms Instants { get; init; }
 
+    /// <summary>Checks a body, for a filter on <see cref="MemberPath.Valid"/>; null if there is no schema, so that all fit.</summary>
+    public Func<ReadOnlyMemory<byte>, bool>? FitsSchema { get; init; }
+
     /// <summary>The part of a text that <c>like</c> or <c>contains</c> looks for; null for other operators.</summary>
     public byte[]? SearchedText => Like ?? Part;
 
@@ -58,6 +61,11 @@ public sealed partial record Filter(MemberPath Path, IReadOnlyList<KeyRange> Ran
 
     private bool IsTrue(in ListedDocument document)
     {
+        if (Path == MemberPath.Valid)
+        {
+            return (FitsSchema?.Invoke(document.Body.ToArray()) ?? true) != Negated;
+        }
+
         if (!Path.IsEach)
         {
             return IsIn(document.KeyAt(Path)) != Negated;

@@ -15,6 +15,9 @@ public sealed record ListQuery(string Collection, IReadOnlyList<Filter> Filters,
     public bool UsesAuthors =>
         Filters.Any(filter => filter.Uses(MemberPath.UpdatedBy)) || Order.Paths.Any(by => by.Path == MemberPath.UpdatedBy);
 
+    /// <summary>Whether the query filters by <see cref="MemberPath.Valid"/>.</summary>
+    public bool UsesSchema => Filters.Any(filter => filter.Path == MemberPath.Valid);
+
     /// <summary>Whether all documents that match are counted, too.</summary>
     public bool IsCounted { get; init; }
 

@@ -17,6 +17,9 @@ public sealed partial class MemberPath : IEquatable<MemberPath>
     public static readonly MemberPath UpdatedAt = new([], false, ".updatedAt");
     public static readonly MemberPath UpdatedBy = new([], false, ".updatedBy");
 
+    /// <summary>Whether the document fits the schema of its collection. Only filters take it, so <see cref="Parse"/> does not.</summary>
+    public static readonly MemberPath Valid = new([], false, ".valid");
+
     private readonly Step[] _steps;
 
     private MemberPath(IReadOnlyList<string> names, bool isEach, string? text = null)

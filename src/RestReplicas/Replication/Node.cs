@@ -24,6 +24,7 @@ public sealed partial class Node : IHostedService, IDisposable
     private readonly StorageOptions _storage;
     private readonly LeaseOptions _leaseOptions;
     private readonly DataDirectory _directory;
+    private readonly RuleTracker _rules = new();
     private readonly SnapshotCreator _snapshots;
     private readonly SnapshotFetcher _fetcher;
     private readonly PeerClient _peers;
@@ -169,7 +170,7 @@ public sealed partial class Node : IHostedService, IDisposable
         }
 
         // Step 2: queued. From here on the loop always completes the write.
-        var write = new PendingWrite(payload, acks, NodeClock.Elapsed + timeout) { Basis = basis };
+        var write = new PendingWrite(payload, acks, NodeClock.Elapsed + timeout) { Basis = basis, Changes = command.Changes };
         return Post(write) ? (write, null) : (null, new WriteResult.NotLeader());
     }
 
@@ -181,6 +182,9 @@ public sealed partial class Node : IHostedService, IDisposable
         return isNew && Volatile.Read(ref _store)?.OnlySeemsForgotten(key) == true;
     }
 
+    private static bool NeedsSpace(Change change) =>
+        change is Change.Put or Change.PutIndex or RuleChange.PutUniqueIndex or RuleChange.CheckUniqueIndex or RuleChange.PutSchema;
+
     private WriteResult? Refuse(Command command)
     {
         var status = Status;
@@ -191,7 +195,7 @@ public sealed partial class Node : IHostedService, IDisposable
             return new WriteResult.NotLeader();
         }
 
-        if (status.View.StorageFull && command.Changes.Any(change => change is Change.Put or Change.PutIndex))
+        if (status.View.StorageFull && command.Changes.Any(NeedsSpace))
         {
             return new WriteResult.StorageFull();
         }

@@ -34,6 +34,7 @@ public static class NodeRegistration
         services.AddSingleton<Node>();
         services.AddHostedService(provider => provider.GetRequiredService<Node>());
         services.AddHostedService<HiddenDocumentRemover>();
+        services.AddHostedService<ClaimKeeper>();
         return builder;
     }
 }

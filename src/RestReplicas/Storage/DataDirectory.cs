@@ -1,6 +1,7 @@
 using RestReplicas.Credentials;
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.State;
+using RestReplicas.Storage.Rules;
 
 namespace RestReplicas.Storage;
 
@@ -84,6 +85,16 @@ public sealed partial class DataDirectory : IDisposable
         get => _hidden;
         set => _hidden = value;
     }
+
+    /// <summary>
+    /// The unique indexes and schemas. Updated before a transaction that applies entries commits. So a leader always has them, but another
+    /// node may have none until it applies an entry.
+    /// </summary>
+    internal RuleSet Rules
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    } = RuleSet.None;
 
     /// <summary>Free bytes on this disk. Tests replace it.</summary>
     internal Func<long> FreeBytes { get; set; }

@@ -167,8 +167,7 @@ internal static class Schema
         UPDATE index_contents SET state = iif(state = 2, 3, 0);
         """,
 
-        // To the fifth level: for ClusterLevel.ExactUndo, Authors, Erasure and ShortOffsets.
-        // "unfinished" tells its files from those of a later release.
+        // To the fifth level: for ClusterLevel.ExactUndo, Authors, Erasure, ShortOffsets and Rules.
         """
         CREATE TABLE brief_moments (
             idx INTEGER PRIMARY KEY,
@@ -189,7 +188,28 @@ internal static class Schema
         ) STRICT, WITHOUT ROWID;
         CREATE INDEX erased_by_entry ON erased (idx);
         UPDATE index_contents SET state = iif(state IN (2, 3), 3, 0);
-        CREATE TABLE unfinished (only INTEGER PRIMARY KEY) STRICT;
+        CREATE TABLE rules (
+            number INTEGER PRIMARY KEY,
+            collection TEXT NOT NULL,
+            name TEXT NOT NULL,
+            term INTEGER NOT NULL,
+            updated_at INTEGER NOT NULL,
+            definition BLOB NOT NULL,
+            state INTEGER NOT NULL,
+            reached TEXT NOT NULL,
+            holder TEXT NOT NULL,
+            documents INTEGER NOT NULL,
+            hash BLOB NOT NULL,
+            UNIQUE (collection, name)
+        ) STRICT;
+        CREATE TABLE claims (
+            number INTEGER PRIMARY KEY,
+            rule INTEGER NOT NULL,
+            key BLOB NOT NULL,
+            id TEXT NOT NULL,
+            hash BLOB NOT NULL,
+            UNIQUE (rule, key)
+        ) STRICT;
         """,
     ];
 
@@ -277,8 +297,7 @@ internal static class Schema
         }
 
         var version = connection.QuerySingle<int>("PRAGMA user_version");
-        var isOfTests = connection.QuerySingle<bool>("SELECT EXISTS (SELECT 1 FROM sqlite_schema WHERE name = 'unfinished')");
-        if (version > NewestVersion && !isOfTests)
+        if (version > NewestVersion)
         {
             var release = connection.QuerySingle<string>("SELECT version FROM release");
             throw new StartupException(

@@ -20,8 +20,8 @@ internal sealed class WebNode : IAsyncDisposable
     /// </summary>
     public static readonly (string Key, string Value) KeepsLeading = (nameof(KeepsLeading), "");
 
-    /// <summary>Makes the node offer <see cref="ClusterLevel.Unfinished"/>, which no setting can.</summary>
-    public static readonly (string Key, string Value) OffersNextLevel = (nameof(OffersNextLevel), "");
+    /// <summary>Keeps the cluster at level 4, where it is until its upgrade from an earlier release is ended. No setting can.</summary>
+    public static readonly (string Key, string Value) StaysAtLevel4 = (nameof(StaysAtLevel4), "");
 
     /// <summary>For every node that is not told otherwise: no write and no save fails because the machine is busy for seconds.</summary>
     private static readonly string[] TimeLimits = ["--Writes:TimeLimit=00:00:50", "--Replication:SaveLimit=00:00:30"];
@@ -73,7 +73,7 @@ internal sealed class WebNode : IAsyncDisposable
             .. TimeLimits,
             .. voters.Select(v => $"--Cluster:Voters:{v.Key}={v.Value}"),
             .. (voters.Count > 1 ? WebCluster.Patient : []).Select(s => $"--{s.Key}={s.Value}"),
-            .. settings.Where(s => s != KeepsLeading && s != OffersNextLevel).Select(s => $"--{s.Key}={s.Value}"),
+            .. settings.Where(s => s != KeepsLeading && s != StaysAtLevel4).Select(s => $"--{s.Key}={s.Value}"),
         ];
         var app = Program.Build(args);
         var isAlone = voters.Count == 1 && settings.All(setting => setting.Key != "Replication:QuorumTimeout");
@@ -82,9 +82,9 @@ internal sealed class WebNode : IAsyncDisposable
             app.Services.GetRequiredService<ReplicationOptions>().QuorumTimeout = Eventually.Limit;
         }
 
-        if (settings.Contains(OffersNextLevel))
+        if (settings.Contains(StaysAtLevel4))
         {
-            app.Services.GetRequiredService<ClusterOptions>().MaxLevel = ClusterLevel.Unfinished;
+            app.Services.GetRequiredService<ClusterOptions>().MaxLevel = 4;
         }
 
         app.Services.GetRequiredService<Node>().WallOffset = (long)ahead.TotalMilliseconds;

@@ -59,7 +59,7 @@ internal sealed class WorldNodes : IAsyncDisposable
 
     public static async Task<WorldNodes> Start(int voters, int level)
     {
-        var cluster = WebCluster.Empty(voters, level > ClusterLevel.Newest ? [.. Small, WebNode.OffersNextLevel] : Small);
+        var cluster = WebCluster.Empty(voters, level < ClusterLevel.Newest ? [.. Small, WebNode.StaysAtLevel4] : Small);
         if (Environment.GetEnvironmentVariable("RESTREPLICAS_EARLIER") is { Length: > 0 } earlier)
         {
             await Found(cluster, earlier);

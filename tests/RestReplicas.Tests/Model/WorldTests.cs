@@ -16,12 +16,9 @@ public sealed class WorldTests
     [Fact, Trait("Speed", "Slow")]
     public Task Three_nodes_keep_them_too() => Run(voters: 3, seeds: 2);
 
-    /// <summary>With authors, exact undo, and a feed and backups without what was forgotten.</summary>
+    /// <summary>Without authors, exact undo and rules, as before an upgrade is ended.</summary>
     [Fact]
-    public Task A_node_at_the_next_level_keeps_them_too() => Run(voters: 1, seeds: 1, ClusterLevel.Unfinished);
-
-    [Fact, Trait("Speed", "Slow")]
-    public Task So_do_three_nodes_at_the_next_level() => Run(voters: 3, seeds: 1, ClusterLevel.Unfinished);
+    public Task A_node_at_level_4_keeps_them_too() => Run(voters: 1, seeds: 1, level: 4);
 
     private static async Task Run(int voters, int seeds, int level = ClusterLevel.Newest)
     {

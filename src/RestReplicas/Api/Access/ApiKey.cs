@@ -27,6 +27,10 @@ public sealed class ApiKey : IDisposable
     /// <summary>Returns the key of a request; null if the settings have no keys, so that everything is allowed.</summary>
     public static ApiKey? Of(HttpContext context) => context.Features.Get<ApiKey>();
 
+    /// <summary>Returns the problem without the ids of other documents, unless the request's key may read documents.</summary>
+    public static Problem Disclose(HttpContext context, Problem problem) =>
+        Of(context)?.Has(KeyScopes.Read) == false ? problem with { Holder = null, Ids = null } : problem;
+
     public static Caller CallerOf(HttpContext context) => Of(context) is { } key ? new Caller(key.Name, key.Revoked) : default;
 
     /// <summary>Whether the key is for all collections.</summary>

@@ -62,6 +62,7 @@ public static class BatchDocs
         [
             .. SharedDocs.WriteProblems,
             .. SharedDocs.BodyProblems[1..],
+            .. SharedDocs.RuleProblems,
             Problems.InvalidBatch(
                 new(
                     "'put' takes only these members: op, collection, id, document, ifMatch, ifNoneMatch, expires.",

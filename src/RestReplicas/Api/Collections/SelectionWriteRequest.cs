@@ -4,6 +4,7 @@ using RestReplicas.Api.Lists;
 using RestReplicas.Documents;
 using RestReplicas.Documents.Selections;
 using RestReplicas.Replication.Pending;
+using RestReplicas.Storage.Rules;
 
 namespace RestReplicas.Api.Collections;
 
@@ -24,11 +25,21 @@ public sealed record SelectionWriteRequest(
     public override WriteAnswer Answer(WriteAnswer result)
     {
         var next = Progress.Next is { } position ? Cursor.After(position, QueryKey.Span) : null;
+        var tally = Progress.Tally;
+        var unfit = tally.Skipped + tally.Invalid + tally.Conflicts;
         var body = Progress.Selection.Operation switch
         {
             SelectionDelete => new SelectionBody { Deleted = Progress.Changed, Next = next },
-            SelectionPatch => new SelectionBody { Patched = Progress.Changed, Unfit = Progress.Skipped, Next = next },
-            SelectionRestore => new SelectionBody { Restored = Progress.Changed, Changed = Progress.Skipped, Next = next },
+            SelectionPatch => new SelectionBody { Patched = Progress.Changed, Unfit = unfit, Next = next },
+            SelectionRestore => new SelectionBody
+            {
+                Restored = Progress.Changed,
+                Changed = tally.Skipped,
+                Conflicts = tally.Conflicts,
+                Conflicting = tally.Conflicting,
+                Invalid = tally.Invalid,
+                Next = next,
+            },
             var other => throw new InvalidOperationException($"no answer for {other.GetType().Name}"),
         };
         var entries = Progress is { Began: { } first, Ended: { } last } ? new EntryRange(first, last) : null;
@@ -45,7 +56,7 @@ public sealed record SelectionBody
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Patched { get; init; }
 
-    /// <summary>The number of documents that were not changed because the patch does not fit them.</summary>
+    /// <summary>The number of documents that were not changed because the patch does not fit them, or its result would break a rule.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Unfit { get; init; }
 
@@ -55,6 +66,18 @@ public sealed record SelectionBody
     /// <summary>The number of documents that were not restored: they exist with other content, or their expiry time has passed.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Changed { get; init; }
+
+    /// <summary>The number of documents that were not restored because they would break a unique index.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Conflicts { get; init; }
+
+    /// <summary>The first 100 of those.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<Conflict>? Conflicting { get; init; }
+
+    /// <summary>The number of restored documents that do not fit the present schema.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Invalid { get; init; }
 
     /// <summary>
     /// Null if all are done. Otherwise the timeout or the limit was reached: send the same request with this <c>cursor</c>.

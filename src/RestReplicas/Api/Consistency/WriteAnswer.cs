@@ -28,7 +28,7 @@ public sealed record WriteAnswer(Position At, int Status) : IResult
     /// <summary>The body of the response, in JSON; empty with 204.</summary>
     public ReadOnlyMemory<byte> Body { get; init; }
 
-    /// <summary>The path of a document or an index that was created.</summary>
+    /// <summary>The path of a document or an index that was created. With 202, it is that of the write's position if null.</summary>
     public string? Location { get; init; }
 
     /// <summary>The entity tag of the written document; null if there are several.</summary>
@@ -76,6 +76,9 @@ public sealed record WriteAnswer(Position At, int Status) : IResult
                     "The patch takes too much work.",
                     "Its operations read, copy and search more of the document than Documents:MaxPatchWork allows, so nothing was written. "
                     + "Send fewer, or PUT the document.");
+
+            case WriteResult.TooCostlyToCheck:
+                return Problems.TooCostlyToCheck();
 
             case WriteResult.TooLarge(var bytes, var most):
                 return new Problem(
@@ -135,6 +138,10 @@ public sealed record WriteAnswer(Position At, int Status) : IResult
         Outcome.Stale => Refusal(at, Problems.Contended(at)),
         Outcome.TooManyIndexes =>
             Refusal(at, Problems.Refused($"The collection has {IndexTable.MaxIndexes} indexes, which is the limit. Delete one first.")),
+        Outcome.NotUnique(var change, var index, var holder) => Refusal(at, Problems.NotUnique(index, holder), change),
+        Outcome.TooManyValues(var change, var index) => Refusal(at, Problems.TooManyValues(index), change),
+        Outcome.SchemaViolation(var change, var violations) => Refusal(at, Problems.SchemaViolation(violations), change),
+        Outcome.OtherDefinition => Refusal(at, Problems.OtherDefinition()),
         Outcome.KeyForgotten => Refusal(at, Problems.KeyForgotten()),
         Outcome.KeyMismatch => Refusal(at, Problems.IdempotencyMismatch()),
         Outcome.Replayed(var first, var original) => Of(first, original) with { Replayed = true },
@@ -172,7 +179,7 @@ public sealed record WriteAnswer(Position At, int Status) : IResult
         var response = httpContext.Response;
         response.StatusCode = Status;
         response.Headers.CacheControl = "no-store";
-        response.Headers.Location = Status == StatusCodes.Status202Accepted ? $"/v1/_positions/{At}" : Location;
+        response.Headers.Location = Location ?? (Status == StatusCodes.Status202Accepted ? $"/v1/_positions/{At}" : null);
         response.Headers.ETag = ETag;
         response.Headers["Preference-Applied"] = Preference;
         if (Entries is var (first, last))

@@ -101,6 +101,11 @@ public sealed class WriteCoordinator(Node node, DocumentWriter writer, WriteBudg
 
         ReplicaHeaders.Of(context)?.Write(result);
         var answer = WriteAnswer.Of(write, result);
-        return answer is WriteAnswer { Entries: not null } ofMany ? ofMany with { Level = node.Status.View.Level } : answer;
+        return answer switch
+        {
+            WriteAnswer { Entries: not null } ofMany => ofMany with { Level = node.Status.View.Level },
+            Problem problem => ApiKey.Disclose(context, problem),
+            _ => answer,
+        };
     }
 }

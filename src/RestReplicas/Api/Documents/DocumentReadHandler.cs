@@ -108,7 +108,7 @@ public sealed class DocumentReadHandler(
     private static Ok<CollectionsBody> Answer(IEnumerable<CollectionCount> collections, HttpContext context) =>
         TypedResults.Ok(new CollectionsBody([.. collections.Where(c => ApiKey.Of(context)?.Includes(c.Name) != false)]));
 
-    private IResult Answer(StoredDocument? document, HttpContext context)
+    internal IResult Answer(StoredDocument? document, HttpContext context)
     {
         if (document is null)
         {

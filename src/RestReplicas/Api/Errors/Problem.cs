@@ -31,6 +31,15 @@ public sealed record Problem(string Type, int Status, string Title, string Detai
 
     public CurrentVersion? Current { get; init; }
 
+    /// <summary>This and the next three properties say which rule was broken, as described in <see cref="ProblemBody"/>.</summary>
+    public string? Index { get; init; }
+
+    public string? Holder { get; init; }
+
+    public IReadOnlyList<string>? Ids { get; init; }
+
+    public IReadOnlyList<ErrorBody>? Errors { get; init; }
+
     /// <summary>The value of Retry-After in seconds.</summary>
     public int? RetryAfter { get; init; }
 
@@ -72,7 +81,7 @@ public sealed record Problem(string Type, int Status, string Title, string Detai
     {
         var body = new ProblemBody(
             Type, Title, Status, Detail, Outcome, Position?.ToString(), Oldest?.ToString(), leader, Parameter,
-            Offset, Path, Operation, Target, Current?.Version?.ToString());
+            Offset, Path, Operation, Target, Current?.Version?.ToString(), Index, Holder, Ids, Errors);
         var json = JsonSerializer.SerializeToNode(body, Readable)!.AsObject();
         if (Current is { Version: null })
         {
@@ -99,6 +108,10 @@ public sealed record CurrentVersion(Position? Version);
 /// <param name="Operation">The index of the failed operation in a batch or a JSON Patch.</param>
 /// <param name="Target">A JSON Pointer to the place in the document where the patch failed.</param>
 /// <param name="Current">The document's version; null if there is no document.</param>
+/// <param name="Index">The unique index that refuses the write.</param>
+/// <param name="Holder">The id of the document that has the value, if the key may read the collection.</param>
+/// <param name="Ids">The stored documents that break a new unique index, if the key may read the collection.</param>
+/// <param name="Errors">Up to ten places where a document does not fit the schema, or the place where a schema is wrong.</param>
 public sealed record ProblemBody(
     string Type,
     string Title,
@@ -113,4 +126,13 @@ public sealed record ProblemBody(
     string? Path,
     int? Operation,
     string? Target,
-    string? Current);
+    string? Current,
+    string? Index,
+    string? Holder,
+    IReadOnlyList<string>? Ids,
+    IReadOnlyList<ErrorBody>? Errors);
+
+/// <summary>An error at a place in the body.</summary>
+/// <param name="Place">A JSON Pointer as a URI fragment: <c>#/nights/0</c>.</param>
+/// <param name="Detail">What is wrong there.</param>
+public sealed record ErrorBody([property: JsonPropertyName("pointer")] string Place, string Detail);

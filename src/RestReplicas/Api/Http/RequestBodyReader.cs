@@ -24,9 +24,10 @@ public sealed class RequestBodyReader(
     private static readonly string[] OfDocuments = [MediaType];
 
     /// <summary>Reads a document.</summary>
-    public async ValueTask<RequestBody> Read(HttpRequest request, DocumentOptions limits)
+    /// <param name="mediaTypes">Null for that of documents.</param>
+    public async ValueTask<RequestBody> Read(HttpRequest request, DocumentOptions limits, string[]? mediaTypes = null)
     {
-        var body = await ReadBytes(request, limits.MaxBytes, OfDocuments);
+        var body = await ReadBytes(request, limits.MaxBytes, mediaTypes ?? OfDocuments);
         var problem = body.Problem;
         if (problem is null)
         {

@@ -8,7 +8,8 @@ namespace RestReplicas.Api.Indexes;
 public static class IndexDocs
 {
     private const string Index =
-        """{"name":"by-author","path":"author.name","version":"7.48213","state":"building","progress":0.42,"paths":["author.name"]}""";
+        """{"name":"by-author","path":"author.name","version":"7.48213","state":"building","progress":0.42,"paths":["author.name"]"""
+        + ""","unique":false}""";
 
     private const string Written = """{"id":"by-author","version":"7.48213"}""";
 
@@ -44,14 +45,17 @@ public static class IndexDocs
         "putIndex",
         "Index one path or several",
         "Every node builds the index in the background, without blocking writes. If the index exists with other paths, it is rebuilt; "
-        + "with the same paths, nothing changes. A collection can have at most 16 indexes.")
+        + "with the same paths, nothing changes. A collection can have at most 16 indexes. "
+        + "With `unique`, writes that would give a value to a second document are refused; the request then waits until the stored documents "
+        + "are checked. Several paths and `unique` need cluster level 5.")
     {
         Parameters = [SharedDocs.Collection, Name, .. SharedDocs.WriteParameters[..^1], SharedDocs.BodyCoding],
         Bodies =
         [
             new(
                 RequestBodyReader.MediaType,
-                """One path, or up to four: {"paths":["status","at"]}.""",
+                """One path, or up to four: {"paths":["status","at"]}. """
+                + """A unique index: {"paths":["room","nights[]"],"unique":true,"where":"status[ne]=cancelled"}.""",
                 """{"path":"author.name"}""",
                 typeof(IndexPath)),
         ],
@@ -64,12 +68,18 @@ public static class IndexDocs
                 Written,
                 SharedDocs.Location with { Example = "/v1/books/_indexes/by-author" },
                 SharedDocs.ETag),
-            SharedDocs.Accepted(Written),
+            SharedDocs.Accepted(Written) with
+            {
+                Description = "With acks=leader, the write is not committed yet; or a unique index is still checking the stored documents. "
+                    + "Location reports the outcome.",
+            },
         ],
         Problems =
         [
             .. SharedDocs.UnconditionalProblems,
             .. SharedDocs.BodyProblems,
+            Problems.IndexFailed("email", ["ann", "bob"]),
+            Problems.NotFound("The index was defined, but has been deleted since.") with { Outcome = Problems.Outcomes.Committed },
             Problems.Refused("The collection has 16 indexes, which is the limit. Delete one first."),
         ],
     };

@@ -1,14 +1,19 @@
+using RestReplicas.Api.Access;
 using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Documents;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
+using RestReplicas.Replication;
 using RestReplicas.Storage;
+using RestReplicas.Storage.Rules;
 using RestReplicas.Storage.State;
+using RestReplicas.Timing;
 
 namespace RestReplicas.Api.Indexes;
 
 /// <summary>Index definitions are replicated like documents. Every node builds the index itself, and reports its own progress.</summary>
 public sealed class IndexHandler(
+    Node node,
     ReadCoordinator reads,
     WriteCoordinator writes,
     DocumentReader reader,
@@ -18,6 +23,9 @@ public sealed class IndexHandler(
 {
     private const string Missing = "The collection has no index with that name.";
 
+    /// <summary>The share of its timeout that a request waits for a unique index. A node that forwards it needs the rest.</summary>
+    private const double WaitingShare = 0.9;
+
     public async Task<IResult> Put(string collection, string name, HttpContext context)
     {
         var body = await bodies.Read(context.Request, limits);
@@ -26,16 +34,40 @@ public sealed class IndexHandler(
             return bodyProblem;
         }
 
-        if (IndexRequest.Read(body.Bytes, out var error) is not var (paths, hint))
+        var request = new IndexRequest(body.Bytes);
+        if (request.Error is { } error)
         {
             return Problems.InvalidDocument(error);
         }
 
-        return await Execute(new Change.PutIndex(collection, name, paths.Text, paths.Level), body.Bytes, context, hint);
+        if (ReadConditions(collection, name, body.Bytes, context, out var conditions) is { } problem)
+        {
+            return problem;
+        }
+
+        if (request.Unique is not { } unique)
+        {
+            var plain = new Change.PutIndex(collection, name, request.Paths!.Text, request.Paths.Level);
+            var hint = reader.Rules[collection].Find(name) is null ? request.Hint : "The index is unique, and stays so. DELETE removes it.";
+            return await writes.Execute(context, new DocumentWriteRequest(plain, conditions, hint));
+        }
+
+        var deadline = Deadline.After(conditions.Timeout * WaitingShare);
+        var put = new RuleChange.PutUniqueIndex(collection, name, unique.Text);
+        var answer = await writes.Execute(context, new DocumentWriteRequest(put, conditions, request.Hint));
+        return answer is WriteAnswer written ? await WaitForCheck(put, written, deadline, context) : answer;
     }
 
-    public Task<IResult> Delete(string collection, string name, HttpContext context) =>
-        Execute(new Change.DeleteIndex(collection, name), default, context);
+    public async Task<IResult> Delete(string collection, string name, HttpContext context)
+    {
+        if (ReadConditions(collection, name, body: default, context, out var conditions) is { } problem)
+        {
+            return problem;
+        }
+
+        var answer = await writes.Execute(context, new DocumentWriteRequest(new Change.DeleteIndex(collection, name), conditions));
+        return answer is Problem { Status: StatusCodes.Status404NotFound } missing ? missing with { Detail = Missing } : answer;
+    }
 
     public Task<IResult> List(string collection, HttpContext context) => reads.Serve(context, () =>
     {
@@ -50,46 +82,39 @@ public sealed class IndexHandler(
         return (applied, found is null ? Problems.NotFound(Missing) : TypedResults.Ok(IndexBody.Of(found)));
     });
 
-    private async Task<IResult> Execute(Change change, ReadOnlyMemory<byte> body, HttpContext context, string? hint = null)
+    private Problem? ReadConditions(
+        string collection, string name, ReadOnlyMemory<byte> body, HttpContext context, out WriteConditions conditions)
     {
-        var path = $"/v1/{change.Collection}/_indexes/{change.Id}";
-        if (WriteConditions.Read(context.Request, path, body, options, out var conditions) is { } problem)
+        if (WriteConditions.Read(context.Request, $"/v1/{collection}/_indexes/{name}", body, options, out conditions) is { } problem)
         {
             return problem;
         }
 
-        if (EntityTags.HeaderOfCondition(context.Request) is { } condition)
+        conditions = conditions with { Return = ReturnPreference.Unstated };
+        return EntityTags.HeaderOfCondition(context.Request) is { } condition
+            ? Problems.InvalidRequest(condition, "An index has no version to compare: PUT replaces any existing definition.")
+            : null;
+    }
+
+    /// <summary>Waits until the stored documents are checked, and reports the present state, also if the request is a repetition.</summary>
+    private async Task<IResult> WaitForCheck(RuleChange.PutUniqueIndex put, WriteAnswer written, Deadline deadline, HttpContext context)
+    {
+        await node.WaitForStatus(status => status.Draining || Find()?.State != RuleState.Checking, deadline.Remaining, context.RequestAborted);
+        var rule = Find();
+        Problem? problem = rule?.State switch
         {
-            return Problems.InvalidRequest(condition, "An index has no version to compare: PUT replaces any existing definition.");
+            null => Problems.NotFound("The index was defined, but has been deleted since.") with { Outcome = Problems.Outcomes.Committed },
+            RuleState.Failed => ApiKey.Disclose(context, Problems.IndexFailed(put.Name, rule.BrokenBy)),
+            _ => null,
+        };
+        if (problem is not null)
+        {
+            return problem with { Position = written.At, Replayed = written.Replayed };
         }
 
-        var write = new DocumentWriteRequest(change, conditions with { Return = ReturnPreference.Unstated }, hint);
-        var answer = await writes.Execute(context, write);
-        return answer is Problem { Status: StatusCodes.Status404NotFound } missing ? missing with { Detail = Missing } : answer;
+        var location = $"/v1/{put.Collection}/_indexes/{put.Name}";
+        return rule!.State == RuleState.Ready ? written : written with { Status = StatusCodes.Status202Accepted, Location = location, ETag = null };
+
+        RuleRow? Find() => reader.Rules[put.Collection].Find(put.Name)?.Row;
     }
-}
-
-/// <summary>The definition of an index, for the OpenAPI document. It has either <c>path</c> or <c>paths</c>.</summary>
-/// <param name="Path">The path of the indexed values in a document: names separated by dots.</param>
-/// <param name="Paths">Up to four paths, of which one can end with <c>[]</c>.</param>
-public sealed record IndexPath(string? Path, IReadOnlyList<string>? Paths = null);
-
-/// <summary>The answer to <c>GET /v1/{collection}/_indexes</c>.</summary>
-public sealed record IndexesBody(IReadOnlyList<IndexBody> Indexes);
-
-/// <summary>An index.</summary>
-/// <param name="Path">The first of its paths.</param>
-/// <param name="Version">The position of the write that defined it.</param>
-/// <param name="State"><c>building</c>, or <c>ready</c> once this node uses the index.</param>
-/// <param name="Progress">How much of the index this node has built, from 0 to 1.</param>
-/// <param name="Paths">The paths of the indexed values.</param>
-public sealed record IndexBody(string Name, string Path, string Version, string State, double Progress, IReadOnlyList<string> Paths)
-{
-    public static IndexBody Of(StoredIndex index) => new(
-        index.Name,
-        index.Paths[0],
-        index.Version.ToString(),
-        index.Progress is null ? "ready" : "building",
-        Math.Round(index.Progress ?? 1, 2),
-        index.Paths);
 }

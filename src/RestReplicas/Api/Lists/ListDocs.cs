@@ -24,7 +24,8 @@ public static class ListDocs
         + "Up to 16 filters, which must all match; but eq or in, repeated for one path, matches any of the values. "
         + "A value that is a number, true, false or null matches both that value and the same "
         + "text, but with gt, gte, lt and lte only the value. A value in double quotes is a string. "
-        + ".id, .version and .updatedAt are paths, too. A member with the name of a parameter needs an operator: limit[eq]=5.",
+        + ".id, .version and .updatedAt are paths, too; .valid=false finds the documents that do not fit the collection's schema. "
+        + "A member with the name of a parameter needs an operator: limit[eq]=5.",
         """{"customer.country[in]":"IS,NO","total[gte]":"10"}""")
     { IsOpen = true };
 

@@ -93,7 +93,7 @@ public sealed class ListHandler(
 
     private bool MayBeSmall(ListQuery query)
     {
-        if (query.At is not null || query.VersionsOf is not null)
+        if (query.At is not null || query.VersionsOf is not null || query.UsesSchema)
         {
             return false;
         }

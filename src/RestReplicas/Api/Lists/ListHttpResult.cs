@@ -2,6 +2,7 @@ using System.Text.Encodings.Web;
 using Microsoft.AspNetCore.Http.Extensions;
 using Microsoft.AspNetCore.WebUtilities;
 using RestReplicas.Api.Http;
+using RestReplicas.Documents.Selections;
 using RestReplicas.Storage;
 using RestReplicas.Storage.Lists;
 
@@ -15,6 +16,9 @@ public sealed record ListHttpResult(ListResult.Page Page, string? Next, Projecti
 {
     /// <summary>Whether the items are versions of one document. Each then has the time when it was replaced or deleted.</summary>
     public bool IsOfVersions { get; init; }
+
+    /// <summary>For the preview of a restore: what it would count. Otherwise null.</summary>
+    public Tally? Tally { get; init; }
 
     private const int FlushAt = 64 * 1024;
 
@@ -79,6 +83,14 @@ public sealed record ListHttpResult(ListResult.Page Page, string? Next, Projecti
         {
             json.WriteNumber("count", count.Documents);
             json.WriteBoolean("countIsExact", count.IsExact);
+        }
+
+        if (Tally is { } tally)
+        {
+            json.WriteNumber("conflicts", tally.Conflicts);
+            json.WritePropertyName("conflicting");
+            JsonSerializer.Serialize(json, tally.Conflicting, JsonSerializerOptions.Web);
+            json.WriteNumber("invalid", tally.Invalid);
         }
 
         if (Hint is not null)

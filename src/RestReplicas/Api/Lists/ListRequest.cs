@@ -84,15 +84,9 @@ public sealed record ListRequest(
             {
                 query.Refuse(name, error);
             }
-            else if (filter.IsOneOf && filters.FindIndex(given => given.Name == name) is >= 0 and var same)
-            {
-                // Several values for one name match any of them. Many programs send them so: status=open&status=paid.
-                var before = filters[same];
-                filters[same] = new(name, $"{before.Value},{value}", filter with { Ranges = [.. before.Filter.Ranges, .. filter.Ranges] });
-            }
             else
             {
-                filters.Add(new(name, value, filter));
+                new GivenFilter(name, value, filter).AddTo(filters);
             }
         }
 
@@ -166,14 +160,4 @@ public sealed record ListRequest(
 
         return packed.Written;
     }
-}
-
-/// <summary>A filter, and how the client wrote it.</summary>
-public sealed record GivenFilter(string Name, string Value, Filter Filter)
-{
-    /// <summary>The first path of the filter, without <see cref="MemberPath.IsEach"/>, which some operators add.</summary>
-    public MemberPath Path => Filter.Path.Names.Count == 0 ? Filter.Path : MemberPath.Of(Filter.Path.Names);
-
-    public string Operator =>
-        Name.EndsWith(']') && !Name.EndsWith("[]", StringComparison.Ordinal) ? Name[(Name.LastIndexOf('[') + 1)..^1] : "eq";
 }

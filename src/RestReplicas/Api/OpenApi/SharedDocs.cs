@@ -224,6 +224,14 @@ internal static class SharedDocs
         Problems.UnsupportedMediaType($"Send the document with Content-Type: {RequestBodyReader.MediaType}."),
     ];
 
+    /// <summary>The problems of writes of documents that break a rule of their collection.</summary>
+    public static readonly Problem[] RuleProblems =
+    [
+        Problems.NotUnique("isbn", "edda"),
+        Problems.TooManyValues("tags"),
+        Problems.SchemaViolation([new("#/pages", "The value must be at least 1.")]),
+    ];
+
     public static readonly Problem Missing = Problems.NotFound("The collection has no document with that id.");
 
     public static ResponseDocs Written(int status, string description, string example, params HeaderDocs[] headers) =>

@@ -57,7 +57,7 @@ public static class PastDocs
         "restoreDocuments",
         "Restore deleted documents",
         "Restores documents that existed at a time and were deleted since, with their ids. Existing documents stay as they are. "
-        + "Filters select documents by their content at that time. Without filters, deleted indexes are defined again, too.")
+        + "Filters select documents by their content at that time. Without filters, deleted plain indexes are defined again, too.")
     {
         Parameters =
         [
@@ -78,8 +78,10 @@ public static class PastDocs
             new(
                 200,
                 "The number of restored documents, and of documents that exist with other content and stay as they are. "
+                + "'conflicting' names documents that were left out because of a unique index. "
                 + "If 'next' is not null, send the same request again with it as cursor.",
-                """{"restored":155,"changed":12,"next":null}""",
+                """{"restored":155,"changed":12,"conflicts":1,"conflicting":[{"id":"edda","index":"isbn","holder":"edda-2"}]"""
+                + ""","invalid":0,"next":null}""",
                 typeof(SelectionBody)),
         ],
         Headers = [AtHeader with { On = [200] }, UntilHeader with { On = [200] }],

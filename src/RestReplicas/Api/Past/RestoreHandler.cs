@@ -141,8 +141,14 @@ public sealed class RestoreHandler(
 
             // Reserves memory before the page is built. If there is not enough for a full page, a short one may still fit.
             var pageBytes = budget.Hold(context, storage.MaxPageBytes) is null ? storage.MaxPageBytes : ResponseBudget.SmallBytes;
-            var (page, refusal) = await selectionReader.Preview(selection, pageBytes, deadline);
-            return page is null ? (default, Explain(refusal!)) : (reader.Applied, lists.Answer(list, page, context));
+            var (preview, refusal) = await selectionReader.Preview(selection, pageBytes, deadline);
+            if (preview is null)
+            {
+                return (default, Explain(refusal!));
+            }
+
+            var answer = lists.Answer(list, preview.Page, context);
+            return (reader.Applied, answer is ListHttpResult page ? page with { Tally = preview.Tally } : answer);
         }
     }
 

@@ -11,6 +11,9 @@ public abstract class SelectionOperation
     /// <summary>Whether the operation writes documents, so that the request counts among the patches of a node.</summary>
     public abstract bool WritesDocuments { get; }
 
+    /// <summary>Whether documents that do not fit the schema are written nevertheless.</summary>
+    public virtual bool WritesInvalidDocuments => false;
+
     /// <summary>Called on the leader before each attempt. Returns null if the operation can begin, otherwise the reason why not.</summary>
     public virtual ValueTask<WriteResult?> Prepare(Deadline deadline) => default;
 

@@ -19,6 +19,12 @@ public sealed class SelectionProgress(Selection selection)
     private ListPosition _position = selection.Start;
     private bool _isComplete;
 
+    /// <summary>What was counted up to the end of the latest step that changed documents.</summary>
+    private Tally _stored = Tally.None;
+
+    /// <summary>What was counted since.</summary>
+    private Tally _unstored = Tally.None;
+
     public Selection Selection => selection;
 
     /// <summary>The position of the first step of any attempt; null if there is none.</summary>
@@ -33,8 +39,7 @@ public sealed class SelectionProgress(Selection selection)
     /// <summary>The number of documents that were deleted, patched or restored.</summary>
     public int Changed { get; private set; }
 
-    /// <summary>The number of documents that the operation skipped.</summary>
-    public int Skipped { get; private set; }
+    public Tally Tally => _stored.Add(_unstored);
 
     /// <summary>The position after which the remaining documents follow; null if nothing remains to do.</summary>
     public ListPosition? Next => _isComplete ? null : _position;
@@ -70,14 +75,24 @@ public sealed class SelectionProgress(Selection selection)
     /// <summary>Counts a step that this attempt has computed.</summary>
     internal void Add(SelectionStep step, WriteResult.Applied result)
     {
-        Skipped += step.Skipped;
+        var changed = step.Changes.Count;
+        _unstored = _unstored.Add(step.Tally);
         _position = step.End;
         _isComplete = step.IsLast;
-        if (step.Changes.Count > 0)
+        if (changed > 0)
         {
-            CountStep(result, result.Position, step.Changes.Count);
+            _stored = Tally;
+            CountStep(result, result.Position, changed);
         }
     }
+
+    /// <summary>
+    /// Returns what a step stores after its changes, so that another attempt counts the documents before it, too; null if there is nothing
+    /// to count, or no key by which an attempt could find it.
+    /// </summary>
+    internal StoredProgress? NoteOf(SelectionStep step) => _partKey is not null && _unstored.Add(step.Tally) is { IsEmpty: false } tally
+        ? new StoredProgress(selection.MaxDocuments, tally, step.End.Id)
+        : null;
 
     /// <summary>
     /// Continues from what an earlier attempt stored under <see cref="StepKey"/>. Returns false if the request ends with this result:
@@ -97,13 +112,22 @@ public sealed class SelectionProgress(Selection selection)
             return true;
         }
 
+        if (ids.Count > 1)
+        {
+            _position = new ListPosition([], stored.Next!);
+            _stored = _stored.Add(stored.Tally);
+            CountStep(result, replay.At, ids.Count - 1);
+            return true;
+        }
+
         if (stored.MaxDocuments != selection.MaxDocuments)
         {
             BeginPart($"{CursorPart} limit {selection.MaxDocuments}");
             return true;
         }
 
-        Skipped = stored.Skipped;
+        _stored = stored.Tally;
+        _unstored = Tally.None;
         _position = new ListPosition([], stored.Next ?? "");
         _isComplete = stored.Next is null;
         return false;
@@ -120,7 +144,7 @@ public sealed class SelectionProgress(Selection selection)
         }
     }
 
-    internal StoredProgress ToStored() => new(selection.MaxDocuments, Skipped, Next?.Id);
+    internal StoredProgress ToStored() => new(selection.MaxDocuments, Tally, Next?.Id);
 
     /// <summary>Each suffix contains a space, so no client can use the same key.</summary>
     private static IdempotencyKey Derive(IdempotencyKey key, string suffix) => new(key.Owner, key.Value + suffix, () => key.Fingerprint);
@@ -132,7 +156,8 @@ public sealed class SelectionProgress(Selection selection)
         _isComplete = false;
         Steps = 0;
         Changed = 0;
-        Skipped = 0;
+        _stored = Tally.None;
+        _unstored = Tally.None;
         FirstStep = null;
         LatestStep = null;
         FailedFinalChange = null;
@@ -140,6 +165,7 @@ public sealed class SelectionProgress(Selection selection)
 
     private void CountStep(WriteResult result, Position written, int documents)
     {
+        _unstored = Tally.None;
         Began ??= written;
         Ended = written;
         FirstStep ??= written;

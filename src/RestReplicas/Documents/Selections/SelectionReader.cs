@@ -2,6 +2,7 @@ using RestReplicas.Documents.Patches;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Storage;
 using RestReplicas.Storage.Lists;
+using RestReplicas.Storage.Rules;
 using RestReplicas.Storage.State;
 using RestReplicas.Timing;
 
@@ -47,9 +48,11 @@ public sealed class SelectionReader(DocumentReader reader, ListRunner runList, W
     /// Lists the documents that would be changed, as they were read: as many as the selection allows, as fit into a size, or as are found
     /// in time. Returns the reason instead if there is no list.
     /// </summary>
-    public async ValueTask<(ListResult.Page? Page, WriteResult? Refusal)> Preview(Selection selection, long maxBytes, Deadline deadline)
+    public async ValueTask<(SelectionPreview? Preview, WriteResult? Refusal)> Preview(Selection selection, long maxBytes, Deadline deadline)
     {
         var found = new List<StoredDocument>();
+        var assumed = new List<Claimant>();
+        var tally = Tally.None;
         var bytes = 0L;
         var work = new PatchBudget(limits.MaxPatchWork);
         var start = selection.Start;
@@ -57,7 +60,7 @@ public sealed class SelectionReader(DocumentReader reader, ListRunner runList, W
         do
         {
             var isFirst = found.Count == 0 && selection.Query.After is null;
-            var bounds = new StepBounds(next, selection.MaxDocuments - found.Count, work, deadline) { IsFirst = isFirst };
+            var bounds = new StepBounds(next, selection.MaxDocuments - found.Count, work, deadline) { IsFirst = isFirst, Assumed = assumed };
             var (step, refusal) = await Read(selection, bounds);
             if (step is null)
             {
@@ -69,22 +72,28 @@ public sealed class SelectionReader(DocumentReader reader, ListRunner runList, W
                 bytes += document.Body.Length;
                 if (found.Count > 0 && bytes > maxBytes)
                 {
-                    return (Page(new ListPosition([], found[^1].Id)), null);
+                    // The next page begins after all that was counted.
+                    var last = string.CompareOrdinal(found[^1].Id, next.Id) > 0 ? new ListPosition([], found[^1].Id) : next;
+                    tally = tally.Add(step.TallyThrough(last.Id));
+                    return (Page(last), null);
                 }
 
                 found.Add(document);
             }
 
+            tally = tally.Add(step.Tally);
+            assumed.AddRange(step.Claimants);
             next = step.IsLast ? null : step.End;
         }
         while (next is not null && found.Count < selection.MaxDocuments && !deadline.IsOver);
 
         return (Page(next), null);
 
-        ListResult.Page Page(ListPosition? end) => new(found, end, new ListCost(found.Count, Index: null))
+        SelectionPreview Page(ListPosition? end)
         {
-            Count = new(found.Count, IsExact: end is null && selection.Query.After is null),
-        };
+            var count = new ListCount(found.Count, IsExact: end is null && selection.Query.After is null);
+            return new(new ListResult.Page(found, end, new ListCost(found.Count, Index: null)) { Count = count }, tally);
+        }
     }
 
     private Matches FindMatches(Selection selection, StepBounds bounds)
@@ -101,6 +110,14 @@ public sealed class SelectionReader(DocumentReader reader, ListRunner runList, W
 
     private SelectionStep Compute(Selection selection, StepBounds bounds, ListResult.Page page)
     {
+        var rules = new StepRules(reader, selection);
+        var step = Decide(selection, bounds, page, rules);
+        step.LeaveOut(rules.FindConflicts(step.Claimants, bounds.Assumed));
+        return step;
+    }
+
+    private SelectionStep Decide(Selection selection, StepBounds bounds, ListResult.Page page, StepRules rules)
+    {
         var started = Stopwatch.GetTimestamp();
         var step = new SelectionStep(bounds.After);
         foreach (var document in page.Items)
@@ -115,7 +132,10 @@ public sealed class SelectionReader(DocumentReader reader, ListRunner runList, W
                 var decision = document.Version > bounds.SkipWrittenAfter
                     ? SelectionOperation.Decision.Skip
                     : selection.Operation.Decide(selection.Query.Collection, document, bounds.Work);
-                step.Add(document, decision);
+                if (!step.TryAdd(rules.Apply(document, decision)))
+                {
+                    return step;
+                }
             }
             catch (PatchBudgetException) when (!step.IsEmpty)
             {
@@ -140,7 +160,13 @@ public sealed record StepBounds(ListPosition After, int MaxDocuments, PatchBudge
 
     /// <summary>Whether nothing was changed yet, so that the filters are checked (<see cref="Selection.CheckFilters"/>).</summary>
     public bool IsFirst { get; init; }
+
+    /// <summary>For a preview: the documents of earlier steps, which count as written.</summary>
+    internal IReadOnlyList<Claimant> Assumed { get; init; } = [];
 }
+
+/// <summary>The documents that would be changed, and what would be counted among those that were read for them.</summary>
+public sealed record SelectionPreview(ListResult.Page Page, Tally Tally);
 
 /// <summary>A page of a selection's documents.</summary>
 /// <param name="Refusal">The reason why they must not be changed; null if there is none.</param>

@@ -25,6 +25,9 @@ public sealed class SelectionRestore(PastBound at, PastBound? until, Node node, 
 
     public override bool WritesDocuments => true;
 
+    /// <summary>Losing such a document would be worse.</summary>
+    public override bool WritesInvalidDocuments => true;
+
     private bool IsExact => node.Status.View.Level >= ClusterLevel.ExactUndo;
 
     /// <summary>Waits until the period is over, because otherwise later writes would be undone, too.</summary>

@@ -89,9 +89,9 @@ public sealed class SelectionWriter(Node node, DocumentWriter writer, SelectionR
                 SkipWrittenAfter = skipWrittenAfter,
                 IsFirst = progress.Steps == 0 && selection.Query.After is null,
             };
-            var key = progress.StepKey;
-            var write = new StepWrite(node, reader, selection, bounds, key);
-            var result = await writer.ComputeAndWrite(attempt with { Key = key, Kind = CommandKind.Selection }, write, reserve);
+            var write = new StepWrite(node, reader, progress, bounds);
+            var stepAttempt = attempt with { Key = progress.StepKey, Kind = CommandKind.Selection };
+            var result = await writer.ComputeAndWrite(stepAttempt, write, reserve);
             if (result.IsRefused || result is WriteResult.Applied { Outcome: Outcome.Stale })
             {
                 var hasAdvanced = progress.LatestStep is not null || next != start;
@@ -151,7 +151,7 @@ public sealed class SelectionWriter(Node node, DocumentWriter writer, SelectionR
             return null;
         }
 
-        var check = new Change.Check(progress.Selection.Query.Collection, progress.ToStored().ToString(), new Condition.Absent());
+        var check = progress.ToStored().ToCheck(progress.Selection.Query.Collection);
         var result = await WriteAlone(attempt, progress.StepKey, check);
 
         // If neither a step nor the end is stored, a repeated request could not know that there was nothing to do.
@@ -166,35 +166,43 @@ public sealed class SelectionWriter(Node node, DocumentWriter writer, SelectionR
     private static WriteResult.Applied NothingWritten(Node node) => new(node.Status.Applied, new Outcome.Done([], []), Acks: 0, Voters: 0);
 
     /// <summary>One step, which is computed again if one of its documents changes meanwhile.</summary>
-    private sealed class StepWrite(Node node, SelectionReader reader, Selection selection, StepBounds bounds, IdempotencyKey? key)
-        : ComputedWrite
+    private sealed class StepWrite(Node node, SelectionReader reader, SelectionProgress progress, StepBounds bounds) : ComputedWrite
     {
+        private readonly Selection _selection = progress.Selection;
         private bool _hasProbed;
 
         /// <summary>The step as it was computed last.</summary>
         public SelectionStep? Step { get; private set; }
 
         /// <summary>All steps in a collection share one lock.</summary>
-        public override IReadOnlyList<DocumentName> Locks => [new DocumentName(selection.Query.Collection, "")];
+        public override IReadOnlyList<DocumentName> Locks => [new DocumentName(_selection.Query.Collection, "")];
 
         public override async ValueTask<Computation> Compute()
         {
             // An earlier or concurrent attempt has done this step, so a probe with the same key returns that attempt's outcome. It is
             // sent only once: if the key has just been forgotten, the next call computes the step again.
-            if (!_hasProbed && key is not null && node.Knows(key))
+            if (!_hasProbed && progress.StepKey is { } key && node.Knows(key))
             {
                 _hasProbed = true;
-                return Computation.Of([Probe(selection)]);
+                return Computation.Of([Probe(_selection)]);
             }
 
-            var (step, refusal) = await reader.Read(selection, bounds);
+            var (step, refusal) = await reader.Read(_selection, bounds);
             if (step is null)
             {
                 return Computation.Of(refusal!);
             }
 
             Step = step;
-            return step.Changes.Count > 0 ? Computation.Of(step.Changes) : Computation.Of(NothingWritten(node));
+            var changes = step.Changes;
+            if (changes.Count == 0)
+            {
+                return Computation.Of(NothingWritten(node));
+            }
+
+            // Earlier releases would take the note for the end of the request.
+            var note = node.Status.View.Level >= ClusterLevel.Rules ? progress.NoteOf(step) : null;
+            return Computation.Of(note is null ? changes : [.. changes, note.ToCheck(_selection.Query.Collection)]);
         }
     }
 }

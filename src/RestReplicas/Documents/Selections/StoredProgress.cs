@@ -1,14 +1,16 @@
+using RestReplicas.Storage.Rules;
+
 namespace RestReplicas.Documents.Selections;
 
 /// <summary>
-/// How a request ended, for a client that repeats it with the same key. All releases store the ids of a command with its key, so the
-/// request ends with a check that a document does not exist, and this record is that document's id. Nodes of earlier releases read
-/// the id, too, so its form must not change.
+/// How far a request has come, for a repetition with the same key. All releases store the ids of a command with its key, so this record is
+/// stored as the id of a document that a check requires not to exist. Nodes of earlier releases read the id, too, so its form must not
+/// change. What concerns rules follows only if there is any, which needs <see cref="ClusterLevel.Rules"/>.
 /// </summary>
 /// <param name="MaxDocuments">The limit of the request.</param>
-/// <param name="Skipped">The number of documents that all its steps skipped.</param>
+/// <param name="Tally">At the end of a request, that of all its steps. In a step, what was counted since the previous entry.</param>
 /// <param name="Next">The id after which the remaining documents follow; null if none remain.</param>
-public sealed record StoredProgress(int MaxDocuments, int Skipped, string? Next)
+public sealed record StoredProgress(int MaxDocuments, Tally Tally, string? Next)
 {
     /// <summary>No client can use this character in an id. It sorts last, so that earlier releases find no documents after it.</summary>
     public const string Prefix = "\u007f";
@@ -16,16 +18,32 @@ public sealed record StoredProgress(int MaxDocuments, int Skipped, string? Next)
     /// <summary>Returns null for the id of a document.</summary>
     public static StoredProgress? Parse(string id)
     {
-        if (!id.StartsWith(Prefix, StringComparison.Ordinal) || id[Prefix.Length..].Split(' ') is not [var max, var skipped, var next])
+        if (!id.StartsWith(Prefix, StringComparison.Ordinal)
+            || id[Prefix.Length..].Split(' ') is not [var max, var skipped, var next, .. var ofRules])
         {
             return null;
         }
 
-        return new StoredProgress(
-            MaxDocuments: int.Parse(max, CultureInfo.InvariantCulture),
-            Skipped: int.Parse(skipped, CultureInfo.InvariantCulture),
-            Next: next.Length == 0 ? null : next);
+        var tally = ofRules is [var invalid, var conflicts, .. var named]
+            ? new Tally(Number(skipped), Number(invalid), Number(conflicts), [.. named.Select(ParseConflict)])
+            : Tally.None with { Skipped = Number(skipped) };
+        return new StoredProgress(Number(max), tally, Next: next.Length == 0 ? null : next);
     }
 
-    public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Prefix}{MaxDocuments} {Skipped} {Next}");
+    public Change.Check ToCheck(string collection) => new(collection, ToString(), new Condition.Absent());
+
+    public override string ToString()
+    {
+        var text = string.Create(CultureInfo.InvariantCulture, $"{Prefix}{MaxDocuments} {Tally.Skipped} {Next}");
+        var named = string.Concat(Tally.Conflicting.Select(conflict => $" {conflict.Id}/{conflict.Index}/{conflict.Holder}"));
+        return Tally.ConcernsRules ? string.Create(CultureInfo.InvariantCulture, $"{text} {Tally.Invalid} {Tally.Conflicts}{named}") : text;
+    }
+
+    private static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);
+
+    private static Conflict ParseConflict(string text)
+    {
+        var parts = text.Split('/');
+        return new(Id: parts[0], Index: parts[1], Holder: parts[2].Length == 0 ? null : parts[2]);
+    }
 }

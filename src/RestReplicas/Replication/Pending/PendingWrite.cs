@@ -10,7 +10,11 @@ internal sealed class PendingWrite(ReadOnlyMemory<byte> payload, Acks acks, Time
     /// <summary>Null unless the command was computed from an earlier write, and is not proposed yet.</summary>
     public WriteBasis? Basis { get; set; }
 
-    public Acks Acks => acks;
+    /// <summary>The changes in the payload.</summary>
+    public IReadOnlyList<Change> Changes { get; init; } = [];
+
+    /// <summary><see cref="RuleTracker"/> may raise it before the write is proposed.</summary>
+    public Acks Acks { get; set; } = acks;
 
     /// <summary>Null if its request is not traced.</summary>
     public WriteTrace? Trace { get; } = WriteTrace.Begin();

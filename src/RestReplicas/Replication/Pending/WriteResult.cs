@@ -20,7 +20,7 @@ public abstract record WriteResult
     /// <summary>Whether this attempt certainly wrote nothing.</summary>
     public bool IsRefused =>
         this is NotLeader or Overloaded or TooSlow or TooMuchWork or TooLarge or Unclear or StorageFull or NeedsLevel or HistoryGone
-            or NoHistory or Lost;
+            or NoHistory or Lost or TooCostlyToCheck;
 
     /// <summary>Committed by a majority and applied here; with <c>acks=all</c>, also on the disk of every voter.</summary>
     /// <param name="Acks">The number of voters that are known to have the write on disk.</param>
@@ -47,6 +47,9 @@ public abstract record WriteResult
 
     /// <summary>The patches take more work than allowed. Nothing was queued.</summary>
     public sealed record TooMuchWork : WriteResult;
+
+    /// <summary>Checking the documents against their schemas takes more work than allowed. Nothing was queued.</summary>
+    public sealed record TooCostlyToCheck : WriteResult;
 
     /// <summary>The entry of the write is too large to be sent to followers. Nothing was queued.</summary>
     /// <param name="Most">The maximum size of an entry, in bytes (<see cref="Configuration.ReplicationOptions.MaxEntryBytes"/>).</param>

@@ -44,6 +44,21 @@ internal ref struct RowHash
     public static UInt128 OfIndex(string collection, string name, string path, Position version, long updatedAt) =>
         new RowHash('i').Add(collection).Add(name).Add(path).Add(version).Add(updatedAt).Finish();
 
+    public static UInt128 OfRule(
+        string collection,
+        string name,
+        Position version,
+        long updatedAt,
+        ReadOnlySpan<byte> definition,
+        long state,
+        string reached,
+        string holder,
+        long documents) =>
+        new RowHash('r').Add(collection).Add(name).Add(version).Add(updatedAt).Add(definition)
+            .Add(state).Add(reached).Add(holder).Add(documents).Finish();
+
+    public static UInt128 OfClaim(long rule, ReadOnlySpan<byte> key, string id) => new RowHash('c').Add(rule).Add(key).Add(id).Finish();
+
     public static UInt128 OfNode(
         string clusterName,
         ReadOnlySpan<byte> disk,

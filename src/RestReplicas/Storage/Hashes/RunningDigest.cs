@@ -1,6 +1,6 @@
 namespace RestReplicas.Storage.Hashes;
 
-/// <summary>The tables of the replicated state, in the order of the state check. The last two are not in the digest.</summary>
+/// <summary>The tables of the replicated state, in the order of the state check. ClientKeys and RelayKeys are not in the digest.</summary>
 internal enum DigestTable
 {
     Documents = 0,
@@ -8,6 +8,8 @@ internal enum DigestTable
     Indexes = 2,
     ClientKeys = 3,
     RelayKeys = 4,
+    Rules = 5,
+    Claims = 6,
 }
 
 /// <summary>Adds the hash of each inserted row to the digest, and subtracts that of each deleted one.</summary>

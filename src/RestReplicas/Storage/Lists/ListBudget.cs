@@ -16,8 +16,8 @@ internal sealed class ListBudget(ListQuery query, CancellationToken cancelled)
 
     private const int KeyOverhead = 32;
 
-    /// <summary>How often a document may be searched.</summary>
-    private readonly int _passes = Math.Max(1, query.FilteredPaths);
+    /// <summary>How often a document may be searched. Checking it against a schema may take long, whatever its size.</summary>
+    private readonly long _passes = query.UsesSchema ? WorkBetweenClockReadings : Math.Max(1, query.FilteredPaths);
 
     private long _bytes;
     private long _work;
@@ -49,7 +49,7 @@ internal sealed class ListBudget(ListQuery query, CancellationToken cancelled)
         cancelled.ThrowIfCancellationRequested();
         Rows++;
         _bytes += bytes;
-        AddWork((long)(bytes + RowOverhead) * _passes);
+        AddWork((bytes + RowOverhead) * _passes);
     }
 
     public void CountKey(int bytes) => AddWork(bytes + KeyOverhead);

@@ -102,6 +102,16 @@ internal static class RolledBackFile
         {
             described["path"] = index.Path;
         }
+        else if (change is RuleChange.PutUniqueIndex { Definition: var text } && UniqueDefinition.Parse(text) is { } unique)
+        {
+            described["path"] = unique.Paths.Text;
+            described["ignoreCase"] = unique.IgnoresCase;
+            described["where"] = unique.Where.Text;
+        }
+        else if (change is RuleChange.PutSchema schema)
+        {
+            described["body"] = Text.GetString(schema.Body.Span);
+        }
 
         return described;
     }
@@ -113,7 +123,10 @@ internal static class RolledBackFile
         Change.PutIndex => "putIndex",
         Change.DeleteIndex => "deleteIndex",
         Change.DeleteAll => "empty",
-        Change.RemoveHidden => "sweep",
+        RuleChange.PutUniqueIndex => "putUniqueIndex",
+        RuleChange.PutSchema => "putSchema",
+        RuleChange.DeleteSchema => "deleteSchema",
+        Change.RemoveHidden or RuleChange.RemoveClaims => "sweep",
         Change.Forget => "forget",
         _ => "check",
     };

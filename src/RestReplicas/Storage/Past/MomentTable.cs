@@ -146,7 +146,8 @@ internal sealed class MomentTable(SqliteConnection connection, long maxBrief)
         }
 
         var wasQuiet = _activity is { Previous: <= QuietEntries, Current: <= QuietEntries };
-        var isOfClient = command?.Changes is not (null or [Change.RemoveHidden, ..] or [Change.Check]);
+        var isOfLeader = command?.Changes is [Change.RemoveHidden or RuleChange.CheckUniqueIndex or RuleChange.RemoveClaims, ..];
+        var isOfClient = !isOfLeader && command?.Changes is not (null or [Change.Check]);
         if (isOfClient && _activity.Current <= QuietEntries)
         {
             _activity = _activity with { Current = _activity.Current + 1 };

@@ -3,6 +3,7 @@ using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Hashes;
 using RestReplicas.Storage.Indexes;
 using RestReplicas.Storage.Rows;
+using RestReplicas.Storage.Rules;
 using RestReplicas.Storage.State;
 
 namespace RestReplicas.Storage.Snapshots;
@@ -28,6 +29,7 @@ internal static class HashRebuilder
         var digest = RebuildDocuments(connection, level);
         digest += DeleteDamagedRecords(connection);
         digest += RebuildIndexDefinitions(connection);
+        digest += level >= ClusterLevel.Rules ? RebuildRules(connection) : UInt128.Zero;
         foreach (var table in level >= ClusterLevel.KeysInMemory ? IdempotencyKeys.Tables : [])
         {
             DeleteDamagedKeys(connection, table);
@@ -114,6 +116,29 @@ internal static class HashRebuilder
         }
 
         connection.Execute($"DELETE FROM {table} WHERE last <= @last", new { last });
+    }
+
+    /// <summary>Unique indexes check all documents again, because these may have changed. Returns the sum of the new hashes.</summary>
+    private static UInt128 RebuildRules(SqliteConnection connection)
+    {
+        var rules = new List<RuleRow>();
+        using var rows = new SqliteStatement(connection, RuleRow.Query);
+        while (rows.Step())
+        {
+            var rule = RuleRow.ReadUnverified(rows) with { Reached = "", Holder = "", Documents = 0 };
+            var isSchema = rule.Name == RuleChange.SchemaId;
+            object? parsed = isSchema
+                ? Schemas.CompiledSchema.Compile(rule.Definition, out _)
+                : UniqueDefinition.Parse(Encoding.UTF8.GetString(rule.Definition));
+            if (parsed is not null)
+            {
+                rules.Add(rule with { State = isSchema ? RuleState.Ready : RuleState.Checking });
+            }
+        }
+
+        connection.Execute("DELETE FROM claims; DELETE FROM rules");
+        rules.ForEach(rule => rule.Write(connection));
+        return rules.Aggregate(UInt128.Zero, (sum, rule) => sum + rule.Hash);
     }
 
     /// <summary>Returns the sum of the new hashes.</summary>

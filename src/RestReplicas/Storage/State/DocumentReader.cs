@@ -44,7 +44,7 @@ public sealed partial class DocumentReader(DataDirectory directory, StorageOptio
     public (Position Applied, IReadOnlyList<Position?> Versions) Versions(IEnumerable<(string Collection, string Id)> names) =>
         Read((reader, applied) => (applied, ReadVersions(reader.Connection, names)));
 
-    /// <summary>Collections that have documents or indexes, ordered by name.</summary>
+    /// <summary>Collections that have documents, indexes or a schema, ordered by name.</summary>
     public (Position Applied, IReadOnlyList<(string Collection, long Count)> Collections) Collections() =>
         Read((reader, applied) => (applied, ReadCollections(reader.Connection)));
 
@@ -52,7 +52,7 @@ public sealed partial class DocumentReader(DataDirectory directory, StorageOptio
     public (Position Applied, IReadOnlyList<StoredIndex> Indexes) Indexes(string collection) => Read((reader, applied) =>
     {
         var size = CollectionCounts.Read(reader.Connection, collection);
-        return (applied, LocalIndex.ReadAll(reader.Connection, collection).ConvertAll(index => index.ToStored(size)));
+        return (applied, LocalIndex.ReadAll(reader.Connection, collection).ConvertAll(index => Describe(reader.Connection, index, size)));
     });
 
     /// <summary>Emptied collections that still have rows: the change feed reports these as deleted after the applied position.</summary>
@@ -61,7 +61,7 @@ public sealed partial class DocumentReader(DataDirectory directory, StorageOptio
 
     /// <inheritdoc cref="DueRemovals.Read"/>
     public DueRemovals ReadDue(long now, DueRemovals? before, int most) =>
-        Read((reader, _) => DueRemovals.Read(reader.Connection, now, before, most));
+        Read((reader, _) => DueRemovals.Read(reader.Connection, now, before, most, Rules));
 
     /// <inheritdoc cref="PositionReader.MayHaveTerm"/>
     public bool MayHaveTerm(Term term) => Read((reader, _) => PositionReader.MayHaveTerm(reader.Connection, term));
@@ -116,18 +116,20 @@ public sealed partial class DocumentReader(DataDirectory directory, StorageOptio
 
     private List<(string Collection, long Count)> ReadCollections(SqliteConnection connection)
     {
-        var stored = connection.Query<(string Name, long Rows, bool HasIndex)>(
-            """
-            SELECT name, documents, name IN (SELECT collection FROM indexes) FROM collections
-            UNION ALL SELECT DISTINCT collection, 0, 1 FROM indexes WHERE collection NOT IN (SELECT name FROM collections)
+        var ofRules = Schema.LevelOf(connection) >= ClusterLevel.Rules ? "UNION SELECT collection FROM rules" : "";
+        var stored = connection.Query<(string Name, long Rows, bool IsDefined)>(
+            $"""
+            WITH defined AS (SELECT DISTINCT collection FROM indexes {ofRules})
+            SELECT name, documents, name IN defined FROM collections
+            UNION ALL SELECT collection, 0, 1 FROM defined WHERE collection NOT IN (SELECT name FROM collections)
             ORDER BY 1
             """);
         var expired = directory.Hidden.CountExpired(connection);
         var collections = new List<(string, long)>();
-        foreach (var (name, rows, hasIndex) in stored)
+        foreach (var (name, rows, isDefined) in stored)
         {
             var count = rows - expired.GetValueOrDefault(name);
-            if (count > 0 || hasIndex)
+            if (count > 0 || isDefined)
             {
                 collections.Add((name, count));
             }

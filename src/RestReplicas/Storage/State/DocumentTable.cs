@@ -4,6 +4,7 @@ using RestReplicas.Storage.Indexes;
 using RestReplicas.Storage.Log;
 using RestReplicas.Storage.Past;
 using RestReplicas.Storage.Rows;
+using RestReplicas.Storage.Rules;
 
 namespace RestReplicas.Storage.State;
 
@@ -16,6 +17,7 @@ internal sealed class DocumentTable(
     DocumentRow.Writer rows,
     RunningDigest digest,
     IndexContents indexes,
+    ClaimTable claims,
     RemovalTable removals,
     HistoryWriter history,
     CollectionCounts counts,
@@ -157,6 +159,7 @@ internal sealed class DocumentTable(
 
     private void Remove(Change change, in DocumentRow.Header old)
     {
+        claims.ReleaseAll(change.Collection, change.Id, old.Number);
         indexes.Delete(change.Collection, change.Id, old.Number);
         rows.Delete(old.Number);
         digest.Remove(DigestTable.Documents, old.Number, old.Meta.Hash);

@@ -1,5 +1,6 @@
 using Dapper;
 using RestReplicas.Storage.Rows;
+using RestReplicas.Storage.Rules;
 
 namespace RestReplicas.Storage.State;
 
@@ -21,7 +22,7 @@ public sealed record DueRemovals(IReadOnlyList<Change.RemoveHidden> Due, Change.
     /// <see cref="RemovalStep"/>.
     /// </summary>
     /// <param name="before">The previous result, if all its documents have been removed; otherwise null.</param>
-    internal static DueRemovals Read(SqliteConnection connection, long now, DueRemovals? before, int most)
+    internal static DueRemovals Read(SqliteConnection connection, long now, DueRemovals? before, int most, RuleSet rules)
     {
         if (Schema.LevelOf(connection) < ClusterLevel.Expiry)
         {
@@ -29,17 +30,21 @@ public sealed record DueRemovals(IReadOnlyList<Change.RemoveHidden> Due, Change.
         }
 
         var (collection, index) = connection.QueryFirstOrDefault<(string?, long)>("SELECT collection, idx FROM removals WHERE at = 0");
-        return collection is null ? ReadExpired(connection, now, most) : ReadEmptied(connection, collection, index, before, most);
+        return collection is null
+            ? ReadExpired(connection, now, most, rules)
+            : ReadEmptied(connection, collection, index, before, most, rules);
     }
 
     /// <param name="index">The index of the entry that emptied the collection.</param>
-    private static DueRemovals ReadEmptied(SqliteConnection connection, string collection, long index, DueRemovals? before, int most)
+    private static DueRemovals ReadEmptied(
+        SqliteConnection connection, string collection, long index, DueRemovals? before, int most, RuleSet rules)
     {
         var marker = new Change.RemoveHidden(collection, Id: "", new Position(new Term(0), index));
         var after = before?.Emptied == marker ? before.Due[^1].Id : "";
         var (due, isFull) = Query(
             connection,
             most,
+            rules,
             """
             SELECT collection, id, term, idx, length(body) FROM documents
             WHERE collection = @collection AND id > @after AND idx < @index ORDER BY id LIMIT @most
@@ -61,11 +66,12 @@ public sealed record DueRemovals(IReadOnlyList<Change.RemoveHidden> Due, Change.
         return authors.AsList() is [var only] ? only : null;
     }
 
-    private static DueRemovals ReadExpired(SqliteConnection connection, long now, int most)
+    private static DueRemovals ReadExpired(SqliteConnection connection, long now, int most, RuleSet rules)
     {
         var (due, isFull) = Query(
             connection,
             most,
+            rules,
             """
             SELECT r.collection, r.id, d.term, d.idx, length(d.body)
             FROM (SELECT * FROM removals WHERE at <= @now ORDER BY at LIMIT @most) r
@@ -75,11 +81,16 @@ public sealed record DueRemovals(IReadOnlyList<Change.RemoveHidden> Due, Change.
         return new(due, Emptied: null, connection.QuerySingle<long?>("SELECT min(at) FROM removals")) { IsFull = isFull };
     }
 
-    private static (List<Change.RemoveHidden> Due, bool IsFull) Query(SqliteConnection connection, int most, string sql, object values)
+    private static (List<Change.RemoveHidden> Due, bool IsFull) Query(
+        SqliteConnection connection, int most, RuleSet rules, string sql, object values)
     {
         var found = connection.Query<(string Collection, string Id, long Term, long Index, long Bytes)>(sql, values);
-        var rows = RemovalStep.Take(found, row => row.Bytes);
+        var rows = RemovalStep.Take(found, row => WeightOf(rules[row.Collection], row.Bytes));
         var due = rows.ConvertAll(row => new Change.RemoveHidden(row.Collection, row.Id, new Position(new Term(row.Term), row.Index)));
-        return (due, IsFull: rows.Count == most || rows.Sum(row => row.Bytes) >= RemovalStep.MaxBytes);
+        return (due, IsFull: rows.Count == most || rows.Sum(row => WeightOf(rules[row.Collection], row.Bytes)) >= RemovalStep.MaxBytes);
     }
+
+    /// <summary>Returns what a document counts toward the size of a step, which also releases only so many values of unique indexes.</summary>
+    private static long WeightOf(CollectionRules rules, long bytes) =>
+        Math.Max(bytes, rules.MaxValuesIn(bytes) * RemovalStep.MaxBytes / UniqueDefinition.MaxValuesInEntry);
 }

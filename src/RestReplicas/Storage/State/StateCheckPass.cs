@@ -20,7 +20,7 @@ internal sealed class StateCheckPass : IDisposable
     private readonly SqliteStatement _end;
     private readonly SqliteStatement _applied;
     private readonly SqliteStatement _byName;
-    private readonly (StateTable Table, SqliteStatement Rows)[] _tables;
+    private readonly List<(StateTable Table, SqliteStatement Rows)> _tables = [];
     private (DigestTable Table, long Row) _last;
     private UInt128 _sum;
 
@@ -31,10 +31,7 @@ internal sealed class StateCheckPass : IDisposable
         _end = new(connection, "COMMIT");
         _applied = new(connection, "SELECT idx, digest FROM applied");
         _byName = new(connection, "SELECT number FROM documents WHERE collection = ?1 AND id = ?2");
-        _tables = [.. StateTable.Of(Schema.LevelOf(connection)).Select(table => (table, RowsAfter(table)))];
         Reset();
-
-        SqliteStatement RowsAfter(StateTable table) => new(connection, $"{table.Rows} WHERE {table.Number} > ?1 ORDER BY {table.Number}");
     }
 
     public bool IsDone { get; private set; }
@@ -89,6 +86,7 @@ internal sealed class StateCheckPass : IDisposable
                 _sum += change.Hash;
             }
 
+            AddNewTables();
             Indexes?.Begin();
             read = Read(bytes);
             if (IsDone && _sum != digest)
@@ -98,6 +96,15 @@ internal sealed class StateCheckPass : IDisposable
         }
 
         return read;
+    }
+
+    /// <summary>The cluster's level may rise during a pass, and the digest then covers more tables.</summary>
+    private void AddNewTables()
+    {
+        foreach (var table in StateTable.Of(Schema.LevelOf(_connection)).Skip(_tables.Count))
+        {
+            _tables.Add((table, new SqliteStatement(_connection, $"{table.Rows} WHERE {table.Number} > ?1 ORDER BY {table.Number}")));
+        }
     }
 
     private void Reset()
@@ -131,7 +138,7 @@ internal sealed class StateCheckPass : IDisposable
             if (read < bytes)
             {
                 // Rows inserted into this table from now on count as read, so their changes are added.
-                IsDone = (int)current == _tables.Length - 1;
+                IsDone = (int)current == _tables.Count - 1;
                 _last = IsDone ? (current, long.MaxValue) : (current + 1, long.MinValue);
             }
         }

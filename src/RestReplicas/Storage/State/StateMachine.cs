@@ -4,6 +4,7 @@ using RestReplicas.Storage.Indexes;
 using RestReplicas.Storage.Log;
 using RestReplicas.Storage.Past;
 using RestReplicas.Storage.Rows;
+using RestReplicas.Storage.Rules;
 
 namespace RestReplicas.Storage.State;
 
@@ -18,6 +19,9 @@ internal sealed class StateMachine
     private readonly CollectionCounts _counts;
     private readonly DocumentTable _documents;
     private readonly IndexTable _indexes;
+    private readonly RuleTable _rules;
+    private readonly ClaimTable _claims;
+    private readonly UniqueIndexBuilder _uniqueIndexes;
     private readonly OutcomeRow _outcomeRow = new();
     private readonly List<(string Collection, string Id)> _changed = [];
     private readonly SqliteConnection _connection;
@@ -34,8 +38,11 @@ internal sealed class StateMachine
         Erasures = new(connection);
         var rows = new DocumentRow.Writer(connection);
         History = new(connection, history ?? new HistoryOptions(), rows, _removals);
-        _documents = new(connection, rows, _digest, Indexes, _removals, History, _counts, Erasures);
+        _rules = new(connection, _digest);
+        _claims = new(connection, _digest, _rules, _removals);
+        _documents = new(connection, rows, _digest, Indexes, _claims, _removals, History, _counts, Erasures);
         _indexes = new(connection, _digest, Indexes);
+        _uniqueIndexes = new(connection, _indexes, _rules, _claims, _removals);
         Keys = new(connection, _digest);
         _outcomes = connection.Prepare("INSERT INTO outcomes (last, first, outcomes) VALUES (?1, ?2, ?3)");
         _position = connection.Prepare("UPDATE applied SET idx = ?1, term = ?2, digest = ?3");
@@ -61,6 +68,9 @@ internal sealed class StateMachine
 
     /// <summary>See <see cref="DataDirectory.Hidden"/>.</summary>
     public HiddenDocuments Hidden => _removals.Hidden;
+
+    /// <summary>See <see cref="DataDirectory.Rules"/>. Throws <see cref="DamagedStateException"/>.</summary>
+    public RuleSet Rules => _rules.Rules;
 
     public IdempotencyKeys Keys { get; }
 
@@ -131,6 +141,7 @@ internal sealed class StateMachine
         History.Load();
         Erasures.Load();
         Keys.Reload(LastIndex);
+        _rules.Reset();
         Indexes.Reset();
     }
 
@@ -168,22 +179,36 @@ internal sealed class StateMachine
 
     private Outcome ApplyChanges(Command command, Entry entry) => command.Changes switch
     {
-        [Change.PutIndex put] => _indexes.Apply(put, entry),
+        [Change.PutIndex put] => _uniqueIndexes.Apply(put, entry),
         [Change.DeleteIndex deletion] => DeleteIndex(deletion, entry),
         [Change.DeleteAll empty] => Empty(empty, entry),
-        _ => ApplyDocuments(command.Changes, entry, command.Author.Span),
+        [RuleChange.PutUniqueIndex put] => _uniqueIndexes.Apply(put, entry),
+        [RuleChange.CheckUniqueIndex step] => _uniqueIndexes.Apply(step),
+        [RuleChange.RemoveClaims removal] => _claims.Apply(removal),
+        [RuleChange schema] => _rules.ChangeSchema(schema, entry),
+        _ => ApplyDocuments(command, entry),
     };
 
+    /// <summary>The history has only plain indexes, because a restore must not bring a rule back.</summary>
     private Outcome DeleteIndex(Change change, Entry entry)
     {
-        History.KeepIndex(change);
+        if (Rules[change.Collection].Find(change.Id) is null)
+        {
+            History.KeepIndex(change);
+        }
+        else
+        {
+            _rules.Remove(change.Collection, change.Id);
+        }
+
         return _indexes.Apply(change, entry);
     }
 
     private Outcome.Done Empty(Change.DeleteAll empty, Entry entry)
     {
         var removed = _documents.Empty(empty.Collection, entry);
-        foreach (var name in empty.KeepsIndexes ? [] : _indexes.NamesIn(empty.Collection))
+        var names = empty.KeepsIndexes ? [] : _indexes.NamesIn(empty.Collection);
+        foreach (var name in names.Where(name => Rules[empty.Collection].Find(name) is null))
         {
             DeleteIndex(new Change.DeleteIndex(empty.Collection, name), entry);
         }
@@ -192,8 +217,9 @@ internal sealed class StateMachine
     }
 
     /// <summary>Applies all changes or none: every change is checked before the first one is applied.</summary>
-    private Outcome ApplyDocuments(IReadOnlyList<Change> changes, Entry entry, ReadOnlySpan<byte> author)
+    private Outcome ApplyDocuments(Command command, Entry entry)
     {
+        var changes = command.Changes;
         var found = new DocumentRow.Header?[changes.Count];
         for (var i = 0; i < found.Length; i++)
         {
@@ -205,12 +231,18 @@ internal sealed class StateMachine
             }
         }
 
+        // The leader leaves conflicts out of a selection's step. If there is one, it has to compute the step again.
+        if (_claims.Claim(changes, found) is { } conflict)
+        {
+            return command.Kind == CommandKind.Selection ? new Outcome.Stale(0) : conflict;
+        }
+
         var results = new ChangeResult[found.Length];
         var ids = new string[found.Length];
         for (var i = 0; i < results.Length; i++)
         {
             var change = changes[i];
-            results[i] = _documents.Apply(change, found[i], entry, author);
+            results[i] = _documents.Apply(change, found[i], entry, command.Author.Span);
             ids[i] = change.Id;
             _changed.Add((change.Collection, change.Id));
         }
@@ -219,7 +251,7 @@ internal sealed class StateMachine
     }
 
     /// <summary>Returns null if the change can be applied.</summary>
-    private static Outcome? Check(Change change, int number, Position? version)
+    private Outcome? Check(Change change, int number, Position? version)
     {
         if (!Condition.Holds(change.Condition, version))
         {
@@ -228,6 +260,9 @@ internal sealed class StateMachine
 
         return change switch
         {
+            Change.Put put when put.Schema != Rules[put.Collection].Schema => new Outcome.Stale(number),
+            Change.Invalid invalid when invalid.Schema != Rules[invalid.Collection].Schema => new Outcome.Stale(number),
+            Change.Invalid invalid => new Outcome.SchemaViolation(number, invalid.Violations),
             Change.Delete when version is null => new Outcome.NotFound(number),
             Change.Check { Refusal: Refusal.NotFound } => new Outcome.NotFound(number),
             Change.Check { Refusal: Refusal.PreconditionFailed } => new Outcome.PreconditionFailed(number, version),

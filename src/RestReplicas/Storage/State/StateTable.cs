@@ -2,6 +2,7 @@ using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Hashes;
 using RestReplicas.Storage.Indexes;
 using RestReplicas.Storage.Rows;
+using RestReplicas.Storage.Rules;
 
 namespace RestReplicas.Storage.State;
 
@@ -27,6 +28,12 @@ internal sealed record StateTable(string Rows, string Number, Func<SqliteStateme
             tables.AddRange(IdempotencyKeys.Tables.Select(table => new StateTable(RecentKeys.SelectFrom(table), "last", CheckKeys)));
         }
 
+        if (level >= ClusterLevel.Rules)
+        {
+            tables.Add(new(RuleRow.Query, "number", CheckRule));
+            tables.Add(new(ClaimRow.Query, "number", CheckClaim));
+        }
+
         return tables;
     }
 
@@ -50,6 +57,18 @@ internal sealed record StateTable(string Rows, string Number, Func<SqliteStateme
     {
         var index = IndexDefinition.Read(statement);
         return new(index.Number, index.Hash, HashColumn.Size);
+    }
+
+    private static CheckedRow CheckRule(SqliteStatement statement)
+    {
+        var rule = RuleRow.Read(statement);
+        return new(rule.Number, rule.Hash, rule.Definition.Length);
+    }
+
+    private static CheckedRow CheckClaim(SqliteStatement statement)
+    {
+        var claim = ClaimRow.Read(statement);
+        return new(claim.Number, claim.Hash, UniqueKey.Size);
     }
 
     /// <summary>The digest does not contain these rows, because each node divides the keys into rows differently.</summary>

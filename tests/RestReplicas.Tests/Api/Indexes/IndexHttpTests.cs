@@ -17,7 +17,7 @@ public class IndexHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
         await Ready(Node, "indexed/_indexes/by-country");
 
         var index = (await Node.Get("/v1/indexed/_indexes")).Is(200).Json.GetProperty("indexes")[0];
-        Assert.Equal($$"""{"name":"by-country","path":"customer.country","version":"{{made.Member("version")}}","state":"ready","progress":1,"paths":["customer.country"]}""", index.GetRawText());
+        Assert.Equal($$"""{"name":"by-country","path":"customer.country","version":"{{made.Member("version")}}","state":"ready","progress":1,"paths":["customer.country"],"unique":false}""", index.GetRawText());
         var list = (await Node.Get("/v1/indexed?customer.country=IS")).Is(200);
         Assert.Equal(["d00", "d10"], list.Json.GetProperty("items").EnumerateArray().Select(item => item.GetProperty("id").GetString()));
         Assert.Matches("desc=\"2 documents read, index by-country\"$", list["Server-Timing"]);

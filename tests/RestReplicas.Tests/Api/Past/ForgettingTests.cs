@@ -82,7 +82,7 @@ public sealed class ForgettingTests
         var folder = Path.Combine(cluster.Folder, "restored");
         await File.WriteAllBytesAsync(file, backup, Cancelled);
         DataDirectory.Recover(Path.Combine(folder, "n1"), file, "restored", new("n1"), _ => { }, force: false);
-        await using var restored = await WebNode.StartAlone(folder, WebNode.OffersNextLevel, ("Cluster:Name", "restored"));
+        await using var restored = await WebNode.StartAlone(folder, ("Cluster:Name", "restored"));
         Assert.Equal(created.Member("id"), (await restored.Post("/v1/orders", "{}", key)).Is(201).Member("id"));
         Assert.Equal("/ann", (await restored.Get("/v1/orders")).Each("updatedBy"));
     }

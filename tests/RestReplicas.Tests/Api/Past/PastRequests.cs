@@ -9,7 +9,7 @@ internal static class PastRequests
     /// <summary>Starts a cluster that has reached <see cref="ClusterLevel.ExactUndo"/>.</summary>
     public static async Task<WebCluster> StartExact(int voters, params (string Key, string Value)[] settings)
     {
-        var cluster = await WebCluster.Start(voters, [WebNode.OffersNextLevel, WebNode.KeepsLeading, PatientReads, .. settings]);
+        var cluster = await WebCluster.Start(voters, [WebNode.KeepsLeading, PatientReads, .. settings]);
         await (await cluster.Leader()).Until(status => status.View.Level >= ClusterLevel.ExactUndo);
         return cluster;
     }

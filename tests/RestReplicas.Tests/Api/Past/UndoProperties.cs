@@ -30,7 +30,7 @@ public sealed class UndoProperties
     [InlineData(3)]
     public async Task Every_state_can_be_read_and_every_change_of_many_can_be_undone(int seed)
     {
-        await using var cluster = await WebCluster.Start(1, WebNode.OffersNextLevel);
+        await using var cluster = await WebCluster.Start(1);
         _node = await cluster.Leader();
         _random = new Random(seed);
         await _node.Until(status => status.View.Level == ClusterLevel.ExactUndo);

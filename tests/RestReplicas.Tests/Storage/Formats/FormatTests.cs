@@ -34,13 +34,12 @@ public sealed class FormatTests : FolderTest
         await Check(expected.RootElement, level);
         Assert.Equal(5 + level, Format()); // that version could still go on with it
 
-        Write(connection => Schema.Raise(connection, ClusterLevel.Newest));
-        await Check(expected.RootElement, level);
-        Assert.Equal(5 + ClusterLevel.Newest, Format());
-
-        Write(connection => Schema.Raise(connection, ClusterLevel.Unfinished));
-        await Check(expected.RootElement, level);
-        Assert.Equal(5 + ClusterLevel.Unfinished, Format());
+        foreach (var raised in (int[])[ClusterLevel.History, ClusterLevel.Newest])
+        {
+            Write(connection => Schema.Raise(connection, raised));
+            await Check(expected.RootElement, level);
+            Assert.Equal(5 + raised, Format());
+        }
     }
 
     /// <summary>The file is the snapshot that a learner of that version was sent: a backup is made in the same way.</summary>

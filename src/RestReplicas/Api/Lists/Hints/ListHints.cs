@@ -89,7 +89,12 @@ internal static partial class ListHints
             return null;
         }
 
-        var unmatched = list.Filters.Where(given => !sample.Matches(given.Filter));
+        if (list.Query.UsesSchema && reader.GetSchema(list.Query.Collection).Schema is null)
+        {
+            return $"The collection has no schema, so all documents are valid. PUT /v1/{list.Query.Collection}/_schema defines one.";
+        }
+
+        var unmatched = list.Filters.Where(given => given.Path != MemberPath.Valid && !sample.Matches(given.Filter));
         if (unmatched.Select(given => Of(given, sample)).FirstOrDefault(hint => hint is not null) is { } ofFilter)
         {
             return ofFilter;
@@ -108,7 +113,7 @@ internal static partial class ListHints
         foreach (var filter in query.At is null ? query.Filters : [])
         {
             var isSearch = filter.SearchedText is not null;
-            if (filter.Negated || (filter.Or is not null && !isSearch) || filter.Path.Equals(MemberPath.Id))
+            if (filter.Negated || (filter.Or is not null && !isSearch) || filter.Path == MemberPath.Id || filter.Path == MemberPath.Valid)
             {
                 continue;
             }

@@ -1,0 +1,64 @@
+using RestReplicas.Api.Consistency;
+using RestReplicas.Api.Documents;
+using RestReplicas.Api.Errors;
+using RestReplicas.Api.Http;
+using RestReplicas.Api.OpenApi;
+using static RestReplicas.Api.OpenApi.SharedDocs;
+
+namespace RestReplicas.Api.Collections;
+
+/// <summary>OpenAPI documentation of the routes of <see cref="SchemaHandler"/>.</summary>
+public static class SchemaDocs
+{
+    private const string Schema = """{"type":"object","properties":{"title":{"type":"string"},"pages":{"type":"integer","minimum":1}}}""";
+    private const string Version = """{"id":"_schema","version":"7.48213"}""";
+
+    private static readonly Problem NoSchema = Problems.NotFound(SchemaHandler.Missing);
+
+    public static readonly RouteDocs Get = DocumentDocs.Get with
+    {
+        Id = "getSchema",
+        Summary = "The schema of a collection",
+        Description = "Returns the JSON Schema as it was stored, with its version as ETag.",
+        Parameters = [.. DocumentDocs.Get.Parameters.Where(parameter => parameter != Id && parameter != At)],
+        Answers =
+        [
+            .. DocumentDocs.Get.Answers.Select(answer =>
+                answer.Status == StatusCodes.Status200OK ? answer with { Description = "The schema.", Example = Schema } : answer),
+        ],
+        Headers = [.. DocumentDocs.Get.Headers.Where(header => header.Name != AtHeader.Name)],
+        Problems = [.. DocumentDocs.Get.Problems.Where(problem => problem != Missing).Except(PastProblems), NoSchema],
+    };
+
+    public static readonly RouteDocs Put = new(
+        "putSchema",
+        "Give a collection a schema",
+        "From then on, documents that do not fit the JSON Schema (2020-12, or draft 7 if `$schema` says so) are refused. "
+        + "Stored documents are not checked: a list with `.valid=false` finds those that do not fit. Needs cluster level 5.")
+    {
+        Parameters = [.. WithoutDocument(DocumentDocs.Put.Parameters)],
+        Bodies = [new(RequestBodyReader.MediaType, "A JSON Schema.", Schema)],
+        Answers =
+        [
+            Written(200, "The schema was replaced. 'hint' lists the keywords that have no effect.", Version, ETag),
+            Written(201, "The collection had no schema.", Version, Location with { Example = "/v1/books/_schema" }, ETag),
+        ],
+        Problems =
+        [
+            .. WriteProblems,
+            .. BodyProblems,
+            Problems.InvalidSchema(new("#/properties/pages/minimum", "'minimum' is a number.")),
+            WriteAnswer.NeedsLevel(ClusterLevel.Rules),
+        ],
+    };
+
+    public static readonly RouteDocs Delete = new("deleteSchema", "Remove the schema of a collection", "It then takes any document.")
+    {
+        Parameters = [.. WithoutDocument(DocumentDocs.Delete.Parameters)],
+        Answers = [new(204, "Removed.")],
+        Problems = [.. WriteProblems, NoSchema, WriteAnswer.NeedsLevel(ClusterLevel.Rules)],
+    };
+
+    private static IEnumerable<ParameterDocs> WithoutDocument(IEnumerable<ParameterDocs> parameters) =>
+        parameters.Where(parameter => parameter != Id && parameter != Expires && parameter != Actor && parameter.Name != "Prefer");
+}

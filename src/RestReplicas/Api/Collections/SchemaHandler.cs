@@ -1,0 +1,77 @@
+using RestReplicas.Api.Consistency;
+using RestReplicas.Api.Documents;
+using RestReplicas.Api.Errors;
+using RestReplicas.Api.Http;
+using RestReplicas.Documents;
+using RestReplicas.Schemas;
+using RestReplicas.Storage.State;
+
+namespace RestReplicas.Api.Collections;
+
+/// <summary>Handles the JSON Schema of a collection, which is read and written like a document.</summary>
+public sealed class SchemaHandler(
+    ReadCoordinator reads,
+    WriteCoordinator writes,
+    DocumentReadHandler documents,
+    DocumentReader reader,
+    RequestBodyReader bodies,
+    WorkThreads threads,
+    DocumentOptions limits,
+    WriteOptions options)
+{
+    internal const string Missing = "The collection has no schema. PUT defines one.";
+
+    private static readonly string[] MediaTypes = [RequestBodyReader.MediaType, "application/schema+json"];
+
+    public Task<IResult> Get(string collection, HttpContext context) => reads.Serve(context, () =>
+    {
+        var (applied, schema) = reader.GetSchema(collection);
+        return (applied, schema is null ? Problems.NotFound(Missing) : documents.Answer(schema, context));
+    });
+
+    public async Task<IResult> Put(string collection, HttpContext context)
+    {
+        var body = await bodies.Read(context.Request, limits, MediaTypes);
+        if (body.Problem is { } bodyProblem)
+        {
+            return bodyProblem;
+        }
+
+        var (problem, conditions) = await WriteConditions.Read(context.Request, PathOf(collection), body.Bytes, options, threads, false);
+        if (problem is not null)
+        {
+            return problem;
+        }
+
+        var (error, hint) = await threads.Run(() => Examine(body.Bytes), client: "new schemas");
+        return error is null
+            ? await Execute(new RuleChange.PutSchema(collection, conditions.Condition, body.Bytes), conditions, hint, context)
+            : Problems.InvalidSchema(error);
+    }
+
+    public async Task<IResult> Delete(string collection, HttpContext context) =>
+        WriteConditions.Read(context.Request, PathOf(collection), body: default, options, out var conditions)
+            ?? await Execute(new RuleChange.DeleteSchema(collection, conditions.Condition), conditions, hint: null, context);
+
+    private static string PathOf(string collection) => $"/v1/{collection}/{RuleChange.SchemaId}";
+
+    private static (SchemaError? Error, string? Hint) Examine(byte[] schema) =>
+        CompiledSchema.Compile(schema, out var error) is { UnknownKeywords: [_, ..] unknown }
+            ? (null, $"These keywords have no effect: {string.Join(", ", unknown)}.")
+            : (error, null);
+
+    private async Task<IResult> Execute(RuleChange change, WriteConditions conditions, string? hint, HttpContext context)
+    {
+        var write = new DocumentWriteRequest(change, conditions with { Return = ReturnPreference.Unstated }, hint);
+        return await writes.Execute(context, write) switch
+        {
+            Problem { Status: StatusCodes.Status404NotFound } missing => missing with { Detail = Missing },
+            Problem { Status: StatusCodes.Status412PreconditionFailed } failed => failed with
+            {
+                Title = "The schema is not as the condition requires.",
+                Detail = failed.Current?.Version is { } version ? $"The schema is at version {version}. Nothing was changed." : Missing,
+            },
+            var answer => answer,
+        };
+    }
+}

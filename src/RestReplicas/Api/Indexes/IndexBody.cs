@@ -1,0 +1,59 @@
+using RestReplicas.Storage;
+using RestReplicas.Storage.Rules;
+
+namespace RestReplicas.Api.Indexes;
+
+/// <summary>The definition of an index, for the OpenAPI document. It has either <c>path</c> or <c>paths</c>.</summary>
+/// <param name="Path">The path of the indexed values in a document: names separated by dots.</param>
+/// <param name="Paths">Up to four paths, of which one can end with <c>[]</c>.</param>
+/// <param name="Unique">Whether no two documents may have the same value.</param>
+/// <param name="IgnoreCase">Whether a unique index takes A to Z for a to z.</param>
+/// <param name="Where">Filters as in a list, with eq, ne, in or exists. A unique index concerns only the documents that match.</param>
+public sealed record IndexPath(
+    string? Path = null, IReadOnlyList<string>? Paths = null, bool? Unique = null, bool? IgnoreCase = null, string? Where = null);
+
+/// <summary>The answer to <c>GET /v1/{collection}/_indexes</c>.</summary>
+public sealed record IndexesBody(IReadOnlyList<IndexBody> Indexes);
+
+/// <summary>An index.</summary>
+/// <param name="Path">The first of its paths.</param>
+/// <param name="Version">The position of the write that defined it.</param>
+/// <param name="State">
+/// <c>building</c>, or <c>ready</c> once this node uses the index. Before that, a unique index is <c>checking</c> the stored documents,
+/// and has <c>failed</c> if they break it.
+/// </param>
+/// <param name="Progress">How much of the index this node has built, or how many of the documents are checked, from 0 to 1.</param>
+/// <param name="Paths">The paths of the indexed values.</param>
+/// <param name="Unique">Whether no two documents may have the same value.</param>
+public sealed record IndexBody(
+    string Name, string Path, string Version, string State, double Progress, IReadOnlyList<string> Paths, bool Unique)
+{
+    /// <summary>Whether A to Z count as a to z; only for a unique index.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? IgnoreCase { get; init; }
+
+    /// <summary>The filters that select the documents of a unique index; missing if it concerns all.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Where { get; init; }
+
+    /// <summary>If the index has failed: two documents with the same value, or one with too many values.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Ids { get; init; }
+
+    public static IndexBody Of(StoredIndex index)
+    {
+        var unique = index.Unique;
+        var (state, progress) = unique?.State switch
+        {
+            RuleState.Checking => ("checking", unique.Progress),
+            RuleState.Failed => ("failed", unique.Progress),
+            _ => (index.Progress is null ? "ready" : "building", index.Progress ?? 1),
+        };
+        return new(index.Name, index.Paths[0], index.Version.ToString(), state, Math.Round(progress, 2), index.Paths, unique is not null)
+        {
+            IgnoreCase = unique?.Definition.IgnoresCase,
+            Where = unique?.Definition.Where.Text is { Length: > 0 } where ? where : null,
+            Ids = unique?.State == RuleState.Failed ? unique.BrokenBy : null,
+        };
+    }
+}

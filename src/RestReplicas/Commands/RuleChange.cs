@@ -1,0 +1,27 @@
+namespace RestReplicas.Commands;
+
+/// <summary>
+/// A change of the unique indexes or the schema of a collection, from <see cref="ClusterLevel.Rules"/> on. It must be the only change of its
+/// command. A rule's number is the index of the entry that defined it.
+/// </summary>
+public abstract record RuleChange(string Collection, string Id, Condition? Condition) : Change(Collection, Id, Condition)
+{
+    /// <summary>Defines a unique index, and checks the first documents.</summary>
+    /// <param name="Definition">The paths, whether case is ignored, and the filters.</param>
+    public sealed record PutUniqueIndex(string Collection, string Name, string Definition) : RuleChange(Collection, Name, null);
+
+    /// <summary>Claims the values of the next documents for a unique index. Changes nothing unless that rule is being checked.</summary>
+    public sealed record CheckUniqueIndex(string Collection, string Name, long Rule) : RuleChange(Collection, Name, null);
+
+    /// <summary>Removes some claims of a unique index that was deleted or has failed.</summary>
+    public sealed record RemoveClaims(long Rule) : RuleChange("", "", null);
+
+    /// <param name="Body">The bytes that the client sent, unchanged.</param>
+    public sealed record PutSchema(string Collection, Condition? Condition, ReadOnlyMemory<byte> Body)
+        : RuleChange(Collection, SchemaId, Condition);
+
+    public sealed record DeleteSchema(string Collection, Condition? Condition) : RuleChange(Collection, SchemaId, Condition);
+
+    /// <summary>The id of a schema. No document or index can have it.</summary>
+    public const string SchemaId = "_schema";
+}

@@ -1,0 +1,73 @@
+using RestReplicas.Replication.Pending;
+using RestReplicas.Replication.Status;
+using RestReplicas.Storage;
+using RestReplicas.Storage.Rules;
+using RestReplicas.Storage.State;
+
+namespace RestReplicas.Replication;
+
+/// <summary>
+/// While this node leads, proposes the steps that check the documents of new unique indexes, and that remove the claims of deleted and
+/// failed ones. The progress is part of the replicated state, so the next leader continues.
+/// </summary>
+internal sealed partial class ClaimKeeper(Node node, DocumentReader reader, ILogger<ClaimKeeper> log) : BackgroundService
+{
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(1);
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        // The rules for which nothing was left to do.
+        RuleSet? finished = null;
+        while (!stoppingToken.IsCancellationRequested)
+        {
+            var status = await node.WaitForStatus(s => CanPropose(s) && reader.Rules != finished, MaxWait, stoppingToken);
+            var rules = reader.Rules;
+            var steps = CanPropose(status) ? FindSteps(rules) : null;
+            finished = steps is [] ? rules : null;
+            if (steps is null or [] || !await Propose(steps, stoppingToken))
+            {
+                await Task.Delay(RetryPause, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+        }
+    }
+
+    private static bool CanPropose(NodeStatus status) => status is { Leads: true, Damage: null, View.Level: >= ClusterLevel.Rules };
+
+    /// <summary>Returns a step for each index that is being checked, and one that removes claims. Null if the file cannot be read.</summary>
+    private List<RuleChange>? FindSteps(RuleSet rules)
+    {
+        var checking = rules.Indexes.Where(index => index.State == RuleState.Checking);
+        List<RuleChange> steps = [.. checking.Select(index => new RuleChange.CheckUniqueIndex(index.Collection, index.Name, index.Number))];
+        try
+        {
+            return reader.FindAbandonedClaims() is { } rule ? [.. steps, new RuleChange.RemoveClaims(rule)] : steps;
+        }
+        catch (DamagedStateException e)
+        {
+            node.ReportDamage(e.Message);
+        }
+        catch (SqliteException e)
+        {
+            LogFailed(log, e);
+        }
+
+        return null;
+    }
+
+    /// <summary>Proposes one step at a time, so that clients' writes wait for at most one. Returns whether all were applied.</summary>
+    private async Task<bool> Propose(List<RuleChange> steps, CancellationToken stop)
+    {
+        var areApplied = true;
+        foreach (var step in steps)
+        {
+            areApplied &= await node.Write(new Command(Key: null, [step]), Acks.Majority, TimeLimit, stop) is WriteResult.Applied;
+        }
+
+        return areApplied;
+    }
+
+    [LoggerMessage(LogLevel.Warning, "The claims of unique indexes could not be read. This will be tried again")]
+    private static partial void LogFailed(ILogger log, SqliteException cause);
+}

@@ -1,0 +1,162 @@
+using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Hashes;
+using RestReplicas.Storage.Rows;
+
+namespace RestReplicas.Storage.Rules;
+
+/// <summary>
+/// Enforces unique indexes by the table <c>claims</c> (PROTOCOL.md, Rules). Each claim of an enforced index names a stored document that has
+/// the value. Used inside transactions of the writer thread.
+/// </summary>
+internal sealed class ClaimTable(SqliteConnection connection, RunningDigest digest, RuleTable rules, RemovalTable removals)
+{
+    /// <summary>The number of claims that <see cref="RuleChange.RemoveClaims"/> removes. This is a rule of applying.</summary>
+    private const int ClaimsPerStep = 1000;
+
+    public HolderFinder NewFinder() => new(connection, () => removals.Hidden);
+
+    /// <summary>
+    /// Claims the values of the documents that a command writes. Returns a refusal instead, and changes nothing, if they would break a
+    /// unique index. The command's other checks must have passed, and its changes must follow.
+    /// </summary>
+    /// <param name="found">The stored row of each change's document.</param>
+    public Outcome? Claim(IReadOnlyList<Change> changes, DocumentRow.Header?[] found)
+    {
+        if (rules.Rules.IsEmpty)
+        {
+            return null;
+        }
+
+        var claimants = new List<Claimant>();
+        var numbers = new List<int>();
+        var values = 0;
+        for (var i = 0; i < changes.Count; i++)
+        {
+            if (ClaimantOf(changes[i]) is not { } claimant)
+            {
+                continue;
+            }
+
+            values += claimant.Claims.Count;
+            if (claimant.Overfull is not null || values > UniqueDefinition.MaxValuesInEntry)
+            {
+                return new Outcome.TooManyValues(i, claimant.Overfull ?? claimant.Claims[^1].Index);
+            }
+
+            claimants.Add(claimant);
+            numbers.Add(i);
+        }
+
+        var holders = NewFinder();
+        if (Conflict.FirstOf(claimants, holders) is var (refused, conflict))
+        {
+            return new Outcome.NotUnique(numbers[claimants.IndexOf(refused)], conflict.Index, conflict.Holder!);
+        }
+
+        claimants.ForEach(claimant => Take(claimant, holders));
+        foreach (var (claimant, number) in claimants.Zip(numbers))
+        {
+            if (changes[number] is Change.Put && found[number] is { } replaced && !HasOnlyWhatItHad(claimant, holders))
+            {
+                Release(claimant, replaced.Number);
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Gives a document its values. No other document may hold them.</summary>
+    /// <param name="holders">A finder that has read the claims before they were changed.</param>
+    public void Take(Claimant claimant, HolderFinder holders)
+    {
+        foreach (var (claim, _) in claimant.Claims)
+        {
+            var old = holders.RowOf(claim);
+            if (old?.Id == claimant.Id)
+            {
+                continue;
+            }
+
+            if (old is not null)
+            {
+                Delete(old);
+            }
+
+            var key = claim.Key.ToBytes();
+            var hash = RowHash.OfClaim(claim.Rule, key, claimant.Id);
+            using var insert = connection.Rent("INSERT INTO claims (rule, key, id, hash) VALUES (?1, ?2, ?3, ?4)");
+            insert.Bind(1, claim.Rule).Bind(2, key).Bind(3, claimant.Id).Bind(4, hash).Run();
+            digest.Add(DigestTable.Claims, insert.LastInserted, hash);
+        }
+    }
+
+    /// <summary>Releases the values of a document whose row is about to be removed.</summary>
+    public void ReleaseAll(string collection, string id, long row)
+    {
+        if (!rules.Rules[collection].Enforced.IsEmpty)
+        {
+            Release(new Claimant(collection, id), row);
+        }
+    }
+
+    public Outcome Apply(RuleChange.RemoveClaims removal)
+    {
+        var rows = new List<ClaimRow>();
+        using (var query = connection.Rent($"{ClaimRow.Query} WHERE rule = ?1 ORDER BY key"))
+        {
+            query.Bind(1, removal.Rule);
+            var most = rules.Rules.IsEnforced(removal.Rule) ? 0 : ClaimsPerStep;
+            while (rows.Count < most && query.Step())
+            {
+                rows.Add(ClaimRow.Read(query));
+            }
+        }
+
+        rows.ForEach(Delete);
+        return new Outcome.Done([ChangeResult.Checked], [removal.Id]);
+    }
+
+    /// <summary>Returns null if the change does not concern a unique index.</summary>
+    private Claimant? ClaimantOf(Change change) => (change, rules.Rules[change.Collection].Enforced) switch
+    {
+        (_, []) => null,
+        (Change.Put put, var indexes) => Claimant.Of(put.Collection, put.Id, put.Body.Span, indexes.AsSpan()),
+        (Change.Delete, _) => new Claimant(change.Collection, change.Id),
+        _ => null,
+    };
+
+    /// <summary>Whether a document keeps its one value in each index, so that its stored row need not be read.</summary>
+    private bool HasOnlyWhatItHad(Claimant claimant, HolderFinder holders)
+    {
+        var indexes = rules.Rules[claimant.Collection].Enforced;
+        return claimant.Claims.Count == indexes.Length
+            && !indexes.Any(index => index.Definition.Paths.HasEach)
+            && claimant.Claims.All(each => holders.RowOf(each.Claim)?.Id == claimant.Id);
+    }
+
+    /// <summary>Releases the values of a stored row that the document does not keep. Others may have taken some of them.</summary>
+    private void Release(Claimant claimant, long number)
+    {
+        using var finder = new RowFinder(connection, isPast: false);
+        var row = finder.Read(RowAddress.OfPresent(number));
+        row.Verify(claimant.Collection, row.ToListed(claimant.Id));
+        foreach (var (rule, definition) in rules.Rules[claimant.Collection].Enforced)
+        {
+            foreach (var key in definition.KeysOf(row.Body) ?? [])
+            {
+                var claim = new Claim(rule.Number, key);
+                if (!claimant.Wants(claim) && ClaimRow.Find(connection, claim) is { } held && held.Id == claimant.Id)
+                {
+                    Delete(held);
+                }
+            }
+        }
+    }
+
+    private void Delete(ClaimRow row)
+    {
+        using var delete = connection.Rent("DELETE FROM claims WHERE number = ?1");
+        delete.Bind(1, row.Number).Run();
+        digest.Remove(DigestTable.Claims, row.Number, row.Hash);
+    }
+}

@@ -1,0 +1,66 @@
+using System.Collections.Immutable;
+
+namespace RestReplicas.Storage.Rules;
+
+/// <summary>The rules of a collection, as they are kept in memory.</summary>
+/// <param name="Schema">The number of its schema; 0 if it has none.</param>
+/// <param name="Indexes">Its unique indexes, also failed ones, in the order of their numbers.</param>
+internal sealed record CollectionRules(long Schema, ImmutableArray<UniqueIndex> Indexes)
+{
+    public static readonly CollectionRules None = new(Schema: 0, []);
+
+    /// <summary>The unique indexes that writes obey.</summary>
+    public ImmutableArray<UniqueIndex> Enforced { get; } = Indexes.RemoveAll(index => index.Row.State == RuleState.Failed);
+
+    /// <summary>Whether a rule can refuse a write.</summary>
+    public bool CanRefuse => Schema != 0 || !Enforced.IsEmpty;
+
+    public UniqueIndex? Find(string name) => Indexes.FirstOrDefault(index => index.Row.Name == name);
+
+    /// <summary>Returns how many values a document of this size can hold at most.</summary>
+    public long MaxValuesIn(long bytes) =>
+        Enforced.Sum(index => index.Definition.Paths.HasEach ? Math.Min(bytes / 2, UniqueDefinition.MaxValues) : 1);
+
+    public CollectionRules With(RuleRow row)
+    {
+        if (row.Name == RuleChange.SchemaId)
+        {
+            return new(row.Number, Indexes);
+        }
+
+        var indexes = Without(row.Name).Indexes.Add(UniqueIndex.Of(row));
+        return new(Schema, [.. indexes.OrderBy(index => index.Row.Number)]);
+    }
+
+    public CollectionRules Without(string name) =>
+        name == RuleChange.SchemaId ? new(Schema: 0, Indexes) : new(Schema, Indexes.RemoveAll(index => index.Row.Name == name));
+}
+
+internal sealed record UniqueIndex(RuleRow Row, UniqueDefinition Definition)
+{
+    public static UniqueIndex Of(RuleRow row) => new(
+        row,
+        UniqueDefinition.Parse(Encoding.UTF8.GetString(row.Definition))
+            ?? throw new InvariantBrokenException("a unique index has a valid definition"));
+}
+
+/// <summary>The rules of all collections in one state.</summary>
+internal sealed class RuleSet(ImmutableDictionary<string, CollectionRules> collections)
+{
+    public static readonly RuleSet None = new(ImmutableDictionary.Create<string, CollectionRules>(StringComparer.Ordinal));
+
+    public bool IsEmpty => collections.IsEmpty;
+
+    public IEnumerable<RuleRow> Indexes => collections.Values.SelectMany(rules => rules.Indexes).Select(index => index.Row);
+
+    public CollectionRules this[string collection] => collections.GetValueOrDefault(collection, CollectionRules.None);
+
+    /// <summary>Whether the claims of the rule with this number count.</summary>
+    public bool IsEnforced(long number) => Indexes.Any(index => index.Number == number && index.State != RuleState.Failed);
+
+    public RuleSet With(RuleRow row) => new(collections.SetItem(row.Collection, this[row.Collection].With(row)));
+
+    public RuleSet Without(RuleRow row) => this[row.Collection].Without(row.Name) is not { Schema: 0, Indexes: [] } and var rest
+        ? new(collections.SetItem(row.Collection, rest))
+        : new(collections.Remove(row.Collection));
+}

@@ -1,0 +1,73 @@
+using RestReplicas.Storage.Indexes;
+using RestReplicas.Storage.Rules;
+
+namespace RestReplicas.Storage.State;
+
+// Unique indexes and schemas.
+public sealed partial class DocumentReader
+{
+    private readonly SchemaCache _schemas = new();
+
+    /// <inheritdoc cref="DataDirectory.Rules"/>
+    internal RuleSet Rules => directory.Rules;
+
+    /// <summary>Returns the schema of a collection as a document; null if it has none.</summary>
+    public (Position Applied, StoredDocument? Schema) GetSchema(string collection) => Read((reader, applied) =>
+    {
+        var row = RuleRow.Find(reader.Connection, collection, RuleChange.SchemaId);
+        return (applied, row is null ? null : new StoredDocument(row.Name, row.Version, row.UpdatedAt, row.Definition));
+    });
+
+    /// <summary>Returns null unless the schema with that number is compiled.</summary>
+    internal StoredSchema? FindCompiledSchema(string collection, long number) => _schemas.Find(collection, number);
+
+    /// <summary>Returns the schema of a collection on a leader; null if it has none. Compiling it may take half a second.</summary>
+    internal StoredSchema? CompileSchema(string collection)
+    {
+        var number = Rules[collection].Schema;
+        if (number == 0)
+        {
+            return null;
+        }
+
+        return _schemas.Find(collection, number) ?? Use(reader => CompileSchema(reader.Connection, collection));
+    }
+
+    /// <inheritdoc cref="Conflict.ToLeaveOut"/>
+    internal List<Conflict> FindConflicts(IEnumerable<Claimant> claimants) =>
+        Read((reader, _) => Conflict.ToLeaveOut(claimants, new HolderFinder(reader.Connection, () => directory.Hidden)));
+
+    /// <summary>Returns the number of a rule that has claims although it is not enforced; null if there is none.</summary>
+    internal long? FindAbandonedClaims() => Read((reader, _) =>
+    {
+        var rule = ClaimRow.NextRule(reader.Connection, after: 0);
+        var enforced = Rules.Indexes.Where(index => index.State != RuleState.Failed).Select(index => index.Number).ToHashSet();
+        while (rule is { } number && enforced.Contains(number))
+        {
+            rule = ClaimRow.NextRule(reader.Connection, number);
+        }
+
+        return rule;
+    });
+
+    /// <param name="size">The number of documents in the collection.</param>
+    private static StoredIndex Describe(SqliteConnection connection, LocalIndex index, long size)
+    {
+        if (RuleRow.Find(connection, index.Definition.Collection, index.Definition.Name) is not { } rule)
+        {
+            return index.ToStored(size);
+        }
+
+        var progress = Math.Min(0.99, (double)rule.Documents / Math.Max(1, size));
+        return index.ToStored(size) with { Unique = new(UniqueIndex.Of(rule).Definition, rule.State, progress, rule.BrokenBy) };
+    }
+
+    private StoredSchema? CompileSchema(SqliteConnection connection, string collection) =>
+        RuleRow.Find(connection, collection, RuleChange.SchemaId) is { } row ? _schemas.Compile(row) : null;
+
+    /// <summary>Returns the query with the schema that its filters on <see cref="MemberPath.Valid"/> ask about.</summary>
+    private ListQuery WithSchema(SqliteConnection connection, ListQuery query) =>
+        query.UsesSchema && CompileSchema(connection, query.Collection) is { } schema
+            ? query with { Filters = [.. query.Filters.Select(filter => filter with { FitsSchema = schema.Fits })] }
+            : query;
+}
