@@ -34,3 +34,14 @@ time=$(date -u +%FT%T.%3NZ)
 curl -sfgL -X DELETE 'http://127.0.0.1:8081/v1/bookings?arrival[prefix]=2027-08'
 here() { sed "s/2026-12-22T18:27/$time/"; }
 [[ $(page docs/past.md 'Undoing mistakes') == *'"restored":2,"changed":0'* ]]
+
+step "docs/rules.md: a night is sold once, and a migration finds what does not fit"
+here() { cat; }
+stay() { curl -sL -X PUT "http://127.0.0.1:8081/v1/stays/$1" -H 'Content-Type: application/json' -d "$2"; }
+stay old '{"room":1}'
+page docs/rules.md 'Unique indexes and schemas'
+[[ $(stay first '{"room":12,"nights":["2027-08-01","2027-08-02"]}') == *'"id":"first"'* ]]
+[[ $(stay second '{"room":12,"nights":["2027-08-02"]}') == *'"holder":"first"'* ]]
+[[ $(stay third '{"room":12,"nights":["tomorrow"]}') == *'"pointer":"#/nights/0"'* ]]
+curl -sfL 'http://127.0.0.1:8081/v1/stays/first?consistency=linearizable' # this node may be a follower
+[[ $(page docs/rules.md Schemas) == *'"id":"old"'*'"patched":1'* ]]

@@ -13,6 +13,7 @@ internal static class ReadingClients
         new("unread-documents", "1,000 readers of 1 MB documents that read nothing", (leader, end) => Ask(1000, leader, "/v1/large/d0", reads: false, end)) { Prepare = WriteLarge },
         new("unread-changes", "1,000 readers of all changes that read nothing", (leader, end) => Ask(1000, leader, "/v1/_changes?since=0&include=document", reads: false, end)) { Prepare = WriteLarge },
         new("past", "4 lists of 100,000 deleted documents with .at", ListPast) { Prepare = DeleteMany },
+        new("filters", "8 lists with 15 like filters over 16 paths of 100,000 documents", Search) { Prepare = WriteMany },
         new("previews", "30 previews of a restore of 200 MB", PreviewRestores) { Prepare = DeleteLarge },
         new("openapi", "50 clients that ask for swagger.json", (leader, end) => Ask(50, leader, "/swagger/v1/swagger.json", reads: true, end)),
         new("status", "50 clients that ask for the cluster's status", (leader, end) => Ask(50, leader, "/cluster", reads: true, end)),
@@ -32,13 +33,25 @@ internal static class ReadingClients
 
     private static async Task DeleteMany(ReplicaProcess leader)
     {
+        await WriteMany(leader);
+        await Empty(leader, "many");
+    }
+
+    /// <summary>All filters but the last match, at their last path.</summary>
+    private static Task Search(ReplicaProcess leader, CancellationToken end)
+    {
+        var paths = string.Join(',', Enumerable.Range(0, 15).Select(i => $"p{i}").Append(".id"));
+        var filters = Enumerable.Range(0, 15).Select(i => $"[{paths}][like]={(i < 14 ? 'd' : 'x')}");
+        return Ask(8, leader, $"/v1/many?{string.Join('&', filters)}", reads: true, end);
+    }
+
+    private static async Task WriteMany(ReplicaProcess leader)
+    {
         foreach (var numbers in Enumerable.Range(0, 100_000).Chunk(200))
         {
             var operations = numbers.Select(i => $$"""{"op":"put","collection":"many","id":"d{{i}}","document":{"n":{{i}} } }""");
             (await leader.Http.Ask("POST", "/v1/_batch", $$"""{"operations":[{{string.Join(',', operations)}}]}""")).Succeeded();
         }
-
-        await Empty(leader, "many");
     }
 
     private static async Task DeleteLarge(ReplicaProcess leader)
@@ -51,11 +64,8 @@ internal static class ReadingClients
         await Empty(leader, "large");
     }
 
-    private static async Task Empty(ReplicaProcess leader, string collection)
-    {
-        await Task.Delay(TimeSpan.FromSeconds(1.1)); // below level 5, the emptying has a moment only if the last one is a second old
+    private static async Task Empty(ReplicaProcess leader, string collection) =>
         _emptiedAt = (await leader.Http.Ask("DELETE", $"/v1/{collection}?all=true")).Succeeded().Header("Replica-At");
-    }
 
     /// <summary>None of the documents existed after the emptying, so each list reads as many as it may.</summary>
     private static Task ListPast(ReplicaProcess leader, CancellationToken end) =>

@@ -9,7 +9,7 @@ public sealed class StoredProgressTests
     [InlineData(240, 12, "b478", "\u007f240 12 b478")]
     public void Progress_has_the_form_that_released_versions_store(int maxDocuments, int skipped, string? next, string id)
     {
-        var progress = new StoredProgress(maxDocuments, skipped, next);
+        var progress = new StoredProgress(maxDocuments, Tally.None with { Skipped = skipped }, next);
         Assert.Equal(id, progress.ToString());
         Assert.Equal(progress, StoredProgress.Parse(id));
     }

@@ -1,0 +1,63 @@
+namespace RestReplicas.Cluster.Tests.Costs;
+
+/// <summary>Clients whose documents cost much to check against the rules of their collection.</summary>
+internal static class RuleClients
+{
+    private const int Requests = 12;
+
+    public static readonly IReadOnlyList<CostlyClient> All =
+    [
+        WithSchema(
+            "schema-pattern",
+            "12 texts of 1 MB under a pattern with 2,000 states",
+            """{"properties":{"a":{"pattern":"[ab]*a[ab]{2000}c"}}}""",
+            $$"""{"a":"{{string.Concat(Enumerable.Range(0, 1_000_000).Select(i => int.PopCount(i) % 2 == 0 ? 'a' : 'b'))}}"}"""),
+        WithSchema(
+            "schema-unique-items",
+            "12 arrays of 100,000 members under 100 times uniqueItems",
+            $$"""{"properties":{"a":{"allOf":[{{string.Join(',', Enumerable.Repeat("""{"uniqueItems":true}""", 100))}}]} } }""",
+            $$"""{"a":[{{string.Join(',', Enumerable.Range(0, 100_000).Select(i => $"[{i}]"))}}]}"""),
+        WithSchema("schema-references", "12 small documents under 2^40 nested alternatives", NestedAlternatives(40), """{"a":1}"""),
+        new("unique-values", "4 batches that change 10,000 values of a unique index", ChangeValues)
+        {
+            Prepare = async leader =>
+                (await leader.Http.Put("/v1/ruled/_indexes/values", """{"path":"values[]","unique":true}""")).Succeeded(),
+        },
+    ];
+
+    private static CostlyClient WithSchema(string name, string text, string schema, string document)
+    {
+        var body = Encoding.UTF8.GetBytes(document);
+        return new(name, text, (leader, end) => SendingClients.Repeat(Requests, leader, Content, "PUT", i => $"/v1/ruled/{i}", end))
+        {
+            Prepare = async leader =>
+            {
+                (await leader.Http.Put("/v1/ruled/_schema", schema)).Succeeded();
+                Assert.Equal(HttpStatusCode.RequestEntityTooLarge, (await leader.Http.Put("/v1/ruled/first", document)).Status);
+            },
+        };
+
+        HttpContent Content() => SendingClients.Json(body);
+    }
+
+    private static string NestedAlternatives(int depth)
+    {
+        var levels = Enumerable.Range(0, depth)
+            .Select(i => $$"""  "d{{i}}":{"anyOf":[{"$ref":"#/$defs/d{{i + 1}}"},{"$ref":"#/$defs/d{{i + 1}}"}]}""");
+        return $$"""{"$ref":"#/$defs/d0","$defs":{ {{string.Join(',', levels)}},"d{{depth}}":{"required":["b"]} } }""";
+    }
+
+    private static Task ChangeValues(ReplicaProcess leader, CancellationToken end)
+    {
+        var next = 0;
+        return SendingClients.Repeat(4, leader, Batch, "POST", _ => "/v1/_batch", end);
+
+        HttpContent Batch()
+        {
+            var first = Interlocked.Add(ref next, 10_000);
+            var puts = Enumerable.Range(first, 10_000).Chunk(1000).Select((values, i) =>
+                $$"""{"op":"put","collection":"ruled","id":"d{{i}}","document":{"values":[{{string.Join(',', values)}}]} }""");
+            return SendingClients.Json(Encoding.UTF8.GetBytes($$"""{"operations":[{{string.Join(',', puts)}}]}"""));
+        }
+    }
+}
