@@ -62,7 +62,7 @@ public sealed class CodecTests
     [InlineData("020001010161016200")] // another format
     [InlineData("010301010161016200")] // a key of an unknown form
     [InlineData("010000")] // no change
-    [InlineData("010001090161016200")] // an unknown change
+    [InlineData("0100017F0161016200")] // an unknown change
     [InlineData("010001010161016206")] // an unknown condition
     [InlineData("01000102016101620000")] // a check without a condition
     [InlineData("01000102016101620204")] // an unknown refusal
@@ -76,7 +76,7 @@ public sealed class CodecTests
 
     [Theory]
     [InlineData("0203")] // another format
-    [InlineData("0109")] // unknown
+    [InlineData("017F")] // unknown
     [InlineData("0100010400")] // of a change, it is
     [InlineData("0104010104010103")] // a replay in a replay, which could go on for ever
     public void What_is_no_outcome_is_refused(string bytes) => Assert.Throws<InvariantBrokenException>(() => OutcomeCodec.Decode(Convert.FromHexString(bytes)));
@@ -88,6 +88,39 @@ public sealed class CodecTests
         var command = new Command(new("owner", "key", () => "fingerprint"u8.ToArray()), [new Change.Put("things", "a", new Condition.AtVersion([new(new(1), 300)]), "{}"u8.ToArray(), new(5, IsRelative: true))]);
         Assert.Equal("01029FFC746B238EE4189EB564D98078C0CE66696E67657270720001050674"
             + "68696E67730161030101AC02027B7D0105", Convert.ToHexString(CommandCodec.Encode(command, hashesKey: true).Span));
+    }
+
+    [Fact]
+    public void What_is_written_about_rules_never_changes()
+    {
+        Violation[] violations = [new("#", "x")];
+        Change[] changes =
+        [
+            new Change.Put("a", "b", null, "{}"u8.ToArray(), new(5, IsRelative: true)) { Schema = 7 },
+            new Change.Invalid("a", "b", null, 7, violations),
+            new RuleChange.PutUniqueIndex("a", "b", "n"),
+            new RuleChange.CheckUniqueIndex("a", "b", 7),
+            new RuleChange.RemoveClaims(7),
+            new RuleChange.PutSchema("a", null, "{}"u8.ToArray()),
+            new RuleChange.DeleteSchema("a", null),
+        ];
+        Outcome[] outcomes =
+        [
+            new Outcome.NotUnique(1, "a", "b"),
+            new Outcome.TooManyValues(1, "a"),
+            new Outcome.SchemaViolation(1, violations),
+            new Outcome.OtherDefinition(),
+        ];
+
+        Assert.Equal(
+            [
+                "010001090161016200027B7D07010105", "0100010A0161016200070101230178", "0100010B0161016200016E", "0100010C016101620007",
+                "0100010D00000007", "0100010E0161075F736368656D6100027B7D", "0100010F0161075F736368656D6100",
+            ],
+            changes.Select(change => Convert.ToHexString(CommandCodec.Encode(new(null, [change])).Span)));
+        Assert.Equal(
+            ["01090101610162", "010A010161", "010B010101230178", "010C"],
+            outcomes.Select(outcome => Convert.ToHexString(OutcomeCodec.Encode(outcome).Span)));
     }
 
     [Fact]
@@ -116,17 +149,38 @@ public sealed class CodecTests
 
     private static Command DrawCommand(Random random) => new(
         random.Next(2) == 0 ? null : DrawKey(random),
-        random.Next(6) switch
+        random.Next(8) switch
         {
             0 => [new Change.PutIndex(DrawText(random), DrawText(random), DrawText(random))],
             1 => [new Change.DeleteIndex(DrawText(random), DrawText(random))],
             2 => [new Change.DeleteAll(DrawText(random), random.Next(2) == 0)],
+            3 or 4 => [DrawRuleChange(random)],
             _ => [.. Enumerable.Range(0, random.Next(1, 5)).Select(i => DrawChange(random, i))],
         });
 
-    private static Change DrawChange(Random random, int number) => random.Next(4) switch
+    private static RuleChange DrawRuleChange(Random random) => random.Next(5) switch
     {
-        0 => new Change.Put(DrawText(random), $"{number}{DrawText(random)}", DrawCondition(random), DrawBytes(random, 300), random.Next(2) == 0 ? null : new Expiry(random.NextInt64(), random.Next(2) == 0)),
+        0 => new RuleChange.PutUniqueIndex(DrawText(random), DrawText(random), DrawText(random)),
+        1 => new RuleChange.CheckUniqueIndex(DrawText(random), DrawText(random), random.NextInt64()),
+        2 => new RuleChange.RemoveClaims(random.NextInt64()),
+        3 => new RuleChange.PutSchema(DrawText(random), DrawCondition(random), DrawBytes(random, 300)),
+        _ => new RuleChange.DeleteSchema(DrawText(random), DrawCondition(random)),
+    };
+
+    private static Change.Put DrawPut(Random random, string id) => new(DrawText(random), id, DrawCondition(random), DrawBytes(random, 300))
+    {
+        Expiry = random.Next(2) == 0 ? null : new Expiry(random.NextInt64(), random.Next(2) == 0),
+        Schema = random.Next(2) == 0 ? 0 : random.NextInt64(),
+    };
+
+    private static List<Violation> DrawViolations(Random random) =>
+        [.. Enumerable.Range(0, random.Next(1, 4)).Select(_ => new Violation(DrawText(random), DrawText(random)))];
+
+    private static Change DrawChange(Random random, int number) => random.Next(6) switch
+    {
+        0 or 3 => DrawPut(random, $"{number}{DrawText(random)}"),
+        4 => new Change.Invalid(
+            DrawText(random), $"{number}{DrawText(random)}", DrawCondition(random), random.NextInt64(), DrawViolations(random)),
         1 => new Change.Delete(DrawText(random), $"{number}{DrawText(random)}", DrawCondition(random)),
         2 => new Change.RemoveHidden(DrawText(random), $"{number}{DrawText(random)}", DrawPosition(random)),
         _ => new Change.Check(
@@ -153,7 +207,7 @@ public sealed class CodecTests
         _ => new Condition.AtVersion([.. Enumerable.Range(0, random.Next(4)).Select(_ => DrawPosition(random))]),
     };
 
-    private static Outcome DrawOutcome(Random random, bool replay) => random.Next(replay ? 9 : 8) switch
+    private static Outcome DrawOutcome(Random random, bool replay) => random.Next(replay ? 13 : 12) switch
     {
         0 => DrawDone(random),
         1 => new Outcome.PreconditionFailed(random.Next(), random.Next(2) == 0 ? null : DrawPosition(random)),
@@ -163,6 +217,10 @@ public sealed class CodecTests
         5 => new Outcome.Stale(random.Next()),
         6 => new Outcome.TooManyIndexes(),
         7 => new Outcome.KeyForgotten(),
+        8 => new Outcome.NotUnique(random.Next(), DrawText(random), DrawText(random)),
+        9 => new Outcome.TooManyValues(random.Next(), DrawText(random)),
+        10 => new Outcome.SchemaViolation(random.Next(), DrawViolations(random)),
+        11 => new Outcome.OtherDefinition(),
         _ => new Outcome.Replayed(DrawPosition(random), DrawOutcome(random, replay: false)),
     };
 
@@ -190,7 +248,15 @@ public sealed class CodecTests
     private static string Describe(Command command) =>
         $"{command.Key?.Owner}|{command.Key?.Value}|{Convert.ToHexString((command.Key?.Fingerprint ?? default).Span)}|{command.Key is null}|"
         + string.Join(';', command.Changes.Select(c =>
-            $"{c with { Condition = null }}|{Describe(c.Condition)}|{(c is Change.Put put ? Convert.ToHexString(put.Body.Span) : "")}"));
+            $"{c with { Condition = null }}|{Describe(c.Condition)}|{DescribeContent(c)}"));
+
+    private static string DescribeContent(Change change) => change switch
+    {
+        Change.Put put => Convert.ToHexString(put.Body.Span),
+        RuleChange.PutSchema schema => Convert.ToHexString(schema.Body.Span),
+        Change.Invalid invalid => string.Join(',', invalid.Violations),
+        _ => "",
+    };
 
     private static string Describe(Condition? condition) =>
         condition is Condition.AtVersion at ? string.Join(',', at.Versions) : condition?.ToString() ?? "none";
@@ -199,6 +265,7 @@ public sealed class CodecTests
     {
         Outcome.Done done => $"{string.Join(',', done.Results)}|{string.Join(',', done.Ids)}",
         Outcome.Replayed replayed => $"{replayed.At}: {Describe(replayed.First)}",
+        Outcome.SchemaViolation refused => $"{refused.Change}|{string.Join(',', refused.Violations)}",
         _ => outcome.ToString(),
     };
 }

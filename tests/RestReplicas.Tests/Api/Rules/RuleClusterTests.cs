@@ -1,0 +1,69 @@
+using RestReplicas.Replication.Pending;
+using RestReplicas.Tests.Api.Past;
+using static RestReplicas.Tests.Api.Rules.RuleRequests;
+
+namespace RestReplicas.Tests.Api.Rules;
+
+/// <summary>Rules that are not committed yet, and rules that outlive their leader.</summary>
+[Collection(WebClusters.Name)]
+public sealed class RuleClusterTests
+{
+    private const string NeedsN = """{"required":["n"]}""";
+
+    /// <summary>Nothing commits while the only follower is away, so each document is checked before the rule ahead of it is applied.</summary>
+    [Fact]
+    public async Task A_write_obeys_the_rules_before_it_in_the_log_also_with_acks_leader()
+    {
+        await using var cluster = await PastRequests.StartExact(2);
+        var leader = await cluster.Leader();
+        var follower = (await cluster.Follower()).Name;
+        (await leader.Put("/v1/dropped/_schema", NeedsN)).Is(201);
+        (await leader.Put("/v1/replaced/_schema", "{}")).Is(201);
+        (await leader.PutN("unique", "a", 1)).Is(201);
+        await cluster.Kill(follower);
+
+        var schema = Encoding.UTF8.GetBytes(NeedsN);
+        RuleChange[] rules =
+        [
+            new RuleChange.PutSchema("added", null, schema),
+            new RuleChange.DeleteSchema("dropped", null),
+            new RuleChange.PutSchema("replaced", null, schema),
+            new RuleChange.PutUniqueIndex("unique", "one", "n\n\n"),
+        ];
+        var queued = Array.ConvertAll(rules, rule => leader.Node.Write(new(null, [rule]), Acks.Majority, Eventually.Limit, Cancelled).AsTask());
+        Task<Answer>[] writes =
+        [
+            leader.Put("/v1/added/a?acks=leader", "{}"),
+            leader.Put("/v1/dropped/a?acks=leader", "{}"),
+            leader.Put("/v1/replaced/a", "{}", ("Idempotency-Key", "k")),
+            leader.PutN("unique", "b?acks=leader", 1),
+        ];
+        await Eventually.Holds(() => leader.Node.PendingWriteCount + writes.Count(write => write.IsCompleted) >= rules.Length + writes.Length);
+        await cluster.Start(follower);
+
+        Assert.All(await Task.WhenAll(queued), result => Assert.IsType<WriteResult.Applied>(result));
+        Assert.Equal([422, 201, 422, 409], (await Task.WhenAll(writes)).Select(answer => answer.Status));
+    }
+
+    [Fact]
+    public async Task The_next_leader_continues_the_check_and_enforces_all_rules()
+    {
+        await using var cluster = await PastRequests.StartExact(2);
+        var (first, second) = (await cluster.Leader(), await cluster.Follower());
+        await first.Keeper().StopAsync(Cancelled);
+        await first.FillNumbered("good", 450);
+        await first.FillWith("bad", 450, i => N(i % 449));
+        (await first.Put("/v1/good/_schema", NeedsN)).Is(201);
+        await first.DefineWithoutWaiting("good");
+        await first.DefineWithoutWaiting("bad");
+
+        await Eventually.Holds(async () => second.Status.Leads || (await first.Send("POST", "/cluster/transfer")).Status == 200);
+
+        await second.Until(status => status.Leads);
+        await Eventually.Holds(async () => (await first.Get("/v1/good/_indexes/one")).Member("state") == "ready");
+        await Eventually.Holds(async () => (await first.Get("/v1/bad/_indexes/one")).Member("ids") == """["d0000","d0449"]""");
+        (await second.PutN("good", "new", 449)).IsHeldBy("d0449");
+        (await second.Put("/v1/good/new", "{}")).IsProblem(422, "schema-violation");
+        Assert.Equal(NeedsN, (await first.Get("/v1/good/_schema")).Text);
+    }
+}

@@ -1,0 +1,118 @@
+using Dapper;
+using Microsoft.Extensions.Hosting;
+using RestReplicas.Replication;
+using RestReplicas.Storage.Disk;
+using RestReplicas.Tests.Api.Past;
+
+namespace RestReplicas.Tests.Api.Rules;
+
+/// <summary>The requests and assertions that tests of unique indexes and schemas share.</summary>
+internal static class RuleRequests
+{
+    public const string UniqueN = """{"path":"n","unique":true}""";
+    public const string UniqueEach = """{"path":"n[]","unique":true}""";
+
+    /// <summary>Defines the index <c>one</c>.</summary>
+    public static Task<Answer> Define(this WebNode node, string collection, string json = UniqueN, params (string, string)[] headers) =>
+        node.Put($"/v1/{collection}/_indexes/one", json, headers);
+
+    /// <summary>Returns the index <c>one</c> with all entries applied that any client has heard of.</summary>
+    public static Task<Answer> Index(this WebNode node, string collection) =>
+        node.Get($"/v1/{collection}/_indexes/one?consistency=linearizable");
+
+    /// <summary>Asks for the index <c>one</c> with a short timeout, until the answer is that it is being checked.</summary>
+    public static Task<Answer> DefineWithoutWaiting(this WebNode node, string collection) => Eventually.Gives(
+        async () => await node.Put($"/v1/{collection}/_indexes/one?timeout=200", UniqueN) is { Status: 202 } answer ? answer : null,
+        () => "the request was never accepted");
+
+    public static Task<Answer> PutN(this WebNode node, string collection, string id, object n, params (string, string)[] headers) =>
+        node.Put($"/v1/{collection}/{id}", N(n), headers);
+
+    public static Task<Answer> Delete(this WebNode node, string path, params (string, string)[] headers) =>
+        node.Send("DELETE", path, headers);
+
+    public static Task<Answer> Batch(this WebNode node, params IEnumerable<string> operations) =>
+        node.Post("/v1/_batch", BatchOf(operations));
+
+    public static string BatchOf(params IEnumerable<string> operations) => $$"""{"operations":[{{string.Join(',', operations)}}]}""";
+
+    public static string PutOf(string collection, string id, string json) =>
+        $$"""{"op":"put","collection":"{{collection}}","id":"{{id}}","document":{{json}}}""";
+
+    public static string DeleteOf(string collection, string id) => $$"""{"op":"delete","collection":"{{collection}}","id":"{{id}}"}""";
+
+    /// <summary>Returns a document with one member.</summary>
+    public static string N(object json) => $$"""{"n":{{json}}}""";
+
+    /// <summary>Returns an array of consecutive numbers.</summary>
+    public static string Numbers(int first, int count) => $"[{string.Join(',', Enumerable.Range(first, count))}]";
+
+    /// <summary>Writes the documents d0000, d0001 and so on, each with its number as <c>n</c>.</summary>
+    public static Task FillNumbered(this WebNode node, string collection, int count) => node.FillWith(collection, count, i => N(i));
+
+    public static async Task FillWith(this WebNode node, string collection, int count, Func<int, string> document) =>
+        (await node.Batch(Enumerable.Range(0, count).Select(i => PutOf(collection, $"d{i:D4}", document(i))))).Is(200);
+
+    /// <summary>Returns the member <c>n</c> of all documents, as <c>a=1 b=2</c>.</summary>
+    public static async Task<string> Values(this WebNode node, string collection)
+    {
+        var items = (await node.Get($"/v1/{collection}")).Is(200).Json.GetProperty("items").EnumerateArray();
+        return string.Join(' ', items.Select(item => $"{item.GetProperty("id")}={item.GetProperty("document").GetProperty("n")}"));
+    }
+
+    /// <summary>Reads a list that fits on one page. With <c>.valid</c>, time can end a page after any document, so it may take attempts.</summary>
+    public static async Task<Answer> ReadWhole(this WebNode node, string url, params (string, string)[] headers)
+    {
+        Answer? page = null;
+        await Eventually.Holds(async () =>
+        {
+            page = await node.Get(url, headers);
+            return page.Status != 422 && page.Is(200).Member("next") is null && page.Member("countIsExact") != "False";
+        });
+        return page!;
+    }
+
+    /// <summary>Restores the documents that are missing since just before a change.</summary>
+    public static Task<Answer> Restore(this WebNode node, string collection, Answer change, string more = "", params (string, string)[] headers) =>
+        node.Send("POST", $"/v1/{collection}/_restore?.at={change["Replica-At"]}{more}", headers);
+
+    public static Answer IsHeldBy(this Answer answer, string? holder, string index = "one")
+    {
+        answer.IsProblem(409, "not-unique");
+        Assert.Equal((index, holder), (answer.Member("index"), answer.Member("holder")));
+        return answer;
+    }
+
+    /// <param name="ids">The JSON array of the documents that break the index; null if it must not be shown.</param>
+    public static Answer HasFailed(this Answer answer, string? ids)
+    {
+        answer.Is(409);
+        Assert.Equal(("not-unique", "committed", ids), (answer.Member("type"), answer.Member("outcome"), answer.Member("ids")));
+        return answer;
+    }
+
+    public static Answer Violates(this Answer answer, params string[] pointers)
+    {
+        var errors = answer.IsProblem(422, "schema-violation").Json.GetProperty("errors").EnumerateArray().ToList();
+        Assert.Equal(pointers, errors.Select(error => error.GetProperty("pointer").GetString()));
+        Assert.All(errors, error => Assert.EndsWith(".", error.GetProperty("detail").GetString(), StringComparison.Ordinal));
+        return answer;
+    }
+
+    /// <summary>Returns the service that proposes the steps of checks. While it is stopped, an index stays in its state.</summary>
+    public static IHostedService Keeper(this WebNode node) => node.Services.GetServices<IHostedService>().OfType<ClaimKeeper>().Single();
+
+    /// <summary>Counts the stored claims of the index that a request has defined.</summary>
+    public static long CountClaims(this WebNode node, string version)
+    {
+        using var connection = SqliteConnections.OpenReader(node.Data.Database);
+        var rule = long.Parse(version.Split('.')[1], CultureInfo.InvariantCulture);
+        return connection.QuerySingle<long>("SELECT count(*) FROM claims WHERE rule = @rule", new { rule });
+    }
+}
+
+/// <summary>A node whose reads wait as long as its writes.</summary>
+public sealed class RuleNode : WebNodeFixture
+{
+    protected override (string Key, string Value)[] Settings => [PastRequests.PatientReads];
+}

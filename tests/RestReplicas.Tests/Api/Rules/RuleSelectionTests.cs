@@ -1,0 +1,227 @@
+using RestReplicas.Documents;
+using RestReplicas.Documents.Selections;
+using RestReplicas.Queries;
+using RestReplicas.Replication.Pending;
+using RestReplicas.Tests.Api.Past;
+using RestReplicas.Timing;
+using static RestReplicas.Tests.Api.Rules.RuleRequests;
+
+namespace RestReplicas.Tests.Api.Rules;
+
+/// <summary>Patches by filter, restores and their previews obey the rules, and count what they leave out.</summary>
+public sealed class RuleSelectionTests(RuleNode fixture) : IClassFixture<RuleNode>
+{
+    private const string Increment = """[{"op":"increment","path":"/n","value":1}]""";
+
+    private readonly string _c = $"c{Guid.NewGuid():N}";
+
+    private WebNode Node => fixture.Node;
+
+    private string All => $"/v1/{_c}?n[exists]=true";
+
+    [Fact]
+    public async Task Documents_that_would_conflict_stay_unchanged_and_the_lowest_id_wins()
+    {
+        (await Node.Define(_c)).Is(201);
+        await Node.FillNumbered(_c, 3);
+
+        Assert.Equal("""{"patched":1,"unfit":2,"next":null}""", (await Node.Merge(All, N(7))).Text);
+        Assert.Equal("d0000=7 d0001=1 d0002=2", await Node.Values(_c));
+
+        Assert.Equal("""{"patched":1,"unfit":2,"next":null}""", (await Node.Merge(All, N(2))).Text);
+        Assert.Equal("d0000=7 d0001=1 d0002=2", await Node.Values(_c));
+    }
+
+    [Fact]
+    public async Task A_document_that_is_left_out_keeps_its_value_from_the_others()
+    {
+        (await Node.Define(_c)).Is(201);
+        await Node.FillNumbered(_c, 4);
+
+        Assert.Equal("""{"patched":0,"unfit":3,"next":null}""", (await Node.Patch($"/v1/{_c}?n[lt]=3", Increment)).Text);
+    }
+
+    [Fact]
+    public async Task Results_that_do_not_fit_the_schema_count_as_unfit()
+    {
+        await Node.FillNumbered(_c, 3);
+        (await Node.Put($"/v1/{_c}/_schema", """{"properties":{"n":{"maximum":2}}}""")).Is(201);
+
+        Assert.Equal("""{"patched":2,"unfit":1,"next":null}""", (await Node.Patch(All, Increment)).Text);
+        Assert.Equal("d0000=1 d0001=2 d0002=2", await Node.Values(_c));
+    }
+
+    [Fact]
+    public async Task A_step_has_no_more_values_than_an_entry_can_hold()
+    {
+        await Node.FillWith(_c, 11, i => N(Numbers(i * 1000, 1000)));
+        (await Node.Define(_c, UniqueEach)).Is(201);
+
+        Assert.Equal("""{"patched":11,"unfit":0,"next":null}""", (await Node.Merge(All, """{"m":1}""")).Text);
+        var tooMany = await Node.Patch($"/v1/{_c}?.id=d0000", """[{"op":"add","path":"/n/-","value":-1}]""");
+        Assert.Equal("""{"patched":0,"unfit":1,"next":null}""", tooMany.Text);
+    }
+
+    [Fact]
+    public async Task A_restore_and_its_preview_name_the_documents_whose_values_are_taken()
+    {
+        const string Conflicting = """[{"id":"d0001","index":"one","holder":"new"}]""";
+        (await Node.Define(_c)).Is(201);
+        await Node.FillNumbered(_c, 3);
+        var mistake = (await Node.Delete($"/v1/{_c}?all=true")).Is(200);
+        (await Node.PutN(_c, "new", 1)).Is(201);
+
+        var preview = await Node.Restore(_c, mistake, "&preview=true");
+        var restore = await Node.Restore(_c, mistake);
+
+        Assert.Equal(("d0000,d0002", "1", Conflicting), (preview.Each("id"), preview.Member("conflicts"), preview.Member("conflicting")));
+        Assert.Equal($$"""{"restored":2,"changed":0,"conflicts":1,"conflicting":{{Conflicting}},"invalid":0,"next":null}""", restore.Text);
+        (await Node.PutN(_c, "other", 2)).IsHeldBy("d0002");
+
+        (await Node.Delete($"/v1/{_c}/new")).Is(204);
+        Assert.Equal("1", (await Node.Restore(_c, mistake)).Member("restored"));
+    }
+
+    [Fact]
+    public async Task An_undo_leaves_out_a_document_whose_former_value_is_taken()
+    {
+        (await Node.Define(_c)).Is(201);
+        await Node.FillWith(_c, 2, i => N(i * 10));
+        var mistake = (await Node.Patch(All, Increment)).Is(200);
+        (await Node.PutN(_c, "new", 10)).Is(201);
+
+        var undo = (await Node.Undo(_c, mistake)).Is(200);
+
+        Assert.Equal("""[{"id":"d0001","index":"one","holder":"new"}]""", undo.Member("conflicting"));
+        Assert.Equal("d0000=0 d0001=11 new=10", await Node.Values(_c));
+    }
+
+    [Fact]
+    public async Task Former_documents_that_break_a_newer_index_conflict_with_each_other_also_across_steps()
+    {
+        await Node.FillWith(_c, 202, i => i == 1 ? N(Numbers(1000, 1001)) : N($"[{(i == 3 ? 2 : i % 201)}]"));
+        var mistake = (await Node.Delete($"/v1/{_c}?all=true")).Is(200);
+        (await Node.Define(_c, UniqueEach)).Is(201);
+
+        var preview = (await Node.Restore(_c, mistake, "&preview=true&limit=1000")).Is(200);
+        var restore = (await Node.Restore(_c, mistake)).Is(200);
+
+        Assert.Equal(["d0001 ", "d0003 d0002", "d0201 d0000"], Conflicts(restore));
+        Assert.Equal(Conflicts(restore), Conflicts(preview));
+        Assert.Equal(("199", "199"), (restore.Member("restored"), preview.Member("count")));
+    }
+
+    [Fact]
+    public async Task A_restore_counts_the_restored_documents_that_do_not_fit_the_schema()
+    {
+        await Node.FillNumbered(_c, 4);
+        var mistake = (await Node.Delete($"/v1/{_c}?all=true")).Is(200);
+        (await Node.Define(_c)).Is(201);
+        (await Node.PutN(_c, "new", 3)).Is(201);
+        (await Node.Put($"/v1/{_c}/_schema", """{"properties":{"n":{"maximum":0}}}""")).Is(201);
+
+        var preview = (await Node.Restore(_c, mistake, "&preview=true")).Is(200);
+        var restore = (await Node.Restore(_c, mistake)).Is(200);
+
+        Assert.Equal(("2", "2", "1"), (preview.Member("invalid"), restore.Member("invalid"), restore.Member("conflicts")));
+        Assert.Equal("d0000=0 d0001=1 d0002=2 new=3", await Node.Values(_c));
+    }
+
+    [Fact]
+    public async Task A_repeated_restore_names_the_same_conflicts_although_their_values_are_free()
+    {
+        var key = ("Idempotency-Key", _c);
+        (await Node.Define(_c)).Is(201);
+        await Node.FillNumbered(_c, 450);
+        var mistake = (await Node.Delete($"/v1/{_c}?all=true")).Is(200);
+        (await Node.Batch(Enumerable.Range(0, 150).Select(i => PutOf(_c, $"new{i}", N(i * 3))))).Is(200);
+
+        var first = (await Node.Restore(_c, mistake, "", key)).Is(200);
+        (await Node.Delete($"/v1/{_c}/new0")).Is(204);
+        var again = (await Node.Restore(_c, mistake, "", key)).Is(200);
+
+        Assert.Equal(("300", "150"), (first.Member("restored"), first.Member("conflicts")));
+        Assert.Equal(Enumerable.Range(0, 100).Select(i => $"d{i * 3:D4} new{i}"), Conflicts(first));
+        Assert.Equal(first.Text, again.Text);
+        (await Node.Get($"/v1/{_c}/d0000")).Is(404);
+    }
+
+    /// <summary>The first attempt ends after one step, as when its leader fails, so it stores no end. The first 200 documents all conflict.</summary>
+    [Fact]
+    public async Task A_restore_that_continues_an_earlier_attempt_counts_what_that_attempt_left_out()
+    {
+        await Node.FillWith(_c, 650, i => N(i < 200 || i % 100 == 50 ? -1 : i));
+        var mistake = (await Node.Delete($"/v1/{_c}?all=true")).Is(200);
+        (await Node.Define(_c)).Is(201);
+        (await Node.PutN(_c, "new", -1)).Is(201);
+        (await Node.Put($"/v1/{_c}/_schema", """{"properties":{"n":{"minimum":210}}}""")).Is(201);
+        var steps = 0;
+
+        var interrupted = await RestoreWithKey(mistake, reserve: _ => steps++ == 0);
+        var completed = await RestoreWithKey(mistake, reserve: _ => true);
+
+        Assert.InRange(interrupted.Changed, 1, 200);
+        Assert.Equal((446, 204, 10, null), (completed.Changed, completed.Tally.Conflicts, completed.Tally.Invalid, completed.Next));
+        Assert.Equal(Enumerable.Range(0, 100).Select(i => $"d{i:D4}"), completed.Tally.Conflicting.Select(conflict => conflict.Id));
+    }
+
+    [Fact]
+    public async Task The_pages_of_a_restore_count_each_conflict_once()
+    {
+        (await Node.Define(_c)).Is(201);
+        await Node.FillNumbered(_c, 7);
+        var mistake = (await Node.Delete($"/v1/{_c}?all=true")).Is(200);
+        (await Node.Batch(PutOf(_c, "x", N(0)), PutOf(_c, "y", N(3)), PutOf(_c, "z", N(6)))).Is(200);
+
+        foreach (var mode in (string[])["&preview=true", ""])
+        {
+            var conflicts = new List<string>();
+            for (var cursor = ""; cursor is not null;)
+            {
+                var page = (await Node.Restore(_c, mistake, $"{mode}&limit=2{cursor}")).Is(200);
+                conflicts.AddRange(Conflicts(page));
+                cursor = page.Member("next") is { } next ? $"&cursor={next}" : null;
+            }
+
+            Assert.Equal(["d0000 x", "d0003 y", "d0006 z"], conflicts);
+        }
+    }
+
+    [Fact]
+    public async Task A_restore_brings_back_plain_indexes_but_no_rule()
+    {
+        (await Node.Define(_c)).Is(201);
+        (await Node.Put($"/v1/{_c}/_indexes/plain", """{"paths":["a","b[]"]}""")).Is(201);
+        (await Node.Put($"/v1/{_c}/_indexes/reused", """{"path":"c"}""")).Is(201);
+        (await Node.Put($"/v1/{_c}/_schema", "{}")).Is(201);
+        await Node.FillNumbered(_c, 1);
+        var mistake = (await Node.Delete($"/v1/{_c}?all=true")).Is(200);
+        (await Node.Delete($"/v1/{_c}/_indexes/one")).Is(204);
+        (await Node.Delete($"/v1/{_c}/_schema")).Is(204);
+        (await Node.Put($"/v1/{_c}/_indexes/reused", """{"path":"d","unique":true}""")).Is(201);
+
+        var restore = (await Node.Restore(_c, mistake)).Is(200);
+
+        var indexes = (await Node.Get($"/v1/{_c}/_indexes")).Json.GetProperty("indexes").EnumerateArray();
+        Assert.Equal(("1", null), (restore.Member("restored"), restore.Member("next")));
+        Assert.Equal(["""["a","b[]"]""", """["d"]"""], indexes.Select(index => index.GetProperty("paths").ToString()));
+        (await Node.Get($"/v1/{_c}/_schema")).Is(404);
+    }
+
+    private async Task<SelectionProgress> RestoreWithKey(Answer mistake, MemoryReserver reserve)
+    {
+        var at = PastBound.Parse(mistake["Replica-At"]!, isTerm: _ => true)!;
+        var query = new ListQuery(_c, [], new([]), After: null) { At = at, Limits = new(1000, 1000, long.MaxValue) };
+        var restore = new SelectionRestore(at, until: null, Node.Node, Node.Reader, Node.Services.GetRequiredService<MomentWaiter>());
+        var progress = new SelectionProgress(new Selection(query, restore, int.MaxValue));
+        var attempt = new WriteAttempt(Caller: default, Storage.StoreWorld.Key(_c), Acks.Majority, Deadline.After(Eventually.Limit));
+        await Node.Services.GetRequiredService<SelectionWriter>().Write(attempt, progress, reserve);
+        return progress;
+    }
+
+    /// <summary>Returns the id and the holder of each conflict.</summary>
+    private static List<string> Conflicts(Answer answer) =>
+    [
+        .. answer.Json.GetProperty("conflicting").EnumerateArray().Select(one => $"{one.GetProperty("id")} {one.GetProperty("holder")}"),
+    ];
+}

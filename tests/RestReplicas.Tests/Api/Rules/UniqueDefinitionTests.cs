@@ -1,0 +1,239 @@
+using static RestReplicas.Tests.Api.Rules.RuleRequests;
+
+namespace RestReplicas.Tests.Api.Rules;
+
+/// <summary>Unique indexes are defined, checked against the stored documents, and deleted.</summary>
+public sealed class UniqueDefinitionTests(RuleNode fixture) : IClassFixture<RuleNode>
+{
+    /// <summary>More documents than two steps check.</summary>
+    private const int Many = 450;
+
+    private readonly string _c = $"c{Guid.NewGuid():N}";
+
+    private WebNode Node => fixture.Node;
+
+    [Theory]
+    [InlineData("""{"path":"n","where":"s=1"}""", "", "unique")]
+    [InlineData("""{"path":"n","ignoreCase":true,"unique":false}""", "", "unique")]
+    [InlineData("""{"path":"n","unique":"true"}""", "/unique", "true or false")]
+    [InlineData("""{"path":"n","uniqe":true}""", "", "unique")]
+    [InlineData("""{"unique":true}""", "", "path")]
+    [InlineData("""{"path":".id","unique":true}""", "", ".id")]
+    [InlineData("""{"paths":["a[]","b[]"],"unique":true}""", "/paths", "[]")]
+    [InlineData("""{"path":"n","unique":true,"where":{"s":1}}""", "/where", "string")]
+    [InlineData("""{"path":"n","unique":true,"where":"s[gt]=1"}""", "/where", "eq, ne, in, exists")]
+    [InlineData("""{"path":"n","unique":true,"where":"s!=gone"}""", "/where", "[ne]")]
+    [InlineData("""{"path":"n","unique":true,"where":"s"}""", "/where", "[ne]")]
+    [InlineData("""{"path":"n","unique":true,"where":".id=a"}""", "/where", "member")]
+    [InlineData("""{"path":"n","unique":true,"where":".valid=true"}""", "/where", "member")]
+    [InlineData("""{"path":"n","unique":true,"where":"[a,b]=1"}""", "/where", "one member")]
+    public async Task A_wrong_definition_is_refused_with_its_place(string definition, string path, string advice)
+    {
+        var refusal = (await Node.Define(_c, definition)).Is(400);
+
+        Assert.Equal(path, refusal.Member("path"));
+        Assert.Contains(advice, refusal.Member("detail"), StringComparison.Ordinal);
+        (await Node.Index(_c)).Is(404);
+    }
+
+    [Fact]
+    public async Task An_index_is_shown_with_its_definition()
+    {
+        var created = (await Node.Define(_c, """{"paths":["a","b[]"],"unique":true,"ignoreCase":true,"where":"s[ne]=x"}""")).Is(201);
+
+        var index = (await Node.Index(_c)).Is(200);
+
+        Assert.Equal($"/v1/{_c}/_indexes/one", created["Location"]);
+        Assert.Equal(["""["a","b[]"]""", "True", "True", "s[ne]=x"], ((string[])["paths", "unique", "ignoreCase", "where"]).Select(index.Member));
+    }
+
+    [Fact]
+    public async Task The_same_definition_changes_nothing_however_it_is_written()
+    {
+        var first = (await Node.Define(_c, """{"path":"n","unique":true,"where":"a[ne]=1&b=x+y"}""")).Is(201);
+
+        (await Node.Define(_c, """{"paths":["n"],"unique":true,"ignoreCase":null,"where":"b[eq]=x%20y&a[ne]=1"}""")).Is(200);
+
+        Assert.Equal(first.Member("version"), (await Node.Index(_c)).Member("version"));
+    }
+
+    [Theory]
+    [InlineData("""{"path":"m","unique":true}""")]
+    [InlineData("""{"path":"n","unique":true,"ignoreCase":true}""")]
+    [InlineData("""{"path":"n","unique":true,"where":"s=1"}""")]
+    [InlineData("""{"path":"m"}""")]
+    [InlineData("""{"paths":["n","m"]}""")]
+    public async Task Another_definition_under_the_same_name_is_refused(string other)
+    {
+        (await Node.Define(_c)).Is(201);
+        (await Node.PutN(_c, "a", 1)).Is(201);
+
+        (await Node.Define(_c, other)).IsProblem(409, "refused").Names("another name");
+
+        (await Node.PutN(_c, "b", 1)).IsHeldBy("a");
+    }
+
+    [Fact]
+    public async Task A_plain_index_becomes_unique_but_not_the_reverse()
+    {
+        (await Node.Define(_c, """{"path":"n"}""")).Is(201);
+        (await Node.PutN(_c, "a", 1)).Is(201);
+        (await Node.Define(_c)).Is(201);
+
+        var plain = (await Node.Define(_c, """{"path":"n"}""")).Is(200);
+
+        Assert.Contains("unique", plain.Member("hint"), StringComparison.Ordinal);
+        (await Node.PutN(_c, "b", 1)).IsHeldBy("a");
+    }
+
+    [Fact]
+    public async Task Unique_indexes_count_toward_the_limit_of_16()
+    {
+        for (var i = 0; i < 16; i++)
+        {
+            (await Node.Put($"/v1/{_c}/_indexes/i{i}", $$"""{"path":"p{{i}}","unique":true}""")).Is(201);
+        }
+
+        (await Node.Define(_c)).IsProblem(409, "refused").Names("16");
+        (await Node.Batch(PutOf(_c, "a", N(1)), PutOf(_c, "b", N(1)))).Is(200);
+    }
+
+    [Fact]
+    public async Task The_request_waits_until_all_stored_documents_hold_their_values()
+    {
+        await Node.FillNumbered(_c, Many);
+
+        (await Node.Define(_c)).Is(201);
+
+        foreach (var number in (int[])[0, 199, 200, Many - 1])
+        {
+            (await Node.PutN(_c, "new", number)).IsHeldBy($"d{number:D4}");
+        }
+    }
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(Many)]
+    public async Task A_duplicate_fails_the_index_until_it_is_corrected_and_the_request_is_sent_again(int documents)
+    {
+        const string Ids = """["d0001","last"]""";
+        await Node.FillNumbered(_c, documents);
+        (await Node.PutN(_c, "last", 1)).Is(201);
+
+        (await Node.Define(_c)).HasFailed(Ids);
+
+        var failed = await Node.Index(_c);
+        Assert.Equal(("failed", Ids), (failed.Member("state"), failed.Member("ids")));
+        (await Node.PutN(_c, "early?acks=leader", 0)).Is(202);
+        (await Node.Delete($"/v1/{_c}/early")).Is(204);
+        (await Node.Define(_c)).HasFailed(Ids);
+
+        (await Node.Batch(DeleteOf(_c, "d0001"), PutOf(_c, "d0000", N(-1)))).Is(200);
+        (await Node.Define(_c)).Is(201);
+        (await Node.PutN(_c, "new", 1)).IsHeldBy("last");
+        (await Node.PutN(_c, "new", 0)).Is(201);
+    }
+
+    [Fact]
+    public async Task A_document_with_too_many_values_fails_the_index()
+    {
+        (await Node.PutN(_c, "a", Numbers(0, 1001))).Is(201);
+
+        (await Node.Define(_c, UniqueEach)).HasFailed("""["a"]""").Names("1000");
+    }
+
+    [Fact]
+    public async Task A_replay_reports_the_present_state()
+    {
+        var key = ("Idempotency-Key", _c);
+        await Node.FillWith(_c, 2, _ => N(1));
+        (await Node.Define(_c, UniqueN, key)).HasFailed("""["d0000","d0001"]""");
+        (await Node.Delete($"/v1/{_c}/d0001")).Is(204);
+
+        var stillFailed = (await Node.Define(_c, UniqueN, key)).HasFailed("""["d0000","d0001"]""");
+        (await Node.Define(_c)).Is(201);
+        var ready = (await Node.Define(_c, UniqueN, key)).Is(201);
+        (await Node.Delete($"/v1/{_c}/_indexes/one")).Is(204);
+        var deleted = (await Node.Define(_c, UniqueN, key)).Is(404);
+
+        Assert.All([stillFailed, ready, deleted], answer => Assert.Equal("true", answer["Idempotency-Replayed"]));
+        (await Node.Index(_c)).Is(404);
+    }
+
+    [Fact]
+    public async Task While_an_index_is_checked_it_shows_its_progress_and_writes_obey_it()
+    {
+        await Node.FillNumbered(_c, 400);
+        await WithoutSteps(async () =>
+        {
+            var accepted = await Node.DefineWithoutWaiting(_c);
+            var index = await Node.Index(_c);
+            Assert.Equal(($"/v1/{_c}/_indexes/one", null), (accepted["Location"], accepted["ETag"]));
+            Assert.Equal(("checking", "0.5"), (index.Member("state"), index.Member("progress")));
+
+            (await Node.PutN(_c, "a", 0)).IsHeldBy("d0000");
+            (await Node.PutN(_c, "a", -1)).Is(201);
+            (await Node.PutN(_c, "d0399", -1)).IsHeldBy("a");
+            (await Node.PutN(_c, "d0399", -2)).Is(200);
+        });
+
+        Assert.InRange((await Node.Define(_c)).Status, 200, 201);
+        (await Node.PutN(_c, "b", -2)).IsHeldBy("d0399");
+        (await Node.PutN(_c, "b", 399)).Is(201);
+    }
+
+    [Fact]
+    public async Task A_write_with_the_value_of_an_unchecked_document_fails_the_index()
+    {
+        await Node.FillNumbered(_c, Many);
+        await WithoutSteps(async () =>
+        {
+            await Node.DefineWithoutWaiting(_c);
+            (await Node.PutN(_c, "a", 300)).Is(201);
+        });
+
+        await Eventually.Holds(async () => (await Node.Index(_c)).Member("state") == "failed");
+        Assert.Equal("""["a","d0300"]""", (await Node.Index(_c)).Member("ids"));
+    }
+
+    [Fact]
+    public async Task The_claims_of_a_deleted_index_never_count_and_are_removed()
+    {
+        await Node.FillWith(_c, 3, i => N(Numbers(i * 400, 400)));
+        var version = (await Node.Define(_c, UniqueEach)).Is(201).Member("version")!;
+        await WithoutSteps(async () =>
+        {
+            (await Node.Delete($"/v1/{_c}/_indexes/one")).Is(204);
+            (await Node.Delete($"/v1/{_c}/d0000")).Is(204);
+            (await Node.Define(_c, UniqueEach)).Is(201);
+            (await Node.PutN(_c, "a", "[0]")).Is(201);
+            Assert.Equal(1200, Node.CountClaims(version));
+        });
+
+        await Eventually.Holds(() => Node.CountClaims(version) == 0);
+        (await Node.PutN(_c, "b", "[400]")).IsHeldBy("d0001");
+    }
+
+    [Fact]
+    public async Task The_claims_of_a_failed_index_are_removed()
+    {
+        await Node.FillWith(_c, Many, i => N(i % 400));
+
+        var version = (await Node.Define(_c)).HasFailed("""["d0000","d0400"]""").Member("position")!;
+
+        await Eventually.Holds(() => Node.CountClaims(version) == 0);
+    }
+
+    private async Task WithoutSteps(Func<Task> action)
+    {
+        await Node.Keeper().StopAsync(Cancelled);
+        try
+        {
+            await action();
+        }
+        finally
+        {
+            await Node.Keeper().StartAsync(CancellationToken.None);
+        }
+    }
+}

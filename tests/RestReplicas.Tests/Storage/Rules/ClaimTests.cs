@@ -1,0 +1,190 @@
+using RestReplicas.Storage.Rules;
+using static RestReplicas.Tests.Storage.Rules.RuleCommands;
+using static RestReplicas.Tests.Storage.StoreWorld;
+
+namespace RestReplicas.Tests.Storage.Rules;
+
+/// <summary>The state machine applies rules. No leader removes hidden rows here, or proposes steps.</summary>
+public sealed class ClaimTests : StoreTest, IAsyncLifetime
+{
+    private const long Later = 1_000_000;
+
+    private RuleRow Rule => World.Reader.Rules["things"].Find("one")!.Row;
+
+    public async ValueTask InitializeAsync() => await World.Raise(ClusterLevel.Rules);
+
+    [Theory]
+    [InlineData("expired")]
+    [InlineData("emptied")]
+    public async Task A_hidden_document_holds_nothing_and_releases_nothing_that_another_has_taken(string how)
+    {
+        var expiry = how == "expired" ? Expiry.At(Later) : null;
+        await World.RunAll(Unique(), Of(PutOf("a", 1) with { Expiry = expiry }, PutOf("b", 2) with { Expiry = expiry }));
+        var version = World.Applied[^1].Position;
+        await World.RunAll(how == "emptied" ? [Of(new Change.DeleteAll("things", KeepsIndexes: false))] : []);
+
+        Assert.IsType<Outcome.Done>(await World.Run(Of(PutOf("x", 1), PutOf("y", 2)), Later));
+        Assert.Equal(new Outcome.NotUnique(0, "one", "x"), await World.Run(PutN("a", 1), Later));
+        Assert.IsType<Outcome.Done>(await World.Run(PutN("a", 3), Later));
+        await World.Run(Of(new Change.RemoveHidden("things", "b", version)), Later);
+
+        Assert.Equal(new Outcome.NotUnique(0, "one", "x"), await World.Run(PutN("z", 1), Later));
+        Assert.Equal(new Outcome.NotUnique(0, "one", "y"), await World.Run(PutN("z", 2), Later));
+        Assert.Equal(3, World.CountClaims());
+        World.CheckRows();
+    }
+
+    [Fact]
+    public async Task Forgetting_a_hidden_document_releases_its_values()
+    {
+        await World.RunAll(Unique(), PutN("a", 1), Of(new Change.DeleteAll("things", KeepsIndexes: true)));
+
+        await World.Run(Of(new Change.Forget("things", "a")));
+
+        Assert.Equal(0, World.CountClaims());
+    }
+
+    [Fact]
+    public async Task The_check_passes_over_hidden_documents()
+    {
+        await World.RunAll(PutN("a", 1), Of(new Change.DeleteAll("things", KeepsIndexes: true)), PutN("c", 1));
+        await World.Run(Of(PutOf("b", 1) with { Expiry = Expiry.At(Later) }));
+
+        await World.Run(Unique(), Later);
+
+        Assert.Equal((RuleState.Ready, 1), (Rule.State, World.CountClaims()));
+    }
+
+    /// <summary>All nodes must end a step at the same document, so these numbers never change.</summary>
+    [Theory]
+    [InlineData(201, 1, 0, "d199")]
+    [InlineData(12, 1000, 0, "d009")]
+    [InlineData(5, 1, 300_000, "d003")]
+    public async Task A_step_ends_at_200_documents_or_10000_values_or_1_MiB(int documents, int values, int bytes, string last)
+    {
+        var padding = $"\"{new string('x', bytes)}\"";
+        await World.Run(Fill(documents, i => $"[{string.Join(',', Enumerable.Range(i * values, values))}],\"m\":{padding}"));
+
+        await World.Run(Unique("n[]"));
+        Assert.Equal((RuleState.Checking, last), (Rule.State, Rule.Reached));
+
+        await World.Run(Step(Rule.Number));
+        Assert.Equal((RuleState.Ready, documents * values), (Rule.State, World.CountClaims()));
+    }
+
+    [Fact]
+    public async Task Late_steps_of_an_earlier_leader_change_nothing()
+    {
+        await World.RunAll(Fill(201, i => i), Unique());
+        var deleted = Rule.Number;
+        await World.RunAll(Of(new Change.DeleteIndex("things", "one")), Unique());
+
+        await World.RunAll(Step(deleted), Of(new RuleChange.RemoveClaims(Rule.Number)));
+        Assert.Equal((RuleState.Checking, 400), (Rule.State, World.CountClaims()));
+
+        await World.RunAll(Of(new RuleChange.RemoveClaims(deleted)), Step(Rule.Number), Step(Rule.Number));
+        Assert.Equal((RuleState.Ready, 201), (Rule.State, World.CountClaims()));
+        World.CheckRows();
+    }
+
+    [Fact]
+    public async Task A_conflict_makes_the_step_of_a_selection_stale_and_its_key_stays_unused()
+    {
+        await World.RunAll(Unique(), PutN("a", 1));
+
+        var conflicting = await World.Run(PutN("b", 1) with { Kind = CommandKind.Selection, Key = Key("k") });
+        var computedAgain = await World.Run(PutN("c", 2) with { Kind = CommandKind.Selection, Key = Key("k") });
+
+        Assert.IsType<Outcome.Stale>(conflicting);
+        Assert.IsType<Outcome.Done>(computedAgain);
+    }
+
+    [Fact]
+    public async Task A_put_or_a_refusal_by_another_schema_is_stale()
+    {
+        await World.Run(Schema());
+        var old = World.LastIndex();
+        await World.Run(Schema("""{"required":["m"]}"""));
+        var present = World.LastIndex();
+        var refusal = new Change.Invalid("things", "a", null, old, [new("#", "Wrong.")]);
+
+        Assert.IsType<Outcome.Stale>(await World.Run(PutN("a", 1)));
+        Assert.IsType<Outcome.Stale>(await World.Run(Of(PutOf("a", 1) with { Schema = old })));
+        Assert.IsType<Outcome.Stale>(await World.Run(Of(refusal)));
+        Assert.IsType<Outcome.SchemaViolation>(await World.Run(Of(refusal with { Schema = present })));
+        Assert.IsType<Outcome.Done>(await World.Run(Of(PutOf("a", 1) with { Schema = present }))); // only the leader validates
+
+        await World.Run(Of(new RuleChange.DeleteSchema("things", null)));
+        Assert.IsType<Outcome.Stale>(await World.Run(Of(PutOf("a", 1) with { Schema = present })));
+    }
+
+    [Fact]
+    public async Task A_node_that_came_by_snapshot_or_was_restarted_has_the_same_digest()
+    {
+        await World.RunAll(Fill(300, i => i), Unique());
+        var rule = Rule.Number;
+        await World.Run(Of(new RuleChange.PutSchema("others", null, "{}"u8.ToArray())));
+        using var other = new StoreWorld();
+        other.Install(await World.SendSnapshot(other), new HardState(new(1), null));
+        Command[] commands =
+        [
+            PutN("x", 0), Of(PutOf("d000", 1), PutOf("d001", 0)), Step(rule), PutN("x", 299), Delete("d299"), PutN("x", 299),
+            Of(new Change.Put("others", "a", null, "{}"u8.ToArray())),
+        ];
+
+        await World.RunAll(commands);
+        await other.RunAll(commands[..3]);
+        other.Reopen();
+        await other.RunAll(commands[3..]);
+
+        Assert.Equal(World.Digests[^1], other.Digests[^1]);
+        Assert.Equal(
+            ["NotUnique", "Done", "Done", "NotUnique", "Done", "Done", "Stale"],
+            other.Applied.TakeLast(commands.Length).Select(entry => entry.Outcome!.GetType().Name));
+        other.CheckRows();
+    }
+
+    /// <summary>Other releases compare their digests with it.</summary>
+    [Fact]
+    public async Task The_digest_of_rules_and_claims_never_changes()
+    {
+        await World.RunAll(PutN("a", 1), Unique(), PutN("b", "\"x\""), Schema());
+
+        Assert.Equal("6338c0dcd86fc41f2e1167971cd5e64e", World.Digests[^1].Digest.Sum.ToString("x32", null));
+    }
+
+    /// <summary>Writes change documents before and behind the check. Afterwards, exactly the values of the stored documents are held.</summary>
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public async Task An_index_that_was_checked_beside_writes_holds_the_values_of_the_documents(int seed)
+    {
+        const int Documents = 500;
+        var random = new Random(seed);
+        await World.RunAll(Fill(Documents, i => $"[{i}]"), Unique("n[]"));
+        for (var step = 0; step < 5; step++)
+        {
+            await World.RunAll([.. Enumerable.Range(0, 80).Select(_ => Draw()), Step(Rule.Number)]);
+        }
+
+        var values = World.List("things", null, Documents).Items
+            .SelectMany(item => JsonElement.Parse(item.Body).GetProperty("n").EnumerateArray().Select(n => n.GetInt32()).Distinct())
+            .ToList();
+        Assert.Distinct(values);
+        Assert.Equal((RuleState.Ready, values.Count), (Rule.State, World.CountClaims()));
+        World.CheckRows();
+
+        // New values are negative, so that no write takes the value of an unchecked document.
+        Command Draw()
+        {
+            var number = random.Next(Documents);
+            return random.Next(3) switch
+            {
+                0 => Delete($"d{number:D3}"),
+                1 => PutN($"d{number:D3}", $"[{number},{random.Next(-99, 0)}]"),
+                _ => PutN($"d{number:D3}", $"[{random.Next(-99, 0)},{random.Next(-99, 0)}]"),
+            };
+        }
+    }
+}
