@@ -1,3 +1,5 @@
+// Every call checks its arguments. If one cannot be sent as it was meant, the call throws a TypeError, and sends nothing.
+
 /** How a store reaches its cluster. Times are in milliseconds. */
 export interface ReplicaStoreOptions {
   /** The key that is sent as X-Api-Key. */
@@ -6,8 +8,12 @@ export interface ReplicaStoreOptions {
   timeout?: number;
   /** How long a node may be silent before another one is asked. Default 1,000. After a timeout, the next attempt has twice the time. */
   nodeTimeout?: number;
-  /** Used in place of the global fetch, with client certificates for example. */
+  /** Used in place of the global fetch. Its network errors are retried; errors of other kinds reach the caller unchanged. */
   fetch?: typeof globalThis.fetch;
+  /** The user for whom this store writes, unless a call names another one. */
+  actor?: string;
+  /** Gets the hints of nodes, such as "no document has a member 'auther'". They are texts for people, and may change. */
+  onHint?: (hint: string) => void;
 }
 
 export interface CallOptions {
@@ -29,18 +35,78 @@ export interface ReadOptions extends CallOptions {
   '.at'?: string | Date;
 }
 
-export interface WriteOptions extends CallOptions {
-  /** The version that the document must have; null if there must be no document. Otherwise the write fails with the status 412. */
-  ifVersion?: string | null;
+/** The options of every call that writes. */
+export interface ChangeOptions extends CallOptions {
+  /** The user for whom the program writes. From level 5 on, it is stored in updatedBy, after the key's name and a slash. */
+  actor?: string;
   /** With the same key, the same call is applied only once within 24 hours, even after a restart of this program. */
   idempotencyKey?: string;
   /** 'all': every voter has it on disk before the call returns. */
   acks?: 'majority' | 'all';
 }
 
+export interface WriteOptions extends ChangeOptions {
+  /**
+   * The version that the document must have; null if there must be no document. Otherwise the write fails with the status 412.
+   * undefined is no condition.
+   */
+  ifVersion?: string | null;
+}
+
 export interface PutOptions extends WriteOptions {
   /** The document expires after this duration ('90s', '15m', '12h', '30d') or at this time. A later put without it removes the expiry. */
   expires?: string | Date;
+}
+
+export interface PageOptions extends ReadOptions {
+  /** `next` of the page before, which had the same filters and sort; null or undefined for the first page. */
+  cursor?: string | null;
+  /** Whether the page has `count`. */
+  count?: boolean;
+}
+
+/** Each takes paths, in an array or separated by commas. */
+export interface SummaryOptions extends ReadOptions {
+  /** Documents with the same values are one group. 'date[month]' groups times by their month; so do [year] and [day]. */
+  group?: string | readonly string[];
+  sum?: string | readonly string[];
+  min?: string | readonly string[];
+  max?: string | readonly string[];
+  avg?: string | readonly string[];
+  /** The time zone whose days, months and years group times: 'Europe/Berlin'. */
+  zone?: string;
+}
+
+export interface SelectionOptions extends ChangeOptions {
+  /** Confirms a filter that selects all documents because none has its member. deleteWhere without filters then empties the collection. */
+  all?: boolean;
+}
+
+export interface RestoreOptions extends SelectionOptions {
+  /** A time after the mistake, to undo changes too: documents that were last written before it get their earlier content back. */
+  until?: string | Date;
+}
+
+export interface LeaseOptions {
+  /** How long the lease outlives a holder that has died, in milliseconds: 1,000 up to a day. Default 15,000. */
+  ttl?: number;
+  /** How long to wait for the lease. By default without end. If another instance still holds it, the call fails with the status 412. */
+  timeout?: number;
+  /** Ends the waiting. It has no effect on a lease that is held. */
+  signal?: AbortSignal;
+  /** The collection for the lease's two documents. Default 'leases'. */
+  collection?: string;
+  /** The name of this instance, which people can read in these documents. */
+  holder?: string;
+}
+
+export interface FetchOptions extends ReadOptions, ChangeOptions {
+  method?: string;
+  headers?: Record<string, string> | Headers;
+  body?: string | Uint8Array | ArrayBuffer | Blob;
+  expires?: string | Date;
+  /** The time that a node needs for this request, in addition to nodeTimeout. */
+  wait?: number;
 }
 
 export interface Document<T> {
@@ -53,6 +119,110 @@ export interface Document<T> {
   /** Set by versions(): when this version was replaced or deleted; null for the current one. */
   until?: string | null;
   expiresAt?: string;
+  /** The author of this version, from level 5 on: the key's name, then a slash and the actor. */
+  updatedBy?: string;
+  /** Set by versions(): who deleted this version. */
+  deletedBy?: string;
+}
+
+export interface Page<T> {
+  items: Document<T>[];
+  /** The cursor of the next page; null on the last one. */
+  next: string | null;
+  /** With the option count: the number of matching documents on all pages. */
+  count?: number;
+  /** False if there may be more than `count`, because a node reads a limited number of documents to count them. */
+  countIsExact?: boolean;
+  /** Why the page may be empty or in an unexpected order. */
+  hint?: string;
+}
+
+export interface Summary {
+  /** The groups, in the order of their values. */
+  items: Group[];
+  hint?: string;
+}
+
+/** Documents with the same values. All members but count are by path. min, max and avg lack a path without any number. */
+export interface Group {
+  by: Record<string, string | number | boolean | null>;
+  count: number;
+  sum: Record<string, number>;
+  min: Record<string, number>;
+  max: Record<string, number>;
+  avg: Record<string, number>;
+  /** The number of documents without a number at the path. */
+  skipped: Record<string, number>;
+}
+
+/** `restore(at, query, { until })` undoes a change. Both are missing if nothing was changed; until needs level 5. */
+export interface Undo {
+  at?: string;
+  until?: string;
+}
+
+export interface RestoreResult {
+  restored: number;
+  /** The number of documents that were left as they are: they exist with other content, or their expiry time has passed. */
+  changed: number;
+  /** The number of documents that were not restored because another one holds their value of a unique index. Missing if 0. */
+  conflicts?: number;
+  /** The first 100 of these documents. */
+  conflicting?: Conflict[];
+  /** The number of documents that were restored although they do not fit the schema. Missing if 0. */
+  invalid?: number;
+}
+
+export interface RestorePreview<T> extends Page<T>, Pick<RestoreResult, 'conflicts' | 'conflicting'> {}
+
+export interface Conflict {
+  id: string;
+  /** The name of the unique index. */
+  index: string;
+  /** The id of the document that has the value now. */
+  holder: string;
+}
+
+/** An index has `path` or `paths`. */
+export interface IndexDefinition {
+  path?: string;
+  /** Up to four. The index serves equality on the first ones, with a range or a sort on the following ones. */
+  paths?: readonly string[];
+  /** No two documents may have the same values. Such a write fails with the problem 'not-unique'. */
+  unique?: boolean;
+  /** With unique: A to Z count as a to z. */
+  ignoreCase?: boolean;
+  /** With unique: only the documents that match these filters hold a value. */
+  where?: Query;
+}
+
+export interface Index {
+  name: string;
+  /** The first path. */
+  path: string;
+  paths: string[];
+  version: string;
+  /** 'building': the node that answered does not use it yet; 'checking' and 'failed' are states of unique indexes. */
+  state: 'building' | 'ready' | 'checking' | 'failed';
+  /** From 0 to 1. */
+  progress: number;
+  unique?: boolean;
+  ignoreCase?: boolean;
+  where?: string;
+}
+
+/** The right of one instance of a program to lead. It is renewed, and keeps the process running, until it is released or lost. */
+export interface Lease {
+  readonly name: string;
+  /** The position at which the lease was acquired. Each later holder has a later one. */
+  readonly token: string;
+  /**
+   * Aborts when the lease is released or lost, and before it can expire. A frozen process learns that too late, so only
+   * ReplicaBatch.fence is a guarantee.
+   */
+  readonly signal: AbortSignal;
+  /** Lets the next instance have the lease. If it is lost already, or the cluster does not answer within the ttl, that is no error. */
+  release(): Promise<void>;
 }
 
 export interface Change<T> {
@@ -64,6 +234,8 @@ export interface Change<T> {
   version: string;
   updatedAt: string;
   expiresAt?: string;
+  updatedBy?: string;
+  deletedBy?: string;
   /** Pass it as since to continue after this change. After a stop in the middle of a batch, the whole batch is returned again. */
   position: string;
 }
@@ -71,8 +243,19 @@ export interface Change<T> {
 /** An object is merged into the document (RFC 7396); an array is a JSON Patch (RFC 6902). */
 export type Patch = object | string;
 
-/** Filters and a sort, as an object or as they stand in the URL: { 'pages[gte]': 100, sort: '-pages' }, 'pages[gte]=100&sort=-pages'. */
-export type Query = string | Record<string, string | number | boolean | null | Date | undefined>;
+export type FilterValue = string | number | bigint | boolean | null | Date;
+
+/**
+ * Filters and a sort, as an object or as they stand in the URL: { 'pages[gte]': 100, sort: '-pages' }, 'pages[gte]=100&sort=-pages'.
+ * An array means any of its values with [in], and all of them with [ne], [like] and [contains].
+ *
+ * In list, page and summarize, a filter that is undefined is left out: { owner: undefined } selects the documents of all owners. Calls
+ * that change documents throw a TypeError for it.
+ */
+export type Query = string | URLSearchParams | Record<string, FilterValue | readonly FilterValue[] | undefined>;
+
+/** What to add to the members of a document, by their paths: { views: 1, 'stock.lamps': -2 }. A missing member counts as 0. */
+export type Amounts = Record<string, number>;
 
 /** The cluster refused a request, or did not answer in time. */
 export class ReplicaStoreError extends Error {
@@ -82,14 +265,22 @@ export class ReplicaStoreError extends Error {
   readonly statusCode?: number;
   /** The problem's type, as listed in the API guide: 'precondition-failed'. */
   readonly problem?: string;
-  /** With 412, the version that was found; undefined if there is no document. */
-  readonly currentVersion?: string;
+  /** With 412, the version that was found; null if there is no document. */
+  readonly currentVersion?: string | null;
   /** The index of the refused operation in a batch or a JSON Patch. */
   readonly operation?: number;
   /** The write's key. To find out whether the write was applied, repeat the call with this idempotencyKey: it is applied only once. */
   readonly idempotencyKey?: string;
   /** The write's position in the log, if it is known. */
   readonly position?: string;
+  /** With 'not-unique': the name of the unique index. */
+  readonly index?: string;
+  /** With 'not-unique': the id of the document that has the value, if the key may read the collection. */
+  readonly holder?: string;
+  /** With 'schema-violation': up to ten places in the document, such as '#/nights/0', and what is wrong there. */
+  readonly errors?: { pointer: string; detail: string }[];
+  /** The name of the lease that was lost, or not acquired. */
+  readonly lease?: string;
 }
 
 /** A cluster of RestReplicas. One store serves a whole program. */
@@ -101,6 +292,8 @@ export class ReplicaStore {
   collection<T = any>(name: string): ReplicaCollection<T>;
   /** Returns an empty batch: changes of up to 1,000 documents that are applied together or not at all. */
   batch(): ReplicaBatch;
+  /** Waits until this program holds the lease with that name, which no other instance then holds. */
+  lease(name: string, options?: LeaseOptions): Promise<Lease>;
   /** Like ReplicaCollection.changes, for all collections. */
   changes(options?: { since?: string; signal?: AbortSignal }): AsyncGenerator<Change<any>, void>;
   /** Returns the cluster's current position. To copy documents and then follow their changes, get it before you read the first document. */
@@ -109,13 +302,9 @@ export class ReplicaStore {
    * Like the global fetch, for every other route: '/v1/books?author=Snorri'. Any node may answer, and writes have an Idempotency-Key. Returns
    * refusals as responses, and throws a ReplicaStoreError if no node answers in time.
    */
-  fetch(path: string, options?: ReadOptions & {
-    method?: string;
-    headers?: Record<string, string>;
-    body?: string;
-    /** The time that a node needs for this request, in addition to nodeTimeout. */
-    wait?: number;
-  }): Promise<Response>;
+  fetch(path: string, options?: FetchOptions): Promise<Response>;
+  /** Like fetch, but returns the JSON of the response, and throws a ReplicaStoreError for a refusal. */
+  read(path: string, options?: FetchOptions): Promise<any>;
 }
 
 /**
@@ -124,53 +313,85 @@ export class ReplicaStore {
  */
 export interface ReplicaCollection<T> {
   readonly name: string;
+  /** '/v1/' and the name, for ReplicaStore.fetch. */
+  readonly path: string;
   /** Returns the document, or null if there is none. */
   get(id: string, options?: ReadOptions): Promise<Document<T> | null>;
   /** Stores the document, or replaces the existing one. */
   put(id: string, document: T | string, options?: PutOptions): Promise<Document<T>>;
   /** Stores a new document under a generated id. That id is also the `idempotencyKey`; if you pass a key, it becomes the id. */
-  add(document: T, options?: PutOptions): Promise<Document<T>>;
+  add(document: T | string, options?: PutOptions): Promise<Document<T>>;
   /** Stores a new document. Fails with the status 412 if the id is taken. */
   add(id: string, document: T | string, options?: PutOptions): Promise<Document<T>>;
   /**
    * Reads the document, changes it and writes what is different. Starts again if somebody else has written it meanwhile, so no change is lost, and
    * each is made once.
-   * @param change returns the new content, or changes its argument. May be called several times.
+   * @param change returns the new content, or changes its argument and returns nothing. May be called several times.
    */
-  update(id: string, change: (value: T) => T | void | Promise<T | void>, options?: CallOptions): Promise<Document<T>>;
+  update(id: string, change: (value: T) => T | void | Promise<T | void>, options?: Omit<PutOptions, 'ifVersion' | 'idempotencyKey'>): Promise<Document<T>>;
   /** Changes parts of the document. Returns its new version. */
   patch(id: string, patch: Patch, options?: PutOptions): Promise<string>;
+  /**
+   * Adds to numbers of an existing document, in one request, and without waiting for other callers.
+   * @returns value is the content that this call has made. It is undefined if the key may not read, or if the first answer was lost and the
+   * document has changed since.
+   */
+  increment(id: string, amounts: Amounts, options?: PutOptions): Promise<{ id: string; version: string; value: T | undefined }>;
   /** Deletes the document. Returns whether there was one. */
   delete(id: string, options?: WriteOptions): Promise<boolean>;
-  /** Returns the documents that match the query. Each document that does not change meanwhile is returned exactly once, also when nodes fail. */
+  /**
+   * Returns all documents that match the query; `limit` only says how many are fetched at a time. Each document that does not change meanwhile is
+   * returned exactly once, also when nodes fail.
+   */
   list(query?: Query, options?: ReadOptions): AsyncGenerator<Document<T>, void>;
+  /** Returns up to `limit` documents that match the query, and the cursor for the next ones. */
+  page(query?: Query, options?: PageOptions): Promise<Page<T>>;
+  /** Counts the documents that match the query, and adds up their numbers, by group. */
+  summarize(query?: Query, options?: SummaryOptions): Promise<Summary>;
+  /** Deletes all documents that match the filters, in steps. If the call fails after a step, the error's outcome is 'unknown'. */
+  deleteWhere(query: Query, options?: SelectionOptions): Promise<{ deleted: number } & Undo>;
+  /** Patches all documents that match the filters, in steps. unfit counts those to which the patch cannot be applied, which stay unchanged. */
+  patchWhere(query: Query, patch: Patch, options?: SelectionOptions): Promise<{ patched: number; unfit: number } & Undo>;
   /** Returns the stored versions of a document, the newest first, also if it was deleted. */
   versions(id: string, options?: CallOptions): AsyncGenerator<Omit<Document<T>, 'id'>, void>;
+  /** Returns a page of the documents that a restore would bring back, and changes nothing. */
+  restore(at: string | Date, query: Query | undefined, options: RestoreOptions & { preview: true; cursor?: string | null }): Promise<RestorePreview<T>>;
   /**
    * Restores documents that existed at a time and were deleted since. Without until, existing ones stay: 'changed' counts those that differ.
    * @param query filters that select documents by their content at that time; by default all
-   * @param options until: a time after the mistake, to undo changes too: documents that were last written before it get their earlier content back
    */
-  restore(at: string | Date, query?: Query, options?: CallOptions & { until?: string | Date; idempotencyKey?: string }): Promise<{ restored: number; changed: number }>;
+  restore(at: string | Date, query?: Query, options?: RestoreOptions & { preview?: false }): Promise<RestoreResult>;
   /**
-   * Returns every change once and in order, and waits for the next one. If a node fails, it continues on another.
+   * Returns every change once and in order, and waits for the next one. If a node fails, it continues on another. return() ends it at any time.
    * @param options since: the position of the last change that was processed; by default, changes from now on. If the cluster does not have them any
    * more, it fails with the status 410: then call getPosition(), read all documents again, and continue from that position.
    */
   changes(options?: { since?: string; signal?: AbortSignal }): AsyncGenerator<Change<T>, void>;
-  /** Creates an index, which speeds up filters on its path and a sort by it. */
-  putIndex(name: string, path: string, options?: CallOptions): Promise<void>;
+  /** Creates an index, which speeds up filters on its paths and a sort by them. For a unique one, it waits until the stored documents are checked. */
+  putIndex(name: string, definition: string | readonly string[] | IndexDefinition, options?: ChangeOptions): Promise<void>;
+  getIndexes(options?: Omit<ReadOptions, '.at'>): Promise<Index[]>;
+  /** Deletes an index. Returns whether there was one. */
+  deleteIndex(name: string, options?: ChangeOptions): Promise<boolean>;
+  /** Sets the JSON Schema that later writes must fit. The hint names keywords that no draft has. */
+  putSchema(schema: object | string, options?: WriteOptions): Promise<{ version: string; hint?: string }>;
+  /** Returns the schema, or null if there is none. version is undefined if a proxy has removed the ETag. */
+  getSchema(options?: Omit<ReadOptions, '.at'>): Promise<{ value: any; version: string | undefined } | null>;
+  /** Deletes the schema. Returns whether there was one. */
+  deleteSchema(options?: WriteOptions): Promise<boolean>;
 }
 
 export interface ReplicaBatch {
-  put<T>(collection: ReplicaCollection<T>, id: string, document: T | string, options?: { ifVersion?: string; expires?: string | Date }): this;
+  put<T>(collection: ReplicaCollection<T> | string, id: string, document: T | string, options?: { ifVersion?: string; expires?: string | Date }): this;
   /** If the id is taken, the whole batch fails with the status 412. */
-  add<T>(collection: ReplicaCollection<T>, id: string, document: T | string, options?: { expires?: string | Date }): this;
-  patch<T>(collection: ReplicaCollection<T>, id: string, patch: Patch, options?: { ifVersion?: string; expires?: string | Date }): this;
+  add<T>(collection: ReplicaCollection<T> | string, id: string, document: T | string, options?: { expires?: string | Date }): this;
+  patch<T>(collection: ReplicaCollection<T> | string, id: string, patch: Patch, options?: { ifVersion?: string; expires?: string | Date }): this;
+  increment<T>(collection: ReplicaCollection<T> | string, id: string, amounts: Amounts, options?: { ifVersion?: string; expires?: string | Date }): this;
   /** If there is no document, the whole batch fails with the status 404. */
-  delete<T>(collection: ReplicaCollection<T>, id: string, options?: { ifVersion?: string }): this;
+  delete<T>(collection: ReplicaCollection<T> | string, id: string, options?: { ifVersion?: string }): this;
   /** Changes nothing, but the batch is applied only if the document has this version; null if there must be no document. */
-  check<T>(collection: ReplicaCollection<T>, id: string, version: string | null): this;
+  check<T>(collection: ReplicaCollection<T> | string, id: string, version: string | null): this;
+  /** The batch is applied only while this program holds the lease. Otherwise it fails with the status 412, and the error has `lease`. */
+  fence(lease: Lease): this;
   /** Sends the batch. Returns its position, which is the version of every document that it stored. */
-  execute(options?: CallOptions & { idempotencyKey?: string }): Promise<string>;
+  execute(options?: ChangeOptions): Promise<string>;
 }

@@ -1,0 +1,132 @@
+import { afterToJson, invalid, isRecord, wellFormed } from './values.js';
+
+/** Deeper than any document that a node accepts. A value that contains itself gets this deep. */
+const MAX_DEPTH = 1_024;
+
+/**
+ * Returns a document as JSON text. A text is sent unchanged, because it may have more digits than a number.
+ * @param {unknown} document
+ * @param {string} [subject]
+ */
+export function documentText(document, subject = 'The document') {
+  const content = contentOf(document, subject);
+  if (!isRecord(content)) {
+    throw invalid(subject, document, 'Pass a plain object, or its JSON text.');
+  }
+
+  return typeof document === 'string' ? document : JSON.stringify(content);
+}
+
+/**
+ * Returns a merge patch or a JSON Patch as JSON text.
+ * @param {unknown} patch
+ */
+export function patchText(patch) {
+  const content = contentOf(patch, 'The patch');
+  if (typeof content !== 'object' || content === null) {
+    throw invalid('The patch', patch, 'Pass an object to merge, an array of JSON Patch operations, or its JSON text.');
+  }
+
+  return typeof patch === 'string' ? patch : JSON.stringify(content);
+}
+
+/**
+ * Returns a copy that has only what JSON has. Throws for what JSON.stringify would silently change, such as NaN, which
+ * becomes null and then removes a member. Members that are undefined are left out, and toJSON is used.
+ * @param {unknown} value
+ * @param {string} subject
+ * @param {{ keepsInfinity?: boolean }} [options] for stored documents, in which 1e999 is parsed as Infinity
+ * @returns {any}
+ */
+export function jsonCopy(value, subject, { keepsInfinity = false } = {}) {
+  /** @type {(string | number)[]} */
+  const path = [];
+  return copy(afterToJson(value));
+
+  /** @param {unknown} part */
+  function copy(part) {
+    if (part === null || typeof part === 'string' || typeof part === 'boolean' || Number.isFinite(part)) {
+      return part;
+    }
+
+    if (keepsInfinity && (part === Infinity || part === -Infinity)) {
+      return part;
+    }
+
+    if (path.length > MAX_DEPTH) {
+      throw new TypeError(`${subject} contains itself, or is nested too deeply, at '${path.slice(0, 8).join('.')}…'.`);
+    }
+
+    if (Array.isArray(part)) {
+      return Array.from(part, (element, index) => copyAt(index, afterToJson(element, String(index))));
+    }
+
+    if (isRecord(part)) {
+      return copyMembers(part);
+    }
+
+    const place = path.length > 0 ? `${subject}'s member '${path.join('.')}'` : subject;
+    throw invalid(place, part, 'JSON cannot store that: use a finite number, a text, null, an array or an object.');
+  }
+
+  /** @param {Record<string, unknown>} record */
+  function copyMembers(record) {
+    if (/** @type {any} */ (JSON).isRawJSON?.(record)) {
+      return record;
+    }
+
+    /** @type {Record<string, unknown>} */
+    const members = {};
+    for (const name of Object.keys(record)) {
+      const member = afterToJson(record[name], name);
+      if (member !== undefined) {
+        setMember(members, name, copyAt(name, member));
+      }
+    }
+
+    return members;
+  }
+
+  /**
+   * @param {string | number} name
+   * @param {unknown} part
+   * @returns {unknown}
+   */
+  function copyAt(name, part) {
+    path.push(name);
+    const result = copy(part);
+    path.pop();
+    return result;
+  }
+}
+
+/**
+ * @param {unknown} given a value, or JSON text
+ * @param {string} subject
+ * @returns {unknown} undefined for a text that is not JSON
+ */
+function contentOf(given, subject) {
+  if (typeof given !== 'string') {
+    return given === undefined ? undefined : jsonCopy(given, subject);
+  }
+
+  wellFormed(given, subject);
+  try {
+    return JSON.parse(given);
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * @param {Record<string, unknown>} record
+ * @param {string} name
+ * @param {unknown} value
+ */
+function setMember(record, name, value) {
+  if (name === '__proto__') { // an assignment would set the prototype
+    Object.defineProperty(record, name, { value, enumerable: true, writable: true, configurable: true });
+  } else {
+    record[name] = value;
+  }
+}

@@ -1,0 +1,115 @@
+import {
+  checkActor, checkApiKey, checkBody, checkCount, checkExpiry, checkFunction, checkHeaders, checkIdempotencyKey,
+  checkMethod, checkMoment, checkPaths, checkSignal, checkText, checkVersion, milliseconds, oneOf, orNull,
+} from './checks.js';
+import { nameText } from './names.js';
+import { invalid, isRecord } from './values.js';
+
+/** @import { Check } from './checks.js' */
+/** @import { Options } from '../types.js' */
+/** @typedef {readonly (keyof Options)[]} OptionNames */
+
+/** @type {OptionNames} */
+export const CALL_OPTIONS = ['signal', 'timeout'];
+
+/** @type {OptionNames} */
+export const FRESHNESS_OPTIONS = [...CALL_OPTIONS, 'consistency', 'maxStaleness', 'minPosition'];
+
+/** @type {OptionNames} */
+export const READ_OPTIONS = [...FRESHNESS_OPTIONS, '.at'];
+
+/** @type {OptionNames} */
+export const WRITE_OPTIONS = [...CALL_OPTIONS, 'idempotencyKey', 'acks', 'actor'];
+
+/** @type {OptionNames} */
+const STORE_OPTIONS = ['apiKey', 'timeout', 'nodeTimeout', 'fetch', 'actor', 'onHint'];
+
+/** @type {Record<keyof Options, Check>} */
+const OPTION_CHECKS = {
+  signal: orNull(checkSignal),
+  timeout: milliseconds(1),
+  consistency: oneOf('local', 'leader', 'linearizable'),
+  maxStaleness: milliseconds(0),
+  minPosition: checkVersion,
+  '.at': checkMoment,
+  ifVersion: (value, subject) => value === null ? null : checkVersion(value, subject),
+  idempotencyKey: orNull(checkIdempotencyKey),
+  acks: oneOf('majority', 'all'),
+  actor: orNull(checkActor),
+  expires: checkExpiry,
+  limit: checkCount,
+  sort: checkPaths,
+  fields: checkPaths,
+  cursor: orNull(checkText),
+  count: oneOf(true, false),
+  group: checkPaths,
+  sum: checkPaths,
+  min: checkPaths,
+  max: checkPaths,
+  avg: checkPaths,
+  zone: checkText,
+  until: checkMoment,
+  preview: oneOf(true, false),
+  all: oneOf(true, false),
+  since: orNull((value, subject) => value === 0 || value === 'now' ? String(value) : checkVersion(value, subject)),
+  method: checkMethod,
+  headers: orNull(checkHeaders),
+  body: orNull(checkBody),
+  wait: milliseconds(0),
+  ttl: milliseconds(1_000),
+  collection: nameText,
+  holder: checkText,
+  apiKey: checkApiKey,
+  nodeTimeout: milliseconds(1),
+  fetch: checkFunction,
+  onHint: checkFunction,
+};
+
+/**
+ * Returns the options of a call, without those that are undefined. An unknown option is an error, because the program
+ * may rely on it: a misspelt ifVersion would overwrite a document.
+ * @param {unknown} given
+ * @param {OptionNames} names the options that the call takes
+ * @returns {Options}
+ */
+export function checkOptions(given, names) {
+  /** @type {Record<string, unknown>} */
+  const options = {};
+  const record = optionsRecord(given);
+  for (const name in record) {
+    const known = names.find(each => each === name);
+    if (record[name] === undefined) {
+      continue;
+    }
+
+    if (!known) {
+      throw new TypeError(`'${name}' is not an option of this call. It takes: ${names.join(', ')}.`);
+    }
+
+    options[name] = OPTION_CHECKS[known](record[name], `The option '${name}'`);
+  }
+
+  return options;
+}
+
+/**
+ * Returns the options of a store. Programs pass their whole settings here, so other members are ignored, unless one is
+ * another spelling of an option.
+ * @param {unknown} given
+ */
+export function checkStoreOptions(given) {
+  const simplified = (/** @type {string} */ name) => name.toLowerCase().replace(/[-_]/g, '');
+  const meant = Object.entries(optionsRecord(given))
+    .filter(([name]) => STORE_OPTIONS.some(known => simplified(known) === simplified(name)));
+  return checkOptions(Object.fromEntries(meant), STORE_OPTIONS);
+}
+
+/** @param {unknown} given */
+function optionsRecord(given) {
+  const record = given ?? {};
+  if (!isRecord(record)) {
+    throw invalid('The argument for the options', given, 'Pass a plain object, such as { timeout: 5000 }.');
+  }
+
+  return record;
+}

@@ -1,0 +1,205 @@
+import { checkPaths } from './checks.js';
+import { afterToJson, invalid, isRecord, wellFormed } from './values.js';
+
+/** @import { Parameter } from '../types.js' */
+
+/** Parameters that take paths. All other names in a query are filters, or take a single value. */
+const PATH_PARAMETERS = ['sort', 'fields', 'group', 'sum', 'min', 'max', '.avg'];
+
+/** Parameters that select no documents, so that leaving one out is harmless. */
+const PAGE_PARAMETERS = ['limit', 'cursor', 'sort', 'fields'];
+
+/** Without quotes, such a text also matches the number or the literal. */
+const JSON_SCALAR = /^(-?(0|[1-9]\d*)(\.\d+)?([eE][+-]?\d+)?|true|false|null)$/;
+
+/**
+ * Returns the parameters of a query that reads. A filter that is undefined is left out.
+ * @param {unknown} query
+ * @returns {Parameter[]}
+ */
+export function readQuery(query) {
+  if (query === undefined) {
+    return [];
+  }
+
+  if (typeof query === 'string') {
+    return [...new URLSearchParams(wellFormed(query, 'The query'))];
+  }
+
+  if (Object.prototype.toString.call(query) === '[object URLSearchParams]') {
+    return [.../** @type {URLSearchParams} */ (query)];
+  }
+
+  if (!isRecord(query) || hasSymbolKeys(query)) {
+    throw invalid('The query', query, "Pass an object such as { 'pages[gte]': 100 }, a text, or URLSearchParams.");
+  }
+
+  return Object.entries(query)
+    .filter(([, value]) => value !== undefined)
+    .flatMap(([name, value]) => parametersOf(wellFormed(name, "A filter's name"), value));
+}
+
+/**
+ * Returns the parameters of a query that selects documents to change. A filter that is undefined is an error here:
+ * without it, more documents would change.
+ * @param {unknown} query
+ */
+export function changeQuery(query) {
+  for (const [name, value] of isRecord(query) ? Object.entries(query) : []) {
+    if (value === undefined && !PAGE_PARAMETERS.includes(name)) {
+      throw invalid(`The filter '${name}'`, value, 'Without it, more documents would change: give it a value.');
+    }
+  }
+
+  return readQuery(query);
+}
+
+/**
+ * Returns the parameters with more of them. Throws if a name is there already, because one value would be ignored.
+ * @param {Parameter[]} parameters
+ * @param {Record<string, string | undefined>} more
+ * @returns {Parameter[]}
+ */
+export function withParameters(parameters, more) {
+  const result = [...parameters];
+  for (const [name, value] of Object.entries(more)) {
+    if (value !== undefined && valueOf(parameters, name) !== undefined) {
+      throw new TypeError(`'${name}' is in the query and in another argument. Give it once.`);
+    }
+
+    if (value !== undefined) {
+      result.push([name, value]);
+    }
+  }
+
+  return result;
+}
+
+/**
+ * @param {Parameter[]} parameters
+ * @param {string} name
+ */
+export function valueOf(parameters, name) {
+  return parameters.find(([each]) => each === name)?.[1];
+}
+
+/**
+ * Returns the parameters, with one value or none for a name.
+ * @param {Parameter[]} parameters
+ * @param {string} name
+ * @param {string | undefined} value
+ * @returns {Parameter[]}
+ */
+export function replaceParameter(parameters, name, value) {
+  const others = parameters.filter(([each]) => each !== name);
+  return value === undefined ? others : [...others, [name, value]];
+}
+
+/**
+ * @param {string} path
+ * @param {Parameter[]} parameters
+ */
+export function withQuery(path, parameters) {
+  const query = parameters.map(([name, value]) => `${encodeURIComponent(name)}=${encodeURIComponent(value)}`);
+  return query.length > 0 ? `${path}?${query.join('&')}` : path;
+}
+
+/**
+ * Other libraries write operators as symbols, which Object.entries would skip.
+ * @param {object} query
+ */
+function hasSymbolKeys(query) {
+  return Object.getOwnPropertySymbols(query).some(key => Object.prototype.propertyIsEnumerable.call(query, key));
+}
+
+/**
+ * @param {string} name
+ * @param {unknown} value
+ * @returns {Parameter[]}
+ */
+function parametersOf(name, value) {
+  if (PATH_PARAMETERS.includes(name) && Array.isArray(value)) {
+    return [[name, checkPaths(value, `'${name}'`)]];
+  }
+
+  const operator = /\[([a-z]+)\]$/.exec(name)?.[1] ?? 'eq';
+  if (!Array.isArray(value)) {
+    const isList = operator === 'in' && typeof value === 'string' && value !== ''; // 'open,paid', as in a URL
+    return [[name, isList ? wellFormed(value, `The filter '${name}'`) : filterValue(name, operator, value)]];
+  }
+
+  if (value.length === 0) {
+    throw invalid(`The filter '${name}'`, value, 'It needs at least one value: skip the call if there is none.');
+  }
+
+  const texts = Array.from(value, element => filterValue(name, operator, element));
+  if (operator === 'in') {
+    return [[name, texts.join(',')]];
+  }
+
+  if (texts.length > 1 && !['ne', 'like', 'contains'].includes(operator)) {
+    const path = name.replace(/\[[a-z]+\]$/, '');
+    throw invalid(`The filter '${name}'`, value, `For any of its values, write '${path}[in]'.`);
+  }
+
+  return texts.map(text => [name, text]);
+}
+
+/**
+ * @param {string} name
+ * @param {string} operator
+ * @param {unknown} given
+ */
+function filterValue(name, operator, given) {
+  const subject = `The filter '${name}'`;
+  const value = typeof given === 'bigint' ? given : afterToJson(given);
+  if (value === null || typeof value === 'boolean' || typeof value === 'bigint' || Number.isFinite(value)) {
+    return String(value);
+  }
+
+  if (isRecord(value)) {
+    throw invalid(subject, value, `Operators and members belong to the name: '${name}[gte]', '${name}.city'.`);
+  }
+
+  if (typeof value !== 'string') {
+    throw invalid(subject, value, 'Pass a text, a finite number, true, false, null or a Date.');
+  }
+
+  if (value === '' && !['eq', 'ne', 'in', 'gt'].includes(operator)) {
+    throw invalid(subject, value, `An empty text is no bound for '${operator}': leave the filter out.`);
+  }
+
+  wellFormed(value, subject);
+  return needsQuotes(value, operator) && !isQuotedOnPurpose(name, value, operator) ? JSON.stringify(value) : value;
+}
+
+/**
+ * Whether a node would take the text for something else.
+ * @param {string} text
+ * @param {string} operator
+ */
+function needsQuotes(text, operator) {
+  return text === '' || text.startsWith('"') || (operator === 'in' && /,|^ | $/.test(text));
+}
+
+/**
+ * Whether the program has put quotes around a value that needs them in a URL: '"10"' matches the text, and not the
+ * number. Ids, versions and times contain no quotes. All other quotes belong to the value.
+ * @param {string} name
+ * @param {string} text
+ * @param {string} operator
+ */
+function isQuotedOnPurpose(name, text, operator) {
+  let inner;
+  try {
+    inner = JSON.parse(text);
+  } catch {
+    return false;
+  }
+
+  if (typeof inner !== 'string' || !text.startsWith('"') || !text.endsWith('"')) {
+    return false;
+  }
+
+  return name.startsWith('.') || JSON_SCALAR.test(inner) || needsQuotes(inner, operator);
+}

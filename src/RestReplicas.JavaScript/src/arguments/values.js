@@ -1,0 +1,92 @@
+const MAX_QUOTED_LENGTH = 40;
+
+/**
+ * Returns the error for an argument that cannot be sent as it was meant.
+ * @param {string} subject the argument, as the beginning of a sentence
+ * @param {unknown} value
+ * @param {string} advice
+ */
+export function invalid(subject, value, advice) {
+  const isPromise = typeof Object(value).then === 'function';
+  return new TypeError(`${subject} is ${describe(value)}. ${isPromise ? 'Await it first.' : advice}`);
+}
+
+/**
+ * Whether a value is an object whose content is in its members. That of a Map or a Promise is not, and neither is that
+ * of an instance that has only private fields.
+ * @param {unknown} value
+ * @returns {value is Record<string, unknown>}
+ */
+export function isRecord(value) {
+  if (typeof value !== 'object' || value === null || Object.prototype.toString.call(value) !== '[object Object]') {
+    return false;
+  }
+
+  // Not compared with Object.prototype only, because frames and test runners have their own.
+  const prototype = Object.getPrototypeOf(value);
+  if (prototype === Object.prototype || prototype === null || Object.getPrototypeOf(prototype) === null) {
+    return true;
+  }
+
+  return Object.keys(value).length > 0 && !('then' in value && typeof value.then === 'function');
+}
+
+/**
+ * Returns what stands for a value in JSON: the result of its toJSON, or else the value. An invalid Date stays as it
+ * is, because its toJSON returns null.
+ * @param {any} value
+ * @param {string} [name] the name of the member, which JSON.stringify passes, too
+ * @returns {unknown}
+ */
+export function afterToJson(value, name = '') {
+  const hasMethods = (typeof value === 'object' && value !== null) || typeof value === 'bigint';
+  if (!hasMethods || typeof value.toJSON !== 'function') {
+    return value;
+  }
+
+  const result = value.toJSON(name);
+  return result === null && typeof value.toISOString === 'function' ? value : result;
+}
+
+/**
+ * Returns a text that is sent as UTF-8, which has no code for half of a surrogate pair.
+ * @param {string} text
+ * @param {string} subject
+ */
+export function wellFormed(text, subject) {
+  if (/\p{Surrogate}/u.test(text)) {
+    throw invalid(subject, text, 'It contains half of a surrogate pair: cut texts between whole characters.');
+  }
+
+  return text;
+}
+
+/** @param {unknown} value */
+function describe(value) {
+  switch (typeof value) {
+    case 'string':
+      return JSON.stringify(value.length > MAX_QUOTED_LENGTH ? `${value.slice(0, MAX_QUOTED_LENGTH)}…` : value);
+    case 'bigint':
+    case 'function':
+    case 'symbol':
+      return `a ${typeof value}`;
+    case 'object':
+      return value === null ? 'null' : describeObject(value);
+    default:
+      return String(value);
+  }
+}
+
+/** @param {object} value */
+function describeObject(value) {
+  if (Array.isArray(value)) {
+    return value.length === 0 ? 'an empty array' : 'an array';
+  }
+
+  if (value instanceof Date && Number.isNaN(value.getTime())) {
+    return 'an invalid Date';
+  }
+
+  const type = Object.getPrototypeOf(value)?.constructor?.name;
+  return typeof type === 'string' && type && type !== 'Object' ? `an instance of ${type}` : 'an object';
+}

@@ -1,0 +1,131 @@
+import { checkVersion } from './arguments/checks.js';
+import { documentText, patchText } from './arguments/json.js';
+import { nameText } from './arguments/names.js';
+import { checkOptions, WRITE_OPTIONS } from './arguments/options.js';
+import { incrementPatch } from './documents/increment.js';
+import { writeRequest } from './documents/writing.js';
+import { fenceOf } from './lease/fence.js';
+import { bindMethods } from './shared/binding.js';
+import { hasStatus, ReplicaStoreError } from './shared/errors.js';
+
+/** @import * as api from '../restreplicas.js' */
+/** @import { Connection } from './cluster/connection.js' */
+/** @import { Fence } from './lease/fence.js' */
+/** @import { Options } from './types.js' */
+
+/**
+ * Collects operations, each as JSON text: what a program does with its objects afterwards does not change the batch.
+ * @implements {api.ReplicaBatch}
+ */
+export class ReplicaBatch {
+  #connection;
+
+  /** @type {string[]} */
+  #operations = [];
+
+  /** @type {Set<Fence>} */
+  #fences = new Set();
+
+  /** @param {Connection} connection */
+  constructor(connection) {
+    this.#connection = connection;
+    bindMethods(this, ReplicaBatch);
+  }
+
+  /** @param {Parameters<api.ReplicaBatch['put']>} given */
+  put(...[collection, id, document, options]) {
+    const checked = checkOptions(options, ['ifVersion', 'expires']);
+    return this.#append(operationText('put', collection, id, checked, `"document":${documentText(document)}`));
+  }
+
+  /** @param {Parameters<api.ReplicaBatch['add']>} given */
+  add(...[collection, id, document, options]) {
+    const checked = { ...checkOptions(options, ['expires']), ifVersion: null };
+    return this.#append(operationText('put', collection, id, checked, `"document":${documentText(document)}`));
+  }
+
+  /** @param {Parameters<api.ReplicaBatch['patch']>} given */
+  patch(...[collection, id, patch, options]) {
+    const checked = checkOptions(options, ['ifVersion', 'expires']);
+    return this.#append(operationText('patch', collection, id, checked, `"patch":${patchText(patch)}`));
+  }
+
+  /** @param {Parameters<api.ReplicaBatch['increment']>} given */
+  increment(...[collection, id, amounts, options]) {
+    return this.patch(collection, id, incrementPatch(amounts), options);
+  }
+
+  /** @param {Parameters<api.ReplicaBatch['delete']>} given */
+  delete(...[collection, id, options]) {
+    return this.#append(operationText('delete', collection, id, checkOptions(options, ['ifVersion'])));
+  }
+
+  /** @param {Parameters<api.ReplicaBatch['check']>} given */
+  check(...[collection, id, version]) {
+    const ifVersion = version === null ? null : checkVersion(version, 'The version to check');
+    return this.#append(operationText('check', collection, id, { ifVersion }));
+  }
+
+  /** @param {api.Lease} lease */
+  fence(lease) {
+    this.#fences.add(fenceOf(lease));
+    return this;
+  }
+
+  /** @type {api.ReplicaBatch['execute']} */
+  async execute(options) {
+    const checked = checkOptions(options, WRITE_OPTIONS);
+
+    // The checks of leases come last, so that the program's operations keep their numbers.
+    const ownCount = this.#operations.length;
+    const checks = [...this.#fences].flatMap(fence => fence.checks.map(({ id, ifVersion }) => (
+      { fence, text: operationText('check', fence.collection, id, { ifVersion }) })));
+    const body = `{"operations":[${[...this.#operations, ...checks.map(({ text }) => text)].join(',')}]}`;
+    try {
+      return (await this.#connection.read(writeRequest('POST', '/v1/_batch', body, checked))).position;
+    } catch (error) {
+      const isRefused = hasStatus(error, 412) && error.outcome === 'notApplied';
+      const failedCheck = isRefused && checks[(error.operation ?? -1) - ownCount];
+      throw failedCheck ? fencedOff(failedCheck.fence, error) : error;
+    }
+  }
+
+  /** @param {string} operation */
+  #append(operation) {
+    this.#operations.push(operation);
+    return this;
+  }
+}
+
+/**
+ * @param {string} op
+ * @param {unknown} collection a collection, or its name
+ * @param {unknown} id
+ * @param {Options} options
+ * @param {string} [content] a further member, as JSON text
+ */
+function operationText(op, collection, id, { ifVersion, expires }, content) {
+  const isCollection = typeof Object(collection).path === 'string';
+  const head = JSON.stringify({
+    op,
+    collection: nameText(isCollection ? Object(collection).name : collection, 'The collection'),
+    id: nameText(id, 'The id'),
+    ifMatch: ifVersion ?? undefined,
+    ifNoneMatch: ifVersion === null ? '*' : undefined,
+    expires,
+  });
+  return content === undefined ? head : `${head.slice(0, -1)},${content}}`;
+}
+
+/**
+ * Tells the lease that it is lost, and returns the error of the batch.
+ * @param {Fence} fence
+ * @param {api.ReplicaStoreError} refusal
+ */
+function fencedOff(fence, refusal) {
+  const message = `This program does not hold the lease '${fence.name}' any more, so the batch was not applied. `
+    + 'Stop the work, and wait for the lease again.';
+  const error = new ReplicaStoreError(message, { ...refusal, operation: undefined, lease: fence.name });
+  fence.onBroken(error);
+  return error;
+}

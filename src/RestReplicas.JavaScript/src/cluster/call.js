@@ -1,0 +1,273 @@
+import { ReplicaStoreError } from '../shared/errors.js';
+import { Deadline, pause } from '../shared/waiting.js';
+import { attempt } from './attempt.js';
+import { isSessionRead, isWriteRequest, pathOfAttempt } from './parameters.js';
+import { Reply } from './reply.js';
+import { clusterOf } from './session.js';
+import { isRedirect, isTemporary, setbackOfFailure, setbackOfReply } from './setbacks.js';
+
+/** @import * as api from '../../restreplicas.js' */
+/** @import { HttpResponse, KnownNode, Problem, StoreRequest } from '../types.js' */
+/** @import { Connection } from './connection.js' */
+/** @import { Setback } from './setbacks.js' */
+
+const MAX_REDIRECTS = 5;
+
+/** More attempts do not help if the request causes the error. */
+const MAX_CRASHES = 3;
+
+/** A silent node may only be slow, so the limit of the next attempt is doubled, up to this many milliseconds. */
+const MAX_SILENCE = 30_000;
+
+/** The random pause between attempts grows by this many milliseconds with each failure, up to MAX_BACKOFF. */
+const BACKOFF_STEP = 20;
+const MAX_BACKOFF = 480;
+
+/** A large body gets more time: that of a connection with a megabyte a second. */
+const BYTES_PER_MILLISECOND = 1_000;
+
+/** Sends a request to one node after the other, until an answer is final or the time is over. */
+export class Call {
+  #connection;
+  #request;
+  #headers;
+  #deadline;
+  #isSessionRead;
+
+  /** How long a node may be silent. */
+  #limit;
+  #failures = 0;
+  #crashes = 0;
+  #redirects = 0;
+
+  /** Whether an earlier attempt may have applied the write. */
+  #isInDoubt = false;
+
+  /**
+   * The position that a node has to wait for, after one has answered with an older state than the session has seen.
+   * @type {string | undefined}
+   */
+  #sessionPosition;
+
+  /**
+   * @param {Connection} connection
+   * @param {StoreRequest} request
+   */
+  constructor(connection, request) {
+    this.isWrite = isWriteRequest(request);
+    this.#connection = connection;
+    this.#request = request;
+    this.#headers = connection.headersOf(request, this.isWrite);
+    this.#deadline = new Deadline(request.options.timeout ?? connection.timeout);
+    this.#isSessionRead = isSessionRead(request);
+    this.#limit = connection.nodeTimeout + (request.wait ?? 0) + (request.body?.length ?? 0) / BYTES_PER_MILLISECOND;
+  }
+
+  /** The request, for messages. */
+  get title() {
+    return `${this.#request.method} ${this.#request.path}`;
+  }
+
+  async run() {
+    let node = this.#chooseNode();
+    for (;;) {
+      this.#checkNotAborted();
+      const result = await this.#ask(node);
+      if ('error' in result) {
+        this.#checkIsOfNetwork(result);
+        node = await this.#recover(node, setbackOfFailure(result, this.#connection.nodeTimeout));
+        continue;
+      }
+
+      const reply = new Reply(result.response, result.body, this);
+      if (isTemporary(reply)) {
+        node = this.#leaderNamedBy(node, reply) ?? await this.#recover(node, setbackOfReply(reply));
+      } else if (this.#satisfiesSession(reply)) {
+        this.#learnFrom(node, reply);
+        return this.#accept(reply);
+      }
+    }
+  }
+
+  #chooseNode() {
+    const { nodes, session } = this.#connection;
+    const readsOwnWrite = this.#isSessionRead && session.hasJustWritten;
+    return this.isWrite || this.#request.readsFromLeader || readsOwnWrite ? nodes.forWrite() : nodes.forRead();
+  }
+
+  /** @param {KnownNode} node */
+  #ask({ address }) {
+    const { method, body, wantsBytes, options } = this.#request;
+    const limit = Math.max(1, Math.min(this.#limit, this.#deadline.left));
+    const path = pathOfAttempt(this.#request, limit, this.#sessionPosition);
+    const message = { address, path, method, headers: this.#headers, body };
+
+    /** @type {(response: HttpResponse) => Promise<string | ArrayBuffer>} */
+    const readBody = response => wantsBytes ? response.arrayBuffer() : response.text();
+    return attempt(this.#connection.transport, message, readBody, limit, options.signal);
+  }
+
+  /**
+   * Returns the leader to which a reply redirects, if that node can be asked now.
+   * @param {KnownNode} node
+   * @param {Reply} reply
+   */
+  #leaderNamedBy(node, reply) {
+    if (!isRedirect(reply) || this.#redirects === MAX_REDIRECTS) {
+      return undefined;
+    }
+
+    this.#redirects++;
+    const leader = this.#connection.nodes.followRedirect(node, reply.header('location'), this.#request.path);
+    return leader && leader.backAt <= performance.now() ? leader : undefined;
+  }
+
+  /**
+   * Waits until the next attempt is due, and returns its node. Throws if there will be none.
+   * @param {KnownNode} failed
+   * @param {Setback} setback
+   */
+  async #recover(failed, setback) {
+    this.#isInDoubt ||= this.isWrite && setback.mayHaveWritten;
+    this.#checkNotAborted(); // before the node is blamed
+    this.#failures++;
+    this.#crashes += setback.isCrash ? 1 : 0;
+    this.#redirects = 0;
+    if (setback.isSilence && this.#limit < MAX_SILENCE) {
+      this.#limit *= 2;
+    }
+
+    failed.backAt = performance.now() + setback.rest;
+    const next = this.#chooseNode();
+    const backoff = Math.random() * Math.min(BACKOFF_STEP * this.#failures, MAX_BACKOFF);
+    const delay = Math.max(next.backAt - performance.now(), backoff);
+    if (delay >= this.#deadline.left || this.#crashes === MAX_CRASHES) {
+      const { reason, position, cause } = setback;
+      throw this.#unanswered(`failed: ${failed.address} ${reason}`, { position, cause });
+    }
+
+    await pause(delay, this.#request.options.signal);
+    return next;
+  }
+
+  /**
+   * Whether a reply may be returned. If it is older than what the session has seen, the next attempt asks for more.
+   * @param {Reply} reply
+   */
+  #satisfiesSession(reply) {
+    if (!this.#isSessionRead) {
+      return true;
+    }
+
+    if (this.#sessionPosition === undefined) {
+      this.#sessionPosition = this.#connection.session.missedBy(reply);
+      return this.#sessionPosition === undefined;
+    }
+
+    if (reply.status === 409) { // the position was lost when the cluster was restored from a backup
+      this.#connection.session.reset(reply);
+      this.#sessionPosition = undefined;
+      return false;
+    }
+
+    return true;
+  }
+
+  /**
+   * @param {KnownNode} asked
+   * @param {Reply} reply a final one
+   */
+  #learnFrom(asked, reply) {
+    const { nodes, session, discovery } = this.#connection;
+    const { redirectedTo } = reply;
+    const node = (redirectedTo && nodes.followRedirect(asked, redirectedTo, this.#request.path)) || asked;
+    session.record(reply);
+    if (this.isWrite && reply.ok) {
+      session.recordWrite();
+      nodes.leader = node;
+    }
+
+    // Behind a load balancer for several clusters, the store would learn the nodes of only one.
+    if (clusterOf(reply) === undefined) {
+      discovery.refreshFrom(node);
+    }
+  }
+
+  /**
+   * Returns a final reply, or throws if it is a refusal.
+   * @param {Reply} reply
+   */
+  #accept(reply) {
+    if ((reply.ok && !reply.isHtml) || this.#request.accepts?.(reply.status)) {
+      return reply;
+    }
+
+    // A refusal says nothing about earlier attempts, unless it went through the log, which knows their key.
+    this.#isInDoubt &&= reply.position === undefined;
+    const { problem } = reply;
+    const detail = problem.detail ?? `${this.title} was answered ${reply.status}, but not by a node of RestReplicas.`;
+    throw this.#error(this.#isInDoubt ? `${detail} An earlier attempt may have happened.` : detail, {
+      statusCode: reply.status,
+      problem: problem.type,
+      currentVersion: problem.current,
+      position: problem.position ?? reply.position,
+      operation: operationOf(problem),
+      index: problem.index,
+      holder: problem.holder,
+      errors: problem.errors,
+    });
+  }
+
+  #checkNotAborted() {
+    const { signal } = this.#request.options;
+    if (signal?.aborted) {
+      throw this.#unanswered('was aborted', { name: 'AbortError', cause: signal.reason });
+    }
+  }
+
+  /**
+   * Throws an error of the program's fetch unchanged. Next.js, for one, learns that a page is dynamic by catching its
+   * own error.
+   * @param {{ error: any, isOfNetwork: boolean }} failure
+   */
+  #checkIsOfNetwork({ error, isOfNetwork }) {
+    if (isOfNetwork) {
+      return;
+    }
+
+    if (this.#isInDoubt) {
+      throw this.#unanswered(`failed in fetch (${error?.message})`, { cause: error });
+    }
+
+    throw error;
+  }
+
+  /**
+   * Returns the error of a call that ends without a final reply.
+   * @param {string} event
+   * @param {Partial<api.ReplicaStoreError>} details
+   */
+  #unanswered(event, details) {
+    const advice = this.#request.advice ?? 'repeat it with the same idempotencyKey to learn that';
+    const outcome = this.#isInDoubt ? ` It may have happened: ${advice}.` : ' It did not happen.';
+    return this.#error(`${this.title} ${event}.${this.isWrite ? outcome : ''}`, details);
+  }
+
+  /**
+   * @param {string} message
+   * @param {Partial<api.ReplicaStoreError>} details
+   */
+  #error(message, details) {
+    const outcome = this.#isInDoubt ? 'unknown' : 'notApplied';
+    return new ReplicaStoreError(message, { outcome, idempotencyKey: this.#headers['idempotency-key'], ...details });
+  }
+}
+
+/**
+ * Returns the number of the operation that a problem concerns. For a batch that is not valid, only its path tells.
+ * @param {Problem} problem
+ */
+function operationOf({ operation, path }) {
+  const number = /^\/operations\/(\d+)/.exec(path ?? '')?.[1];
+  return operation ?? (number === undefined ? undefined : Number(number));
+}

@@ -1,0 +1,59 @@
+/** @import { StoreRequest } from '../types.js' */
+
+/** The options that are parameters of the same name. */
+const PARAMETER_OPTIONS = /** @type {const} */ (['consistency', 'maxStaleness', '.at', 'acks', 'expires']);
+
+/** Nodes refuse to wait for more milliseconds. */
+const MAX_NODE_WAIT = 60_000;
+
+/** A node answers after this share of an attempt's time, even if it waits for others. So a silent one has failed. */
+const NODE_SHARE = 0.8;
+
+/** @param {StoreRequest} request */
+export function isWriteRequest({ method, readsFromLeader }) {
+  return method !== 'GET' && method !== 'HEAD' && method !== 'OPTIONS' && !readsFromLeader;
+}
+
+/**
+ * Whether a request reads documents, and leaves their freshness to the store.
+ * @param {StoreRequest} request
+ */
+export function isSessionRead({ method, path, options }) {
+  const statesFreshness = (options.consistency ?? options.maxStaleness ?? options.minPosition) !== undefined;
+  return (method === 'GET' || method === 'HEAD')
+    && !statesFreshness
+    && /^\/v1(?!\w)/.test(path)
+    && !/\/_changes(\?|$)|[?&]minPosition=/.test(path);
+}
+
+/**
+ * Returns the path with the parameters of one attempt.
+ * @param {StoreRequest} request
+ * @param {number} limit how long the node may be silent, in milliseconds
+ * @param {string | undefined} sessionPosition
+ */
+export function pathOfAttempt(request, limit, sessionPosition) {
+  const { options } = request;
+  let { path } = request;
+  for (const name of PARAMETER_OPTIONS) {
+    path = withDefault(path, name, options[name]);
+  }
+
+  path = withDefault(path, 'minPosition', sessionPosition ?? options.minPosition);
+  const mayWait = path !== request.path || isWriteRequest(request);
+  return mayWait ? withDefault(path, 'timeout', Math.ceil(Math.min(NODE_SHARE * limit, MAX_NODE_WAIT))) : path;
+}
+
+/**
+ * Appends a parameter, unless the path has one of that name.
+ * @param {string} path
+ * @param {string} name
+ * @param {string | number | undefined} value
+ */
+function withDefault(path, name, value) {
+  if (value === undefined || path.includes(`?${name}=`) || path.includes(`&${name}=`)) {
+    return path;
+  }
+
+  return `${path}${path.includes('?') ? '&' : '?'}${name}=${encodeURIComponent(value)}`;
+}

@@ -1,0 +1,81 @@
+import { ReplicaStoreError } from '../shared/errors.js';
+
+/** @import { HttpResponse, Problem } from '../types.js' */
+
+/** A whole response. */
+export class Reply {
+  #response;
+  #body;
+  #call;
+
+  /**
+   * @param {HttpResponse} response
+   * @param {string | ArrayBuffer} body
+   * @param {{ title: string, isWrite: boolean }} call
+   */
+  constructor(response, body, call) {
+    this.#response = response;
+    this.#body = body;
+    this.#call = call;
+    this.status = response.status;
+    this.ok = response.status >= 200 && response.status < 300;
+
+    /** @type {Problem} */
+    this.problem = this.ok ? {} : this.#parse() ?? {};
+  }
+
+  get text() {
+    return typeof this.#body === 'string' ? this.#body : new TextDecoder().decode(this.#body);
+  }
+
+  /** The position of a write in the log, or of the state that was read. */
+  get position() {
+    return this.header('replica-position');
+  }
+
+  /** The version in the ETag, which is W/"7.1" or "7.1-gzip" if the body was compressed. */
+  get version() {
+    return /^(?:W\/)?"(\d+\.\d+)(?:-[^"]*)?"$/.exec(this.header('etag') ?? '')?.[1];
+  }
+
+  /** The URL that has answered, if the runtime has followed a redirect. */
+  get redirectedTo() {
+    return this.#response.redirected ? this.#response.url : undefined;
+  }
+
+  /** Whether a proxy has answered with a page, such as its login. */
+  get isHtml() {
+    return /^text\/html/i.test(this.header('content-type') ?? '');
+  }
+
+  /** @param {string} name in lower case */
+  header(name) {
+    return this.#response.headers.get(name) ?? undefined;
+  }
+
+  /** @returns {any} */
+  json() {
+    const value = this.#parse();
+    if (value === undefined) {
+      const { title, isWrite } = this.#call;
+      const message = `${title} was answered ${this.status} without JSON. Check that the address leads to a node.`;
+      throw new ReplicaStoreError(message, { statusCode: this.status, outcome: isWrite ? 'unknown' : 'notApplied' });
+    }
+
+    return value;
+  }
+
+  toResponse() {
+    const { status, statusText, headers } = this.#response;
+    const length = typeof this.#body === 'string' ? this.#body.length : this.#body.byteLength;
+    return new Response(length > 0 ? this.#body : null, { status, statusText, headers: [...headers] });
+  }
+
+  #parse() {
+    try {
+      return JSON.parse(this.text);
+    } catch {
+      return undefined;
+    }
+  }
+}

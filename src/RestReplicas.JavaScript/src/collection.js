@@ -1,0 +1,236 @@
+import { checkFunction } from './arguments/checks.js';
+import { documentText, patchText } from './arguments/json.js';
+import { createName, documentPath, nameText } from './arguments/names.js';
+import { CALL_OPTIONS, checkOptions, FRESHNESS_OPTIONS, READ_OPTIONS, WRITE_OPTIONS } from './arguments/options.js';
+import { readQuery, withParameters } from './arguments/query.js';
+import { defineIndex, indexDefinition, indexPath, readIndexes } from './definitions/indexes.js';
+import { deleteDefinition } from './definitions/missing.js';
+import { readSchema, writeSchema } from './definitions/schema.js';
+import { followChanges } from './documents/feed.js';
+import { incrementPatch, patchAndRead } from './documents/increment.js';
+import { readAll, readPage } from './documents/pages.js';
+import { readDocument } from './documents/reading.js';
+import { changeSelection, previewRestore, restoreParameters, selectionParameters } from './documents/selections.js';
+import { readSummary } from './documents/sums.js';
+import { deleteDocument, writeRequest, writtenVersion } from './documents/writing.js';
+import { bindMethods } from './shared/binding.js';
+
+/** @import * as api from '../restreplicas.js' */
+/** @import { OptionNames } from './arguments/options.js' */
+/** @import { Connection } from './cluster/connection.js' */
+/** @import { Updater } from './documents/update.js' */
+/** @import { Options } from './types.js' */
+
+/** @satisfies {Record<string, OptionNames>} */
+const OPTIONS_OF = {
+  put: [...WRITE_OPTIONS, 'ifVersion', 'expires'],
+  delete: [...WRITE_OPTIONS, 'ifVersion'],
+  update: [...CALL_OPTIONS, 'acks', 'actor', 'expires'],
+  list: [...READ_OPTIONS, 'limit', 'sort', 'fields', 'cursor'],
+  page: [...READ_OPTIONS, 'limit', 'sort', 'fields', 'cursor', 'count'],
+  summarize: [...READ_OPTIONS, 'group', 'sum', 'min', 'max', 'avg', 'zone'],
+  where: [...WRITE_OPTIONS, 'all'],
+  versions: [...FRESHNESS_OPTIONS, 'limit'],
+  restore: [...WRITE_OPTIONS, 'until', 'all', 'preview', 'limit', 'cursor'],
+  schema: [...WRITE_OPTIONS, 'ifVersion'],
+  changes: [...FRESHNESS_OPTIONS, 'since'],
+};
+
+/**
+ * Checks the arguments of each call, and passes them to the module that does its work.
+ * @implements {api.ReplicaCollection<any>}
+ */
+export class ReplicaCollection {
+  #connection;
+  #updater;
+
+  /**
+   * @param {Connection} connection
+   * @param {Updater} updater
+   * @param {unknown} name
+   */
+  constructor(connection, updater, name) {
+    this.#connection = connection;
+    this.#updater = updater;
+    this.name = nameText(name, "The collection's name");
+    this.path = `/v1/${encodeURIComponent(this.name)}`;
+    bindMethods(this, ReplicaCollection);
+  }
+
+  /** @type {api.ReplicaCollection<any>['get']} */
+  async get(id, options) {
+    const how = { options: checkOptions(options, READ_OPTIONS) };
+    return (await readDocument(this.#connection, this.path, id, how)).document;
+  }
+
+  /** @type {api.ReplicaCollection<any>['put']} */
+  async put(id, document, options) {
+    return this.#put(id, document, checkOptions(options, OPTIONS_OF.put));
+  }
+
+  /** @param {any[]} given an id or none, the document, and options */
+  async add(...given) {
+    const isJsonText = typeof given[0] === 'string' && /^\s*\{/.test(given[0]);
+    const hasId = given.length > 2 || (given.length === 2 && typeof given[0] !== 'object' && !isJsonText);
+    const [document, options] = hasId ? given.slice(1) : given;
+    const checked = checkOptions(options, OPTIONS_OF.put);
+    if (typeof checked.ifVersion === 'string') {
+      throw new TypeError("add stores only new documents, so it takes no 'ifVersion'. Use put.");
+    }
+
+    if (hasId) {
+      return this.#put(given[0], document, { ...checked, ifVersion: null });
+    }
+
+    const idempotencyKey = checked.idempotencyKey ?? createName(); // also the id, so that a repetition has the same
+    return this.#put(idempotencyKey, document, { ...checked, idempotencyKey, ifVersion: null });
+  }
+
+  /** @type {api.ReplicaCollection<any>['update']} */
+  async update(id, change, options) {
+    checkFunction(change, 'The change');
+    return this.#updater.update(this, id, change, checkOptions(options, OPTIONS_OF.update));
+  }
+
+  /** @type {api.ReplicaCollection<any>['patch']} */
+  async patch(id, patch, options) {
+    const checked = checkOptions(options, OPTIONS_OF.put);
+    const request = writeRequest('PATCH', documentPath(this.path, id), patchText(patch), checked);
+    return writtenVersion(await this.#connection.send(request));
+  }
+
+  /** @type {api.ReplicaCollection<any>['increment']} */
+  async increment(id, amounts, options) {
+    const checked = checkOptions(options, OPTIONS_OF.put);
+    const path = documentPath(this.path, id);
+    return { id, ...await patchAndRead(this.#connection, path, incrementPatch(amounts), checked) };
+  }
+
+  /** @type {api.ReplicaCollection<any>['delete']} */
+  async delete(id, options) {
+    return deleteDocument(this.#connection, this.path, id, checkOptions(options, OPTIONS_OF.delete));
+  }
+
+  /** @type {api.ReplicaCollection<any>['list']} */
+  list(query, options) {
+    const checked = checkOptions(options, OPTIONS_OF.list);
+    return readAll(this.#connection, this.path, listParameters(query, checked), checked);
+  }
+
+  /** @type {api.ReplicaCollection<any>['page']} */
+  async page(query, options) {
+    const checked = checkOptions(options, OPTIONS_OF.page);
+    return readPage(this.#connection, this.path, listParameters(query, checked), checked);
+  }
+
+  /** @type {api.ReplicaCollection<any>['summarize']} */
+  async summarize(query, options) {
+    const checked = checkOptions(options, OPTIONS_OF.summarize);
+    const { group, sum, min, max, avg, zone } = checked;
+    const parameters = withParameters(readQuery(query), { group, sum, min, max, '.avg': avg, '.zone': zone });
+    return readSummary(this.#connection, `${this.path}/_summary`, parameters, checked);
+  }
+
+  /** @type {api.ReplicaCollection<any>['deleteWhere']} */
+  async deleteWhere(query, options) {
+    const { counts, undo } = await this.#changeWhere('DELETE', query, undefined, options);
+    return { deleted: counts.deleted, ...undo };
+  }
+
+  /** @type {api.ReplicaCollection<any>['patchWhere']} */
+  async patchWhere(query, patch, options) {
+    const { counts, undo } = await this.#changeWhere('PATCH', query, patchText(patch), options);
+    return { patched: counts.patched, unfit: counts.unfit, ...undo };
+  }
+
+  /** @type {api.ReplicaCollection<any>['versions']} */
+  versions(id, options) {
+    const checked = checkOptions(options, OPTIONS_OF.versions);
+    const route = `${documentPath(this.path, id)}/_versions`;
+    return readAll(this.#connection, route, listParameters(undefined, checked), checked);
+  }
+
+  /**
+   * @param {unknown} at
+   * @param {unknown} [query]
+   * @param {unknown} [options]
+   * @returns {Promise<any>}
+   */
+  async restore(at, query, options) {
+    const checked = checkOptions(options, OPTIONS_OF.restore);
+    const route = `${this.path}/_restore`;
+    const parameters = restoreParameters(at, query, checked);
+    if (checked.preview) {
+      return previewRestore(this.#connection, route, parameters, checked);
+    }
+
+    return (await changeSelection(this.#connection, { method: 'POST', route, parameters }, checked)).ofRestore();
+  }
+
+  /** @type {api.ReplicaCollection<any>['changes']} */
+  changes(options) {
+    return followChanges(this.#connection, this.path, checkOptions(options, OPTIONS_OF.changes));
+  }
+
+  /** @type {api.ReplicaCollection<any>['putIndex']} */
+  async putIndex(name, definition, options) {
+    const checked = checkOptions(options, WRITE_OPTIONS);
+    await defineIndex(this.#connection, indexPath(this.path, name), indexDefinition(definition), checked);
+  }
+
+  /** @type {api.ReplicaCollection<any>['getIndexes']} */
+  async getIndexes(options) {
+    return readIndexes(this.#connection, this.path, checkOptions(options, FRESHNESS_OPTIONS));
+  }
+
+  /** @type {api.ReplicaCollection<any>['deleteIndex']} */
+  async deleteIndex(name, options) {
+    return deleteDefinition(this.#connection, indexPath(this.path, name), checkOptions(options, WRITE_OPTIONS));
+  }
+
+  /** @type {api.ReplicaCollection<any>['putSchema']} */
+  async putSchema(schema, options) {
+    const checked = checkOptions(options, OPTIONS_OF.schema);
+    return writeSchema(this.#connection, `${this.path}/_schema`, documentText(schema, 'The schema'), checked);
+  }
+
+  /** @type {api.ReplicaCollection<any>['getSchema']} */
+  async getSchema(options) {
+    return readSchema(this.#connection, `${this.path}/_schema`, checkOptions(options, FRESHNESS_OPTIONS));
+  }
+
+  /** @type {api.ReplicaCollection<any>['deleteSchema']} */
+  async deleteSchema(options) {
+    return deleteDefinition(this.#connection, `${this.path}/_schema`, checkOptions(options, OPTIONS_OF.schema));
+  }
+
+  /**
+   * @param {string} id
+   * @param {any} document
+   * @param {Options} options
+   */
+  async #put(id, document, options) {
+    const request = writeRequest('PUT', documentPath(this.path, id), documentText(document), options);
+    return { id, value: document, version: writtenVersion(await this.#connection.send(request)) };
+  }
+
+  /**
+   * @param {'DELETE' | 'PATCH'} method
+   * @param {unknown} query
+   * @param {string | undefined} body
+   * @param {unknown} options
+   */
+  #changeWhere(method, query, body, options) {
+    const checked = checkOptions(options, OPTIONS_OF.where);
+    const parameters = selectionParameters(query, checked);
+    return changeSelection(this.#connection, { method, route: this.path, parameters, body }, checked);
+  }
+}
+
+/**
+ * @param {unknown} query
+ * @param {Options} options
+ */
+function listParameters(query, { limit, sort, fields, cursor }) {
+  return withParameters(readQuery(query), { limit, sort, fields, cursor });
+}

@@ -1,0 +1,74 @@
+import { jsonCopy } from '../arguments/json.js';
+import { invalid, isRecord } from '../arguments/values.js';
+import { differences } from './differences.js';
+
+const EDIT_ADVICE = 'Return the whole document, or nothing: book => { book.pages = 300; }. Nothing was written.';
+
+/**
+ * Runs the function of an update on a copy of a document. Returns the new content, and a JSON Patch of what differs:
+ * JavaScript rounds long numbers, so the rest must not be written.
+ * @param {unknown} stored
+ * @param {string} storedText the JSON that contains the stored document
+ * @param {(value: any) => unknown} change
+ */
+export async function edit(stored, storedText, change) {
+  const draft = jsonCopy(stored, 'The document', { keepsInfinity: true });
+  const formerParts = partsOf(draft);
+  const result = await change(draft) ?? draft;
+
+  // Without braces, `book => book.author = { name }` returns the author, and `book => book.notes.pop()` a note.
+  if (result !== draft && (formerParts.has(result) || partsOf(draft).has(result))) {
+    throw new TypeError(`The function of update has returned a part of the document. ${EDIT_ADVICE}`);
+  }
+
+  const value = jsonCopy(result, 'The updated document', { keepsInfinity: true });
+  if (!isRecord(value)) {
+    throw invalid("The result of update's function", result, EDIT_ADVICE);
+  }
+
+  const patch = JSON.stringify(differences(stored, value), (_, part) => checkNotRounded(part, stored, storedText));
+  return { value, patch };
+}
+
+/**
+ * Returns all objects and arrays in a value, and the value itself.
+ * @param {object} value
+ */
+function partsOf(value) {
+  /** @type {Set<unknown>} */
+  const parts = new Set([value]);
+  for (const part of parts) { // also visits what is added meanwhile
+    for (const member of Object.values(/** @type {object} */ (part))) {
+      if (typeof member === 'object' && member !== null) {
+        parts.add(member);
+      }
+    }
+  }
+
+  return parts;
+}
+
+/**
+ * Returns a part of a patch. Throws if it is a number that was rounded when the document was parsed.
+ * @param {unknown} part
+ * @param {unknown} stored
+ * @param {string} storedText
+ */
+function checkNotRounded(part, stored, storedText) {
+  if (typeof part !== 'number') {
+    return part;
+  }
+
+  if (!Number.isFinite(part)) {
+    throw invalid('A number of the updated document', part, 'JSON cannot store that. Nothing was written.');
+  }
+
+  const digits = String(part);
+  if (/^-?\d{16,}$/.test(digits) && !storedText.includes(digits) && JSON.stringify(stored).includes(digits)) {
+    throw new TypeError(
+      `JavaScript has rounded a number of the document to ${digits}, which this change would write. `
+      + 'Use patch() for it, with a text.');
+  }
+
+  return part;
+}

@@ -1,0 +1,87 @@
+import { replaceParameter, valueOf, withQuery } from '../arguments/query.js';
+import { checkNotAborted } from '../shared/errors.js';
+import { Deadline } from '../shared/waiting.js';
+import { documentOfItem } from './reading.js';
+
+/** @import * as api from '../../restreplicas.js' */
+/** @import { Connection } from '../cluster/connection.js' */
+/** @import { Options, Parameter } from '../types.js' */
+
+/** A node works on a page for about this many milliseconds at most, so it is not given up before. */
+export const PAGE_WORK = 1_000;
+
+/**
+ * Returns the bodies of all pages of a list or of sums.
+ * @param {Connection} connection
+ * @param {string} route
+ * @param {Parameter[]} parameters
+ * @param {Options} options
+ * @returns {AsyncGenerator<any, void>}
+ */
+export async function* readPages(connection, route, parameters, options) {
+  let query = parameters;
+  for (;;) {
+    const page = await connection.read({ method: 'GET', path: withQuery(route, query), options, wait: PAGE_WORK });
+    yield page;
+    if (!page.next) {
+      return;
+    }
+
+    query = replaceParameter(query, 'cursor', page.next);
+  }
+}
+
+/**
+ * Returns the documents of all pages.
+ * @param {Connection} connection
+ * @param {string} route
+ * @param {Parameter[]} parameters
+ * @param {Options} options
+ * @returns {AsyncGenerator<api.Document<any>, void>}
+ */
+export async function* readAll(connection, route, parameters, options) {
+  for await (const { items } of readPages(connection, route, parameters, options)) {
+    for (const item of items) {
+      checkNotAborted(options.signal, `The list of ${route}`);
+      yield documentOfItem(item);
+    }
+  }
+}
+
+/**
+ * Returns one page. A node ends its own page early when it has searched for long, even without a match. So this
+ * continues until the page is full, or half of the time is over. Without a limit, one document fills it.
+ * @param {Connection} connection
+ * @param {string} route
+ * @param {Parameter[]} parameters
+ * @param {Options} options
+ * @returns {Promise<api.Page<any>>}
+ */
+export async function readPage(connection, route, parameters, options) {
+  const timeout = options.timeout ?? connection.timeout;
+  const deadline = new Deadline(timeout);
+  const headers = options.count ? { prefer: 'count=exact' } : undefined;
+  const path = withQuery(route, parameters);
+  const page = await connection.read({ method: 'GET', path, headers, options, wait: PAGE_WORK });
+  page.items = page.items.map(documentOfItem);
+
+  const limit = valueOf(parameters, 'limit');
+  while (page.next && page.items.length < Number(limit ?? 1) && deadline.left >= timeout / 2) {
+    const missing = limit && String(Number(limit) - page.items.length);
+    const query = replaceParameter(replaceParameter(parameters, 'limit', missing), 'cursor', page.next);
+    const more = await connection.read({
+      method: 'GET',
+      path: withQuery(route, query),
+      options: { ...options, timeout: deadline.left },
+      wait: PAGE_WORK,
+    });
+    if (page.items.length === 0 && more.items.length > 0) {
+      delete page.hint; // it explains why nothing was found
+    }
+
+    page.items = page.items.concat(more.items.map(documentOfItem));
+    page.next = more.next;
+  }
+
+  return page;
+}

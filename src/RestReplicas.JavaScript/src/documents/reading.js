@@ -1,0 +1,80 @@
+import { documentPath, nameText } from '../arguments/names.js';
+import { withQuery } from '../arguments/query.js';
+
+/** @import * as api from '../../restreplicas.js' */
+/** @import { Connection } from '../cluster/connection.js' */
+/** @import { Reply } from '../cluster/reply.js' */
+/** @import { StoreRequest } from '../types.js' */
+
+/**
+ * Returns a document or null, and the JSON text that contains the document.
+ * @param {Connection} connection
+ * @param {string} collectionPath
+ * @param {string} id
+ * @param {Pick<StoreRequest, 'options' | 'readsFromLeader'>} how
+ * @returns {Promise<{ document: api.Document<any> | null, text: string }>}
+ */
+export async function readDocument(connection, collectionPath, id, { options, readsFromLeader }) {
+  const path = documentPath(collectionPath, id);
+  const reply = await connection.send({ method: 'GET', path, options, readsFromLeader, accepts: isNotFound });
+  const document = documentOfReply(id, reply);
+  const isComplete = document ? reply.header('replica-expires') !== undefined : reply.problem.type === 'not-found';
+  if (isComplete) {
+    return { document, text: reply.text };
+  }
+
+  // A proxy has removed headers, or has answered itself. A list has all facts in its body.
+  const list = await connection.send({
+    method: 'GET',
+    path: withQuery(collectionPath, [['.id', JSON.stringify(nameText(id, 'The id'))]]),
+    options,
+    readsFromLeader,
+    accepts: () => document !== null, // nodes of earlier releases refuse this filter, and have no expiry to report
+  });
+  if (!list.ok) {
+    return { document, text: reply.text };
+  }
+
+  const [item] = list.json().items;
+  return { document: item ? documentOfItem(item) : null, text: list.text };
+}
+
+/**
+ * Converts an item of a list.
+ * @param {any} item
+ * @returns {api.Document<any>}
+ */
+export function documentOfItem({ document, ...item }) {
+  item.value = document;
+  return item;
+}
+
+/** @param {number} status */
+function isNotFound(status) {
+  return status === 404;
+}
+
+/**
+ * @param {string} id
+ * @param {Reply} reply
+ */
+function documentOfReply(id, reply) {
+  const { version } = reply;
+  if (!reply.ok || version === undefined) {
+    return null;
+  }
+
+  /** @type {api.Document<any>} */
+  const document = { id, value: reply.json(), version };
+  const expiresAt = reply.header('replica-expires');
+  if (expiresAt !== undefined && expiresAt !== 'never') {
+    document.expiresAt = expiresAt;
+  }
+
+  const author = reply.header('replica-updated-by');
+  if (author !== undefined) {
+    document.updatedBy = decodeURIComponent(author);
+  }
+
+  return document;
+}

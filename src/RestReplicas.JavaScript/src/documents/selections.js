@@ -1,0 +1,160 @@
+// Changes of all documents that match filters: deleting, patching and restoring them.
+
+import { checkMoment } from '../arguments/checks.js';
+import { createName } from '../arguments/names.js';
+import { changeQuery, replaceParameter, valueOf, withParameters, withQuery } from '../arguments/query.js';
+import { ReplicaStoreError } from '../shared/errors.js';
+import { PAGE_WORK } from './pages.js';
+import { documentOfItem } from './reading.js';
+import { writeRequest } from './writing.js';
+
+/** @import * as api from '../../restreplicas.js' */
+/** @import { Connection } from '../cluster/connection.js' */
+/** @import { Options, Parameter } from '../types.js' */
+
+/**
+ * @typedef {object} Selection
+ * @property {'DELETE' | 'PATCH' | 'POST'} method
+ * @property {string} route
+ * @property {Parameter[]} parameters
+ * @property {string} [body]
+ */
+
+/** As many as a node names in one response. */
+const MAX_CONFLICTING = 100;
+
+/**
+ * Returns the parameters of deleteWhere and patchWhere.
+ * @param {unknown} query
+ * @param {Options} options
+ */
+export function selectionParameters(query, options) {
+  const parameters = withParameters(changeQuery(query), { all: options.all ? 'true' : undefined });
+  if (parameters.length === 0) {
+    throw new TypeError('The query has no filter. To delete a whole collection, call deleteWhere({}, { all: true }).');
+  }
+
+  if (valueOf(parameters, 'limit') !== undefined) {
+    throw new TypeError("This call changes all matching documents, so it takes no 'limit'. Use page() and a batch.");
+  }
+
+  return parameters;
+}
+
+/**
+ * Returns the parameters of a restore, and of its preview.
+ * @param {unknown} at
+ * @param {unknown} query
+ * @param {Options} options
+ */
+export function restoreParameters(at, query, options) {
+  const parameters = changeQuery(query);
+  if (valueOf(parameters, 'preview') !== undefined) {
+    throw new TypeError("'preview' is an option: restore(at, query, { preview: true }).");
+  }
+
+  return withParameters(parameters, {
+    '.at': checkMoment(at, 'The time to restore'),
+    '.until': options.until,
+    all: options.all ? 'true' : undefined,
+    limit: options.limit,
+    cursor: options.cursor,
+  });
+}
+
+/**
+ * Sends requests until all matching documents are changed. Returns the sums of their counts, and the positions before
+ * and after the change.
+ * @param {Connection} connection
+ * @param {Selection} selection
+ * @param {Options} options
+ */
+export async function changeSelection(connection, { method, route, parameters, body }, options) {
+  const keyed = { ...options, idempotencyKey: options.idempotencyKey ?? createName() };
+  const progress = new SelectionProgress();
+  let query = parameters;
+  for (;;) {
+    const request = writeRequest(method, withQuery(route, query), body, keyed);
+    const reply = await connection.send(request).catch(error => {
+      throw progress.explain(error);
+    });
+    const { next, ...step } = reply.json();
+    progress.add(step, reply.header('replica-at'), reply.header('replica-until'));
+    if (!next) {
+      return progress;
+    }
+
+    query = replaceParameter(query, 'cursor', next);
+  }
+}
+
+/**
+ * Returns a page of the documents that a restore would bring back.
+ * @param {Connection} connection
+ * @param {string} route
+ * @param {Parameter[]} parameters
+ * @param {Options} options
+ * @returns {Promise<api.RestorePreview<any>>}
+ */
+export async function previewRestore(connection, route, parameters, options) {
+  const path = withQuery(route, [...parameters, ['preview', 'true']]);
+  const page = await connection.read({ method: 'POST', path, options, readsFromLeader: true, wait: PAGE_WORK });
+  return { ...page, items: page.items.map(documentOfItem) };
+}
+
+/** What the requests of one change have done so far. */
+class SelectionProgress {
+  counts = { deleted: 0, patched: 0, unfit: 0, restored: 0, changed: 0, conflicts: 0, invalid: 0 };
+
+  /** @type {api.Conflict[]} */
+  conflicting = [];
+
+  /** @type {api.Undo} */
+  undo = {};
+
+  /**
+   * @param {any} step the body of a response
+   * @param {string | undefined} at
+   * @param {string | undefined} until
+   */
+  add(step, at, until) {
+    for (const name of /** @type {(keyof typeof this.counts)[]} */ (Object.keys(this.counts))) {
+      this.counts[name] += step[name] ?? 0;
+    }
+
+    this.conflicting = [...this.conflicting, ...step.conflicting ?? []].slice(0, MAX_CONFLICTING);
+    if (at !== undefined) {
+      this.undo.at ??= at;
+    }
+
+    if (until !== undefined) {
+      this.undo.until = until;
+    }
+  }
+
+  /** @returns {api.RestoreResult} */
+  ofRestore() {
+    const { restored, changed, conflicts, invalid } = this.counts;
+    return {
+      restored,
+      changed,
+      ...conflicts > 0 && { conflicts, conflicting: this.conflicting },
+      ...invalid > 0 && { invalid },
+    };
+  }
+
+  /**
+   * Returns the error of a request as that of the whole change, of which a part may be applied.
+   * @param {unknown} error
+   */
+  explain(error) {
+    const done = this.counts.deleted + this.counts.patched + this.counts.restored;
+    if (done === 0 || !(error instanceof ReplicaStoreError)) {
+      return error;
+    }
+
+    const message = `The call has stopped after it changed ${done} documents. `
+      + `To continue, repeat it with the same idempotencyKey. Its last request: ${error.message}`;
+    return new ReplicaStoreError(message, { ...error, outcome: 'unknown' });
+  }
+}

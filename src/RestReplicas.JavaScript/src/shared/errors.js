@@ -1,0 +1,50 @@
+/** @import * as api from '../../restreplicas.js' */
+
+/**
+ * The cluster refused a request, or did not answer in time.
+ * @implements {api.ReplicaStoreError}
+ */
+export class ReplicaStoreError extends Error {
+  /** @type {'notApplied' | 'unknown'} */
+  outcome = 'notApplied';
+
+  /**
+   * @param {string} message
+   * @param {Partial<api.ReplicaStoreError>} [details]
+   */
+  constructor(message, details) {
+    super(message);
+    this.name = 'ReplicaStoreError';
+    Object.assign(this, details);
+  }
+}
+
+/**
+ * Whether a node or a proxy has refused a request with one of these statuses.
+ * @param {unknown} error
+ * @param {number[]} statuses
+ * @returns {error is api.ReplicaStoreError}
+ */
+export function hasStatus(error, ...statuses) {
+  const status = error instanceof ReplicaStoreError && /** @type {api.ReplicaStoreError} */ (error).statusCode;
+  return typeof status === 'number' && statuses.includes(status);
+}
+
+/**
+ * Whether a call has failed because no node answered in time, or because it was aborted.
+ * @param {unknown} error
+ */
+export function isUnanswered(error) {
+  return error instanceof ReplicaStoreError && /** @type {api.ReplicaStoreError} */ (error).statusCode === undefined;
+}
+
+/**
+ * Throws if the program has aborted the call. Use it where no write is in doubt.
+ * @param {AbortSignal | undefined} signal
+ * @param {string} subject the call, as the beginning of a sentence
+ */
+export function checkNotAborted(signal, subject) {
+  if (signal?.aborted) {
+    throw new ReplicaStoreError(`${subject} was aborted.`, { name: 'AbortError', cause: signal.reason });
+  }
+}

@@ -1,0 +1,119 @@
+// Types that the modules share, and that programs do not see. All times are in milliseconds.
+
+/** A node, as far as the client knows it. */
+export interface KnownNode {
+  readonly address: string;
+  /** After a failure, the node is not asked before this time of performance.now(), unless all nodes have failed. */
+  backAt: number;
+}
+
+/** A parameter of a query string, not encoded. */
+export type Parameter = [name: string, value: string];
+
+/** The options of all calls, after checkOptions. */
+export interface Options {
+  signal?: AbortSignal;
+  timeout?: number;
+  consistency?: string;
+  maxStaleness?: number;
+  minPosition?: string;
+  '.at'?: string;
+  ifVersion?: string | null;
+  idempotencyKey?: string;
+  acks?: string;
+  actor?: string;
+  expires?: string;
+  limit?: string;
+  sort?: string;
+  fields?: string;
+  cursor?: string;
+  count?: boolean;
+  group?: string;
+  sum?: string;
+  min?: string;
+  max?: string;
+  avg?: string;
+  zone?: string;
+  until?: string;
+  preview?: boolean;
+  all?: boolean;
+  since?: string;
+  method?: string;
+  headers?: Record<string, string>;
+  body?: string | Uint8Array<ArrayBuffer> | Blob;
+  wait?: number;
+  ttl?: number;
+  collection?: string;
+  holder?: string;
+  apiKey?: string;
+  nodeTimeout?: number;
+  fetch?: typeof globalThis.fetch;
+  onHint?: (hint: string) => void;
+}
+
+/** What a call asks of the cluster. It is sent to one node after the other until one answers. */
+export interface StoreRequest {
+  method: string;
+  /** The path with its query string, encoded. */
+  path: string;
+  options: Options;
+  /** Names are in lower case. */
+  headers?: Record<string, string>;
+  body?: string | Uint8Array<ArrayBuffer>;
+  /** The time that a node may need for the request, in addition to nodeTimeout. */
+  wait?: number;
+  /** Whether the request is a read that the leader should answer, whatever its method. */
+  readsFromLeader?: boolean;
+  /** Whether the caller wants the body as bytes instead of text. */
+  wantsBytes?: boolean;
+  /** Whether a status that is no success is returned to the caller instead of thrown. */
+  accepts?: (status: number) => boolean;
+  /** How to learn whether the write happened, if repeating the call with its idempotencyKey is not possible. */
+  advice?: string;
+}
+
+/** One HTTP request to one node. */
+export interface Message {
+  address: string;
+  path: string;
+  method: string;
+  headers: Record<string, string>;
+  body?: string | Uint8Array<ArrayBuffer>;
+}
+
+/** The part of fetch's Response that the client uses. */
+export interface HttpResponse {
+  readonly status: number;
+  readonly statusText: string;
+  readonly headers: { get(name: string): string | null } & Iterable<[string, string]>;
+  readonly redirected: boolean;
+  readonly url: string;
+  text(): Promise<string>;
+  json(): Promise<any>;
+  arrayBuffer(): Promise<ArrayBuffer>;
+}
+
+/** A request in progress. */
+export interface Exchange {
+  readonly response: Promise<HttpResponse>;
+  /** Closes the connection, so that waiting for the response or its body fails. */
+  cancel(): void;
+}
+
+export interface Transport {
+  start(message: Message): Exchange;
+}
+
+/** The body of a refusal (RFC 9457). A proxy's refusal has none of these members. */
+export interface Problem {
+  type?: string;
+  detail?: string;
+  outcome?: string;
+  position?: string;
+  current?: string | null;
+  operation?: number;
+  path?: string;
+  index?: string;
+  holder?: string;
+  errors?: { pointer: string; detail: string }[];
+}
