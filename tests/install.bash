@@ -71,6 +71,8 @@ start_npm() {
     echo "  @redocly/cli, @stoplight/spectral-cli: check the OpenAPI document"
     echo "  openapi-typescript, openapi-fetch: generate a client from it"
     echo "  typescript, @types/node: compile that client, and check the types of ours"
+    echo "  eslint, @eslint/js, globals: check our client for JavaScript"
+    echo "  mongodb: the driver that a benchmark compares it with"
     echo "  httpyac: runs the requests in http/"
     npm_obstacle="there is no npm"
     command -v npm >/dev/null || return 0

@@ -8,6 +8,7 @@ using RestReplicas.Benchmarks.Enduring;
 using RestReplicas.Benchmarks.Failover;
 using RestReplicas.Benchmarks.Growing;
 using RestReplicas.Benchmarks.Lists;
+using RestReplicas.Benchmarks.Mongo;
 using RestReplicas.Benchmarks.Neighbours;
 using RestReplicas.Benchmarks.Starting;
 using RestReplicas.Benchmarks.Ycsb;
@@ -34,6 +35,7 @@ internal static class CommandLine
         {
             CompareCommand.Make(), StartCommand.Make(), GrowthCommand.Make(), CatchUpCommand.Make(), YcsbCommand.Make(),
             FailoverCommand.Make(), ListsCommand.Make(), EnduranceCommand.Make(), ClientCommand.Make(), ClustersCommand.Make(),
+            MongoCommand.Make(),
         };
         foreach (var help in root.Options.OfType<HelpOption>())
         {

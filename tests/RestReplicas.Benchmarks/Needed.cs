@@ -13,6 +13,14 @@ internal static class Needed
 
     public static string H2Load => Find("h2load", "nghttp2-client", " Or leave etcd out: --without-etcd.");
 
+    public static string Mongo => Needs.Find("mongod") ?? throw new Refusal(
+        "mongod is not on the PATH. Debian has no package of it, but conda-forge has: "
+        + "micromamba create -p ~/mongodb -c conda-forge mongodb, and then PATH=$PATH:~/mongodb/bin.");
+
+    public static string NodeWithMongoDriver => Directory.Exists(Path.Combine(Programs.Repository, "tests", "node_modules", "mongodb"))
+        ? Find("node", "nodejs")
+        : throw new Refusal("MongoDB's driver for Node.js is not installed. In the folder tests: npm ci.");
+
     /// <summary>The folder of the newest version's programs, which are not on the PATH.</summary>
     public static string Postgres =>
         Directory.Exists(PostgresVersions)

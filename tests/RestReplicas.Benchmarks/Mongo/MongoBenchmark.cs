@@ -1,0 +1,67 @@
+namespace RestReplicas.Benchmarks.Mongo;
+
+/// <param name="Rounds">The rounds that count.</param>
+/// <param name="Milliseconds">The time of each side in each round.</param>
+internal sealed record MongoPlan(int Documents, int Rounds, int Milliseconds, IReadOnlyList<MongoRow> Rows, string Folder);
+
+/// <summary>Starts both clusters, and runs main.mjs, which measures them in turn.</summary>
+internal sealed class MongoBenchmark(MongoPlan plan)
+{
+    private static readonly string Script = Path.Combine(Programs.Repository, "tests", "RestReplicas.Benchmarks", "Mongo", "main.mjs");
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>Far more than loading the most documents takes.</summary>
+    private static readonly TimeSpan SpareTime = TimeSpan.FromMinutes(30);
+
+    public async Task Run(CancellationToken cancelled)
+    {
+        var machine = Machine.InWords;
+        var node = Needed.NodeWithMongoDriver;
+        var versions = $"Node.js {await FirstLine(node)}, MongoDB {(await FirstLine(Needed.Mongo)).Split(' ')[^1]}";
+        await using var ours = new Ours(new Loopback(), LogFolder("restreplicas"));
+        await using var mongo = new MongoMembers(LogFolder("mongodb"));
+        await ours.Begin(cancelled);
+        await mongo.Begin(cancelled);
+
+        var nodes = ours.Urls.Select(url => url.GetLeftPart(UriPartial.Authority));
+        var argument = new { nodes, MongoHosts = mongo.Hosts, plan.Documents, plan.Rounds, plan.Milliseconds, plan.Rows };
+        Console.WriteLine($"Loading {plan.Documents:N0} orders into both stores");
+        await using var program = new ChildProcess(node, [Script, JsonSerializer.Serialize(argument, JsonSerializerOptions.Web)]);
+        var results = await Follow(program, cancelled);
+
+        var method = string.Create(
+            CultureInfo.InvariantCulture,
+            $"Calls a second; for loading, documents. {plan.Documents:N0} orders, medians of {plan.Rounds} rounds of {plan.Milliseconds} ms.");
+        var text = $"{method} {versions}. {machine}\n\n{MongoTable.Of(results)}\n";
+        var file = Path.Combine(plan.Folder, "mongodb.md");
+        await File.WriteAllTextAsync(file, text, cancelled);
+        Console.WriteLine($"\n{text}\nWritten to {file}.");
+    }
+
+    private static async Task<string> FirstLine(string program) => (await Cli.Output([program, "--version"])).Split('\n')[0];
+
+    private string LogFolder(string store) => Directory.CreateDirectory(Path.Combine(plan.Folder, "mongodb-logs", store)).FullName;
+
+    /// <summary>Prints each row when the program has measured it, and returns all of them.</summary>
+    private async Task<List<MongoResult>> Follow(ChildProcess program, CancellationToken cancelled)
+    {
+        var limit = SpareTime + TimeSpan.FromMilliseconds(3.0 * plan.Rows.Count * (plan.Rounds + 1) * plan.Milliseconds);
+        var exit = program.WaitForExit(limit);
+        var results = new List<MongoResult>();
+        bool hasEnded;
+        do
+        {
+            hasEnded = await Task.WhenAny(exit, Task.Delay(PollInterval, cancelled)) == exit;
+            cancelled.ThrowIfCancellationRequested();
+            foreach (var line in program.Output.Where(line => line.StartsWith("{\"word\"", StringComparison.Ordinal)).Skip(results.Count))
+            {
+                var rounds = JsonElement.Parse(line).GetProperty("rounds").Deserialize<double[][]>()!;
+                results.Add(new MongoResult(plan.Rows[results.Count], rounds));
+                Console.WriteLine(MongoTable.Progress(results[^1]));
+            }
+        }
+        while (!hasEnded);
+
+        return await exit == 0 ? results : throw new Refusal($"The program has failed:\n{string.Join('\n', program.Output)}");
+    }
+}

@@ -1,0 +1,30 @@
+using System.CommandLine;
+
+namespace RestReplicas.Benchmarks.Mongo;
+
+internal static class MongoCommand
+{
+    private const string Examples = """
+        mongodb                                                  all rows, with 200,000 orders
+        mongodb --only get-1,get-64 --thousands 20 --rounds 5    two rows, with 20,000 orders
+        """;
+
+    public static Command Make()
+    {
+        var command = new BenchmarkCommand("mongodb", "The same Node.js program on RestReplicas and on a MongoDB replica set.", Examples);
+        var thousands = command.Number("--thousands", "Thousands of orders in each store", 2, 5000, 200);
+        var rounds = command.Number("--rounds", "Rounds of each row that count; one more comes before them", 1, 100, 3);
+        var milliseconds = command.Number("--milliseconds", "How long each side is measured in each round", 50, 60_000, 1400);
+        var only = command.Only("Only these rows", "ROWS", MongoRow.All, row => row.Word);
+        return command.Runs((parsed, folder, cancelled) =>
+        {
+            var plan = new MongoPlan(
+                1000 * parsed.GetValue(thousands),
+                parsed.GetValue(rounds),
+                parsed.GetValue(milliseconds),
+                parsed.GetValue(only) ?? MongoRow.All,
+                folder);
+            return new MongoBenchmark(plan).Run(cancelled);
+        });
+    }
+}

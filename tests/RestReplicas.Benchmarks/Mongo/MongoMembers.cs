@@ -1,0 +1,35 @@
+namespace RestReplicas.Benchmarks.Mongo;
+
+/// <summary>Three processes of MongoDB on 127.0.0.1, with default settings. contestants.mjs makes them a replica set.</summary>
+internal sealed class MongoMembers(string logs) : IAsyncDisposable
+{
+    private static readonly TimeSpan ReadyLimit = TimeSpan.FromSeconds(60);
+    private readonly string _data = Directory.CreateTempSubdirectory("restreplicas-bench-").FullName;
+    private readonly string[] _ports = [.. Ports.Free(Testbed.Members).Select(port => port.ToString(CultureInfo.InvariantCulture))];
+    private readonly List<ChildProcess> _processes = [];
+
+    public IEnumerable<string> Hosts => _ports.Select(port => $"127.0.0.1:{port}");
+
+    public async Task Begin(CancellationToken cancelled)
+    {
+        foreach (var port in _ports)
+        {
+            var name = $"n{_processes.Count + 1}";
+            var folder = Directory.CreateDirectory(Path.Combine(_data, name)).FullName;
+            string[] arguments = ["--replSet", "bench", "--bind_ip", "127.0.0.1", "--port", port, "--nounixsocket", "--dbpath", folder];
+            _processes.Add(new ChildProcess(Needed.Mongo, arguments, log: Path.Combine(logs, $"{name}.log")));
+        }
+
+        await Task.WhenAll(_processes.Select(process => process.WaitForLine("Waiting for connections", ReadyLimit))).WaitAsync(cancelled);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var process in _processes)
+        {
+            await process.DisposeAsync();
+        }
+
+        Directory.Delete(_data, recursive: true);
+    }
+}

@@ -1,0 +1,104 @@
+// The same shop on RestReplicas and on MongoDB, each written as its documentation recommends.
+import { MongoClient } from 'mongodb';
+
+/** @import { ReplicaStore } from 'restreplicas' */
+/** @typedef {{ customer: string, name: string, status: string, total: number, at: string, note: string }} Order */
+
+/**
+ * @typedef {object} Shop
+ * @property {() => Promise<void>} createIndexes
+ * @property {(orders: [id: string, order: Order][]) => Promise<unknown>} load
+ * @property {(id: string, order: Order) => Promise<unknown>} put
+ * @property {(id: string) => Promise<unknown>} get Returns null if there is no such order.
+ * @property {(customer: string, limit: number) => Promise<unknown[]>} ofCustomer
+ * @property {(status: string, limit: number) => Promise<unknown[]>} newest
+ * @property {(part: string, limit: number) => Promise<unknown[]>} search
+ * @property {() => Promise<unknown>} createCounter
+ * @property {() => Promise<unknown>} count Returns the counter's new value.
+ * @property {() => Promise<{ count: number }[]>} sumByStatus
+ * @property {() => Promise<void>} close
+ */
+
+/**
+ * @param {ReplicaStore} store
+ * @returns {Shop}
+ */
+export function ourShop(store) {
+  const orders = store.collection('orders');
+  const counters = store.collection('counters');
+  return {
+    async createIndexes() {
+      await orders.putIndex('customer', 'customer');
+      await orders.putIndex('status-at', ['status', 'at']);
+      await orders.putIndex('name', 'name');
+    },
+    load: some => some.reduce((batch, [id, order]) => batch.add(orders, id, order), store.batch()).execute(),
+    put: (id, order) => orders.put(id, order),
+    get: id => orders.get(id),
+    ofCustomer: async (customer, limit) => (await orders.page({ customer, limit })).items,
+    newest: async (status, limit) => (await orders.page({ status, sort: '-at', limit })).items,
+    search: async (part, limit) => (await orders.page({ 'name[like]': part, limit })).items,
+    createCounter: () => counters.put('orders', { n: 0 }),
+    count: async () => (await counters.increment('orders', { n: 1 })).value?.n,
+    sumByStatus: async () => (await orders.summarize({}, { group: 'status', sum: 'total' })).items,
+    close: async () => {},
+  };
+}
+
+/**
+ * @param {string} url
+ * @returns {Promise<Shop>}
+ */
+export async function mongoShop(url) {
+  const client = await MongoClient.connect(url, { writeConcern: { w: 'majority', journal: true } });
+
+  /** @type {import('mongodb').Collection<Order & { _id: string }>} */
+  const orders = client.db('shop').collection('orders');
+
+  /** @type {import('mongodb').Collection<{ _id: string, n: number }>} */
+  const counters = client.db('shop').collection('counters');
+  const totals = [{ $group: { _id: '$status', total: { $sum: '$total' }, count: { $sum: 1 } } }];
+  return {
+    async createIndexes() {
+      await orders.createIndexes([{ key: { customer: 1 } }, { key: { status: 1, at: -1 } }, { key: { name: 1 } }]);
+    },
+    load: some => orders.insertMany(some.map(([id, order]) => ({ _id: id, ...order }))),
+    put: (id, order) => orders.replaceOne({ _id: id }, order, { upsert: true }),
+    get: id => orders.findOne({ _id: id }),
+    ofCustomer: (customer, limit) => orders.find({ customer }).limit(limit).toArray(),
+    newest: (status, limit) => orders.find({ status }).sort({ at: -1 }).limit(limit).toArray(),
+    search: (part, limit) => orders.find({ name: { $regex: part, $options: 'i' } }).limit(limit).toArray(),
+    createCounter: () => counters.insertOne({ _id: 'orders', n: 0 }),
+    async count() {
+      return (await counters.findOneAndUpdate({ _id: 'orders' }, { $inc: { n: 1 } }, { returnDocument: 'after' }))?.n;
+    },
+    sumByStatus: () => /** @type {Promise<{ count: number }[]>} */ (orders.aggregate(totals).toArray()),
+    close: () => client.close(),
+  };
+}
+
+/**
+ * Makes a replica set of three running members, and returns its URL when all of them serve.
+ * @param {string[]} hosts
+ */
+export async function initiateReplicaSet(hosts) {
+  const client = await MongoClient.connect(`mongodb://${hosts[0]}/?directConnection=true`);
+  try {
+    const admin = client.db('admin');
+    await admin.command({ replSetInitiate: { _id: 'bench', members: hosts.map((host, _id) => ({ _id, host })) } });
+    const deadline = performance.now() + 60_000;
+    while (performance.now() < deadline) {
+      /** @type {{ stateStr: string }[]} */
+      const members = (await admin.command({ replSetGetStatus: 1 })).members;
+      if (members.map(member => member.stateStr).sort().join() === 'PRIMARY,SECONDARY,SECONDARY') {
+        return `mongodb://${hosts.join(',')}/?replicaSet=bench`;
+      }
+
+      await new Promise(resolve => setTimeout(resolve, 200));
+    }
+
+    throw new Error('MongoDB has no primary and two secondaries after a minute.');
+  } finally {
+    await client.close();
+  }
+}
