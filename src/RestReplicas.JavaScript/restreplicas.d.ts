@@ -333,8 +333,8 @@ export interface ReplicaCollection<T> {
   patch(id: string, patch: Patch, options?: PutOptions): Promise<string>;
   /**
    * Adds to numbers of an existing document, in one request, and without waiting for other callers.
-   * @returns value is the content that this call has made. It is undefined if the key may not read, or if the first answer was lost and the
-   * document has changed since.
+   * @returns value is the content that this call has made. It is undefined if the key may not read, or if the call is a repetition and the
+   * cluster does not have that version any more.
    */
   increment(id: string, amounts: Amounts, options?: PutOptions): Promise<{ id: string; version: string; value: T | undefined }>;
   /** Deletes the document. Returns whether there was one. */
