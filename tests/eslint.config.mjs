@@ -1,0 +1,40 @@
+// The rules for the client for JavaScript, its tests and its benchmark. tests/lint-javascript runs them from the root.
+import js from '@eslint/js';
+import globals from 'globals';
+
+const CLIENT = 'src/RestReplicas.JavaScript/**/*.js';
+const ON_NODE = ['src/RestReplicas.JavaScript/**/node.js', 'tests/RestReplicas.Benchmarks/Mongo/*.mjs'];
+const TESTS = 'tests/RestReplicas.Clients.Tests/javascript/*.mjs';
+
+export default [
+  { ignores: ['tests/RestReplicas.Clients.Tests/javascript/{checks,programs,scripted}.mjs'] }, // older than these rules
+  {
+    files: [CLIENT, TESTS, ...ON_NODE],
+    languageOptions: { ecmaVersion: 2022, globals: globals['shared-node-browser'] },
+    rules: {
+      ...js.configs.recommended.rules,
+      complexity: ['error', 15],
+      curly: 'error',
+      eqeqeq: 'error',
+      'max-depth': ['error', 4],
+      'max-len': ['error', 120],
+      'no-nested-ternary': 'error',
+      'no-sequences': ['error', { allowInParentheses: false }],
+      'no-unused-expressions': 'error',
+      'no-var': 'error',
+      'prefer-const': 'error',
+    },
+  },
+  {
+    files: [CLIENT],
+    rules: {
+      'max-lines-per-function': ['error', { max: 60, skipComments: true }],
+      'no-restricted-properties': [
+        'error',
+        { object: 'AbortSignal', property: 'any', message: 'Safari before 17.4 lacks it.' },
+        { object: 'URL', property: 'canParse', message: 'Safari before 17 lacks it.' },
+      ],
+    },
+  },
+  { files: [...ON_NODE, TESTS], languageOptions: { globals: globals.node } },
+];
