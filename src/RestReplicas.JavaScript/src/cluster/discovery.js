@@ -5,13 +5,16 @@ import { attempt } from './attempt.js';
 /** @import { KnownNodes } from './nodes.js' */
 
 const SERVERS_PATH = '/swagger/v1/servers.json';
+
+/** A node asks the others for their addresses, and waits this many milliseconds for one that is frozen. */
+const SERVERS_WAIT = 1_000;
 const MAX_DISCOVERY_LIMIT = 30_000;
 
 /** Learns the addresses of all nodes in the background, and again with each new leader: one may have been replaced. */
 export class Discovery {
   #nodes;
   #transport;
-  #nodeTimeout;
+  #firstLimit;
   #limit;
   #retryAt = 0;
 
@@ -29,8 +32,8 @@ export class Discovery {
   constructor(nodes, transport, nodeTimeout) {
     this.#nodes = nodes;
     this.#transport = transport;
-    this.#nodeTimeout = nodeTimeout;
-    this.#limit = nodeTimeout;
+    this.#firstLimit = nodeTimeout + SERVERS_WAIT;
+    this.#limit = this.#firstLimit;
   }
 
   /**
@@ -53,7 +56,7 @@ export class Discovery {
       return;
     }
 
-    this.#limit = this.#nodeTimeout;
+    this.#limit = this.#firstLimit;
     if (result.body) {
       const addresses = result.body.flatMap(server => addressOf(String(server.url)) ?? []);
       this.#nodes.replace(addresses.filter(other => isSafeDetour(address, other)));
