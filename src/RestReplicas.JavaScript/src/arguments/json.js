@@ -65,8 +65,12 @@ export function jsonCopy(value, subject, { keepsInfinity = false } = {}) {
       return copyMembers(part);
     }
 
-    const place = path.length > 0 ? `${subject}'s member '${path.join('.')}'` : subject;
-    throw invalid(place, part, 'JSON cannot store that: use a finite number, a text, null, an array or an object.');
+    if (path.length === 0) {
+      throw invalid(subject, part, 'JSON cannot store that: use a plain object.');
+    }
+
+    const advice = 'JSON cannot store that: use a finite number, a text, null, an array or a plain object.';
+    throw invalid(`${subject}'s member '${path.join('.')}'`, part, advice);
   }
 
   /** @param {Record<string, unknown>} record */

@@ -59,10 +59,12 @@ export class NodeTransport {
       request.setHeader('content-length', Buffer.byteLength(body));
     }
 
+    const { reusedSocket } = request;
+
     /** @type {Promise<HttpResponse>} */
     const response = new Promise((resolve, reject) => {
       request.on('response', incoming => resolve(new NodeResponse(incoming)));
-      request.on('error', cause => reject(new TypeError('The request failed.', { cause }))); // as fetch reports it
+      request.on('error', error => reject(networkError(error, reusedSocket)));
     });
     request.end(body);
     return { response, cancel: () => request.destroy(new Error('The request was cancelled.')) };
@@ -90,6 +92,17 @@ export class NodeTransport {
     this.#targets.set(address, target);
     return target;
   }
+}
+
+/**
+ * Returns an error as fetch reports it. The code of its cause may say that nothing was sent. That is not true of a
+ * request that began on an open connection: if that breaks, Deno tries a new one, and reports only the second error.
+ * @param {Error} error
+ * @param {boolean} wasConnected
+ */
+function networkError(error, wasConnected) {
+  const cause = wasConnected ? new Error(error.message, { cause: error }) : error;
+  return new TypeError('The request failed.', { cause });
 }
 
 /** @implements {HttpResponse} */
