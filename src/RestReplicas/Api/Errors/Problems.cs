@@ -1,4 +1,3 @@
-using System.Text.Encodings.Web;
 using RestReplicas.Documents.Json;
 using RestReplicas.Storage.Past;
 
@@ -10,8 +9,6 @@ namespace RestReplicas.Api.Errors;
 /// </summary>
 public static partial class Problems
 {
-    private static readonly JsonSerializerOptions ReadableJson = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
-
     /// <summary>The values of <c>outcome</c>: whether the request had an effect.</summary>
     public static class Outcomes
     {
@@ -190,9 +187,9 @@ public static partial class Problems
     /// </summary>
     public static Problem PatchFailed(Position current, PatchError error)
     {
-        var (type, status, title) = error.Kind < PatchErrorKind.NotAnObject
-            ? ("patch-conflict", 409, "The document does not match what the patch expects.")
-            : ("patch-unprocessable", 422, "The patched document would not be valid.");
+        var (type, status, title) = error.Kind is PatchErrorKind.NotAnObject or PatchErrorKind.TooLarge or PatchErrorKind.TooDeep
+            ? ("patch-unprocessable", 422, "The patched document would not be valid.")
+            : ("patch-conflict", 409, "The document does not match what the patch expects.");
         var why = error.Kind switch
         {
             PatchErrorKind.TestFailed => "The value at the path differs from the tested one.",
@@ -201,6 +198,9 @@ public static partial class Problems
             PatchErrorKind.OutOfBounds => "The array has no such element.",
             PatchErrorKind.NotAContainer => "The path leads into a value that is neither an object nor an array.",
             PatchErrorKind.WholeDocument => "A patch cannot remove the document. DELETE does.",
+            PatchErrorKind.NotANumber => "Only a number or a missing member can be incremented: 'replace' the value with a number first.",
+            PatchErrorKind.NumberTooLong =>
+                $"The number or the sum has more than {ExactNumber.MaxDigits} digits before or after the point, when written out.",
             PatchErrorKind.NotAnObject => "A document is a JSON object.",
             PatchErrorKind.TooLarge => "The document would exceed Documents:MaxBytes, or the batch Documents:MaxBatchBytes.",
             _ => "The document would have more levels than Documents:MaxDepth allows.",
@@ -243,27 +243,8 @@ public static partial class Problems
             "That Idempotency-Key was used for another request.",
             "A key identifies one request: method, path, conditions and body. Nothing was changed; use a fresh key.");
 
-    /// <param name="filling">The index that will serve the sort once it is built; null if there is none.</param>
-    public static Problem NeedsIndex(ListQuery query, string? filling)
-    {
-        var advice = query.Order.Paths switch
-        {
-            _ when query.At is not null =>
-                "Indexes do not contain the past. Read the list without sort and sort it yourself, "
-                + "or narrow it to a range of ids: .id[gte]=a&.id[lt]=b.",
-            _ when filling is not null =>
-                $"The index '{filling}' will serve this sort once it is filled on this node: "
-                + $"GET /v1/{query.Collection}/_indexes/{filling} shows its progress.",
-            [var only] =>
-                $"PUT /v1/{query.Collection}/_indexes/{only.Path.SuggestIndexName()} with Content-Type: application/json and the body "
-                + $"{JsonSerializer.Serialize(new { path = only.Path.Text }, ReadableJson)} makes an index that serves this sort.",
-            _ => "An index serves a sort by one path. Sort by one path, or add a filter that uses an index and matches few documents.",
-        };
-        var detail =
-            $"A page may read at most {query.Limits.Rows} documents (Documents:MaxScan), and no more bytes than Documents:MaxScanBytes. "
-            + advice;
-        return new("needs-index", 422, "Too many documents would have to be read to sort them.", detail) { Parameter = "sort" };
-    }
+    public static Problem NeedsIndex(string detail) =>
+        new("needs-index", 422, "Too many documents would have to be read to sort them.", detail) { Parameter = "sort" };
 
     public static Problem Overloaded() =>
         new("overloaded", 429, "Too many writes are waiting.", "Nothing was queued. Retry later.") { RetryAfter = 1 };
