@@ -173,7 +173,7 @@ export interface RestoreResult {
   invalid?: number;
 }
 
-export interface RestorePreview<T> extends Page<T>, Pick<RestoreResult, 'conflicts' | 'conflicting'> {}
+export interface RestorePreview<T> extends Page<T>, Pick<RestoreResult, 'conflicts' | 'conflicting' | 'invalid'> {}
 
 export interface Conflict {
   id: string;
@@ -209,6 +209,8 @@ export interface Index {
   unique?: boolean;
   ignoreCase?: boolean;
   where?: string;
+  /** If it has failed: stored documents that break it. */
+  ids?: string[];
 }
 
 /** The right of one instance of a program to lead. It is renewed, and keeps the process running, until it is released or lost. */
@@ -277,6 +279,8 @@ export class ReplicaStoreError extends Error {
   readonly index?: string;
   /** With 'not-unique': the id of the document that has the value, if the key may read the collection. */
   readonly holder?: string;
+  /** With 'not-unique' from putIndex: stored documents that break the index, which then enforces nothing. */
+  readonly ids?: string[];
   /** With 'schema-violation': up to ten places in the document, such as '#/nights/0', and what is wrong there. */
   readonly errors?: { pointer: string; detail: string }[];
   /** The name of the lease that was lost, or not acquired. */

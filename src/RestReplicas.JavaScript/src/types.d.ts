@@ -115,5 +115,6 @@ export interface Problem {
   path?: string;
   index?: string;
   holder?: string;
+  ids?: string[];
   errors?: { pointer: string; detail: string }[];
 }

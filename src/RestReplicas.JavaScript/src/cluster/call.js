@@ -214,6 +214,7 @@ export class Call {
       operation: operationOf(problem),
       index: problem.index,
       holder: problem.holder,
+      ids: problem.ids,
       errors: problem.errors,
     });
   }

@@ -87,6 +87,8 @@ export async function defineIndex(connection, path, definition, options) {
       throw isUnanswered(error) ? stillChecking(path, { idempotencyKey, name: error.name, cause: error }) : error;
     });
   }
+
+  connection.reportHint(reply.json());
 }
 
 /**
