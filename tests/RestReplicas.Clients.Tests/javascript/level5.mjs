@@ -26,6 +26,27 @@ const RULES = {
     same((await rooms.restore(at, {}, { until })).restored, 1);
     same((await toArray(rooms.list())).map(({ value }) => value.price), [90, 75]);
   },
+
+  async 'Concurrent increments get a running number each'(store, name) {
+    const counters = store.collection(`${name}-counters`);
+    await counters.put('a', { sums: {} });
+    const numbers = Array.from({ length: 20 }, (_, i) => i + 1);
+    const results = await Promise.all(numbers.map(() => counters.increment('a', { n: 1, 'sums.price': 0.1 })));
+    same(results.map(({ value }) => value.n).sort((one, other) => one - other), numbers);
+    await store.batch().increment(counters, 'a', { n: -20 }).execute();
+    same((await counters.get('a'))?.value, { sums: { price: 2 }, n: 0 });
+  },
+
+  async 'Indexes have several paths, searches several words, and sums a time zone'(store, name) {
+    const stays = store.collection(`${name}-stays`);
+    await stays.putIndex('newest', ['guest', 'at']);
+    same((await stays.getIndexes())[0].paths, ['guest', 'at']);
+    await stays.put('a', { guest: 'Ida Falk', at: new Date('2026-12-31T23:30:00Z') });
+    await stays.put('b', { guest: 'Ida Roth', at: new Date('2026-12-31T12:00:00Z') });
+    same((await stays.page({ 'guest[like]': ['falk', 'ida'] })).items.map(({ id }) => id), ['a']);
+    const { items } = await stays.summarize({}, { group: 'at[year]', zone: 'Europe/Berlin' });
+    same(items.map(({ by, count }) => [by.at, count]), [['2026', 1], ['2027', 1]]);
+  },
 };
 
 /**
