@@ -31,7 +31,8 @@ internal sealed class MongoBenchmark(MongoPlan plan)
 
         var method = string.Create(
             CultureInfo.InvariantCulture,
-            $"Calls a second; for loading, documents. {plan.Documents:N0} orders, medians of {plan.Rounds} rounds of {plan.Milliseconds} ms.");
+            $"Calls a second; for loading, documents. {plan.Documents:N0} orders, medians of {plan.Rounds} rounds "
+            + $"of {plan.Milliseconds} ms.");
         var text = $"{method} {versions}. {machine}\n\n{MongoTable.Of(results)}\n";
         var file = Path.Combine(plan.Folder, "mongodb.md");
         await File.WriteAllTextAsync(file, text, cancelled);
