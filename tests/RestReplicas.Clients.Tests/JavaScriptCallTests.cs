@@ -39,10 +39,8 @@ public sealed class JavaScriptCallTests(ServedCluster served) : BrowserTest
     [Fact]
     public async Task The_calls_of_level_5_work()
     {
-        var shape = new ClusterShape { Replicas = 1, Patient = true, Settings = { ["RESTREPLICAS_TESTS_UNFINISHED_LEVEL"] = "1" } };
-        var node = (await StartCluster(shape)).Nodes[0].Url;
-        await JavaScript.OnNodeHttp("level5.mjs", "all", node, "http");
-        await InPage("level5.mjs", "all", node, "browser");
+        await JavaScript.OnNodeHttp("level5.mjs", "all", Nodes, "http-level5");
+        await InPage("level5.mjs", "all", Nodes, "browser-level5");
     }
 
     private Task<string> InPage(string module, string name, params object[] arguments) =>

@@ -1,5 +1,5 @@
 // The calls that need cluster level 5, on real nodes.
-import { same } from './checks.mjs';
+import { refused, same } from './checks.mjs';
 import { runAll, toArray } from './stubs.mjs';
 
 /** @import { ReplicaStore } from 'restreplicas' */
@@ -46,6 +46,34 @@ const RULES = {
     same((await stays.page({ 'guest[like]': ['falk', 'ida'] })).items.map(({ id }) => id), ['a']);
     const { items } = await stays.summarize({}, { group: 'at[year]', zone: 'Europe/Berlin' });
     same(items.map(({ by, count }) => [by.at, count]), [['2026', 1], ['2027', 1]]);
+  },
+
+  async 'A unique index names duplicates and holders, and a restore its conflicts'(store, name) {
+    const guests = store.collection(`${name}-unique`);
+    const index = { path: 'email', unique: true, ignoreCase: true, where: { 'status[ne]': 'left & gone' } };
+    await store.batch().put(guests, 'ann', { email: 'a@b' }).put(guests, 'eve', { email: 'A@b' }).execute();
+    same((await refused(guests.putIndex('email', index))).ids.sort(), ['ann', 'eve']);
+    await guests.patch('eve', { status: 'left & gone' });
+    await guests.putIndex('email', index);
+    const taken = await refused(guests.add({ email: 'A@B' }));
+    same([taken.problem, taken.outcome, taken.index, taken.holder], ['not-unique', 'notApplied', 'email', 'ann']);
+
+    const { at = '', until } = await guests.deleteWhere({ email: 'a@b' });
+    await guests.put('bob', { email: 'a@b' });
+    const conflicting = [{ id: 'ann', index: 'email', holder: 'bob' }];
+    same((await guests.restore(at, {}, { until, preview: true })).conflicting, conflicting);
+    same(await guests.restore(at, {}, { until }), { restored: 0, changed: 0, conflicts: 1, conflicting });
+  },
+
+  async 'A schema is stored, read and deleted, and its refusals name their places'(store, name) {
+    const rooms = store.collection(`${name}-schema`);
+    const schema = { properties: { beds: { type: 'integer' } }, requierd: ['beds'] };
+    same(await rooms.getSchema(), null);
+    const { version, hint } = await rooms.putSchema(schema, { ifVersion: null });
+    same([await rooms.getSchema(), hint?.includes('requierd')], [{ value: schema, version }, true]);
+    const { problem, errors } = await refused(rooms.put('a', { beds: 'two' }));
+    same([problem, errors.length, errors[0].pointer], ['schema-violation', 1, '#/beds']);
+    same([await rooms.deleteSchema(), await rooms.deleteSchema()], [true, false]);
   },
 };
 
