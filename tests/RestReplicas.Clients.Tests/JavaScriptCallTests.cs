@@ -43,6 +43,22 @@ public sealed class JavaScriptCallTests(ServedCluster served) : BrowserTest
         await InPage("level5.mjs", "all", Nodes, "browser-level5");
     }
 
+    [Fact]
+    public async Task The_hotel_of_the_recipes_prints_what_its_page_says()
+    {
+        var page = await File.ReadAllTextAsync(Path.Combine(Programs.Repository, "docs", "recipes.md"), Cancelled);
+        var parts = page[page.IndexOf("## A hotel", StringComparison.Ordinal)..].Split("```");
+        const string NodesOfPage = "'http://127.0.0.1:8081,http://127.0.0.1:8082,http://127.0.0.1:8083'";
+        var program = parts[1]["js".Length..].Replace(NodesOfPage, $"'{Nodes}', {{ timeout: 300_000 }}", StringComparison.Ordinal);
+        Assert.Contains(Nodes, program, StringComparison.Ordinal);
+
+        // In its own folder, a package can be imported by its name.
+        var package = Path.Combine(Programs.Repository, "src", "RestReplicas.JavaScript");
+        var (code, output) = await NodeTool.Node(package, "--input-type=module", "--eval", program);
+
+        Assert.Equal((0, parts[3]["text".Length..].Trim()), (code, output.Trim()));
+    }
+
     private Task<string> InPage(string module, string name, params object[] arguments) =>
         JavaScript.InPage(Page, Site.As("127.0.0.1"), served.Cluster.Nodes[0].Url, module, name, arguments);
 }
