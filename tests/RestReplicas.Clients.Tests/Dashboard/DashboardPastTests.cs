@@ -28,7 +28,9 @@ public sealed class DashboardPastTests(ServedCluster served) : BrowserTest
             Assert.Equal(sums, await Curl(node, "GET", $"bookings/_summary?{Sums}&{then}"));
         }
 
-        Assert.Equal("""{"restored":154,"changed":1,"next":null}""", await Curl(follower, "POST", $"bookings/_restore?{then}"));
+        Assert.Equal(
+            """{"restored":154,"changed":1,"conflicts":0,"conflicting":[],"invalid":0,"next":null}""",
+            await Curl(follower, "POST", $"bookings/_restore?{then}"));
         Assert.EndsWith("\"count\":403,\"countIsExact\":true}", await Curl(leader, "GET", "bookings?limit=1"), StringComparison.Ordinal);
 
         // The same mistake again. Somebody in Tokyo looks at it.

@@ -5,7 +5,7 @@ namespace RestReplicas.Api.Errors;
 // The problems of unique indexes and schemas.
 public static partial class Problems
 {
-    private const string NotUniqueType = "not-unique";
+    public const string NotUniqueType = "not-unique";
 
     /// <param name="holder">The id of the document that has the value.</param>
     public static Problem NotUnique(string index, string holder) =>

@@ -43,7 +43,7 @@ internal sealed class IndexSlicer(SqliteConnection connection, ListQuery query)
         return entries;
     }
 
-    private IndexSlice Slice(LocalIndex index, int fixedPaths, IReadOnlyList<byte[]> prefixes)
+    private IndexSlice Slice(LocalIndex index, int fixedPaths, List<byte[]> prefixes)
     {
         var slice = new IndexSlice(index, fixedPaths, prefixes, Next: null);
         if (slice.FreePaths.FirstOrDefault() is not { } path)

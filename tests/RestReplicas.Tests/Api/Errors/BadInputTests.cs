@@ -58,7 +58,7 @@ public class BadInputTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtur
     [InlineData("/v1/bad?fields=a%5Bb", "fields")]
     [InlineData("/v1/bad?fields=,", "fields")]
     [InlineData("/v1/bad?total%5Bgte%5D=", "total[gte]")]
-    [InlineData("/v1/bad?total[gte]=1&total[gte]=2", "total[gte]")]
+    [InlineData("/v1/bad?limit=1&limit=2", "limit")]
     [InlineData("/v1/bad?total[=1", "total[")]
     [InlineData("/v1/bad?total]=1", "total]")]
     [InlineData("/v1/bad?total[GTE]=1", "total[GTE]")]

@@ -86,7 +86,7 @@ public class IndexHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
     [InlineData("_indexes/x?unique=true", """{"path":"a"}""", 400, "invalid-request")]
     [InlineData("_indexes/x", "{}", 400, "invalid-document")]
     [InlineData("_indexes/x", """{"path":1}""", 400, "invalid-document")]
-    [InlineData("_indexes/x", """{"path":"a","unique":true}""", 400, "invalid-document")]
+    [InlineData("_indexes/x", """{"path":"a","sparse":true}""", 400, "invalid-document")]
     [InlineData("_indexes/x", """{"path":""}""", 400, "invalid-document")]
     [InlineData("_indexes/x", """{"path":"a..b"}""", 400, "invalid-document")]
     [InlineData("_indexes/x", """{"path":"a[0]"}""", 400, "invalid-document")]

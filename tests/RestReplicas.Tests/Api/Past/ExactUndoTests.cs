@@ -22,7 +22,9 @@ public sealed class ExactUndoTests
 
         var replayed = (await Patch()).Is(200);
         Assert.Equal((wrong["Replica-At"], wrong["Replica-Until"]), (replayed["Replica-At"], replayed["Replica-Until"]));
-        Assert.Equal("""{"restored":446,"changed":1,"next":null}""", (await node.Undo("rooms", wrong)).Is(200).Text);
+        Assert.Equal(
+            """{"restored":446,"changed":1,"conflicts":0,"conflicting":[],"invalid":0,"next":null}""",
+            (await node.Undo("rooms", wrong)).Is(200).Text);
         Assert.Equal("""{"n":2},{"n":3},{"n":1}""", (await node.Get("/v1/rooms?limit=3")).Each("document"));
 
         Task<Answer> Patch() => node.Send("PATCH", "/v1/rooms?n=1", WebNode.Json("""{"n":0}"""u8.ToArray()), key);
@@ -97,7 +99,9 @@ public sealed class ExactUndoTests
             """)).Is(200);
         await cluster.Pass(TimeSpan.FromHours(2));
 
-        Assert.Equal("""{"restored":0,"changed":1,"next":null}""", (await node.Undo("passes", renewal)).Is(200).Text);
+        Assert.Equal(
+            """{"restored":0,"changed":1,"conflicts":0,"conflicting":[],"invalid":0,"next":null}""",
+            (await node.Undo("passes", renewal)).Is(200).Text);
         Assert.Equal("""{"n":2}""", (await node.Get("/v1/passes/a")).Is(200).Text);
     }
 
@@ -132,7 +136,9 @@ public sealed class ExactUndoTests
         await cluster.Pass(TimeSpan.FromHours(2));
 
         (await node.Get($"/v1/passes/a?.at={emptying["Replica-At"]}")).Is(200);
-        Assert.Equal("""{"restored":0,"changed":1,"next":null}""", (await node.Undo("passes", emptying)).Is(200).Text);
+        Assert.Equal(
+            """{"restored":0,"changed":1,"conflicts":0,"conflicting":[],"invalid":0,"next":null}""",
+            (await node.Undo("passes", emptying)).Is(200).Text);
     }
 
     [Fact]
@@ -162,7 +168,7 @@ public sealed class ExactUndoTests
     [Fact]
     public async Task At_level_4_there_is_no_Replica_Until_and_no_author()
     {
-        await using var cluster = await WebCluster.Start(1);
+        await using var cluster = await WebCluster.Start(1, WebNode.StaysAtLevel4);
         var node = await cluster.Leader();
         (await node.Put("/v1/rooms/a", "{}", ("Replica-Actor", "%ff"))).Is(201);
         (await node.Put("/v1/rooms/b", "{}", ("Replica-Actor", "ann"))).Is(201);

@@ -37,9 +37,15 @@ public sealed class PastHttpTests
         var preview = (await leader.Send("POST", $"{restore}&preview=true&limit=1000")).Is(200);
         Assert.Equal((39, "39"), (preview.Json.GetProperty("items").GetArrayLength(), preview.Member("count")));
         var key = ("Idempotency-Key", "cure");
-        Assert.Equal("""{"restored":39,"changed":1,"next":null}""", (await leader.Send("POST", restore, key)).Is(200).Text);
-        Assert.Equal("""{"restored":39,"changed":1,"next":null}""", (await leader.Send("POST", restore, key)).Is(200).Text);
-        Assert.Equal("""{"restored":0,"changed":1,"next":null}""", (await leader.Send("POST", restore)).Is(200).Text);
+        Assert.Equal(
+            """{"restored":39,"changed":1,"conflicts":0,"conflicting":[],"invalid":0,"next":null}""",
+            (await leader.Send("POST", restore, key)).Is(200).Text);
+        Assert.Equal(
+            """{"restored":39,"changed":1,"conflicts":0,"conflicting":[],"invalid":0,"next":null}""",
+            (await leader.Send("POST", restore, key)).Is(200).Text);
+        Assert.Equal(
+            """{"restored":0,"changed":1,"conflicts":0,"conflicting":[],"invalid":0,"next":null}""",
+            (await leader.Send("POST", restore)).Is(200).Text);
         Assert.Equal("new", (await leader.Get("/v1/bookings/b07")).Member("guest"));
         Assert.Equal("41", (await leader.Get("/v1/bookings", ("Prefer", "count=exact"))).Member("count"));
     }
@@ -63,7 +69,9 @@ public sealed class PastHttpTests
 
         var time = DateTimeOffset.Parse(until["Last-Modified"]!, CultureInfo.InvariantCulture).AddSeconds(1);
         var restore = $"/v1/rooms/_restore?.at={wrong["Replica-At"]}&.until={time:yyyy-MM-ddTHH:mm:ssZ}";
-        Assert.Equal("""{"restored":18,"changed":1,"next":null}""", (await node.Send("POST", restore)).Is(200).Text);
+        Assert.Equal(
+            """{"restored":18,"changed":1,"conflicts":0,"conflicting":[],"invalid":0,"next":null}""",
+            (await node.Send("POST", restore)).Is(200).Text);
         Assert.Equal(("33", "2"), ((await node.Get("/v1/rooms/b03")).Member("room"), (await node.Get("/v1/rooms/b02")).Member("room")));
         (await node.Get("/v1/rooms/b04")).IsProblem(404, "not-found");
 
@@ -117,7 +125,9 @@ public sealed class PastHttpTests
 
         (await node.Send("DELETE", "/v1/rooms/_indexes/new0")).Is(204);
         (await node.Send("DELETE", "/v1/rooms/_indexes/new1")).Is(204);
-        Assert.Equal("""{"restored":0,"changed":0,"next":null}""", (await node.Send("POST", rest, headers)).Is(200).Text);
+        Assert.Equal(
+            """{"restored":0,"changed":0,"conflicts":0,"conflicting":[],"invalid":0,"next":null}""",
+            (await node.Send("POST", rest, headers)).Is(200).Text);
         (await node.Get("/v1/rooms/_indexes/a")).Is(200);
         (await node.Get("/v1/rooms/_indexes/b")).Is(200);
 

@@ -13,6 +13,7 @@ public class OpenApiTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
         "PUT /v1/{collection}/_indexes/{name}", "DELETE /v1/{collection}/_indexes/{name}", "GET /v1/{collection}/_summary", "HEAD /v1/{collection}/_summary",
         "POST /v1/{collection}", "PATCH /v1/{collection}", "DELETE /v1/{collection}", "GET /v1/{collection}/{id}", "HEAD /v1/{collection}/{id}", "PUT /v1/{collection}/{id}", "DELETE /v1/{collection}/{id}",
         "PATCH /v1/{collection}/{id}", "GET /v1/{collection}/{id}/_versions", "HEAD /v1/{collection}/{id}/_versions", "DELETE /v1/{collection}/{id}/_versions", "POST /v1/{collection}/_restore",
+        "GET /v1/{collection}/_schema", "HEAD /v1/{collection}/_schema", "PUT /v1/{collection}/_schema", "DELETE /v1/{collection}/_schema",
         "GET /cluster", "HEAD /cluster", "GET /cluster/events", "HEAD /cluster/events", "GET /cluster/history", "HEAD /cluster/history", "POST /cluster/transfer", "POST /cluster/level", "PUT /cluster/voters/{name}", "DELETE /cluster/voters/{name}", "GET /cluster/backup", "GET /cluster/rolled-back", "HEAD /cluster/rolled-back",
         "GET /metrics", "HEAD /metrics",
         .. new[] { "live", "ready", "leader", "follower" }.SelectMany(check => new[] { $"GET /health/{check}", $"HEAD /health/{check}", $"OPTIONS /health/{check}" }),
@@ -83,7 +84,7 @@ public class OpenApiTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
     {
         var operations = await Operations();
         Assert.Equal(
-            ["400 invalid-document", "400 invalid-request", "403 foreign-host", "403 foreign-page", "408 invalid-request", "412 precondition-failed", "413 too-large", "415 unsupported-media-type", "422 idempotency-mismatch", "429 overloaded", "500 internal-error", "502 outcome-unknown", "503 no-leader", "504 acks-incomplete", "504 outcome-unknown", "507 storage-full"],
+            ["400 invalid-document", "400 invalid-request", "403 foreign-host", "403 foreign-page", "408 invalid-request", "409 not-unique", "412 precondition-failed", "413 too-large", "415 unsupported-media-type", "422 idempotency-mismatch", "422 schema-violation", "422 too-many-values", "429 overloaded", "500 internal-error", "502 outcome-unknown", "503 no-leader", "504 acks-incomplete", "504 outcome-unknown", "507 storage-full"],
             Problems(operations["PUT /v1/{collection}/{id}"]));
         Assert.Equal(
             ["400 invalid-request", "403 foreign-host", "403 foreign-page", "404 not-found", "406 not-acceptable", "409 refused", "409 write-lost", "410 history-gone", "412 precondition-failed", "429 overloaded", "500 internal-error", "503 damaged-state", "503 no-leader", "503 no-quorum", "504 too-stale"],
