@@ -22,6 +22,12 @@ public sealed record ListHttpResult(ListResult.Page Page, string? Next, Projecti
 
     private const int FlushAt = 64 * 1024;
 
+    // The members that every item has.
+    private static readonly JsonEncodedText IdName = JsonEncodedText.Encode("id");
+    private static readonly JsonEncodedText VersionName = JsonEncodedText.Encode("version");
+    private static readonly JsonEncodedText UpdatedAtName = JsonEncodedText.Encode("updatedAt");
+    private static readonly JsonEncodedText DocumentName = JsonEncodedText.Encode("document");
+
     /// <summary>Skips validation: large documents bypass the writer, so it would see a member without a value.</summary>
     private static readonly JsonWriterOptions Unchecked = new()
     {
@@ -58,7 +64,7 @@ public sealed record ListHttpResult(ListResult.Page Page, string? Next, Projecti
         {
             json.WriteStartObject();
             WriteFacts(json, document);
-            json.WritePropertyName("document");
+            json.WritePropertyName(DocumentName);
             var body = Fields?.Of(document.Body) ?? document.Body;
             if (body.Length <= ResponsePieces.Size)
             {
@@ -107,11 +113,11 @@ public sealed record ListHttpResult(ListResult.Page Page, string? Next, Projecti
     {
         if (!IsOfVersions)
         {
-            json.WriteString("id", document.Id);
+            json.WriteString(IdName, document.Id);
         }
 
-        json.WriteString("version", document.Version.ToString());
-        json.WriteString("updatedAt", Rfc3339.Of(document.UpdatedAt));
+        json.WriteString(VersionName, document.Version.ToString());
+        json.WriteString(UpdatedAtName, Rfc3339.Of(document.UpdatedAt));
         if (document.UpdatedBy is { } author)
         {
             json.WriteString("updatedBy", author);
