@@ -1,3 +1,4 @@
+using System.Net.Http.Json;
 using RestReplicas.Client;
 using RestReplicas.Peers;
 
@@ -33,9 +34,9 @@ internal sealed class ListsBenchmark(ListsPlan plan)
         var follower = ours.Urls[(leader + 1) % Testbed.Members];
         foreach (var (collection, _) in Collections)
         {
-            foreach (var path in (string[])["group", "total"])
+            foreach (var paths in (string[][])[["group"], ["total"], ["name"], ["status", "total"]])
             {
-                await Index(store.Collection<byte[]>(collection), follower, path, cancelled);
+                await Index(new Uri(ours.Urls[leader], $"/v1/{collection}/_indexes/by-{string.Join('-', paths)}"), follower, paths, cancelled);
             }
         }
 
@@ -53,20 +54,21 @@ internal sealed class ListsBenchmark(ListsPlan plan)
 
     private (string Name, int Documents)[] Collections => [("small", plan.Small), ("large", plan.Large)];
 
-    private static async Task Index(ReplicaCollection<byte[]> collection, Uri asked, string path, CancellationToken cancelled)
+    private static async Task Index(Uri index, Uri asked, string[] paths, CancellationToken cancelled)
     {
         var watch = Stopwatch.StartNew();
-        await collection.PutIndexAsync($"by-{path}", path, cancelled);
+        using var defined = await _http.PutAsJsonAsync(index, new { paths }, cancelled);
+        defined.EnsureSuccessStatusCode();
         await Eventually.Holds(
             async () =>
             {
-                using var answer = await _http.GetAsync(new Uri(asked, $"/v1/{collection.Name}/_indexes/by-{path}"), cancelled);
+                using var answer = await _http.GetAsync(new Uri(asked, index.AbsolutePath), cancelled);
                 return answer.IsSuccessStatusCode
                     && JsonDocument.Parse(await answer.Content.ReadAsStringAsync(cancelled)).RootElement.GetProperty("state").GetString() == "ready";
             },
-            () => $"the index on {path} is filled",
+            () => $"{index} is filled",
             FillingLimit);
-        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"The index on {collection.Name}/{path} is ready on a follower after {watch.Elapsed.TotalSeconds:F1} s"));
+        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{index.AbsolutePath} is ready on a follower after {watch.Elapsed.TotalSeconds:F1} s"));
     }
 
     private async Task<string[]> Measure(Uri asked, Question question, CancellationToken cancelled)
