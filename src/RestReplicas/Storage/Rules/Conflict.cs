@@ -17,22 +17,39 @@ public sealed record Conflict(string Id, string Index, string? Holder)
     }
 
     /// <summary>
-    /// Returns the documents to leave out, so that the others have no conflict. A document that is left out keeps its values, which may
-    /// cause more conflicts. If two want a free value, the first one gets it.
+    /// Returns the documents to leave out, so that the others have no conflict. Each of them wants a value that its holder has after the
+    /// others are changed. If two want a free value, the first one gets it, unless it is left out for another value.
     /// </summary>
-    internal static List<Conflict> ToLeaveOut(IEnumerable<Claimant> claimants, HolderFinder holders)
+    internal static List<Conflict> ToLeaveOut(IEnumerable<Claimant> changed, HolderFinder holders)
+    {
+        var claimants = changed.ToList();
+        var accepted = new AcceptedClaimants(holders);
+        WithoutConflicts(claimants, holders).ForEach(accepted.Add);
+
+        // A document may have lost a value to another one that was left out afterwards.
+        while (true)
+        {
+            var rest = claimants.Where(claimant => !accepted.Contains(claimant)).ToList();
+            var conflicts = rest.Select(accepted.AddOrRefuse).OfType<Conflict>().ToList();
+            if (conflicts.Count == rest.Count)
+            {
+                return conflicts;
+            }
+        }
+    }
+
+    /// <summary>A document that is left out keeps its values, which may cause more conflicts.</summary>
+    private static List<Claimant> WithoutConflicts(IReadOnlyList<Claimant> claimants, HolderFinder holders)
     {
         var rest = claimants.ToList();
-        var conflicts = new List<Conflict>();
         while (true)
         {
             var found = WithHolders(rest, holders).ToList() is [_, ..] blocked ? blocked : [.. Among(rest).Take(1)];
             if (found is [])
             {
-                return [.. conflicts.OrderBy(conflict => conflict.Id, StringComparer.Ordinal)];
+                return rest;
             }
 
-            conflicts.AddRange(found.Select(each => each.Conflict));
             rest = [.. rest.Except(found.Select(each => each.Claimant))];
         }
     }
@@ -74,5 +91,41 @@ public sealed record Conflict(string Id, string Index, string? Holder)
                 }
             }
         }
+    }
+
+    /// <summary>Documents of one collection that can be changed together.</summary>
+    private sealed class AcceptedClaimants(HolderFinder holders)
+    {
+        private readonly HashSet<string> _ids = [];
+        private readonly Dictionary<Claim, string> _newHolders = [];
+
+        public bool Contains(Claimant claimant) => _ids.Contains(claimant.Id);
+
+        public void Add(Claimant claimant)
+        {
+            _ids.Add(claimant.Id);
+            foreach (var (claim, _) in claimant.Claims)
+            {
+                _newHolders.Add(claim, claimant.Id);
+            }
+        }
+
+        /// <summary>Adds a document whose values are free after the accepted changes. Otherwise returns its conflict.</summary>
+        public Conflict? AddOrRefuse(Claimant claimant)
+        {
+            foreach (var (claim, index) in claimant.Claims)
+            {
+                if ((_newHolders.GetValueOrDefault(claim) ?? UnchangedHolder(claimant, claim)) is { } holder)
+                {
+                    return new Conflict(claimant.Id, index, holder);
+                }
+            }
+
+            Add(claimant);
+            return null;
+        }
+
+        private string? UnchangedHolder(Claimant claimant, Claim claim) =>
+            holders.OtherHolder(claimant, claim) is { } id && !_ids.Contains(id) ? id : null;
     }
 }

@@ -1,0 +1,41 @@
+using RestReplicas.Storage.Rules;
+using static RestReplicas.Tests.Storage.Rules.RuleCommands;
+
+namespace RestReplicas.Tests.Storage.Rules;
+
+/// <summary>The documents that a leader leaves out of one step. Each letter is a value.</summary>
+public sealed class ConflictTests : StoreTest
+{
+    [Theory]
+    [InlineData("a:x b:y", "a:y b:x", "")]
+    [InlineData("a:x b:y c:z", "a:y b:z c:w", "")]
+    [InlineData("a:x b:y c:z", "a:y b:z", "a>b b>c")]
+    [InlineData("", "a:x b:xy c:y", "b>a")]
+    [InlineData("b:x", "a:x b:xy", "a>b")]
+    [InlineData("c:z", "a:xz b:x", "a>b")]
+    [InlineData("b:z", "a:xz b:x", "a>b")]
+    [InlineData("b:z", "a:xz b:xz c:x", "a>b c>b")]
+    [InlineData("c:z d:w", "a:xz b:x c:y d:y", "b>a d>c")]
+    [InlineData("d:z", "a:xz b:x c:y d:y", "a>b d>c")]
+    public async Task A_document_is_left_out_only_for_a_value_that_the_named_holder_has_after_the_step(
+        string stored, string changed, string conflicts)
+    {
+        await World.Raise(ClusterLevel.Rules);
+        await World.RunAll([Unique("n[]"), .. Parse(stored).Select(put => Of(put))]);
+        var indexes = World.Reader.Rules["things"].Enforced;
+        var claimants = Parse(changed).Select(put => Claimant.Of(put.Collection, put.Id, put.Body.Span, indexes.AsSpan()));
+
+        var found = World.Reader.FindConflicts(claimants);
+
+        Assert.Equal(conflicts, string.Join(' ', found.Select(conflict => $"{conflict.Id}>{conflict.Holder}")));
+        Change[] rest = [.. Parse(changed).Where(put => !found.Exists(conflict => conflict.Id == put.Id))];
+        if (rest.Length > 0)
+        {
+            Assert.IsType<Outcome.Done>(await World.Run(Of(rest)));
+        }
+    }
+
+    private static IEnumerable<Change.Put> Parse(string documents) =>
+        from document in documents.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+        select PutOf(document[..1], JsonSerializer.Serialize(document[2..].ToCharArray()));
+}
