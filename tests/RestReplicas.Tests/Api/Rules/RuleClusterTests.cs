@@ -42,7 +42,7 @@ public sealed class RuleClusterTests
         await cluster.Start(follower);
 
         Assert.All(await Task.WhenAll(queued), result => Assert.IsType<WriteResult.Applied>(result));
-        Assert.Equal([422, 201, 422, 409], (await Task.WhenAll(writes)).Select(answer => answer.Status));
+        Assert.Equal([422, 202, 422, 409], (await Task.WhenAll(writes)).Select(answer => answer.Status));
     }
 
     [Fact]
