@@ -15,7 +15,8 @@ public sealed record GivenFilter(string Name, string Value, Filter Filter)
     /// </summary>
     public void AddTo(List<GivenFilter> filters)
     {
-        var same = Filter.IsOneOf ? filters.FindIndex(given => given.Name == Name) : -1;
+        var isPeriod = Operator is "eq" or "in" && Filter.Path == MemberPath.UpdatedAt && Filter.Or is null;
+        var same = Filter.IsOneOf || isPeriod ? filters.FindIndex(given => given.Name == Name) : -1;
         if (same < 0)
         {
             filters.Add(this);

@@ -49,7 +49,7 @@ public sealed class IndexPaths
     /// <summary>Parses <see cref="Text"/>. Returns null if it is not valid.</summary>
     public static IndexPaths? Parse(string text)
     {
-        var paths = MemberPath.SplitList(text).Select(path => MemberPath.Parse(path, out _)).ToList();
+        var paths = MemberPath.SplitList(text).Select(path => MemberPath.ParseAnyLength(path, out _)).ToList();
         return paths.Contains(null) ? null : Of(paths!, out _);
     }
 

@@ -47,6 +47,9 @@ public sealed record ListLimits(int Documents, int Rows, long Bytes, long PageBy
     /// <summary>The time after which the pages that clients ask for end.</summary>
     public static readonly TimeSpan PageTime = TimeSpan.FromSeconds(1);
 
+    /// <summary>The maximum number of keys that a search reads.</summary>
+    public long Keys => Rows * 50L;
+
     /// <summary>The time after which a page ends with a cursor, or a count with what it has.</summary>
     public TimeSpan Time { get; init; } = TimeSpan.MaxValue;
 

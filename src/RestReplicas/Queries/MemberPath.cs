@@ -48,11 +48,12 @@ public sealed partial class MemberPath : IEquatable<MemberPath>
     public static MemberPath? Parse(ReadOnlySpan<char> text, out string error)
     {
         error = $"A path has at most {MaxLength} characters.";
-        if (text.Length > MaxLength)
-        {
-            return null;
-        }
+        return text.Length > MaxLength ? null : ParseAnyLength(text, out error);
+    }
 
+    /// <summary>Like <see cref="Parse"/>, for <see cref="Text"/>, which may have more backslashes than what a client wrote.</summary>
+    public static MemberPath? ParseAnyLength(ReadOnlySpan<char> text, out string error)
+    {
         if (text is ['.', ..])
         {
             error = @"A path that begins with a dot is .id, .version, .updatedAt or .updatedBy. A dot inside a name is written \.";

@@ -16,6 +16,9 @@ public sealed record UniqueDefinition(IndexPaths Paths, bool IgnoresCase, WhereC
     /// <summary>The maximum number of values that the documents of one log entry hold in all indexes.</summary>
     public const int MaxValuesInEntry = 10_000;
 
+    /// <summary>The same for the documents that a client's entry replaces or deletes. It is more than one document can hold.</summary>
+    public const int MaxFormerValuesInEntry = 30_000;
+
     /// <summary>The form in the log and in the file.</summary>
     public string Text => $"{Paths.Text}\n{(IgnoresCase ? "i" : "")}\n{Where.Text}";
 

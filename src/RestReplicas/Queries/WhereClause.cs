@@ -1,7 +1,9 @@
+using System.Text.Unicode;
+
 namespace RestReplicas.Queries;
 
 /// <summary>The filters that a document must match to hold values of a unique index, written as in a list.</summary>
-public sealed class WhereClause
+public sealed partial class WhereClause
 {
     public const int MaxLength = 2048;
 
@@ -67,13 +69,13 @@ public sealed class WhereClause
 
     private static GivenFilter? ParseFilter(string parameter, out string error)
     {
-        error = "'where' has filters as a list does, separated by &: status[ne]=cancelled&room[exists]=true.";
+        error = "'where' has filters as a list does, separated by &: status[ne]=cancelled&room[exists]=true. A % is written %25.";
         if (parameter.Split('=', 2).Select(Decode).ToList() is not [{ Length: > 0 } name, { Length: > 0 } value])
         {
             return null;
         }
 
-        if (name.StartsWith('?') || name.EndsWith('!') || name != name.Trim() || value.StartsWith('='))
+        if (name.StartsWith('?') || name.EndsWith('!') || name != name.Trim(' ') || value.StartsWith('='))
         {
             return null; // ?status=open, status!=cancelled, status == open
         }
@@ -84,9 +86,19 @@ public sealed class WhereClause
         }
 
         var given = new GivenFilter(name, value, filter);
-        error = $"'where' takes the operators {string.Join(", ", Operators)}, each for one member of the document. '{name}' is not one.";
-        return Operators.Contains(given.Operator) && filter is { Or: null, Path.Names.Count: > 0 } ? given : null;
+        error = $"'where' takes the operators {string.Join(", ", Operators)}, each for one member of the document, without []. "
+            + $"'{name}' is not such a filter.";
+        return Operators.Contains(given.Operator) && filter is { Or: null, Path: { IsEach: false, Names.Count: > 0 } } ? given : null;
     }
 
-    private static string Decode(string text) => Uri.UnescapeDataString(text.Replace('+', ' '));
+    /// <summary>Returns null unless the text is percent-encoded UTF-8.</summary>
+    private static string? Decode(string text)
+    {
+        var encoded = Encoding.UTF8.GetBytes(text);
+        var bytes = WebUtility.UrlDecodeToBytes(encoded, 0, encoded.Length);
+        return Utf8.IsValid(bytes) && !BrokenEscape().IsMatch(text) ? Encoding.UTF8.GetString(bytes) : null;
+    }
+
+    [GeneratedRegex("%(?![0-9A-Fa-f]{2})")]
+    private static partial Regex BrokenEscape();
 }

@@ -25,8 +25,10 @@ public static partial class Problems
             "too-many-values",
             422,
             "The write has too many values of unique indexes.",
-            $"A document can have {UniqueDefinition.MaxValues} different values in the unique index '{index}', and all documents of a request "
-            + $"{UniqueDefinition.MaxValuesInEntry} in all indexes. Nothing was changed. Split the document, or the batch.")
+            $"A document can have {UniqueDefinition.MaxValues} different values in the unique index '{index}'. "
+            + $"In all indexes, the documents that a request writes can have {UniqueDefinition.MaxValuesInEntry}, "
+            + $"and those that it replaces or deletes {UniqueDefinition.MaxFormerValuesInEntry}. "
+            + "Nothing was changed. Split the document, or the batch.")
         {
             Index = index,
         };
@@ -39,8 +41,8 @@ public static partial class Problems
             409,
             "The stored documents break the unique index.",
             (ids.Count > 1 ? "Two documents have the same value" : $"A document has more than {UniqueDefinition.MaxValues} values")
-            + $", so the index '{index}' has failed, and enforces nothing. Correct the documents in 'ids', and send the same request again. "
-            + "There may be more such documents.")
+            + $", so the index '{index}' has failed, and enforces nothing. "
+            + "Correct the documents, which 'ids' names if your key may read, and send the request again. There may be more such documents.")
         {
             Outcome = Outcomes.Committed,
             Index = index,

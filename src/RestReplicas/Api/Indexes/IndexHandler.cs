@@ -23,6 +23,11 @@ public sealed class IndexHandler(
 {
     private const string Missing = "The collection has no index with that name.";
 
+    private const string StaysUnique = "The index is defined as unique, and nothing was changed. For a plain one, DELETE it first.";
+
+    private const string HoldsNothing =
+        "None of the stored documents holds a value of this index. Check the spelling in its paths and in 'where'; an array needs [].";
+
     /// <summary>The share of its timeout that a request waits for a unique index. A node that forwards it needs the rest.</summary>
     private const double WaitingShare = 0.9;
 
@@ -48,7 +53,7 @@ public sealed class IndexHandler(
         if (request.Unique is not { } unique)
         {
             var plain = new Change.PutIndex(collection, name, request.Paths!.Text, request.Paths.Level);
-            var hint = reader.Rules[collection].Find(name) is null ? request.Hint : "The index is unique, and stays so. DELETE removes it.";
+            var hint = reader.Rules[collection].Find(name) is null ? request.Hint : StaysUnique;
             return await writes.Execute(context, new DocumentWriteRequest(plain, conditions, hint));
         }
 
@@ -112,8 +117,13 @@ public sealed class IndexHandler(
             return problem with { Position = written.At, Replayed = written.Replayed };
         }
 
-        var location = $"/v1/{put.Collection}/_indexes/{put.Name}";
-        return rule!.State == RuleState.Ready ? written : written with { Status = StatusCodes.Status202Accepted, Location = location, ETag = null };
+        if (rule!.State == RuleState.Checking)
+        {
+            return written with { Status = StatusCodes.Status202Accepted, Location = $"/v1/{put.Collection}/_indexes/{put.Name}", ETag = null };
+        }
+
+        var isEmpty = written.Status == StatusCodes.Status201Created && rule.Documents > 0 && !reader.HasClaims(rule.Number);
+        return isEmpty ? written with { Body = WriteAnswer.Json(new WrittenBody(put.Name, written.At.ToString(), HoldsNothing)) } : written;
 
         RuleRow? Find() => reader.Rules[put.Collection].Find(put.Name)?.Row;
     }

@@ -71,7 +71,15 @@ internal sealed class IndexRequest
 
         var text = value.GetString()!;
         Hint ??= CommaHint(text) ?? DirectionHint(text);
-        return MemberPath.Parse(text, out var why) ?? Refuse<MemberPath>($"{why} {CommaHint(text)}".TrimEnd(), pointer);
+        if (MemberPath.Parse(text, out var why) is not { } path)
+        {
+            return Refuse<MemberPath>($"{why} {CommaHint(text)}".TrimEnd(), pointer);
+        }
+
+        // The log has the canonical text, and nodes of earlier releases stop if that is too long.
+        return path.Text.Length <= MemberPath.MaxLength
+            ? path
+            : Refuse<MemberPath>($"An index's path has at most {MemberPath.MaxLength} characters, of which - and , count as two.", pointer);
     }
 
     private UniqueDefinition? ReadUnique()

@@ -25,8 +25,8 @@ public sealed class ListHandler(
     /// <summary>A page with more filtered paths is not small, because each of them takes a search of each document.</summary>
     private const int MaxSmallPaths = 4;
 
-    /// <summary>Nor is one whose filter has more ranges, because each of them takes a search in an index.</summary>
-    private const int MaxSmallRanges = 8;
+    /// <summary>Nor is one whose filters have more combinations of ranges, because each of them takes a search in an index.</summary>
+    private const int MaxSmallCombinations = 16;
 
     /// <summary>
     /// Limits how many small pages are read on the thread pool and sent at the same time. Others are read on the threads for lists, so that
@@ -103,8 +103,9 @@ public sealed class ListHandler(
             return query.Filters is [] && !reader.HasManyExpired();
         }
 
-        var isSimple = query.Filters.All(filter => filter is { Like: null, Ranges.Count: <= MaxSmallRanges });
-        return isSimple && query.FilteredPaths <= MaxSmallPaths;
+        return query.FilteredPaths <= MaxSmallPaths
+            && query.Filters.All(filter => filter.Like is null)
+            && query.Filters.Aggregate(1L, (product, filter) => product * filter.Ranges.Count) <= MaxSmallCombinations;
     }
 
     private (Position Applied, ListResult Result) Read(ListRequest list, ListLimits pageLimits, HttpContext context)

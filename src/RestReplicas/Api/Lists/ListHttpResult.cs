@@ -95,7 +95,9 @@ public sealed record ListHttpResult(ListResult.Page Page, string? Next, Projecti
         {
             json.WriteNumber("conflicts", tally.Conflicts);
             json.WritePropertyName("conflicting");
-            JsonSerializer.Serialize(json, tally.Conflicting, JsonSerializerOptions.Web);
+
+            // Serializing into the writer would flush it synchronously, which the server does not allow.
+            json.WriteRawValue(JsonSerializer.SerializeToUtf8Bytes(tally.Conflicting, JsonSerializerOptions.Web));
             json.WriteNumber("invalid", tally.Invalid);
         }
 

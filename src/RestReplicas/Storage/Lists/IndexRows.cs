@@ -10,15 +10,22 @@ namespace RestReplicas.Storage.Lists;
 /// <param name="descending">The direction of each free path, and last that of the id.</param>
 internal sealed class IndexRows(SqliteConnection connection, IndexSlice slice, IReadOnlyList<bool> descending) : IComparer<ListPosition>
 {
-    internal const string Ascending = $"{Entries} AND (e.key, e.id) > (?2, ?3) AND e.key < ?4 ORDER BY e.key, e.id";
-    internal const string Downwards = $"{Entries} AND (e.key, e.id) < (?2, ?3) AND e.key >= ?4 ORDER BY e.key DESC, e.id DESC";
+    internal const string Ascending = $"{Rows} {AfterAscending}";
+    internal const string Downwards = $"{Rows} {AfterDownwards}";
+    internal const string OneRow = $"{Rows} AND e.key = ?2 AND e.id = ?3";
     internal const string FirstKey = "SELECT key FROM index_entries WHERE number = ?1 AND key >= ?2 AND key < ?3 ORDER BY key";
     internal const string LastKey = $"{FirstKey} DESC";
 
-    private const string Entries =
+    private const string AfterAscending = "AND (e.key, e.id) > (?2, ?3) AND e.key < ?4 ORDER BY e.key, e.id";
+    private const string AfterDownwards = "AND (e.key, e.id) < (?2, ?3) AND e.key >= ?4 ORDER BY e.key DESC, e.id DESC";
+    private const string Entries = "SELECT e.key, e.id FROM index_entries e WHERE e.number = ?1";
+    private const string Rows =
         $"SELECT {DocumentRow.Present}, e.key FROM index_entries e CROSS JOIN documents d ON d.number = e.document WHERE e.number = ?1";
 
     private readonly IndexPaths _paths = slice.Paths;
+
+    /// <summary>The queries of a range. A merge reads only entries, because each of its many statements would hold a document.</summary>
+    private (string Ascending, string Downwards) _queries = (Ascending, Downwards);
 
     /// <summary>Returns the key under which a row was found.</summary>
     public static ReadOnlySpan<byte> KeyOf(DocumentRow row) => row.Statement.Blob(DocumentRow.FirstAppended);
@@ -27,14 +34,23 @@ internal sealed class IndexRows(SqliteConnection connection, IndexSlice slice, I
     public static IEnumerable<DocumentRow> All(SqliteConnection connection, IndexSlice slice)
     {
         var index = new IndexRows(connection, slice, descending: []);
-        var rows = slice.Ranges.SelectMany(range => index.InRange(range, isDescending: false, after: null));
+        var rows = slice.Ranges.SelectMany(range => index.InRange(range, isDescending: false, after: null)).Select(ToRow);
         return slice.Paths.HasEach ? rows.DistinctBy(row => row.Number) : rows;
     }
 
     /// <param name="start">Null to read from the beginning.</param>
-    public IEnumerable<DocumentRow> From(IndexStart? start) => slice.Prefixes is [var only]
-        ? Read(only, slice.Fixed, start)
-        : Merge(slice.Prefixes.Select(prefix => Read(prefix, slice.Fixed, start)));
+    public IEnumerable<DocumentRow> From(IndexStart? start)
+    {
+        // A filter for 10 also allows "10", which an index seldom has.
+        var prefixes = slice.Prefixes is [_] ? slice.Prefixes : [.. slice.Prefixes.Where(HasEntries)];
+        if (prefixes is [var only])
+        {
+            return Read(only, slice.Fixed, start).Select(ToRow);
+        }
+
+        _queries = ($"{Entries} {AfterAscending}", $"{Entries} {AfterDownwards}");
+        return Merge(prefixes.Select(prefix => Read(prefix, slice.Fixed, start)));
+    }
 
     public int Compare(ListPosition? x, ListPosition? y)
     {
@@ -49,54 +65,65 @@ internal sealed class IndexRows(SqliteConnection connection, IndexSlice slice, I
         return descending[^1] ? string.CompareOrdinal(y!.Id, x.Id) : string.CompareOrdinal(x.Id, y!.Id);
     }
 
-    /// <summary>Merges the rows of several prefixes. A document with an array can have several of the prefixes, but is read once.</summary>
-    private IEnumerable<DocumentRow> Merge(IEnumerable<IEnumerable<DocumentRow>> sources)
+    private static DocumentRow ToRow(SqliteStatement row) => new(row);
+
+    private bool HasEntries(byte[] prefix)
     {
-        var open = sources.Select(rows => rows.GetEnumerator()).ToList();
-        var next = new PriorityQueue<IEnumerator<DocumentRow>, ListPosition>(this);
+        var keys = slice.Fixed == _paths.Count ? KeyRange.Of(prefix) : _paths.Within(prefix, slice.Fixed, KeyRange.All);
+        using var first = connection.Rent(FirstKey);
+        return first.Bind(1, slice.Number).Bind(2, keys.From).Bind(3, keys.To).Step();
+    }
+
+    /// <summary>Merges the entries of several prefixes. A document with an array can have several of them, but is read once.</summary>
+    private IEnumerable<DocumentRow> Merge(IEnumerable<IEnumerable<SqliteStatement>> sources)
+    {
+        var open = sources.Select(entries => entries.GetEnumerator()).ToList();
+        var next = new PriorityQueue<IEnumerator<SqliteStatement>, ListPosition>(this);
+        using var row = connection.Rent(OneRow);
         try
         {
             open.ForEach(Advance);
             string? lastId = null;
-            while (next.TryDequeue(out var rows, out var position))
+            while (next.TryDequeue(out var entries, out var position))
             {
-                if (position.Id != lastId)
+                if (position.Id != lastId && row.Bind(1, slice.Number).Bind(2, entries.Current.Blob(0)).Bind(3, position.Id).Step())
                 {
                     lastId = position.Id;
-                    yield return rows.Current;
+                    yield return new(row);
                 }
 
-                Advance(rows);
+                row.Reset();
+                Advance(entries);
             }
         }
         finally
         {
-            open.ForEach(rows => rows.Dispose());
+            open.ForEach(entries => entries.Dispose());
         }
 
-        void Advance(IEnumerator<DocumentRow> rows)
+        void Advance(IEnumerator<SqliteStatement> entries)
         {
-            if (rows.MoveNext())
+            if (entries.MoveNext())
             {
-                next.Enqueue(rows, PositionOf(rows.Current));
+                next.Enqueue(entries, PositionOf(entries.Current));
             }
         }
     }
 
-    private ListPosition PositionOf(DocumentRow row)
+    private ListPosition PositionOf(SqliteStatement entry)
     {
         var values = new byte[_paths.Count - slice.Fixed][];
         for (var i = 0; i < values.Length; i++)
         {
-            values[i] = _paths.ValueIn(KeyOf(row), slice.Fixed + i).ToArray();
+            values[i] = _paths.ValueIn(entry.Blob(0), slice.Fixed + i).ToArray();
         }
 
-        return new(values, row.Id);
+        return new(values, entry.Text(1));
     }
 
     /// <summary>Reads the rows whose keys begin with a prefix.</summary>
     /// <param name="part">The number of parts in the prefix.</param>
-    private IEnumerable<DocumentRow> Read(byte[] prefix, int part, IndexStart? start)
+    private IEnumerable<SqliteStatement> Read(byte[] prefix, int part, IndexStart? start)
     {
         var isDescending = descending[part - slice.Fixed];
         var after = EntryBefore(prefix, part, start, isDescending);
@@ -114,7 +141,7 @@ internal sealed class IndexRows(SqliteConnection connection, IndexSlice slice, I
     }
 
     /// <summary>Reads the rows of each value separately, because what follows the value is sorted in the other direction.</summary>
-    private IEnumerable<DocumentRow> ValueByValue(byte[] prefix, int part, KeyRange values, IndexStart? start)
+    private IEnumerable<SqliteStatement> ValueByValue(byte[] prefix, int part, KeyRange values, IndexStart? start)
     {
         var isDescending = descending[part - slice.Fixed];
         var first = start is { Values: [var startValue, ..] } ? startValue : null;
@@ -168,7 +195,7 @@ internal sealed class IndexRows(SqliteConnection connection, IndexSlice slice, I
         return (isDescending ? group.To : group.From, "");
     }
 
-    private IEnumerable<DocumentRow> InRange(KeyRange keys, bool isDescending, (byte[] Key, string Id)? after)
+    private IEnumerable<SqliteStatement> InRange(KeyRange keys, bool isDescending, (byte[] Key, string Id)? after)
     {
         var (key, id) = (isDescending ? keys.To : keys.From, "");
         if (after is { } entry && keys.Contains(entry.Key))
@@ -180,11 +207,11 @@ internal sealed class IndexRows(SqliteConnection connection, IndexSlice slice, I
             yield break; // earlier pages have passed the whole range
         }
 
-        using var rows = connection.Rent(isDescending ? Downwards : Ascending);
+        using var rows = connection.Rent(isDescending ? _queries.Downwards : _queries.Ascending);
         rows.Bind(1, slice.Number).Bind(2, key).Bind(3, id).Bind(4, isDescending ? keys.From : keys.To);
         while (rows.Step())
         {
-            yield return new(rows);
+            yield return rows;
         }
     }
 }

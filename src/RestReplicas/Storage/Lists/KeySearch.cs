@@ -9,8 +9,9 @@ internal sealed class KeySearch(SqliteConnection connection, ListQuery query, Li
     internal const string Keys = "SELECT key, id, document FROM index_entries WHERE number = ?1 AND key >= ?2 AND key < ?3";
 
     private readonly Dictionary<string, (long Row, long Index)> _found = new(StringComparer.Ordinal);
+    private long _keysLeft = query.Limits.Keys;
 
-    /// <summary>Returns the rows in the order of ids; null if they are more than the budget allows, or if its time is over.</summary>
+    /// <summary>Returns the rows in the order of ids; null if there are too many keys or rows, or if the time is over.</summary>
     /// <param name="afterId">The id after which the rows begin; null for all.</param>
     public IEnumerable<DocumentRow>? Find(ListPlan.Search plan, bool isDescending, string? afterId)
     {
@@ -68,7 +69,7 @@ internal sealed class KeySearch(SqliteConnection connection, ListQuery query, Li
                     _found.TryAdd(id, (entries.Long(2), slice.Number));
                 }
 
-                if (budget.IsOutOfTime || _found.Count > budget.RowsLeft)
+                if (--_keysLeft < 0 || budget.IsOutOfTime || _found.Count > budget.RowsLeft)
                 {
                     return false;
                 }

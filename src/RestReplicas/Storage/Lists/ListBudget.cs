@@ -22,7 +22,6 @@ internal sealed class ListBudget(ListQuery query, CancellationToken cancelled)
     private long _bytes;
     private long _work;
     private long _maxRows;
-    private long _maxBytes;
     private Deadline _deadline;
 
     /// <summary>The number of documents that all plans have read.</summary>
@@ -32,13 +31,13 @@ internal sealed class ListBudget(ListQuery query, CancellationToken cancelled)
 
     public bool IsOutOfTime { get; private set; }
 
-    public bool IsSpent => RowsLeft <= 0 || _bytes >= _maxBytes || IsOutOfTime;
+    public bool IsSpent => RowsLeft <= 0 || _bytes >= query.Limits.Bytes || IsOutOfTime;
 
     /// <summary>Starts a plan, which may read as much as a whole page, whatever earlier plans have read.</summary>
     public void Begin(ListPlan plan, Deadline deadline)
     {
         _maxRows = Rows + Math.Min(query.Limits.Rows, plan.MaxRows);
-        _maxBytes = _bytes + query.Limits.Bytes;
+        _bytes = 0;
         _deadline = deadline;
         _work = 0;
         IsOutOfTime = false;

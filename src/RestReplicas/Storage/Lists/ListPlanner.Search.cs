@@ -6,11 +6,8 @@ internal sealed partial class ListPlanner
     /// <summary>Reading a document takes about as long as reading so many keys.</summary>
     private const int KeysPerDocument = 10;
 
-    /// <summary>A search reads up to so many keys for each document that a page may read.</summary>
-    private const int MaxKeysPerRow = 50;
-
     /// <summary>If a search finds documents for so many pages, reading in order probably fills a page sooner.</summary>
-    private const int ManyPages = 100;
+    private const int ManyPages = 20;
 
     /// <summary>Returns the search for the longest part that indexes can find; null if there is none.</summary>
     private ListPlan.Search? PlanSearch()
@@ -53,7 +50,7 @@ internal sealed partial class ListPlanner
     }
 
     private bool HasFewEnoughKeys(ListPlan.Search search) =>
-        search.Sources.Count(source => source.Slice.Narrowed == 0) * Documents <= (long)query.Limits.Rows * MaxKeysPerRow;
+        search.Sources.Count(source => source.Slice.Narrowed == 0) * Documents <= query.Limits.Keys;
 
     /// <summary>
     /// A search reads all keys for each page. If it finds many documents, reading in order is tried, for as long as the keys would take.

@@ -24,14 +24,20 @@ internal sealed partial class ListPlanner(SqliteConnection connection, ListQuery
     /// </summary>
     public List<ListPlan> Plans()
     {
-        var hasSingleIds = _slicer.IdRanges()?.All(range => range.IsPoint) == true;
-        if (query.Order.IsById && (query.Filters is [] || hasSingleIds))
+        var ids = _slicer.IdRanges();
+        if (ids?.All(range => range.IsPoint) == true || (query.Order.IsById && query.Filters is []))
         {
             return [PlanIds()];
         }
 
         var plans = PlansInOrder();
-        plans.InsertRange(0, Shortcuts(plans.FirstOrDefault()));
+        var inOrder = plans.FirstOrDefault();
+        if (ids is not null && inOrder?.Scanned is not null)
+        {
+            plans.Insert(0, PlanIds() with { MaxRows = MaxSorted(canScan: true) }); // an index cannot apply a filter on ids
+        }
+
+        plans.InsertRange(0, Shortcuts(inOrder));
         if (plans is not [.., ListPlan.InOrder or ListPlan.ByIds] && CanSortAll())
         {
             plans.Add(PlanIds());
@@ -114,7 +120,8 @@ internal sealed partial class ListPlanner(SqliteConnection connection, ListQuery
 
         // If two slices have the same entries, the last one wins.
         narrowest.AddRange(ordered is { Narrowed: > 0 } ? [ordered] : []);
-        if (MostSelective(narrowest, MaxSorted(canScan: inOrder is not null)) is { } selective)
+        var canScan = inOrder is not (null or ListPlan.PartlyInOrder); // that plan fails if many documents have the same value
+        if (MostSelective(narrowest, MaxSorted(canScan)) is { } selective)
         {
             return selective == ordered ? [] : [new ListPlan.Unordered(selective)];
         }

@@ -49,6 +49,9 @@ internal sealed class HolderFinder(SqliteConnection connection, Func<HiddenDocum
     private readonly Dictionary<Claim, ClaimRow?> _rows = [];
     private readonly Dictionary<(string Collection, string Id), bool> _isVisible = [];
 
+    /// <summary>Whether the indexes may have been deleted since they were read. Their claims then outlive their documents.</summary>
+    public bool MayBeOutdated { get; init; }
+
     public ClaimRow? RowOf(Claim claim)
     {
         if (!_rows.TryGetValue(claim, out var row))
@@ -73,7 +76,9 @@ internal sealed class HolderFinder(SqliteConnection connection, Func<HiddenDocum
         using var query = connection.Rent($"SELECT {DocumentRow.Present} FROM documents d WHERE collection = ?1 AND id = ?2");
         if (!query.Bind(1, collection).Bind(2, id).Step())
         {
-            throw new DamagedStateException($"The document {collection}/{id} holds a value of a unique index, but is missing.");
+            return MayBeOutdated
+                ? false
+                : throw new DamagedStateException($"The document {collection}/{id} holds a value of a unique index, but is missing.");
         }
 
         var row = new DocumentRow(query);

@@ -16,11 +16,11 @@ internal sealed class ClaimTable(SqliteConnection connection, RunningDigest dige
     public HolderFinder NewFinder() => new(connection, () => removals.Hidden);
 
     /// <summary>
-    /// Claims the values of the documents that a command writes. Returns a refusal instead, and changes nothing, if they would break a
-    /// unique index. The command's other checks must have passed, and its changes must follow.
+    /// Claims and releases the values of the documents that a command writes and deletes. Returns a refusal instead, and changes nothing,
+    /// if they would break a unique index. The command's other checks must have passed, and its changes must follow.
     /// </summary>
     /// <param name="found">The stored row of each change's document.</param>
-    public Outcome? Claim(IReadOnlyList<Change> changes, DocumentRow.Header?[] found)
+    public Outcome? Claim(Command command, DocumentRow.Header?[] found)
     {
         if (rules.Rules.IsEmpty)
         {
@@ -30,9 +30,9 @@ internal sealed class ClaimTable(SqliteConnection connection, RunningDigest dige
         var claimants = new List<Claimant>();
         var numbers = new List<int>();
         var values = 0;
-        for (var i = 0; i < changes.Count; i++)
+        for (var i = 0; i < command.Changes.Count; i++)
         {
-            if (ClaimantOf(changes[i]) is not { } claimant)
+            if (ClaimantOf(command.Changes[i]) is not { } claimant)
             {
                 continue;
             }
@@ -53,15 +53,23 @@ internal sealed class ClaimTable(SqliteConnection connection, RunningDigest dige
             return new Outcome.NotUnique(numbers[claimants.IndexOf(refused)], conflict.Index, conflict.Holder!);
         }
 
-        claimants.ForEach(claimant => Take(claimant, holders));
+        var former = new List<(Claimant Claimant, Claim Claim)>();
         foreach (var (claimant, number) in claimants.Zip(numbers))
         {
-            if (changes[number] is Change.Put && found[number] is { } replaced && !HasOnlyWhatItHad(claimant, holders))
+            if (found[number] is { } stored && !HasOnlyWhatItHad(claimant, holders))
             {
-                Release(claimant, replaced.Number);
+                former.AddRange(StoredClaims(claimant, stored.Number).Select(claim => (claimant, claim)));
+            }
+
+            // The leader limits the steps of a selection itself, and could not act on a refusal.
+            if (former.Count > UniqueDefinition.MaxFormerValuesInEntry && command.Kind != CommandKind.Selection)
+            {
+                return new Outcome.TooManyValues(number, rules.Rules[claimant.Collection].Enforced[0].Row.Name);
             }
         }
 
+        claimants.ForEach(claimant => Take(claimant, holders));
+        former.ForEach(each => Release(each.Claimant, each.Claim));
         return null;
     }
 
@@ -90,12 +98,13 @@ internal sealed class ClaimTable(SqliteConnection connection, RunningDigest dige
         }
     }
 
-    /// <summary>Releases the values of a document whose row is about to be removed.</summary>
+    /// <summary>Releases the values of a hidden document whose row is about to be removed.</summary>
     public void ReleaseAll(string collection, string id, long row)
     {
         if (!rules.Rules[collection].Enforced.IsEmpty)
         {
-            Release(new Claimant(collection, id), row);
+            var claimant = new Claimant(collection, id);
+            StoredClaims(claimant, row).ForEach(claim => Release(claimant, claim));
         }
     }
 
@@ -134,22 +143,27 @@ internal sealed class ClaimTable(SqliteConnection connection, RunningDigest dige
             && claimant.Claims.All(each => holders.RowOf(each.Claim)?.Id == claimant.Id);
     }
 
-    /// <summary>Releases the values of a stored row that the document does not keep. Others may have taken some of them.</summary>
-    private void Release(Claimant claimant, long number)
+    /// <summary>Returns the values of a document's stored row.</summary>
+    private List<Claim> StoredClaims(Claimant claimant, long number)
     {
         using var finder = new RowFinder(connection, isPast: false);
         var row = finder.Read(RowAddress.OfPresent(number));
         row.Verify(claimant.Collection, row.ToListed(claimant.Id));
+        var claims = new List<Claim>();
         foreach (var (rule, definition) in rules.Rules[claimant.Collection].Enforced)
         {
-            foreach (var key in definition.KeysOf(row.Body) ?? [])
-            {
-                var claim = new Claim(rule.Number, key);
-                if (!claimant.Wants(claim) && ClaimRow.Find(connection, claim) is { } held && held.Id == claimant.Id)
-                {
-                    Delete(held);
-                }
-            }
+            claims.AddRange(definition.KeysOf(row.Body)?.Select(key => new Claim(rule.Number, key)) ?? []);
+        }
+
+        return claims;
+    }
+
+    /// <summary>Releases a value of a document's stored row, unless the document keeps it, or another one has taken it.</summary>
+    private void Release(Claimant claimant, Claim claim)
+    {
+        if (!claimant.Wants(claim) && ClaimRow.Find(connection, claim) is { } held && held.Id == claimant.Id)
+        {
+            Delete(held);
         }
     }
 

@@ -2,7 +2,7 @@ using RestReplicas.Schemas;
 
 namespace RestReplicas.Storage.Rules;
 
-/// <summary>Keeps compiled schemas, one for each collection. When it is full, it is cleared. Any thread can use it.</summary>
+/// <summary>Keeps compiled schemas, one for each collection. When it is full, the largest go. Any thread can use it.</summary>
 internal sealed class SchemaCache
 {
     private const long MaxBytes = 64 << 20;
@@ -37,19 +37,28 @@ internal sealed class SchemaCache
 
         // A schema keeps no more than what was allocated for it.
         var bytes = Math.Min(GC.GetAllocatedBytesForCurrentThread() - before, MaxBytes / 2);
-        if (_bytes + bytes > MaxBytes)
+        Remove(row.Collection);
+        while (_bytes + bytes > MaxBytes)
         {
-            _schemas.Clear();
-            _bytes = 0;
+            Remove(_schemas.MaxBy(cached => cached.Value.Bytes).Key);
         }
 
         _bytes += bytes;
-        return _schemas[row.Collection] = new StoredSchema(row.Number, compiled);
+        return _schemas[row.Collection] = new StoredSchema(row.Number, compiled, bytes);
+    }
+
+    private void Remove(string collection)
+    {
+        if (_schemas.TryRemove(collection, out var removed))
+        {
+            _bytes -= removed.Bytes;
+        }
     }
 }
 
 /// <param name="Number">The index of the entry that defined the schema.</param>
-internal sealed record StoredSchema(long Number, CompiledSchema Compiled)
+/// <param name="Bytes">The approximate size of the compiled schema.</param>
+internal sealed record StoredSchema(long Number, CompiledSchema Compiled, long Bytes)
 {
     /// <summary>A document whose check takes too much work cannot be written either, so it does not fit.</summary>
     public bool Fits(ReadOnlyMemory<byte> body) => Compiled.Validate(body, CompiledSchema.DefaultBudget) is ValidationResult.Valid;

@@ -34,8 +34,11 @@ public sealed partial class DocumentReader
     }
 
     /// <inheritdoc cref="Conflict.ToLeaveOut"/>
-    internal List<Conflict> FindConflicts(IEnumerable<Claimant> claimants) =>
-        Read((reader, _) => Conflict.ToLeaveOut(claimants, new HolderFinder(reader.Connection, () => directory.Hidden)));
+    internal List<Conflict> FindConflicts(IEnumerable<Claimant> claimants) => Read((reader, _) =>
+        Conflict.ToLeaveOut(claimants, new HolderFinder(reader.Connection, () => directory.Hidden) { MayBeOutdated = true }));
+
+    /// <summary>Whether a document has a value of the unique index with this number.</summary>
+    internal bool HasClaims(long rule) => Read((reader, _) => ClaimRow.NextRule(reader.Connection, after: rule - 1) == rule);
 
     /// <summary>Returns the number of a rule that has claims although it is not enforced; null if there is none.</summary>
     internal long? FindAbandonedClaims() => Read((reader, _) =>

@@ -71,7 +71,7 @@ internal sealed class DocumentTable(
                 return ChangeResult.Checked;
             case Change.RemoveHidden removal when found is { } old && old.Version == removal.Version && IsHidden(removal, old):
                 history.KeepRemoved(change.Collection, old);
-                Remove(removal, old);
+                RemoveHidden(removal, old);
                 return ChangeResult.Deleted;
             case Change.Forget:
                 return Forget(change, found, entry);
@@ -157,9 +157,15 @@ internal sealed class DocumentTable(
         counts.Add(put.Collection, 1);
     }
 
-    private void Remove(Change change, in DocumentRow.Header old)
+    /// <summary>The values of a document that a client deletes were released with the checks of its command.</summary>
+    private void RemoveHidden(Change change, in DocumentRow.Header old)
     {
         claims.ReleaseAll(change.Collection, change.Id, old.Number);
+        Remove(change, old);
+    }
+
+    private void Remove(Change change, in DocumentRow.Header old)
+    {
         indexes.Delete(change.Collection, change.Id, old.Number);
         rows.Delete(old.Number);
         digest.Remove(DigestTable.Documents, old.Number, old.Meta.Hash);
@@ -182,7 +188,7 @@ internal sealed class DocumentTable(
 
         if (IsHidden(change, row))
         {
-            Remove(change, row);
+            RemoveHidden(change, row);
             return ChangeResult.Deleted;
         }
 

@@ -232,7 +232,7 @@ internal sealed class StateMachine
         }
 
         // The leader leaves conflicts out of a selection's step. If there is one, it has to compute the step again.
-        if (_claims.Claim(changes, found) is { } conflict)
+        if (_claims.Claim(command, found) is { } conflict)
         {
             return command.Kind == CommandKind.Selection ? new Outcome.Stale(0) : conflict;
         }

@@ -15,20 +15,16 @@ internal sealed class UniqueIndexBuilder(
     private const int DocumentsPerStep = 200;
     private const int BytesPerStep = 1 << 20;
 
-    /// <summary>The result is <see cref="ChangeResult.Created"/> unless the index was ready before.</summary>
+    /// <summary>The result is <see cref="ChangeResult.Created"/> unless the index was ready before. A failed one is replaced.</summary>
     public Outcome Apply(RuleChange.PutUniqueIndex put, Entry entry)
     {
         var definition = Encoding.UTF8.GetBytes(put.Definition);
         var index = UniqueIndex.Of(new(put.Collection, put.Name, entry.Position, entry.Timestamp, definition, RuleState.Checking));
         var found = rules.Rules[put.Collection].Find(put.Name);
-        if (found is not null && !found.Definition.IsSameAs(index.Definition))
-        {
-            return new Outcome.OtherDefinition();
-        }
-
         if (found?.Row.State is RuleState.Ready or RuleState.Checking)
         {
-            return Done(found.Row.State == RuleState.Ready ? ChangeResult.Replaced : ChangeResult.Created, put);
+            var result = found.Row.State == RuleState.Ready ? ChangeResult.Replaced : ChangeResult.Created;
+            return found.Definition.IsSameAs(index.Definition) ? Done(result, put) : new Outcome.OtherDefinition();
         }
 
         // Lists use it as a plain index.

@@ -47,6 +47,7 @@ public sealed class CompoundIndexHttpTests
             ("""{"paths":["a..b"]}""", "/paths/0", "separated by dots"),
             ("""{"paths":"a,b"}""", "", "\"paths\": ["),
             ("""{"path":"a","paths":["a","b"]}""", "", "nothing else"),
+            ($$"""{"path":"{{new string('-', 129)}}"}""", "/path", "count as two"),
             ("""{"path":"a[],b"}""", "/path", "Several paths are written"),
         })
         {

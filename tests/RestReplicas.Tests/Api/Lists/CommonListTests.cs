@@ -40,6 +40,7 @@ public class CommonListTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixt
 
         Assert.Equal("a b", await Walk("/v1/several?status=open&status=paid&limit=1"));
         Assert.Equal("a b c", await Walk("/v1/several?tags[]=red&tags[]=blue"));
+        Assert.Equal("a b c", await Walk($"/v1/several?.updatedAt=1999&.updatedAt={DateTime.UtcNow.Year}&.updatedAt={DateTime.UtcNow.Year - 1}"));
         Assert.Equal("a c", await Walk("/v1/several?tags[contains]=red"));
         Assert.Equal("a b", await Walk("/v1/several?status[in]=open, paid"));
         Assert.Equal("b c", await Walk("/v1/several?[status,tags[]][contains]=l&limit=1"));

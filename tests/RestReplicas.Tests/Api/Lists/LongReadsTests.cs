@@ -65,7 +65,6 @@ public class LongReadsTests
         await using var cluster = await WebCluster.Start(1);
         var node = await cluster.Leader();
         (await node.Put("/v1/things/a", """{"name":"Ida"}""")).Is(201);
-        (await node.Get("/v1/things?name[like]=ida&timeout=1")).Is(200);
         using var release = new ManualResetEventSlim();
         using var taken = new CountdownEvent(WorkThreads.Count);
         var threads = node.Services.GetRequiredService<ListThreadPool>();

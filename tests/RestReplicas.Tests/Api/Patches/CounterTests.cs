@@ -127,7 +127,7 @@ public class CounterClusterTests
             {
                 (string, string)[] headers = [("Prefer", "return=representation"), ("Idempotency-Key", $"{client}-{i}")];
                 Answer? answer = null;
-                await Eventually.Holds(async () => (answer = await follower.Patch(Url, """[{"op":"increment","path":"/n","value":1}]""", headers)).Status < 500);
+                await Eventually.Holds(async () => (answer = await follower.Patch(Url, """[{"op":"increment","path":"/n","value":1}]""", headers)).Status is < 500 and not 429);
                 numbers.Add(CounterTests.NumberIn(answer!.Is(200).Json));
                 if (numbers[^1] >= 160)
                 {

@@ -26,6 +26,9 @@ public sealed class UniqueDefinitionTests(RuleNode fixture) : IClassFixture<Rule
     [InlineData("""{"path":"n","unique":true,"where":"s"}""", "/where", "[ne]")]
     [InlineData("""{"path":"n","unique":true,"where":".id=a"}""", "/where", "member")]
     [InlineData("""{"path":"n","unique":true,"where":".valid=true"}""", "/where", "member")]
+    [InlineData("""{"path":"n","unique":true,"where":"s[]=1"}""", "/where", "without []")]
+    [InlineData("""{"path":"n","unique":true,"where":"s=%ff"}""", "/where", "%25")]
+    [InlineData("""{"path":"n","unique":true,"where":"s=5%"}""", "/where", "%25")]
     [InlineData("""{"path":"n","unique":true,"where":"[a,b]=1"}""", "/where", "one member")]
     public async Task A_wrong_definition_is_refused_with_its_place(string definition, string path, string advice)
     {
@@ -55,6 +58,49 @@ public sealed class UniqueDefinitionTests(RuleNode fixture) : IClassFixture<Rule
         (await Node.Define(_c, """{"paths":["n"],"unique":true,"ignoreCase":null,"where":"b[eq]=x%20y&a[ne]=1"}""")).Is(200);
 
         Assert.Equal(first.Member("version"), (await Node.Index(_c)).Member("version"));
+    }
+
+    [Theory]
+    [InlineData("""{"path":"emial","unique":true}""", true)]
+    [InlineData("""{"path":"tags","unique":true}""", true)]
+    [InlineData("""{"path":"email","unique":true,"where":"deletedAt=null"}""", true)]
+    [InlineData("""{"path":"email","unique":true}""", false)]
+    public async Task An_index_of_which_no_stored_document_holds_a_value_gets_a_hint(string definition, bool hasHint)
+    {
+        (await Node.Put($"/v1/{_c}/a", """{"email":"a@example.org","tags":["x"]}""")).Is(201);
+
+        Assert.Equal(hasHint, (await Node.Define(_c, definition)).Is(201).Member("hint") is not null);
+    }
+
+    [Fact]
+    public async Task A_failed_index_can_get_another_definition()
+    {
+        (await Node.Put($"/v1/{_c}/a", """{"n":1}""")).Is(201);
+        (await Node.Put($"/v1/{_c}/b", """{"n":1,"old":true}""")).Is(201);
+        (await Node.Define(_c)).HasFailed("""["a","b"]""");
+
+        (await Node.Define(_c, """{"path":"n","unique":true,"where":"old[exists]=false"}""")).Is(201);
+
+        (await Node.PutN(_c, "c", 1)).IsHeldBy("a");
+    }
+
+    [Fact]
+    public async Task A_batch_replaces_and_deletes_documents_with_at_most_30_000_values()
+    {
+        (await Node.Define(_c, RuleRequests.UniqueEach)).Is(201);
+        for (var i = 0; i < 31; i++)
+        {
+            (await Node.PutN(_c, $"d{i}", RuleRequests.Numbers(i * 1000, 1000))).Is(201);
+        }
+
+        var changes = Enumerable.Range(0, 31)
+            .Select(i => i % 2 == 0 ? RuleRequests.DeleteOf(_c, $"d{i}") : RuleRequests.PutOf(_c, $"d{i}", "{}"))
+            .ToList();
+        Assert.Equal("30", (await Node.Batch(changes)).IsProblem(422, "too-many-values").Member("operation"));
+        (await Node.PutN(_c, "other", 0)).IsHeldBy("d0");
+
+        (await Node.Batch(changes.Take(30))).Is(200);
+        (await Node.PutN(_c, "other", "[0,1000]")).Is(201);
     }
 
     [Theory]

@@ -45,6 +45,36 @@ public sealed partial class IndexTests
         Assert.Equal(new ListCost(1, "d"), Page(World, "", "status=paid&name=Müller 7", limit: 3).Cost);
     }
 
+    [Fact]
+    public async Task An_index_that_has_only_the_order_does_not_displace_a_filter_that_leaves_few_documents()
+    {
+        await RunAndFill([Index("a", "at"), Index("b", "status"), Index("c", "tags[]"), .. Enumerable.Range(0, 1000).Select(Order)]);
+
+        var sorted = Query("status,g", "tags[]=t7") with { Limits = new(Documents: 2, Rows: 200, long.MaxValue) };
+        Assert.Equal(new ListCost(100, "c"), Assert.IsType<ListResult.Page>(World.Reader.List(sorted, Cancelled).Result).Cost);
+        Assert.Equal(new ListCost(2, Index: null), Page(World, "at,.id", ".id[in]=d0990,d0991").Cost);
+        Assert.Equal(new ListCost(10, Index: null), Page(World, "-.id", "status=paid&.id[prefix]=d001").Cost);
+    }
+
+    [Fact]
+    public async Task A_search_gives_up_after_fifty_keys_for_each_document_that_a_page_may_read()
+    {
+        await RunAndFill([Index("i", "status,name"), .. Enumerable.Range(0, 1000).Select(Order)]);
+        var query = Query("", "status=paid&name[contains]=999");
+
+        Assert.Equal(new ListCost(1, "i"), World.Reader.List(query with { Limits = new(5, Rows: 20, long.MaxValue) }, Cancelled).Result.Cost);
+        Assert.Empty(Assert.IsType<ListResult.Page>(World.Reader.List(query with { Limits = new(5, 19, long.MaxValue) }, Cancelled).Result).Items);
+    }
+
+    [Fact]
+    public async Task A_path_whose_canonical_text_is_longer_than_a_client_may_write_is_applied()
+    {
+        var name = string.Concat(Enumerable.Repeat("a-", 100));
+        await RunAndFill([Index("i", MemberPath.Of(name).Text), Put("a", $$"""{"{{name}}":1}""")]);
+
+        Assert.Equal(new ListCost(1, "i"), Page(World, "", $"{name}=1").Cost);
+    }
+
     [Theory]
     [InlineData("name", "name[like]=ULLER 77", "", 11)]
     [InlineData("name[]", "name[like]=ULLER 77", "-at", 11)]

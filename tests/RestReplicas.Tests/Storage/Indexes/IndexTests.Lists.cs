@@ -41,6 +41,7 @@ public sealed partial class IndexTests
     [Theory]
     [InlineData(IndexRows.Ascending, "SEARCH e USING PRIMARY KEY (number=? AND (key,id)>(?,?) AND key<?)")]
     [InlineData(IndexRows.Downwards, "SEARCH e USING PRIMARY KEY (number=? AND key>? AND (key,id)<(?,?))")]
+    [InlineData(IndexRows.OneRow, "SEARCH e USING PRIMARY KEY (number=? AND key=? AND id=?)")]
     [InlineData(IndexRows.FirstKey, "SEARCH index_entries USING PRIMARY KEY (number=? AND key>? AND key<?)")]
     [InlineData(IndexRows.LastKey, "SEARCH index_entries USING PRIMARY KEY (number=? AND key>? AND key<?)")]
     [InlineData(KeySearch.Keys, "SEARCH index_entries USING PRIMARY KEY (number=? AND key>? AND key<?)")]
