@@ -208,16 +208,18 @@ public sealed class ReplicaCollection<T>
         var request = Restore(time, query, until) with { IdempotencyKey = idempotencyKey ?? Names.Create() };
         var restored = 0L;
         var changed = 0L;
+        var conflicts = 0L;
         for (var next = request; next is not null;)
         {
             var answer = await _store.Send(next, cancellationToken).ConfigureAwait(false);
             var step = answer.Read(WireFormat.Default.RestoreAnswer);
             restored += step.Restored;
             changed += step.Changed;
+            conflicts += step.Conflicts;
             next = request.After(step.Next);
         }
 
-        return new(restored, changed);
+        return new(restored, changed) { Conflicts = conflicts };
     }
 
     /// <summary>Returns the documents that <see cref="RestoreAsync"/> would restore, with their earlier content. Changes nothing.</summary>

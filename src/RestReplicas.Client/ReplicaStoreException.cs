@@ -43,4 +43,7 @@ public sealed class ReplicaStoreException : Exception
 
     /// <summary>The write's position in the log, if it is known: <c>GET /v1/_positions/{position}</c> says what became of it.</summary>
     public string? Position { get; internal init; }
+
+    /// <summary>The body of the refusal; null if there was none.</summary>
+    internal Json.Problem? Details { get; init; }
 }

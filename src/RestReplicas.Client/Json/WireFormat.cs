@@ -4,6 +4,9 @@ namespace RestReplicas.Client.Json;
 /// <param name="Outcome">Whether a write happened: <c>none</c>, <c>committed</c> or <c>unknown</c>.</param>
 /// <param name="Current">With <c>precondition-failed</c>, the version that was found.</param>
 /// <param name="Path">JSON Pointer to the invalid part of the body: <c>/operations/3/document</c>.</param>
+/// <param name="Index">With <c>not-unique</c>, the name of the unique index.</param>
+/// <param name="Holder">With <c>not-unique</c>, the id of the document that has the value.</param>
+/// <param name="Errors">With <c>schema-violation</c>, the places that do not fit.</param>
 internal sealed record Problem(
     string? Type = null,
     string? Detail = null,
@@ -11,7 +14,10 @@ internal sealed record Problem(
     string? Position = null,
     string? Current = null,
     int? Operation = null,
-    string? Path = null)
+    string? Path = null,
+    string? Index = null,
+    string? Holder = null,
+    IReadOnlyList<ProblemError>? Errors = null)
 {
     /// <summary>The index of the refused operation. If the operation could not be read, only the path contains its index.</summary>
     [JsonIgnore]
@@ -28,6 +34,8 @@ internal sealed record Problem(
     }
 }
 
+internal sealed record ProblemError(string? Pointer, string? Detail);
+
 internal sealed record IndexDefinition(string Path);
 
 internal sealed record BatchAnswer(string Position);
@@ -41,7 +49,7 @@ internal sealed record ListItem(
     string Id, string Version, DateTimeOffset UpdatedAt, DateTimeOffset? ExpiresAt, JsonRange Document, DateTimeOffset? Until = null);
 
 /// <param name="Next">As for a list.</param>
-internal sealed record RestoreAnswer(long Restored, long Changed, string? Next);
+internal sealed record RestoreAnswer(long Restored, long Changed, long Conflicts, string? Next);
 
 /// <param name="Next">The cursor of the next page; null on the last one. The next page may contain the same groups again.</param>
 internal sealed record SummaryPage(IReadOnlyList<DocumentGroup> Items, string? Next);

@@ -97,6 +97,7 @@ internal sealed class Failures(Request request)
         {
             StatusCode = answer.Status,
             Problem = problem.Type,
+            Details = problem,
             CurrentVersion = problem.Current,
             Operation = problem.OperationAtFault,
             Position = problem.Position ?? answer.Position,

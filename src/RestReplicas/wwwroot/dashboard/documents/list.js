@@ -66,7 +66,8 @@ export async function showDocuments(root, { collection, query, signal }) {
 
   function showTable() {
     const { page: { items }, isChanged } = last;
-    const asked = [...filtersOf(query).map(({ path }) => path), ...query.get('sort')?.replace(/^-/, '').split(',') ?? []].filter(path => path[0] !== '.');
+    const sorted = query.get('sort')?.split(',').map(path => path.replace(/^-/, '')) ?? [];
+    const asked = [...filtersOf(query).map(({ path }) => path), ...sorted].filter(path => path[0] !== '.');
     const columns = columnsOf(collection, items, asked);
     chooser.update(items, columns);
     items.length && panel.firstChild.replaceWith(tableOf(collection, items, columns, query, go, isChanged));

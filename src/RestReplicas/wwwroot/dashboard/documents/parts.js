@@ -7,6 +7,7 @@ import { parse } from './json.js';
 import { isPast, momentQuery, spoken } from './moment.js';
 
 const MAX_PAGES = 10; // the maximum number of pages that are read without asking the user
+const MAX_NAMED = 100; // the maximum number of conflicts to show
 const CHEAP = 1_000; // refreshed automatically only if the node reads at most this many documents
 
 export const count = new Intl.NumberFormat('en');
@@ -28,10 +29,26 @@ export const busy = text => make('p', {}, text, ' ', make('span', { class: 'trou
 
 /** Explains why a request failed. */
 export async function failure(response, retry, ...actions) {
-  const { title, detail, type } = await problemOf(response);
+  const { title, detail, type, holder, errors } = await problemOf(response);
   const text = type === 'history-gone' ? detail.replace(/\d{4}-\S+Z.*/s, time => `${spoken(time.match(/.*?Z/)[0])}.`) : detail;
+  const violations = type === 'schema-violation' ? errors.slice(1) : []; // the detail has the first one
+  const more = holder ? [`The document ${holder} has it.`] : violations.map(error => `At ${error.pointer}: ${error.detail}`);
   return make('div', { class: 'failure', role: 'alert' },
-    make('h2', {}, title), make('p', {}, text), make('div', { class: 'actions' }, actions, retry && button('Try again', retry)));
+    make('h2', {}, title), make('p', {}, text), more.map(line => make('p', {}, line)),
+    make('div', { class: 'actions' }, actions, retry && button('Try again', retry)));
+}
+
+/** Says which documents cannot be restored, from the answers of a restore or of its preview; undefined if none. */
+export function conflictsOf(answers) {
+  const number = answers.reduce((sum, { conflicts }) => sum + (conflicts ?? 0), 0);
+  const named = answers.flatMap(({ conflicting }) => conflicting ?? []).slice(0, MAX_NAMED);
+  const reasonOf = ({ index, holder }) =>
+    holder ? `${holder} has its value of ${index}` : `it has too many values of ${index}`;
+  return number ? make('div', { class: 'failure', role: 'alert' },
+    make('h2', {}, `${documents(number)} cannot be put back.`),
+    make('p', {}, 'A unique index forbids it. Change or delete the document that has the value, and try again.'),
+    named.map(conflict => make('p', {}, `${conflict.id}: ${reasonOf(conflict)}.`)),
+    number > named.length && make('p', {}, `And ${count.format(number - named.length)} more.`)) : undefined;
 }
 
 /** Reads pages until take returns true for one. Returns the last one, its response, and what all pages have cost; undefined if the user has left. */
@@ -73,6 +90,7 @@ export const refresh = (element, rows, load) => rows <= CHEAP ? load()
  */
 export async function changeAll(method, path, selected, name, doing, status, signal) {
   const query = new URLSearchParams(selected);
+  const answers = [];
   let [number, at, next] = [0];
   do {
     status.replaceChildren(busy(`${doing} … ${number ? `${count.format(number)} so far.` : ''}`));
@@ -83,8 +101,9 @@ export async function changeAll(method, path, selected, name, doing, status, sig
 
     at ??= response.headers.get('Replica-At');
     const answer = await response.json();
+    answers.push(answer);
     [number, next] = [number + answer[name], answer.next];
     query.set('cursor', next);
   } while (next && !signal?.aborted);
-  return { number, at };
+  return { number, at, refusal: conflictsOf(answers) };
 }

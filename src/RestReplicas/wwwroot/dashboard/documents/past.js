@@ -3,7 +3,7 @@
 import { button, make } from '../shared/dom.js';
 import { encoded } from '../shared/names.js';
 import { selectionOf } from './filters.js';
-import { busy, changeAll, count, failure, readPages } from './parts.js';
+import { busy, changeAll, conflictsOf, count, failure, readPages } from './parts.js';
 
 const MOST = 1_000; // the maximum number of documents to count
 
@@ -15,20 +15,29 @@ export function missingDocuments(collection, query, signal) {
 
   async function compare() {
     let length = 0;
-    const read = await readPages(path, `${selected}&preview=true&limit=${MOST}`, signal, ({ items }) => (length += items.length) >= MOST, () => {}, 'POST');
+    const pages = [];
+    const take = page => {
+      pages.push(page);
+      length += page.items.length;
+      return length >= MOST;
+    };
+    const read = await readPages(path, `${selected}&preview=true&limit=${MOST}`, signal, take, () => {}, 'POST');
     if (!read?.response.ok) {
       element.replaceChildren(...read ? [await failure(read.response)] : []);
       return;
     }
 
     const which = `${read.page.next ? 'More than ' : ''}${count.format(length)} ${length === 1 ? 'document' : 'documents'} from that time ${length === 1 ? 'is' : 'are'} missing today`;
+    const conflicts = conflictsOf(pages);
     element.replaceChildren(...length ? [make('strong', {}, `${which}. `), button(length === 1 ? 'Put it back' : 'Put them back', putBack, { class: 'main' })]
-      : ['None of these documents is missing today.']);
+      : conflicts ? [] : ['None of these documents is missing today.'], conflicts ?? '');
   }
 
   async function putBack() {
     const { number, refusal } = await changeAll('POST', path, selected, 'restored', 'Putting back', element, signal);
-    element.replaceChildren(refusal ?? make('strong', {}, `${count.format(number)} ${number === 1 ? 'document is' : 'documents are'} back. Newer documents were kept.`));
+    const which = `${count.format(number)} ${number === 1 ? 'document is' : 'documents are'}`;
+    const back = make('strong', {}, `${which} back. Newer documents were kept.`);
+    element.replaceChildren(number || !refusal ? back : '', refusal ?? '');
   }
 
   compare();
