@@ -17,7 +17,7 @@ internal static class ExportCommand
           restreplicas export --from http://127.0.0.1:8081 --at 2026-12-22T18:27 --output then.ndjson        {EarlierState}
           restreplicas export --from http://127.0.0.1:8081 --format postgresql | psql shop                   a table for each collection
 
-        The export is one consistent state, even while clients write, and includes index definitions. 'import' reads it.
+        The export is one consistent state, even while clients write, and includes indexes and schemas. 'import' reads it.
         A key needs the scope 'read'.
         """;
 

@@ -69,13 +69,13 @@ internal sealed class ExportRun(
             throw new UserErrorException($"A table holds one collection. Choose it with --collection: {names}.");
         }
 
-        var indexes = await reader.ReadIndexes(collections.Keys);
+        var definitions = await reader.ReadDefinitions(collections.Keys);
         var areChanges = since is not null;
         var count = ExportWriter.Write(
             file.Content,
             format,
             documents: () => state.Read(withDeleted: areChanges),
-            indexes,
+            definitions,
             namesCollections: collection is null,
             warn: ProgressBar.Say,
             areChanges);

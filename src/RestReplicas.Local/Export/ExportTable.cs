@@ -3,10 +3,11 @@ using RestReplicas.Local.Import.Tables;
 namespace RestReplicas.Local.Export;
 
 /// <summary>
-/// The documents of a collection as a table: the names of members, the definitions of indexes, then a row for each document.
+/// The documents of a collection as a table: the names of members, the indexes and the schema, then a row for each document.
 /// </summary>
 /// <param name="warn">Called with each warning about data that spreadsheets will not show.</param>
-internal sealed class ExportTable(Func<IEnumerable<ExportedDocument>> documents, IReadOnlyList<ExportedIndex> indexes, Action<string> warn)
+internal sealed class ExportTable(
+    Func<IEnumerable<ExportedDocument>> documents, IReadOnlyList<ExportedDefinition> definitions, Action<string> warn)
 {
     // The limits of Excel. LibreOffice has the same, or higher ones.
     private const int MaxColumns = 16_384;
@@ -36,7 +37,7 @@ internal sealed class ExportTable(Func<IEnumerable<ExportedDocument>> documents,
             writer.WriteLine(string.Join(',', row.Select(cell => ExportedCell.Quote((string)cell))));
         }
 
-        return _rows - indexes.Count - 1;
+        return _rows - definitions.Count - 1;
     }
 
     /// <inheritdoc cref="WriteCsv"/>
@@ -58,12 +59,12 @@ internal sealed class ExportTable(Func<IEnumerable<ExportedDocument>> documents,
         }
 
         WorkbookWriter.Write(output, Rows(ExportedCell.OfWorkbookText, ExportedCell.OfWorkbookValue));
-        return _rows - indexes.Count - 1;
+        return _rows - definitions.Count - 1;
     }
 
     private void Survey()
     {
-        _rows = indexes.Count + 1;
+        _rows = definitions.Count + 1;
         foreach (var document in documents())
         {
             using var json = JsonDocument.Parse(document.Body, JsonText.Document);
@@ -94,13 +95,15 @@ internal sealed class ExportTable(Func<IEnumerable<ExportedDocument>> documents,
 
         yield return cells;
         Array.Fill(cells, "");
-        foreach (var index in indexes)
+        var tooLong = 0L;
+        foreach (var (_, definition) in definitions)
         {
-            cells[0] = ExportedCell.OfIndex(index.Name, index.Path);
+            var cell = ExportedCell.OfDefinition(definition);
+            cells[0] = cell;
+            tooLong += cell.Length > MaxCellLength ? 1 : 0;
             yield return cells;
         }
 
-        var tooLong = 0L;
         foreach (var document in documents())
         {
             Array.Fill(cells, "");

@@ -22,31 +22,35 @@ internal static class ExportWriter
         Stream output,
         ExportFormat format,
         Func<IEnumerable<ExportedDocument>> documents,
-        IReadOnlyList<ExportedIndex> indexes,
+        IReadOnlyList<ExportedDefinition> definitions,
         bool namesCollections,
         Action<string> warn,
         bool areChanges = false)
     {
         using var text = new StreamWriter(output, new UTF8Encoding(false), 64 * 1024, leaveOpen: true) { NewLine = "\n" };
-        var table = new ExportTable(documents, indexes, warn);
+        var table = new ExportTable(documents, definitions, warn);
         return format switch
         {
             ExportFormat.Csv => table.WriteCsv(output),
             ExportFormat.Xlsx => table.WriteWorkbook(output),
-            ExportFormat.PostgreSql => new PostgreSqlScript(text, areChanges, warn).Write(documents(), indexes),
-            _ => WriteJson(output, documents(), indexes, namesCollections, isArray: format == ExportFormat.Json),
+            ExportFormat.PostgreSql => new PostgreSqlScript(text, areChanges, warn).Write(documents(), definitions),
+            _ => WriteJson(output, documents(), definitions, namesCollections, isArray: format == ExportFormat.Json),
         };
     }
 
     private static long WriteJson(
-        Stream output, IEnumerable<ExportedDocument> documents, IReadOnlyList<ExportedIndex> indexes, bool namesCollections, bool isArray)
+        Stream output,
+        IEnumerable<ExportedDocument> documents,
+        IReadOnlyList<ExportedDefinition> definitions,
+        bool namesCollections,
+        bool isArray)
     {
         var separator = isArray ? "[\n" : "";
-        foreach (var index in indexes)
+        foreach (var (collection, definition) in definitions)
         {
-            WriteStart(index.Collection);
-            var path = JsonEncodedText.Encode(index.Path, JsonText.Encoder);
-            output.Write(Encoding.UTF8.GetBytes($"\"index\":{{\"name\":\"{index.Name}\",\"path\":\"{path}\"}}}}"));
+            // A schema is in "index", too. With any other member, earlier releases would import every line as a document of its own.
+            WriteStart(collection);
+            output.Write(Printable.Json(Encoding.UTF8.GetBytes($"\"index\":{definition.ToJson()}}}")).Span);
         }
 
         var count = 0L;
@@ -60,7 +64,7 @@ internal static class ExportWriter
             count++;
         }
 
-        var isEmpty = indexes.Count == 0 && count == 0;
+        var isEmpty = definitions.Count == 0 && count == 0;
         var endOfArray = isEmpty ? "[]\n" : "\n]\n";
         output.Write(Encoding.ASCII.GetBytes(isArray ? endOfArray : separator));
         return count;

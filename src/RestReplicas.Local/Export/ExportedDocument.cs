@@ -6,4 +6,4 @@ namespace RestReplicas.Local.Export;
 internal sealed record ExportedDocument(
     string Collection, string Id, byte[]? Body, DateTimeOffset UpdatedAt = default, DateTimeOffset? ExpiresAt = null);
 
-internal sealed record ExportedIndex(string Collection, string Name, string Path);
+internal sealed record ExportedDefinition(string Collection, Definition Definition);

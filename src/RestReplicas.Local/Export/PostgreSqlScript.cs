@@ -26,7 +26,7 @@ internal sealed class PostgreSqlScript(TextWriter script, bool areChanges, Actio
     private readonly Dictionary<string, long> _asText = [];
 
     /// <returns>The number of documents.</returns>
-    public long Write(IEnumerable<ExportedDocument> documents, IReadOnlyList<ExportedIndex> indexes)
+    public long Write(IEnumerable<ExportedDocument> documents, IReadOnlyList<ExportedDefinition> definitions)
     {
         // Without the first line, psql would execute the data as commands after an error.
         script.WriteLine("\\set ON_ERROR_STOP on\n"
@@ -53,9 +53,10 @@ internal sealed class PostgreSqlScript(TextWriter script, bool areChanges, Actio
 
         // Create the indexes after the commit: PostgreSQL refuses an index if a value is too long, and that must not undo the rest.
         script.WriteLine("COMMIT;\n\\set ON_ERROR_STOP off");
-        foreach (var table in indexes.GroupBy(i => i.Collection))
+        foreach (var table in definitions.GroupBy(each => each.Collection, each => each.Definition))
         {
-            WriteIndexes(table.Key, table);
+            WarnOfRules(table.Key, table);
+            WriteIndexes(table.Key, table.OfType<Definition.Index>());
         }
 
         foreach (var (table, documentsAsText) in _asText)
@@ -111,14 +112,22 @@ internal sealed class PostgreSqlScript(TextWriter script, bool areChanges, Actio
         }
     }
 
-    private void WriteIndexes(string collection, IEnumerable<ExportedIndex> indexes)
+    private void WarnOfRules(string collection, IEnumerable<Definition> definitions)
+    {
+        foreach (var rule in definitions.Where(definition => definition.IsRule))
+        {
+            warn($"The {rule.Title} of {collection} is not carried over: PostgreSQL will accept documents that break it.");
+        }
+    }
+
+    private void WriteIndexes(string collection, IEnumerable<Definition.Index> indexes)
     {
         // A table from an earlier export already has its indexes.
         var name = NameOf(collection);
         script.WriteLine(areChanges
             ? $"SELECT count(*) = 1 AS is_new FROM pg_index WHERE indrelid = to_regclass('\"{name}\"') \\gset\n\\if :is_new"
             : "");
-        var statements = indexes.Select(index => Index(collection, index.Path)).OfType<string>().ToList();
+        var statements = indexes.Select(index => Index(collection, index)).OfType<string>().ToList();
         statements.ForEach(script.WriteLine);
         script.WriteLine(areChanges ? "\\endif" : "");
     }
@@ -191,26 +200,39 @@ internal sealed class PostgreSqlScript(TextWriter script, bool areChanges, Actio
         }
     }
 
-    /// <summary>
-    /// Returns the statement that creates an index, for queries with the same expression; null if the path cannot be indexed.
-    /// </summary>
-    private string? Index(string collection, string path)
+    /// <summary>Returns the statement that creates a plain index; null if a path cannot be indexed.</summary>
+    private string? Index(string collection, Definition.Index index)
     {
-        var table = NameOf(collection);
+        var expressions = index.Paths.Select(ExpressionOf).ToList();
+        if (!expressions.Contains(null))
+        {
+            return $"CREATE INDEX ON \"{NameOf(collection)}\" ({string.Join(", ", expressions)});";
+        }
+
+        if (!index.IsUnique) // a unique index has its own warning
+        {
+            warn($"The index of {collection} on {string.Join(", ", index.Paths)} is not carried over.");
+        }
+
+        return null;
+    }
+
+    /// <summary>Returns the expression that queries must have to use an index on the path; null if there is none.</summary>
+    private static string? ExpressionOf(string path)
+    {
         var member = MemberPath.Parse(path, out _);
         if (MemberPath.UpdatedAt.Equals(member))
         {
-            return $"CREATE INDEX ON \"{table}\" (updated_at);";
+            return "updated_at";
         }
 
         if (member is not { IsEach: false, Names: [_, ..] })
         {
-            warn($"The index of {collection} on {path} is not carried over.");
             return null;
         }
 
         var names = string.Join(',', member.Names.Select(name => $"\"{Escape(name)}\""));
-        return $"CREATE INDEX ON \"{table}\" ((document #> '{{{names.Replace("'", "''", StringComparison.Ordinal)}}}'));";
+        return $"(document #> '{{{names.Replace("'", "''", StringComparison.Ordinal)}}}')";
 
         static string Escape(string name) =>
             name.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal);

@@ -63,19 +63,31 @@ internal sealed class StateReader(ReplicaStore store, string? collection, Consis
         return await CatchUp(position);
     }
 
-    public async Task<IReadOnlyList<ExportedIndex>> ReadIndexes(IEnumerable<string> collections)
+    /// <summary>Returns the present indexes and schemas, and warns of unique indexes that the documents may break.</summary>
+    public async Task<IReadOnlyList<ExportedDefinition>> ReadDefinitions(IEnumerable<string> collections)
     {
-        var indexes = new List<ExportedIndex>();
+        var definitions = new List<ExportedDefinition>();
         foreach (var name in collections)
         {
-            using var json = await Get($"/v1/{name}/_indexes");
-            foreach (var index in json.RootElement.GetProperty("indexes").EnumerateArray())
+            var requests = new DefinitionRequests(store, name, CancellationToken.None);
+            foreach (var status in await requests.ReadIndexes())
             {
-                indexes.Add(new(name, index.GetProperty("name").GetString()!, index.GetProperty("path").GetString()!));
+                definitions.Add(new(name, status.Index));
+                if (status.HasFailed || status.IsChecking)
+                {
+                    // move-collection.sh looks for the beginning of this message.
+                    var condition = status.HasFailed ? "has failed" : "is still checking";
+                    ProgressBar.Say($"The {status.Index.Title} of {name} {condition}, so the documents may break it.");
+                }
+            }
+
+            if (await requests.ReadSchema() is { } schema)
+            {
+                definitions.Add(new(name, schema));
             }
         }
 
-        return indexes;
+        return definitions;
     }
 
     /// <summary>Returns the number of documents in each collection.</summary>

@@ -14,11 +14,11 @@ internal static class ImportCommand
           restreplicas import products.csv --dry-run                                   shows how the file is read, and writes nothing
           restreplicas import products.csv --to http://127.0.0.1:8081 --collection products --id sku
           restreplicas import old.csv --encoding windows-1252 --decimal comma --to http://127.0.0.1:8081 --collection products
-          restreplicas import backup.ndjson --to http://127.0.0.1:8081                 what 'export' wrote, with ids and indexes
+          restreplicas import backup.ndjson --to http://127.0.0.1:8081                 what 'export' wrote, with ids, indexes and schemas
           zcat log.ndjson.gz | restreplicas import - --to http://127.0.0.1:8081 --collection log
 
         {Formats} Repeating a command stores nothing twice, and resumes an interrupted import.
-        Exit code: 0 if everything is stored, 2 if lines were put aside or documents exist with other content, else 1.
+        Exit code: 0 if everything is stored, 2 if lines, indexes or schemas were refused or documents exist with other content, else 1.
         """;
 
     private static readonly Argument<string[]> Files =
@@ -33,7 +33,7 @@ internal static class ImportCommand
         Text("--id", "COLUMN", "The column or member with the ids; by default, ids are made from the content");
 
     private static readonly Option<bool> DryRun = Flag("--dry-run", "Show how the input is read, and the first documents; write nothing");
-    private static readonly Option<bool> Replace = Flag("--replace", "Replace documents that exist with other content");
+    private static readonly Option<bool> Replace = Flag("--replace", "Replace documents and schemas that exist with other content");
     private static readonly Option<bool> Strict = Flag("--strict", "Stop at the first broken line");
     private static readonly Option<string?> Encoding = Text("--encoding", "NAME", "The encoding, such as utf-8 or windows-1252");
     private static readonly Option<string?> Separator = Text("--separator", "CHAR", "The character that separates cells; 'tab' for tabs");

@@ -15,10 +15,6 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile 
     /// </summary>
     private const int MaxBatches = 12;
 
-    // The limits of a request.
-    private const int MaxDocuments = 1000;
-    private const int MaxBytes = 1024 * 1024;
-
     private const int ShownDocuments = 10;
     private const int NotAllStored = 2;
 
@@ -27,7 +23,6 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile 
 
     private readonly ContentIds _ids = new();
     private readonly IdSuggestion _suggestion = new();
-    private readonly List<InputEntry.Index> _indexes = [];
     private readonly ConcurrentDictionary<(string Collection, string Id), bool> _underWay = [];
     private long _expired;
     private volatile bool _isInterrupted;
@@ -35,8 +30,7 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile 
     private string Expired =>
         _expired > 0 ? $"\n{_expired:N0} of the documents expired before this import: they disappear immediately." : "";
 
-    private string Deletion =>
-        $"{ShellSyntax.Current.Curl} -L -X DELETE '{options.Node!.AbsoluteUri.TrimEnd('/')}/v1/{options.Collection}?all=true&keep=indexes'";
+    private string Deletion => DeletionOf($"{options.Collection}?all=true&keep=indexes");
 
     /// <returns>The exit code.</returns>
     public static async Task<int> Run(ImportOptions options)
@@ -100,10 +94,12 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile 
         using var interrupt = StopOn(PosixSignal.SIGINT);
         using var terminate = StopOn(PosixSignal.SIGTERM);
         using var report = new ImportReport();
+        var definitions = new DefinitionSender(store, options.Replace, report, stop.Token);
         try
         {
-            var sending = Task.Run(() => Send(store, report, stop.Token));
+            var sending = Task.Run(() => Send(store, definitions, report, stop.Token));
             await ProgressBar.Show("Importing", () => inputs.Sum(i => i.Records.Count), () => report.Done, sending);
+            await definitions.SendRest();
         }
         catch (Exception error) when (error is UserErrorException or ReplicaStoreException or OperationCanceledException
             or IOException or UnauthorizedAccessException)
@@ -114,7 +110,14 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile 
         }
 
         ProgressBar.Say(report.Summary + Expired + (report.HasStored ? _suggestion.Show(Deletion) : ""));
-        return report.Faults > 0 ? NotAllStored : 0;
+        foreach (var collection in report.RefusedBySchema.Intersect(definitions.WithSchema))
+        {
+            ProgressBar.Say(
+                $"{collection} had a schema before this import. To store the documents as they are, delete the schema, and run the same "
+                + $"command again, which defines the input's schema at its end:\n  {DeletionOf($"{collection}/{Definition.SchemaName}")}");
+        }
+
+        return report.IsComplete ? 0 : NotAllStored;
 
         // The first signal ends the import gracefully, the second immediately.
         PosixSignalRegistration StopOn(PosixSignal signal) => PosixSignalRegistration.Create(signal, context =>
@@ -125,14 +128,20 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile 
         });
     }
 
-    private async Task Send(ReplicaStore store, ImportReport report, CancellationToken stop)
+    private string DeletionOf(string path) =>
+        $"{ShellSyntax.Current.Curl} -L -X DELETE '{options.Node!.AbsoluteUri.TrimEnd('/')}/v1/{path}'";
+
+    private async Task Send(ReplicaStore store, DefinitionSender definitions, ImportReport report, CancellationToken stop)
     {
         await RefuseSecondCopies(store, stop);
-        var sender = new BatchSender(store, options.Replace, report, stop);
-        await Parallel.ForEachAsync(Batches(report), new ParallelOptions { MaxDegreeOfParallelism = MaxBatches }, async (batch, _) =>
+        var postponed = new PostponedDocuments(report);
+        var sender = new BatchSender(store, options.Replace, report, options.Replace ? postponed.Add : report.PutAside, stop);
+        var parallel = new ParallelOptions { MaxDegreeOfParallelism = MaxBatches };
+        await Parallel.ForEachAsync(Batches(definitions, report), parallel, async (batch, _) =>
         {
             try
             {
+                batch.ForEach(postponed.Supersede);
                 await sender.Send(batch);
             }
             finally
@@ -145,10 +154,16 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile 
             throw new OperationCanceledException();
         }
 
-        foreach (var index in _indexes)
-        {
-            await store.Collection<byte[]>((index.Collection ?? options.Collection)!).PutIndexAsync(index.Name, index.Path, stop);
-        }
+        // Step 9 of "The life of an import" (docs/development.md): what a rule has refused may be accepted now.
+        var withNewSchema = await definitions.ReplaceSchemas();
+        var again = postponed.Take(refusal => !refusal.IsBySchema || withNewSchema.Contains(refusal.Document.Collection));
+        await Parallel.ForEachAsync(BatchSender.Split(again), parallel, async (batch, _) => await sender.Send(batch));
+
+        // Only a holder among these documents can still free its value.
+        var keys = again.Select(document => document.Key).ToHashSet();
+        var exchanging = postponed.Take(refusal => refusal.Holder is { } holder && keys.Contains(holder));
+        var lastSender = new BatchSender(store, options.Replace, report, report.PutAside, stop);
+        await new ExchangeWriter(lastSender, report, exchanging).WriteAll();
     }
 
     /// <summary>Fails if the same records were imported without --id: they have other ids, so they would be stored a second time.</summary>
@@ -177,8 +192,8 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile 
         }
     }
 
-    /// <summary>Returns the documents of the input in batches. Also handles its other entries: indexes and broken lines.</summary>
-    private async IAsyncEnumerable<List<Outgoing>> Batches(ImportReport report)
+    /// <summary>Returns the documents of the input in batches. Also handles its other entries: definitions and broken lines.</summary>
+    private async IAsyncEnumerable<List<Outgoing>> Batches(DefinitionSender definitions, ImportReport report)
     {
         var batch = new List<Outgoing>();
         var bytes = 0L;
@@ -186,8 +201,10 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile 
         {
             switch (entry)
             {
-                case InputEntry.Index index:
-                    _indexes.Add(index);
+                case InputEntry.Defined { Definition: Definition.Removal removal } when !options.Replace:
+                    throw new UserErrorException($"{file.Name}: line {entry.Line} deletes the {removal.Title}, which needs --replace.");
+                case InputEntry.Defined defined:
+                    await definitions.Add(ImportCommand.CheckCollection(CollectionOf(defined))!, defined.Definition);
                     break;
                 case InputEntry.Broken broken when options.Strict:
                     throw new UserErrorException($"{file.Name}: line {broken.Line}: {broken.Reason}.");
@@ -196,7 +213,7 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile 
                     break;
                 case InputEntry.Document read:
                     var document = Prepare(file, read);
-                    while (batch.Count >= MaxDocuments || bytes >= MaxBytes || !_underWay.TryAdd(document.Key, true))
+                    while (BatchSender.IsFull(batch.Count, bytes) || !_underWay.TryAdd(document.Key, true))
                     {
                         yield return batch;
 
@@ -221,16 +238,13 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile 
         return $"{Path.GetFileNameWithoutExtension(file.Name)}.rejected{extension}";
     }
 
+    private string CollectionOf(InputEntry entry) =>
+        entry.Collection ?? options.Collection ?? throw new UserErrorException("Name the target collection with --collection.");
+
     private Outgoing Prepare(InputFile file, InputEntry.Document read)
     {
-        var collection = read.Collection ?? options.Collection;
-        if (collection is null)
-        {
-            throw new UserErrorException("Name the target collection with --collection.");
-        }
-
         // Step 7: every document has an id, the same one when the import is repeated.
-        var document = new Outgoing(file.Name, read.Line, collection, IdOf(read), read.Body, read.ExpiresAt);
+        var document = new Outgoing(file.Name, read.Line, CollectionOf(read), IdOf(read), read.Body, read.ExpiresAt);
         if (document.Body.IsEmpty && !options.Replace)
         {
             throw new UserErrorException($"{file.Name}: line {read.Line} deletes a document, which needs --replace.");

@@ -1,6 +1,6 @@
 namespace RestReplicas.Local.Import;
 
-/// <summary>An entry of the input: a document, an index definition or a broken line.</summary>
+/// <summary>An entry of the input: a document, an index, a schema or a broken line.</summary>
 /// <param name="Line">The line in which the entry begins, from 1.</param>
 /// <param name="Collection">Null if the input does not name it.</param>
 internal abstract record InputEntry(long Line, string? Collection)
@@ -11,7 +11,13 @@ internal abstract record InputEntry(long Line, string? Collection)
     public sealed record Document(long Line, string? Collection, string? Id, ReadOnlyMemory<byte> Body, DateTimeOffset? ExpiresAt = null)
         : InputEntry(Line, Collection);
 
-    public sealed record Index(long Line, string? Collection, string Name, string Path) : InputEntry(Line, Collection);
+    public sealed record Defined(long Line, string? Collection, Definition Definition) : InputEntry(Line, Collection);
+
+    /// <summary>Returns the entry for an index or a schema of an export; a broken line if it is not valid.</summary>
+    public static InputEntry OfDefinition(long line, string? collection, JsonElement json, ReadOnlySpan<byte> raw) =>
+        Definition.Read(json) is { } definition
+            ? new Defined(line, collection, definition)
+            : new Broken(line, "it is not an index or a schema that this release knows", raw.ToArray());
 
     /// <param name="Raw">The text of the input, in UTF-8.</param>
     public sealed record Broken(long Line, string Reason, ReadOnlyMemory<byte> Raw) : InputEntry(Line, Collection: null);

@@ -38,14 +38,14 @@ public sealed class ExportRoundTripTests : FolderTest
         {
             var documents = Enumerable.Range(0, random.Next(1, 8)).Select(i => new ExportedDocument("c", Id(random, i), Encoding.UTF8.GetBytes(Object(random, 0)))).ToList();
             using var output = new MemoryStream();
-            ExportWriter.Write(output, Enum.Parse<ExportFormat>(format, ignoreCase: true), () => documents, [new("c", "by-a", "a\\.b;=1.ö")], namesCollections: false, Assert.Fail);
+            ExportWriter.Write(output, Enum.Parse<ExportFormat>(format, ignoreCase: true), () => documents, [new("c", new Definition.Index("by-a", "a\\.b;=1.ö"))], namesCollections: false, Assert.Fail);
             var entries = Reading.Entries("x." + format, output.ToArray());
             var context = $"SEED={seed}, round {round}:\n{Encoding.UTF8.GetString(output.ToArray())}";
             var read = entries.OfType<InputEntry.Document>().ToList();
             Assert.False(format != "xlsx" && Control.IsMatch(Encoding.UTF8.GetString(output.ToArray())), context);
             Assert.True(documents.Select(d => d.Id).SequenceEqual(read.Select(d => d.Id!)), context);
             Assert.True(documents.Zip(read).All(pair => AreEqual(pair.First.Body!, pair.Second.Body)), context);
-            Assert.Equal(("by-a", "a\\.b;=1.ö"), entries.OfType<InputEntry.Index>().Select(i => (i.Name, i.Path)).Single());
+            Assert.Equal(("by-a", "a\\.b;=1.ö"), entries.OfType<InputEntry.Defined>().Select(d => (Definition.Index)d.Definition).Select(i => (i.Name, i.Paths.Single())).Single());
         }
     }
 
@@ -54,7 +54,7 @@ public sealed class ExportRoundTripTests : FolderTest
     {
         var time = new DateTimeOffset(2099, 12, 31, 12, 0, 0, 123, TimeSpan.Zero);
         using var output = new MemoryStream();
-        ExportWriter.Write(output, ExportFormat.Ndjson, () => [new("c", "a", null), new("d", "_B", "{}"u8.ToArray(), default, time)], [new("c", "i", "n"), new("d", "i", "n")], namesCollections: true, Assert.Fail, areChanges: true);
+        ExportWriter.Write(output, ExportFormat.Ndjson, () => [new("c", "a", null), new("d", "_B", "{}"u8.ToArray(), default, time)], [new("c", new Definition.Index("i", "n")), new("d", new Definition.Index("i", "n"))], namesCollections: true, Assert.Fail, areChanges: true);
         var entries = Reading.Entries("x.ndjson", output.ToArray());
         Assert.Equal(["c", "d", "c", "d"], entries.Select(entry => entry.Collection));
         Assert.Equal([("a", 0, null), ("_B", 2, time)], entries.OfType<InputEntry.Document>().Select(d => (d.Id!, d.Body.Length, d.ExpiresAt)));

@@ -1,3 +1,4 @@
+using RestReplicas.Local;
 using RestReplicas.Local.Export;
 
 namespace RestReplicas.CommandLine.Tests.Export;
@@ -72,12 +73,41 @@ public sealed class PostgreSqlTests(PostgreSqlProcess database) : IClassFixture<
         Assert.Matches(@"index.* books .*tags\[\]", Assert.Single(_warnings));
     }
 
+    [Fact]
+    public async Task An_index_keeps_all_its_paths_and_rules_are_named_as_omitted()
+    {
+        Definition[] definitions =
+        [
+            new Definition.Index("by-status", "status", ".updatedAt"),
+            new Definition.Index("by-tag", "status", "tags[]"),
+            new Definition.Index("email", "email") { IsUnique = true },
+            new Definition.Index("night", "room", "nights[]") { IsUnique = true },
+            new Definition.Schema("{}"),
+        ];
+        using var script = new MemoryStream();
+        ExportWriter.Write(
+            script,
+            ExportFormat.PostgreSql,
+            () => [new("ruled", "a", "{}"u8.ToArray())],
+            [.. definitions.Select(definition => new ExportedDefinition("ruled", definition))],
+            namesCollections: false,
+            _warnings.Add);
+        await database.Ask(Encoding.UTF8.GetString(script.ToArray()));
+
+        var indexes = await database.Ask(
+            "SELECT substring(indexdef from 'btree (.*)') FROM pg_indexes WHERE tablename = 'ruled' AND indexdef !~ 'UNIQUE' ORDER BY 1");
+        Assert.Equal(["(((document #> '{email}'::text[])))", "(((document #> '{status}'::text[])), updated_at)"], indexes.Output);
+        Assert.Equal(
+            ["unique index email of ruled", "unique index night of ruled", "schema of ruled", "index of ruled on status, tags[]"],
+            _warnings.Select(warning => warning.Split(" is not carried over")[0]["The ".Length..]));
+    }
+
     private Task Take(IReadOnlyList<ExportedDocument> documents, params (string Name, string Path)[] indexes) => Take(documents, areChanges: false, indexes);
 
     private async Task Take(IReadOnlyList<ExportedDocument> documents, bool areChanges, params (string Name, string Path)[] indexes)
     {
         using var script = new MemoryStream();
-        var definitions = indexes.Select(i => new ExportedIndex(documents[0].Collection, i.Name, i.Path)).ToList();
+        var definitions = indexes.Select(i => new ExportedDefinition(documents[0].Collection, new Definition.Index(i.Name, i.Path))).ToList();
         Assert.Equal(documents.Count, ExportWriter.Write(script, ExportFormat.PostgreSql, () => documents, definitions, namesCollections: false, _warnings.Add, areChanges));
         var (code, output) = await database.Ask(Encoding.UTF8.GetString(script.ToArray()));
         Assert.True(code == 0, string.Join('\n', output));

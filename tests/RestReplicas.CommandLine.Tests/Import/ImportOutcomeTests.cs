@@ -10,6 +10,7 @@ namespace RestReplicas.CommandLine.Tests.Import;
 public sealed class ImportOutcomeTests(ServedCluster served) : IDisposable
 {
     private const int Records = 60;
+    private const string ByN = """{"name":"by-n","path":"n"}""";
 
     private readonly string _folder = Directory.CreateTempSubdirectory("restreplicas-outcome-").FullName;
     private readonly string _name = $"outcome{Guid.NewGuid():N}";
@@ -145,17 +146,18 @@ public sealed class ImportOutcomeTests(ServedCluster served) : IDisposable
         Assert.Equal(0, await Import([file], new(), replaces: false));
 
         Assert.Equal(ids.Order(StringComparer.Ordinal), (await Documents()).Select(d => d.Id).Order(StringComparer.Ordinal));
-        Assert.Equal([new(_name, "by-n", "n")], await Indexes());
+        Assert.Equal([(_name, ByN)], await Indexes());
 
         // Without a name, all of them do, and nothing changes when they come again.
         Assert.Equal(0, await Import([file], new(), replaces: false, all: true));
         Assert.Equal(0, await Import([file], new(), replaces: false, all: true));
-        Assert.Equal([new(_name, "by-n", "n"), new(other, "by-n", "n")], await Indexes());
+        Assert.Equal([(_name, ByN), (other, ByN)], await Indexes());
 
-        async Task<IReadOnlyList<ExportedIndex>> Indexes()
+        async Task<List<(string, string)>> Indexes()
         {
             using var store = await Connection.Open(served.Urls[0], Cancelled);
-            return await new StateReader(store, collection: null, state: null!).ReadIndexes([_name, other]);
+            var definitions = await new StateReader(store, collection: null, state: null!).ReadDefinitions([_name, other]);
+            return [.. definitions.Select(each => (each.Collection, each.Definition.ToJson()))];
         }
     }
 

@@ -96,7 +96,7 @@ public sealed class WorkbookTests
         string[][] cells = [["_id", "a"], ["""_index {"name":"by-a","path":"a"}""", ""], ["x", "\"42\""], ["y", "[1,null]"], ["007", "2024-01-31"], ["", "8-10"]];
         var rows = cells.Select((row, i) => $"""<row r="{i + 1}">{string.Concat(row.Select((cell, c) => $"""<c r="{"AB"[c]}{i + 1}" t="str"><v>{cell}</v></c>"""))}</row>""");
         var entries = Reading.Entries("some.xlsx", Sheet(string.Concat(rows)));
-        Assert.Equal("by-a", Assert.IsType<InputEntry.Index>(entries[0]).Name);
+        Assert.Equal("by-a", Assert.IsType<InputEntry.Defined>(entries[0]).Definition.Name);
         Assert.Equal(
             [("x", """{"a":"42"}"""), ("y", """{"a":[1,null]}"""), ("007", """{"a":"2024-01-31"}"""), (null, """{"a":"8-10"}""")],
             entries.Skip(1).Cast<InputEntry.Document>().Select(d => (d.Id, System.Text.Encoding.UTF8.GetString(d.Body.Span))));

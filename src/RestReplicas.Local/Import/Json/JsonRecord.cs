@@ -55,9 +55,9 @@ internal sealed class JsonRecord(string? idMember, Envelope? envelope)
         var root = json.RootElement;
         var document = envelope is null ? root : Member(root, envelope.Document);
         var collection = isExport ? TextOf(Member(root, "collection")) : null;
-        if (isExport && ReadIndex(root, line, collection) is { } index)
+        if (isExport && document.ValueKind != JsonValueKind.Object && Member(root, "index") is { ValueKind: JsonValueKind.Object } index)
         {
-            return index;
+            return InputEntry.OfDefinition(line, collection, index, record.Span);
         }
 
         var isDeleted = isExport && Member(root, "deleted").ValueKind == JsonValueKind.True;
@@ -85,15 +85,6 @@ internal sealed class JsonRecord(string? idMember, Envelope? envelope)
 
         var expires = isExport ? TimeOf(Member(root, "expiresAt")) : null;
         return DocumentId.Assign(new(line, collection, id, body, expires), isIdBeside && isExport, idMember, record.Span);
-    }
-
-    /// <summary>Returns null if the record defines no index.</summary>
-    private static InputEntry.Index? ReadIndex(JsonElement record, long line, string? collection)
-    {
-        var index = Member(record, "index");
-        return TextOf(Member(index, "name")) is { } name && TextOf(Member(index, "path")) is { } path
-            ? new InputEntry.Index(line, collection, name, path)
-            : null;
     }
 
     private static DateTimeOffset? TimeOf(JsonElement value) =>

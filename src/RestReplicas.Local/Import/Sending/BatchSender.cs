@@ -3,18 +3,52 @@ using RestReplicas.Client;
 namespace RestReplicas.Local.Import.Sending;
 
 /// <summary>Stores batches. Each document is written only once, even if requests fail.</summary>
-internal sealed class BatchSender(ReplicaStore store, bool replaces, ImportReport report, CancellationToken stop)
+/// <param name="refused">Called with each document that the cluster refuses.</param>
+internal sealed class BatchSender(ReplicaStore store, bool replaces, ImportReport report, Action<Refusal> refused, CancellationToken stop)
 {
+    // The limits of a request.
+    public const int MaxDocuments = 1000;
+    private const int MaxBytes = 1024 * 1024;
+
     /// <summary>
     /// The maximum number of documents in one read: this many ids fit into a request even if they have the maximum length.
     /// </summary>
     public const int MaxIds = 50;
 
     /// <summary>
+    /// The cluster names only one refused document of a batch. Batches above this size are then split, or a batch with many such documents
+    /// would be sent hundreds of times.
+    /// </summary>
+    private const int MaxRepeated = 16;
+
+    /// <summary>
     /// Whether most documents of the last batch existed already. Then the next batch is compared with the stored documents before it is
     /// written.
     /// </summary>
     private volatile bool _mostExist;
+
+    /// <summary>Divides documents with different ids into batches.</summary>
+    public static IEnumerable<List<Outgoing>> Split(IEnumerable<Outgoing> documents)
+    {
+        var batch = new List<Outgoing>();
+        var bytes = 0L;
+        foreach (var document in documents)
+        {
+            if (IsFull(batch.Count, bytes))
+            {
+                yield return batch;
+                batch = [];
+                bytes = 0;
+            }
+
+            batch.Add(document);
+            bytes += document.Body.Length;
+        }
+
+        yield return batch;
+    }
+
+    public static bool IsFull(int documents, long bytes) => documents >= MaxDocuments || bytes >= MaxBytes;
 
     public async Task Send(IReadOnlyList<Outgoing> documents)
     {
@@ -23,35 +57,69 @@ internal sealed class BatchSender(ReplicaStore store, bool replaces, ImportRepor
             documents = await Compare(documents);
         }
 
-        while (documents.Count > 0)
+        await Write(documents);
+    }
+
+    /// <summary>Sends the documents in one batch. Returns null if they are stored, or the refusal if it is about these documents.</summary>
+    public async Task<ReplicaStoreException?> TryWrite(IReadOnlyList<Outgoing> documents)
+    {
+        try
         {
-            // Step 8 of "The life of an import" (docs/development.md): documents that are already stored are not written again.
-            var batch = CreateBatch(documents);
-            try
+            await CreateBatch(documents).ExecuteAsync(cancellationToken: stop);
+        }
+        catch (ReplicaStoreException refusal)
+            when (IsAboutVersions(refusal) || IsAboutSize(refusal) || IsAboutOneDocument(refusal, documents.Count))
+        {
+            return refusal;
+        }
+
+        var replaced = documents.Count(d => d.Version is not null || d.Body.IsEmpty);
+        report.AddWritten(documents.Count - replaced, replaced);
+        return null;
+    }
+
+    private static bool IsAboutVersions(ReplicaStoreException refusal) =>
+        refusal.StatusCode is HttpStatusCode.PreconditionFailed or HttpStatusCode.NotFound;
+
+    /// <summary>Whether the batch may have too many bytes or unique values, or be too costly to check, although no document is.</summary>
+    private static bool IsAboutSize(ReplicaStoreException refusal) =>
+        refusal.StatusCode == HttpStatusCode.RequestEntityTooLarge || refusal.Problem == "too-many-values";
+
+    private static bool IsAboutOneDocument(ReplicaStoreException refusal, int count)
+    {
+        var isInvalid = refusal.StatusCode is HttpStatusCode.BadRequest or HttpStatusCode.UnprocessableEntity;
+        return (isInvalid || refusal.Problem == "not-unique") && (refusal.Operation is not null || count == 1);
+    }
+
+    private async Task Write(IReadOnlyList<Outgoing> documents)
+    {
+        while (documents.Count > 0 && await TryWrite(documents) is { } refusal)
+        {
+            if (IsAboutVersions(refusal))
             {
-                await batch.ExecuteAsync(cancellationToken: stop);
-                var replaced = documents.Count(d => d.Version is not null || d.Body.IsEmpty);
-                report.AddWritten(documents.Count - replaced, replaced);
-                return;
-            }
-            catch (ReplicaStoreException refusal) when (refusal.StatusCode is HttpStatusCode.PreconditionFailed or HttpStatusCode.NotFound)
-            {
+                // Step 8 of "The life of an import" (docs/development.md): documents that are already stored are not written again.
                 documents = await Compare(documents);
             }
-            catch (ReplicaStoreException refusal) when (refusal.StatusCode == HttpStatusCode.RequestEntityTooLarge && documents.Count > 1)
+            else if (IsAboutSize(refusal) && documents.Count > 1)
             {
-                await Send([.. documents.Take(documents.Count / 2)]);
-                documents = [.. documents.Skip(documents.Count / 2)];
+                documents = await WriteFirstHalf(documents);
             }
-            catch (ReplicaStoreException refusal) when (IsAboutContent(refusal) && (refusal.Operation is not null || documents.Count == 1))
+            else
             {
-                documents = Reject(documents, refusal.Operation ?? 0, refusal.Message);
+                var index = refusal.Operation ?? 0;
+                refused(Refusal.Of(documents[index], refusal));
+                List<Outgoing> others = [.. documents.Where((_, i) => i != index)];
+                documents = others.Count > MaxRepeated ? await WriteFirstHalf(others) : others;
             }
         }
     }
 
-    private static bool IsAboutContent(ReplicaStoreException refusal) =>
-        refusal.StatusCode is HttpStatusCode.BadRequest or HttpStatusCode.RequestEntityTooLarge or HttpStatusCode.UnprocessableEntity;
+    /// <returns>The second half.</returns>
+    private async Task<IReadOnlyList<Outgoing>> WriteFirstHalf(IReadOnlyList<Outgoing> documents)
+    {
+        await Write([.. documents.Take(documents.Count / 2)]);
+        return [.. documents.Skip(documents.Count / 2)];
+    }
 
     private ReplicaBatch CreateBatch(IReadOnlyList<Outgoing> documents)
     {
@@ -110,16 +178,5 @@ internal sealed class BatchSender(ReplicaStore store, bool replaces, ImportRepor
         }
 
         return remaining;
-    }
-
-    /// <summary>Puts aside the document that the cluster refuses. Returns the others.</summary>
-    private List<Outgoing> Reject(IReadOnlyList<Outgoing> documents, int index, string reason)
-    {
-        var document = documents[index];
-        var start = Encoding.ASCII.GetBytes($$"""{"collection":"{{document.Collection}}","id":"{{document.Id}}","document":""");
-        byte[] raw = [.. start, .. document.Body.Span, (byte)'}'];
-        var keptIn = Path.GetFileNameWithoutExtension(document.File) + ".refused.ndjson";
-        report.PutAside(document.File, document.Line, reason.TrimEnd('.'), keptIn, heading: default, raw);
-        return [.. documents.Where((_, i) => i != index)];
     }
 }

@@ -47,15 +47,20 @@ internal static partial class ExportedCell
         _ => Raw(value),
     };
 
-    public static string OfIndex(string name, string path) =>
-        IndexMark + EscapeFormulas($$"""{"name":"{{name}}","path":"{{JsonEncodedText.Encode(path, JsonText.Encoder)}}"}""");
+    public static string OfDefinition(Definition definition)
+    {
+        // Earlier releases crash without a path. With null, they store the documents before they fail.
+        var json = definition.ToJson();
+        var text = definition is Definition.Index { IsSimple: true } ? json : $"{json[..^1]},\"path\":null}}";
+        return IndexMark + EscapeFormulas(NotForXml().Replace(Printable.Lines(text), Printable.Escape));
+    }
 
     /// <summary>Puts a cell into quotes where it needs them.</summary>
     public static string Quote(string cell, char separator = ',') =>
         cell.AsSpan().IndexOfAny(['"', '\r', '\n', separator]) < 0 ? cell : $"\"{cell.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
 
-    /// <summary>Returns null if the cell defines no index.</summary>
-    public static (string Name, string Path)? ReadIndex(ReadOnlySpan<byte> cell)
+    /// <summary>Returns null if the cell defines no index and no schema.</summary>
+    public static JsonElement? ReadDefinition(ReadOnlySpan<byte> cell)
     {
         // A definition from a workbook may be a JSON string, so the mark may follow a quote. No id begins with the mark.
         if (cell.IndexOf("_index "u8) is not (0 or 1))
@@ -69,8 +74,7 @@ internal static partial class ExportedCell
             return null;
         }
 
-        using var json = JsonDocument.Parse(text[IndexMark.Length..]);
-        return (json.RootElement.GetProperty("name").GetString()!, json.RootElement.GetProperty("path").GetString()!);
+        return JsonElement.Parse(text[IndexMark.Length..], JsonText.Document);
     }
 
     /// <summary>Reads the text of an id or of a column's name.</summary>

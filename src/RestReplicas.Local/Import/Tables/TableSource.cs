@@ -100,9 +100,9 @@ internal sealed class TableSource : IRecordSource
             return new InputEntry.Broken(rows.Line, fault, rows.Raw.ToArray());
         }
 
-        if (_isExport && ExportedCell.ReadIndex(rows[0]) is { } index)
+        if (_isExport && ExportedCell.ReadDefinition(rows[0]) is { } definition)
         {
-            return new InputEntry.Index(rows.Line, null, index.Name, index.Path);
+            return InputEntry.OfDefinition(rows.Line, collection: null, definition, rows.Raw);
         }
 
         json.WriteStartObject();

@@ -1,0 +1,75 @@
+using RestReplicas.Local;
+using RestReplicas.Local.Export;
+using RestReplicas.Local.Import;
+
+namespace RestReplicas.CommandLine.Tests.Export;
+
+/// <summary>Indexes and schemas in the files of <c>export</c>.</summary>
+public sealed class DefinitionFormatTests
+{
+    private static readonly Definition[] Definitions =
+    [
+        new Definition.Index("by-status", "status", "a,b;=1"),
+        new Definition.Index("email", "email") { IsUnique = true, IgnoresCase = true },
+        new Definition.Index("night", "room", "nights[]") { IsUnique = true, Where = "status[ne]=\"ö\"&n[in]=1,2" },
+        new Definition.Schema("{\"properties\":{\"a\":{\"pattern\":\"^(a|-|_x0041_)\\\\d\uffff\u202e$\",\"maximum\":1.50}}}"),
+    ];
+
+    [Theory]
+    [InlineData("ndjson")]
+    [InlineData("json")]
+    [InlineData("csv")]
+    [InlineData("xlsx")]
+    public void Every_format_carries_them(string format)
+    {
+        var file = Write(Enum.Parse<ExportFormat>(format, ignoreCase: true));
+        var entries = Reading.Entries($"export.{format}", file, new() { Encoding = "utf-8" }); // U+FFFF makes the encoding doubtful
+
+        Assert.Equal(Definitions.Length + 1, entries.Count);
+        Assert.Equal("a", Assert.IsType<InputEntry.Document>(entries[^1]).Id);
+        Assert.All(Definitions.Zip(entries), pair =>
+        {
+            var read = Assert.IsType<InputEntry.Defined>(pair.Second).Definition.ToJson();
+            Assert.True(JsonElement.DeepEquals(JsonElement.Parse(pair.First.ToJson()), JsonElement.Parse(read)), read);
+        });
+    }
+
+    /// <summary>Earlier releases make an index of a name and a path, and recognise an export by the members of its lines.</summary>
+    [Fact]
+    public void Earlier_releases_recognise_the_file_and_find_no_path_in_what_they_do_not_know()
+    {
+        var lines = Encoding.UTF8.GetString(Write(ExportFormat.Ndjson)).Split('\n').Take(Definitions.Length);
+        Assert.All(lines, line =>
+        {
+            var member = Assert.Single(JsonElement.Parse(line).EnumerateObject());
+            Assert.Equal("index", member.Name);
+            Assert.False(member.Value.TryGetProperty("path", out _));
+        });
+
+        var rows = Encoding.UTF8.GetString(Write(ExportFormat.Csv)).Split('\n').Skip(1).Take(Definitions.Length);
+        Assert.All(rows, row => Assert.Matches("^\"_index .*\"\"path\"\":null", row));
+    }
+
+    [Theory]
+    [InlineData("""{"name":"a","path":"a","sparse":true}""")]
+    [InlineData("""{"name":"a","path":"a","unique":"yes"}""")]
+    [InlineData("""{"name":"a","paths":"a"}""")]
+    [InlineData("""{"name":"../a","path":"a"}""")]
+    [InlineData("""{"name":"a","deleted":false}""")]
+    [InlineData("""{"name":"a"}""")]
+    [InlineData("""{"path":"a"}""")]
+    public void A_definition_that_is_not_understood_completely_is_a_broken_line(string definition)
+    {
+        var entries = Reading.Entries("export.ndjson", Encoding.UTF8.GetBytes($"{{\"index\":{definition}}}\n"));
+        Assert.IsType<InputEntry.Broken>(Assert.Single(entries));
+    }
+
+    private static byte[] Write(ExportFormat format)
+    {
+        using var output = new MemoryStream();
+        List<ExportedDefinition> definitions = [.. Definitions.Select(definition => new ExportedDefinition("c", definition))];
+        ExportedDocument document = new("c", "a", """{"n":1}"""u8.ToArray());
+        ExportWriter.Write(output, format, () => [document], definitions, namesCollections: false, Assert.Fail);
+        return output.ToArray();
+    }
+}
