@@ -59,15 +59,37 @@ node() {
 }
 
 # exports NODE NAME [OPTION...], imports NAME: export NAME.ndjson from a node, or import it into the copy. The messages go to NAME.said.
+# The schema goes to schema-of-NAME.ndjson. The copy gets it last, because the source may have documents that do not fit it.
 tool() { restreplicas "${@:2}" --collection "$collection" >"$work/$1.said" 2>&1 || fail "$(<"$work/$1.said")"; }
 exports() {
     tool "$2" export --from "$1" --output "$work/$2.ndjson" "${@:3}"
     ! grep -q "earlier release" "$work/$2.said" || fail "A node at $1 has an earlier release, which may export what is gone. Upgrade all nodes first."
+    ! grep "^The unique index" "$work/$2.said" >&2 || fail "Wait until that index is ready, or delete it."
+    local schema='^{"index":{"name":"_schema"'
+    if grep "$schema" "$work/$2.ndjson" >"$work/schema-of-$2.ndjson"; then sed -i "/$schema/d" "$work/$2.ndjson"; fi
 }
 imports() { [[ ! -s $work/$1.ndjson ]] || tool "$1" import "$work/$1.ndjson" --to "$to" --replace; }
 position() { sed -n 's/.* position \([0-9]*\.[0-9]*\)\..*/\1/p' "$work/$1.said"; }
 documents() { sed -n 's/.*There are \([0-9,]*\) documents now.*/\1/p' "$work/$1.said"; }
 ids() { sed -n 's/^{"id":"\([^"]*\)".*/\1/p' "$work/$1.ndjson"; }
+definitions() { grep '^{"index":' "$work/$1.ndjson" || true; }
+
+# deletions: turns ids into lines that delete their documents.
+deletions() { sed 's/.*/{"id":"&","document":null,"deleted":true}/'; }
+
+# removals OLD NEW: prints lines that delete the indexes and the schema of OLD, unless NEW has the same ones.
+removals() {
+    LC_ALL=C comm -23 <(definitions "$1" | LC_ALL=C sort) <(definitions "$2" | LC_ALL=C sort) |
+        sed 's/^\({"index":{"name":"[^"]*"\).*/\1,"deleted":true}}/'
+}
+
+# exports_earlier: exports what the target has of the collection, if anything, to earlier.ndjson.
+exports_earlier() {
+    local said
+    said=$(restreplicas export --from "$to" --collection "$collection" --output "$work/earlier.ndjson" 2>&1) ||
+        [[ $said == "There is no collection"* ]] || fail "$said"
+    touch "$work/earlier.ndjson"
+}
 
 # run COMMAND...: runs it in a process group that ends with this script, so that no import is still running during the next attempt.
 start() {
@@ -101,11 +123,21 @@ lasting() {
         { grep -v '"expiresAt":\|"deleted":true}$' || true; } | LC_ALL=C sort
 }
 
+# apply NAME: imports changes into the copy. Unique values may have moved between any number of the changed documents, so these are
+# deleted first. What is left in the copy is as in the source, and holds no value that they need.
+apply() {
+    removals defined "$1" >"$work/deleted.ndjson"
+    definitions "$1" >"$work/defined.ndjson"
+    if grep -q '"unique":true' "$work/defined.ndjson"; then ids "$1" | deletions >>"$work/deleted.ndjson"; fi
+    imports deleted
+    imports "$1"
+}
+
 # take_over: imports all changes into the copy, and checks that nothing else has changed there.
 take_over() {
     fetch
     local file changes=("$work"/changes-*.ndjson)
-    for file in "${changes[@]}"; do run imports "$(basename "$file" .ndjson)"; done
+    for file in "${changes[@]}"; do run apply "$(basename "$file" .ndjson)"; done
     run exports "$to" taken --since "$copied"
     copied=$(position taken)
     [[ -z $(LC_ALL=C comm -13 <(lasting "${changes[@]}") <(lasting "$work/taken.ndjson")) ]] || fail "$written"
@@ -148,20 +180,28 @@ ended() {
 trap ended EXIT
 trap 'exit 1' HUP INT TERM
 
+run exports_earlier
 if [[ $(line "moving:$collection") != "$target" ]]; then
-    said=$(restreplicas export --from "$to" --collection "$collection" 2>&1 >/dev/null) && fail "$target has a collection $collection, too. If nobody needs that: curl -L -X DELETE '$to/v1/$collection?all=true'"
-    [[ $said == "There is no collection"* ]] || fail "$said"
+    ! grep -q '^{"id":' "$work/earlier.ndjson" ||
+        fail "$target has a collection $collection, too. If nobody needs that: curl -L -X DELETE '$to/v1/$collection?all=true'"
     keep "moving:$collection" "$target"
 fi
 
 echo "Copying $collection from $source to $target, while it is used"
 run exports "$from" all
 since=$(position all)
+definitions all >"$work/defined.ndjson"
+
+# An earlier attempt or move has left documents and rules. Unique indexes are removed even if they are the same: values may have moved.
+grep -v '"unique":true' "$work/defined.ndjson" >"$work/plain.ndjson" || true
+{ removals earlier plain && LC_ALL=C comm -13 <(ids all) <(ids earlier) | deletions; } >"$work/deleted.ndjson"
+rm "$work/earlier.ndjson"
+meanwhile imports deleted
 meanwhile imports all
 meanwhile exports "$to" copy
 if ! is_copied; then
-    # An earlier attempt copied documents that have been deleted since.
-    LC_ALL=C comm -13 <(ids all) <(ids copy) | sed 's/.*/{"id":"&","document":null,"deleted":true}/' >"$work/deleted.ndjson"
+    # The last writes of an earlier attempt may have arrived late.
+    LC_ALL=C comm -13 <(ids all) <(ids copy) | deletions >"$work/deleted.ndjson"
     meanwhile imports deleted
     meanwhile exports "$to" copy
     is_copied || fail "$written"
@@ -180,6 +220,7 @@ start alarm
 hold
 while has_writes; do sleep 0.1; done
 take_over
+run imports "schema-of-$last"
 trap '' HUP INT TERM ALRM
 set_line "$collection" "$target"
 release

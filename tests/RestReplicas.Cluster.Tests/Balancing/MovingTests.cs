@@ -57,7 +57,7 @@ public sealed class MovingTests(RoutedClusters clusters) : IClassFixture<RoutedC
 
         Assert.True(code == 0, said);
         Assert.Matches("restreplicas-2, with [0-9,]+ documents.* [0-9]+ ms", said);
-        var map = (await File.ReadAllLinesAsync(clusters.Map, Cancelled)).Except(["sessions restreplicas-2", "past restreplicas-2", "emptied restreplicas-2"]); // of the other tests
+        var map = (await File.ReadAllLinesAsync(clusters.Map, Cancelled)).Except(["sessions restreplicas-2", "past restreplicas-2", "emptied restreplicas-2", "ruled restreplicas-2"]); // of the other tests
         Assert.Equal(["# comments stay", "orders restreplicas-2", "prefix:log-audit- restreplicas", "prefix:log- restreplicas-2", "log-old restreplicas", "pre restreplicas-2", "p restreplicas-2"], map);
         Assert.Equal("restreplicas", (await clusters.Send("GET", "/v1/others")).Answer.Headers.GetValues("Replica-Cluster").Single());
         var second = clusters.Second.Nodes[0].Http;
@@ -143,6 +143,36 @@ public sealed class MovingTests(RoutedClusters clusters) : IClassFixture<RoutedC
 
         static string Write(ReplicaProcess node, string id) =>
             $"case $* in *taken*) curl -sfo /dev/null -X PUT {node.Url}/v1/past/{id} -H 'Content-Type: application/json' -d '{{}}' ;; esac";
+    }
+
+    /// <summary>While the copy is compared, all values move on in one circle, and a rule is deleted. No document fits the schema.</summary>
+    [Fact(Explicit = true)]
+    public async Task Rules_move_with_a_collection_also_while_values_and_rules_change()
+    {
+        const int Seats = 1500; // more than a batch has
+        const string Seat = """{"index":{"name":"seat","paths":["seat"],"unique":true}}""";
+        const string Schema = """{"index":{"name":"_schema","schema":{"required":["name"]}}}""";
+        const string Dropped = """{"index":{"name":"dropped","paths":["row"],"unique":true}}""";
+        var (first, second) = (await clusters.First.Leader(), clusters.Second.Nodes[0]);
+        await Import(first, "ruled", [Seat, Schema, Dropped, .. Enumerable.Range(0, Seats).Select(i => Line(i, seat: i, row: i))]);
+        await Import(second, "ruled", ["""{"index":{"name":"_schema","schema":{"required":["left"]}}}"""]);
+        var changes = $"{clusters.Map}.changes.ndjson";
+        string[] names = ["seat", "dropped", "_schema"];
+        var removals = names.Select(name => $$$"""{"index":{"name":"{{{name}}}","deleted":true}}""");
+        var moved = Enumerable.Range(0, Seats).Select(i => Line(i, seat: (i + 1) % Seats, row: 1));
+        await File.WriteAllLinesAsync(changes, [.. removals, Seat, Schema, .. moved], Cancelled);
+
+        var change = $"'{Programs.DotNet}' '{Programs.Local}' import '{changes}' --to {first.Url} --collection ruled --replace";
+        await using var move = clusters.Move("ruled", "restreplicas-2", $"case $* in *copy.ndjson*) {change} ;; esac");
+
+        Assert.True(await move.WaitForExit(Limit) == 0, string.Join('\n', move.Output));
+        Assert.Equal(Seats, await CountDocuments(clusters.Second, "ruled"));
+        Assert.Equal("""{"seat":1,"row":1}""", (await second.Http.Get("/v1/ruled/d0")).Text);
+        Assert.Equal(HttpStatusCode.Conflict, (await clusters.Send("PUT", "/v1/ruled/new", """{"name":"Ida","seat":1}""")).Status);
+        Assert.Equal(HttpStatusCode.UnprocessableEntity, (await clusters.Send("PUT", "/v1/ruled/new", """{"seat":-1}""")).Status);
+        Assert.Equal(HttpStatusCode.Created, (await clusters.Send("PUT", "/v1/ruled/new", """{"name":"Ida","row":1}""")).Status);
+
+        static string Line(int id, int seat, int row) => $$$"""{"id":"d{{{id}}}","document":{"seat":{{{seat}}},"row":{{{row}}}}}""";
     }
 
     private async Task Import(ReplicaProcess node, string collection, IEnumerable<string> lines)
