@@ -4,7 +4,7 @@ WORKDIR /source
 # The files for dotnet restore come first, so that its layer stays cached when the code changes.
 COPY global.json Directory.Build.props Directory.Build.targets Directory.Packages.props ./
 COPY src/RestReplicas.Protocol/RestReplicas.Protocol.csproj src/RestReplicas.Protocol/
-COPY src/RestReplicas/RestReplicas.csproj src/RestReplicas/
+COPY src/RestReplicas/RestReplicas.csproj src/RestReplicas/JavaScriptClient.targets src/RestReplicas/
 COPY src/CompileAhead.targets src/
 RUN dotnet restore src/RestReplicas
 COPY .editorconfig* appsettings.json ./
