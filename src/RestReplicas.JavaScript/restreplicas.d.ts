@@ -249,7 +249,7 @@ export type FilterValue = string | number | bigint | boolean | null | Date;
 
 /**
  * Filters and a sort, as an object or as they stand in the URL: { 'pages[gte]': 100, sort: '-pages' }, 'pages[gte]=100&sort=-pages'.
- * An array means any of its values with [in], and all of them with [ne], [like] and [contains].
+ * An array means any of its values with [in], and all of them with [ne], [like] and [contains]. A text in double quotes is read as JSON.
  *
  * In list, page and summarize, a filter that is undefined is left out: { owner: undefined } selects the documents of all owners. Calls
  * that change documents throw a TypeError for it.

@@ -1,7 +1,7 @@
 import { checkVersion } from './arguments/checks.js';
 import { documentText, patchText } from './arguments/json.js';
 import { nameText } from './arguments/names.js';
-import { checkOptions, WRITE_OPTIONS } from './arguments/options.js';
+import { CALL_OPTIONS, checkOptions, forNewDocument, WRITE_OPTIONS } from './arguments/options.js';
 import { incrementPatch } from './documents/increment.js';
 import { writeRequest } from './documents/writing.js';
 import { fenceOf } from './lease/fence.js';
@@ -9,9 +9,16 @@ import { bindMethods } from './shared/binding.js';
 import { hasStatus, ReplicaStoreError } from './shared/errors.js';
 
 /** @import * as api from '../restreplicas.js' */
+/** @import { OptionNames } from './arguments/options.js' */
 /** @import { Connection } from './cluster/connection.js' */
 /** @import { Fence } from './lease/fence.js' */
 /** @import { Options } from './types.js' */
+
+/**
+ * Programs pass the same options to a single write and to an operation. Only execute uses a signal and a timeout.
+ * @type {OptionNames}
+ */
+const OPERATION_OPTIONS = [...CALL_OPTIONS, 'ifVersion'];
 
 /**
  * Collects operations, each as JSON text: what a program does with its objects afterwards does not change the batch.
@@ -34,19 +41,19 @@ export class ReplicaBatch {
 
   /** @param {Parameters<api.ReplicaBatch['put']>} given */
   put(...[collection, id, document, options]) {
-    const checked = checkOptions(options, ['ifVersion', 'expires']);
+    const checked = checkOptions(options, [...OPERATION_OPTIONS, 'expires']);
     return this.#append(operationText('put', collection, id, checked, `"document":${documentText(document)}`));
   }
 
   /** @param {Parameters<api.ReplicaBatch['add']>} given */
   add(...[collection, id, document, options]) {
-    const checked = { ...checkOptions(options, ['expires']), ifVersion: null };
+    const checked = forNewDocument(checkOptions(options, [...OPERATION_OPTIONS, 'expires']));
     return this.#append(operationText('put', collection, id, checked, `"document":${documentText(document)}`));
   }
 
   /** @param {Parameters<api.ReplicaBatch['patch']>} given */
   patch(...[collection, id, patch, options]) {
-    const checked = checkOptions(options, ['ifVersion', 'expires']);
+    const checked = checkOptions(options, [...OPERATION_OPTIONS, 'expires']);
     return this.#append(operationText('patch', collection, id, checked, `"patch":${patchText(patch)}`));
   }
 
@@ -57,7 +64,7 @@ export class ReplicaBatch {
 
   /** @param {Parameters<api.ReplicaBatch['delete']>} given */
   delete(...[collection, id, options]) {
-    return this.#append(operationText('delete', collection, id, checkOptions(options, ['ifVersion'])));
+    return this.#append(operationText('delete', collection, id, checkOptions(options, OPERATION_OPTIONS)));
   }
 
   /** @param {Parameters<api.ReplicaBatch['check']>} given */
@@ -84,9 +91,14 @@ export class ReplicaBatch {
     try {
       return (await this.#connection.read(writeRequest('POST', '/v1/_batch', body, checked))).position;
     } catch (error) {
-      const isRefused = hasStatus(error, 412) && error.outcome === 'notApplied';
-      const failedCheck = isRefused && checks[(error.operation ?? -1) - ownCount];
-      throw failedCheck ? fencedOff(failedCheck.fence, error) : error;
+      if (!hasStatus(error, 404, 409, 412, 422) || error.outcome !== 'notApplied') {
+        throw error;
+      }
+
+      // A node names only the first refused operation, and the next holder's work may be the reason for it.
+      const failedCheck = checks[(error.operation ?? -1) - ownCount];
+      const lost = failedCheck?.fence ?? [...this.#fences].find(fence => fence.signal.aborted);
+      throw lost ? fencedOff(lost, error) : error;
     }
   }
 
@@ -125,7 +137,9 @@ function operationText(op, collection, id, { ifVersion, expires }, content) {
 function fencedOff(fence, refusal) {
   const message = `This program does not hold the lease '${fence.name}' any more, so the batch was not applied. `
     + 'Stop the work, and wait for the lease again.';
-  const error = new ReplicaStoreError(message, { ...refusal, operation: undefined, lease: fence.name });
+  const { idempotencyKey, position } = refusal;
+  const details = { statusCode: 412, problem: 'precondition-failed', idempotencyKey, position, lease: fence.name };
+  const error = new ReplicaStoreError(message, { ...details, cause: refusal });
   fence.onBroken(error);
   return error;
 }

@@ -1,7 +1,7 @@
 import { checkFunction } from './arguments/checks.js';
 import { documentText, patchText } from './arguments/json.js';
 import { createName, documentPath, nameText } from './arguments/names.js';
-import { CALL_OPTIONS, checkOptions, FRESHNESS_OPTIONS, READ_OPTIONS, WRITE_OPTIONS } from './arguments/options.js';
+import { checkOptions, forNewDocument, FRESHNESS_OPTIONS, READ_OPTIONS, WRITE_OPTIONS } from './arguments/options.js';
 import { readQuery, withParameters } from './arguments/query.js';
 import { defineIndex, indexDefinition, indexPath, readIndexes } from './definitions/indexes.js';
 import { deleteDefinition } from './definitions/missing.js';
@@ -25,7 +25,7 @@ import { bindMethods } from './shared/binding.js';
 const OPTIONS_OF = {
   put: [...WRITE_OPTIONS, 'ifVersion', 'expires'],
   delete: [...WRITE_OPTIONS, 'ifVersion'],
-  update: [...CALL_OPTIONS, 'acks', 'actor', 'expires'],
+  update: [...FRESHNESS_OPTIONS, 'acks', 'actor', 'expires'],
   list: [...READ_OPTIONS, 'limit', 'sort', 'fields', 'cursor'],
   page: [...READ_OPTIONS, 'limit', 'sort', 'fields', 'cursor', 'count'],
   summarize: [...READ_OPTIONS, 'group', 'sum', 'min', 'max', 'avg', 'zone'],
@@ -71,25 +71,24 @@ export class ReplicaCollection {
   /** @param {any[]} given an id or none, the document, and options */
   async add(...given) {
     const isJsonText = typeof given[0] === 'string' && /^\s*\{/.test(given[0]);
-    const hasId = given.length > 2 || (given.length === 2 && typeof given[0] !== 'object' && !isJsonText);
+    const hasId = given[2] !== undefined || (given.length > 1 && typeof given[0] !== 'object' && !isJsonText);
     const [document, options] = hasId ? given.slice(1) : given;
-    const checked = checkOptions(options, OPTIONS_OF.put);
-    if (typeof checked.ifVersion === 'string') {
-      throw new TypeError("add stores only new documents, so it takes no 'ifVersion'. Use put.");
-    }
-
+    const checked = forNewDocument(checkOptions(options, OPTIONS_OF.put));
     if (hasId) {
-      return this.#put(given[0], document, { ...checked, ifVersion: null });
+      return this.#put(given[0], document, checked);
     }
 
     const idempotencyKey = checked.idempotencyKey ?? createName(); // also the id, so that a repetition has the same
-    return this.#put(idempotencyKey, document, { ...checked, idempotencyKey, ifVersion: null });
+    return this.#put(idempotencyKey, document, { ...checked, idempotencyKey });
   }
 
   /** @type {api.ReplicaCollection<any>['update']} */
   async update(id, change, options) {
     checkFunction(change, 'The change');
-    return this.#updater.update(this, id, change, checkOptions(options, OPTIONS_OF.update));
+
+    // The options for freshness change nothing: an update is applied only to the newest version.
+    const { signal, timeout, acks, actor, expires } = checkOptions(options, OPTIONS_OF.update);
+    return this.#updater.update(this, id, change, { signal, timeout, acks, actor, expires });
   }
 
   /** @type {api.ReplicaCollection<any>['patch']} */

@@ -1,6 +1,6 @@
 import { checkAddresses } from './arguments/addresses.js';
 import { checkOptions, checkStoreOptions, FRESHNESS_OPTIONS, READ_OPTIONS } from './arguments/options.js';
-import { readQuery, withQuery } from './arguments/query.js';
+import { readQuery, withParameters, withQuery } from './arguments/query.js';
 import { invalid, wellFormed } from './arguments/values.js';
 import { ReplicaBatch } from './batch.js';
 import { Connection } from './cluster/connection.js';
@@ -15,9 +15,15 @@ import { FetchTransport } from './transports/fetch.js';
 /** @import { OptionNames } from './arguments/options.js' */
 /** @import { StoreRequest, Transport } from './types.js' */
 
+/** Parameters of routes, which fetch and read take as options, too. */
+const ROUTE_PARAMETERS = /** @type {const} */ ([
+  'limit', 'cursor', 'sort', 'fields', 'group', 'sum', 'min', 'max', 'since', 'include', 'all', 'preview',
+]);
+
 /** @type {OptionNames} */
 const FETCH_OPTIONS = [
   ...READ_OPTIONS, 'method', 'headers', 'body', 'wait', 'idempotencyKey', 'acks', 'actor', 'expires',
+  ...ROUTE_PARAMETERS,
 ];
 
 /** @implements {api.ReplicaStore} */
@@ -94,9 +100,10 @@ async function routeRequest(path, given) {
   }
 
   const [route, query] = wellFormed(path, 'The path').split(/\?(.*)/s);
+  const more = Object.fromEntries(ROUTE_PARAMETERS.map(name => [name, options[name]?.toString()]));
   return {
     method,
-    path: withQuery(route.replace(/[^!-~]|["#<>\\`{}]/gu, encodeURIComponent), readQuery(query)),
+    path: withQuery(route.replace(/[^!-~]|["#<>\\`{}]/gu, encodeURIComponent), withParameters(readQuery(query), more)),
     headers,
     body: typeof body === 'object' && !ArrayBuffer.isView(body) ? new Uint8Array(await body.arrayBuffer()) : body,
     wait,

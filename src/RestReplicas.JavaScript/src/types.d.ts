@@ -38,6 +38,7 @@ export interface Options {
   preview?: boolean;
   all?: boolean;
   since?: string;
+  include?: string;
   method?: string;
   headers?: Record<string, string>;
   body?: string | Uint8Array<ArrayBuffer> | Blob;

@@ -190,6 +190,30 @@ const RULES = {
     same(await books.increment('a', { n: 1 }), { id: 'a', version: '1.2' });
   },
 
+  async "A feed since 'now' continues from a position"(client) {
+    const events = [{ position: '1.2', changes: [{ id: 'a' }, { id: 'b' }] }];
+    const { books, sent } = stubbed(client, inTurn(json(200, { next: '1.1' }), json(200, { events, next: '1.2' })));
+    const { value } = await books.changes({ since: 'now' }).next();
+    same([value?.position, sent[1].url.searchParams.get('since')], ['1.1', '1.1']);
+  },
+
+  async 'A lease is not returned if it may have expired before its answers came'(client) {
+    /** @param {Sent} sent */
+    async function respond({ method, number }) {
+      if (method === 'GET') {
+        return json(404, { type: 'not-found' });
+      }
+
+      const isLate = number <= 3; // the first acquisition, and its renewal
+      await new Promise(resolve => setTimeout(resolve, isLate ? 1_000 : 0));
+      return json(200, { position: `1.${number}` });
+    }
+
+    const lease = await stubbed(client, respond).store.lease('report', { ttl: 1_000 });
+    await lease.release();
+    same(lease.token === '1.2', false);
+  },
+
   async "A lease's signal aborts when renewals get no answer"(client) {
     /** @param {Sent} sent */
     function respond(sent) {

@@ -2,7 +2,7 @@
 import { refused, same } from './checks.mjs';
 import { runAll, toArray, until } from './stubs.mjs';
 
-/** @import { ReplicaStore } from 'restreplicas' */
+/** @import { Query, ReplicaCollection, ReplicaStore } from 'restreplicas' */
 /** @import { Client } from './stubs.mjs' */
 /** @typedef {(options?: object) => ReplicaStore} Connect */
 
@@ -28,6 +28,14 @@ async function tenBookings(store, name) {
 /** @param {{ id: string }[]} items */
 const idsOf = items => items.map(({ id }) => id).join(' ');
 
+/**
+ * @param {ReplicaCollection<any>} collection
+ * @param {Query} [query]
+ */
+async function listedIds(collection, query) {
+  return idsOf(await toArray(collection.list(query)));
+}
+
 /** @type {Record<string, (connect: Connect, name: string) => Promise<void>>} */
 const RULES = {
   async 'Pages have a cursor, a count and hints'(connect, name) {
@@ -50,8 +58,11 @@ const RULES = {
     const names = ['Falk', 'Ida', 'Falk, Ida', '"Falk"', '"Falk', ' Falk', '', 'a&b=c+d%20#', 'a\\"b'];
     await Promise.all(names.map((text, i) => people.put(`p${i}`, { name: text })));
     for (const [i, text] of names.entries()) {
-      const pages = [await people.page({ name: text }), await people.page({ 'name[in]': ['nobody', text] })];
-      same(pages.map(({ items }) => idsOf(items)), [`p${i}`, `p${i}`], text);
+      const quoted = JSON.stringify(text);
+      for (const value of text === '"Falk"' ? [quoted] : [quoted, text]) {
+        same(await listedIds(people, { name: value }), `p${i}`, value);
+        same(await listedIds(people, { 'name[in]': ['nobody', value] }), `p${i}`, value);
+      }
     }
   },
 
@@ -69,7 +80,7 @@ const RULES = {
     const patch = [{ op: 'test', path: '/n', value: 1 }, { op: 'add', path: '/paid', value: true }];
     const { patched, unfit } = await bookings.patchWhere({ room: 1 }, patch);
     const { deleted } = await bookings.deleteWhere(new URLSearchParams('room=1&paid[exists]=false'));
-    same([patched, unfit, deleted, idsOf((await bookings.page({ room: 1 })).items)], [1, 4, 4, 'b1']);
+    same([patched, unfit, deleted, await listedIds(bookings, { room: 1 })], [1, 4, 4, 'b1']);
     same((await refused(bookings.deleteWhere({ 'rooom[ne]': 1 }))).statusCode, 400);
     same((await bookings.deleteWhere({}, { all: true })).deleted, 6);
   },
@@ -132,7 +143,9 @@ const RULES = {
     await first.release(); // the second time, it must not end the next holder's lease
     await other.batch().fence(second).put(reports, 'c', {}).execute();
     same([first.signal.aborted, fenced.statusCode, fenced.lease], [true, 412, name]);
-    same(idsOf((await other.collection(reports.name).page()).items), 'a c');
+    const overtaken = await refused(store.batch().fence(first).add(reports, 'c', {}).execute());
+    same([overtaken.statusCode, overtaken.lease, overtaken.operation], [412, name, undefined]);
+    same(await listedIds(other.collection(reports.name)), 'a c');
 
     await other.collection('leases').delete(`${name}.holder`); // as if it had expired
     await refused(other.batch().fence(second).put(reports, 'd', {}).execute());

@@ -14,6 +14,9 @@ class Secretive {
   }
 }
 
+/** A class whose fields are all optional, as TypeScript compiles it. */
+class Blank {}
+
 /** Calls that send nothing, each with a part of its message. @type {[string, Call][]} */
 const REFUSED = [
   ["'price' is NaN", books => books.patch('a', { price: NaN })],
@@ -61,6 +64,12 @@ const REFUSED = [
   ["'room' is undefined", books => books.deleteWhere({ paid: false, room: undefined })],
   ["'room' is undefined", books => books.patchWhere({ paid: false, room: undefined }, {})],
   ["'name[prefix]' is \"\"", books => books.deleteWhere({ 'name[prefix]': '' })],
+  ["'timeout[eq]'", books => books.deleteWhere({ paid: false, timeout: 30 })],
+  ["'all[eq]'", books => books.patchWhere({ all: true }, {})],
+  ["'name[in]' is \"\"", books => books.deleteWhere({ 'name[in]': [].join(',') })],
+  ["'fields' is \"\"", books => books.list({ fields: '' })],
+  ['Give it once', books => books.restore(AT, { '.at': '2025' })],
+  ["takes no 'ifVersion'", (books, store) => store.batch().add(books, 'a', {}, { ifVersion: '1.1' })],
   ['has no filter', books => books.deleteWhere({})],
   ["takes no 'limit'", books => books.deleteWhere({ paid: false, limit: 1 })],
   ['time to restore is undefined', books => books.restore(undefined)],
@@ -98,7 +107,14 @@ const MEANT = [
   [books => books.restore(AT, new URLSearchParams({ room: '1' })), `POST /_restore?room=1&.at=${AT}`],
   [books => books.page({ 'name[in]': ['Falk, Ida', 'Bo', 7, ''] }), 'GET ?name[in]="Falk, Ida",Bo,7,""'],
   [books => books.page({ 'name[in]': 'ann,bob', owner: undefined }), 'GET ?name[in]=ann,bob'],
-  [books => books.page({ name: '"Falk"', zip: '"10"', note: '' }), 'GET ?name="\\"Falk\\""&zip="10"&note=""'],
+  [books => books.page({ name: '"Falk"', zip: '"10"', note: '' }), 'GET ?name="Falk"&zip="10"&note=""'],
+  [books => books.page({ 'name[in]': ['"Falk, Ida"', '"Bo'] }), 'GET ?name[in]="Falk, Ida","\\"Bo"'],
+  [books => toArray(books.list(new Blank(), new Blank())), 'GET'],
+  [books => books.restore(AT, { '.at': AT }), `POST /_restore?.at=${AT}`],
+  [(_, store) => store.fetch('/v1/books?n=1', { limit: 5, sort: '-n' }), 'GET ?n=1&limit=5&sort=-n'],
+  [books => books.add({ n: 1 }, { idempotencyKey: 'k' }, undefined), 'PUT /k {"n":1}'],
+  [books => books.put('a', {}, { idempotencyKey: '' }), 'PUT /a {}'],
+  [books => books.update('a', () => {}, { consistency: 'linearizable', acks: 'all' }), 'PATCH /a?acks=all []'],
   [books => books.page({ 'name[like]': ['ida', 'falk'] }), 'GET ?name[like]=ida&name[like]=falk'],
   [books => books.page({ sort: ['-at', 'n'], n: 2n }, { limit: 5 }), 'GET ?sort=-at,n&n=2&limit=5'],
   [books => books.put(17, { at: new Date(0), no: undefined }), 'PUT /17 {"at":"1970-01-01T00:00:00.000Z"}'],
@@ -146,6 +162,16 @@ export async function all(client) {
   }
 
   await checkStoreOptions(client);
+  await checkSharedOptions(client);
+}
+
+/** @param {Client} client */
+async function checkSharedOptions(client) {
+  const { books, store, sent } = stubbed(client);
+  const options = { expires: '1h', ifVersion: null, timeout: 300_000, signal: new AbortController().signal };
+  await store.batch().add(books, 'a', {}, options).execute();
+  const operation = { op: 'put', collection: 'books', id: 'a', ifNoneMatch: '*', expires: '1h', document: {} };
+  same(sent[0].body, JSON.stringify({ operations: [operation] }));
 }
 
 /** @param {Client} client */

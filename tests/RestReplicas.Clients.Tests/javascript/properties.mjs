@@ -89,7 +89,7 @@ const SLOTS = {
     call: (books, _, value) => books.page({ 'n[in]': ['first', value] }),
     arrives(value, { url }) {
       const items = url.searchParams.get('n[in]')?.match(/"(?:[^"\\]|\\.)*"|[^,]+/gs) ?? [];
-      return items.length === 2 && isText(value, unquoted(items[1].replace(/^ +| +$/g, '')));
+      return items.length === 2 && isFilterText(value, items[1].replace(/^ +| +$/g, ''));
     },
   },
   'the query of restore': {
@@ -121,7 +121,7 @@ const SLOTS = {
   },
   idempotencyKey: {
     call: (books, _, value) => books.put('a', {}, { idempotencyKey: value }),
-    arrives: (value, { headers }) => (value ?? null) === null || isText(value, headers['idempotency-key']),
+    arrives: (value, { headers }) => (value ?? '') === '' || isText(value, headers['idempotency-key']),
   },
   actor: {
     call: (books, _, value) => books.put('a', {}, { actor: value }),
@@ -235,7 +235,7 @@ function isBody(value, sent) {
 function isFilter(value, { url }) {
   const [text, ...more] = url.searchParams.getAll('n');
   const only = Array.isArray(value) && value.length === 1 ? value[0] : value;
-  return Boolean(text) && more.length === 0 && isText(only, unquoted(text));
+  return Boolean(text) && more.length === 0 && isFilterText(only, text);
 }
 
 /**
@@ -247,9 +247,14 @@ function isSegment(index) {
     && isText(value, decodeURIComponent(url.pathname.split('/')[index]));
 }
 
-/** @param {string} text a filter's value, as a node reads it */
-function unquoted(text) {
-  return text.startsWith('"') ? JSON.parse(text) : text;
+/**
+ * Whether a node reads a filter's text as the value. A value that the program has quoted stays as it is.
+ * @param {unknown} value
+ * @param {string} text
+ */
+function isFilterText(value, text) {
+  const unquoted = text.startsWith('"') ? JSON.parse(text) : text;
+  return value === '"a"' ? text === value : isText(value, unquoted);
 }
 
 /** @param {Sent} sent */

@@ -33,7 +33,7 @@ const OPTION_CHECKS = {
   minPosition: checkVersion,
   '.at': checkMoment,
   ifVersion: (value, subject) => value === null ? null : checkVersion(value, subject),
-  idempotencyKey: orNull(checkIdempotencyKey),
+  idempotencyKey: orNull((value, subject) => value === '' ? undefined : checkIdempotencyKey(value, subject)),
   acks: oneOf('majority', 'all'),
   actor: orNull(checkActor),
   expires: checkExpiry,
@@ -52,6 +52,7 @@ const OPTION_CHECKS = {
   preview: oneOf(true, false),
   all: oneOf(true, false),
   since: orNull((value, subject) => value === 0 || value === 'now' ? String(value) : checkVersion(value, subject)),
+  include: checkText,
   method: checkMethod,
   headers: orNull(checkHeaders),
   body: orNull(checkBody),
@@ -102,6 +103,19 @@ export function checkStoreOptions(given) {
   const meant = Object.entries(optionsRecord(given))
     .filter(([name]) => STORE_OPTIONS.some(known => simplified(known) === simplified(name)));
   return checkOptions(Object.fromEntries(meant), STORE_OPTIONS);
+}
+
+/**
+ * Returns the options of add, with its condition.
+ * @param {Options} options
+ * @returns {Options}
+ */
+export function forNewDocument(options) {
+  if (typeof options.ifVersion === 'string') {
+    throw new TypeError("add stores only new documents, so it takes no 'ifVersion'. Use put.");
+  }
+
+  return { ...options, ifVersion: null };
 }
 
 /** @param {unknown} given */

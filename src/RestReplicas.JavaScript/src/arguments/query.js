@@ -1,4 +1,4 @@
-import { checkPaths } from './checks.js';
+import { checkPaths, checkText } from './checks.js';
 import { afterToJson, invalid, isRecord, wellFormed } from './values.js';
 
 /** @import { Parameter } from '../types.js' */
@@ -8,9 +8,6 @@ const PATH_PARAMETERS = ['sort', 'fields', 'group', 'sum', 'min', 'max', '.avg']
 
 /** Parameters that select no documents, so that leaving one out is harmless. */
 const PAGE_PARAMETERS = ['limit', 'cursor', 'sort', 'fields'];
-
-/** Without quotes, such a text also matches the number or the literal. */
-const JSON_SCALAR = /^(-?(0|[1-9]\d*)(\.\d+)?([eE][+-]?\d+)?|true|false|null)$/;
 
 /**
  * Returns the parameters of a query that reads. A filter that is undefined is left out.
@@ -55,7 +52,7 @@ export function changeQuery(query) {
 }
 
 /**
- * Returns the parameters with more of them. Throws if a name is there already, because one value would be ignored.
+ * Returns the parameters with more of them. Throws if a name has two values, because one would be ignored.
  * @param {Parameter[]} parameters
  * @param {Record<string, string | undefined>} more
  * @returns {Parameter[]}
@@ -63,13 +60,16 @@ export function changeQuery(query) {
 export function withParameters(parameters, more) {
   const result = [...parameters];
   for (const [name, value] of Object.entries(more)) {
-    if (value !== undefined && valueOf(parameters, name) !== undefined) {
+    const inQuery = valueOf(parameters, name);
+    if (value === undefined || value === inQuery) {
+      continue;
+    }
+
+    if (inQuery !== undefined) {
       throw new TypeError(`'${name}' is in the query and in another argument. Give it once.`);
     }
 
-    if (value !== undefined) {
-      result.push([name, value]);
-    }
+    result.push([name, value]);
   }
 
   return result;
@@ -118,14 +118,14 @@ function hasSymbolKeys(query) {
  * @returns {Parameter[]}
  */
 function parametersOf(name, value) {
-  if (PATH_PARAMETERS.includes(name) && Array.isArray(value)) {
+  if (PATH_PARAMETERS.includes(name) && (Array.isArray(value) || typeof value === 'string')) {
     return [[name, checkPaths(value, `'${name}'`)]];
   }
 
   const operator = /\[([a-z]+)\]$/.exec(name)?.[1] ?? 'eq';
   if (!Array.isArray(value)) {
-    const isList = operator === 'in' && typeof value === 'string' && value !== ''; // 'open,paid', as in a URL
-    return [[name, isList ? wellFormed(value, `The filter '${name}'`) : filterValue(name, operator, value)]];
+    const isList = operator === 'in' && typeof value === 'string'; // 'open,paid', as in a URL
+    return [[name, isList ? checkText(value, `The filter '${name}'`) : filterValue(name, operator, value)]];
   }
 
   if (value.length === 0) {
@@ -170,7 +170,7 @@ function filterValue(name, operator, given) {
   }
 
   wellFormed(value, subject);
-  return needsQuotes(value, operator) && !isQuotedOnPurpose(name, value, operator) ? JSON.stringify(value) : value;
+  return needsQuotes(value, operator) && !isJsonString(value) ? JSON.stringify(value) : value;
 }
 
 /**
@@ -183,23 +183,14 @@ function needsQuotes(text, operator) {
 }
 
 /**
- * Whether the program has put quotes around a value that needs them in a URL: '"10"' matches the text, and not the
- * number. Ids, versions and times contain no quotes. All other quotes belong to the value.
- * @param {string} name
+ * Whether a text is quoted as in a URL, where '"10"' matches the text 10, and not the number. The result of
+ * JSON.stringify is, so it matches exactly the text that it was made from.
  * @param {string} text
- * @param {string} operator
  */
-function isQuotedOnPurpose(name, text, operator) {
-  let inner;
+function isJsonString(text) {
   try {
-    inner = JSON.parse(text);
+    return text.startsWith('"') && text.endsWith('"') && typeof JSON.parse(text) === 'string';
   } catch {
     return false;
   }
-
-  if (typeof inner !== 'string' || !text.startsWith('"') || !text.endsWith('"')) {
-    return false;
-  }
-
-  return name.startsWith('.') || JSON_SCALAR.test(inner) || needsQuotes(inner, operator);
 }

@@ -28,7 +28,23 @@ export function isRecord(value) {
     return true;
   }
 
-  return Object.keys(value).length > 0 && !('then' in value && typeof value.then === 'function');
+  const isThenable = 'then' in value && typeof value.then === 'function';
+  return !isThenable && (Object.keys(value).length > 0 || !hasInheritedMembers(value));
+}
+
+/**
+ * Whether an instance has methods or accessors, which may hide its content. A class that only declares optional fields
+ * has none.
+ * @param {object} value
+ */
+function hasInheritedMembers(value) {
+  for (let type = Object.getPrototypeOf(value); Object.getPrototypeOf(type); type = Object.getPrototypeOf(type)) {
+    if (Reflect.ownKeys(type).some(name => name !== 'constructor')) {
+      return true;
+    }
+  }
+
+  return false;
 }
 
 /**

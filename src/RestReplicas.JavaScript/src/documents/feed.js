@@ -84,7 +84,9 @@ async function* changesUntilEnd(connection, path, options, ending) {
  * @returns {AsyncGenerator<api.Change<any>, void>}
  */
 async function* readChanges(connection, path, options) {
-  let since = options.since ?? await readPosition(connection, path, options);
+  // 'now' is no position to continue from: it would skip what happens during a failover, or before a restart.
+  const start = options.since ?? 'now';
+  let since = start === 'now' ? await readPosition(connection, path, options) : start;
   for (;;) {
     const { events, next } = await readEvents(connection, path, since, { ...options, timeout: Infinity });
     for (const { position, changes } of events) {

@@ -3,6 +3,7 @@
 import { checkMoment } from '../arguments/checks.js';
 import { createName } from '../arguments/names.js';
 import { changeQuery, replaceParameter, valueOf, withParameters, withQuery } from '../arguments/query.js';
+import { isRecord } from '../arguments/values.js';
 import { ReplicaStoreError } from '../shared/errors.js';
 import { PAGE_WORK } from './pages.js';
 import { documentOfItem } from './reading.js';
@@ -23,12 +24,20 @@ import { writeRequest } from './writing.js';
 /** As many as a node names in one response. */
 const MAX_CONFLICTING = 100;
 
+/** A node would take filters with these names for parameters, and change more documents. */
+const SELECTION_PARAMETERS = ['timeout', 'acks', 'all'];
+
 /**
  * Returns the parameters of deleteWhere and patchWhere.
  * @param {unknown} query
  * @param {Options} options
  */
 export function selectionParameters(query, options) {
+  const misplaced = isRecord(query) && SELECTION_PARAMETERS.find(name => Object.hasOwn(query, name));
+  if (misplaced) {
+    throw new TypeError(`'${misplaced}' is an option. To filter by a member of that name, write '${misplaced}[eq]'.`);
+  }
+
   const parameters = withParameters(changeQuery(query), { all: options.all ? 'true' : undefined });
   if (parameters.length === 0) {
     throw new TypeError('The query has no filter. To delete a whole collection, call deleteWhere({}, { all: true }).');

@@ -2,7 +2,7 @@ import { CALL_OPTIONS, checkOptions } from '../arguments/options.js';
 import { invalid } from '../arguments/values.js';
 import { checkNotAborted, hasStatus, isUnanswered, ReplicaStoreError } from '../shared/errors.js';
 import { Deadline, pause } from '../shared/waiting.js';
-import { Lease, RENEWAL_SHARE } from './lease.js';
+import { Lease, RENEWAL_SHARE, TRUSTED_SHARE } from './lease.js';
 import { LeaseRecords } from './records.js';
 
 /** @import { Connection } from '../cluster/connection.js' */
@@ -55,7 +55,7 @@ export async function acquireLease(connection, name, given) {
 }
 
 /**
- * Returns undefined if another instance holds the lease.
+ * Returns undefined if another instance holds the lease, or may hold it by now.
  * @param {LeaseRecords} records
  * @param {() => Limits} limits for the next request
  */
@@ -74,7 +74,8 @@ async function tryToAcquire(records, limits) {
       await records.renew(token, limits());
     }
 
-    return new Lease(records, token, sentAt);
+    const mayHaveExpired = performance.now() - sentAt >= TRUSTED_SHARE * records.ttl;
+    return mayHaveExpired ? undefined : new Lease(records, token, sentAt);
   } catch (error) {
     if (hasStatus(error, 412)) {
       return undefined;

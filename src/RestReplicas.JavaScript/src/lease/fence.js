@@ -4,6 +4,7 @@ import { invalid } from '../arguments/values.js';
  * @typedef {object} Fence What a batch needs of a lease.
  * @property {string} name
  * @property {string} collection
+ * @property {AbortSignal} signal
  * @property {{ id: string, ifVersion: string }[]} checks The conditions that hold exactly as long as the lease.
  * @property {(reason: Error) => void} onBroken
  */
@@ -14,12 +15,9 @@ import { invalid } from '../arguments/values.js';
  */
 const fences = new WeakMap();
 
-/**
- * @param {AbortSignal} signal
- * @param {Fence} fence
- */
-export function registerFence(signal, fence) {
-  fences.set(signal, fence);
+/** @param {Fence} fence */
+export function registerFence(fence) {
+  fences.set(fence.signal, fence);
 }
 
 /** @param {any} lease */

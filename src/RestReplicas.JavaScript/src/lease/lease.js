@@ -10,7 +10,7 @@ import { registerFence } from './fence.js';
 export const RENEWAL_SHARE = 0.25;
 
 /** The share of the ttl after which the signal aborts. The rest is for late timers, and for clocks that differ. */
-const TRUSTED_SHARE = 0.8;
+export const TRUSTED_SHARE = 0.8;
 
 /** The share of the ttl between a renewal that has failed and the next one. */
 const RETRY_SHARE = 0.02;
@@ -45,8 +45,13 @@ export class Lease {
     this.signal = this.#ending.signal;
     bindMethods(this, Lease);
 
-    const { name, collection } = records;
-    registerFence(this.signal, { name, collection, checks: records.checksOf(token), onBroken: why => this.#end(why) });
+    registerFence({
+      name: records.name,
+      collection: records.collection,
+      signal: this.signal,
+      checks: records.checksOf(token),
+      onBroken: reason => this.#end(reason),
+    });
     this.#trustFrom(sentAt);
     this.#keepRenewing(sentAt);
   }
