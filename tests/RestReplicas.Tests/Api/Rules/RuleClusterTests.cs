@@ -10,7 +10,7 @@ public sealed class RuleClusterTests
 {
     private const string NeedsN = """{"required":["n"]}""";
 
-    /// <summary>Nothing commits while the only follower is away, so each document is checked before the rule ahead of it is applied.</summary>
+    /// <summary>Nothing commits while the only follower is away, so each document is checked before its rule is applied.</summary>
     [Fact]
     public async Task A_write_obeys_the_rules_before_it_in_the_log_also_with_acks_leader()
     {
@@ -30,7 +30,7 @@ public sealed class RuleClusterTests
             new RuleChange.PutSchema("replaced", null, schema),
             new RuleChange.PutUniqueIndex("unique", "one", "n\n\n"),
         ];
-        var queued = Array.ConvertAll(rules, rule => leader.Node.Write(new(null, [rule]), Acks.Majority, Eventually.Limit, Cancelled).AsTask());
+        var queued = Array.ConvertAll(rules, Queue);
         Task<Answer>[] writes =
         [
             leader.Put("/v1/added/a?acks=leader", "{}"),
@@ -38,11 +38,14 @@ public sealed class RuleClusterTests
             leader.Put("/v1/replaced/a", "{}", ("Idempotency-Key", "k")),
             leader.PutN("unique", "b?acks=leader", 1),
         ];
-        await Eventually.Holds(() => leader.Node.PendingWriteCount + writes.Count(write => write.IsCompleted) >= rules.Length + writes.Length);
+        await Eventually.Holds(() => leader.Node.PendingWriteCount == rules.Length + writes.Length || writes.Any(w => w.IsCompleted));
         await cluster.Start(follower);
 
         Assert.All(await Task.WhenAll(queued), result => Assert.IsType<WriteResult.Applied>(result));
         Assert.Equal([422, 202, 422, 409], (await Task.WhenAll(writes)).Select(answer => answer.Status));
+
+        Task<WriteResult> Queue(RuleChange rule) =>
+            leader.Node.Write(new Command(Key: null, [rule]), Acks.Majority, Eventually.Limit, Cancelled).AsTask();
     }
 
     [Fact]

@@ -60,7 +60,7 @@ internal static class RuleRequests
         return string.Join(' ', items.Select(item => $"{item.GetProperty("id")}={item.GetProperty("document").GetProperty("n")}"));
     }
 
-    /// <summary>Reads a list that fits on one page. With <c>.valid</c>, time can end a page after any document, so it may take attempts.</summary>
+    /// <summary>Reads a short list until it comes as one page: with <c>.valid</c>, time can end a page after any document.</summary>
     public static async Task<Answer> ReadWhole(this WebNode node, string url, params (string, string)[] headers)
     {
         Answer? page = null;
@@ -73,7 +73,8 @@ internal static class RuleRequests
     }
 
     /// <summary>Restores the documents that are missing since just before a change.</summary>
-    public static Task<Answer> Restore(this WebNode node, string collection, Answer change, string more = "", params (string, string)[] headers) =>
+    public static Task<Answer> Restore(
+        this WebNode node, string collection, Answer change, string more = "", params (string, string)[] headers) =>
         node.Send("POST", $"/v1/{collection}/_restore?.at={change["Replica-At"]}{more}", headers);
 
     public static Answer IsHeldBy(this Answer answer, string? holder, string index = "one")

@@ -146,11 +146,11 @@ public sealed class RuleSelectionTests(RuleNode fixture) : IClassFixture<RuleNod
         (await Node.Get($"/v1/{_c}/d0000")).Is(404);
     }
 
-    /// <summary>The first attempt ends after one step, as when its leader fails, so it stores no end. The first 200 documents all conflict.</summary>
+    /// <summary>The first attempt ends after one step, as when its leader fails, so it stores no end.</summary>
     [Fact]
     public async Task A_restore_that_continues_an_earlier_attempt_counts_what_that_attempt_left_out()
     {
-        await Node.FillWith(_c, 650, i => N(i < 200 || i % 100 == 50 ? -1 : i));
+        await Node.FillWith(_c, 650, i => N(i < 200 || i % 100 == 50 ? -1 : i)); // the first 200 make a step without an entry
         var mistake = (await Node.Delete($"/v1/{_c}?all=true")).Is(200);
         (await Node.Define(_c)).Is(201);
         (await Node.PutN(_c, "new", -1)).Is(201);

@@ -44,7 +44,8 @@ public sealed class UniqueDefinitionTests(RuleNode fixture) : IClassFixture<Rule
         var index = (await Node.Index(_c)).Is(200);
 
         Assert.Equal($"/v1/{_c}/_indexes/one", created["Location"]);
-        Assert.Equal(["""["a","b[]"]""", "True", "True", "s[ne]=x"], ((string[])["paths", "unique", "ignoreCase", "where"]).Select(index.Member));
+        Assert.Equal(("""["a","b[]"]""", "s[ne]=x"), (index.Member("paths"), index.Member("where")));
+        Assert.Equal(("True", "True"), (index.Member("unique"), index.Member("ignoreCase")));
     }
 
     [Fact]

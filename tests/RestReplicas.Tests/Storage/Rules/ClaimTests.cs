@@ -153,7 +153,7 @@ public sealed class ClaimTests : StoreTest, IAsyncLifetime
         Assert.Equal("6338c0dcd86fc41f2e1167971cd5e64e", World.Digests[^1].Digest.Sum.ToString("x32", null));
     }
 
-    /// <summary>Writes change documents before and behind the check. Afterwards, exactly the values of the stored documents are held.</summary>
+    /// <summary>Writes change both checked and unchecked documents.</summary>
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
