@@ -77,9 +77,25 @@ internal sealed class Following(World world, OpenPage open, string start)
         }
     }
 
+    /// <summary>
+    /// Learns what a request for many documents has changed. Returns the changes that it has left out, each of which must want a value that
+    /// another document held before or after the request.
+    /// </summary>
+    public async Task<List<Meant>> LearnChanges(IEnumerable<Meant> meant)
+    {
+        var before = Model with { };
+        var leftOut = meant.ToList();
+        await Learn(expected: leftOut);
+        Assert.DoesNotContain(leftOut, change => !HasClash(before, change) && !HasClash(Model, change));
+        return leftOut;
+
+        static bool HasClash(ModelStore state, Meant change) =>
+            state.ResultOf(change) is { } left && state.ClashesOf(change.At, left).Any();
+    }
+
     /// <summary>Reads on, until the model has all events up to that position. It does not know when rows are removed that nobody sees any more.</summary>
-    /// <param name="expected">What a request has changed, in that order, at positions that its answer did not tell.</param>
-    public async Task Learn(string? through = null, Queue<Meant>? expected = null)
+    /// <param name="expected">What a request may have changed, in that order. Those that are found are removed.</param>
+    public async Task Learn(string? through = null, List<Meant>? expected = null)
     {
         for (var more = true; through is null ? more : ModelStore.IndexOf(Model.Known) < ModelStore.IndexOf(through);) // a node may not have it yet
         {
@@ -93,11 +109,9 @@ internal sealed class Following(World world, OpenPage open, string start)
             Assert.Equal(Between(Model.Known, next, null).Where(one => one.Emptied is null).Select(one => Say(one, true)), page.Json.GetProperty("events").EnumerateArray().Select(Say));
             (Model.Known, more) = (next, page.Json.GetProperty("more").GetBoolean());
         }
-
-        Assert.True(expected is null or { Count: 0 }, $"not told: {expected?.Count} changes");
     }
 
-    private void Take(JsonElement told, Queue<Meant>? expected)
+    private void Take(JsonElement told, List<Meant>? expected)
     {
         var position = told.GetProperty("position").GetString()!;
         if (Model.Events.ContainsKey(ModelStore.IndexOf(position)))
@@ -112,9 +126,11 @@ internal sealed class Following(World world, OpenPage open, string start)
         ];
         Model.Sent += 500 * changed.Count;
         world.Nodes.Saw(position);
-        if (expected?.Count >= changed.Count && expected.Take(changed.Count).Select(change => (change.At, change.Kind == Kind.Delete)).SequenceEqual(changed))
+        var asked = expected?.FindAll(change => changed.Contains((change.At, change.Kind == Kind.Delete))) ?? [];
+        if (asked.Count > 0 && asked.Select(change => change.At).SequenceEqual(changed.Select(change => change.At)))
         {
-            Model.Make(position, [.. changed.Select(_ => expected.Dequeue())]);
+            Model.Make(position, asked);
+            expected!.RemoveAll(asked.ToHashSet().Contains);
             return;
         }
 

@@ -3,10 +3,15 @@ namespace RestReplicas.Tests.Model;
 /// <summary>Histories that are drawn: the same ones for the same seed.</summary>
 internal static class Histories
 {
-    private const int Values = 30;
+    private const int Values = SmallDocument.Variants;
 
     private static readonly string[] Filters =
-        ["", "n=1", "n[gt]=1", "n[in]=1,10", "g[exists]=true", "g[ne]=0", "n[lte]=2&g=1", "g=1", "m[exists]=true", "w[lte]=2026-12-22T00:00:00Z", "w[gte]=2026-12-22", "s[like]=mul"];
+    [
+        "", "n=1", "n[gt]=1", "n[in]=1,10", "g[exists]=true", "g[ne]=0", "n[lte]=2&g=1", "g=1", "m[exists]=true",
+        "w[lte]=2026-12-22T00:00:00Z", "w[gte]=2026-12-22", "s[like]=mul", World.Invalid,
+    ];
+
+    private static readonly string[] Selections = ["n=1", "n[gt]=1", "n[lte]=2&g=1", "g[exists]=true", World.Invalid];
 
     private static readonly string[] Sorts = ["", "", "n", "-n", "g", "g,-n", "w", "-w"];
     private static readonly string[] Fields = ["", "n", "g,t"];
@@ -49,9 +54,28 @@ internal static class Histories
             [write, After(random, write, first.At, KeyUse.Fresh), After(random, write, first.At, KeyUse.None), After(random, write, first.At, KeyUse.Repeated)],
         (PageStep page, 0) when page.Sort.TrimStart('-') is [var member, ..] =>
             [new IndexStep(page.Collection, $"{member}", IsThere: true), page with { Filter = One(random, [.. Filters.Where(filter => filter.StartsWith(member))]) }],
+        (UniqueStep { Collection: "many", Rule: UniqueRule.OfMany } unique, 0) => [Everybody, unique, .. UndoAfterWrites(random, "many")],
+        (UniqueStep unique, > 0) =>
+            [new EmptyStep(unique.Collection, KeepsIndexes: true, HasKey: false), unique, .. UndoAfterWrites(random, unique.Collection)],
+        (SchemaStep schema, 0) => [schema, .. UndoAfterWrites(random, schema.Collection)],
         (TimeStep time, 0) => [time, new EmptyStep(One(random, Collections), KeepsIndexes: true, HasKey: false)],
         _ => [step],
     };
+
+    /// <summary>Documents are changed or deleted by mistake, others may take their values, and then the mistake is undone.</summary>
+    private static Step[] UndoAfterWrites(Random random, string collection)
+    {
+        var patch = new SelectStep(collection, "g[exists]=true", One(random, Again[1..]), random.Next(Values), Limit: 0, HasKey: true);
+        var mistake = One<Step>(random, [patch, patch with { Patch = null }, new EmptyStep(collection, KeepsIndexes: true, HasKey: false)]);
+        var undo = new PastStep(Back: 0, new SumStep(collection, "", "g"), Sort: "", Restores: true);
+        return [.. Puts(4), patch with { Value = random.Next(Values) }, mistake, .. Puts(2), undo];
+
+        IEnumerable<Step> Puts(int count) => Enumerable.Range(0, count).Select(_ =>
+        {
+            var part = new Part(Kind.Put, new(collection, One(random, Ids)), Guard.None, random.Next(4 * Values), Any<Life>(random));
+            return new WriteStep([part], false, KeyUse.None, 0, Any<Acknowledged>(random), Packing.None, Wanted.Unstated, InSession: true);
+        });
+    }
 
     /// <summary>Another write to a document. If it repeats a key, it repeats the last one.</summary>
     private static WriteStep After(Random random, WriteStep write, DocumentAt at, KeyUse key) =>
@@ -63,6 +87,7 @@ internal static class Histories
         < 14 => DrawSum(random),
         < 16 => new ForgetStep(DrawAt(random)),
         < 24 => DrawPast(random),
+        < 34 => DrawRule(random),
         < 88 => DrawWrite(random),
         < 89 => new MoveStep(One(random, Collections)),
         < 90 => new UpgradeStep(),
@@ -71,8 +96,7 @@ internal static class Histories
             random.Next(4), random.Next(1, 6), One(random, Collections), One(random, Filters), One(random, Sorts), One(random, Fields), random.Next(3) == 0 ? 50 : random.Next(1, 5), Any<Level>(random),
             Any<Packing>(random), random.Next(3) == 0, random.Next(2) == 0),
         < 165 => new FollowStep(random.Next(4), random.Next(1, 6), random.Next(2) == 0 ? null : One(random, Collections), random.Next(2) == 0, random.Next(3) == 0 ? 1000 : random.Next(1, 30), random.Next(3) == 0),
-        < 172 => new SelectStep(
-            One(random, Collections), One(random, ["n=1", "n[gt]=1", "n[lte]=2&g=1", "g[exists]=true"]), One<Kind?>(random, [null, Kind.Merge, Kind.Operations]), random.Next(Values), random.Next(3) * 7, random.Next(2) == 0),
+        < 172 => DrawSelection(random),
         < 175 => new EmptyStep(One(random, Collections), random.Next(2) == 0, random.Next(2) == 0),
         < 181 => new AgainStep(random.Next(5)),
         < 185 => new OutcomeStep(random.Next(40)),
@@ -83,6 +107,27 @@ internal static class Histories
         < 199 => new BackupStep(),
         _ => new RestoreStep(),
     };
+
+    private static RuleStep DrawRule(Random random)
+    {
+        var collection = One(random, Collections);
+        var isBesideWrites = random.Next(3) == 0;
+        var rule = collection == "many" && random.Next(4) > 0 ? UniqueRule.OfMany : random.Next(UniqueRule.All.Length);
+        return random.Next(10) switch
+        {
+            < 4 => new UniqueStep(collection, rule, isBesideWrites),
+            < 6 => new SchemaStep(collection, random.Next(SchemaRule.All.Length), isBesideWrites),
+            _ => new DropStep(random.Next(100), isBesideWrites),
+        };
+    }
+
+    private static SelectStep DrawSelection(Random random) => new(
+        One(random, Collections),
+        One(random, Selections),
+        One<Kind?>(random, [null, Kind.Merge, Kind.Operations]),
+        random.Next(Values),
+        Limit: random.Next(3) * 7,
+        HasKey: random.Next(2) == 0);
 
     private static SumStep DrawSum(Random random) => new(One(random, Collections), One(random, Filters), One(random, ["g", "w[day]"]));
 

@@ -22,7 +22,14 @@ internal sealed record Meant(Kind Kind, DocumentAt At, string? IfMatch, bool IfA
 /// <param name="Number">Of the change that is refused, from 0.</param>
 /// <param name="Current">The version that was found, where the problem tells it.</param>
 /// <param name="IsTaken">Whether the change required that there is no document.</param>
-internal sealed record Refused(int Number, int Status, string Type, string? Current, bool IsTaken = false);
+internal sealed record Refused(int Number, int Status, string Type, string? Current, bool IsTaken = false)
+{
+    /// <summary>If values are not unique: all conflicts, of which the problem names one.</summary>
+    public IReadOnlyList<Clash> Clashes { get; init; } = [];
+
+    /// <summary>The changes that the problem may name.</summary>
+    public IEnumerable<int> Numbers => Clashes.Select(clash => clash.Number).Append(Number);
+}
 
 /// <param name="Kind">created, replaced or deleted.</param>
 internal sealed record Changed(DocumentAt At, string Kind, Stored? Left);
@@ -39,7 +46,7 @@ internal sealed record Made(Kind Kind, DocumentAt At, int Status, SmallDocument?
 /// What the documents of the project promise of a store, said as plainly as it can be: one change after the other. A copy of it is a backup.
 /// </summary>
 /// <param name="Nodes">Tells the cluster's time and level, and who writes.</param>
-internal sealed record ModelStore(WorldNodes Nodes)
+internal sealed partial record ModelStore(WorldNodes Nodes)
 {
     /// <summary>How long a key is known.</summary>
     public static readonly TimeSpan KeyLife = TimeSpan.FromHours(24);
@@ -71,7 +78,7 @@ internal sealed record ModelStore(WorldNodes Nodes)
     /// <summary>Requests for many documents that had a key.</summary>
     public ImmutableList<(DateTimeOffset At, ManyRequest Request)> Repeatable { get; set; } = [];
 
-    public IEnumerable<string> Collections => _states.Keys.Concat(Indexes).Select(at => at.Collection).Distinct();
+    public IEnumerable<string> Collections => _states.Keys.Concat(Indexes).Select(at => at.Collection).Union(Schemas.Keys);
 
     /// <summary>Up to here, all events are known: also those of rows that were removed in the background.</summary>
     public string Known { get; set; } = "0";
@@ -187,7 +194,8 @@ internal sealed record ModelStore(WorldNodes Nodes)
     public void Remember(KeyedWrite write) => _keys = _keys.Add((Clock(), write));
 
     /// <summary>Null: all can be done.</summary>
-    public Refused? Refuse(IReadOnlyList<Meant> changes) => changes.Select(Refuse).FirstOrDefault(refused => refused is not null);
+    public Refused? Refuse(IReadOnlyList<Meant> changes) =>
+        changes.Select(Refuse).FirstOrDefault(refused => refused is not null) ?? RefuseDuplicates(changes);
 
     public IReadOnlyList<Made> Make(string position, IReadOnlyList<Meant> changes)
     {
@@ -210,6 +218,11 @@ internal sealed record ModelStore(WorldNodes Nodes)
             }
         }
 
+        foreach (var change in changed.Where(change => change.Left is not null))
+        {
+            Hold(change.At, change.Left!.Document);
+        }
+
         Tell(position, changed, null, Nodes.Author);
         return made;
     }
@@ -219,7 +232,8 @@ internal sealed record ModelStore(WorldNodes Nodes)
     {
         var count = In(collection).Count();
         _emptied = _emptied.Add((IndexOf(position), collection));
-        Indexes = keepsIndexes ? Indexes : Indexes.Except(Indexes.Where(index => index.Collection == collection));
+        var plain = Indexes.Where(index => index.Collection == collection && !UniqueIndexes.ContainsKey(index));
+        Indexes = keepsIndexes ? Indexes : Indexes.Except(plain);
         if (count > 0)
         {
             Tell(position, [], collection, Nodes.Author);
@@ -288,6 +302,7 @@ internal sealed record ModelStore(WorldNodes Nodes)
         return !holds ? new(number, 412, "precondition-failed", found?.Version, change.IfAbsent)
             : found is null && change.Kind is Kind.Merge or Kind.Operations or Kind.Delete ? new(number, 404, "not-found", null)
             : change.Kind == Kind.Operations && found!.Document.Patched(change.Kind, change.Value) is null ? new(number, 409, "patch-conflict", found.Version)
+            : Leaves(change, found) is { } left && !Fits(change.At.Collection, left) ? new(number, 422, "schema-violation", null)
             : null;
     }
 

@@ -9,6 +9,11 @@ internal sealed class Moving(World world) : IAsyncDisposable
 
     public async Task Do(MoveStep step)
     {
+        if (world.Model.HasRule(step.Collection) || world.Model.UniqueIndexes.Keys.Any(index => index.Collection == step.Collection))
+        {
+            return; // a copy that gets the rules may refuse documents that were stored before them
+        }
+
         _other ??= await WebCluster.Start(1);
         var isFirst = _other["n1"].Reader.Collections().Collections is [];
         var (target, file) = (_other["n1"], Path.Combine(_other.Folder, "moved.ndjson"));

@@ -45,6 +45,15 @@ internal sealed class Paging(World world, Reading reading)
         }
     }
 
+    /// <summary>Documents have come to match a filter, or ceased to, without a write.</summary>
+    public void ExpectNothingOf(string filter)
+    {
+        foreach (var walk in _readers.Values.Where(walk => walk.Step.Filter == filter))
+        {
+            walk.First.Clear();
+        }
+    }
+
     /// <summary>A new level of the cluster changes the order of times, so lists have to be read again.</summary>
     public void Forget() => _readers.Clear();
 
@@ -53,6 +62,7 @@ internal sealed class Paging(World world, Reading reading)
     {
         var step = walk.Step;
         var (current, rows) = (world.Matching(step.Collection, step.Filter), world.Model.RowsOf(step.Collection));
+        var mayEndEarly = rows > WorldNodes.MaxScan || step.Filter == World.Invalid; // with a schema, time can end the shortest list
         var level = walk.Url!.Contains("cursor=", StringComparison.Ordinal) ? Level.Unstated : step.Level;
         var answer = await reading.Ask("GET", walk.Url, level, step.Accepted, step.InSession, step.IsCounted ? [("Prefer", "count=exact")] : []);
         if (answer.Status == 409)
@@ -64,12 +74,13 @@ internal sealed class Paging(World world, Reading reading)
         if (answer.Status == 422)
         {
             answer.IsProblem(422, "needs-index");
-            Assert.True(rows > WorldNodes.MaxScan && step.Sort.Length > 0, $"{rows} documents can be sorted");
+            Assert.True(mayEndEarly && step.Sort.Length > 0, $"{rows} documents can be sorted");
             return false;
         }
 
         Assert.Equal("Accept-Encoding", answer.Is(200)["Vary"]);
-        Assert.Matches("""^list;dur=[0-9]+\.[0-9];desc="[0-9]+ documents read, (without an index|index by-[ngw])"$""", answer["Server-Timing"]);
+        Assert.Matches(
+            """^list;dur=[0-9]+\.[0-9];desc="[0-9]+ documents read, (without an index|index by-[a-z])"$""", answer["Server-Timing"]);
         Assert.Contains(answer["Content-Encoding"], new[] { null, Reading.NameOf(step.Accepted) });
         using var page = JsonDocument.Parse(CompressionTests.Decoded(answer));
         var items = page.RootElement.GetProperty("items").EnumerateArray().ToList();
@@ -89,7 +100,7 @@ internal sealed class Paging(World world, Reading reading)
         if (step.IsCounted)
         {
             var (count, isExact) = (page.RootElement.GetProperty("count").GetInt32(), page.RootElement.GetProperty("countIsExact").GetBoolean());
-            Assert.True(isExact ? count == current.Count : rows > WorldNodes.MaxScan && count <= current.Count, $"{count} of {current.Count}, {isExact}");
+            Assert.True(isExact ? count == current.Count : mayEndEarly && count <= current.Count, $"{count} of {current.Count}, {isExact}");
         }
 
         var next = page.RootElement.GetProperty("next").GetString();

@@ -3,6 +3,8 @@ namespace RestReplicas.Tests.Model;
 /// <summary>Reads what was there before many documents were changed at once, and brings back what is gone.</summary>
 internal sealed class Past(World world, Reading reading, Following feed)
 {
+    private readonly Restoring _restoring = new(world, feed);
+
     private ModelStore Model => world.Model;
 
     public async Task Do(PastStep step)
@@ -74,7 +76,7 @@ internal sealed class Past(World world, Reading reading, Following feed)
     /// <summary>Gives back what a change of many documents has changed or deleted, unless somebody has changed it since.</summary>
     private async Task Undo(string collection, string at, string until)
     {
-        var expected = new Queue<Meant>();
+        var expected = new List<Meant>();
         foreach (var document in Model.DocumentsOf(collection))
         {
             var then = Model.FindToUndo(document, ModelStore.IndexOf(at));
@@ -83,22 +85,12 @@ internal sealed class Past(World world, Reading reading, Following feed)
             var differs = (now?.Document.Text, now?.Expiry) != (then?.Document.Text, then?.Expiry);
             if (isRestorable && differs && Model.LastChange(document) < ModelStore.IndexOf(until))
             {
-                expected.Enqueue(new(Kind.Put, document, null, false, 0) { Former = then });
+                expected.Add(new(Kind.Put, document, null, false, 0) { Former = then });
             }
         }
 
-        var left = expected.Count;
-        for (var cursor = ""; cursor is not null;)
-        {
-            var url = $"/v1/{collection}/_restore?.at={at}&.until={until}&n[exists]=true{cursor}";
-            var answer = (await world.Nodes.Ask("POST", url)).Is(200);
-            Model.NoteUndoable(answer);
-            left -= answer.Json.GetProperty("restored").GetInt32();
-            cursor = answer.Member("next") is { } next ? $"&cursor={next}" : null;
-        }
-
-        await feed.Learn(expected: expected);
-        Assert.Equal(0, left);
+        var pages = await _restoring.Do($"/v1/{collection}/_restore?.at={at}&.until={until}&n[exists]=true", expected);
+        pages.ForEach(Model.NoteUndoable);
     }
 
     /// <summary>Those that are there stay, whatever they have become.</summary>
@@ -108,15 +100,8 @@ internal sealed class Past(World world, Reading reading, Following feed)
             .Where(item => !(item.Stored.Expiry?.At <= world.Nodes.Now)).ToList();
         var changed = then.Count(item => Model.Find(new(collection, item.Id)) is { } now && now.Document.Text != item.Stored.Document.Text);
         changed += then.Count(item => Model.Find(new(collection, item.Id)) is null) - gone.Count; // their expiry time has passed
-        var restored = 0;
-        for (var cursor = ""; cursor is not null;)
-        {
-            var answer = (await world.Nodes.Ask("POST", $"/v1/{collection}/_restore?.at={moment}&n[exists]=true{cursor}")).Is(200);
-            (restored, changed) = (restored + answer.Json.GetProperty("restored").GetInt32(), changed - answer.Json.GetProperty("changed").GetInt32());
-            cursor = answer.Member("next") is { } next ? $"&cursor={next}" : null;
-        }
-
-        await feed.Learn(expected: new(gone.Select(item => new Meant(Kind.Put, new(collection, item.Id), null, false, 0) { Former = item.Stored })));
-        Assert.Equal((gone.Count, 0), (restored, changed));
+        var expected = gone.ConvertAll(item => new Meant(Kind.Put, new(collection, item.Id), null, false, 0) { Former = item.Stored });
+        var pages = await _restoring.Do($"/v1/{collection}/_restore?.at={moment}&n[exists]=true", expected);
+        Assert.Equal(changed, pages.Sum(page => page.Json.GetProperty("changed").GetInt32()));
     }
 }

@@ -48,11 +48,12 @@ internal sealed class Reading(World world)
         static IEnumerable<decimal> Of(IEnumerable<JsonElement> group, string total) => group.Select(part => part.GetProperty(total).GetProperty("n").GetDecimal());
     }
 
-    /// <summary>Collections are there as long as they have documents or indexes.</summary>
+    /// <summary>Collections are there as long as they have documents, indexes or a schema.</summary>
     public async Task Count()
     {
         var answer = (await Ask("GET", "/v1", Level.Leader, Packing.None, inSession: true)).Is(200);
-        var names = world.Model.Collections.Where(name => world.Model.In(name).Any() || world.Model.Indexes.Any(index => index.Collection == name)).Order(StringComparer.Ordinal);
+        var defined = world.Model.Indexes.Select(index => index.Collection).Union(world.Model.Schemas.Keys);
+        var names = world.Model.Collections.Where(name => world.Model.In(name).Any()).Union(defined).Order(StringComparer.Ordinal);
         Assert.Equal(
             names.Select(name => $"{name}: {world.Model.In(name).Count()}"),
             answer.Json.GetProperty("collections").EnumerateArray().Select(one => $"{one.GetProperty("name")}: {one.GetProperty("count")}"));
@@ -75,10 +76,24 @@ internal sealed class Reading(World world)
             return answer;
         }
 
-        Assert.Matches(level == Level.Linearizable ? @"^0\.000$" : @"^\d+\.\d{3}$", answer["Replica-Staleness"]);
-        Assert.Equal(Math.Ceiling(decimal.Parse(answer["Replica-Staleness"]!, CultureInfo.InvariantCulture)), decimal.Parse(answer["Age"]!, CultureInfo.InvariantCulture));
+        CheckStaleness(answer, level);
         Assert.Equal(answer.Status >= 400 ? "no-store" : answer["Set-Cookie"] is null ? "no-cache" : "no-cache, private", answer["Cache-Control"]);
         return answer;
+    }
+
+    /// <summary>A node that has just joined or installed a snapshot knows no bound. It still answers reads that ask for none.</summary>
+    private void CheckStaleness(Answer answer, Level level)
+    {
+        var staleness = answer["Replica-Staleness"]!;
+        if (staleness == "unknown" && world.Nodes.AreSeveral && level is Level.Unstated or Level.Leader or Level.MinPosition)
+        {
+            Assert.Null(answer["Age"]);
+            return;
+        }
+
+        Assert.Matches(level == Level.Linearizable ? @"^0\.000$" : @"^\d+\.\d{3}$", staleness);
+        var seconds = decimal.Parse(staleness, CultureInfo.InvariantCulture);
+        Assert.Equal(Math.Ceiling(seconds), decimal.Parse(answer["Age"]!, CultureInfo.InvariantCulture));
     }
 
     public static string? NameOf(Packing accepted) => accepted switch { Packing.Gzip => "gzip", Packing.Brotli => "br", _ => null };

@@ -13,7 +13,10 @@ internal sealed class Refusals(World world)
     ];
 
     private static readonly string[] Paths =
-        ["/v1/a/#", "/v1/#/d1", "/v1/#", "/v1/a/_indexes/#", "/v1/a/#/_versions", "/v1/a/_restore", "/v1/_positions/#", "/v1/_batch", "/v1/a/_changes", "/v1/a/_summary", "/v1/a/d1", "/v1/a", "/#", "/health/#"];
+    [
+        "/v1/a/#", "/v1/#/d1", "/v1/#", "/v1/a/_indexes/#", "/v1/a/#/_versions", "/v1/a/_restore", "/v1/_positions/#", "/v1/_batch",
+        "/v1/a/_changes", "/v1/a/_summary", "/v1/a/_schema", "/v1/#/_schema", "/v1/a/d1", "/v1/a", "/#", "/health/#",
+    ];
 
     private static readonly string[] Parameters =
         ["consistency", "maxStaleness", "minPosition", "timeout", "limit", "cursor", "acks", "sort", "fields", "since", "wait", "include", "expires", ".at", ".until", "group", "sum", "n[gte]", "all", "keep", "#"];

@@ -19,24 +19,11 @@ internal sealed class Selecting(World world, Following feed)
             var (changed, unfit) = (answer.Json.GetProperty(step.Patch is null ? "deleted" : "patched").GetInt32(), step.Patch is null ? 0 : answer.Json.GetProperty("unfit").GetInt32());
             var isOver = answer.Member("next") is null;
             Assert.True(step.Limit == 0 || changed <= step.Limit, answer.Text);
-            var done = new Queue<Meant>();
-            var passed = 0;
-            foreach (var (id, stored) in found)
-            {
-                if (!isOver && done.Count == changed)
-                {
-                    break;
-                }
-
-                passed++;
-                if (step.Patch is not { } patch || stored.Document.Patched(patch, step.Value) is not null)
-                {
-                    done.Enqueue(new(step.Patch ?? Kind.Delete, new(step.Collection, id), null, false, step.Value));
-                }
-            }
-
-            Assert.True(done.Count == changed && unfit >= passed - changed && unfit <= found.Count - changed && (!isOver || unfit == passed - changed), $"{done.Count} of {passed} of {found.Count}: {answer.Text}");
-            await feed.Learn(expected: done);
+            Assert.True(isOver ? changed + unfit == found.Count : changed + unfit <= found.Count, $"of {found.Count}: {answer.Text}");
+            var passed = found.Take(changed + unfit).Select(item => Mean(step, item.Id));
+            var meant = passed.Where(change => change.Kind == Kind.Delete || CanPatch(change)).ToList();
+            var leftOut = await feed.LearnChanges(meant);
+            Assert.True(meant.Count - leftOut.Count == changed, $"{meant.Count} but for {leftOut.Count} of {found.Count}: {answer.Text}");
             found.RemoveRange(0, changed + unfit);
             if (request.Key is not null && (isOver || changed == step.Limit))
             {
@@ -71,6 +58,11 @@ internal sealed class Selecting(World world, Following feed)
             }
         }
     }
+
+    private static Meant Mean(SelectStep step, string id) =>
+        new(step.Patch ?? Kind.Delete, new(step.Collection, id), null, false, step.Value);
+
+    private bool CanPatch(Meant change) => Model.ResultOf(change) is { } result && Model.Fits(change.At.Collection, result);
 
     /// <summary>The parts of an answer that a repetition has, too.</summary>
     private static string Say(Answer answer) => $"{answer.Text} after {answer["Replica-At"]}";

@@ -3,23 +3,34 @@ namespace RestReplicas.Tests.Model;
 /// <summary>A document of a few members, each as it was written.</summary>
 internal sealed record SmallDocument(IReadOnlyList<(string Name, string Raw)> Members)
 {
+    /// <summary>The number of different documents without the member <c>u</c>.</summary>
+    public const int Variants = 30;
+
     /// <summary>Some are the same number.</summary>
     private static readonly string[] Numbers = ["1", "1.0", "2", "10", "-3.50", "1e1"];
 
     /// <summary>Their moments come in another order than their texts.</summary>
     private static readonly string[] Times = ["2026-12-22T00:00:00.5Z", "2026-12-22T00:00:00Z", "2026-12-21T23:30:00-05:00", "2026-12-22T02:00:00+05:45", "2026-12-21T20:45:00-03:30"];
-    private static readonly string[] Names = ["Müller", "MULLER", "Mayer", "Mu\u0308ller"];
+    private static readonly string[] Names = ["Müller", "MULLER", "Mayer", "Mu\u0308ller", "muller", "MüLLER"];
 
     public string Text => $"{{{string.Join(',', Members.Select(member => $"\"{member.Name}\":{member.Raw}"))}}}";
 
     public decimal N => decimal.Parse(Members.Single(member => member.Name == "n").Raw, NumberStyles.Float, CultureInfo.InvariantCulture);
 
+    /// <summary>Returns a member as it was written; null if there is none.</summary>
+    public string? Raw(string name) => Members.FirstOrDefault(member => member.Name == name).Raw;
+
+    /// <summary>Returns one of the variants. Its <c>u</c> says how many times the value contains <see cref="Variants"/>.</summary>
+    public static SmallDocument Of(int value) =>
+        value < Variants ? Variant(value) : Variant(value % Variants).With("u", $"{value / Variants}");
+
     /// <summary>Always with an n; every third is worth compressing.</summary>
-    public static SmallDocument Of(int value) => new(
+    private static SmallDocument Variant(int value) => new(
     [
         ("n", Number(value)),
         .. value % 5 == 0 ? Array.Empty<(string, string)>() : [("g", $"{value % 2}")],
-        .. value % 7 == 0 ? Array.Empty<(string, string)>() : [("w", $"\"{Times[value % Times.Length]}\""), ("s", $"\"{Names[value % Names.Length]}\"")],
+        .. value % 7 == 0 ? Array.Empty<(string, string)>() : [("w", Quoted(Times, value)), ("s", Quoted(Names, value / 2))],
+        .. value % 4 == 0 ? Array.Empty<(string, string)>() : [("k", $"[{value % 7},{value % 9}]")],
         .. value % 3 == 0 ? [("t", $"\"{new string('é', WorldNodes.CompressFrom)}\"")] : Array.Empty<(string, string)>(),
     ]);
 
@@ -63,6 +74,8 @@ internal sealed record SmallDocument(IReadOnlyList<(string Name, string Raw)> Me
 
     /// <summary>An earlier release that founds the cluster may not know the operation.</summary>
     private static bool IsIncrement(int value) => value % 4 == 0 && Environment.GetEnvironmentVariable("RESTREPLICAS_EARLIER") is not { Length: > 0 };
+
+    private static string Quoted(string[] texts, int number) => $"\"{texts[number % texts.Length]}\"";
 
     private static string Amount(int value) => value % 8 == 0 ? "-1" : "0.50";
 

@@ -28,6 +28,19 @@ internal sealed record FollowStep(int Reader, int Pages, string? Collection, boo
 /// <param name="IsThere">Defines it; else removes it.</param>
 internal sealed record IndexStep(string Collection, string Path, bool IsThere) : Step;
 
+/// <summary>Changes the rules of a collection.</summary>
+/// <param name="IsBesideWrites">Whether many clients write to the collection at the same time.</param>
+internal abstract record RuleStep(bool IsBesideWrites) : Step;
+
+/// <param name="Rule">Its place in <see cref="UniqueRule.All"/>.</param>
+internal sealed record UniqueStep(string Collection, int Rule, bool IsBesideWrites) : RuleStep(IsBesideWrites);
+
+/// <param name="Schema">Its place in <see cref="SchemaRule.All"/>.</param>
+internal sealed record SchemaStep(string Collection, int Schema, bool IsBesideWrites) : RuleStep(IsBesideWrites);
+
+/// <summary>Deletes one of the unique indexes and schemas that exist.</summary>
+internal sealed record DropStep(int Which, bool IsBesideWrites) : RuleStep(IsBesideWrites);
+
 /// <summary>Changes or deletes what matches a filter.</summary>
 /// <param name="Patch">Null: it is deleted.</param>
 /// <param name="Limit">0: none.</param>

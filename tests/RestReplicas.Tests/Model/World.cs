@@ -5,6 +5,9 @@ namespace RestReplicas.Tests.Model;
 /// <summary>A store that goes on: each step meets what those before it have left. All answers are compared with the model.</summary>
 internal sealed class World : IAsyncDisposable
 {
+    /// <summary>The filter for documents that do not fit the present schema.</summary>
+    public const string Invalid = ".valid=false";
+
     private static readonly string?[] Actors = ["ann", null, "Jörg/2", "bo"];
 
     private readonly Writing _writing;
@@ -15,6 +18,7 @@ internal sealed class World : IAsyncDisposable
     private readonly Past _past;
     private readonly Refusals _refusals;
     private readonly Moving _moving;
+    private readonly Ruling _ruling;
     private (byte[] File, string Through, ModelStore Model)? _backup;
 
     private readonly OpenPage _open;
@@ -24,6 +28,7 @@ internal sealed class World : IAsyncDisposable
         (Nodes, Model, _open) = (nodes, new(nodes), new(nodes.Url, start));
         (_writing, _reading, _following, _moving) = (new(this), new(this), new(this, _open, start), new(this));
         (_paging, _selecting, _past, _refusals) = (new(this, _reading), new(this, _following), new(this, _reading, _following), new(this));
+        _ruling = new(this, _writing);
     }
 
     public WorldNodes Nodes { get; }
@@ -46,6 +51,7 @@ internal sealed class World : IAsyncDisposable
                 await (changesMany ? world.Look() : Task.CompletedTask);
                 await world.Do(step);
                 await (changesMany ? world.Look() : Task.CompletedTask);
+                await (step is RuleStep or RestoreStep or RestartStep ? world._ruling.Check() : Task.CompletedTask);
             }
 
             await world.End();
@@ -58,8 +64,14 @@ internal sealed class World : IAsyncDisposable
     }
 
     /// <param name="before">In the state before that entry.</param>
-    public List<(string Id, Stored Stored)> Matching(string collection, string filters, long before = long.MaxValue) =>
-        [.. Model.In(collection, before).Where(item => filters.Split('&', StringSplitOptions.RemoveEmptyEntries).All(filter => Holds(item.Stored.Document.Text, filter)))];
+    public List<(string Id, Stored Stored)> Matching(string collection, string filters, long before = long.MaxValue)
+    {
+        var each = filters.Split('&', StringSplitOptions.RemoveEmptyEntries);
+        return [.. Model.In(collection, before).Where(item => each.All(filter => Matches(item.Stored.Document, filter)))];
+
+        bool Matches(SmallDocument document, string filter) =>
+            filter == Invalid ? !Model.Fits(collection, document) : Holds(document.Text, filter);
+    }
 
     public Comparer<(string Id, Stored Stored)> OrderOf(string sort) => Comparer<(string Id, Stored Stored)>.Create((a, b) => NaiveList.Compare((a.Id, Sorted(a.Stored)), (b.Id, Sorted(b.Stored)), sort));
 
@@ -88,6 +100,7 @@ internal sealed class World : IAsyncDisposable
         SumStep sum => _reading.Do(sum),
         AgainStep again => _selecting.Do(again),
         IndexStep index => Do(index),
+        RuleStep rule => Do(rule),
         MoveStep move => _moving.Do(move),
         UpgradeStep => Nodes.IsUpgraded ? Task.CompletedTask : Upgrade(),
         TimeStep time => Pass(TimeSpan.FromHours(time.Hours)),
@@ -102,6 +115,13 @@ internal sealed class World : IAsyncDisposable
         await _writing.Do(step);
         await _reading.Count(); // at the leader: the session has seen what the others wrote
         await _following.Learn(); // before the log is trimmed
+    }
+
+    private async Task Do(RuleStep step)
+    {
+        await _ruling.Do(step);
+        _paging.ExpectNothingOf(Invalid);
+        await _reading.Count(); // at the leader: the session has seen what the others wrote
     }
 
     /// <summary>So much that a node needs a snapshot that did not get it.</summary>
@@ -124,9 +144,22 @@ internal sealed class World : IAsyncDisposable
         var (at, url) = (new DocumentAt(step.Collection, step.Path), $"/v1/{step.Collection}/_indexes/by-{step.Path}");
         var wasThere = Model.Indexes.Contains(at);
         var answer = await Nodes.Ask(step.IsThere ? "PUT" : "DELETE", url, false, () => step.IsThere ? WebNode.Json(Encoding.UTF8.GetBytes($$"""{"path":"{{step.Path}}"}""")) : null);
+        if (step.IsThere && Model.UniqueIndexes.GetValueOrDefault(at) is { Rule.Paths.Length: > 1 })
+        {
+            answer.IsProblem(409, "refused");
+            return;
+        }
+
         Assert.Equal((step.IsThere, wasThere) switch { (true, false) => 201, (true, true) => 200, (false, false) => 404, _ => 204 }, answer.Status);
         Assert.Equal(answer.Status == 201 ? url : null, answer["Location"]);
-        Model.Indexes = step.IsThere ? Model.Indexes.Add(at) : Model.Indexes.Remove(at);
+        if (step.IsThere)
+        {
+            Model.Indexes = Model.Indexes.Add(at);
+        }
+        else
+        {
+            Model.DeleteIndex(at);
+        }
     }
 
     private Task Pass(TimeSpan time) => Nodes.Pass(time, async () =>
@@ -187,6 +220,7 @@ internal sealed class World : IAsyncDisposable
         await _following.Do(new(-1, int.MaxValue, null, WithDocuments: true, 1000, Streams: false));
         await _following.Check(isAll: true);
         await _reading.Count();
+        await _ruling.Check();
     }
 
     public async ValueTask DisposeAsync()

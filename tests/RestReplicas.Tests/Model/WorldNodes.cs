@@ -44,6 +44,8 @@ internal sealed class WorldNodes : IAsyncDisposable
 
     public bool IsExact => _cluster.Nodes.Any(node => node.Status.View.Level >= ClusterLevel.ExactUndo);
 
+    public bool AreSeveral => _cluster.Voters.Count > 1;
+
     public bool IsUpgraded => _cluster.Nodes.Any(node => node.Status.View.Level == _level);
 
     private (string, string)[] ActorHeaders => Actor is null ? [] : [("Replica-Actor", Uri.EscapeDataString(Actor))];
@@ -103,7 +105,11 @@ internal sealed class WorldNodes : IAsyncDisposable
             node = _cluster.Nodes.Single(other => answer["Location"]!.StartsWith(other.Url + "/", StringComparison.Ordinal));
         }
 
-        Assert.True(answer.Status < 500, $"{answer.Status} to {method} {path}: {answer.Text}");
+        if (answer.Status >= 500)
+        {
+            Assert.Fail($"{answer.Status} to {method} {path}: {answer.Text}\nDamage: {node.Status.Damage}\n{node.Status}");
+        }
+
         Assert.Equal((node.Name, node.Status.Leads ? "leader" : "follower", true), (answer["Replica-Node"], answer["Replica-Role"], _cluster.Nodes.Any(other => other.Url == answer["Replica-Leader"])));
         if (method != "HEAD" && answer["Content-Length"] is { } length)
         {
@@ -116,6 +122,10 @@ internal sealed class WorldNodes : IAsyncDisposable
             _cookie = answer["Set-Cookie"]?.Split(';')[0] ?? sent;
             Assert.StartsWith($"replica-position={answer["Replica-Position"]}.", _cookie, StringComparison.Ordinal);
             Assert.True(answer["Set-Cookie"] is null || _cookie != sent, "it was told what it knew");
+        }
+        else if (answer["Replica-Staleness"] == "unknown")
+        {
+            _cookie = answer["Set-Cookie"]?.Split(';')[0] ?? _cookie; // it may be a read, which then has no Age
         }
         else
         {

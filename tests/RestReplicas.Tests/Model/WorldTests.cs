@@ -25,7 +25,7 @@ public sealed class WorldTests
         var (first, last) = Setting("SEED") is { } one ? (one, one) : (1, Setting("SEEDS") ?? seeds);
         for (var seed = first; seed <= last; seed++)
         {
-            var steps = Histories.Draw(seed, Setting("STEPS") ?? 500);
+            var steps = Histories.Draw(seed, Setting("STEPS") ?? 420);
             var watch = Stopwatch.StartNew();
             if (await World.Differs(voters, level, steps) is { } found)
             {

@@ -33,11 +33,18 @@ internal sealed class WriteAnswer(Answer answer, Decided decided, Wanted wanted,
         answer.IsProblem(refused.Status, refused.Type);
         Assert.Equal((decided.Position, refused.Current), (answer.Member("position"), answer.Member("current")));
         Assert.Equal(refused.IsTaken, answer.Member("detail") == "There is already a document with this id.");
-        Assert.Equal(isBatch || refused.Status == 409, answer.Member("operation") is not null);
+        Assert.Equal(isBatch || refused.Type == "patch-conflict", answer.Member("operation") is not null);
+        var number = isBatch ? answer.Json.GetProperty("operation").GetInt32() : 0;
+        if (refused.Clashes.Count > 0)
+        {
+            var told = new Clash(answer.Member("index")!, answer.Member("holder")!, number);
+            Assert.Contains(refused.Clashes, clash => clash == told || clash == told with { Holder = "" });
+        }
+
         if (isBatch)
         {
-            Assert.Equal($"{refused.Number}", answer.Member("operation"));
-            Assert.StartsWith($"/operations/{refused.Number}", answer.Member("path"), StringComparison.Ordinal);
+            Assert.Contains(number, refused.Numbers);
+            Assert.StartsWith($"/operations/{number}", answer.Member("path"), StringComparison.Ordinal);
         }
     }
 

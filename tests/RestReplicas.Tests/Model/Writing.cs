@@ -38,7 +38,8 @@ internal sealed class Writing(World world)
             return;
         }
 
-        JsonElement? outcome = step.Acks == Acknowledged.Leader ? await OutcomeOf(answer) : null;
+        var isAnsweredEarly = step.Acks == Acknowledged.Leader && !changes.Exists(change => Model.HasRule(change.At.Collection));
+        JsonElement? outcome = isAnsweredEarly ? await OutcomeOf(answer) : null;
         var decided = known?.Decided ?? Decide(request.Step, changes, answer, outcome);
         if (outcome is { } told)
         {
@@ -79,27 +80,52 @@ internal sealed class Writing(World world)
         }
     }
 
-    /// <summary>Many clients write at the same time. Positions say in which order it was done.</summary>
-    public async Task Do(BurstStep step)
+    /// <summary>Many clients write at the same time. Each document has a <c>u</c> of its own.</summary>
+    public Task Do(BurstStep step) => DoConcurrently(step.Writes, i =>
     {
-        var writes = new List<(string Position, Meant Change, int Status)>();
+        var number = i * 7 % step.Ids;
+        return Put(new(step.Collection, $"m{number:D3}"), (i % SmallDocument.Variants) + (SmallDocument.Variants * (number + 1)));
+    });
+
+    /// <summary>Sends a request while many clients write the few documents of a collection.</summary>
+    /// <param name="apply">Is called with the answer, between the writes before and after its position.</param>
+    public Task DoBeside(string collection, Func<Task<Answer>> send, Action<Answer> apply)
+    {
+        const int Writes = 60;
+        var documents = Array.FindAll(Histories.Documents, at => at.Collection == collection);
+        return DoConcurrently(
+            Writes, i => i == Writes / 3 ? (send, apply) : Put(documents[i % documents.Length], i % SmallDocument.Variants));
+    }
+
+    /// <summary>Sends requests from many clients. Positions say in which order they were done.</summary>
+    private static async Task DoConcurrently(int count, Func<int, (Func<Task<Answer>> Send, Action<Answer> Apply)> request)
+    {
+        var done = new ConcurrentBag<(Answer Answer, Action<Answer> Apply)>();
         var next = 0;
         await Task.WhenAll(Enumerable.Range(0, 32).Select(async _ =>
         {
-            while (Interlocked.Increment(ref next) is var i && i <= step.Writes)
+            while (Interlocked.Increment(ref next) is var i && i <= count)
             {
-                var change = new Meant(Kind.Put, new(step.Collection, $"m{i * 7 % step.Ids:D3}"), null, false, i % 30);
-                var answer = await world.Nodes.Put($"/v1/{step.Collection}/{change.At.Id}", SmallDocument.Of(change.Value).Text);
-                lock (writes)
-                {
-                    writes.Add((answer["Replica-Position"]!, change, answer.Status));
-                }
+                var (send, apply) = request(i);
+                done.Add((await send(), apply));
             }
         }));
-        foreach (var (position, change, status) in writes.OrderBy(write => ModelStore.IndexOf(write.Position)))
+        foreach (var (answer, apply) in done.OrderBy(one => ModelStore.IndexOf(one.Answer["Replica-Position"]!)))
         {
+            apply(answer);
+        }
+    }
+
+    private (Func<Task<Answer>> Send, Action<Answer> Apply) Put(DocumentAt at, int value)
+    {
+        return (() => world.Nodes.Put($"/v1/{at.Collection}/{at.Id}", SmallDocument.Of(value).Text), Apply);
+
+        void Apply(Answer answer)
+        {
+            var position = answer["Replica-Position"]!;
+            Meant[] changes = [new(Kind.Put, at, null, false, value)];
             Model.Sent += 1000;
-            Assert.Equal(Model.Make(position, [change])[0].Status, status);
+            answer.Is(Model.Refuse(changes)?.Status ?? Model.Make(position, changes)[0].Status);
             world.Nodes.Wrote(position);
         }
     }
@@ -160,7 +186,7 @@ internal sealed class Writing(World world)
         Assert.Equal((status, decided.Refused?.Type), (outcome.GetProperty("status").GetInt32(), outcome.GetProperty("type").GetString()));
         if (isBatch && decided.Refused is { } refused)
         {
-            Assert.Equal(refused.Number, outcome.GetProperty("operation").GetInt32());
+            Assert.Contains(outcome.GetProperty("operation").GetInt32(), refused.Numbers);
         }
     }
 }
