@@ -29,7 +29,8 @@ public sealed class CompiledSchema
     }
 
     /// <summary>
-    /// The first 20 keywords that have no effect: those that no draft has, and rules that draft 7 ignores, as <c>maxItems beside $ref</c>.
+    /// The first 20 keywords that have no effect: those that no draft has, formats that are not checked, as <c>format uri</c>, and rules
+    /// that draft 7 ignores, as <c>maxItems beside $ref</c>.
     /// </summary>
     public IReadOnlyList<string> UnknownKeywords { get; }
 

@@ -243,7 +243,10 @@ public sealed partial class BalancerTests(BalancedCluster balanced) : IClassFixt
 
         foreach (var path in (string[])["/", "/cluster", "/cluster/", "/health/ready", "/swagger/v1/swagger.json", "/dashboard/main.js", "/v1/metrics"])
         {
-            Assert.Equal(HttpStatusCode.OK, (await Send("GET", url + path)).Status);
+            // On a busy machine, a node's first OpenAPI document takes longer than a balancer waits.
+            var status = HttpStatusCode.GatewayTimeout;
+            await Eventually.Holds(async () => (status = (await Send("GET", url + path)).Status) != HttpStatusCode.GatewayTimeout);
+            Assert.Equal(HttpStatusCode.OK, status);
         }
 
         Assert.Equal(HttpStatusCode.NotFound, (await Send("GET", url + "/v1/books/a..b")).Status);

@@ -48,7 +48,7 @@ public sealed class LargeUniqueIndexTests(ITestOutputHelper output) : ClusterTes
         var took = Stopwatch.StartNew();
         using var end = new CancellationTokenSource();
         var writing = Task.WhenAll(Enumerable.Range(0, Writers).Select(_ => Task.Run(() => Write(client, end.Token))));
-        Assert.Equal(HttpStatusCode.Accepted, (await client.Ask("PUT", $"{Index}?timeout=1000", Definition)).Status);
+        Assert.Equal(HttpStatusCode.Accepted, (await client.Ask("PUT", $"{Index}?timeout=300", Definition)).Status);
         var leader = await cluster.Leader();
         await leader.Kill();
 

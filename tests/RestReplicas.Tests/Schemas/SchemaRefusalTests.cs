@@ -72,6 +72,17 @@ public class SchemaRefusalTests
     }
 
     [Fact]
+    public void Formats_that_are_not_checked_are_listed() =>
+        Assert.Equal(["format datetime"], Compile("""{"format":"datetime","items":{"format":"date"}}""").UnknownKeywords);
+
+    [Fact]
+    public void A_member_called_title_outside_properties_is_refused()
+    {
+        Assert.Null(RestReplicas.Schemas.CompiledSchema.Compile("""{"title":{"type":"string"}}"""u8.ToArray(), out var error));
+        Assert.Equal("#/title", error!.Pointer);
+    }
+
+    [Fact]
     public void Rules_that_draft_7_ignores_beside_a_reference_are_listed() =>
         Assert.Equal(
             ["maxItems beside $ref"],

@@ -10,12 +10,14 @@ internal sealed partial class KeywordCompiler(SchemaCompiler compiler, Dictionar
     private const int KeptByteCost = 20;
 
     private const int ListedValueCost = 300;
+    private const int MaxFormatName = 30;
 
     private readonly List<Keyword> _keywords = [];
 
     /// <summary>Returns the keywords in the order of checking, which is also the order of errors.</summary>
     public Keyword[] Compile()
     {
+        CheckTexts("title", "description");
         Add("type", ReadType);
         Add("const", value => ReadEnum([value]));
         Add("enum", value => ReadEnum(value.AsItems()));
@@ -27,7 +29,7 @@ internal sealed partial class KeywordCompiler(SchemaCompiler compiler, Dictionar
         AddSize(JsonTypes.String, "minLength", "maxLength");
         AddSize(JsonTypes.Array, "minItems", "maxItems");
         AddSize(JsonTypes.Object, "minProperties", "maxProperties");
-        Add("format", value => FormatKeyword.Find(value.AsString()));
+        Add("format", ReadFormat);
         Add("pattern", value => new PatternKeyword(compiler.CompilePattern(value)));
         Add("required", value => ReadRequired(value, cause: null));
         AddObjectKeywords();
@@ -45,6 +47,29 @@ internal sealed partial class KeywordCompiler(SchemaCompiler compiler, Dictionar
         {
             _keywords.Add(compiled);
         }
+    }
+
+    /// <summary>An object there is the schema of a member with that name, around which <c>properties</c> is missing.</summary>
+    private void CheckTexts(params ReadOnlySpan<string> annotations)
+    {
+        foreach (var keyword in annotations)
+        {
+            if (Find(keyword) is { Type: not JsonTypes.String } value)
+            {
+                throw value.Refusal($"The keyword {keyword} needs a string here. The schemas of members belong in properties.");
+            }
+        }
+    }
+
+    private Keyword? ReadFormat(KeywordValue value)
+    {
+        var format = FormatKeyword.Find(value.AsString());
+        if (format is null)
+        {
+            compiler.NoteUnknown($"format {string.Concat(value.AsString().EnumerateRunes().Take(MaxFormatName))}");
+        }
+
+        return format;
     }
 
     private void AddSize(JsonTypes type, string minKeyword, string maxKeyword)

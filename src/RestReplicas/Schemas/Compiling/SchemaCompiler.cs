@@ -148,7 +148,7 @@ internal sealed class SchemaCompiler(SchemaSource source)
         }
     }
 
-    private void NoteUnknown(string keyword)
+    public void NoteUnknown(string keyword)
     {
         if (UnknownKeywords.Count < MaxUnknownKeywords && !UnknownKeywords.Contains(keyword))
         {

@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using RestReplicas.Documents;
 using RestReplicas.Documents.Selections;
 using RestReplicas.Queries;
@@ -80,6 +81,20 @@ public sealed class RuleSelectionTests(RuleNode fixture) : IClassFixture<RuleNod
 
         (await Node.Delete($"/v1/{_c}/new")).Is(204);
         Assert.Equal("1", (await Node.Restore(_c, mistake)).Member("restored"));
+    }
+
+    [Fact]
+    public async Task A_preview_can_be_compressed()
+    {
+        await Node.FillWith(_c, 100, _ => N($"\"{new string('x', 100)}\""));
+        var mistake = (await Node.Delete($"/v1/{_c}?all=true")).Is(200);
+
+        var preview = (await Node.Restore(_c, mistake, "&preview=true", ("Accept-Encoding", "gzip"))).Is(200);
+
+        await using var unpacked = new GZipStream(new MemoryStream(preview.Bytes), CompressionMode.Decompress);
+        using var page = await JsonDocument.ParseAsync(unpacked, cancellationToken: TestContext.Current.CancellationToken);
+        Assert.Equal(100, page.RootElement.GetProperty("items").GetArrayLength());
+        Assert.Equal("[]", page.RootElement.GetProperty("conflicting").GetRawText());
     }
 
     [Fact]
