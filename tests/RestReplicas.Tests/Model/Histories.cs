@@ -36,12 +36,31 @@ internal static class Histories
     private static Step[] Opening =>
         [.. Quiet, new BurstStep("many", 1100, 300), .. Quiet, new SelectStep("many", "n[gt]=1", Kind.Merge, Value: 0, Limit: 0, HasKey: true), new AgainStep(0)];
 
+    /// <summary>
+    /// Drawn steps seldom lead here either: a batch, a patch by filter and an undo meet values of <c>n</c> that are held, and the undo
+    /// brings back documents that do not fit a newer schema.
+    /// </summary>
+    private static Step[] Conflicts =>
+    [
+        new UniqueStep("b", Rule: 1, IsBesideWrites: false),
+        Batch(("d0", 1), ("d1", 2), ("d2", 3)),
+        Batch(("d0", 7), ("z", 5)),
+        new SelectStep("b", "g[exists]=true", Kind.Merge, Value: 4, Limit: 0, HasKey: true),
+        new EmptyStep("b", KeepsIndexes: false, HasKey: false),
+        Batch(("z", 2)),
+        new SchemaStep("b", Schema: 1, IsBesideWrites: false),
+        new PastStep(Back: 0, new SumStep("b", World.Invalid, "g"), Sort: "", Restores: true),
+        Batch(("z", 1), ("d1", 3)),
+        new DropStep(0, IsBesideWrites: true),
+        new DropStep(0, IsBesideWrites: true),
+    ];
+
     private static Step[] Quiet => [new BurstStep("a", 1, 1), new FollowStep(0, 5, "a", WithDocuments: false, 1000, Streams: false)];
 
     public static List<Step> Draw(int seed, int steps)
     {
         var random = new Random(seed);
-        return [.. Opening, .. Enumerable.Range(0, steps).SelectMany(_ => WithWhatFollows(random, Draw(random)))];
+        return [.. Opening, .. Conflicts, .. Enumerable.Range(0, steps).SelectMany(_ => WithWhatFollows(random, Draw(random)))];
     }
 
     /// <summary>Steps that are drawn one by one seldom meet what another has left: work for the background, the same document, an index.</summary>
@@ -75,6 +94,12 @@ internal static class Histories
             var part = new Part(Kind.Put, new(collection, One(random, Ids)), Guard.None, random.Next(4 * Values), Any<Life>(random));
             return new WriteStep([part], false, KeyUse.None, 0, Any<Acknowledged>(random), Packing.None, Wanted.Unstated, InSession: true);
         });
+    }
+
+    private static WriteStep Batch(params (string Id, int Value)[] puts)
+    {
+        var parts = Array.ConvertAll(puts, put => new Part(Kind.Put, new("b", put.Id), Guard.None, put.Value));
+        return new(parts, IsBatch: true, KeyUse.Fresh, Back: 0, Acknowledged.Unstated, Packing.None, Wanted.Unstated, InSession: true);
     }
 
     /// <summary>Another write to a document. If it repeats a key, it repeats the last one.</summary>
