@@ -226,7 +226,8 @@ public class ListProperties
     private static Gen<TriedList> ListsOf(string[] paths, Gen<string>? literals = null)
     {
         var values = literals ?? Gen.Elements(Literals);
-        var searches = from part in Gen.Elements("a", "u", "1", "l", "0") from relation in Gen.Elements("like", "contains")
+        var searches = from part in Gen.Elements("a", "u", "1", "l", "0")
+                       from relation in Gen.Elements("like", "contains")
                        select (Path: "", Relation: relation, Value: part);
         return from fixedPaths in Gen.Choose(0, paths.Length)
                from lists in values.ArrayOf(12).Select(items => string.Join(',', items)).ArrayOf(fixedPaths)
