@@ -96,7 +96,9 @@ public static class V1Endpoints
             DocumentId(context) is { } id ? writes.Delete(collection, id, context) : schemas.Delete(collection, context);
     }
 
-    /// <summary>Routing ignores case, and a document may be called _Summary or _Schema. Returns that id; null for the route itself.</summary>
+    /// <summary>
+    /// Routing ignores case, and a document may be called _Summary or _Schema. Returns that id; null for the route itself.
+    /// </summary>
     private static string? DocumentId(HttpContext context)
     {
         var lastSegment = context.Request.Path.Value!.TrimEnd('/').Split('/')[^1];

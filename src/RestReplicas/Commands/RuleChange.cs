@@ -1,8 +1,8 @@
 namespace RestReplicas.Commands;
 
 /// <summary>
-/// A change of the unique indexes or the schema of a collection, from <see cref="ClusterLevel.Rules"/> on. It must be the only change of its
-/// command. A rule's number is the index of the entry that defined it.
+/// A change of the unique indexes or the schema of a collection, from <see cref="ClusterLevel.Rules"/> on. It must be the only change of
+/// its command. A rule's number is the index of the entry that defined it.
 /// </summary>
 public abstract record RuleChange(string Collection, string Id, Condition? Condition) : Change(Collection, Id, Condition)
 {

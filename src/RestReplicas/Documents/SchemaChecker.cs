@@ -6,8 +6,8 @@ using RestReplicas.Storage.State;
 namespace RestReplicas.Documents;
 
 /// <summary>
-/// Checks the documents of a write against the schemas of their collections, on the leader and before the log (PROTOCOL.md, Rules). Each put
-/// then names its schema. The first document that does not fit becomes a refusal, which goes through the log like that of a patch.
+/// Checks the documents of a write against the schemas of their collections, on the leader and before the log (PROTOCOL.md, Rules). Each
+/// put then names its schema. The first document that does not fit becomes a refusal, which goes through the log like that of a patch.
 /// </summary>
 public sealed class SchemaChecker(DocumentReader reader, WorkThreads threads)
 {

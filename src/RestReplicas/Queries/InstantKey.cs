@@ -144,7 +144,9 @@ internal static class InstantKey
         return [.. kind.AsSpan(0, kindLength), .. Encoding.ASCII.GetBytes(text)];
     }
 
-    /// <summary>Returns the length of <c>Z</c>, <c>+01</c>, <c>+0100</c> or <c>+01:00</c> at the end of a text that may be a time.</summary>
+    /// <summary>
+    /// Returns the length of <c>Z</c>, <c>+01</c>, <c>+0100</c> or <c>+01:00</c> at the end of a text that may be a time.
+    /// </summary>
     private static int ZoneLength(ReadOnlySpan<byte> text, InstantForms forms)
     {
         if (text[^1] is (byte)'Z' or (byte)'z')

@@ -35,7 +35,9 @@ internal sealed partial class ClaimKeeper(Node node, DocumentReader reader, ILog
 
     private static bool CanPropose(NodeStatus status) => status is { Leads: true, Damage: null, View.Level: >= ClusterLevel.Rules };
 
-    /// <summary>Returns a step for each index that is being checked, and one that removes claims. Null if the file cannot be read.</summary>
+    /// <summary>
+    /// Returns a step for each index that is being checked, and one that removes claims. Null if the file cannot be read.
+    /// </summary>
     private List<RuleChange>? FindSteps(RuleSet rules)
     {
         var checking = rules.Indexes.Where(index => index.State == RuleState.Checking);

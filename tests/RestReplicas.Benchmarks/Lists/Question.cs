@@ -1,6 +1,9 @@
 namespace RestReplicas.Benchmarks.Lists;
 
-/// <summary>A list to ask for. Documents have <c>group</c> (100 to a group), <c>total</c> (each another), the same again without an index, <c>status</c> and <c>name</c>.</summary>
+/// <summary>
+/// A list to ask for. Documents have <c>group</c> (100 to a group), <c>total</c> (each another), the same again without an index,
+/// <c>status</c> and <c>name</c>.
+/// </summary>
 /// <param name="Word">How the table calls it.</param>
 /// <param name="Ask">The query string, for the number of documents and something to choose by.</param>
 internal sealed record Question(string Word, Func<int, int, string> Ask)

@@ -56,7 +56,9 @@ public sealed record SelectionBody
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Patched { get; init; }
 
-    /// <summary>The number of documents that were not changed because the patch does not fit them, or its result would break a rule.</summary>
+    /// <summary>
+    /// The number of documents that were not changed because the patch does not fit them, or its result would break a rule.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Unfit { get; init; }
 

@@ -42,7 +42,8 @@ public static partial class Problems
             "The stored documents break the unique index.",
             (ids.Count > 1 ? "Two documents have the same value" : $"A document has more than {UniqueDefinition.MaxValues} values")
             + $", so the index '{index}' has failed, and enforces nothing. "
-            + "Correct the documents, which 'ids' names if your key may read, and send the request again. There may be more such documents.")
+            + "Correct the documents, which 'ids' names if your key may read, and send the request again. "
+            + "There may be more such documents.")
         {
             Outcome = Outcomes.Committed,
             Index = index,

@@ -46,8 +46,8 @@ public static class IndexDocs
         "Index one path or several",
         "Every node builds the index in the background, without blocking writes. If the index exists with other paths, it is rebuilt; "
         + "with the same paths, nothing changes. A collection can have at most 16 indexes. "
-        + "With `unique`, writes that would give a value to a second document are refused; the request then waits until the stored documents "
-        + "are checked. Several paths and `unique` need cluster level 5.")
+        + "With `unique`, writes that would give a value to a second document are refused; the request then waits until the "
+        + "stored documents are checked. Several paths and `unique` need cluster level 5.")
     {
         Parameters = [SharedDocs.Collection, Name, .. SharedDocs.WriteParameters[..^1], SharedDocs.BodyCoding],
         Bodies =

@@ -104,7 +104,8 @@ public sealed class IndexHandler(
     /// <summary>Waits until the stored documents are checked, and reports the present state, also if the request is a repetition.</summary>
     private async Task<IResult> WaitForCheck(RuleChange.PutUniqueIndex put, WriteAnswer written, Deadline deadline, HttpContext context)
     {
-        await node.WaitForStatus(status => status.Draining || Find()?.State != RuleState.Checking, deadline.Remaining, context.RequestAborted);
+        bool IsChecked() => Find()?.State != RuleState.Checking;
+        await node.WaitForStatus(status => status.Draining || IsChecked(), deadline.Remaining, context.RequestAborted);
         var rule = Find();
         Problem? problem = rule?.State switch
         {
@@ -119,7 +120,8 @@ public sealed class IndexHandler(
 
         if (rule!.State == RuleState.Checking)
         {
-            return written with { Status = StatusCodes.Status202Accepted, Location = $"/v1/{put.Collection}/_indexes/{put.Name}", ETag = null };
+            var location = $"/v1/{put.Collection}/_indexes/{put.Name}";
+            return written with { Status = StatusCodes.Status202Accepted, Location = location, ETag = null };
         }
 
         var isEmpty = written.Status == StatusCodes.Status201Created && rule.Documents > 0 && !reader.HasClaims(rule.Number);

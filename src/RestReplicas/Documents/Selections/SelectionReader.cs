@@ -60,7 +60,8 @@ public sealed class SelectionReader(DocumentReader reader, ListRunner runList, W
         do
         {
             var isFirst = found.Count == 0 && selection.Query.After is null;
-            var bounds = new StepBounds(next, selection.MaxDocuments - found.Count, work, deadline) { IsFirst = isFirst, Assumed = assumed };
+            var missing = selection.MaxDocuments - found.Count;
+            var bounds = new StepBounds(next, missing, work, deadline) { IsFirst = isFirst, Assumed = assumed };
             var (step, refusal) = await Read(selection, bounds);
             if (step is null)
             {

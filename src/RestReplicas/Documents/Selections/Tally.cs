@@ -17,6 +17,9 @@ public sealed record Tally(int Skipped, int Invalid, int Conflicts, IReadOnlyLis
 
     public bool ConcernsRules => Invalid > 0 || Conflicts > 0;
 
-    public Tally Add(Tally more) =>
-        new(Skipped + more.Skipped, Invalid + more.Invalid, Conflicts + more.Conflicts, [.. Conflicting.Concat(more.Conflicting).Take(MaxNamed)]);
+    public Tally Add(Tally more) => new(
+        Skipped + more.Skipped,
+        Invalid + more.Invalid,
+        Conflicts + more.Conflicts,
+        [.. Conflicting.Concat(more.Conflicting).Take(MaxNamed)]);
 }

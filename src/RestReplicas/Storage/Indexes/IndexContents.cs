@@ -5,10 +5,10 @@ using RestReplicas.Storage.Rows;
 namespace RestReplicas.Storage.Indexes;
 
 /// <summary>
-/// The entries of the indexes: for every document of a collection, the key of the values at the paths, or a key for each member of an array.
-/// Each node builds its own entries (PROTOCOL.md, Damage), in the order of ids. A change of a document that is already in an index updates
-/// that index. The digest does not cover these entries, because they can be built again from the documents. Used inside transactions of the
-/// writer thread.
+/// The entries of the indexes: for every document of a collection, the key of the values at the paths, or a key for each member of an
+/// array. Each node builds its own entries (PROTOCOL.md, Damage), in the order of ids. A change of a document that is already in an index
+/// updates that index. The digest does not cover these entries, because they can be built again from the documents. Used inside
+/// transactions of the writer thread.
 /// </summary>
 internal sealed partial class IndexContents(SqliteConnection connection)
 {

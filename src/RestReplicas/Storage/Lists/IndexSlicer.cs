@@ -61,7 +61,8 @@ internal sealed class IndexSlicer(SqliteConnection connection, ListQuery query)
         return slice with { Next = path.IsEach ? [.. ranges.Where(range => range.IsPoint || HasEntries(slice, range))] : ranges };
     }
 
-    private bool HasEntries(IndexSlice slice, KeyRange values) => CountEntries(slice.Number, (slice with { Next = [values] }).Ranges, 1) > 0;
+    private bool HasEntries(IndexSlice slice, KeyRange values) =>
+        CountEntries(slice.Number, (slice with { Next = [values] }).Ranges, 1) > 0;
 
     /// <summary>Returns the filters that every listed document passes with a value at this path.</summary>
     private IEnumerable<Filter> FiltersOn(MemberPath path) =>

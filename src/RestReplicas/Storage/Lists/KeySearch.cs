@@ -87,7 +87,9 @@ internal sealed class KeySearch(SqliteConnection connection, ListQuery query, Li
         foreach (var id in ids)
         {
             var (number, index) = _found[id];
-            yield return finder.Find(RowAddress.OfPresent(number)) is { } row && row.Id == id ? row : throw new DamagedIndexException(index);
+            yield return finder.Find(RowAddress.OfPresent(number)) is { } row && row.Id == id
+                ? row
+                : throw new DamagedIndexException(index);
         }
     }
 }

@@ -37,7 +37,9 @@ internal sealed partial class ListPlanner
         return sources.Contains(null) ? null : new ListPlan.Search(sources!);
     }
 
-    /// <summary>Filters narrow only the paths before the searched one: another filter on an array may match another of its members.</summary>
+    /// <summary>
+    /// Filters narrow only the paths before the searched one: another filter on an array may match another of its members.
+    /// </summary>
     private SearchSource? FindSource(Filter filter)
     {
         var sources =

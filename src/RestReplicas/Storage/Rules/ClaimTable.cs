@@ -5,8 +5,8 @@ using RestReplicas.Storage.Rows;
 namespace RestReplicas.Storage.Rules;
 
 /// <summary>
-/// Enforces unique indexes by the table <c>claims</c> (PROTOCOL.md, Rules). Each claim of an enforced index names a stored document that has
-/// the value. Used inside transactions of the writer thread.
+/// Enforces unique indexes by the table <c>claims</c> (PROTOCOL.md, Rules). Each claim of an enforced index names a stored document that
+/// has the value. Used inside transactions of the writer thread.
 /// </summary>
 internal sealed class ClaimTable(SqliteConnection connection, RunningDigest digest, RuleTable rules, RemovalTable removals)
 {

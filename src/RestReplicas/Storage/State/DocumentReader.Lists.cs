@@ -44,7 +44,8 @@ public sealed partial class DocumentReader
             var comparesValues = query is not { Filters: [], Order.Paths: [] };
             var atLevel = comparesValues ? query.WithInstants(reader.Instants) : query;
             var past = PastView.Of(reader.Connection, query, directory.Hidden.Now);
-            return (applied, past?.Moment, AvoidDamage(reader.Connection, WithSchema(reader.Connection, atLevel), past, execute, cancelled));
+            var withSchema = WithSchema(reader.Connection, atLevel);
+            return (applied, past?.Moment, AvoidDamage(reader.Connection, withSchema, past, execute, cancelled));
         });
 
     /// <summary>Executes a query, and again without each index that proves to be damaged.</summary>

@@ -90,7 +90,9 @@ public sealed record DueRemovals(IReadOnlyList<Change.RemoveHidden> Due, Change.
         return (due, IsFull: rows.Count == most || rows.Sum(row => WeightOf(rules[row.Collection], row.Bytes)) >= RemovalStep.MaxBytes);
     }
 
-    /// <summary>Returns what a document counts toward the size of a step, which also releases only so many values of unique indexes.</summary>
+    /// <summary>
+    /// Returns what a document counts toward the size of a step, which also releases only so many values of unique indexes.
+    /// </summary>
     private static long WeightOf(CollectionRules rules, long bytes) =>
         Math.Max(bytes, rules.MaxValuesIn(bytes) * RemovalStep.MaxBytes / UniqueDefinition.MaxValuesInEntry);
 }

@@ -28,7 +28,8 @@ internal sealed class UniqueIndexBuilder(
         }
 
         // Lists use it as a plain index.
-        if (indexes.Apply(new Change.PutIndex(put.Collection, put.Name, index.Definition.Paths.Text), entry) is not Outcome.Done and var full)
+        var plain = new Change.PutIndex(put.Collection, put.Name, index.Definition.Paths.Text);
+        if (indexes.Apply(plain, entry) is not Outcome.Done and var full)
         {
             return full;
         }
@@ -47,7 +48,9 @@ internal sealed class UniqueIndexBuilder(
         return Done(ChangeResult.Checked, step);
     }
 
-    /// <summary>A plain index never replaces a unique one: a program that defines its indexes at each start must not end the rule.</summary>
+    /// <summary>
+    /// A plain index never replaces a unique one: a program that defines its indexes at each start must not end the rule.
+    /// </summary>
     public Outcome Apply(Change.PutIndex plain, Entry entry) =>
         rules.Rules[plain.Collection].Find(plain.Name) is { } unique && unique.Definition.Paths.Text != plain.Path
             ? new Outcome.OtherDefinition()

@@ -222,7 +222,9 @@ public class ListProperties
         .Holds(tries);
     }
 
-    /// <summary>Lists that an index serves: many values for its first paths, any filters on the next, and a sort by the following.</summary>
+    /// <summary>
+    /// Lists that an index serves: many values for its first paths, any filters on the next, and a sort by the following.
+    /// </summary>
     private static Gen<TriedList> ListsOf(string[] paths, Gen<string>? literals = null)
     {
         var values = literals ?? Gen.Elements(Literals);
