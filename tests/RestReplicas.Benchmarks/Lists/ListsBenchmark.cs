@@ -36,7 +36,8 @@ internal sealed class ListsBenchmark(ListsPlan plan)
         {
             foreach (var paths in (string[][])[["group"], ["total"], ["name"], ["status", "total"]])
             {
-                await Index(new Uri(ours.Urls[leader], $"/v1/{collection}/_indexes/by-{string.Join('-', paths)}"), follower, paths, cancelled);
+                await Index(new Uri(ours.Urls[leader], $"/v1/{collection}/_indexes/by-{string.Join('-', paths)}"), follower, paths,
+                    cancelled);
             }
         }
 

@@ -133,7 +133,8 @@ internal static class SendingClients
     }
 
     /// <summary>So many requests at a time, again and again.</summary>
-    public static async Task Repeat(int count, ReplicaProcess leader, Func<HttpContent> body, string method, Func<int, string> path, CancellationToken end)
+    public static async Task Repeat(int count, ReplicaProcess leader, Func<HttpContent> body, string method, Func<int, string> path,
+        CancellationToken end)
     {
         using var http = leader.Client();
         await Task.WhenAll(Enumerable.Range(0, count).Select(async i =>
@@ -160,7 +161,8 @@ internal static class SendingClients
         return content;
     }
 
-    public static ByteArrayContent Json(byte[] body, string type = "application/json") => new(body) { Headers = { ContentType = new MediaTypeHeaderValue(type) } };
+    public static ByteArrayContent Json(byte[] body, string type = "application/json") =>
+        new(body) { Headers = { ContentType = new MediaTypeHeaderValue(type) } };
 
     private static async Task<TcpClient> Open(ReplicaProcess leader, CancellationToken end)
     {

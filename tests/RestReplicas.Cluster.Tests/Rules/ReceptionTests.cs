@@ -32,7 +32,8 @@ public sealed class ReceptionTests : ClusterTest
         var deleted = await List(client, $".at={moment}&month=6");
         var restoring = client.AskAllPages("POST", restore);
         var firstIds = string.Join(',', deleted.Keys.Take(50));
-        await Eventually.Holds(async () => restoring.IsCompleted || (await leader.Http.Get($"{Bookings}?.id[in]={firstIds}")).Text.Contains("room"));
+        await Eventually.Holds(async () =>
+            restoring.IsCompleted || (await leader.Http.Get($"{Bookings}?.id[in]={firstIds}")).Text.Contains("room"));
         await leader.Kill();
         var restored = await restoring;
         _isClosed = true;
@@ -84,7 +85,8 @@ public sealed class ReceptionTests : ClusterTest
         var pages = await client.AskAllPages("GET", $"{Bookings}?limit=1000&{query}");
         foreach (var item in pages.SelectMany(page => page.Json.GetProperty("items").EnumerateArray()))
         {
-            bookings.Add(item.GetProperty("id").GetString()!, item.GetProperty("document").Deserialize<Booking>(JsonSerializerOptions.Web)!);
+            bookings.Add(item.GetProperty("id").GetString()!,
+                item.GetProperty("document").Deserialize<Booking>(JsonSerializerOptions.Web)!);
         }
 
         return bookings;

@@ -45,7 +45,8 @@ public sealed class ExportRoundTripTests : FolderTest
             Assert.False(format != "xlsx" && Control.IsMatch(Encoding.UTF8.GetString(output.ToArray())), context);
             Assert.True(documents.Select(d => d.Id).SequenceEqual(read.Select(d => d.Id!)), context);
             Assert.True(documents.Zip(read).All(pair => AreEqual(pair.First.Body!, pair.Second.Body)), context);
-            Assert.Equal(("by-a", "a\\.b;=1.ö"), entries.OfType<InputEntry.Defined>().Select(d => (Definition.Index)d.Definition).Select(i => (i.Name, i.Paths.Single())).Single());
+            Assert.Equal(("by-a", "a\\.b;=1.ö"), entries.OfType<InputEntry.Defined>().Select(d => (Definition.Index)d.Definition)
+                .Select(i => (i.Name, i.Paths.Single())).Single());
         }
     }
 

@@ -107,7 +107,8 @@ public sealed class PostgreSqlTests(PostgreSqlProcess database) : IClassFixture<
     private async Task Take(IReadOnlyList<ExportedDocument> documents, bool areChanges, params (string Name, string Path)[] indexes)
     {
         using var script = new MemoryStream();
-        var definitions = indexes.Select(i => new ExportedDefinition(documents[0].Collection, new Definition.Index(i.Name, i.Path))).ToList();
+        var definitions = indexes.Select(i => new ExportedDefinition(documents[0].Collection, new Definition.Index(i.Name, i.Path)))
+            .ToList();
         Assert.Equal(documents.Count, ExportWriter.Write(script, ExportFormat.PostgreSql, () => documents, definitions, namesCollections: false, _warnings.Add, areChanges));
         var (code, output) = await database.Ask(Encoding.UTF8.GetString(script.ToArray()));
         Assert.True(code == 0, string.Join('\n', output));

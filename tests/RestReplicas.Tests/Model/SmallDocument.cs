@@ -39,7 +39,8 @@ internal sealed record SmallDocument(IReadOnlyList<(string Name, string Raw)> Me
     {
         (Kind.Merge, 0) => $$"""{"n":{{Number(value)}},"m":{{value}}}""",
         (Kind.Merge, _) => """{"g":null}""",
-        (_, 0) when IsIncrement(value) => $$"""[{"op":"increment","path":"/n","value":{{Amount(value)}}},{"op":"increment","path":"/c","value":1}]""",
+        (_, 0) when IsIncrement(value) =>
+            $$"""[{"op":"increment","path":"/n","value":{{Amount(value)}}},{"op":"increment","path":"/c","value":1}]""",
         (_, 0) => $$"""[{"op":"replace","path":"/n","value":{{Number(value)}}}]""",
         _ => """[{"op":"add","path":"/g","value":7.0},{"op":"test","path":"/n","value":1}]""",
     };
@@ -68,12 +69,14 @@ internal sealed record SmallDocument(IReadOnlyList<(string Name, string Raw)> Me
     private SmallDocument Plus(string name, string amount)
     {
         var before = Members.FirstOrDefault(member => member.Name == name).Raw ?? "0";
-        var sum = decimal.Parse(before, NumberStyles.Float, CultureInfo.InvariantCulture) + decimal.Parse(amount, CultureInfo.InvariantCulture);
+        var sum = decimal.Parse(before, NumberStyles.Float, CultureInfo.InvariantCulture)
+            + decimal.Parse(amount, CultureInfo.InvariantCulture);
         return With(name, sum.ToString(CultureInfo.InvariantCulture));
     }
 
     /// <summary>An earlier release that founds the cluster may not know the operation.</summary>
-    private static bool IsIncrement(int value) => value % 4 == 0 && Environment.GetEnvironmentVariable("RESTREPLICAS_EARLIER") is not { Length: > 0 };
+    private static bool IsIncrement(int value) =>
+        value % 4 == 0 && Environment.GetEnvironmentVariable("RESTREPLICAS_EARLIER") is not { Length: > 0 };
 
     private static string Quoted(string[] texts, int number) => $"\"{texts[number % texts.Length]}\"";
 

@@ -62,7 +62,8 @@ public sealed class FoldedTextTests
     public void What_earlier_releases_treat_as_equal_is_equal()
     {
         var ofGroups = Letters.Split(' ').SelectMany(group => group.Select(letter => (Text: $"{letter}", Same: group[..1])));
-        var ofCases = Characters.Select(character => (Text: character, Same: character.ToLowerInvariant())).Where(pair => pair.Text != pair.Same);
+        var ofCases = Characters.Select(character => (Text: character, Same: character.ToLowerInvariant()))
+            .Where(pair => pair.Text != pair.Same);
         var ofAccents = Enumerable.Range(0x300, 0x70).Select(accent => (Text: $"{(char)accent}", Same: ""));
         (string Text, string Same)[] pairs = [.. ofGroups, .. ofCases, .. ofAccents, ("ß", "ss"), ("æ", "ae"), ("œ", "oe"), ("þ", "th")];
         Assert.DoesNotContain(pairs, pair => FoldedText.Of(pair.Text) != FoldedText.Of(pair.Same));

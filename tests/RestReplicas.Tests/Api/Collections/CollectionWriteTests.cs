@@ -134,7 +134,8 @@ public sealed class CollectionWriteTests : FolderTest, IAsyncLifetime
         foreach (var operation in (SelectionOperation[])[new SelectionDelete(), new SelectionPatch(Patched.Read("""{"x":1}"""), limits)])
         {
             var selection = new Selection(list.Query, operation, MaxDocuments: 2);
-            var bounds = new StepBounds(selection.Start, selection.MaxDocuments, new(limits.MaxPatchWork), Deadline.After(Eventually.Limit));
+            var bounds = new StepBounds(selection.Start, selection.MaxDocuments, new(limits.MaxPatchWork),
+                Deadline.After(Eventually.Limit));
             var (step, _) = await reader.Read(selection, bounds);
             Assert.Equal(["b000", "b002"], step!.Changes.Select(change => change.Id));
             var changed = (await _node.Put("/v1/books/b002", """{"even":true,"new":1}""")).Is(200)["ETag"];

@@ -14,7 +14,8 @@ public class LongReadsTests
     {
         using var reads = Pool(1);
 
-        await Assert.ThrowsAsync<InvalidDataException>(async () => await reads.Run<int>(null, Patient, () => throw new InvalidDataException()));
+        await Assert.ThrowsAsync<InvalidDataException>(async () =>
+            await reads.Run<int>(null, Patient, () => throw new InvalidDataException()));
         Assert.True(await reads.Run(null, Patient, () => Thread.CurrentThread.IsThreadPoolThread) is (false, null));
     }
 

@@ -11,7 +11,8 @@ internal static partial class NaiveList
         {
             _ when path.StartsWith('[') => path[1..^1].Split(',').Any(one => HoldsAt(level, document, one, relation, value)),
             "eq" or "ne" or "in" => Holds(Instants(level, document), path, relation, instants),
-            "contains" when At(document, path) is { ValueKind: JsonValueKind.Array } => Holds(Instants(level, document), path, relation, instants),
+            "contains" when At(document, path) is { ValueKind: JsonValueKind.Array } =>
+                Holds(Instants(level, document), path, relation, instants),
             "gt" or "gte" or "lt" or "lte" when instants != value => Holds(Instants(level, document), path, relation, instants),
             _ => Holds(document, path, relation, value),
         };
@@ -21,7 +22,8 @@ internal static partial class NaiveList
     public static string Instants(int level, string document) =>
         Texts().Replace(document, text => JsonSerializer.Serialize(Instant(level, JsonSerializer.Deserialize<string>(text.Value)!)));
 
-    private static string Instant(int level, string text) => (level >= 4 && Times().IsMatch(text)) || (level >= 5 && ShortTimes().IsMatch(text))
+    private static string Instant(int level, string text) =>
+        (level >= 4 && Times().IsMatch(text)) || (level >= 5 && ShortTimes().IsMatch(text))
         ? DateTimeOffset.Parse(text, CultureInfo.InvariantCulture).UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.FFFFFFF", CultureInfo.InvariantCulture) + "\0"
         : text;
 

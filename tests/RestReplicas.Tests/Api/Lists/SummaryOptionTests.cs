@@ -93,7 +93,8 @@ public class SummaryOptionTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
             Assert.Equal(2002, items.Sum(item => item.GetProperty("sum").GetProperty("n").GetInt32()));
             Assert.DoesNotContain(items, item => item.TryGetProperty("avg", out _));
             Assert.All(pages, page => Assert.Contains("several pages", page.Member("hint"), StringComparison.Ordinal));
-            Assert.Equal("cursor", (await node.Get($"{Url}&cursor={first.Member("next")}")).IsProblem(400, "invalid-request").Member("parameter"));
+            Assert.Equal("cursor", (await node.Get($"{Url}&cursor={first.Member("next")}")).IsProblem(400, "invalid-request")
+                .Member("parameter"));
         }
 
         directory.Delete(recursive: true);
@@ -110,7 +111,8 @@ public class SummaryOptionTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
     [InlineData("group=at[day]&.tz=UTC", ".tz", ".zone=")]
     [InlineData(".sum=price", ".sum", "sum=price")]
     public async Task A_refusal_says_what_to_write(string query, string parameter, string advice) =>
-        Assert.Equal(parameter, (await Node.Get($"/v1/c/_summary?{query}")).IsProblem(400, "invalid-request").Names(advice).Member("parameter"));
+        Assert.Equal(parameter, (await Node.Get($"/v1/c/_summary?{query}")).IsProblem(400, "invalid-request").Names(advice)
+            .Member("parameter"));
 
     [Theory]
     [InlineData("sales/_summary?avg=price", ".avg=price")]

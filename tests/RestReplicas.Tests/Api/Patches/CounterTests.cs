@@ -29,7 +29,8 @@ public class CounterTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
         await Node.Put("/v1/texts/x", """{"n":"5"}""");
         for (var time = 0; time < 2; time++)
         {
-            var refusal = (await Node.Patch("/v1/texts/x", PlusOne, ("Idempotency-Key", "texts"))).IsProblem(409, "patch-conflict").Names("number", "replace");
+            var refusal = (await Node.Patch("/v1/texts/x", PlusOne, ("Idempotency-Key", "texts"))).IsProblem(409, "patch-conflict")
+                .Names("number", "replace");
             Assert.Equal(("0", "/n"), (refusal.Member("operation"), refusal.Member("target")));
         }
     }
@@ -68,7 +69,8 @@ public class CounterTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
         {
             if (i % 20 == 0)
             {
-                return NumberIn((await Node.Post("/v1/_batch" + Patiently, batch, WantsResult)).Is(200).Json.GetProperty("results")[0].GetProperty("document"));
+                return NumberIn((await Node.Post("/v1/_batch" + Patiently, batch, WantsResult)).Is(200)
+                    .Json.GetProperty("results")[0].GetProperty("document"));
             }
 
             if (i % 20 == 1)
@@ -77,7 +79,8 @@ public class CounterTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
                 (await Node.Patch(Url, PlusOne, ("If-Match", "\"1.1\""))).Is(412);
             }
 
-            var twins = Enumerable.Range(0, i % 10 == 2 ? 2 : 1).Select(_ => Node.Patch(Url, PlusOne, ("Idempotency-Key", $"busy-{i}"), WantsResult));
+            var twins = Enumerable.Range(0, i % 10 == 2 ? 2 : 1)
+                .Select(_ => Node.Patch(Url, PlusOne, ("Idempotency-Key", $"busy-{i}"), WantsResult));
             return Assert.Single((await Task.WhenAll(twins)).Select(answer => NumberIn(answer.Is(200).Json)).Distinct());
         }
     }
@@ -92,7 +95,8 @@ public class CounterTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
 
         var changes = (await Node.Get($"/v1/expiring/_changes?since={created}")).Is(200).Text;
         var expiries = Regex.Matches(changes, "\"expiresAt\":\"[^\"]+").Select(match => match.Value).ToList();
-        var versions = answers.Select(answer => long.Parse(answer.Is(200)["Replica-Position"]!.Split('.')[1], CultureInfo.InvariantCulture)).ToList();
+        var versions = answers.Select(answer => long.Parse(answer.Is(200)["Replica-Position"]!.Split('.')[1], CultureInfo.InvariantCulture))
+            .ToList();
         Assert.Equal(versions.Count(version => version >= versions[10]), expiries.Count);
         Assert.Single(expiries.Distinct());
     }
@@ -127,7 +131,8 @@ public class CounterClusterTests
             {
                 (string, string)[] headers = [("Prefer", "return=representation"), ("Idempotency-Key", $"{client}-{i}")];
                 Answer? answer = null;
-                await Eventually.Holds(async () => (answer = await follower.Patch(Url, """[{"op":"increment","path":"/n","value":1}]""", headers)).Status is < 500 and not 429);
+                await Eventually.Holds(async () => (answer = await follower.Patch(Url, """[{"op":"increment","path":"/n","value":1}]""",
+                    headers)).Status is < 500 and not 429);
                 numbers.Add(CounterTests.NumberIn(answer!.Is(200).Json));
                 if (numbers[^1] >= 160)
                 {

@@ -62,7 +62,8 @@ public class IncrementTests
     {
         var outcome = new Outcome.PatchFailed(0, new(new(1), 2), new(kind, 3, "/n"));
         var stored = OutcomeCodec.Encode(outcome);
-        Assert.Equal(OutcomeCodec.Encode(outcome with { Error = new(PatchErrorKind.TestFailed, 3, storedTarget) }).ToArray(), stored.ToArray());
+        Assert.Equal(OutcomeCodec.Encode(outcome with { Error = new(PatchErrorKind.TestFailed, 3, storedTarget) }).ToArray(),
+            stored.ToArray());
         Assert.Equal(outcome, OutcomeCodec.Decode(stored));
     }
 

@@ -92,7 +92,8 @@ public class PatchProperties
     [Fact]
     public void An_increment_adds_as_decimals_do() => Check(Numbers, Numbers, (number, amount) =>
     {
-        var sum = decimal.Parse(number, NumberStyles.Float, CultureInfo.InvariantCulture) + decimal.Parse(amount, NumberStyles.Float, CultureInfo.InvariantCulture);
+        var sum = decimal.Parse(number, NumberStyles.Float, CultureInfo.InvariantCulture)
+            + decimal.Parse(amount, NumberStyles.Float, CultureInfo.InvariantCulture);
         var patched = Patched.Apply($$"""{"n":{{number}}}""", $$"""[{"op":"increment","path":"/n","value":{{amount}}}]""").Result;
         return JsonElement.Parse(patched!).GetProperty("n").GetDecimal() == sum;
     });

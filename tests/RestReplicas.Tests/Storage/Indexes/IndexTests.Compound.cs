@@ -62,8 +62,10 @@ public sealed partial class IndexTests
         await RunAndFill([Index("i", "status,name"), .. Enumerable.Range(0, 1000).Select(Order)]);
         var query = Query("", "status=paid&name[contains]=999");
 
-        Assert.Equal(new ListCost(1, "i"), World.Reader.List(query with { Limits = new(5, Rows: 20, long.MaxValue) }, Cancelled).Result.Cost);
-        Assert.Empty(Assert.IsType<ListResult.Page>(World.Reader.List(query with { Limits = new(5, 19, long.MaxValue) }, Cancelled).Result).Items);
+        Assert.Equal(new ListCost(1, "i"),
+            World.Reader.List(query with { Limits = new(5, Rows: 20, long.MaxValue) }, Cancelled).Result.Cost);
+        Assert.Empty(Assert.IsType<ListResult.Page>(World.Reader.List(query with { Limits = new(5, 19, long.MaxValue) }, Cancelled).Result)
+            .Items);
     }
 
     [Fact]
