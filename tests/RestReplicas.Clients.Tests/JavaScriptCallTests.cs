@@ -44,7 +44,7 @@ public sealed class JavaScriptCallTests(ServedCluster served) : BrowserTest
     }
 
     [Fact]
-    public async Task The_hotel_of_the_recipes_prints_what_its_page_says()
+    public async Task The_hotel_of_the_recipes_prints_what_its_page_says_each_time()
     {
         var page = await File.ReadAllTextAsync(Path.Combine(Programs.Repository, "docs", "recipes.md"), Cancelled);
         var parts = page[page.IndexOf("## A hotel", StringComparison.Ordinal)..].Split("```");
@@ -54,9 +54,11 @@ public sealed class JavaScriptCallTests(ServedCluster served) : BrowserTest
 
         // In its own folder, a package can be imported by its name.
         var package = Path.Combine(Programs.Repository, "src", "RestReplicas.JavaScript");
-        var (code, output) = await NodeTool.Node(package, "--input-type=module", "--eval", program);
-
-        Assert.Equal((0, parts[3]["text".Length..].Trim()), (code, output.Trim()));
+        for (var run = 0; run < 2; run++)
+        {
+            var (code, output) = await NodeTool.Node(package, "--input-type=module", "--eval", program);
+            Assert.Equal((0, parts[3]["text".Length..].Trim()), (code, output.Trim()));
+        }
     }
 
     private Task<string> InPage(string module, string name, params object[] arguments) =>

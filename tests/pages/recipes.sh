@@ -34,9 +34,15 @@ try() { for port in 8081 8082 8083; do curl -sfL --max-time 5 -H "Idempotency-Ke
 # mailed ID: whether that order has its mail, and the mailer has noted it. One that ends in between sends it again.
 mailed() { grep "order $1" mails && try GET "orders/$1" | grep mailedAt; }
 
+step "The unique indexes are created"
+page docs/recipes.md 'Something is sold or registered once' 1
+for index in bookings/_indexes/night accounts/_indexes/email; do
+    curl -sfL "http://127.0.0.1:8081/v1/$index?consistency=linearizable" | grep '"unique":true'
+done
+
 for n in 1 2; do
     step "A room and an address are taken once ($n)"
-    program 'Something is sold or registered once' $n
+    program 'Something is sold or registered once' $((n + 1))
     run | tee /dev/stderr | grep -ciE '\[? ?(true,? false|false,? true) ?\]?$' | grep -x 2
 
     step "Each order has one mail, though a leader dies and the mailer was down ($n)"
@@ -80,9 +86,9 @@ shows() {
     # Not by the command of that name: it is a shell, and the browser would outlive it.
     /usr/lib/chromium/chromium-headless-shell --no-sandbox --disable-gpu --disable-quic --disable-background-networking --remote-debugging-port=0 --enable-logging=stderr "$1" 2>console &
     local browser=$!
-    until_true 60 grep 'Room 12 (b[12])' console || { sort -u console | tail -n 20 && return 1; }
+    until_true 60 grep 'Room 12 (' console || { sort -u console | tail -n 20 && return 1; }
     write PUT "bookings/$2" '{"room":7}'
-    until_true 60 grep "Room 7 ($2).*Room 12 (b[12])" console
+    until_true 60 grep "Room 7 ($2).*Room 12 (" console
     stop "$browser"
 }
 step "A page shows bookings as they come in, from the nodes"
