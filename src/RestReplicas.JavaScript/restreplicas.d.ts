@@ -12,7 +12,7 @@ export interface ReplicaStoreOptions {
   fetch?: typeof globalThis.fetch;
   /** The user for whom this store writes, unless a call names another one. */
   actor?: string;
-  /** Gets the hints of nodes, such as "no document has a member 'auther'". They are texts for people, and may change. */
+  /** Gets the hints of nodes, such as "no document has a member 'auther'". They are texts for people, and may change. Its errors are only logged. */
   onHint?: (hint: string) => void;
 }
 
@@ -78,7 +78,7 @@ export interface SummaryOptions extends ReadOptions {
 }
 
 export interface SelectionOptions extends ChangeOptions {
-  /** Confirms a filter that selects all documents because none has its member. deleteWhere without filters then empties the collection. */
+  /** Confirms a filter that selects all documents because none has its member. Without filters, patchWhere and deleteWhere need it. */
   all?: boolean;
 }
 
@@ -109,7 +109,11 @@ export interface FetchOptions extends ReadOptions, ChangeOptions {
   wait?: number;
 }
 
+/** A number is the same id as its digits. */
+export type Id = string | number | bigint;
+
 export interface Document<T> {
+  /** A call that takes an id returns it as it was passed, so also as a number. */
   id: string;
   value: T;
   /** Changes with each write. Pass it as ifVersion to write only if the document has not changed since. */
@@ -137,8 +141,13 @@ export interface Page<T> {
   hint?: string;
 }
 
+export interface CountedPage<T> extends Page<T> {
+  count: number;
+  countIsExact: boolean;
+}
+
 export interface Summary {
-  /** The groups, in the order of their values. */
+  /** The groups, in the order of their values; none if no document matches. */
   items: Group[];
   hint?: string;
 }
@@ -242,6 +251,9 @@ export interface Change<T> {
   position: string;
 }
 
+/** A change whose kind tells whether it has a value. */
+export type FeedChange<T> = Change<T> & ({ kind: 'created' | 'replaced'; value: T } | { kind: 'deleted' });
+
 /** An object is merged into the document (RFC 7396); an array is a JSON Patch (RFC 6902). */
 export type Patch = object | string;
 
@@ -255,6 +267,9 @@ export type FilterValue = string | number | bigint | boolean | null | Date;
  * that change documents throw a TypeError for it.
  */
 export type Query = string | URLSearchParams | Record<string, FilterValue | readonly FilterValue[] | undefined>;
+
+/** A Query, also one whose type is an interface. */
+export type QueryOf<Q> = Query | (Q & { [Name in keyof Q]: FilterValue | readonly FilterValue[] | undefined });
 
 /** What to add to the members of a document, by their paths: { views: 1, 'stock.lamps': -2 }. A missing member counts as 0. */
 export type Amounts = Record<string, number>;
@@ -299,7 +314,7 @@ export class ReplicaStore {
   /** Waits until this program holds the lease with that name, which no other instance then holds. */
   lease(name: string, options?: LeaseOptions): Promise<Lease>;
   /** Like ReplicaCollection.changes, for all collections. */
-  changes(options?: { since?: string; signal?: AbortSignal }): AsyncGenerator<Change<any>, void>;
+  changes(options?: { since?: string; signal?: AbortSignal }): AsyncGenerator<FeedChange<any>, void>;
   /** Returns the cluster's current position. To copy documents and then follow their changes, get it before you read the first document. */
   getPosition(options?: CallOptions): Promise<string>;
   /**
@@ -320,59 +335,65 @@ export interface ReplicaCollection<T> {
   /** '/v1/' and the name, for ReplicaStore.fetch. */
   readonly path: string;
   /** Returns the document, or null if there is none. */
-  get(id: string, options?: ReadOptions): Promise<Document<T> | null>;
+  get(id: Id, options?: ReadOptions): Promise<Document<T> | null>;
   /** Stores the document, or replaces the existing one. */
-  put(id: string, document: T | string, options?: PutOptions): Promise<Document<T>>;
+  put(id: Id, document: T | string, options?: PutOptions): Promise<Document<T>>;
   /** Stores a new document under a generated id. That id is also the `idempotencyKey`; if you pass a key, it becomes the id. */
   add(document: T | string, options?: PutOptions): Promise<Document<T>>;
   /** Stores a new document. Fails with the status 412 if the id is taken. */
-  add(id: string, document: T | string, options?: PutOptions): Promise<Document<T>>;
+  add(id: Id, document: T | string, options?: PutOptions): Promise<Document<T>>;
   /**
    * Reads the document, changes it and writes what is different. Starts again if somebody else has written it meanwhile, so no change is lost, and
    * each is made once.
-   * @param change returns the new content, or changes its argument and returns nothing. May be called several times.
+   * @param change returns the new content, or changes its argument and returns nothing. May be called several times. If it changes its
+   * argument and returns another object, that object must have the changes.
    */
-  update(id: string, change: (value: T) => T | void | Promise<T | void>, options?: Omit<PutOptions, 'ifVersion' | 'idempotencyKey'>): Promise<Document<T>>;
+  update(id: Id, change: (value: T) => T | void | Promise<T | void>, options?: Omit<PutOptions, 'ifVersion' | 'idempotencyKey'>): Promise<Document<T>>;
   /** Changes parts of the document. Returns its new version. */
-  patch(id: string, patch: Patch, options?: PutOptions): Promise<string>;
+  patch(id: Id, patch: Patch, options?: PutOptions): Promise<string>;
   /**
    * Adds to numbers of an existing document, in one request, and without waiting for other callers.
    * @returns value is the content that this call has made. It is undefined if the key may not read, or if the call is a repetition and the
    * cluster does not have that version any more.
    */
-  increment(id: string, amounts: Amounts, options?: PutOptions): Promise<{ id: string; version: string; value: T | undefined }>;
+  increment(id: Id, amounts: Amounts, options?: PutOptions): Promise<{ id: string; version: string; value: T | undefined }>;
   /** Deletes the document. Returns whether there was one. */
-  delete(id: string, options?: WriteOptions): Promise<boolean>;
+  delete(id: Id, options?: WriteOptions): Promise<boolean>;
   /**
    * Returns all documents that match the query; `limit` only says how many are fetched at a time. Each document that does not change meanwhile is
    * returned exactly once, also when nodes fail.
    */
-  list(query?: Query, options?: ReadOptions): AsyncGenerator<Document<T>, void>;
+  list<Q extends object>(query?: QueryOf<Q>, options?: ReadOptions): AsyncGenerator<Document<T>, void>;
+  /** Returns up to `limit` documents that match the query, the cursor for the next ones, and the number of all. */
+  page<Q extends object>(query: QueryOf<Q> | undefined, options: PageOptions & { count: true }): Promise<CountedPage<T>>;
   /** Returns up to `limit` documents that match the query, and the cursor for the next ones. */
-  page(query?: Query, options?: PageOptions): Promise<Page<T>>;
+  page<Q extends object>(query?: QueryOf<Q>, options?: PageOptions): Promise<Page<T>>;
   /** Counts the documents that match the query, and adds up their numbers, by group. */
-  summarize(query?: Query, options?: SummaryOptions): Promise<Summary>;
+  summarize<Q extends object>(query?: QueryOf<Q>, options?: SummaryOptions): Promise<Summary>;
   /** Deletes all documents that match the filters, in steps. If the call fails after a step, the error's outcome is 'unknown'. */
-  deleteWhere(query: Query, options?: SelectionOptions): Promise<{ deleted: number } & Undo>;
+  deleteWhere<Q extends object>(query: QueryOf<Q>, options?: SelectionOptions): Promise<{ deleted: number } & Undo>;
   /** Patches all documents that match the filters, in steps. unfit counts those to which the patch cannot be applied, which stay unchanged. */
-  patchWhere(query: Query, patch: Patch, options?: SelectionOptions): Promise<{ patched: number; unfit: number } & Undo>;
+  patchWhere<Q extends object>(query: QueryOf<Q>, patch: Patch, options?: SelectionOptions): Promise<{ patched: number; unfit: number } & Undo>;
   /** Returns the stored versions of a document, the newest first, also if it was deleted. */
-  versions(id: string, options?: CallOptions): AsyncGenerator<Omit<Document<T>, 'id'>, void>;
+  versions(id: Id, options?: CallOptions): AsyncGenerator<Omit<Document<T>, 'id'>, void>;
   /** Returns a page of the documents that a restore would bring back, and changes nothing. */
-  restore(at: string | Date, query: Query | undefined, options: RestoreOptions & { preview: true; cursor?: string | null }): Promise<RestorePreview<T>>;
+  restore<Q extends object>(at: string | Date, query: QueryOf<Q> | undefined, options: RestoreOptions & { preview: true; cursor?: string | null }): Promise<RestorePreview<T>>;
   /**
    * Restores documents that existed at a time and were deleted since. Without until, existing ones stay: 'changed' counts those that differ.
    * @param query filters that select documents by their content at that time; by default all
    */
-  restore(at: string | Date, query?: Query, options?: RestoreOptions & { preview?: false }): Promise<RestoreResult>;
+  restore<Q extends object>(at: string | Date, query?: QueryOf<Q>, options?: RestoreOptions & { preview?: false }): Promise<RestoreResult>;
   /**
    * Returns every change once and in order, and waits for the next one. If a node fails, it continues on another. return() ends it at any time.
    * @param options since: the position of the last change that was processed; by default, changes from now on. If the cluster does not have them any
    * more, it fails with the status 410: then call getPosition(), read all documents again, and continue from that position.
    */
-  changes(options?: { since?: string; signal?: AbortSignal }): AsyncGenerator<Change<T>, void>;
-  /** Creates an index, which speeds up filters on its paths and a sort by them. For a unique one, it waits until the stored documents are checked. */
-  putIndex(name: string, definition: string | readonly string[] | IndexDefinition, options?: ChangeOptions): Promise<void>;
+  changes(options?: { since?: string; signal?: AbortSignal }): AsyncGenerator<FeedChange<T>, void>;
+  /**
+   * Creates an index, which speeds up filters on its paths and a sort by them. For a unique one, it waits until the stored documents are checked.
+   * @returns hint names a likely mistake, such as the path 'room,from'. The type includes void for programs that use the call as a Promise<void>.
+   */
+  putIndex(name: string, definition: string | readonly string[] | IndexDefinition, options?: ChangeOptions): Promise<void & { hint?: string }>;
   getIndexes(options?: Omit<ReadOptions, '.at'>): Promise<Index[]>;
   /** Deletes an index. Returns whether there was one. */
   deleteIndex(name: string, options?: ChangeOptions): Promise<boolean>;
@@ -385,15 +406,15 @@ export interface ReplicaCollection<T> {
 }
 
 export interface ReplicaBatch {
-  put<T>(collection: ReplicaCollection<T> | string, id: string, document: T | string, options?: { ifVersion?: string; expires?: string | Date }): this;
+  put<T>(collection: ReplicaCollection<T> | string, id: Id, document: T | string, options?: { ifVersion?: string; expires?: string | Date }): this;
   /** If the id is taken, the whole batch fails with the status 412. */
-  add<T>(collection: ReplicaCollection<T> | string, id: string, document: T | string, options?: { expires?: string | Date }): this;
-  patch<T>(collection: ReplicaCollection<T> | string, id: string, patch: Patch, options?: { ifVersion?: string; expires?: string | Date }): this;
-  increment<T>(collection: ReplicaCollection<T> | string, id: string, amounts: Amounts, options?: { ifVersion?: string; expires?: string | Date }): this;
+  add<T>(collection: ReplicaCollection<T> | string, id: Id, document: T | string, options?: { expires?: string | Date }): this;
+  patch<T>(collection: ReplicaCollection<T> | string, id: Id, patch: Patch, options?: { ifVersion?: string; expires?: string | Date }): this;
+  increment<T>(collection: ReplicaCollection<T> | string, id: Id, amounts: Amounts, options?: { ifVersion?: string; expires?: string | Date }): this;
   /** If there is no document, the whole batch fails with the status 404. */
-  delete<T>(collection: ReplicaCollection<T> | string, id: string, options?: { ifVersion?: string }): this;
+  delete<T>(collection: ReplicaCollection<T> | string, id: Id, options?: { ifVersion?: string }): this;
   /** Changes nothing, but the batch is applied only if the document has this version; null if there must be no document. */
-  check<T>(collection: ReplicaCollection<T> | string, id: string, version: string | null): this;
+  check<T>(collection: ReplicaCollection<T> | string, id: Id, version: string | null): this;
   /** The batch is applied only while this program holds the lease. Otherwise it fails with the status 412, and the error has `lease`. */
   fence(lease: Lease): this;
   /** Sends the batch. Returns its position, which is the version of every document that it stored. */

@@ -1,11 +1,11 @@
 import { checkFunction } from './arguments/checks.js';
 import { documentText, patchText } from './arguments/json.js';
-import { createName, documentPath, nameText } from './arguments/names.js';
+import { createName, documentPath, idOfResult, nameText } from './arguments/names.js';
 import { checkOptions, forNewDocument, FRESHNESS_OPTIONS, READ_OPTIONS, WRITE_OPTIONS } from './arguments/options.js';
 import { readQuery, withParameters } from './arguments/query.js';
 import { defineIndex, indexDefinition, indexPath, readIndexes } from './definitions/indexes.js';
 import { deleteDefinition } from './definitions/missing.js';
-import { readSchema, writeSchema } from './definitions/schema.js';
+import { readSchema, schemaText, writeSchema } from './definitions/schema.js';
 import { followChanges } from './documents/feed.js';
 import { incrementPatch, patchAndRead } from './documents/increment.js';
 import { readAll, readPage } from './documents/pages.js';
@@ -102,7 +102,7 @@ export class ReplicaCollection {
   async increment(id, amounts, options) {
     const checked = checkOptions(options, OPTIONS_OF.put);
     const path = documentPath(this.path, id);
-    return { id, ...await patchAndRead(this.#connection, path, incrementPatch(amounts), checked) };
+    return { id: idOfResult(id), ...await patchAndRead(this.#connection, path, incrementPatch(amounts), checked) };
   }
 
   /** @type {api.ReplicaCollection<any>['delete']} */
@@ -116,7 +116,11 @@ export class ReplicaCollection {
     return readAll(this.#connection, this.path, listParameters(query, checked), checked);
   }
 
-  /** @type {api.ReplicaCollection<any>['page']} */
+  /**
+   * @param {unknown} [query]
+   * @param {unknown} [options]
+   * @returns {Promise<any>}
+   */
   async page(query, options) {
     const checked = checkOptions(options, OPTIONS_OF.page);
     return readPage(this.#connection, this.path, listParameters(query, checked), checked);
@@ -171,10 +175,15 @@ export class ReplicaCollection {
     return followChanges(this.#connection, this.path, checkOptions(options, OPTIONS_OF.changes));
   }
 
-  /** @type {api.ReplicaCollection<any>['putIndex']} */
+  /**
+   * @param {unknown} name
+   * @param {unknown} definition
+   * @param {unknown} [options]
+   * @returns {Promise<any>}
+   */
   async putIndex(name, definition, options) {
     const checked = checkOptions(options, WRITE_OPTIONS);
-    await defineIndex(this.#connection, indexPath(this.path, name), indexDefinition(definition), checked);
+    return defineIndex(this.#connection, indexPath(this.path, name), indexDefinition(definition), checked);
   }
 
   /** @type {api.ReplicaCollection<any>['getIndexes']} */
@@ -190,7 +199,7 @@ export class ReplicaCollection {
   /** @type {api.ReplicaCollection<any>['putSchema']} */
   async putSchema(schema, options) {
     const checked = checkOptions(options, OPTIONS_OF.schema);
-    return writeSchema(this.#connection, `${this.path}/_schema`, documentText(schema, 'The schema'), checked);
+    return writeSchema(this.#connection, `${this.path}/_schema`, schemaText(schema), checked);
   }
 
   /** @type {api.ReplicaCollection<any>['getSchema']} */
@@ -204,13 +213,13 @@ export class ReplicaCollection {
   }
 
   /**
-   * @param {string} id
+   * @param {api.Id} id
    * @param {any} document
    * @param {Options} options
    */
   async #put(id, document, options) {
     const request = writeRequest('PUT', documentPath(this.path, id), documentText(document), options);
-    return { id, value: document, version: writtenVersion(await this.#connection.send(request)) };
+    return { id: idOfResult(id), value: document, version: writtenVersion(await this.#connection.send(request)) };
   }
 
   /**
@@ -221,7 +230,7 @@ export class ReplicaCollection {
    */
   #changeWhere(method, query, body, options) {
     const checked = checkOptions(options, OPTIONS_OF.where);
-    const parameters = selectionParameters(query, checked);
+    const parameters = selectionParameters(method, query, checked);
     return changeSelection(this.#connection, { method, route: this.path, parameters, body }, checked);
   }
 }

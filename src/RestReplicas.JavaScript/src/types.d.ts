@@ -68,7 +68,7 @@ export interface StoreRequest {
   /** Whether the caller wants the body as bytes instead of text. */
   wantsBytes?: boolean;
   /** Whether a status that is no success is returned to the caller instead of thrown. */
-  accepts?: (status: number) => boolean;
+  accepts?: (status: number, problem: Problem) => boolean;
   /** How to learn whether the write happened, if repeating the call with its idempotencyKey is not possible. */
   advice?: string;
 }

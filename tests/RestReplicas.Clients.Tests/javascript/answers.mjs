@@ -183,6 +183,30 @@ const RULES = {
     same((await refused(slow.putIndex('email', { path: 'email', unique: true }, { timeout: 50 }))).outcome, 'unknown');
   },
 
+  async 'An onHint that throws does not fail the call'(client) {
+    const failure = new Error('No hints, please.');
+    const onHint = () => {
+      throw failure;
+    };
+    const { books } = stubbed(client, () => json(201, { version: '1.1', hint: 'Odd.' }), { onHint });
+    const { error } = console;
+
+    /** @type {unknown[]} */
+    const logged = [];
+    console.error = (_, cause) => logged.push(cause);
+    try {
+      same([await books.putSchema({}), logged[0] === failure], [{ version: '1.1', hint: 'Odd.' }, true]);
+    } finally {
+      console.error = error;
+    }
+  },
+
+  async 'A document that has the form of a result of get can be updated'(client) {
+    const archived = { id: 'b', value: { n: 1 }, version: '1.1' };
+    const { books } = stubbed(client, () => json(200, archived, { ETag: '"1.2"', 'Replica-Expires': 'never' }));
+    same((await books.update('a', stored => ({ ...stored, n: 2 }))).value, { ...archived, n: 2 });
+  },
+
   async "increment does not take a node's receipt for the document"(client) {
     const tag = { ETag: '"1.2"' };
     const { books } = stubbed(client, inTurn(json(200, { n: 2 }, tag), json(200, { id: 'a', version: '1.2' }, tag)));

@@ -4,7 +4,7 @@ import { runAll, toArray, until } from './stubs.mjs';
 
 /** @import { Query, ReplicaCollection, ReplicaStore } from 'restreplicas' */
 /** @import { Client } from './stubs.mjs' */
-/** @typedef {(options?: object) => ReplicaStore} Connect */
+/** @typedef {(options?: object, path?: string) => ReplicaStore} Connect */
 
 /** Longer than any test takes, so that no lease expires by chance. */
 const LONG_TTL = 600_000;
@@ -85,11 +85,30 @@ const RULES = {
     same((await bookings.deleteWhere({}, { all: true })).deleted, 6);
   },
 
+  async 'The option all confirms any filter, or none'(connect, name) {
+    const bookings = await tenBookings(connect(), `${name}-all`);
+    const all = { all: true };
+    same((await bookings.patchWhere({}, { a: 1 }, all)).patched, 10);
+    same((await bookings.patchWhere({ room: 1 }, { b: 1 }, all)).patched, 5);
+    same((await bookings.patchWhere({ 'rooom[ne]': 1 }, { c: 1 }, all)).patched, 10);
+    same((await bookings.deleteWhere({ room: 1 }, all)).deleted, 5);
+    same((await bookings.deleteWhere({ 'rooom[exists]': false }, all)).deleted, 5);
+  },
+
+  async 'An unknown route is an error, and no missing document'(connect, name) {
+    const books = connect({}, '/v1').collection(name);
+    const calls = [books.get('a'), books.delete('a'), books.getSchema(), books.deleteSchema(), books.deleteIndex('a')];
+    for (const { statusCode, message } of await Promise.all(calls.map(refused))) {
+      same([statusCode, message.includes('no such route')], [404, true], message);
+    }
+  },
+
   async 'Indexes are created, listed and deleted'(connect, name) {
     const bookings = connect().collection(`${name}-indexes`);
     await bookings.putIndex('room', ['room']);
     same((await bookings.getIndexes()).map(index => [index.name, index.paths]), [['room', ['room']]]);
     same([await bookings.deleteIndex('room'), await bookings.deleteIndex('room')], [true, false]);
+    same((await bookings.putIndex('both', 'room,n')).hint?.includes('paths'), true);
   },
 
   async 'Many feeds get their changes, and leave connections for other calls'(connect, name) {
@@ -184,5 +203,10 @@ const RULES = {
  * @param {string} name for collections and leases
  */
 export function all(client, nodes, name) {
-  return runAll(RULES, options => new client.ReplicaStore(nodes, { timeout: 300_000, ...options }), name);
+  /** @type {Connect} */
+  function connect(options, path = '') {
+    return new client.ReplicaStore(nodes.split(',').map(node => node + path), { timeout: 300_000, ...options });
+  }
+
+  return runAll(RULES, connect, name);
 }

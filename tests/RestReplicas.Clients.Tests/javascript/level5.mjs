@@ -23,7 +23,7 @@ const RULES = {
     await rooms.patch('b', { price: 75 });
     const { items } = await rooms.restore(at, {}, { until, preview: true });
     same([items.map(({ id, value }) => [id, value.price]), (await rooms.get('a'))?.value.price], [[['a', 90]], 0]);
-    same((await rooms.restore(at, {}, { until })).restored, 1);
+    same((await rooms.restore(at, {}, { until, all: true })).restored, 1);
     same((await toArray(rooms.list())).map(({ value }) => value.price), [90, 75]);
   },
 

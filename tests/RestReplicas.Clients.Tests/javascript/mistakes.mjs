@@ -71,6 +71,14 @@ const REFUSED = [
   ['Give it once', books => books.restore(AT, { '.at': '2025' })],
   ["takes no 'ifVersion'", (books, store) => store.batch().add(books, 'a', {}, { ifVersion: '1.1' })],
   ['has no filter', books => books.deleteWhere({})],
+  ['call patchWhere({}, patch, { all: true })', books => books.patchWhere({}, {})],
+  ["'all[eq]'", books => books.patchWhere('paid=false&all=true', {})],
+  ["'until' is an option", books => books.restore(AT, { until: '1.2' })],
+  ["'until' is an option", books => books.restore(AT, { room: 1, until: '1.2' }, { preview: true })],
+  ["'all' is an option", books => books.restore(AT, { all: true })],
+  ["'idempotencyKey' is an option", books => books.restore(AT, { idempotencyKey: 'mine' })],
+  ["Pass its 'value'", books => books.putSchema({ value: { required: ['room'] }, version: '1.1' })],
+  ["Pass its 'value'", books => books.putSchema({ value: {}, version: undefined, required: ['room'] })],
   ["takes no 'limit'", books => books.deleteWhere({ paid: false, limit: 1 })],
   ['time to restore is undefined', books => books.restore(undefined)],
   ["'preview' is an option", books => books.restore(AT, 'preview=true')],
@@ -99,6 +107,22 @@ const WRONG_UPDATES = [
   book => ({ ...book, price: book.price + book.extra }),
   book => ({ ...book, price: book.price / 0 }),
   async book => book.address = { city: 'Bergen' },
+  changing(book => book.paid = true, () => ({ ok: true })),
+  changing(book => book.address.city = 'Bergen', () => STORED),
+  changing(book => book.price = 1, () => ({ price: 1 })),
+  changing(book => delete book.price, () => ({ ok: true })),
+  changing(book => delete book.price, () => STORED),
+  book => ({ id: 'a', value: book, version: '1.1' }),
+  () => ({ id: 'a', value: STORED, version: '1.1', paid: true }),
+];
+
+/** Functions that return another object as the document. @type {[(book: any) => unknown, object][]} */
+const RIGHT_UPDATES = [
+  [() => ({ guest: 'Bo' }), { guest: 'Bo' }],
+  [changing(book => book.paid = true, book => ({ ...book, n: 1 })), { ...STORED, paid: true, n: 1 }],
+  [changing(book => book.price = 1, book => ({ ...book, price: 2 })), { ...STORED, price: 2 }],
+  [changing(book => book.price = undefined, book => ({ ...book })), { ...STORED, price: undefined }],
+  [changing(book => book.price = 1, book => ({ guest: book.guest, price: 1 })), { guest: 'Ida', price: 1 }],
 ];
 
 /** Calls, each with its last request. @type {[Call, string][]} */
@@ -110,6 +134,13 @@ const MEANT = [
   [books => books.page({ name: '"Falk"', zip: '"10"', note: '' }), 'GET ?name="Falk"&zip="10"&note=""'],
   [books => books.page({ 'name[in]': ['"Falk, Ida"', '"Bo'] }), 'GET ?name[in]="Falk, Ida","\\"Bo"'],
   [books => toArray(books.list(new Blank(), new Blank())), 'GET'],
+  [books => books.patchWhere({}, {}, { all: true }), 'PATCH ?.id[exists]=true {}'],
+  [books => books.patchWhere({ n: 1 }, {}, { all: true }), 'PATCH ?n=1 {}'],
+  [books => books.deleteWhere({ 'n[exists]': true }, { all: true }), 'DELETE ?n[exists]=true'],
+  [books => books.deleteWhere({ 'n[exists]': false }, { all: true }), 'DELETE ?n[exists]=false&all=true'],
+  [books => books.restore(AT, { 'n[ne]': 1, all: true }), `POST /_restore?n[ne]=1&all=true&.at=${AT}`],
+  [books => books.restore(AT, 'until=5'), `POST /_restore?until=5&.at=${AT}`],
+  [books => books.restore(AT, { until: 5 }, { until: '1.2' }), `POST /_restore?until=5&.at=${AT}&.until=1.2`],
   [books => books.restore(AT, { '.at': AT }), `POST /_restore?.at=${AT}`],
   [(_, store) => store.fetch('/v1/books?n=1', { limit: 5, sort: '-n' }), 'GET ?n=1&limit=5&sort=-n'],
   [books => books.add({ n: 1 }, { idempotencyKey: 'k' }, undefined), 'PUT /k {"n":1}'],
@@ -153,6 +184,10 @@ export async function all(client) {
     same([error.name, sent.map(({ method }) => method)], ['TypeError', ['GET']], `${change}: ${error.message}`);
   }
 
+  for (const [change, expected] of RIGHT_UPDATES) {
+    same((await stubbed(client).books.update('a', change)).value, expected);
+  }
+
   for (const [call, expected] of MEANT) {
     const { books, store, sent } = stubbed(client);
     await call(books, store);
@@ -186,6 +221,19 @@ async function checkStoreOptions(client) {
     const error = await refused(Promise.resolve().then(() => stubbed(client, undefined, options)));
     same([error.name, error.message.includes('secret')], ['TypeError', false], error.message);
   }
+}
+
+/**
+ * Returns a function for update that changes its argument, and then returns something.
+ * @param {(book: any) => unknown} change
+ * @param {(book: any) => unknown} result
+ * @returns {(book: any) => unknown}
+ */
+function changing(change, result) {
+  return book => {
+    change(book);
+    return result(book);
+  };
 }
 
 function circular() {

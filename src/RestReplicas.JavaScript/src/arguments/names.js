@@ -30,6 +30,14 @@ export function documentPath(collectionPath, id) {
   return `${collectionPath}/${encodeURIComponent(nameText(id, 'The id'))}`;
 }
 
+/**
+ * Returns an id as the program has passed it, because programs compare the two. The types of results say string.
+ * @param {unknown} id
+ */
+export function idOfResult(id) {
+  return /** @type {string} */ (id);
+}
+
 /** Returns a new id or idempotency key. It begins with the time, because nodes find similar keys faster. */
 export function createName() {
   return `${Date.now().toString(16)}-${crypto.getRandomValues(new Uint32Array(3)).join('-')}`;

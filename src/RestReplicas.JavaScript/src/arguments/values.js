@@ -33,6 +33,19 @@ export function isRecord(value) {
 }
 
 /**
+ * Whether a value has the form in which get and getSchema return their content: in `value`, beside its version.
+ * @param {unknown} given
+ */
+export function isReadResult(given) {
+  if (!isRecord(given) || !isRecord(given.value) || !Object.hasOwn(given, 'version')) {
+    return false;
+  }
+
+  const { version } = given;
+  return version === undefined || (typeof version === 'string' && /^\d+\.\d+$/.test(version));
+}
+
+/**
  * Whether an instance has methods or accessors, which may hide its content. A class that only declares optional fields
  * has none.
  * @param {object} value

@@ -198,7 +198,7 @@ export class Call {
    * @param {Reply} reply
    */
   #accept(reply) {
-    if ((reply.ok && !reply.isHtml) || this.#request.accepts?.(reply.status)) {
+    if ((reply.ok && !reply.isHtml) || this.#request.accepts?.(reply.status, reply.problem)) {
       return reply;
     }
 

@@ -56,8 +56,12 @@ export class Connection {
    */
   reportHint(body) {
     const hint = body?.hint;
-    if (hint) {
-      this.#options.onHint?.(hint);
+    try {
+      if (hint) {
+        this.#options.onHint?.(hint);
+      }
+    } catch (error) { // the call has succeeded, and may have written
+      console.error('The onHint of a ReplicaStore has failed.', error);
     }
 
     return hint;

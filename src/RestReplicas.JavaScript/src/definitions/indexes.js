@@ -62,7 +62,7 @@ export async function readIndexes(connection, collectionPath, options) {
 }
 
 /**
- * Defines an index. For a unique one, it waits until the stored documents are checked.
+ * Defines an index, and returns the node's hint. For a unique one, it waits until the stored documents are checked.
  * @param {Connection} connection
  * @param {string} path the index's
  * @param {string} definition
@@ -88,7 +88,8 @@ export async function defineIndex(connection, path, definition, options) {
     });
   }
 
-  connection.reportHint(reply.json());
+  const hint = connection.reportHint(reply.json());
+  return hint ? { hint } : {};
 }
 
 /**

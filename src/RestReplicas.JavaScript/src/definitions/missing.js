@@ -1,5 +1,5 @@
 import { writeRequest } from '../documents/writing.js';
-import { hasStatus } from '../shared/errors.js';
+import { hasStatus, saysUnknownRoute } from '../shared/errors.js';
 
 /** @import { Connection } from '../cluster/connection.js' */
 /** @import { Options, StoreRequest } from '../types.js' */
@@ -13,7 +13,7 @@ export async function sendUnlessMissing(connection, request) {
   try {
     return await connection.send(request);
   } catch (error) {
-    if (hasStatus(error, 404) && error.problem === 'not-found') {
+    if (hasStatus(error, 404) && error.problem === 'not-found' && !saysUnknownRoute(error.message)) {
       return null;
     }
 

@@ -1,8 +1,22 @@
+import { documentText } from '../arguments/json.js';
+import { isReadResult } from '../arguments/values.js';
 import { writeRequest, writtenVersion } from '../documents/writing.js';
 import { sendUnlessMissing } from './missing.js';
 
 /** @import { Connection } from '../cluster/connection.js' */
 /** @import { Options } from '../types.js' */
+
+/**
+ * Returns a schema as JSON text.
+ * @param {unknown} schema
+ */
+export function schemaText(schema) {
+  if (isReadResult(schema)) {
+    throw new TypeError("The schema is a result of getSchema, which would allow any document. Pass its 'value'.");
+  }
+
+  return documentText(schema, 'The schema');
+}
 
 /**
  * @param {Connection} connection

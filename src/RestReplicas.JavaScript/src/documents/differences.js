@@ -81,7 +81,7 @@ function arrayDifferences(old, value, path) {
  * @param {any} other
  * @returns {boolean}
  */
-function areEqual(one, other) {
+export function areEqual(one, other) {
   if (!areSameKind(one, other)) {
     return one === other;
   }

@@ -55,7 +55,7 @@ export function followChanges(connection, path, options) {
  * @param {string} path
  * @param {Options} options
  * @param {AbortController} ending aborted by return(), and here by the program's signal
- * @returns {AsyncGenerator<api.Change<any>, void>}
+ * @returns {AsyncGenerator<api.FeedChange<any>, void>}
  */
 async function* changesUntilEnd(connection, path, options, ending) {
   const { signal } = options;
@@ -81,7 +81,7 @@ async function* changesUntilEnd(connection, path, options, ending) {
  * @param {Connection} connection
  * @param {string} path
  * @param {Options} options
- * @returns {AsyncGenerator<api.Change<any>, void>}
+ * @returns {AsyncGenerator<api.FeedChange<any>, void>}
  */
 async function* readChanges(connection, path, options) {
   // 'now' is no position to continue from: it would skip what happens during a failover, or before a restart.

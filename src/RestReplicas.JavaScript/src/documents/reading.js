@@ -1,23 +1,24 @@
-import { documentPath, nameText } from '../arguments/names.js';
+import { documentPath, idOfResult, nameText } from '../arguments/names.js';
 import { withQuery } from '../arguments/query.js';
+import { saysUnknownRoute } from '../shared/errors.js';
 
 /** @import * as api from '../../restreplicas.js' */
 /** @import { Connection } from '../cluster/connection.js' */
 /** @import { Reply } from '../cluster/reply.js' */
-/** @import { StoreRequest } from '../types.js' */
+/** @import { Problem, StoreRequest } from '../types.js' */
 
 /**
  * Returns a document or null, and the JSON text that contains the document.
  * @param {Connection} connection
  * @param {string} collectionPath
- * @param {string} id
+ * @param {api.Id} id
  * @param {Pick<StoreRequest, 'options' | 'readsFromLeader'>} how
  * @returns {Promise<{ document: api.Document<any> | null, text: string }>}
  */
 export async function readDocument(connection, collectionPath, id, { options, readsFromLeader }) {
   const path = documentPath(collectionPath, id);
   const reply = await connection.send({ method: 'GET', path, options, readsFromLeader, accepts: isNotFound });
-  const document = documentOfReply(id, reply);
+  const document = documentOfReply(idOfResult(id), reply);
   const isComplete = document ? reply.header('replica-expires') !== undefined : reply.problem.type === 'not-found';
   if (isComplete) {
     return { document, text: reply.text };
@@ -49,9 +50,12 @@ export function documentOfItem({ document, ...item }) {
   return item;
 }
 
-/** @param {number} status */
-function isNotFound(status) {
-  return status === 404;
+/**
+ * @param {number} status
+ * @param {Problem} problem
+ */
+function isNotFound(status, problem) {
+  return status === 404 && !saysUnknownRoute(problem.detail);
 }
 
 /**

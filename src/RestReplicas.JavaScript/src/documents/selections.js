@@ -27,27 +27,39 @@ const MAX_CONFLICTING = 100;
 /** A node would take filters with these names for parameters, and change more documents. */
 const SELECTION_PARAMETERS = ['timeout', 'acks', 'all'];
 
+/** @type {Parameter} */
+const EVERY_DOCUMENT = ['.id[exists]', 'true'];
+
 /**
  * Returns the parameters of deleteWhere and patchWhere.
+ * @param {'DELETE' | 'PATCH'} method
  * @param {unknown} query
  * @param {Options} options
+ * @returns {Parameter[]}
  */
-export function selectionParameters(query, options) {
-  const misplaced = isRecord(query) && SELECTION_PARAMETERS.find(name => Object.hasOwn(query, name));
+export function selectionParameters(method, query, options) {
+  const filters = changeQuery(query);
+  const misplaced = SELECTION_PARAMETERS.find(name => valueOf(filters, name) !== undefined);
   if (misplaced) {
     throw new TypeError(`'${misplaced}' is an option. To filter by a member of that name, write '${misplaced}[eq]'.`);
   }
 
-  const parameters = withParameters(changeQuery(query), { all: options.all ? 'true' : undefined });
-  if (parameters.length === 0) {
-    throw new TypeError('The query has no filter. To delete a whole collection, call deleteWhere({}, { all: true }).');
-  }
-
-  if (valueOf(parameters, 'limit') !== undefined) {
+  if (valueOf(filters, 'limit') !== undefined) {
     throw new TypeError("This call changes all matching documents, so it takes no 'limit'. Use page() and a batch.");
   }
 
-  return parameters;
+  if (filters.length > 0) {
+    return withConfirmation(filters, options);
+  }
+
+  if (!options.all) {
+    const advice = method === 'DELETE'
+      ? 'To delete a whole collection, call deleteWhere({}, { all: true }).'
+      : 'To patch all documents, call patchWhere({}, patch, { all: true }).';
+    throw new TypeError(`The query has no filter. ${advice}`);
+  }
+
+  return method === 'DELETE' ? [['all', 'true']] : [EVERY_DOCUMENT];
 }
 
 /**
@@ -57,18 +69,61 @@ export function selectionParameters(query, options) {
  * @param {Options} options
  */
 export function restoreParameters(at, query, options) {
-  const parameters = changeQuery(query);
-  if (valueOf(parameters, 'preview') !== undefined) {
-    throw new TypeError("'preview' is an option: restore(at, query, { preview: true }).");
+  const filters = changeQuery(query);
+  const misplaced = misplacedRestoreOption(query, filters, options);
+  if (misplaced) {
+    throw new TypeError(
+      `'${misplaced}' is an option: restore(at, {}, { ${misplaced}: … }). `
+      + `To filter by a member of that name, write '${misplaced}[eq]'.`);
   }
 
-  return withParameters(parameters, {
+  return withParameters(withConfirmation(filters, options), {
     '.at': checkMoment(at, 'The time to restore'),
     '.until': options.until,
-    all: options.all ? 'true' : undefined,
     limit: options.limit,
     cursor: options.cursor,
   });
+}
+
+/**
+ * Returns the name of an option that stands in the query of a restore, as when the query was forgotten.
+ * @param {unknown} query
+ * @param {Parameter[]} filters the query's
+ * @param {Options} options
+ */
+function misplacedRestoreOption(query, filters, options) {
+  if (valueOf(filters, 'preview') !== undefined) {
+    return 'preview';
+  }
+
+  if (!isRecord(query)) {
+    return undefined;
+  }
+
+  // Beside such a filter, a node takes `all` as it was meant.
+  if (Object.hasOwn(query, 'all') && !maySelectAll(filters)) {
+    return 'all';
+  }
+
+  const names = /** @type {const} */ (['until', 'idempotencyKey']);
+  return names.find(name => Object.hasOwn(query, name) && options[name] === undefined);
+}
+
+/**
+ * Adds `all=true` if a node needs it as a confirmation. Beside other filters, a node would take it for one more filter.
+ * @param {Parameter[]} filters
+ * @param {Options} options
+ */
+function withConfirmation(filters, options) {
+  return options.all && maySelectAll(filters) ? withParameters(filters, { all: 'true' }) : filters;
+}
+
+/**
+ * Whether a filter also selects documents without its member, as CollectionWriteHandler.MaySelectAll decides it.
+ * @param {Parameter[]} filters
+ */
+function maySelectAll(filters) {
+  return filters.some(([name, value]) => name.endsWith('[ne]') || (name.endsWith('[exists]') && value === 'false'));
 }
 
 /**

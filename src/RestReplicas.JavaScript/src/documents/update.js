@@ -1,4 +1,4 @@
-import { documentPath } from '../arguments/names.js';
+import { documentPath, idOfResult } from '../arguments/names.js';
 import { checkNotAborted, hasStatus, ReplicaStoreError } from '../shared/errors.js';
 import { Deadline, pause } from '../shared/waiting.js';
 import { edit } from './edit.js';
@@ -27,7 +27,7 @@ export class Updater {
 
   /**
    * @param {{ name: string, path: string }} collection
-   * @param {string} id
+   * @param {api.Id} id
    * @param {(value: any) => unknown} change
    * @param {Options} options
    */
@@ -49,7 +49,7 @@ export class Updater {
 
   /**
    * @param {{ name: string, path: string }} collection
-   * @param {string} id
+   * @param {api.Id} id
    * @param {(value: any) => unknown} change
    * @param {Options} options
    * @param {Deadline} deadline
@@ -76,7 +76,8 @@ export class Updater {
       try {
         const reply = await this.#connection.send({ ...request, advice: 'read the document to learn that' });
         const keepsExpiry = document.expiresAt !== undefined && options.expires === undefined;
-        return { id, value, version: writtenVersion(reply), ...keepsExpiry && { expiresAt: document.expiresAt } };
+        const expiry = keepsExpiry && { expiresAt: document.expiresAt };
+        return { id: idOfResult(id), value, version: writtenVersion(reply), ...expiry };
       } catch (error) {
         if (!hasStatus(error, 412) || error.outcome !== 'notApplied' || deadline.left <= 0) {
           throw error;

@@ -1,7 +1,8 @@
 import { documentPath } from '../arguments/names.js';
-import { hasStatus } from '../shared/errors.js';
+import { hasStatus, saysUnknownRoute } from '../shared/errors.js';
 import { readDocument } from './reading.js';
 
+/** @import * as api from '../../restreplicas.js' */
 /** @import { Connection } from '../cluster/connection.js' */
 /** @import { Reply } from '../cluster/reply.js' */
 /** @import { Options, StoreRequest } from '../types.js' */
@@ -44,7 +45,7 @@ export function writtenVersion(reply) {
  * Deletes a document, and returns whether there was one.
  * @param {Connection} connection
  * @param {string} collectionPath
- * @param {string} id
+ * @param {api.Id} id
  * @param {Options} options
  */
 export async function deleteDocument(connection, collectionPath, id, options) {
@@ -52,7 +53,7 @@ export async function deleteDocument(connection, collectionPath, id, options) {
     await connection.send(writeRequest('DELETE', documentPath(collectionPath, id), undefined, options));
     return true;
   } catch (error) {
-    if (!hasStatus(error, 404)) {
+    if (!hasStatus(error, 404) || saysUnknownRoute(error.message)) {
       throw error;
     }
 

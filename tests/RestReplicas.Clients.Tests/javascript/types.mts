@@ -1,0 +1,66 @@
+// Uses of the client's types that must compile, or must not. tests/lint-javascript checks this file; nothing runs it.
+import type { Change, Page, Query, ReplicaStore } from 'restreplicas';
+
+interface Booking { room: number }
+interface Filters { room?: number; 'guest[in]': string[] }
+interface NestedFilters { room: { gte: number } }
+interface NotedChange extends Change<Booking> { note: string }
+
+declare const store: ReplicaStore;
+declare const filters: Filters;
+declare const nested: NestedFilters;
+declare const query: Query;
+const bookings = store.collection<Booking>('bookings');
+
+export async function idsMayBeNumbers() {
+  await bookings.get(1);
+  await bookings.add(1, { room: 12 });
+  await store.batch().delete(bookings, 1).check('guests', 2n, null).execute();
+  // @ts-expect-error
+  await bookings.get(undefined);
+}
+
+export async function queriesMayBeInterfaces() {
+  bookings.list(filters);
+  await Promise.all([bookings.page(filters), bookings.summarize(filters), bookings.restore('2026', filters)]);
+  await Promise.all([bookings.deleteWhere(filters), bookings.patchWhere(filters, {})]);
+  await Promise.all([bookings.page(), bookings.page(query), bookings.page('n=1'), bookings.page(new URLSearchParams())]);
+  // @ts-expect-error
+  bookings.list(nested);
+  // @ts-expect-error
+  bookings.list({ room: { gte: 2 } });
+  // @ts-expect-error
+  bookings.list(12);
+}
+
+export async function onlyACountedPageHasACount(): Promise<number> {
+  // @ts-expect-error
+  (await bookings.page({})).count.toFixed();
+  return (await bookings.page({}, { count: true })).count;
+}
+
+export async function onlyADeletionLacksAValue() {
+  for await (const { kind, value } of bookings.changes()) {
+    // @ts-expect-error
+    value.room.toFixed();
+    if (kind !== 'deleted') {
+      value.room.toFixed();
+    }
+  }
+}
+
+export async function theUndoOfThePageCompiles() {
+  const { at, until } = await bookings.deleteWhere({ 'from[prefix]': '2027-08' });
+  if (at) {
+    (await bookings.restore(at, {}, { until, preview: true })).items[0].value.room.toFixed();
+    (await bookings.restore(at, {}, { until })).restored.toFixed();
+  }
+}
+
+export async function earlierTypesStillFit(noted: NotedChange) {
+  const feed: AsyncGenerator<Change<Booking>, void> = bookings.changes();
+  const indexing: Promise<void> = bookings.putIndex('room', 'room');
+  const page: Page<Booking> = await bookings.page({}, { count: true });
+  const hint: string | undefined = (await bookings.putIndex('room', 'room')).hint;
+  return [noted, feed, indexing, page, hint];
+}
