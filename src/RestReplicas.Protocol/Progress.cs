@@ -64,8 +64,8 @@ internal sealed class Progress(NodeName name, long next, TimeSpan since, long di
     /// <summary>The follower's newest stamp, to be echoed to it.</summary>
     public Stamp? Stamp { get; private set; }
 
-    /// <summary>The follower's wall clock in Unix milliseconds, and when this leader received it.</summary>
-    public (long Wall, TimeSpan At)? Wall { get; set; }
+    /// <summary>The follower's wall clock, from its last reply.</summary>
+    public ReportedWall? Wall { get; set; }
 
     /// <summary>The index of the follower's snapshot, or null. The leader keeps later entries until the follower has caught up.</summary>
     public long? SnapshotIndex { get; set; }
@@ -162,7 +162,7 @@ internal sealed class Progress(NodeName name, long next, TimeSpan since, long di
             Stamp = response.Stamp;
         }
 
-        Wall = (response.Wall, now.Clock);
+        Wall = new(response.Wall, now.Clock, RoundTrip: now.Clock - sent.At.Clock);
         Address = response.Address;
         RecordState(response.State);
         if (response.Matched)

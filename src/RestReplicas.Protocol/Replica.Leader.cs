@@ -56,7 +56,7 @@ public sealed partial class Replica
             if (campaign.Granted.TryGetValue(voter, out var ballot))
             {
                 follower.SetDisk(ballot.Disk, _now.Clock);
-                follower.Wall = (ballot.Wall, _now.Clock);
+                follower.Wall = new(ballot.Wall, _now.Clock, RoundTrip: TimeSpan.Zero);
                 follower.MaxLevel = ballot.MaxLevel;
             }
 
@@ -142,9 +142,9 @@ public sealed partial class Replica
         List<long> walls = [_now.Wall];
         foreach (var follower in _followers.Values)
         {
-            if (follower.Wall is { } told && _now.Clock - told.At < _options.QuorumTimeout && Counts(follower))
+            if (follower.Wall is { } told && _now.Clock - told.ReceivedAt < _options.QuorumTimeout && Counts(follower))
             {
-                walls.Add(told.Wall + (long)(_now.Clock - told.At).TotalMilliseconds);
+                walls.Add(told.EstimateAt(_now));
             }
         }
 

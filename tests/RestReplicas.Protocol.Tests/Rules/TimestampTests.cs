@@ -26,6 +26,21 @@ public sealed class TimestampTests : BenchTest
         Assert.Equal(wall - Hour + 90, Dated());
     }
 
+    [Theory]
+    [InlineData(-40, 0)] // the replies were under way for that long
+    [InlineData(-60, -60)] // they cannot have been
+    public void The_time_that_replies_are_under_way_makes_no_entry_earlier(long error, long expected)
+    {
+        Lead(0, 0);
+        Bench.Propose();
+        Bench.Save();
+        Bench.Sleep(50);
+        Bench.SetWall(Bench.Now.Wall + Hour); // far from the last entry, which no later one precedes
+        Tell(2, error);
+        Tell(3, error);
+        Assert.Equal(Bench.Now.Wall + expected, Dated());
+    }
+
     [Fact]
     public void A_clock_that_was_told_long_ago_dates_nothing()
     {
