@@ -27,9 +27,9 @@ public sealed class DashboardDataTests(ServedCluster served) : BrowserTest
     [InlineData("2026/12/1")]
     public async Task A_day_is_found_however_it_is_typed(string day)
     {
-        await served.Put("/v1/stays/1", """{"arrival":"2026-11-30"}""");
-        await served.Put("/v1/stays/2", """{"arrival":"2026-12-24"}""");
-        await Open("data/stays");
+        await served.Put("/v1/arrivals/1", """{"arrival":"2026-11-30"}""");
+        await served.Put("/v1/arrivals/2", """{"arrival":"2026-12-24"}""");
+        await Open("data/arrivals");
         await Expect(Page.Locator("tbody a")).ToHaveCountAsync(2);
         await Filter("arrival", "gte", "1/12/2026"); // in January, or in December
         await Expect(Page.Locator(".filter input:invalid")).ToHaveJSPropertyAsync("validationMessage", "arrival has dates like 2026-12-24. Write yours in the same way.");
