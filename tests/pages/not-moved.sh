@@ -70,7 +70,7 @@ refuses "Another collection is being moved. Nothing was changed." flock . "$move
 echo 'echo "The key is wrong." >&2 && exit 1' >before
 refuses "The key is wrong." "$move" orders restreplicas
 cat >before <<'END'
-[[ $output == /dev/stdout ]] || echo "A node of an earlier release has answered." >&2
+[[ $output == */earlier.ndjson ]] || echo "A node of an earlier release has answered." >&2
 END
 ! "$move" orders restreplicas &>said || exit
 grep "Upgrade all nodes first." said
