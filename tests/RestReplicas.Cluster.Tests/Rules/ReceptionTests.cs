@@ -30,6 +30,13 @@ public sealed class ReceptionTests : ClusterTest
         var leader = await cluster.Leader();
         var restore = $"{Bookings}/_restore?.at={moment}&month=6";
         var deleted = await List(client, $".at={moment}&month=6");
+
+        // What was sold while the first step was computed exists at its moment, but that step did not see it.
+        foreach (var spared in (await List(client, "consistency=linearizable&month=6")).Keys)
+        {
+            deleted.Remove(spared);
+        }
+
         var restoring = client.AskAllPages("POST", restore);
         var firstIds = string.Join(',', deleted.Keys.Take(50));
         await Eventually.Holds(async () =>
