@@ -45,3 +45,8 @@ page docs/rules.md 'Unique indexes and schemas'
 [[ $(stay third '{"room":12,"nights":["tomorrow"]}') == *'"pointer":"#/nights/0"'* ]]
 curl -sfL 'http://127.0.0.1:8081/v1/stays/first?consistency=linearizable' # this node may be a follower
 [[ $(page docs/rules.md Schemas) == *'"id":"old"'*'"patched":1'* ]]
+
+step "docs/api.md: a counter gives running numbers"
+curl -sfL -X PUT http://127.0.0.1:8081/v1/counters/invoices -H 'Content-Type: application/json' -H 'If-None-Match: *' -d '{}'
+[[ $(page docs/api.md Counters) == *'"n":1'* ]]
+[[ $(page docs/api.md Counters) == *'"n":2'* ]]
