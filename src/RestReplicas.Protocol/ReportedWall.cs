@@ -1,6 +1,6 @@
 namespace RestReplicas.Protocol;
 
-/// <summary>A follower's wall clock, as one of its replies told it.</summary>
+/// <summary>A follower's wall clock, as reported in one of its replies.</summary>
 /// <param name="Wall">Its reading, in Unix milliseconds.</param>
 /// <param name="ReceivedAt">When the leader received the reply.</param>
 /// <param name="RoundTrip">How long the leader waited for the reply. The clock was read at some time within that.</param>
@@ -10,8 +10,8 @@ internal readonly record struct ReportedWall(long Wall, TimeSpan ReceivedAt, Tim
     private const int RoundingMilliseconds = 2;
 
     /// <summary>
-    /// Estimates what that clock shows now. If it can agree with the leader's, it is taken to. Otherwise entries would be dated too early by
-    /// the time that the reply was under way, and a write could have an earlier time than one that its client read before sending it.
+    /// Estimates the follower's clock now. Returns the leader's time if the reply's delay explains the difference. Otherwise that delay
+    /// would date a write before a time that its client read before sending it.
     /// </summary>
     public long EstimateAt(ClockReading now)
     {

@@ -5,7 +5,7 @@ namespace RestReplicas.Queries;
 /// <summary>Writes decimal numbers of any size as JSON, without an exponent.</summary>
 internal static class DecimalText
 {
-    /// <param name="scale">How many of the digits follow the point.</param>
+    /// <param name="scale">The number of digits after the point.</param>
     public static string Of(BigInteger digits, int scale)
     {
         var text = BigInteger.Abs(digits).ToString(CultureInfo.InvariantCulture).PadLeft(scale + 1, '0');

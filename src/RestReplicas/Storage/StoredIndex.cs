@@ -10,6 +10,6 @@ public sealed record StoredIndex(string Name, IReadOnlyList<string> Paths, Posit
     public StoredUniqueness? Unique { get; init; }
 }
 
-/// <param name="Progress">How many of the documents are checked, from 0 to 1.</param>
+/// <param name="Progress">The fraction of the documents that is checked, from 0 to 1.</param>
 /// <param name="BrokenBy">The documents because of which the index has failed, if it has.</param>
 public sealed record StoredUniqueness(UniqueDefinition Definition, RuleState State, double Progress, IReadOnlyList<string> BrokenBy);

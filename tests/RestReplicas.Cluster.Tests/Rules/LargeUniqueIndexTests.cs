@@ -52,7 +52,7 @@ public sealed class LargeUniqueIndexTests(ITestOutputHelper output) : ClusterTes
         var leader = await cluster.Leader();
         await leader.Kill();
 
-        // Without the same key, a PUT that arrives just after the failure would start anew.
+        // Without the same key, a PUT that arrives just after the failure would restart the check.
         var key = ("Idempotency-Key", (string?)Guid.NewGuid().ToString());
         var successor = await cluster.Leader(leader);
         leader.Start();

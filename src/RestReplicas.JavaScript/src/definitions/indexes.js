@@ -71,7 +71,7 @@ export async function readIndexes(connection, collectionPath, options) {
 export async function defineIndex(connection, path, definition, options) {
   const deadline = new Deadline(options.timeout ?? connection.timeout);
 
-  // A repetition with the same key reports the present state. Without it, one would start a failed check anew.
+  // A repetition with the same key reports the present state. Without it, one would restart a failed check.
   const idempotencyKey = options.idempotencyKey ?? createName();
   const send = () => connection.send(
     writeRequest('PUT', path, definition, { ...options, idempotencyKey, timeout: deadline.left }));

@@ -134,5 +134,5 @@ public sealed record ProblemBody(
 
 /// <summary>An error at a place in the body.</summary>
 /// <param name="Place">A JSON Pointer as a URI fragment: <c>#/nights/0</c>.</param>
-/// <param name="Detail">What is wrong there.</param>
+/// <param name="Detail">The description of the error at that place.</param>
 public sealed record ErrorBody([property: JsonPropertyName("pointer")] string Place, string Detail);

@@ -19,10 +19,10 @@ public sealed class SelectionProgress(Selection selection)
     private ListPosition _position = selection.Start;
     private bool _isComplete;
 
-    /// <summary>What was counted up to the end of the latest step that changed documents.</summary>
+    /// <summary>The counts up to the end of the latest step that changed documents.</summary>
     private Tally _stored = Tally.None;
 
-    /// <summary>What was counted since.</summary>
+    /// <summary>The counts since then.</summary>
     private Tally _unstored = Tally.None;
 
     public Selection Selection => selection;

@@ -25,7 +25,7 @@ internal sealed class NfaStepper(WorkBudget budget) : IDisposable
     }
 
     /// <summary>Reads a character, and returns whether a match ended before it.</summary>
-    /// <param name="facts">What holds before the character is read.</param>
+    /// <param name="facts">The assertions that hold before the character is read.</param>
     public bool Step(Nfa nfa, PositionFacts facts, int character)
     {
         var active = Active;

@@ -16,7 +16,7 @@ internal abstract record PatternNode
     public sealed record Condition(PositionFacts Fact, bool IsNegated = false) : PatternNode;
 }
 
-/// <summary>What holds at a position of the text. Each lookaround of a pattern has a bit of its own.</summary>
+/// <summary>The assertions that hold at a position of the text. Each lookaround of a pattern has a bit of its own.</summary>
 [Flags]
 internal enum PositionFacts
 {
