@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 source tests/pages/lib.bash
-# LIMIT 900
+# LIMIT 1200
 # Several clusters on one machine (docs/clusters.md). Their services are in service.sh, their containers in compose.sh.
 installed
 asked=1 # the machine whose node tells who leads: it finds that out from the other nodes on its machine

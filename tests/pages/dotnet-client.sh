@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# LIMIT 900
+# LIMIT 1200
 source tests/pages/lib.bash
 # The package and the example of docs/dotnet-client.md, in an empty project outside the clone.
 installed

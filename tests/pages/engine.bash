@@ -18,10 +18,21 @@ copy_programs() {
 # image NAME LINE...: one more, with these lines of a Dockerfile.
 image() { printf '%s\n' 'FROM base' "${@:2}" | command docker build --quiet --tag "$1" -; }
 
+# end_engine: after a failure, it first shows what the containers said last.
+end_engine() {
+    local code=$? container
+    for container in $(command docker ps --all --format '{{.Names}}'); do
+        ((code == 0)) || { echo "--- $container" && command docker logs --tail 12 "$container" 2>&1 | cut -c 1-300; } || true
+        command docker rm --force "$container" >/dev/null || true
+    done
+    kill "$(</tmp/engine/pid)"
+    wait
+}
+
 engine() {
     mkdir -p /tmp/engine/root
     dockerd --data-root /tmp/engine/data --exec-root /tmp/engine/exec --pidfile /tmp/engine/pid -H "$DOCKER_HOST" >/tmp/engine/log 2>&1 &
-    trap 'command docker ps -q | xargs -r docker rm -f; kill "$(</tmp/engine/pid)"; wait' EXIT
+    trap end_engine EXIT
     until_true 60 command docker info
 
     local root=/tmp/engine/root sdk programs

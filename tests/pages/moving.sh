@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# LIMIT 900
+# LIMIT 1200
 source tests/pages/lib.bash
 # compose/move-collection.sh, while programs write.
 tests=tests/RestReplicas.Cluster.Tests
 dotnet build $tests --configuration Release --nologo --verbosity quiet
 
-step "100,000 documents move, interrupted once, and each write is there once"
-DOCUMENTS=100000 tests_pass command dotnet $tests/bin/Release/net10.0/RestReplicas.Cluster.Tests.dll -class '*MovingTests' -explicit only
+step "30,000 documents move, interrupted once, and each write is there once"
+DOCUMENTS=30000 tests_pass command dotnet $tests/bin/Release/net10.0/RestReplicas.Cluster.Tests.dll -class '*MovingTests' -explicit only

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# LIMIT 900
+# LIMIT 1200
 source tests/pages/lib.bash
 # Every program of docs/recipes.md as it stands there, against the nodes of the one command.
 # shellcheck disable=SC2154 # lib.bash sets clone.

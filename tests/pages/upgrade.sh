@@ -21,8 +21,9 @@ build() {
 }
 
 tests=tests/RestReplicas.Cluster.Tests
+# upgrade_tests RELEASE METHOD: as in tests/run, nodes that live for seconds compile nothing twice.
 upgrade_tests() {
-    RESTREPLICAS_EARLIER=$(program "$1") \
+    RESTREPLICAS_EARLIER=$(program "$1") DOTNET_TC_CallCounting=0 \
         tests_pass command dotnet $tests/bin/Release/net10.0/RestReplicas.Cluster.Tests.dll -method "*UpgradeTests.$2" -explicit only
 }
 
