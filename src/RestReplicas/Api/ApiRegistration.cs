@@ -58,6 +58,7 @@ public static class ApiRegistration
             .AddSingleton(_ => new WorkThreads("large requests"))
             .AddSingleton<DocumentLocks>()
             .AddSingleton<SchemaChecker>()
+            .AddSingleton<ClaimLimiter>()
             .AddSingleton<DocumentWriter>()
             .AddSingleton<DocumentPatcher>()
             .AddSingleton<ClusterClock>()

@@ -7,7 +7,7 @@ using RestReplicas.Storage.Past;
 namespace RestReplicas.Documents;
 
 /// <summary>The entry for writes. Every change that a client causes becomes a command here.</summary>
-public sealed class DocumentWriter(Node node, DocumentLocks locks, SchemaChecker schemas)
+public sealed class DocumentWriter(Node node, DocumentLocks locks, SchemaChecker schemas, ClaimLimiter claims)
 {
     /// <summary>Avoids useless work. A node that does not lead would refuse the command anyway.</summary>
     private bool CanWrite => node.Status is { Leads: true, Damage: null };
@@ -92,6 +92,12 @@ public sealed class DocumentWriter(Node node, DocumentLocks locks, SchemaChecker
             return known;
         }
 
+        using var turn = await claims.WaitForTurn(attempt, changes);
+        if (!turn.HasCome)
+        {
+            return new WriteResult.TooSlow();
+        }
+
         var (write, refusal) = node.Queue(CommandOf(attempt, changes), attempt.Acks, attempt.Deadline.Remaining, basis?.Write);
         if (write is null)
         {
@@ -156,8 +162,13 @@ public sealed class DocumentWriter(Node node, DocumentLocks locks, SchemaChecker
         }
     }
 
-    private ValueTask<WriteResult> Propose(WriteAttempt attempt, IReadOnlyList<Change> changes) =>
-        node.Write(CommandOf(attempt, changes), attempt.Acks, attempt.Deadline.Remaining, CancellationToken.None);
+    private async ValueTask<WriteResult> Propose(WriteAttempt attempt, IReadOnlyList<Change> changes)
+    {
+        using var turn = await claims.WaitForTurn(attempt, changes);
+        return turn.HasCome
+            ? await node.Write(CommandOf(attempt, changes), attempt.Acks, attempt.Deadline.Remaining, CancellationToken.None)
+            : new WriteResult.TooSlow();
+    }
 
     private Command CommandOf(WriteAttempt attempt, IReadOnlyList<Change> changes)
     {

@@ -1,0 +1,49 @@
+using RestReplicas.Documents;
+using RestReplicas.Replication.Pending;
+using RestReplicas.Tests.Storage;
+using RestReplicas.Timing;
+using static RestReplicas.Tests.Storage.Rules.RuleCommands;
+
+namespace RestReplicas.Tests.Documents;
+
+public sealed class ClaimLimiterTests : StoreTest, IAsyncLifetime
+{
+    private static readonly Change[] FullBatch = [.. Enumerable.Range(0, 10).Select(i => PutOf($"d{i}", "[1]"))];
+    private static readonly Change[] LongArray = [PutOf("a", $"[{string.Join(',', Enumerable.Range(0, 500))}]")];
+
+    public async ValueTask InitializeAsync() => await World.Raise(ClusterLevel.Rules);
+
+    [Fact]
+    public async Task Writes_with_many_values_take_turns_and_others_pass_them()
+    {
+        await World.RunAll(Unique("n[]"));
+        using var limiter = new ClaimLimiter(World.Reader);
+
+        var first = await limiter.WaitForTurn(Within(TimeSpan.FromMinutes(1)), FullBatch);
+        var second = limiter.WaitForTurn(Within(TimeSpan.FromMinutes(1)), LongArray).AsTask();
+        using var booking = await limiter.WaitForTurn(Within(TimeSpan.Zero), [PutOf("b", "[1,2,3]")]);
+        using var late = await limiter.WaitForTurn(Within(TimeSpan.FromMilliseconds(1)), FullBatch);
+
+        Assert.True(first.HasCome);
+        Assert.False(second.IsCompleted);
+        Assert.True(booking.HasCome);
+        Assert.False(late.HasCome);
+        first.Dispose();
+        Assert.True((await second).HasCome);
+    }
+
+    [Theory]
+    [InlineData("n", 0, 0, 0)]
+    [InlineData("n[]", 500, 1000, 10_000)]
+    public async Task Only_values_in_arrays_count(string path, int ofPut, int ofDelete, int ofBatch)
+    {
+        await World.RunAll(Unique(path));
+        var rules = World.Reader.Rules;
+
+        Assert.Equal(ofPut, ClaimLimiter.CountValues(LongArray, rules));
+        Assert.Equal(ofDelete, ClaimLimiter.CountValues([new Change.Delete("things", "a", null)], rules));
+        Assert.Equal(ofBatch, ClaimLimiter.CountValues([.. FullBatch, .. FullBatch], rules));
+    }
+
+    private static WriteAttempt Within(TimeSpan limit) => new(Caller: default, Key: null, Acks.Majority, Deadline.After(limit));
+}
