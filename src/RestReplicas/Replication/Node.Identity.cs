@@ -63,6 +63,7 @@ public sealed partial class Node
                 var nameProblem = await _diskName.FindProblem(Status.View.Configuration, Status.Disk, _stopping.Token);
                 Warnings.Set("name", nameProblem);
                 await _related.LearnOrigin(Status, _stopping.Token);
+                Warnings.Set("lineage", _related.WriteProblem);
                 await _related.WaitForNextCheck(_stopping.Token);
             }
         }

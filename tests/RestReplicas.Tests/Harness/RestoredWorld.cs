@@ -78,6 +78,16 @@ internal sealed class RestoredWorld : IAsyncDisposable
 
     public void LoseSight() => _network.CutBothWays(Original, Restored);
 
+    /// <summary>A request of the restored node and its response take more than a second together.</summary>
+    public void SlowDown()
+    {
+        var slow = new LinkState(Delay: TimeSpan.FromMilliseconds(600));
+        _network.Set(Restored, Original, slow);
+        _network.Set(Original, Restored, slow);
+    }
+
+    public string PathOf(string name, string file) => Path.Combine(_root, name, file);
+
     public void SeeAgain() => _network.Heal();
 
     public WebNode this[string name] => _running[name];

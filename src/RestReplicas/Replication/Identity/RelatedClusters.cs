@@ -13,6 +13,12 @@ namespace RestReplicas.Replication.Identity;
 internal sealed class RelatedClusters(DataDirectory directory, PeerClient peers, ClusterOptions options, NodeName self) : IDisposable
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
+
+    /// <summary>
+    /// For a restored cluster that has never led. Its first leader counts for ever, so it must not take a slow node for an absent one.
+    /// </summary>
+    private static readonly TimeSpan TimeoutBeforeLeading = TimeSpan.FromSeconds(10);
+
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
     private readonly TimeSpan _startedAt = NodeClock.Elapsed;
@@ -24,6 +30,9 @@ internal sealed class RelatedClusters(DataDirectory directory, PeerClient peers,
     private Term _askedForOriginIn;
 
     public bool Enabled => options.Yield == YieldToRelated.Automatic;
+
+    /// <summary>Why the last attempt to write the lineage failed; null if it did not.</summary>
+    public string? WriteProblem { get; private set; }
 
     /// <summary>The recorded origin of a cluster; null if it is unknown.</summary>
     public ClusterLineage? LineageOf(ClusterId? cluster) => _lineage is { } known && known.Cluster == cluster ? known : null;
@@ -98,11 +107,14 @@ internal sealed class RelatedClusters(DataDirectory directory, PeerClient peers,
         {
             if (reply.Origin is not null && reply.Cluster == cluster.ToString() && LineageOf(cluster) is { } lineage)
             {
-                Save(lineage with { Origin = reply.Origin });
+                SaveOrWarn(lineage with { Origin = reply.Origin });
             }
         }
 
-        _askedForOriginIn = view.Term;
+        if (WriteProblem is null)
+        {
+            _askedForOriginIn = view.Term;
+        }
     }
 
     /// <summary>Reports that a peer has replied that it belongs to another cluster.</summary>
@@ -131,7 +143,8 @@ internal sealed class RelatedClusters(DataDirectory directory, PeerClient peers,
         }
 
         var names = first || configuration.Voters.Count == 1 ? Others(configuration) : [.. _otherClusterPeers.Keys];
-        var requests = names.Select(async name => (Name: name, Status: await peers.GetStatus(name, Timeout, stopping)));
+        var timeout = HasLed(status, LineageOf(configuration.Cluster)) == false ? TimeoutBeforeLeading : Timeout;
+        var requests = names.Select(async name => (Name: name, Status: await peers.GetStatus(name, timeout, stopping)));
         var replies = await Task.WhenAll(requests);
         var related = new List<RelatedNode>();
         foreach (var (name, reply) in replies)
@@ -175,7 +188,7 @@ internal sealed class RelatedClusters(DataDirectory directory, PeerClient peers,
                 lock (_writeLock)
                 {
                     lineage ??= new ClusterLineage(configuration.Cluster);
-                    Save(lineage with { ReplacedBy = inPlace.Cluster });
+                    SaveOrWarn(lineage with { ReplacedBy = inPlace.Cluster });
                 }
             }
         }
@@ -243,6 +256,21 @@ internal sealed class RelatedClusters(DataDirectory directory, PeerClient peers,
     {
         lineage.Write(directory.Root);
         _lineage = lineage;
+        WriteProblem = null;
+    }
+
+    /// <summary>If the file cannot be written, the next check tries again.</summary>
+    private void SaveOrWarn(ClusterLineage lineage)
+    {
+        try
+        {
+            Save(lineage);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            WriteProblem = $"This node cannot record in '{directory.Root}' what it knows of a restored cluster, and keeps trying: "
+                + $"{e.Message} Check the disk's free space and the directory's permissions.";
+        }
     }
 
     private sealed record RelatedNode(NodeName Name, ClusterId Cluster, PeerStatus Status)

@@ -68,6 +68,35 @@ public sealed class RelatedClustersTests
     }
 
     [Fact]
+    public async Task A_restore_by_mistake_yields_to_a_majority_that_answers_slowly()
+    {
+        await using var world = await Make(inPlace: true);
+        await world.Start("n2", "n3");
+        await world.Until(() => world.OriginalLeads);
+        world.SlowDown();
+        await world.Start(Restored);
+        await world.Until(() => world.RestoredLeads || world[Restored].Status.Yields?.Contains("still runs", StringComparison.Ordinal) == true);
+        Assert.False(world.RestoredLeads);
+    }
+
+    [Fact]
+    public async Task An_old_disk_that_cannot_record_its_replacement_yields_warns_and_records_it_later()
+    {
+        await using var world = await Make(inPlace: true);
+        var obstacle = Directory.CreateDirectory(world.PathOf("n2", "lineage.new"));
+        await world.Start(Restored);
+        await world.Until(() => world.RestoredLeads);
+        await world.Start("n2");
+        await world.Yields("n2", "Cluster:Yield");
+        await world.Until(Warns);
+
+        obstacle.Delete();
+        await world.Until(() => File.Exists(world.PathOf("n2", "lineage")) && !Warns());
+
+        bool Warns() => world["n2"].Status.Warnings.Any(warning => warning.Contains("cannot record", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task A_copy_elsewhere_never_stops_the_original()
     {
         await using var redis = await RedisProcess.StartNew();
