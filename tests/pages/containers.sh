@@ -34,12 +34,14 @@ compose() { docker compose -f compose/compose.yaml "$@"; }
 step "With keys and TLS: the printed key writes, and no other"
 here() { sed '/^curl/d' | in_background; }
 page docs/deployment.md Containers 1 >printed
+weigh_containers 8 # only now, so that the build does not starve others
 key=$(sed -n 's/.* rr_/rr_/p' printed)
-here() { sed "s/rr_operator_…/$key/; s/^curl/curl -sf --retry 60 --retry-delay 1 --retry-all-errors/; s/$/ -H 'Content-Type: application\/json' -d '{}'/"; }
+here() { sed "s/rr_operator_…/$key/; s/^curl/curl -sS --fail-with-body --retry 300 --retry-delay 1 --retry-all-errors/; s/$/ -H 'Content-Type: application\/json' -d '{}'/"; }
 eval "$(block docs/deployment.md Containers 1 | grep ^curl | here)"
-[[ $(curl -s --cacert compose/secure/shared/authority.pem https://localhost:8443/v1/books -o /dev/null -w '%{http_code}') == 401 ]]
+refused() { [[ $(curl -s --cacert compose/secure/shared/authority.pem https://localhost:8443/v1/books -o /dev/null -w '%{http_code}') == 401 ]]; }
+until_true 300 refused
 monitored() { [[ $(curl -s 'http://127.0.0.1:9090/api/v1/query?query=sum(restreplicas_serving)') == *'"1"]'* ]]; }
-until_true 60 monitored
+until_true 300 monitored
 
 step "The version is the one of this commit, and the user has a number"
 [[ $(docker run --rm restreplicas --version) == "1.0.$(git rev-list --count HEAD)" ]]

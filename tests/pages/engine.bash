@@ -2,6 +2,7 @@
 # A Docker engine of this machine's own, and images under the names that compose/ asks for: Redis, HAProxy, Prometheus and .NET as they are
 # installed here. No test downloads the real ones. Sourced after lib.bash; it ends with the script.
 export DOCKER_HOST=unix:///tmp/engine/docker.sock
+control_group=restreplicas-tests
 
 # docker: Debian has "docker compose" as a command of its own.
 docker() { if [[ $1 == compose ]]; then docker-compose "${@:2}"; else command docker "$@"; fi; }
@@ -18,6 +19,13 @@ copy_programs() {
 # image NAME LINE...: one more, with these lines of a Dockerfile.
 image() { printf '%s\n' 'FROM base' "${@:2}" | command docker build --quiet --tag "$1" -; }
 
+# weigh_containers N: together they get the processor time of N processes. With the usual 1, a busy machine starves them until no leader stays.
+weigh_containers() {
+    local version1=/sys/fs/cgroup/cpu/$control_group/cpu.shares version2=/sys/fs/cgroup/$control_group/cpu.weight
+    [[ ! -e $version1 ]] || echo $(($1 * 1024)) >$version1
+    [[ ! -e $version2 ]] || echo $(($1 * 100)) >$version2
+}
+
 # end_engine: after a failure, it first shows what the containers said last.
 end_engine() {
     local code=$? container
@@ -25,13 +33,15 @@ end_engine() {
         ((code == 0)) || { echo "--- $container" && command docker logs --tail 12 "$container" 2>&1 | cut -c 1-300; } || true
         command docker rm --force "$container" >/dev/null || true
     done
+    weigh_containers 1
     kill "$(</tmp/engine/pid)"
     wait
 }
 
 engine() {
     mkdir -p /tmp/engine/root
-    dockerd --data-root /tmp/engine/data --exec-root /tmp/engine/exec --pidfile /tmp/engine/pid -H "$DOCKER_HOST" >/tmp/engine/log 2>&1 &
+    dockerd --data-root /tmp/engine/data --exec-root /tmp/engine/exec --pidfile /tmp/engine/pid -H "$DOCKER_HOST" \
+        --exec-opt native.cgroupdriver=cgroupfs --cgroup-parent /$control_group >/tmp/engine/log 2>&1 &
     trap end_engine EXIT
     until_true 60 command docker info
 
