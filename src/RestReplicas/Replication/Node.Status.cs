@@ -226,9 +226,9 @@ public sealed partial class Node
         {
             _log.Follows(_name, leader, view.Term);
         }
-        else if (before.LeaderHeard && !view.LeaderHeard && before.Role != Role.Leader)
+        else if (before.LeaderHeard && !view.LeaderHeard && before is { Role: not Role.Leader, Leader: { } silent })
         {
-            _log.LeaderSilent(_name, before.Leader);
+            _log.LeaderSilent(_name, silent);
         }
 
         if (before.Lease.State != view.Lease.State)

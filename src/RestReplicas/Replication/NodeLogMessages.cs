@@ -80,7 +80,7 @@ internal static partial class NodeLogMessages
     public static partial void Follows(this ILogger log, NodeName node, NodeName leader, Term term);
 
     [LoggerMessage(15, LogLevel.Warning, "{Node} no longer receives messages from {Leader}")]
-    public static partial void LeaderSilent(this ILogger log, NodeName node, NodeName? leader);
+    public static partial void LeaderSilent(this ILogger log, NodeName node, NodeName leader);
 
     [LoggerMessage(16, LogLevel.Information, "Lease: {Before} → {After}")]
     public static partial void LeaseChanged(this ILogger log, LeaseState before, LeaseState after);
