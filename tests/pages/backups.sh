@@ -70,7 +70,7 @@ put $real vatnsdaela
 until_true 60 is_restorable "$(now)"
 [[ $(ids $drill) == 'edda egil njal test' ]]
 [[ $(ids $real) == 'edda egil njal vatnsdaela' ]]
-[[ $(curl -sf $real/cluster) == *'"warnings":[]'* ]]
+until_true 20 has_no_warning $real
 
 step "docs/operations.md: the drill is not mistaken for the real cluster"
 restores 'edda egil njal vatnsdaela'

@@ -19,6 +19,7 @@ systemctl() {
 mount -t tmpfs none /run && mkdir /run/haproxy
 writes_through() { curl -sfo /dev/null -X POST "$1/v1/books" -H 'Content-Type: application/json' -d '{"title":"Edda"}'; }
 installed
+patient_checks -i compose/haproxy.cfg
 (cd /tmp && Writes__OnFollower=Forward exec restreplicas) &
 until_true 60 curl -sfo /dev/null http://127.0.0.1:8081/health/ready
 
@@ -31,6 +32,7 @@ page docs/balancers.md 'Starting one' 2
 kill %2
 
 step "HAProxy as a service, which is not root"
+wait $! || true # the first one, which would take the write until it has ended
 nodes_here() { sed 's/10\.0\.0\.\([123]\):8081/127.0.0.1:808\1/g'; }
 here() { nodes_here; }
 page docs/balancers.md 'Starting one' 3

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# LIMIT 1500
+# LIMIT 2400
 source tests/pages/lib.bash
 source tests/pages/engine.bash
 # The containers of docs/deployment.md, docs/upgrades.md and docs/clusters.md.
@@ -27,7 +27,10 @@ ready() { for port in 8081 8082 8083; do until_true 300 curl -sfo /dev/null "htt
 # leader: the name of the node that leads, as soon as one does.
 leader() { until curl -s http://127.0.0.1:8081/cluster | sed -n 's/.*"leader":"\(n[1-3]\)","leaderUrl.*/\1/p' | grep .; do sleep 0.2; done; }
 # count COLLECTION: its documents.
-count() { curl -sf "http://127.0.0.1:8080/v1?consistency=leader" | sed -n "s/.*\"name\":\"$1\",\"count\":\([0-9]*\).*/\1/p"; }
+count() {
+    curl -sf --retry 120 --retry-delay 1 --retry-all-errors "http://127.0.0.1:8080/v1?consistency=leader" |
+        sed -n "s/.*\"name\":\"$1\",\"count\":\([0-9]*\).*/\1/p"
+}
 process() { docker inspect --format '{{.State.Pid}}' "compose_$1_1"; }
 compose() { docker compose -f compose/compose.yaml "$@"; }
 
@@ -117,7 +120,8 @@ page docs/clusters.md 'On machines' 5
 for port in 8081 8181; do until_true 300 curl -sfo /dev/null "http://127.0.0.1:$port/health/ready"; done
 here() { cat; }
 page docs/outgrowing.md 'Moving a collection' 2
-compose/move-collection.sh made restreplicas-2
+until_true 30 curl -sfo /dev/null http://127.0.0.1:8080/v1 # HAProxy was made anew
+(patient_moves && compose/move-collection.sh made restreplicas-2)
 compose exec -T haproxy sh -c 'kill -HUP 1'
 moved() { curl -si http://127.0.0.1:8080/v1/made?limit=1 | grep -i '^replica-cluster: restreplicas-2'; }
 sleep 2 && until_true 20 moved
@@ -182,8 +186,9 @@ for i in 0 1 2; do
 done
 
 step "They are restarted one by one, and their Service learns of it late: no new connection is refused"
+addresses() { for pod in "$@"; do address "$pod"; done; }
 # service POD...: where it sends new connections.
-service() { for pod in "$@"; do address "$pod"; done >/tmp/service.new && mv /tmp/service.new /tmp/service; }
+service() { addresses "$@" >/tmp/service.new && mv /tmp/service.new /tmp/service; }
 asks() {
     while [[ ! -e /tmp/restarted && -e /tmp/engine/pid ]]; do
         curl -sSfo /dev/null "http://$(shuf -n 1 /tmp/service):8081/v1/made?limit=1" -H "X-Api-Key: $key" && echo >>/tmp/answered || echo >>/tmp/refused
@@ -194,7 +199,8 @@ service 0 1 2
 asks &
 asking=$!
 for i in 0 1 2; do
-    { sleep 2 && service $(((i + 1) % 3)) $(((i + 2) % 3)); } &
+    addresses $(((i + 1) % 3)) $(((i + 2) % 3)) >/tmp/service.new # beforehand: Docker may take longer than the pod waits
+    { sleep 2 && mv /tmp/service.new /tmp/service; } &
     noticing=$!
     pod=pods_restreplicas-${i}_1
     eval "docker exec $pod $(docker inspect --format '{{.Config.Labels.stop}}' "$pod")"

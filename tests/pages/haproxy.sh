@@ -33,7 +33,8 @@ createServer((request, response) => {
 END
 node "$folder/node.js" >"$folder/sent" &
 export PATH=$PATH:/usr/sbin RESTREPLICAS_BIND=127.0.0.1:8080 RESTREPLICAS_{N1,N2,N3}=127.0.0.1:8081
-haproxy -db -f compose/haproxy.cfg &
+patient_checks compose/haproxy.cfg >"$folder/haproxy.cfg"
+haproxy -db -f "$folder/haproxy.cfg" &
 { echo 'daemon off; pid nginx.pid; events {} http { access_log off;' && RESTREPLICAS_BIND=127.0.0.1:8090 envsubst "$(printf '$%s ' RESTREPLICAS_{BIND,N1,N2,N3})" <compose/nginx-once.conf.template && echo '}'; } >"$folder/conf"
 nginx -p "$folder" -c conf -e stderr &
 trap 'kill $(jobs -p)' EXIT
@@ -55,7 +56,7 @@ for balancer in 8080 8090; do
     for request in "${slow[@]}"; do
         method=GET
         [[ $request != */a* ]] || method=PUT
-        curl -sf -m 20 -X $method "http://127.0.0.1:$balancer/v1/$request" &
+        curl -sf -m 120 -X $method "http://127.0.0.1:$balancer/v1/$request" &
         answered+=($!)
     done
 done

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# LIMIT 1500
 source tests/pages/lib.bash
 installed
 

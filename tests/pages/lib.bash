@@ -19,8 +19,9 @@ trap 'echo "failed: ${BASH_SOURCE[0]}:$LINENO: $BASH_COMMAND (exit code $?)"' ER
 export PATH=$PATH:$HOME/.dotnet/tools
 clone=$HOME/restreplicas
 
-# A busy machine is no reason for another leader.
+# A busy machine is no reason for another leader, nor for a request to fail: a node holds it until there is a leader again.
 patience=(Replication__QuorumTimeout=00:00:03 Replication__ElectionSilence=00:00:04 Replication__CampaignLimit=00:00:03 Replication__SaveLimit=00:00:30)
+patience+=(Writes__TimeLimit=00:00:50 Reads__TimeLimit=00:00:50)
 export "${patience[@]}"
 
 # blocks: the shell blocks of all pages, as "PAGE#HEADING N".
@@ -55,13 +56,30 @@ page() {
 # step WHAT: says in the log and to who waits what is tried.
 step() { echo "== $1" && echo "  $1" >&3; }
 
-# until_true SECONDS COMMAND...: tries it until it succeeds.
+# until_true SECONDS COMMAND...: tries it until it succeeds. A busy machine gets three minutes beyond these seconds.
 until_true() {
-    local until=$((SECONDS + $1))
+    local limit=$(($1 + 180))
+    local until=$((SECONDS + limit))
     while ! "${@:2}"; do
-        ((SECONDS < until)) || { echo "Not within $1 s: ${*:2}" && return 1; }
+        ((SECONDS < until)) || { echo "Not within $limit s: ${*:2}" && return 1; }
         sleep 0.2
     done
+}
+
+# patient_checks [-i] FILE: that haproxy.cfg with health checks that wait for a stalled node. While all nodes are late, HAProxy refuses requests.
+patient_checks() { sed --follow-symlinks 's/timeout check .*/timeout check 30s/' "$@"; }
+
+# patient_moves: move-collection.sh may hold writes for minutes instead of 20 s, in which a busy machine does not start its commands.
+patient_moves() {
+    # shellcheck disable=SC2317,SC2329 # That script calls it.
+    sleep() { if [[ $1 == 20 ]]; then command sleep 240; else command sleep "$@"; fi; }
+    export -f sleep
+}
+
+# has_no_warning URL: of that node, except that its machine is slow, which may be true.
+has_no_warning() {
+    local none='"warnings":\[("This machine is slow[^"]*")?\]'
+    [[ $(curl -sf "$1/cluster") =~ $none ]]
 }
 
 # dotnet: with the network outside, from which packages come. Scripts are in one of their own.

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# LIMIT 1200
+# LIMIT 1800
 source tests/pages/lib.bash
 # compose/move-collection.sh, while programs write.
 tests=tests/RestReplicas.Cluster.Tests

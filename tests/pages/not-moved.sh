@@ -41,7 +41,8 @@ frontend nodes from common
 END
 prefixes=("prefix:o restreplicas" "prefix:ord restreplicas-2" "prefix:or restreplicas") # the longest counts, wherever it stands
 printf '%s\n' "${prefixes[@]}" >clusters.map
-haproxy -db -f "$haproxy" -f nodes.cfg &>log &
+patient_checks "$haproxy" >haproxy.cfg
+haproxy -db -f haproxy.cfg -f nodes.cfg &>log &
 trap 'kill %1' EXIT
 until_true 10 curl -sfo /dev/null http://127.0.0.1:8081/health/ready
 

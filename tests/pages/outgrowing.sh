@@ -2,6 +2,8 @@
 source tests/pages/lib.bash
 # Two clusters behind HAProxy, a collection that moves from one to the other, and all of it in PostgreSQL at the end.
 installed
+patient_checks -i compose/haproxy.cfg
+patient_moves
 (cd /tmp && Writes__OnFollower=Forward exec restreplicas --clusters 2) &
 for port in 8081 8181; do until_true 120 curl -sfo /dev/null http://127.0.0.1:$port/health/ready; done
 here() { sed 's/^haproxy/exec &/'; }
@@ -18,7 +20,7 @@ grep -q '^orders restreplicas-2$' compose/clusters.map
 [[ $(curl -s http://127.0.0.1:8181/v1) == *'"name":"orders","count":1000'* ]]
 [[ $(curl -s http://127.0.0.1:8080/v1/orders?limit=1) == *'"title"'* ]]
 eval "$(sed -n 's/.*To remove it: //p' /tmp/moved)"
-[[ $(curl -s http://127.0.0.1:8081/v1) != *'"name":"orders"'* ]]
+[[ $(curl -s 'http://127.0.0.1:8081/v1?consistency=linearizable') != *'"name":"orders"'* ]]
 
 step "PostgreSQL takes everything"
 mount -t tmpfs none /run && install -d -o postgres /run/postgresql /tmp/postgresql

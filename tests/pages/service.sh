@@ -27,6 +27,7 @@ done
 until_true 180 curl -sfo /dev/null http://n1:8081/health/ready
 document() { curl -sfL -H "X-Api-Key: $RESTREPLICAS_API_KEY" "http://n1:8081/v1/books/edda?timeout=20000" "$@"; }
 until_true 30 document -X PUT -H 'Content-Type: application/json' -d '{"title":"Edda"}'
+until_true 30 document # n1 may be a follower, and its backup and its disk must have the document
 
 step "docs/operations.md: a backup that only its owner reads"
 cd ~

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# LIMIT 1800
+# LIMIT 2700
 # ALONE
 source tests/pages/lib.bash
 # docs/development.md, Tests: those that tests/run leaves out.

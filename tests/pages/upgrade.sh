@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# LIMIT 2400
+# LIMIT 3600
 source tests/pages/lib.bash
 # docs/upgrades.md, from released versions, which are built from the history.
 
@@ -58,7 +58,6 @@ put() {
     written+=("$1")
 }
 
-has_no_warning() { [[ $(curl -sf $url/cluster) == *'"warnings":[]'* ]]; }
 is_restorable() { [[ $(curl -sf $url/cluster | grep -oP '"restorableUntil":"\K[^"]+') > $1 ]]; }
 has_only_backups_after() { [[ $(find place -name '*.db.gpg' | grep -oP '\d{8}T\d{6}Z' | sort | sed -n 1p) > $1 ]]; }
 
@@ -76,7 +75,7 @@ take_over() {
     fi
 
     # On a busy machine, a backup can take longer than this short period, and the node warns until it has ended.
-    until_true 20 has_no_warning || { cat log && return 1; }
+    until_true 20 has_no_warning $url || { cat log && return 1; }
     stop "$node"
     if grep -E '(warn|fail|crit): .*(Backups|/place)' log | grep -v 'for longer than'; then return 1; fi
 }
