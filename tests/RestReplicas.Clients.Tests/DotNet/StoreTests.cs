@@ -104,7 +104,7 @@ public sealed class StoreTests(ServedCluster cluster) : IDisposable
     {
         var counters = _store.Collection<Counter>("dotnet-past");
         await _store.CreateBatch().Put(counters, "a", new("one", 1)).Put(counters, "b", new("one", 2)).Put(counters, "c", new("two", 3)).ExecuteAsync(cancellationToken: Cancelled);
-        await Task.Delay(1100, Cancelled); // what many documents were is known to the last second
+        await Task.Delay(10, Cancelled); // a time means the beginning of its millisecond
         var before = DateTimeOffset.Now;
         await _store.CreateBatch().Delete(counters, "a").Delete(counters, "b").Delete(counters, "c").ExecuteAsync(cancellationToken: Cancelled);
         await counters.PutAsync("b", new("later", 4), cancellationToken: Cancelled);

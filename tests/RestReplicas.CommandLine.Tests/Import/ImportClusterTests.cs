@@ -123,7 +123,7 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
         var (file, documents) = (Path.Combine(Folder, "then.ndjson"), new[] { """{"id":"a","document":{"n":1}}""", """{"id":"b","document":{"n":2}}""" });
         await File.WriteAllLinesAsync(file, documents, Cancelled);
         Assert.Equal(0, await ImportRun.Run(new([file], served.Urls[0], "gone", new(), Replace: true, Strict: false, DryRun: false, Connection)));
-        await Task.Delay(1100, Cancelled); // what was there before a collection was emptied is known to the last second
+        await Task.Delay(10, Cancelled); // a time means the beginning of its millisecond
         var before = $"{DateTime.UtcNow:yyyy-MM-ddTHH:mm:ss.fffZ}";
         (await Http.DeleteAsync("/v1/gone?all=true&timeout=60000", Cancelled)).EnsureSuccessStatusCode().Dispose();
 

@@ -73,7 +73,6 @@ public sealed class KeyTests(KeyTests.KeyNode fixture) : IClassFixture<KeyTests.
         (await Node.Put("/v1/books/hidden", "{}", All)).Is(200);
         (await Node.Put("/v1/shop-is/c", "{}", Shop)).Is(201);
 
-        await Task.Delay(1100, Cancelled); // so that the next change of many documents has a moment of its own
         var moment = (await Node.Send("DELETE", "/v1/nothing?all=true", All)).Is(200)["Replica-At"];
         foreach (var list in (string[])["/v1", $"/v1?.at={moment}"])
         {

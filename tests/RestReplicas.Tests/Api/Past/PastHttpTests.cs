@@ -15,7 +15,6 @@ public sealed class PastHttpTests
         var leader = await cluster.Leader();
         await Book(leader, "bookings", 1, 40);
         (await leader.Put("/v1/bookings/_indexes/rooms", """{"path":"room"}""")).Is(201);
-        await Task.Delay(1100, TestContext.Current.CancellationToken); // an accident is cured to the last second before it
 
         var accident = (await leader.Send("DELETE", $"/v1/bookings?{August}")).Is(200);
         Assert.Equal("40", accident.Member("deleted"));
@@ -57,18 +56,16 @@ public sealed class PastHttpTests
         var node = await cluster.Leader();
         await Book(node, "rooms", 1, 20);
         (await node.Put("/v1/rooms/_indexes/rooms", """{"path":"room"}""")).Is(201);
-        await Task.Delay(1100, TestContext.Current.CancellationToken);
         var wrong = (await node.Send("PATCH", $"/v1/rooms?{August}", WebNode.Json("""{"room":0}"""u8.ToArray()))).Is(200);
         Assert.Equal("20", wrong.Member("patched"));
+        await Task.Delay(10, TestContext.Current.CancellationToken); // times have milliseconds
+        var until = DateTimeOffset.UtcNow;
         await Task.Delay(10, TestContext.Current.CancellationToken);
-        var until = (await node.Get("/v1/rooms/b20")).Is(200);
-        await Task.Delay(1100, TestContext.Current.CancellationToken);
         (await node.Put("/v1/rooms/b03", """{"room":33}""")).Is(200);
         (await node.Send("DELETE", "/v1/rooms/b04")).Is(204);
         (await node.Send("DELETE", "/v1/rooms/_indexes/rooms")).Is(204);
 
-        var time = DateTimeOffset.Parse(until["Last-Modified"]!, CultureInfo.InvariantCulture).AddSeconds(1);
-        var restore = $"/v1/rooms/_restore?.at={wrong["Replica-At"]}&.until={time:yyyy-MM-ddTHH:mm:ssZ}";
+        var restore = $"/v1/rooms/_restore?.at={wrong["Replica-At"]}&.until={until:yyyy-MM-ddTHH:mm:ss.fffZ}";
         Assert.Equal(
             """{"restored":18,"changed":1,"conflicts":0,"conflicting":[],"invalid":0,"next":null}""",
             (await node.Send("POST", restore)).Is(200).Text);
@@ -101,7 +98,6 @@ public sealed class PastHttpTests
         (await node.Put("/v1/rooms/kept", "{}")).Is(201);
         string[] deleted = ["a", "b"];
         await CreateIndexes(deleted);
-        await Task.Delay(1100, Cancelled); // the past has a moment in each second
         var accident = (await node.Send("DELETE", "/v1/rooms?all=true")).Is(200);
         (await node.Put("/v1/rooms/kept", """{"new":true}""")).Is(201);
         await CreateIndexes(Enumerable.Range(0, IndexTable.MaxIndexes - freeIndexes).Select(i => $"new{i}"));
@@ -170,7 +166,6 @@ public sealed class PastHttpTests
             await Book(leader, "bookings", (i * 100) + 1, 100);
         }
 
-        await Task.Delay(1100, TestContext.Current.CancellationToken);
         var accident = (await leader.Send("DELETE", "/v1/bookings?room[gt]=0")).Is(200);
         Assert.Equal("3000", accident.Member("deleted"));
         var (new_, done) = (new Dictionary<string, string>(), false);
