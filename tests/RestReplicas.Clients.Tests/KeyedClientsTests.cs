@@ -69,5 +69,5 @@ public sealed class KeyedClientsTests(KeyedClientsTests.KeyedCluster keyed) : Br
         return block.Locator(".live-responses-table .response .response-col_status").First;
     }
 
-    public sealed class KeyedCluster() : ServedCluster(new() { Patient = true, Settings = ApiKeys.Settings("ops", "read,write,monitor,admin") });
+    public sealed class KeyedCluster() : ServedCluster(new() { Steady = true, Settings = ApiKeys.Settings("ops", "read,write,monitor,admin") });
 }

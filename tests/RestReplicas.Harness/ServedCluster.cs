@@ -4,7 +4,7 @@ namespace RestReplicas.Harness;
 public class ServedCluster : IAsyncLifetime
 {
     public ServedCluster()
-        : this(new() { Patient = true })
+        : this(new() { Steady = true })
     {
     }
 

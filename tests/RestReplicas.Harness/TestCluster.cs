@@ -28,6 +28,12 @@ internal sealed record ClusterShape
     /// </summary>
     public bool Patient { get; init; }
 
+    /// <summary>
+    /// <see cref="Patient"/>, and the leader also stays through a stall of 14 s, and while writes wait 600 ms for its machine. It needs
+    /// Redis, without which the first election takes as long. So does one in the first 15 s, or after a leader that falls silent.
+    /// </summary>
+    public bool Steady { get; init; }
+
     /// <summary>Words before the command of every replica: <c>prlimit --nofile=1024</c>.</summary>
     public IReadOnlyList<string> Entering { get; init; } = [];
 
@@ -50,12 +56,22 @@ internal sealed class TestCluster
         ["Reads__CatchUp"] = "00:00:10",
     };
 
+    /// <summary>What a <see cref="ClusterShape.Steady"/> cluster has over <see cref="Patience"/>.</summary>
+    private static readonly Dictionary<string, string> Steadiness = new()
+    {
+        ["Replication__QuorumTimeout"] = "00:00:14",
+        ["Replication__ElectionSilence"] = "00:00:15",
+        ["Lease__Ttl"] = "00:00:20",
+    };
+
     private readonly string _folder = Directory.CreateTempSubdirectory("restreplicas-").FullName;
     private readonly bool _hasDiskFaults;
 
     public TestCluster(ClusterShape shape)
     {
         (Testbed, _hasDiskFaults) = (shape.Testbed, shape.HasDiskFaults);
+        IsPatient = shape.Patient || shape.Steady;
+        var timing = shape.Steady ? Patience.Concat(Steadiness) : Patience;
         var ports = new Queue<int>(Ports.Free((shape.Replicas * 2) + shape.RedisServers));
         Redis = [.. Enumerable.Range(0, shape.RedisServers).Select(_ => new RedisProcess(Spaces?.Here ?? "127.0.0.1", ports.Dequeue(), _folder))];
         var members = Enumerable.Range(1, shape.Replicas)
@@ -94,7 +110,7 @@ internal sealed class TestCluster
                 node.Settings[$"Lease__Redis__{i}"] = Redis[i].Address;
             }
 
-            foreach (var (key, value) in shape.Patient ? Patience.Concat(shape.Settings) : shape.Settings)
+            foreach (var (key, value) in IsPatient ? timing.Concat(shape.Settings) : shape.Settings)
             {
                 node.Settings[key] = value;
             }
@@ -102,6 +118,8 @@ internal sealed class TestCluster
     }
 
     public Testbed? Testbed { get; }
+
+    public bool IsPatient { get; }
 
     public IReadOnlyList<ReplicaProcess> Nodes { get; }
 

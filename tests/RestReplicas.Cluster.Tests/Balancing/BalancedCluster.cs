@@ -3,6 +3,16 @@ namespace RestReplicas.Cluster.Tests.Balancing;
 /// <summary>One cluster behind all balancers that compose/ has files for. HAProxy knows its nodes by name, as in containers.</summary>
 public sealed class BalancedCluster : SkippingFixture
 {
+    private readonly bool _isPatient;
+
+    public BalancedCluster()
+        : this(isPatient: true)
+    {
+    }
+
+    /// <param name="isPatient">False: nodes and health checks have the timing that users get.</param>
+    internal BalancedCluster(bool isPatient) => _isPatient = isPatient;
+
     internal TestCluster Cluster { get => Started(field); private set; }
 
     /// <summary>The nodes' names and addresses.</summary>
@@ -18,7 +28,7 @@ public sealed class BalancedCluster : SkippingFixture
 
     protected override async Task StartAsync()
     {
-        Cluster = new(BalancerCampaign.Shape(testbed: null) with { Apart = true });
+        Cluster = new(BalancerCampaign.Shape(testbed: null) with { Apart = true, Patient = _isPatient });
         await Cluster.Start();
         Names = await NameServer.Start(Hosts);
         Haproxy = await HaproxyProcess.Start(Cluster, names: Names);

@@ -18,9 +18,11 @@ public sealed partial class BalancerTests(BalancedCluster balanced) : IClassFixt
     [Fact, Trait("Speed", "Slow")]
     public async Task A_node_that_dies_or_freezes_is_a_slow_answer_and_no_stream_ends_for_good()
     {
+        await using var real = new BalancedCluster(isPatient: false);
+        await real.InitializeAsync();
         await using var browser = await Browser.Start();
         var page = await browser.NewPage();
-        await page.GotoAsync(balanced.Nginx.Url + "/health/live");
+        await page.GotoAsync(real.Nginx.Url + "/health/live");
         await page.EvaluateAsync("""
             () => {
               window.feed = new EventSource('/v1/made/_changes');
@@ -30,7 +32,8 @@ public sealed partial class BalancerTests(BalancedCluster balanced) : IClassFixt
             }
             """);
 
-        var campaign = new BalancerCampaign(balanced.Cluster, All, line => TestContext.Current.TestOutputHelper?.WriteLine(line));
+        string[] balancers = [real.Haproxy.Url, real.Nginx.Url];
+        var campaign = new BalancerCampaign(real.Cluster, balancers, line => TestContext.Current.TestOutputHelper?.WriteLine(line));
         await campaign.Run(faults: 3, [FaultKind.Kill, FaultKind.Freeze], Cancelled);
 
         var lines = string.Join('\n', campaign.Lines());
@@ -46,7 +49,7 @@ public sealed partial class BalancerTests(BalancedCluster balanced) : IClassFixt
     public async Task A_write_waits_while_nobody_leads()
     {
         var leader = await balanced.Cluster.Leader();
-        var follower = (await balanced.Cluster.Followers())[0];
+        var follower = balanced.Cluster.Nodes.First(node => node != leader);
         await Task.WhenAll(leader.Kill(), follower.Kill());
         await Eventually.Lasts(UntilChecked);
         var writes = All.Select(url => Send("POST", url + "/v1/waiting?timeout=60000", "{}")).ToList();

@@ -35,7 +35,7 @@ public sealed class MovingTests(RoutedClusters clusters) : IClassFixture<RoutedC
         }
 
         using var end = new CancellationTokenSource();
-        using var store = new ReplicaStore(clusters.Haproxy.Url);
+        using var store = new ReplicaStore(new ReplicaStoreOptions { Nodes = clusters.Haproxy.Url, Timeout = Limit });
         var made = new ConcurrentBag<string>();
         var writing = Enumerable.Range(0, Programs).Select(i => Task.Run(() => i % 2 == 0 ? Count(i, made, end.Token) : Count(store, i, end.Token))).ToList();
 
@@ -79,13 +79,17 @@ public sealed class MovingTests(RoutedClusters clusters) : IClassFixture<RoutedC
     {
         const string Sessions = "sessions";
         var now = DateTimeOffset.UtcNow;
-        await Import(await clusters.First.Leader(), Sessions, Enumerable.Range(0, 3000).Select(i => $$"""{"id":"s{{i}}","document":{"user":{{i}}},"expiresAt":"{{now.AddSeconds(15 + (i / 10.0)):O}}"}"""));
-        await using (var failing = clusters.Move(Sessions, "restreplicas-2"))
+        var expiring = Enumerable.Range(0, 2999).Select(i => Session(i, now.AddSeconds(15 + (i / 10.0))));
+        await Import(await clusters.First.Leader(), Sessions, expiring.Append(Session(2999, now.AddDays(1))));
+
+        // The script itself freezes the target, so that it cannot end before this test runs again.
+        var target = clusters.Second.Nodes[0].Process;
+        var freeze = $"! grep -q ^held: '{clusters.Map}' || kill -STOP {target.Id}";
+        await using (var failing = clusters.Move(Sessions, "restreplicas-2", freeze, isPatient: false))
         {
             await failing.WaitForLine("Holding its writes", Limit);
-            clusters.Second.Nodes[0].Process.Freeze();
             Assert.NotEqual(0, await failing.WaitForExit(TimeSpan.FromMinutes(1)));
-            clusters.Second.Nodes[0].Process.Thaw();
+            target.Thaw();
             Assert.Contains(failing.Output, line => line.Contains("still in restreplicas,", StringComparison.Ordinal));
         }
 
@@ -104,6 +108,9 @@ public sealed class MovingTests(RoutedClusters clusters) : IClassFixture<RoutedC
         Assert.Equal(HttpStatusCode.ServiceUnavailable, status);
         Assert.Equal($$"""{"n":{{written}}}""", (await clusters.Send("GET", $"/v1/{Sessions}/batched")).Text);
         Assert.Equal("""{"user":2999}""", (await clusters.Send("GET", $"/v1/{Sessions}/s2999")).Text);
+
+        static string Session(int user, DateTimeOffset end) =>
+            $$"""{"id":"s{{user}}","document":{"user":{{user}}},"expiresAt":"{{end:O}}"}""";
 
         async Task<HttpStatusCode> WriteBatch(int n) =>
             (await clusters.Send("POST", "/v1/_batch", $$$"""{"operations":[{"op":"put","collection":"{{{Sessions}}}","id":"batched","document":{"n":{{{n}}}}}]}""")).Status;

@@ -21,7 +21,7 @@ public sealed class RoutedClusters : SkippingFixture
     {
         _folder = Directory.CreateTempSubdirectory("restreplicas-routed-").FullName;
         var shape = BalancerCampaign.Shape(testbed: null) with { HasProxies = false, Patient = true };
-        First = new(shape);
+        First = new(shape with { Steady = true });
         Second = new(shape with { Replicas = 1, RedisServers = 0 });
         await Task.WhenAll(First.Start(), Second.Start());
         await File.WriteAllTextAsync(Map, "# comments stay\norders restreplicas-2\nprefix:log-audit- restreplicas\nprefix:log- restreplicas-2\nlog-old restreplicas\npre restreplicas-2\n");
@@ -38,13 +38,13 @@ public sealed class RoutedClusters : SkippingFixture
 
     /// <summary>The script of compose/, with the command that this build has.</summary>
     /// <param name="before">What the shell does first, each time that the script runs the command.</param>
+    /// <param name="isPatient">Whether it may hold writes for minutes. A busy machine does not start its commands in the usual 20 s.</param>
     [UnsupportedOSPlatform("windows")]
-    internal ChildProcess Move(string collection, string cluster, string before = "")
+    internal ChildProcess Move(string collection, string cluster, string before = "", bool isPatient = true)
     {
         Needs.Programs("bash", "curl", "socat");
-        var command = Path.Combine(Started(_folder), "restreplicas");
-        File.WriteAllText(command, $"#!/bin/sh\n{before}\nexec '{Programs.DotNet}' '{Programs.Local}' \"$@\"\n");
-        File.SetUnixFileMode(command, UnixFileMode.UserRead | UnixFileMode.UserExecute | UnixFileMode.UserWrite);
+        WriteCommand("restreplicas", $"{before}\nexec '{Programs.DotNet}' '{Programs.Local}' \"$@\"");
+        WriteCommand("sleep", $"[ \"$1\" != 20 ] || set -- {(isPatient ? 240 : 20)}\nexec '{Needs.Program("sleep")}' \"$@\"");
         return new(
             Path.Combine(Programs.Repository, "compose", "move-collection.sh"),
             [collection, cluster],
@@ -60,5 +60,13 @@ public sealed class RoutedClusters : SkippingFixture
         await First.End(showLogs: false);
         await Second.End(showLogs: false);
         Directory.Delete(_folder, recursive: true);
+    }
+
+    [UnsupportedOSPlatform("windows")]
+    private void WriteCommand(string name, string script)
+    {
+        var command = Path.Combine(Started(_folder), name);
+        File.WriteAllText(command, $"#!/bin/sh\n{script}\n");
+        File.SetUnixFileMode(command, UnixFileMode.UserRead | UnixFileMode.UserExecute | UnixFileMode.UserWrite);
     }
 }

@@ -2,7 +2,7 @@ namespace RestReplicas.Cluster.Tests.Faults;
 
 /// <summary>What readers are told of the age of what they get, and that it is true.</summary>
 [MostlyWaiting]
-public sealed class FreshnessTests(ProxiedCluster shared) : IClassFixture<ProxiedCluster>
+public sealed class FreshnessTests(SteadyProxiedCluster shared) : IClassFixture<SteadyProxiedCluster>
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 

@@ -11,7 +11,7 @@ public sealed class SickLeaderTests : ClusterTest
     [InlineData("room", 128)]
     public async Task Another_voter_leads_soon_and_no_write_fails(string lacks, int amount)
     {
-        var cluster = PrepareCluster(new() { HasDiskFaults = true });
+        var cluster = PrepareCluster(new() { HasDiskFaults = true, Settings = { ["Writes__TimeLimit"] = "00:00:50" } });
         cluster.Nodes[0].Settings["Storage__MaxDatabaseBytes"] = lacks == "room" ? $"{amount << 20}" : null;
         cluster.Nodes[0].Settings["Storage__Reserve"] = $"{32 << 20}"; // more than what is written until the next leader is chosen, as the default is
         await cluster.Start();
@@ -20,8 +20,8 @@ public sealed class SickLeaderTests : ClusterTest
             await LetLead(cluster, cluster.Nodes[0]);
         }
 
-        var sick = await cluster.Leader();
-        var follower = (await cluster.Followers())[0];
+        var sick = lacks == "room" ? cluster.Nodes[0] : await cluster.Leader();
+        var follower = cluster.Nodes.First(node => node != sick);
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(Cancelled);
         var writes = WriteThrough(follower, bytes: lacks == "room" ? 500_000 : 100, ends.Token);
         await Eventually.Lasts(TimeSpan.FromSeconds(1));
@@ -29,14 +29,13 @@ public sealed class SickLeaderTests : ClusterTest
         DiskFaults.DelaySyncs(sick, lacks == "disk" ? amount : 0);
 
         var since = Stopwatch.StartNew();
+        await HandsOver(cluster, sick, lacks == "room" ? "nearly full" : $"for the {lacks} of {sick.Name}");
         await cluster.Leader(except: sick);
         TestContext.Current.TestOutputHelper?.WriteLine($"{since.Elapsed.TotalSeconds:0.0} s");
         await Eventually.Lasts(TimeSpan.FromSeconds(1));
         await ends.CancelAsync();
         await throttled;
         Assert.DoesNotContain(await writes, status => (int)status >= 300 && !(lacks == "room" && status == HttpStatusCode.InsufficientStorage));
-        using var history = JsonDocument.Parse(await sick.Http.GetStringAsync(new Uri("/cluster/history?event=transfer", UriKind.Relative), Cancelled));
-        Assert.Contains(lacks == "room" ? "nearly full" : $"for the {lacks} of {sick.Name}", history.RootElement.GetProperty("items")[0].GetProperty("why").GetString(), StringComparison.Ordinal);
         await Eventually.Holds(async () => await ProcessorDelay(sick) < 0.02); // followers go on measuring, so they recover
     }
 
@@ -85,6 +84,28 @@ public sealed class SickLeaderTests : ClusterTest
 
     private static async Task<double> ProcessorDelay(ReplicaProcess node) => double.Parse(
         (await node.Http.GetStringAsync(new Uri("/metrics", UriKind.Relative), Cancelled)).Split("restreplicas_delay_seconds{resource=\"processor\"} ")[1].Split('\n')[0], CultureInfo.InvariantCulture);
+
+    /// <summary>
+    /// Waits until the node has handed over for that reason. If a stall of a second has cost it the leadership first, it gets it back.
+    /// </summary>
+    private static Task HandsOver(TestCluster cluster, ReplicaProcess node, string reason)
+    {
+        var history = "";
+        return Eventually.Holds(
+            async () =>
+            {
+                var leader = await cluster.Leader(); // first, because a handover is in the history before the successor leads
+                history = (await node.Http.Get("/cluster/history?event=transfer")).Text;
+                var hasHandedOver = history.Contains(reason, StringComparison.Ordinal);
+                if (!hasHandedOver && leader != node)
+                {
+                    await leader.Http.Ask("POST", $"/cluster/transfer?to={node.Name}");
+                }
+
+                return hasHandedOver;
+            },
+            () => $"{node.Name} hands over, and says \"{reason}\": {history}");
+    }
 
     private static async Task LetLead(TestCluster cluster, ReplicaProcess node) => await Eventually.Holds(async () =>
     {

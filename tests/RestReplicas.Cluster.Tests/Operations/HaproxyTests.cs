@@ -140,5 +140,5 @@ public sealed class HaproxyTests(HaproxyTests.ForwardingCluster shared) : IClass
             () => $"reads are answered by {expected}, not {actual}");
     }
 
-    public sealed class ForwardingCluster() : SharedCluster(new() { Patient = true, Settings = { ["Writes__OnFollower"] = "Forward", ["Sessions__Cookie"] = "true" } });
+    public sealed class ForwardingCluster() : SharedCluster(new() { Steady = true, Settings = { ["Writes__OnFollower"] = "Forward", ["Sessions__Cookie"] = "true" } });
 }

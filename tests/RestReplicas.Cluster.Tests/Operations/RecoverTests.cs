@@ -30,7 +30,9 @@ public sealed class RecoverTests : ClusterTest
         {
             other.Start();
             await other.WaitUntilLive();
-            await Eventually.Holds(async () => (await one.Http.Put($"/cluster/voters/{other.Name}", null)).IsSuccess, () => $"{other.Name} becomes a voter");
+            await Eventually.Holds(
+                async () => (await (await cluster.Leader()).Http.Put($"/cluster/voters/{other.Name}", null)).IsSuccess,
+                () => $"{other.Name} becomes a voter");
         }
 
         await cluster.AllReady();
@@ -62,7 +64,7 @@ public sealed class RecoverTests : ClusterTest
         await Eventually.Holds(
             () => !Directory.EnumerateFiles(Path.Combine(follower.Settings["Node__DataDirectory"]!, "snapshots"), "backup-*").Any(), () => "the copy is removed once it was sent");
 
-        var elsewhere = PrepareCluster(new() { Replicas = 1, RedisServers = 0 });
+        var elsewhere = PrepareCluster(new() { Replicas = 1, RedisServers = 0, Patient = true });
         var node = elsewhere.Nodes[0];
         Assert.Contains(backup + ".not", await Recover(node, code: 1, "--from", backup + ".not"), StringComparison.Ordinal);
         await Recover(node, code: 1, "--from", node.Log);

@@ -47,9 +47,9 @@ public sealed class StopTests : ClusterTest
     {
         var cluster = await StartCluster(
             new() { HasDiskFaults = true, RedisServers = 0, Patient = true, Settings = { ["Storage__LogWindowBytes"] = "65536", ["Storage__LogBytes"] = "1048576" } });
-        var leader = await cluster.Leader();
         await Fill(cluster, documents: 10);
-        var follower = (await cluster.Followers())[0];
+        var leader = await cluster.Leader();
+        var follower = cluster.Nodes.First(node => node != leader);
         await follower.Kill();
         Directory.Delete(follower.Settings["Node__DataDirectory"]!, recursive: true);
         DiskFaults.HangSyncs(leader);

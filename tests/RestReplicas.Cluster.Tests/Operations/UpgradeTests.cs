@@ -18,7 +18,7 @@ public sealed class UpgradeTests : ClusterTest
     [Fact(Explicit = true)]
     public async Task Until_the_upgrade_is_ended_there_is_a_way_back()
     {
-        await using var load = await Upgrade.Start(PrepareCluster(new() { RedisServers = 3, Patient = true }));
+        await using var load = await Upgrade.Start(PrepareCluster(new() { RedisServers = 3, Steady = true }));
         var leader = await load.Cluster.Leader();
         foreach (var program in (string[])[Programs.Replica, Earlier])
         {
@@ -35,7 +35,7 @@ public sealed class UpgradeTests : ClusterTest
     [Fact(Explicit = true)]
     public async Task An_upgrade_that_is_ended_brings_the_new_level_and_refuses_the_earlier_release()
     {
-        await using var load = await Upgrade.Start(PrepareCluster(new() { RedisServers = 1, Patient = true }));
+        await using var load = await Upgrade.Start(PrepareCluster(new() { RedisServers = 1, Steady = true }));
         var cluster = load.Cluster;
         var isFoundedWithHistory = (await Ask(cluster.Nodes[0], "GET", "/cluster")).Text.Contains("\"level\":4", StringComparison.Ordinal);
         var beforeFounding = isFoundedWithHistory ? """{"collections":[]}""" : "only in backups";

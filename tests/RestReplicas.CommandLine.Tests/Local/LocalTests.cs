@@ -179,7 +179,7 @@ public sealed class LocalTests : FolderTest
                 var holders = picture.RootElement.GetProperty("nodes").EnumerateArray()
                     .Where(n => n.GetProperty("lease").GetString() == "held")
                     .Select(n => n.GetProperty("name").GetString());
-                return holders.SingleOrDefault() == leader ? leader : null;
+                return holders.SequenceEqual([leader]) ? leader : null;
             },
             () => "the leader, and nobody else, holds the lease");
     }

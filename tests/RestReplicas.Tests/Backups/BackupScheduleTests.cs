@@ -25,27 +25,27 @@ public sealed class BackupScheduleTests : BackupTest
         ];
         await using (var cluster = await WebCluster.Start(3, settings))
         {
-            var leader = await cluster.Leader();
-            await Contains(store, await Put(leader, "before"));
+            await Contains(store, await Put(cluster, "before"));
 
+            var leader = await cluster.Leader();
             var (lost, data) = (leader.Name, leader.Data.Root);
             await cluster.Kill(lost);
-            leader = await cluster.Leader();
-            await Contains(store, await Put(leader, "after"));
+            await Contains(store, await Put(cluster, "after"));
 
             Directory.Delete(data, recursive: true);
             for (var i = 0; i < 4; i++)
             {
-                await Put(leader, $"large{i}", new string('x', 60_000)); // more than the log keeps
+                await Put(cluster, $"large{i}", new string('x', 60_000)); // more than the log keeps
             }
 
+            leader = await cluster.Leader();
             var returned = await cluster.Start(lost);
             var returning = returned.Record();
             await returned.CatchesUpWith(leader);
             Assert.True(returned.Node.Status.View.Base > 0, "it got a snapshot, and no whole log");
             await leader.Until(status => status.View.Configuration!.Voters.Any(voter => voter.Disk == returned.Node.Status.Disk));
             await cluster.Kill(cluster.Nodes.Single(node => node != returned && node != leader).Name);
-            await Contains(store, await Put(leader, "last"));
+            await Contains(store, await Put(cluster, "last"));
             await Eventually.Holds(() => returning.Text.Contains("backup restreplicas-", StringComparison.Ordinal));
 
             // Backups:Keep counts periods. If a backup takes longer than a turn, its period has one of each node.
@@ -189,6 +189,9 @@ public sealed class BackupScheduleTests : BackupTest
         var refusal = await Assert.ThrowsAsync<StartupException>(() => WebNode.StartAlone(Folder, ("Backups:To", Folder), ("Backups:KeyFile", Path.Combine(Folder, file))));
         Assert.Contains($"'{Path.Combine(Folder, file)}'", refusal.Message, StringComparison.Ordinal);
     }
+
+    /// <summary>At the node that leads now: backups keep all nodes busy, and a slow leader hands over.</summary>
+    private static async Task<Position> Put(WebCluster cluster, string id, string text = "") => await Put(await cluster.Leader(), id, text);
 
     private static async Task<Position> Put(WebNode leader, string id, string text = "")
     {

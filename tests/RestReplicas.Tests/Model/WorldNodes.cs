@@ -18,6 +18,7 @@ internal sealed class WorldNodes : IAsyncDisposable
         ("Storage:CheckpointBytes", $"{1 << 20}"), ("Storage:MaxWalBytes", $"{2 << 20}"), ("Storage:MaxPageBytes", "4096"), ("Storage:CacheBytes", "20000"), ("Storage:PooledReaders", "2"),
         ("Storage:LogWindowBytes", $"{LogBytes}"), ("Storage:LogBytes", $"{LogBytes}"), ("Replication:DigestEvery", "10"),
         ("Reads:TimeLimit", "00:00:50"), ("Writes:TimeLimit", "00:00:50"), ("Replication:SaveLimit", "00:00:30"),
+        WebNode.KeepsLeading,
     ];
 
     private readonly Dictionary<string, (DateTimeOffset Time, bool IsExact)> _times = [];
@@ -157,7 +158,12 @@ internal sealed class WorldNodes : IAsyncDisposable
     public Task<Answer> AskOddly(string method, string target, HttpContent? body, (string Name, string Value) header) => _cluster["n1"].SendRaw(method, target, body, header);
 
     /// <summary>As one of many clients: it can be called from any thread.</summary>
-    public Task<Answer> Put(string path, string json) => _cluster.Nodes.Single(node => node.Status.Leads).Put(path, json, ActorHeaders);
+    public async Task<Answer> Put(string path, string json)
+    {
+        Answer? answer = null;
+        await Eventually.Holds(async () => (answer = await (await _cluster.AnyLeader()).Put(path, json, ActorHeaders)).Status != 307);
+        return answer!;
+    }
 
     public void Wrote(string position)
     {
