@@ -66,7 +66,7 @@ until_true() {
     done
 }
 
-# patient_checks [-i] FILE: that haproxy.cfg with health checks that wait for a stalled node. While all nodes are late, HAProxy refuses requests.
+# patient_checks [-i] FILE: that haproxy.cfg, with health checks that wait for a stalled node. While all nodes are late, it refuses requests.
 patient_checks() { sed --follow-symlinks 's/timeout check .*/timeout check 30s/' "$@"; }
 
 # patient_moves: move-collection.sh may hold writes for minutes instead of 20 s, in which a busy machine does not start its commands.

@@ -38,7 +38,7 @@ public sealed class RoutedClusters : SkippingFixture
 
     /// <summary>The script of compose/, with the command that this build has.</summary>
     /// <param name="before">What the shell does first, each time that the script runs the command.</param>
-    /// <param name="isPatient">Whether it may hold writes for minutes. A busy machine does not start its commands in the usual 20 s.</param>
+    /// <param name="isPatient">Whether it may hold writes for minutes: a busy machine does not start its commands in 20 s.</param>
     [UnsupportedOSPlatform("windows")]
     internal ChildProcess Move(string collection, string cluster, string before = "", bool isPatient = true)
     {

@@ -25,7 +25,7 @@ public class DocumentBytesTests
     [Fact, Trait("Speed", "Slow")]
     public async Task Documents_survive_byte_for_byte()
     {
-        await using var cluster = await WebCluster.Start(3, Large);
+        await using var cluster = await WebCluster.Start(3, [.. Large, WebNode.KeepsLeading]);
         var leader = await cluster.Leader();
         foreach (var (name, document) in Documents)
         {

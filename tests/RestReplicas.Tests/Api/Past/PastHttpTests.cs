@@ -159,7 +159,7 @@ public sealed class PastHttpTests
     [Fact]
     public async Task Documents_are_restored_once_beside_others_who_write_and_through_a_killed_leader()
     {
-        await using var cluster = await WebCluster.Start(3, ("Writes:LongestTimeLimit", "00:05:00"));
+        await using var cluster = await WebCluster.Start(3, WebNode.KeepsLeading, ("Writes:LongestTimeLimit", "00:05:00"));
         var leader = await cluster.Leader();
         for (var i = 0; i < 30; i++)
         {

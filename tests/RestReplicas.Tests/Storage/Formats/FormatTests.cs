@@ -80,7 +80,7 @@ public sealed class FormatTests : FolderTest
         foreach (var name in (string[])["n2", "n3"])
         {
             await cluster.Start(name);
-            await Eventually.Holds(async () => (await cluster["n1"].Send("PUT", $"/cluster/voters/{name}")).Status == 200);
+            await Eventually.Holds(async () => (await (await cluster.AnyLeader()).Send("PUT", $"/cluster/voters/{name}")).Status == 200);
         }
 
         await cluster.Leader();
