@@ -1,15 +1,23 @@
-// The rules for the client for JavaScript, its tests and its benchmark. tests/lint-javascript runs them from the root.
+// The rules for the client for JavaScript, its tests and its benchmark, and for the dashboard.
+// tests/lint-javascript runs them from the root.
 import js from '@eslint/js';
 import globals from 'globals';
 
 const CLIENT = 'src/RestReplicas.JavaScript/**/*.js';
 const ON_NODE = ['src/RestReplicas.JavaScript/**/node.js', 'tests/RestReplicas.Benchmarks/Mongo/*.mjs'];
 const TESTS = 'tests/RestReplicas.Clients.Tests/javascript/*.mjs';
+const DASHBOARD = 'src/RestReplicas/wwwroot/dashboard/**/*.js';
 
 export default [
   { ignores: ['tests/RestReplicas.Clients.Tests/javascript/{checks,programs,scripted}.mjs'] }, // older than these rules
   {
-    files: [CLIENT, TESTS, ...ON_NODE],
+    ignores: [ // older than these rules
+      'src/RestReplicas/wwwroot/dashboard/{start,cluster/*}.js',
+      'src/RestReplicas/wwwroot/dashboard/{data/changes,data/days,data/json,shared/names,shared/nodes}.js',
+    ],
+  },
+  {
+    files: [CLIENT, TESTS, DASHBOARD, ...ON_NODE],
     languageOptions: { ecmaVersion: 2022, globals: globals['shared-node-browser'] },
     rules: {
       ...js.configs.recommended.rules,
@@ -26,7 +34,7 @@ export default [
     },
   },
   {
-    files: [CLIENT],
+    files: [CLIENT, DASHBOARD],
     rules: {
       'max-lines-per-function': ['error', { max: 60, skipComments: true }],
       'no-restricted-properties': [
@@ -37,4 +45,5 @@ export default [
     },
   },
   { files: [...ON_NODE, TESTS], languageOptions: { globals: globals.node } },
+  { files: [DASHBOARD], languageOptions: { ecmaVersion: 2024, globals: globals.browser } },
 ];

@@ -1,18 +1,37 @@
 // Shows the page that the address names. What comes after # is not sent to the server, so every node serves every page.
 
 import { watchCluster } from './cluster/cluster.js';
-import { showCollections } from './documents/collections.js';
+import { readAddress } from './data/address.js';
+import { isAbort } from './data/api.js';
+import { showMoment } from './data/moment.js';
+import { showOverview } from './data/overview.js';
+import { heading, notice } from './data/parts.js';
+import { showSidebar } from './data/sidebar.js';
+import { mayLeave } from './data/unsaved.js';
 import { showDocument } from './documents/document.js';
-import { showDocuments } from './documents/list.js';
-import { mayLeave } from './documents/editor.js';
-import { showMoment } from './documents/moment.js';
 import { showNew } from './documents/new.js';
-import { failure, heading } from './documents/parts.js';
-import { $, make } from './shared/dom.js';
+import { showList } from './list/list.js';
+import { showIndexes } from './rules/indexes.js';
+import { showSchema } from './rules/schema.js';
+import { $, button, replace } from './shared/dom.js';
 import { showButton } from './shared/key.js';
-import { namesIn } from './shared/names.js';
+import { showSums } from './sums/sums.js';
 
-let shown; // the address of the present page
+const VIEWS = {
+  overview: showOverview,
+  list: showList,
+  sums: showSums,
+  schema: showSchema,
+  indexes: showIndexes,
+  document: showDocument,
+  new: showNew,
+};
+
+/**
+ * The address of the present page.
+ * @type {string | undefined}
+ */
+let shown;
 let leaving = new AbortController();
 
 async function show() {
@@ -29,39 +48,46 @@ async function show() {
   leaving.abort();
   leaving = new AbortController();
   const { signal } = leaving;
-  const [path, text] = shown.slice(1).split(/\?(.*)/s);
-  const [, page, ...rest] = path.split('/');
-  const isData = ['data', 'new'].includes(page);
-  [$('cluster').hidden, $('data').hidden] = [isData, !isData];
-  document.querySelectorAll('header nav a').forEach((link, i) => link.toggleAttribute('aria-current', i === Number(isData)));
-  const query = new URLSearchParams(text);
-  showMoment(path, page === 'data' ? query : undefined);
+  const { view, ...address } = readAddress(shown);
+  const page = { ...address, signal };
+  showSection(view !== 'cluster');
+  showMoment(page);
   scrollTo(0, 0);
-  if (!isData) {
+  if (view === 'cluster') {
     return;
   }
 
-  const names = page === 'new' ? [] : namesIn(rest);
-  if (!names) {
-    await explain('This link leads nowhere.', 'No collection or document can have such a name. No request was sent.');
+  showSidebar(page);
+  if (view === 'nowhere') {
+    explain('This link leads nowhere.', 'No collection or document can have such a name. No request was sent.');
     return;
   }
 
-  const [collection, id] = names;
-  const view = page === 'new' ? showNew : id ? showDocument : collection ? showDocuments : showCollections;
   try {
-    await view($('data'), { collection, id, query, signal });
+    await VIEWS[view]($('data'), page);
   } catch (error) {
-    if (!signal.aborted) {
-      await explain('This page has failed.', String(error), () => location.reload());
+    if (!isAbort(error) && !signal.aborted) {
+      explain('This page has failed.', String(error), button('Try again', () => location.reload()));
       throw error;
     }
   }
 }
 
-async function explain(title, detail, retry) {
-  const response = new Response(JSON.stringify({ title, detail }));
-  $('data').replaceChildren(heading([]), make('section', { class: 'panel' }, await failure(response, retry)));
+/** @param {boolean} isData */
+function showSection(isData) {
+  $('cluster').hidden = isData;
+  $('workspace').hidden = !isData;
+  $('to-cluster').ariaCurrent = isData ? null : 'page';
+  $('to-data').ariaCurrent = isData ? 'page' : null;
+}
+
+/**
+ * @param {string} title
+ * @param {string} detail
+ * @param {HTMLElement} [action]
+ */
+function explain(title, detail, action) {
+  replace($('data'), heading([]), notice(title, detail, action));
 }
 
 addEventListener('hashchange', show);

@@ -1,3 +1,4 @@
+// @ts-nocheck
 /** The time span of a chart in milliseconds. */
 export const SPAN = 120_000;
 

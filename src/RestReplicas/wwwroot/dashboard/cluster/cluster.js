@@ -1,3 +1,4 @@
+// @ts-nocheck
 // The state of the cluster, asked for every second.
 
 import { $, ask, clock, fill, make, pause, whenVisible, write } from '../shared/dom.js';

@@ -1,3 +1,4 @@
+// @ts-nocheck
 // Decides whether this page may change the cluster. Nodes refuse changes from unknown origins, such as the address of a load balancer.
 
 import { here, send } from '../shared/nodes.js';

@@ -1,3 +1,4 @@
+// @ts-nocheck
 // Converts GET /cluster and /cluster/history to sentences. Nothing here changes the page.
 
 const and = new Intl.ListFormat('en-GB');

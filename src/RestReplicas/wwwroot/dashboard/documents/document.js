@@ -1,128 +1,263 @@
 // One document: read, edited and deleted.
 
-import { ask, button, clock, date, make, pause, whenVisible, write } from '../shared/dom.js';
-import { encoded } from '../shared/names.js';
-import { expiryOf, request, sourceOf, versionOf } from '../shared/nodes.js';
-import { editor, side } from './editor.js';
-import { coloured, indent, parse } from './json.js';
-import { isPast, momentButton, momentQuery } from './moment.js';
-import { busy, count, failure, heading, loading } from './parts.js';
-import { KEPT, keep } from './removal.js';
+import { linkTo, momentQuery } from '../data/address.js';
+import { asRefusal, call, find, isAbort, JSON_BODY, pathTo, storedIn } from '../data/api.js';
+import { coloured, indent, parse } from '../data/json.js';
+import { announceChange } from '../data/live.js';
+import { nameOf, valuesIn } from '../data/members.js';
+import { Message } from '../data/messages.js';
+import { attempt, busy, confirmChange, failure, heading, momentButton, notice } from '../data/parts.js';
+import { authorOf, count, exactTime, shorten, textOf } from '../data/words.js';
+import { offerUndo } from '../list/removal.js';
+import { schemaForForm } from '../rules/schemas.js';
+import { button, clock, make, pause, replace, whenVisible, write } from '../shared/dom.js';
+import { sourceOf } from '../shared/nodes.js';
+import { Editor } from './editor.js';
+import { Timeline } from './timeline.js';
 
-const POLL = 2_000;
-const VERSIONS = 20; // the maximum number of versions to show, including the present one
+/** @import { Page } from '../data/address.js' */
+/** @import { Stored } from '../data/api.js' */
+/** @import { Schema } from '../rules/schemas.js' */
 
-export async function showDocument(root, { collection, id, signal }) {
-  const path = encoded`/v1/${collection}/${id}`;
-  const body = make('section', { class: 'panel' }, loading());
-  const facts = make('p', { class: 'source' });
-  const news = make('div', { class: 'news', role: 'status' });
-  const versions = make('section', { class: 'panel', hidden: true });
-  const [edit, remove] = [button('Edit', () => startEditing(), { class: 'main', hidden: true }), button('Delete …', () => deleteIt(), { hidden: true })];
-  root.replaceChildren(heading([collection, id], momentButton(), edit, remove), news, body, facts, versions);
-  let shown; // { text, version, expires }
-  let isEditing = false;
-  let isDeleting = false;
+const POLL = 2_000; // milliseconds
 
-  async function load() {
-    const response = await request(path + momentQuery(), { signal, headers: shown && { 'If-None-Match': `"${shown.version}"` } });
-    if (response.status === 304) {
+/** The JSON beside the values has the rest. */
+const MAX_VALUES = 100;
+const MAX_VALUE_LENGTH = 2_000;
+
+/**
+ * @param {HTMLElement} root
+ * @param {Page} page
+ */
+export function showDocument(root, page) {
+  return new DocumentView(page).run(root);
+}
+
+class DocumentView {
+  #page;
+  #path;
+  #timeline;
+  #body = make('section', { class: 'panel' }, busy('Loading …'));
+  #facts = make('p', { class: 'source' });
+  #news = make('div', { class: 'news', role: 'status' });
+  #edit = button('Edit', () => this.#startEditing(this.#shown), { class: 'main icon pen', hidden: true });
+  #delete = button('Delete …', () => this.#deleteDocument(), { class: 'icon bin', hidden: true });
+  #isDeleting = false;
+
+  /** Counts the reads, so that a slow one does not replace what a later one has shown. */
+  #reads = 0;
+
+  /** @type {Stored | undefined} */
+  #shown;
+
+  /** @type {Editor | undefined} */
+  #editor;
+
+  /** @type {Schema | undefined} */
+  #schema;
+
+  /** @param {Page} page */
+  constructor(page) {
+    this.#page = page;
+    this.#path = pathTo(page.collection, page.id);
+    this.#timeline = new Timeline(page, earlier => this.#startEditing({ ...earlier, version: this.#shown?.version }));
+  }
+
+  /** @param {HTMLElement} root */
+  async run(root) {
+    const { collection, id, moment, signal } = this.#page;
+    const head = heading([collection, id], this.#page, momentButton(), this.#delete, this.#edit);
+    replace(root, head, this.#news, this.#body, this.#facts, this.#timeline.element);
+    if (moment === undefined) {
+      this.#schema = await schemaForForm(collection, signal);
+    }
+
+    await attempt(this.#body, () => this.#load());
+    while (moment === undefined && !signal.aborted) {
+      await pause(POLL, signal);
+      await whenVisible();
+      await this.#poll();
+    }
+  }
+
+  async #poll() {
+    try {
+      await this.#load();
+    } catch (error) {
+      if (!isAbort(error)) {
+        asRefusal(error); // the next poll tries again
+      }
+    }
+  }
+
+  async #load() {
+    const read = ++this.#reads;
+    const headers = this.#shown && { 'If-None-Match': `"${this.#shown.version}"` };
+    const response = await find(`${this.#path}?${momentQuery(this.#page)}`, { signal: this.#page.signal, headers });
+    if (response?.status === 304) {
       return;
     }
 
-    const isNew = shown !== undefined;
-    if (isEditing) {
-      write(news, body.querySelector('.conflict') ? '' : response.ok ? 'Somebody has changed this document meanwhile. When you save, you will see both.'
-        : response.status === 404 && shown ? 'Somebody has deleted this document meanwhile.' : '');
+    const stored = response && await storedIn(response, this.#path);
+
+    // The user may have opened the editor during any of the waits above, so nothing below waits before it shows.
+    if (read !== this.#reads || this.#isDeleting) {
       return;
     }
 
-    if (!response.ok) {
-      if (response.status === 404 && isNew) {
-        write(news, 'This document has been deleted. What you see is its last state.');
-        remove.hidden = true;
-      } else if (!isNew) {
-        body.replaceChildren(await failure(response, load));
+    if (this.#editor) {
+      this.#warnEditor(this.#editor, stored);
+    } else if (response && stored) {
+      this.#show(stored, response);
+    } else {
+      this.#showAbsence();
+    }
+
+    await this.#timeline.update(stored?.version);
+  }
+
+  /**
+   * @param {Editor} editor
+   * @param {Stored | undefined} stored
+   */
+  #warnEditor(editor, stored) {
+    let warning = '';
+    if (stored?.version !== editor.version && !editor.isSaving) {
+      warning = stored
+        ? 'Somebody has changed this document meanwhile. When you save, you will see both.'
+        : 'Somebody has deleted this document meanwhile.';
+    }
+
+    write(this.#news, editor.hasConflict ? '' : warning);
+  }
+
+  #showAbsence() {
+    this.#delete.hidden = true;
+    if (this.#shown) {
+      write(this.#news, 'This document has been deleted. What you see is its last state.');
+    } else if (!this.#body.querySelector('.empty')) {
+      const text = this.#page.moment === undefined ? 'There is no such document.' : 'There was no such document then.';
+      replace(this.#body, make('div', { class: 'empty' }, make('h3', {}, text)));
+      write(this.#facts, '');
+    }
+  }
+
+  /**
+   * @param {Stored} stored
+   * @param {Response} response
+   */
+  #show(stored, response) {
+    const { text, version, expires } = stored;
+    write(this.#news, this.#shown ? `Changed at ${clock(new Date())}.` : '');
+    this.#shown = stored;
+    const json = coloured(text.includes('\n') ? text : indent(text));
+    replace(this.#body, make('div', { class: 'beside' },
+      valueList(parse(text)),
+      make('pre', { class: 'json', tabindex: 0, role: 'group', 'aria-label': 'Document' }, json)));
+
+    const author = response.headers.get('Replica-Updated-By');
+    const time = exactTime(response.headers.get('Last-Modified') ?? '');
+    write(this.#facts, [
+      `Version ${version}, written on ${time}${author ? ` by ${authorOf(decodeURIComponent(author))}` : ''}.`,
+      expires && `Expires on ${exactTime(expires)}.`,
+      `${count.format(new Blob([text]).size)} bytes.`,
+      sourceOf(response),
+    ].filter(Boolean).join(' '));
+    this.#edit.hidden = false;
+    this.#delete.hidden = false;
+  }
+
+  /** @param {Stored | undefined} original */
+  #startEditing(original) {
+    if (!original || this.#editor?.mayClose() === false) {
+      return;
+    }
+
+    const close = async () => {
+      this.#editor = undefined;
+      this.#shown = undefined;
+      write(this.#news, '');
+      replace(this.#body, busy('Loading …'));
+      await attempt(this.#body, () => this.#load());
+      if (document.activeElement === document.body) {
+        this.#edit.focus({ preventScroll: true });
+      }
+    };
+    const { collection, id } = this.#page;
+    this.#editor = new Editor({ target: () => ({ collection, id }), original, saved: close, cancelled: close });
+    this.#editor.useSchema(this.#schema);
+    this.#edit.hidden = true;
+    this.#delete.hidden = true;
+    write(this.#news, '');
+    replace(this.#body, this.#editor.element);
+    this.#editor.focus();
+  }
+
+  async #deleteDocument() {
+    const { collection, id, signal } = this.#page;
+    const stored = this.#shown; // as the user saw it before the question
+    const words = { question: `Delete ${collection}/${id}?`, explanation: 'You can undo this right afterwards.' };
+    if (!stored || !await confirmChange({ ...words, action: 'Delete', isGrave: true })) {
+      return;
+    }
+
+    this.#setDeleting(true);
+    try {
+      if (await find(this.#path, { method: 'DELETE', headers: { 'If-Match': `"${stored.version}"` } })) {
+        offerToPutBack(this.#page, stored);
       }
 
-      return;
-    }
-
-    const [text, expires] = [await response.text(), await expiryOf(response, path)];
-    shown = { text, version: versionOf(response), expires };
-    write(news, isNew ? `Changed at ${clock(new Date())}.` : '');
-    body.replaceChildren(make('pre', { class: 'json', tabindex: 0, 'aria-label': 'Document' }, coloured(text.includes('\n') ? text : indent(text))));
-    const time = new Date(response.headers.get('Last-Modified'));
-    write(facts, `Version ${shown.version}, written on ${date(time)} at ${clock(time)}. `
-      + `${expires ? `Expires on ${date(new Date(expires))} at ${clock(new Date(expires))}. ` : ''}${count.format(new Blob([text]).size)} bytes. ${sourceOf(response)}`);
-    edit.hidden = remove.hidden = false;
-    await showVersions();
-  }
-
-  async function showVersions() {
-    const response = isPast() ? {} : await request(`${path}/_versions?limit=${VERSIONS}`, { signal });
-    const former = response.ok ? parse(await response.text()).items.filter(({ until }) => until) : [];
-    versions.hidden = !former.length;
-    versions.replaceChildren(make('h2', {}, 'Earlier versions'), ...former.map(({ until, expiresAt, document }) => {
-      const [text, end] = [JSON.stringify(document), new Date(until)];
-      return make('details', {}, make('summary', {}, `Until ${date(end)} at ${clock(end)}`),
-        side('', ...[text, shown ? JSON.stringify(parse(shown.text)) : text].map(one => indent(one).split('\n'))),
-        JSON.rawJSON && button('Use this one …', () => startEditing({ ...shown, text, expires: expiresAt }))); // without rawJSON, long numbers would be rounded
-    }));
-  }
-
-  function startEditing(document = shown) {
-    isEditing = edit.hidden = remove.hidden = true;
-    write(news, '');
-    const close = () => {
-      [isEditing, shown] = [false, undefined];
-      load();
-    };
-    const form = editor({ path, document, saved: close, cancelled: close });
-    body.replaceChildren(form.element);
-    form.focus();
-  }
-
-  async function deleteIt() {
-    if (!await ask('deleting', `Delete ${collection}/${id}?`, KEPT)) {
-      return;
-    }
-
-    isDeleting = edit.disabled = remove.disabled = true;
-    news.replaceChildren(busy('Deleting …'));
-    const response = await request(path, { method: 'DELETE', headers: { 'If-Match': `"${shown.version}"` } });
-    if (response.ok) {
-      const { text, expires } = shown;
-      keep(collection, `${collection}/${id}`, async () => {
-        const headers = { 'Content-Type': 'application/json', 'If-None-Match': '*' };
-        const answer = await request(path + (expires ? `?expires=${expires}` : ''), { method: 'PUT', headers, body: text });
-        return answer.ok ? undefined : failure(answer);
-      });
-    }
-
-    if (signal.aborted) {
-      return; // the user is elsewhere
-    }
-
-    isDeleting = edit.disabled = remove.disabled = response.ok;
-    write(news, '');
-    if (response.ok || response.status === 404) {
-      location.hash = encoded`#/data/${collection}`;
-    } else if (response.status === 412) {
-      await load();
-      write(news, 'Somebody has changed this document meanwhile, so it was not deleted. Look at it before you delete it.');
-    } else {
-      body.prepend(await failure(response));
+      if (!signal.aborted) {
+        location.hash = linkTo([collection]);
+      }
+    } catch (error) {
+      this.#setDeleting(false);
+      const refusal = asRefusal(error);
+      new Message(refusal.status === 412
+        ? notice('Nothing was deleted.', 'Somebody has just changed this document. Look at it before you delete it.')
+        : failure(refusal));
+      await this.#poll();
     }
   }
 
-  await load();
-  shown || await showVersions();
-  while (!signal.aborted && !isPast()) {
-    await pause(POLL, signal);
-    await whenVisible();
-    if (!isDeleting) {
-      await load().catch(() => {}); // the next poll tries again
-    }
+  /** @param {boolean} isDeleting */
+  #setDeleting(isDeleting) {
+    this.#isDeleting = isDeleting;
+    this.#edit.disabled = isDeleting;
+    this.#delete.disabled = isDeleting;
+    replace(this.#news, isDeleting && busy('Deleting …'));
   }
+}
+
+/** @param {Record<string, any>} document */
+function valueList(document) {
+  const rows = valuesIn(document).slice(0, MAX_VALUES).map(([path, value]) => {
+    const text = Array.isArray(value) && value.length ? value.map(textOf).join('\n') : textOf(value);
+    return make('div', {}, make('dt', {}, nameOf(path)), make('dd', {}, shorten(text, MAX_VALUE_LENGTH)));
+  });
+  return make('dl', { class: 'values' }, rows);
+}
+
+/**
+ * The undo stores the text again, so it needs no history.
+ * @param {Page} page
+ * @param {Stored} stored
+ */
+function offerToPutBack({ collection, id }, { text, expires }) {
+  const message = new Message();
+  const deleted = `Deleted ${collection}/${id}.`;
+  const undo = async () => {
+    message.show(busy('Restoring …'));
+    try {
+      const path = `${pathTo(collection, id)}?${new URLSearchParams(expires ? { expires } : {})}`;
+      await call(path, { method: 'PUT', headers: { ...JSON_BODY, 'If-None-Match': '*' }, body: text });
+      message.finish(`${collection}/${id} is back.`);
+      announceChange('own');
+    } catch (error) {
+      const refusal = asRefusal(error);
+      const isTaken = refusal.status === 412;
+      offerUndo(message, deleted, undo, isTaken ? notice('Another document has that id now.', '') : failure(refusal));
+    }
+  };
+  offerUndo(message, deleted, undo);
 }

@@ -1,147 +1,289 @@
-// The editor of a document. It edits the text, so values that the user does not touch stay as they are, down to the digits of numbers.
+// The editor of a document. It edits the text, so values that the user does not touch stay as they are.
 
-import { button, make, visible, write } from '../shared/dom.js';
-import { expiryOf, request, versionOf } from '../shared/nodes.js';
-import { compact, indent } from './json.js';
-import { busy, failure } from './parts.js';
+import { asRefusal, call, find, JSON_BODY, pathTo, storedIn } from '../data/api.js';
+import { compact, indent } from '../data/json.js';
+import { announceChange } from '../data/live.js';
+import { Message } from '../data/messages.js';
+import { busy, failure, notice } from '../data/parts.js';
+import { isJson, readSpan, spanAt } from '../data/spans.js';
+import { guardChanges, mayLeave, releaseChanges } from '../data/unsaved.js';
+import { propertiesOf } from '../rules/schemas.js';
+import { button, make, replace, visible, write } from '../shared/dom.js';
+import { conflictOf } from './conflict.js';
+import { Form } from './form.js';
+import { mistakesIn } from './mistakes.js';
 
-let unsaved; // returns whether an open editor has unsaved changes
-addEventListener('beforeunload', event => unsaved?.() && event.preventDefault());
-
-/** Returns whether the user may leave the page. Asks if that would lose changes. */
-export const mayLeave = () => {
-  const leaves = !unsaved?.() || confirm('You have not saved your changes. Leave without them?');
-  unsaved = leaves ? undefined : unsaved;
-  return leaves;
-};
+/** @import { Refusal, Stored } from '../data/api.js' */
+/** @import { Schema } from '../rules/schemas.js' */
+/** @import { Mistake } from './mistakes.js' */
 
 /**
- * Creates an editor.
- * @param path the path of the document, or a function that returns it when the document is saved
- * @param document { text, version, expires }; without a version it is new
+ * Where a document is stored. Without an id, the cluster generates one.
+ * @typedef {{ collection: string, id: string }} Target
  */
-export function editor({ path, document: original, saved, cancelled }) {
-  let { version, expires } = original;
-  let last; // the path of the document that has this version; the user can choose another id
-  const text = make('textarea', { 'aria-label': 'Document', spellcheck: 'false', autocapitalize: 'off', autocomplete: 'off', rows: 20 });
-  let source; // the document as it is stored
-  let start; // the text as it was first shown, with the browser's line ends
-  const answer = make('div', { role: 'status' });
-  const save = make('button', { class: 'main' }, 'Save');
-  const element = make('form', {
-    class: 'editor',
-    submit: event => { event.preventDefault(); save.disabled || send(); },
-    keydown: event => {
-      if ((event.ctrlKey || event.metaKey) && ['s', 'Enter'].includes(event.key)) {
-        event.preventDefault();
-        element.requestSubmit(save);
-      }
-    },
-  }, answer, text, make('div', { class: 'actions' }, save, button('Cancel', () => mayLeave() && cancelled()), make('span', { class: 'quiet' }, 'Ctrl+S saves')));
-  unsaved = () => text.value !== start && element.isConnected;
 
-  function fill(stored) {
-    text.value = visible(stored.includes('\n') ? stored : indent(stored));
-    [source, start] = [stored, text.value];
+/**
+ * @typedef {object} EditorOptions
+ * @property {() => Target} target
+ * @property {Stored} original
+ * @property {(target: Target) => unknown} saved
+ * @property {() => unknown} cancelled
+ */
+
+export class Editor {
+  #options;
+
+  /** The document that a save replaces. */
+  #base;
+
+  /** The path of that document. The user can choose another id for a new one. */
+  #basePath = '';
+
+  /** The text as it is stored, and as it was first shown, with the browser's line ends. */
+  #loaded = { source: '', shown: '' };
+
+  /** @type {Form | undefined} */
+  #form;
+
+  #answer = make('div', { role: 'status' });
+  #formPlace = make('div', { hidden: true });
+  #tip = make('span', { class: 'quiet' });
+  #save = make('button', { class: 'main' }, 'Save');
+
+  #text = make('textarea', {
+    class: 'json',
+    'aria-label': 'Document',
+    spellcheck: 'false',
+    autocapitalize: 'off',
+    autocomplete: 'off',
+    rows: 20,
+    input: () => this.#form?.show(this.#text.value),
+  });
+
+  /** @param {EditorOptions} options */
+  constructor(options) {
+    this.#options = options;
+    this.#base = options.original;
+    const cancel = button('Cancel', () => this.mayClose() && options.cancelled());
+    this.element = make('form', {
+      class: 'editor',
+      submit: event => {
+        event.preventDefault();
+        this.#send();
+      },
+      keydown: event => {
+        if ((event.ctrlKey || event.metaKey) && ['s', 'Enter'].includes(event.key)) {
+          event.preventDefault();
+          this.element.requestSubmit(this.#save);
+        }
+      },
+    },
+    this.#answer,
+    make('div', { class: 'beside' }, this.#formPlace, this.#text),
+    make('div', { class: 'actions' }, this.#save, cancel, this.#tip));
+    this.#fill(options.original.text);
+    guardChanges(() => this.element.isConnected && this.#text.value !== this.#loaded.shown);
+  }
+
+  /** The version that a save replaces. */
+  get version() {
+    return this.#base.version;
+  }
+
+  get isSaving() {
+    return this.#save.disabled;
+  }
+
+  get hasConflict() {
+    return this.#answer.querySelector('.conflict') !== null;
+  }
+
+  /** Asks the user if closing would lose changes. */
+  mayClose() {
+    return mayLeave();
   }
 
   /**
-   * Returns the text to save. An unedited document is sent unchanged, and a document that had no line breaks gets none. Invalid JSON is sent
-   * as it is, so that the node can report the position of the mistake.
+   * Shows a form beside the JSON if the schema names members.
+   * @param {Schema | undefined} schema
    */
-  function body() {
-    if (text.value === start) {
+  useSchema(schema) {
+    /** @param {(text: string) => string} change */
+    const edit = change => {
+      this.#text.value = visible(change(this.#text.value));
+    };
+    this.#form = schema && propertiesOf(schema, schema).length ? new Form(schema, edit) : undefined;
+    this.#form?.show(this.#text.value);
+    this.#formPlace.hidden = !this.#form;
+    replace(this.#formPlace, this.#form?.element);
+    write(this.#tip, this.#form ? 'Ctrl+S saves.' : 'Ctrl+S saves. A collection with a schema has a form here.');
+  }
+
+  /** @param {number} [position] of the cursor in the JSON */
+  focus(position = 0) {
+    this.#text.setSelectionRange(position, position);
+    if (!this.#form?.focus()) {
+      this.#text.focus();
+    }
+  }
+
+  /** @param {string} source */
+  #fill(source) {
+    this.#text.value = visible(source.includes('\n') ? source : indent(source));
+    this.#loaded = { source, shown: this.#text.value };
+    this.#form?.show(this.#text.value);
+  }
+
+  /**
+   * Returns the text to save. An unedited document is sent unchanged, and a document that had no line breaks gets none.
+   * Invalid JSON is sent as it is, so that the node can report the position of the mistake.
+   */
+  #body() {
+    const { source, shown } = this.#loaded;
+    const text = this.#text.value;
+    if (text === shown) {
       return source;
     }
 
+    return isJson(text) && !source.includes('\n') ? compact(text) : text;
+  }
+
+  async #send() {
+    if (this.isSaving) {
+      return;
+    }
+
+    const target = this.#options.target();
+    this.#save.disabled = true;
+    this.#form?.mark([]);
+    replace(this.#answer, busy('Saving …'));
     try {
-      JSON.parse(text.value);
-      return source.includes('\n') ? text.value : compact(text.value);
-    } catch {
-      return text.value;
+      await this.#store(target);
+    } catch (error) {
+      await this.#showRefusal(asRefusal(error), target);
+    } finally {
+      this.#save.disabled = false;
     }
   }
 
-  async function send() {
-    const target = typeof path === 'function' ? path() : path;
-    [version, last] = [last && last !== target ? original.version : version, target];
-    save.disabled = true;
-    answer.replaceChildren(busy('Saving …'));
-    const response = await request(target + (expires ? `?expires=${expires}` : ''), {
-      method: target.split('/').length === 3 ? 'POST' : 'PUT',
-      headers: { 'Content-Type': 'application/json', ...version ? { 'If-Match': `"${version}"` } : target.split('/').length > 3 && { 'If-None-Match': '*' } },
-      body: body(),
-    });
-    save.disabled = false;
-    if (!element.isConnected) {
-      return; // the user is elsewhere
+  /** @param {Target} target */
+  async #store({ collection, id }) {
+    const path = id ? pathTo(collection, id) : pathTo(collection);
+    if (this.#basePath !== path) {
+      this.#base = this.#options.original;
+      this.#basePath = path;
     }
 
-    if (response.ok) {
-      unsaved = undefined;
-      saved(await response.json());
-    } else if (response.status === 412) {
-      await showConflict(target);
-    } else {
-      answer.replaceChildren(await failure(await withLine(response)));
+    const { version, expires } = this.#base;
+    /** @type {Record<string, string>} */
+    const condition = version ? { 'If-Match': `"${version}"` } : { 'If-None-Match': '*' };
+    try {
+      const response = await call(`${path}?${new URLSearchParams(expires ? { expires } : {})}`, {
+        method: id ? 'PUT' : 'POST',
+        headers: id ? { ...JSON_BODY, ...condition } : JSON_BODY,
+        body: this.#body(),
+      });
+      this.#finish({ collection, id: id || (await response.json()).id });
+    } catch (error) {
+      if (asRefusal(error).status !== 412) {
+        throw error;
+      }
+
+      await this.#showConflict({ collection, id });
     }
   }
 
-  /** Adds the number of the line with the mistake to the message, and moves the cursor there. */
-  async function withLine(response) {
-    const problem = await response.clone().json().catch(() => ({}));
-    if (problem.offset === undefined || body() !== text.value) {
-      return response;
+  /** @param {Target} target */
+  #finish(target) {
+    new Message().finish(`Saved ${target.collection}/${target.id}.`);
+    announceChange('own');
+    if (this.element.isConnected) { // otherwise the user is elsewhere
+      releaseChanges();
+      this.#options.saved(target);
     }
-
-    const before = new TextDecoder().decode(new TextEncoder().encode(text.value).slice(0, problem.offset));
-    text.focus();
-    text.setSelectionRange(before.length, before.length + 1);
-    return new Response(JSON.stringify({ ...problem, detail: `Line ${before.split('\n').length}: ${problem.detail}` }), { status: response.status });
   }
 
-  /** Shows the user's text beside the stored one. The next save replaces the version that is shown. */
-  async function showConflict(target) {
-    const response = await request(target);
-    const isThere = response.ok;
-    if (!isThere && response.status !== 404) {
-      answer.replaceChildren(await failure(response));
+  /**
+   * Shows the user's text beside the stored one. The next save replaces the version that is shown.
+   * @param {Target} target
+   */
+  async #showConflict(target) {
+    const response = await find(this.#basePath);
+    const stored = response && await storedIn(response, this.#basePath);
+    this.#base = stored ?? { text: '' };
+    if (stored && visible(compact(stored.text)) === compact(this.#text.value)) {
+      this.#finish(target);
       return;
     }
 
-    const stored = isThere ? await response.text() : '';
-    [version, expires] = isThere ? [versionOf(response), await expiryOf(response, target)] : [];
-    if (isThere && visible(compact(stored)) === compact(text.value)) {
-      unsaved = undefined;
-      saved({});
+    const takeStored = () => {
+      this.#fill(this.#base.text);
+      replace(this.#answer);
+      write(this.#save, 'Save');
+    };
+    const isNew = !this.#options.original.version;
+    this.#showAnswer(conflictOf({ mine: this.#text.value, theirs: stored?.text, isNew, takeStored }));
+    write(this.#save, stored ? 'Save over it' : 'Save it again');
+  }
+
+  /**
+   * @param {Refusal} refusal
+   * @param {Target} target
+   */
+  async #showRefusal(refusal, { collection }) {
+    const { title, detail, offset } = refusal.problem;
+    if (offset !== undefined && this.#body() === this.#text.value) {
+      const before = new TextDecoder().decode(new TextEncoder().encode(this.#text.value).slice(0, offset));
+      this.#showAnswer(notice(title, `Line ${before.split('\n').length}: ${detail}`));
+      this.#select(before.length, before.length + 1);
       return;
     }
 
-    const [mine, theirs] = [indent(text.value), visible(indent(stored))].map(shown => shown.split('\n'));
-    const useTheirs = button('Take the stored one', () => {
-      fill(stored);
-      answer.replaceChildren();
-    });
-    answer.replaceChildren(make('div', { class: 'conflict', role: 'alert' },
-      make('h2', {}, isThere ? original.version ? 'Somebody has changed this document meanwhile.' : 'There is a document of that id already.' : 'Somebody has deleted this document meanwhile.'),
-      make('p', {}, `Nothing was saved yet. ${isThere ? 'Lines that differ are marked. ' : ''}Edit yours below if you want parts of both, then save it${isThere ? ' over the stored one' : ' as a new document'}.`),
-      isThere && make('div', { class: 'sides' }, side('Yours', mine, theirs), side('Stored', theirs, mine)),
-      make('div', { class: 'actions' }, isThere && useTheirs)));
-    write(save, isThere ? 'Save over it' : 'Save it again');
+    const mistakes = await mistakesIn(refusal.problem, collection);
+    if (!mistakes.length) {
+      this.#showAnswer(failure(refusal));
+      return;
+    }
+
+    const lines = mistakes.map(mistake => make('li', {},
+      mistake.names.length > 0 && button(mistake.names.join('.'), () => this.#goTo(mistake), { class: 'word' }),
+      mistake.names.length > 0 && ': ',
+      mistake.explain()));
+    this.#showAnswer(notice('This was not saved.', make('ul', {}, lines)));
+    this.#form?.mark(mistakes);
+    this.#goTo(mistakes[0]);
   }
 
-  fill(original.text);
-  return { element, focus(at = 0) { text.focus(); text.setSelectionRange(at, at); } };
-}
+  /** @param {HTMLElement} answer */
+  #showAnswer(answer) {
+    if (!this.element.isConnected) {
+      new Message(notice('Your change was not saved.', 'It was refused after you had left the editor.'));
+      return;
+    }
 
-/** Shows one of two texts, and marks the lines that the other one does not have. */
-export function side(name, lines, others) {
-  const left = new Map();
-  others.forEach(line => left.set(line.replace(/,$/, ''), (left.get(line.replace(/,$/, '')) ?? 0) + 1));
-  return make('section', {}, make('h3', {}, name), make('pre', { class: 'json', tabindex: 0 }, lines.flatMap(line => {
-    const key = line.replace(/,$/, '');
-    const isKnown = left.get(key) > 0;
-    left.set(key, (left.get(key) ?? 0) - 1);
-    return isKnown ? [line, '\n'] : [make('mark', {}, line), '\n'];
-  })));
+    replace(this.#answer, answer);
+    answer.scrollIntoView({ block: 'nearest' });
+  }
+
+  /**
+   * Moves the focus to the member's field, or else selects the member in the JSON.
+   * @param {Mistake} mistake
+   */
+  #goTo({ names }) {
+    if (this.#form?.focus(names) || !isJson(this.#text.value)) {
+      return;
+    }
+
+    const span = spanAt(readSpan(this.#text.value), names);
+    this.#select(span?.nameStart ?? 0, span?.end ?? 0);
+  }
+
+  /**
+   * @param {number} start
+   * @param {number} end
+   */
+  #select(start, end) {
+    this.#text.setSelectionRange(start, end);
+    this.#text.focus();
+  }
 }

@@ -1,25 +1,55 @@
 // A new document.
 
-import { make } from '../shared/dom.js';
-import { COLLECTION, ID, encoded } from '../shared/names.js';
-import { editor } from './editor.js';
-import { heading } from './parts.js';
+import { linkTo } from '../data/address.js';
+import { busy, heading } from '../data/parts.js';
+import { schemaForForm } from '../rules/schemas.js';
+import { input, make, replace } from '../shared/dom.js';
+import { COLLECTION, ID } from '../shared/names.js';
+import { Editor } from './editor.js';
 
-const START = '{\n  '; // the text before the cursor in a new document
+/** @import { Page } from '../data/address.js' */
 
-export function showNew(root, { query }) {
-  const input = (name, attributes) => make('input', { name, autocomplete: 'off', autocapitalize: 'off', spellcheck: 'false', ...attributes });
-  const collection = input('collection', { value: query.get('collection'), required: true, pattern: COLLECTION, placeholder: 'books', title: 'A letter, then letters, digits, _ or -' });
-  const id = input('id', { pattern: ID, placeholder: 'made for you', title: 'Letters, digits, -, ., _ or ~' });
-  const form = editor({
-    path: () => encoded`/v1/${collection.value}` + (id.value && encoded`/${id.value}`),
-    document: { text: `${START}\n}` },
-    saved: document => location.hash = encoded`#/data/${collection.value}/${document.id ?? id.value}`,
-    cancelled: () => location.hash = encoded`#/data/${collection.value}`,
+/** The text before the cursor. */
+const START = '{\n  ';
+
+/**
+ * @param {HTMLElement} root
+ * @param {Page} page
+ */
+export async function showNew(root, { query, signal }) {
+  const collection = input({
+    value: query.get('collection'),
+    required: true,
+    pattern: COLLECTION,
+    placeholder: 'books',
+    title: 'A letter, then letters, digits, _ or -',
+    change: () => loadSchema(),
   });
-  form.element.prepend(make('div', { class: 'fields' }, make('label', {}, 'Collection', collection), make('label', {}, 'Id', id)));
-  root.replaceChildren(heading(['New document']), make('section', { class: 'panel' }, form.element));
-  form.focus(START.length);
+  const id = input({ pattern: ID, placeholder: 'made for you', title: 'Letters, digits, -, ., _ or ~' });
+  const panel = make('section', { class: 'panel' }, busy('Loading …'));
+  replace(root, heading(collection.validity.valid ? [collection.value, 'New document'] : ['New document']), panel);
+
+  const editor = new Editor({
+    target: () => ({ collection: collection.value, id: id.value }),
+    original: { text: `${START}\n}` },
+    saved: target => location.assign(linkTo([target.collection, target.id])),
+    cancelled: () => location.assign(linkTo(collection.validity.valid ? [collection.value] : [])),
+  });
+
+  async function loadSchema() {
+    const name = collection.value;
+    const schema = collection.validity.valid ? await schemaForForm(name, signal) : undefined;
+    if (name === collection.value) {
+      editor.useSchema(schema);
+    }
+  }
+
+  await loadSchema();
+  editor.element.prepend(make('div', { class: 'names' },
+    make('label', { class: 'field' }, 'Collection', collection),
+    make('label', { class: 'field' }, 'Id', id)));
+  replace(panel, editor.element);
+  editor.focus(START.length);
   if (!collection.value) {
     collection.focus();
   }

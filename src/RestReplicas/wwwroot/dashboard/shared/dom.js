@@ -1,14 +1,36 @@
 // Builds the page. Text from users and nodes is always text, never markup.
 
-export const $ = id => document.getElementById(id);
+/** @typedef {Node | string | false | null | undefined} Child */
+/** @typedef {Child | Child[]} Content */
+/** @typedef {Record<string, string | number | boolean | null | undefined | ((event: any) => unknown)>} Attributes */
 
-const READ = ['title', 'aria-label', 'data-name']; // attributes with text for people
+const TEXT_ATTRIBUTES = ['title', 'aria-label', 'data-name'];
 const HIDDEN = /[[\p{Cc}--[\t\n\r]]\p{Bidi_Control}\u2028\u2029]/gv;
 
-/** Replaces characters that are invisible, or that change the direction of the text around them, by escapes. */
-export const visible = text => text.replace(HIDDEN, character => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
+/** @param {string} id of an element in index.html */
+export const $ = id => /** @type {HTMLElement} */ (document.getElementById(id));
 
-/** Sets text. Unchanged text is skipped, or screen readers would repeat it. */
+/**
+ * Returns an element that the parent is known to have.
+ * @template {keyof HTMLElementTagNameMap} Name
+ * @param {Element} parent
+ * @param {Name} name
+ */
+export const partOf = (parent, name) => /** @type {HTMLElementTagNameMap[Name]} */ (parent.querySelector(name));
+
+/**
+ * Replaces characters that are invisible, or that change the direction of the text around them, by escapes.
+ * @param {string} text
+ */
+export function visible(text) {
+  return text.replace(HIDDEN, character => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
+}
+
+/**
+ * Sets text. Unchanged text is skipped, or screen readers would repeat it.
+ * @param {Element} element
+ * @param {string} text
+ */
 export function write(element, text) {
   const shown = visible(text);
   if (element.textContent !== shown) {
@@ -16,50 +38,130 @@ export function write(element, text) {
   }
 }
 
-/** Replaces the content of an element. Content that stays the same is left as it is: somebody may be about to click on it. */
-export function fill(element, ...children) {
-  const next = make(element.localName, {}, ...children);
-  next.innerHTML === element.innerHTML || element.replaceChildren(...next.childNodes);
+/** @param {Content[]} content */
+function nodesOf(content) {
+  return content.flat()
+    .filter(child => child !== null && child !== undefined && child !== false)
+    .map(child => typeof child === 'string' ? visible(child) : child);
 }
 
-/** Creates an element. Attributes that are functions are event handlers; those that are false or missing are left out. */
-export function make(name, attributes = {}, ...children) {
+/**
+ * Replaces the content of an element. If the focus was in it, the new element with the same data-key gets the focus.
+ * @param {Element} element
+ * @param {Content[]} content
+ */
+export function replace(element, ...content) {
+  const focused = element.contains(document.activeElement) && document.activeElement?.getAttribute('data-key');
+  element.replaceChildren(...nodesOf(content));
+  const successor = focused && element.querySelector(`[data-key="${CSS.escape(focused)}"]`);
+  if (successor instanceof HTMLElement) {
+    successor.focus({ preventScroll: true });
+  }
+}
+
+/**
+ * Like replace, but content that stays the same is left as it is: somebody may be about to click on it.
+ * @param {Element} element
+ * @param {Content[]} content
+ */
+export function fill(element, ...content) {
+  const next = make('div', {}, ...content);
+  if (next.innerHTML !== element.innerHTML) {
+    replace(element, ...next.childNodes);
+  }
+}
+
+/**
+ * Creates an element. Attributes that are functions are event handlers; those that are false or missing are left out.
+ * @template {keyof HTMLElementTagNameMap} Name
+ * @param {Name} name
+ * @param {Attributes} [attributes]
+ * @param {Content[]} content
+ */
+export function make(name, attributes = {}, ...content) {
   const element = document.createElement(name);
   for (const [key, value] of Object.entries(attributes)) {
     if (typeof value === 'function') {
       element.addEventListener(key, value);
-    } else if (value != null && value !== false) {
-      element.setAttribute(key, value === true ? '' : READ.includes(key) ? visible(value) : value);
+    } else if (value === true) {
+      element.setAttribute(key, '');
+    } else if (value !== null && value !== undefined && value !== false) {
+      element.setAttribute(key, TEXT_ATTRIBUTES.includes(key) ? visible(String(value)) : String(value));
     }
   }
 
-  element.append(...children.flat().filter(child => child != null && child !== false).map(child => typeof child === 'string' ? visible(child) : child));
+  element.append(...nodesOf(content));
   return element;
 }
 
-/** Creates a button that does not submit a form. */
+/**
+ * Creates a button that does not submit a form.
+ * @param {string} text
+ * @param {(event: MouseEvent) => unknown} click
+ * @param {Attributes} [attributes]
+ */
 export const button = (text, click, attributes) => make('button', { type: 'button', click, ...attributes }, text);
 
-export const pause = (ms, signal) => new Promise(resolve => {
-  const timer = setTimeout(resolve, ms);
-  signal?.addEventListener('abort', () => { clearTimeout(timer); resolve(); }, { once: true });
-});
-
-/** Resolves when this tab is visible. */
-export const whenVisible = () => document.hidden
-  ? new Promise(resolve => document.addEventListener('visibilitychange', resolve, { once: true })).then(whenVisible)
-  : Promise.resolve();
-
-/** Asks a question in the dialog with this id, and returns whether the answer was yes. The explanation is for dialogs that have none of their own. */
-export function ask(id, question, explanation) {
-  const dialog = $(id);
-  write(dialog.querySelector('h2'), question);
-  explanation && write(dialog.querySelector('p'), explanation);
-  dialog.returnValue = '';
-  dialog.showModal();
-  return new Promise(resolve => dialog.addEventListener('close', () => resolve(dialog.returnValue === 'yes'), { once: true }));
+/**
+ * Creates an input whose text the browser does not correct.
+ * @param {Attributes} attributes
+ */
+export function input(attributes) {
+  return make('input', { autocomplete: 'off', autocapitalize: 'off', spellcheck: 'false', ...attributes });
 }
 
+/**
+ * Resolves after the time, or when the signal aborts.
+ * @param {number} milliseconds
+ * @param {AbortSignal} [signal]
+ * @returns {Promise<void>}
+ */
+export function pause(milliseconds, signal) {
+  return new Promise(resolve => {
+    const timer = setTimeout(end, milliseconds);
+    signal?.addEventListener('abort', end);
+
+    function end() {
+      clearTimeout(timer);
+      signal?.removeEventListener('abort', end);
+      resolve();
+    }
+  });
+}
+
+/** Resolves when this tab is visible. */
+export async function whenVisible() {
+  while (document.hidden) {
+    await new Promise(resolve => document.addEventListener('visibilitychange', resolve, { once: true }));
+  }
+}
+
+/**
+ * Asks a question in a dialog of index.html, and returns whether the answer was yes.
+ * @param {string} id
+ * @param {string} question
+ * @param {string} [explanation] for dialogs that have none of their own
+ * @returns {Promise<boolean>}
+ */
+export function ask(id, question, explanation) {
+  const dialog = /** @type {HTMLDialogElement} */ ($(id));
+  write(partOf(dialog, 'h2'), question);
+  if (explanation) {
+    write(partOf(dialog, 'p'), explanation);
+  }
+
+  dialog.returnValue = '';
+  dialog.showModal();
+  return new Promise(resolve => {
+    dialog.addEventListener('close', () => resolve(dialog.returnValue === 'yes'), { once: true });
+  });
+}
+
+/** @param {Date} time */
 export const clock = time => time.toLocaleTimeString('en-GB');
+
+/** @param {Date} time */
 export const date = time => time.toLocaleDateString('en-GB', { day: 'numeric', month: 'short', year: 'numeric' });
+
+/** @param {Date} time */
 export const isToday = time => time.toDateString() === new Date().toDateString();

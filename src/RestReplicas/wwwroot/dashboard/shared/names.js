@@ -1,3 +1,4 @@
+// @ts-nocheck
 // The names of collections and documents, and the URLs that contain names.
 
 /** The rules for names, as patterns for inputs. */

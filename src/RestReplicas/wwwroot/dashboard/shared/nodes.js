@@ -1,3 +1,4 @@
+// @ts-nocheck
 // Sends requests to the nodes: for documents, to any node that can answer; for the cluster, to a given node.
 
 import { ReplicaStore } from '../../restreplicas.js';
@@ -57,7 +58,7 @@ async function withKey(ask) {
   for (;;) {
     const key = currentKey();
     const response = await ask(key ? { 'X-Api-Key': key } : {});
-    if (response.status !== 401 || !await askForKey(key, (await problemOf(response.clone())).detail)) {
+    if (response.status !== 401 || !await askForKey(key)) {
       return response;
     }
   }

@@ -1,3 +1,4 @@
+// @ts-nocheck
 // Formats JSON without changing its values: numbers keep their digits, and strings their escapes.
 
 import { make, visible } from '../shared/dom.js';

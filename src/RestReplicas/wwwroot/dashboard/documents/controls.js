@@ -1,0 +1,168 @@
+// The controls of a form. Each shows a value, and turns what the user enters into JSON. The node judges the result.
+
+import { indent, parse } from '../data/json.js';
+import { isJson } from '../data/spans.js';
+import { textOf } from '../data/words.js';
+import { choicesOf, isDate, itemsOf, typeOf } from '../rules/schemas.js';
+import { input, make, visible } from '../shared/dom.js';
+
+/** @import { Property } from '../rules/schemas.js' */
+
+/**
+ * Takes the new value as JSON, or undefined if the member is to be removed.
+ * @typedef {(json: string | undefined) => void} Change
+ */
+
+/** @typedef {{ control: HTMLElement, tip?: string }} Control */
+
+const LONG_TEXT = 60;
+const NUMBER = /^-?(0|[1-9]\d*)(\.\d+)?([eE][+-]?\d+)?$/;
+
+/**
+ * @param {Property} property
+ * @param {string | undefined} json the present value
+ * @param {Change} change
+ * @returns {Control}
+ */
+export function controlFor(property, json, change) {
+  const value = json === undefined || json === 'null' ? undefined : parse(json);
+  /** @type {Change} */
+  const changeOrClear = entered => change(entered ?? emptyValue(property));
+  const choices = choicesOf(property.schema);
+  if (choices) {
+    return choice(choices, value, changeOrClear);
+  }
+
+  const type = typeOf(property.schema);
+  if (type === 'number' || type === 'integer') {
+    return number(value, changeOrClear);
+  }
+
+  if (type === 'string' && isPlainText(value ?? '')) {
+    return text(property, value ?? '', changeOrClear);
+  }
+
+  const itemType = type === 'array' && typeOf(itemsOf(property));
+  return itemType === 'string' && isListOfLines(value ?? []) ? lines(value ?? [], changeOrClear) : raw(json, change);
+}
+
+/**
+ * Returns the value of an empty field: none, unless the schema requires the member and allows an empty value.
+ * @param {Property} property
+ */
+function emptyValue({ schema, isRequired, isNullable }) {
+  if (!isRequired) {
+    return undefined;
+  }
+
+  if (isNullable) {
+    return 'null';
+  }
+
+  if (typeOf(schema) === 'array') {
+    return '[]';
+  }
+
+  return typeOf(schema) === 'string' && !schema.format && !schema.enum ? '""' : undefined;
+}
+
+/**
+ * Whether a field shows the value as it is. Other texts are edited as JSON, which has escapes.
+ * @param {unknown} value
+ * @returns {value is string}
+ */
+const isPlainText = value => typeof value === 'string' && value === visible(value) && !value.includes('\r');
+
+/** @param {unknown} value */
+function isListOfLines(value) {
+  return Array.isArray(value) && value.every(item => isPlainText(item) && item !== '' && !item.includes('\n'));
+}
+
+/**
+ * @param {unknown[]} choices
+ * @param {unknown} value
+ * @param {Change} change
+ */
+function choice(choices, value, change) {
+  const all = new Map([...choices, value].filter(one => one !== undefined && one !== null)
+    .map(one => [JSON.stringify(one), one]));
+  const options = [...all].map(([json, one]) => make('option', { value: json }, labelOf(one)));
+  const control = make('select', { change: () => change(control.value || undefined) },
+    make('option', { value: '' }, '–'), options);
+  control.value = JSON.stringify(value) ?? '';
+  return { control };
+}
+
+/** @param {unknown} value */
+function labelOf(value) {
+  if (typeof value === 'boolean') {
+    return value ? 'yes' : 'no';
+  }
+
+  return textOf(value);
+}
+
+/**
+ * A text input keeps all digits, which an input for numbers does not. What is no number becomes a text, and is refused.
+ * @param {unknown} value
+ * @param {Change} change
+ */
+function number(value, change) {
+  const read = () => {
+    const entered = control.value.trim();
+    const withPoint = entered.replace(/^(-?\d+),(\d{1,2})$/, '$1.$2'); // 1,200 could mean two things
+    change(NUMBER.test(withPoint) ? withPoint : quoted(entered));
+  };
+  const control = input({ value: visible(textOf(value)), input: read });
+  return { control };
+}
+
+/**
+ * @param {Property} property
+ * @param {string} value
+ * @param {Change} change
+ */
+function text({ schema }, value, change) {
+  const read = () => change(quoted(control.value));
+  const isDay = schema.format === 'date' && (value === '' || isDate(value));
+  const control = value.length > LONG_TEXT || value.includes('\n')
+    ? make('textarea', { input: read })
+    : input({ type: isDay ? 'date' : 'text', inputmode: schema.format === 'email' && 'email', input: read });
+  control.value = value;
+  return { control, tip: schema.format === 'date-time' ? 'Such as 2030-12-31T18:00:00+01:00' : undefined };
+}
+
+/** @param {string} entered */
+const quoted = entered => entered === '' ? undefined : JSON.stringify(entered);
+
+/**
+ * @param {string[]} items
+ * @param {Change} change
+ */
+function lines(items, change) {
+  const read = () => {
+    const entered = control.value.split('\n').filter(Boolean).map(quoted);
+    change(entered.length ? `[${entered.join(', ')}]` : undefined);
+  };
+  const control = make('textarea', { input: read });
+  control.value = items.join('\n');
+  return { control, tip: 'One on each line' };
+}
+
+/**
+ * @param {string | undefined} json
+ * @param {Change} change
+ */
+function raw(json, change) {
+  const read = () => {
+    const entered = control.value.trim();
+    const isValid = entered === '' || isJson(entered);
+    control.setCustomValidity(isValid ? '' : 'This is not valid JSON. A text needs double quotes.');
+    if (isValid) {
+      change(entered || undefined);
+    }
+  };
+  const control = make('textarea', { class: 'json', spellcheck: 'false', autocapitalize: 'off', input: read });
+  control.value = indent(json ?? '');
+  return { control, tip: 'As JSON' };
+}

@@ -1,0 +1,76 @@
+// Finds the members for which a schema or a unique index has refused a document.
+
+import { asRefusal, call, pathTo } from '../data/api.js';
+import { namesOf } from '../data/members.js';
+import { documentLink } from '../data/parts.js';
+import { make } from '../shared/dom.js';
+
+/** @import { Problem } from '../data/api.js' */
+
+/**
+ * @typedef {object} Mistake
+ * @property {string[]} names that lead to the member; none if it is about the whole document
+ * @property {() => HTMLElement} explain
+ */
+
+/**
+ * Returns no mistakes for other problems.
+ * @param {Problem} problem
+ * @param {string} collection
+ * @returns {Promise<Mistake[]>}
+ */
+export async function mistakesIn({ type, errors = [], index, holder }, collection) {
+  if (type === 'schema-violation') {
+    return errors.map(({ pointer, detail }) => ({
+      names: [...namesInPointer(pointer), ...missingMember(detail)],
+      explain: () => make('span', {}, detail),
+    }));
+  }
+
+  if (type !== 'not-unique' || !index) {
+    return [];
+  }
+
+  const paths = await pathsOfIndex(collection, index);
+  const rule = paths.length > 1 ? `The combination of ${paths.join(' and ')} must be unique.` : 'This must be unique.';
+  const explain = () => make('span', {}, rule, holder ? [' The document ', holderLink(collection, holder), ' has it.'] : []);
+  const members = paths.length ? paths.map(path => namesOf(path.replace(/\[\]$/, ''))) : [[]];
+  return members.map(names => ({ names, explain }));
+}
+
+/**
+ * Opens another tab, so that the editor keeps its changes. As the opener's tab, that one gets a copy of the key.
+ * @param {string} collection
+ * @param {string} holder
+ */
+function holderLink(collection, holder) {
+  return Object.assign(documentLink(collection, holder), { target: '_blank', rel: 'opener' });
+}
+
+/** @param {string} pointer such as #/nights/0 */
+function namesInPointer(pointer) {
+  return pointer.split('/').slice(1).map(name => decodeURIComponent(name).replaceAll('~1', '/').replaceAll('~0', '~'));
+}
+
+/**
+ * The pointer of a missing member leads to its object, so only the text names the member.
+ * @param {string} detail
+ */
+function missingMember(detail) {
+  return /^The member "(.*?)" is required/s.exec(detail)?.slice(1) ?? [];
+}
+
+/**
+ * @param {string} collection
+ * @param {string} index
+ * @returns {Promise<string[]>} none if the index cannot be read
+ */
+async function pathsOfIndex(collection, index) {
+  try {
+    const response = await call(pathTo(collection, '_indexes', index));
+    return (await response.json()).paths;
+  } catch (error) {
+    asRefusal(error);
+    return [];
+  }
+}

@@ -1,0 +1,176 @@
+// The history of a document: who changed what, from each version to the next one.
+
+import { asRefusal, PageReader, pathTo } from '../data/api.js';
+import { coloured, indent } from '../data/json.js';
+import { nameOf, valuesIn } from '../data/members.js';
+import { attempt } from '../data/parts.js';
+import { authorOf, count, exactTime, shorten, textOf } from '../data/words.js';
+import { button, make, replace } from '../shared/dom.js';
+
+/** @import { Page } from '../data/address.js' */
+/** @import { Item, Stored } from '../data/api.js' */
+/** @import { Content } from '../shared/dom.js' */
+
+/** @typedef {Omit<Item, 'id'> & { until: string | null, deletedBy?: string }} Version */
+
+const PAGE_SIZE = 20;
+const MAX_CHANGES = 30;
+const MAX_VALUE_LENGTH = 300;
+
+export class Timeline {
+  #page;
+  #use;
+  #list = make('ol', { class: 'timeline' });
+  #more = make('div');
+  element = make('section', { class: 'panel', hidden: true }, make('h3', {}, 'History'), this.#list, this.#more);
+
+  /**
+   * The version of the document whose history is shown: undefined if there is no document, null before the first read.
+   * @type {string | undefined | null}
+   */
+  #shownFor = null;
+
+  /**
+   * @param {Page} page
+   * @param {(earlier: Stored) => void} use opens the editor with an earlier version
+   */
+  constructor(page, use) {
+    this.#page = page;
+    this.#use = use;
+  }
+
+  /** @param {string | undefined} version of the document; undefined if there is none */
+  async update(version) {
+    const { collection, id, moment, signal } = this.#page;
+    if (moment !== undefined || version === this.#shownFor) {
+      return;
+    }
+
+    this.#shownFor = version;
+    const reader = new PageReader(pathTo(collection, id, '_versions'), new URLSearchParams(), { signal });
+    try {
+      await this.#readMore(reader, [], version);
+    } catch (error) {
+      const isTemporary = asRefusal(error).status >= 429; // clusters below level 4 have no history
+      this.#shownFor = isTemporary ? null : version;
+    }
+  }
+
+  /**
+   * @param {PageReader} reader
+   * @param {Version[]} known the newest first
+   * @param {string | undefined} current
+   */
+  async #readMore(reader, known, current) {
+    /** @type {Version[]} */
+    const versions = [...known, ...(await reader.read(PAGE_SIZE)).items];
+    if (current !== this.#shownFor) {
+      return;
+    }
+
+    // The oldest version of a page is compared when the next page has been read.
+    const comparable = reader.isAtEnd ? versions : versions.slice(0, -1);
+    replace(this.#list, comparable.flatMap((version, index) => [
+      endOf(version, versions[index - 1]),
+      this.#entry(version, versions[index + 1]),
+    ]));
+    const more = () => attempt(this.#more, () => this.#readMore(reader, versions, current));
+    replace(this.#more, !reader.isAtEnd && button('Show earlier versions', more, { 'data-key': 'more' }));
+    this.element.hidden = !versions.length;
+  }
+
+  /**
+   * @param {Version} version
+   * @param {Version | undefined} previous
+   */
+  #entry(version, previous) {
+    const text = JSON.stringify(version.document);
+    const json = make('pre', { class: 'json' });
+    const whole = make('details', { toggle: () => replace(json, coloured(indent(text))) },
+      make('summary', {}, 'Whole document'), json);
+    const canUse = version.until !== null && 'rawJSON' in JSON; // without rawJSON, long numbers would be rounded
+    const use = () => this.#use({ text, expires: version.expiresAt });
+    let what = 'First stored version';
+    if (previous) {
+      what = previous.deletedBy ? 'Created again' : 'Changed';
+    }
+
+    return entryOf({ what, time: version.updatedAt, author: version.updatedBy, isCurrent: version.until === null },
+      previous && changesBetween(previous, version),
+      make('div', { class: 'more' }, whole, canUse && button('Use this version …', use, { class: 'word' })));
+  }
+}
+
+/**
+ * Returns the entry for the end of a version, unless the next version has replaced it directly.
+ * @param {Version} version
+ * @param {Version | undefined} next
+ */
+function endOf({ until, deletedBy, expiresAt }, next) {
+  if (until === null || (until === next?.updatedAt && !deletedBy)) {
+    return undefined;
+  }
+
+  let what = deletedBy || !next ? 'Deleted' : 'Deleted, or changed to a version that was not kept';
+  if (expiresAt && expiresAt <= until) {
+    what = 'Expired';
+  }
+
+  return entryOf({ what, time: until, author: deletedBy, isEnd: true });
+}
+
+/**
+ * @param {{ what: string, time: string, author?: string, isCurrent?: boolean, isEnd?: boolean }} event
+ * @param {Content[]} content
+ */
+function entryOf({ what, time, author, isCurrent, isEnd }, ...content) {
+  return make('li', { class: isEnd ? 'end' : isCurrent && 'current' },
+    make('p', {},
+      make('strong', {}, what, author && ` by ${authorOf(author)}`),
+      ' ',
+      make('time', { datetime: time }, exactTime(time)),
+      isCurrent && make('span', { class: 'badge good' }, 'current')),
+    ...content);
+}
+
+/**
+ * @param {Version} earlier
+ * @param {Version} later
+ */
+function changesBetween(earlier, later) {
+  const before = valuesOf(earlier);
+  const after = valuesOf(later);
+  const paths = [...new Set([...after.keys(), ...before.keys()])]
+    .filter(path => JSON.stringify(before.get(path)) !== JSON.stringify(after.get(path)));
+  if (!paths.length) {
+    return make('p', { class: 'quiet' }, 'The values stayed the same.');
+  }
+
+  const lines = paths.slice(0, MAX_CHANGES).map(path => changeOf(nameOf(path), before.get(path), after.get(path)));
+  const rest = paths.length - MAX_CHANGES;
+  return make('ul', { class: 'changes' }, lines, rest > 0 && make('li', {}, `And ${count.format(rest)} more.`));
+}
+
+/** @param {Version} version */
+function valuesOf({ document, expiresAt }) {
+  const values = new Map(valuesIn(document));
+  return expiresAt ? values.set('.expiresAt', exactTime(expiresAt)) : values;
+}
+
+/**
+ * @param {string} name
+ * @param {unknown} before undefined if the member was added
+ * @param {unknown} after undefined if it was removed
+ */
+function changeOf(name, before, after) {
+  const looksAlike = textOf(before) === textOf(after); // such as 12 and "12"
+  /** @param {unknown} value */
+  const show = value => shorten(looksAlike || value === '' ? JSON.stringify(value) : textOf(value), MAX_VALUE_LENGTH);
+  return make('li', {},
+    make('span', { class: 'quiet' }, name),
+    ' ',
+    make('span', {},
+      before !== undefined && make('del', {}, show(before)),
+      before !== undefined && after !== undefined && ' → ',
+      after !== undefined && make('ins', {}, show(after))));
+}

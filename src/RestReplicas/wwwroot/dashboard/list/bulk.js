@@ -1,0 +1,89 @@
+// Deletes or restores all documents that filters select.
+
+import { asRefusal, call, pathTo } from '../data/api.js';
+import { announceChange } from '../data/live.js';
+import { busy, documentLink, notice } from '../data/parts.js';
+import { count, documents } from '../data/words.js';
+import { make } from '../shared/dom.js';
+
+/** @import { Refusal } from '../data/api.js' */
+/** @typedef {{ id: string, index: string, holder: string | null }} Conflict */
+/** @typedef {{ conflicts: number, conflicting: Conflict[] }} Conflicts */
+
+/**
+ * @typedef {object} Progress
+ * @property {number} number of the documents that were changed
+ * @property {string} [before] the moment before the change
+ * @property {Refusal} [refusal] why it ended early
+ */
+
+const MAX_CONFLICTS = 100;
+
+const KINDS = {
+  deleted: { method: 'DELETE', route: [], doing: 'Deleting' },
+  restored: { method: 'POST', route: ['_restore'], doing: 'Restoring' },
+};
+
+/**
+ * Sends as many requests as the change needs.
+ * @param {keyof typeof KINDS} kind
+ * @param {string} collection
+ * @param {URLSearchParams} selection
+ * @param {(progress: HTMLElement) => void} show
+ * @returns {Promise<Progress & Conflicts>}
+ */
+export async function changeAll(kind, collection, selection, show) {
+  const { method, route, doing } = KINDS[kind];
+  const query = new URLSearchParams(selection);
+  /** @type {Progress & Conflicts} */
+  const result = { number: 0, conflicts: 0, conflicting: [] };
+  try {
+    let next;
+    do {
+      show(busy(`${doing} … ${result.number ? `${count.format(result.number)} so far.` : ''}`));
+      const response = await call(`${pathTo(collection, ...route)}?${query}`, { method });
+      const answer = await response.json();
+      result.before ??= response.headers.get('Replica-At') ?? undefined;
+      result.number += answer[kind];
+      addConflicts(result, answer);
+      next = answer.next;
+      query.set('cursor', next);
+    } while (next);
+  } catch (error) {
+    result.refusal = asRefusal(error);
+  }
+
+  announceChange('own');
+  return result;
+}
+
+/**
+ * @param {Conflicts} total
+ * @param {Partial<Conflicts>} page the answer to a restore, or to its preview
+ */
+export function addConflicts(total, { conflicts = 0, conflicting = [] }) {
+  total.conflicts += conflicts;
+  total.conflicting = [...total.conflicting, ...conflicting].slice(0, MAX_CONFLICTS);
+}
+
+/**
+ * Says which documents cannot be restored, and links to those that hold their values. Returns undefined if none.
+ * @param {string} collection
+ * @param {string} moment when the documents existed
+ * @param {Conflicts} found
+ */
+export function conflictNotice(collection, moment, { conflicts, conflicting }) {
+  if (!conflicts) {
+    return undefined;
+  }
+
+  const lines = conflicting.map(({ id, index, holder }) => make('li', {},
+    documentLink(collection, id, { moment }),
+    ': ',
+    holder ? [documentLink(collection, holder), ` has its value of ${index}.`] : `it has too many values of ${index}.`));
+  const unnamed = conflicts - conflicting.length;
+  return notice(`${documents(conflicts)} cannot be restored.`, [
+    make('p', {}, 'A value must be unique. Change or delete the document that has it now, and try again.'),
+    make('ul', { class: 'conflicts' }, lines, unnamed > 0 && make('li', {}, `And ${count.format(unnamed)} more.`)),
+  ]);
+}

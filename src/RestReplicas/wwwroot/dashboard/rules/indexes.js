@@ -1,0 +1,215 @@
+// The indexes of a collection, including the unique ones: shown, created and deleted.
+
+import { asRefusal, call, isAbort, pathTo } from '../data/api.js';
+import { showFrame } from '../data/frame.js';
+import { loadMembers, memberOptions } from '../data/members.js';
+import { attempt, busy, confirmChange, documentLink, failure, notice } from '../data/parts.js';
+import { button, fill, input, make, pause, replace, whenVisible } from '../shared/dom.js';
+import { createIndex, INDEX_POLL, isInProgress, percentOf, readIndexes } from './indexing.js';
+
+/** @import { Page } from '../data/address.js' */
+/** @import { Definition, Index } from './indexing.js' */
+
+const IDLE_POLL = 5_000; // milliseconds
+const MAX_PATHS = 4;
+
+/**
+ * @param {HTMLElement} root
+ * @param {Page} page
+ */
+export async function showIndexes(root, page) {
+  const list = make('section', { class: 'panel rules' }, busy('Loading …'));
+  const answer = make('div', { role: 'status' });
+  let isBusy = false;
+  let wake = new AbortController();
+
+  const load = () => attempt(list, async () => {
+    const indexes = await readIndexes(page);
+    isBusy = indexes.some(isInProgress);
+    fill(list, indexes.length ? tableOf(page, indexes, index => change(() => deleteIndex(page, index))) : noIndexes(page));
+  });
+
+  /** @param {() => Promise<HTMLElement | undefined>} work returns what the user has to know */
+  async function change(work) {
+    try {
+      replace(answer, await work());
+    } catch (error) {
+      replace(answer, !isAbort(error) && refusalOf(page, error));
+    }
+
+    wake.abort();
+  }
+
+  const form = new IndexForm(page, definition => change(async () => {
+    replace(answer, busy(definition.unique ? 'Checking the documents …' : 'Creating the index …'));
+    const { hint } = await createIndex(page, definition);
+    form.reset();
+    return hint ? make('p', { class: 'warning' }, hint) : undefined;
+  }));
+  replace(showFrame(root, page).content,
+    list, make('section', { class: 'panel rules' }, make('h3', {}, 'New index'), answer, form.element));
+  attempt(answer, () => form.suggestMembers());
+
+  while (!page.signal.aborted) {
+    wake = new AbortController();
+    await load();
+    if (!wake.signal.aborted) {
+      await pause(isBusy ? INDEX_POLL : IDLE_POLL, wake.signal);
+    }
+
+    await whenVisible();
+  }
+}
+
+/**
+ * @param {Page} page
+ * @param {unknown} error
+ */
+function refusalOf({ collection }, error) {
+  const refusal = asRefusal(error);
+  const { ids } = refusal.problem;
+  if (!ids) {
+    return failure(refusal);
+  }
+
+  return notice('These values are not unique yet.', make('p', {},
+    'Correct ', linksTo(collection, ids), '. Then delete the failed index, and create it again.'));
+}
+
+/**
+ * @param {string} collection
+ * @param {string[]} ids
+ */
+const linksTo = (collection, ids) => ids.flatMap(id => [' and ', documentLink(collection, id)]).slice(1);
+
+/** @param {Page} page */
+function noIndexes({ collection }) {
+  return make('div', { class: 'empty' },
+    make('h3', {}, `${collection} has no indexes.`),
+    make('p', {}, 'An index makes sorting and filtering fast. A unique one also refuses a value that is taken.'));
+}
+
+/**
+ * @param {Page} page
+ * @param {Index[]} indexes
+ * @param {(index: Index) => unknown} remove
+ */
+function tableOf({ collection }, indexes, remove) {
+  const rows = indexes.map(index => make('tr', {},
+    make('th', { scope: 'row' }, index.paths.join(', '), make('div', { class: 'quiet' }, index.name)),
+    make('td', {}, index.unique ? 'Unique' : 'For speed', make('div', { class: 'quiet' }, conditionsOf(index))),
+    make('td', {}, stateOf(collection, index)),
+    make('td', { class: 'number' }, button('Delete …', () => remove(index), {
+      class: 'plain delete',
+      'aria-label': `Delete the index ${index.name}`,
+      'data-key': index.name,
+    }))));
+  const head = make('tr', {}, ['Members', 'Kind', 'State'].map(name => make('th', { scope: 'col' }, name)), make('td'));
+  return make('div', { class: 'scroll' }, make('table', {}, make('thead', {}, head), make('tbody', {}, rows)));
+}
+
+/** @param {Index} index */
+function conditionsOf({ ignoreCase, where }) {
+  return [ignoreCase && 'ignores case', where && `only where ${where}`].filter(Boolean).join('; ');
+}
+
+/**
+ * @param {string} collection
+ * @param {Index} index
+ */
+function stateOf(collection, index) {
+  if (index.state === 'failed') {
+    const reason = make('div', {}, 'It refuses nothing. See ', linksTo(collection, index.ids ?? []), '.');
+    return [make('span', { class: 'badge bad' }, 'failed'), reason];
+  }
+
+  return isInProgress(index)
+    ? make('span', { class: 'badge fair' }, `${index.state}, ${percentOf(index)} %`)
+    : make('span', { class: 'badge good' }, index.state);
+}
+
+/**
+ * @param {Page} page
+ * @param {Index} index
+ */
+async function deleteIndex({ collection }, { name, unique, state }) {
+  const explanation = unique && state !== 'failed'
+    ? 'Two documents can then have the same value. The documents stay.'
+    : 'Lists that use it get slower. The documents stay.';
+  if (await confirmChange({ question: `Delete the index ${name}?`, explanation, action: 'Delete', isGrave: true })) {
+    await call(pathTo(collection, '_indexes', name), { method: 'DELETE' });
+  }
+
+  return undefined;
+}
+
+class IndexForm {
+  #page;
+  #members = make('datalist', { id: 'index-members' });
+  #unique = make('input', { type: 'checkbox' });
+  #ignoreCase = make('input', { type: 'checkbox' });
+  #where = input({ placeholder: 'status[ne]=cancelled' });
+  #create = make('button', { class: 'main' }, 'Create the index');
+
+  #paths = Array.from({ length: MAX_PATHS }, (_, index) => input({
+    list: 'index-members',
+    required: index === 0,
+    placeholder: index > 0 && 'optional',
+  }));
+
+  #pathFields = this.#paths.map((path, index) => make('label', { class: 'field' }, index ? 'And on' : 'Index on', path));
+
+  #rule = make('div', { class: 'rule' },
+    make('label', { class: 'check' }, this.#ignoreCase, 'Upper and lower case are the same'),
+    make('label', { class: 'field' }, 'Only for documents where (optional)', this.#where));
+
+  /**
+   * @param {Page} page
+   * @param {(definition: Definition) => Promise<void>} create
+   */
+  constructor(page, create) {
+    this.#page = page;
+    /** @param {Event} event */
+    const submit = async event => {
+      event.preventDefault();
+      this.#create.disabled = true;
+      await create(this.#definition());
+      this.#create.disabled = false;
+    };
+    this.element = make('form', { class: 'index', submit, input: () => this.#reveal() },
+      make('div', { class: 'choosers' }, this.#pathFields),
+      make('label', { class: 'check' }, this.#unique, 'Unique: no two documents may have the same value'),
+      this.#rule,
+      this.#create,
+      this.#members);
+    this.#reveal();
+  }
+
+  async suggestMembers() {
+    await loadMembers(this.#page);
+    replace(this.#members, memberOptions(this.#page.collection));
+  }
+
+  reset() {
+    this.element.reset();
+    this.#reveal();
+  }
+
+  /** Shows one empty field for a further member, and the options of a unique index. */
+  #reveal() {
+    const lastFilled = this.#paths.findLastIndex(path => path.value !== '');
+    this.#pathFields.forEach((field, index) => field.toggleAttribute('hidden', index > lastFilled + 1));
+    this.#rule.hidden = !this.#unique.checked;
+  }
+
+  /** @returns {Definition} */
+  #definition() {
+    const paths = this.#paths.map(path => path.value.trim()).filter(Boolean);
+    if (!this.#unique.checked) {
+      return { paths };
+    }
+
+    const where = this.#where.value.trim() || undefined;
+    return { paths, unique: true, ignoreCase: this.#ignoreCase.checked || undefined, where };
+  }
+}

@@ -1,0 +1,86 @@
+// Creates indexes, and waits for them.
+
+import { call, JSON_BODY, pathTo } from '../data/api.js';
+import { pause } from '../shared/dom.js';
+
+/** @import { Page } from '../data/address.js' */
+
+/** @typedef {{ paths: string[], unique?: boolean, ignoreCase?: boolean, where?: string }} Definition */
+
+/**
+ * @typedef {object} IndexState
+ * @property {string} name
+ * @property {'building' | 'ready' | 'checking' | 'failed'} state
+ * @property {number} progress from 0 to 1
+ * @property {string[]} [ids] of documents that break a unique index
+ */
+
+/** @typedef {Definition & IndexState} Index */
+
+export const INDEX_POLL = 500; // milliseconds
+
+const MAX_NAME = 56;
+
+/** @param {IndexState} index */
+export const isInProgress = ({ state }) => state === 'building' || state === 'checking';
+
+/** @param {IndexState} index */
+export const percentOf = ({ progress }) => Math.floor(100 * progress);
+
+/**
+ * @param {Page} page
+ * @returns {Promise<Index[]>}
+ */
+export async function readIndexes({ collection, signal }) {
+  const response = await call(pathTo(collection, '_indexes'), { signal });
+  return (await response.json()).indexes;
+}
+
+/**
+ * Creates an index under a name that is free, so that it replaces no other one.
+ * @param {Page} page
+ * @param {Definition} definition
+ * @returns {Promise<{ name: string, hint?: string }>}
+ */
+export async function createIndex(page, definition) {
+  const name = freeName(definition, await readIndexes(page));
+  const { paths, ...rule } = definition;
+  const body = JSON.stringify(paths.length === 1 ? { path: paths[0], ...rule } : definition); // level 4 has no paths
+  const response = await call(pathTo(page.collection, '_indexes', name), { method: 'PUT', headers: JSON_BODY, body });
+  const { hint } = await response.json();
+  return { name, hint };
+}
+
+/**
+ * @param {Definition} definition
+ * @param {Index[]} indexes
+ */
+function freeName({ paths, unique }, indexes) {
+  const words = [unique ? 'unique' : 'by', ...paths.join(' ').match(/[A-Za-z0-9]+/g) ?? []];
+  const stem = words.join('-').slice(0, MAX_NAME);
+  const taken = new Set(indexes.map(({ name }) => name));
+  let name = stem;
+  for (let number = 2; taken.has(name); number++) {
+    name = `${stem}-${number}`;
+  }
+
+  return name;
+}
+
+/**
+ * @param {Page} page
+ * @param {string} name
+ * @param {(percent: number) => void} showProgress
+ */
+export async function waitForIndex({ collection, signal }, name, showProgress) {
+  for (;;) {
+    /** @type {Index} */
+    const index = await (await call(pathTo(collection, '_indexes', name), { signal })).json();
+    if (!isInProgress(index)) {
+      return;
+    }
+
+    showProgress(percentOf(index));
+    await pause(INDEX_POLL, signal);
+  }
+}
