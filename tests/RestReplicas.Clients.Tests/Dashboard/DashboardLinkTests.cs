@@ -36,7 +36,7 @@ public sealed partial class DashboardLinkTests(ServedCluster served) : BrowserTe
         }
 
         await Eventually.Holds(() => Task.FromResult(asked.Contains("/v1/last/one")), () => "the last link is followed");
-        var right = links.Select(Place).OfType<string>().SelectMany(place => (string[])[place, place + "/_changes", place + "/_versions", place + "/_summary"]).Concat(["/cluster", "/cluster/history", "/restreplicas.js", "/swagger/v1/servers.json"]);
+        var right = links.Select(Place).OfType<string>().SelectMany(place => (string[])[place, SchemaOf(place), place + "/_changes", place + "/_versions", place + "/_summary", place + "/_indexes"]).Concat(["/v1", "/cluster", "/cluster/history", "/restreplicas.js", "/swagger/v1/servers.json"]);
         var others = asked.Except(right).Where(path => !path.StartsWith("/dashboard/", StringComparison.Ordinal)).ToList(); // those are the page itself
         Assert.Equal([], others);
     }
@@ -54,6 +54,8 @@ public sealed partial class DashboardLinkTests(ServedCluster served) : BrowserTe
         Assert.EndsWith("/cluster/voters/" + Uri.EscapeDataString(Name), request.Url, StringComparison.Ordinal);
     }
 
+    private static string SchemaOf(string place) => string.Join('/', place.Split('/').Take(3)) + "/_schema";
+
     /// <summary>Where the documents of a link are, by the rules for names; null if there can be none.</summary>
     private static string? Place(string link)
     {
@@ -62,6 +64,7 @@ public sealed partial class DashboardLinkTests(ServedCluster served) : BrowserTe
         {
             0 => "/v1",
             1 when Collection().IsMatch(names[0]) => $"/v1/{names[0]}",
+            2 when Collection().IsMatch(names[0]) && names[1] == "_indexes" => $"/v1/{names[0]}",
             2 when Collection().IsMatch(names[0]) && Id().IsMatch(names[1]) && names[1] is not ("." or "..") => $"/v1/{names[0]}/{names[1]}",
             _ => null,
         };

@@ -5,14 +5,14 @@ namespace RestReplicas.Clients.Tests.Dashboard;
 
 /// <summary>What people delete by mistake comes back, by two commands or in the browser, and nothing is lost that came since.</summary>
 [Collection(OutsideClients.Name)]
-public sealed class DashboardPastTests(ServedCluster served) : BrowserTest
+public sealed class DashboardPastTests(ServedCluster served) : DashboardTest(served)
 {
     private const string August = "arrival[prefix]=2027-08";
 
     [Fact]
     public async Task A_month_of_bookings_comes_back_and_what_was_booked_since_stays()
     {
-        var (leader, follower) = await served.Roles();
+        var (leader, follower) = await Served.Roles();
         var bookings = Enumerable.Range(0, 400).Select(i => Put($"b{i:000}", i < 155 ? 8 : 7, "earlier"));
         await Curl(leader, "POST", "_batch", $$"""{"operations":[{{string.Join(',', bookings)}}]}""");
 
@@ -23,7 +23,7 @@ public sealed class DashboardPastTests(ServedCluster served) : BrowserTest
         await BookMeanwhile("first");
         var then = $".at={before:yyyy-MM-ddTHH:mm:ss.fffZ}&{August}";
         Assert.Equal(month, await Curl(follower, "GET", $"bookings?{then}&limit=1000"));
-        foreach (var node in served.Cluster.Nodes)
+        foreach (var node in Served.Cluster.Nodes)
         {
             Assert.Equal(sums, await Curl(node, "GET", $"bookings/_summary?{Sums}&{then}"));
         }
@@ -36,41 +36,42 @@ public sealed class DashboardPastTests(ServedCluster served) : BrowserTest
         // The same mistake again. Somebody in Tokyo looks at it.
         before = await DeleteAugust(follower, expected: 158);
         await BookMeanwhile("second");
-        await (await Page.Context.NewCDPSessionAsync(Page)).SendAsync("Emulation.setTimezoneOverride", new() { ["timezoneId"] = "Asia/Tokyo" });
+        await UseTimeZone("Asia/Tokyo");
         await Page.RouteAsync("**/_restore?*preview=true*", route => route.ContinueAsync(new() { Url = route.Request.Url.Replace("limit=1000", "limit=100", StringComparison.Ordinal) })); // a busy node ends a page early
         await Page.GotoAsync($"{leader.Url}/#/data");
-        await Page.GetByRole(AriaRole.Link, new() { Name = "bookings", Exact = true }).ClickAsync();
-        await Button("As it was …").ClickAsync();
-        await Page.GetByLabel("Show the data as it was on").EvaluateAsync(
-            "(input, time) => { input.step = 0.001; input.value = time; }", $"{before.AddHours(9):yyyy-MM-ddTHH:mm:ss.fff}"); // people have minutes
-        await Button("Show").ClickAsync();
+        await Page.Locator(".overview").GetByText("bookings", new() { Exact = true }).ClickAsync();
+        await Expect(Total).ToHaveTextAsync("249 documents");
+        await GoBackTo(before.AddHours(9));
         await Expect(Page.GetByText(before.AddHours(9).ToString("'As it was on 'd MMMM yyyy' at 'HH:mm", CultureInfo.InvariantCulture))).ToBeVisibleAsync();
-        await Expect(Page.GetByText("157 documents from that time are missing today.")).ToBeVisibleAsync();
-        await Expect(Button("Delete all …")).ToHaveCountAsync(0);
-        await Page.GetByText("Sums", new() { Exact = true }).ClickAsync();
-        await Expect(Page.Locator(".sums td")).ToHaveTextAsync(["2027-07", "245", "1,715", "2027-08", "158", "1,264", "all", "403", "2,979"]);
+        await Expect(Page.GetByText("157 documents are missing today.")).ToBeVisibleAsync();
+        await Expect(Total).ToHaveTextAsync("403 documents");
+        await Expect(Button("Delete all 403 …")).ToHaveCountAsync(0);
         await Browser.Picture(Page, "past");
+        await Link("Sums").ClickAsync();
+        await Field("Add up").SelectOptionAsync("nights");
+        await Expect(Page.Locator(".sums td")).ToHaveTextAsync(["2027-07", "245", "1,715", "2027-08", "158", "1,264", "all", "403", "2,979"]);
 
-        await Page.Locator("tbody a").First.ClickAsync();
-        await Expect(Page.GetByLabel("Document", new() { Exact = true })).ToContainTextAsync("first"); // who had it then
+        await Link("Documents").ClickAsync();
+        await Ids.First.ClickAsync();
+        await Expect(Json).ToContainTextAsync("first"); // who had it then
         await Expect(Button("Edit")).ToHaveCountAsync(0);
         await Page.GoBackAsync();
-        await Button("Put them back").ClickAsync();
+        await Button("Restore 157 documents …").ClickAsync();
+        await Confirm("Restore");
         await Expect(Page.GetByText("157 documents are back.")).ToBeVisibleAsync();
         Assert.EndsWith("\"count\":406,\"countIsExact\":true}", await Curl(leader, "GET", "bookings?limit=1"), StringComparison.Ordinal);
         Assert.Contains("second", await Curl(leader, "GET", "bookings/b000"), StringComparison.Ordinal);
 
         await Page.GetByRole(AriaRole.Link, new() { Name = "Back to today" }).ClickAsync();
-        await Expect(Button("Delete all …")).ToBeVisibleAsync();
+        await Expect(Button("Delete all 406 …")).ToBeVisibleAsync();
         await Expect(Page.Locator("#past")).ToBeHiddenAsync();
     }
 
     [Fact]
     public async Task A_document_shows_what_it_was_and_can_be_that_again_even_if_it_is_gone()
     {
-        var (leader, _) = await served.Roles();
+        var (leader, _) = await Served.Roles();
         await Curl(leader, "POST", "_batch", """{"operations":[{"op":"put","collection":"rates","id":"1","document":{"price":90.00}},{"op":"put","collection":"rates","id":"2","document":{"price":80}}]}""");
-        await Task.Delay(1100, Cancelled);
         await Curl(leader, "PATCH", "rates?price[gt]=0", """{"price":0}""");
         await Page.GotoAsync($"{leader.Url}/#/data/rates/1");
         foreach (var isGone in (bool[])[false, true])
@@ -78,9 +79,9 @@ public sealed class DashboardPastTests(ServedCluster served) : BrowserTest
             await Page.Locator("summary").Last.ClickAsync();
             await Expect(Page.Locator("details pre").Last).ToContainTextAsync("90.00");
             await Browser.Picture(Page, isGone ? "versions-of-a-deleted-document" : "versions");
-            await Button("Use this one …").Last.ClickAsync();
+            await Button("Use this version …").Last.ClickAsync();
             await Button("Save").ClickAsync();
-            await Expect(Page.GetByLabel("Document", new() { Exact = true })).ToContainTextAsync("90.00");
+            await Expect(Json).ToContainTextAsync("90.00");
             Assert.Equal("""{"price":90.00}""", await Curl(leader, "GET", "rates/1"));
 
             await Curl(leader, "DELETE", "rates/1");
@@ -94,25 +95,16 @@ public sealed class DashboardPastTests(ServedCluster served) : BrowserTest
     /// <summary>On all replicas, and a room of a deleted booking is sold again.</summary>
     private async Task BookMeanwhile(string guest)
     {
-        foreach (var node in served.Cluster.Nodes)
+        foreach (var node in Served.Cluster.Nodes)
         {
             await Curl(node, "POST", "_batch", $$"""{"operations":[{{Put($"{guest}-{node.Name}", 8, guest)}},{{Put("b000", 8, guest)}}]}""");
         }
     }
 
-    /// <returns>A time before it.</returns>
-    private static async Task<DateTime> DeleteAugust(ReplicaProcess node, int expected)
+    /// <returns>A time just before the deletion.</returns>
+    private async Task<DateTime> DeleteAugust(ReplicaProcess node, int expected)
     {
-        await Task.Delay(1100, Cancelled); // what many documents were is known to the last second
-        var before = DateTime.UtcNow;
         Assert.Equal($$"""{"deleted":{{expected}},"next":null}""", await Curl(node, "DELETE", $"bookings?{August}"));
-        return before;
-    }
-
-    private static async Task<string> Curl(ReplicaProcess node, string method, string path, string? json = null)
-    {
-        string[] body = json is null ? [] : ["-H", "Content-Type: application/json", "-d", json];
-        string[] request = ["-X", method, "-H", "Prefer: count=exact", .. body, $"{node.Url}/v1/{path}"];
-        return await Cli.Output([Needs.Program("curl"), "-gsSL", "--fail-with-body", .. request]);
+        return await LastEndOf("bookings/b001");
     }
 }

@@ -31,6 +31,7 @@ public sealed class DashboardStatusTests(ServedCluster served) : BrowserTest
         var cluster = await StartCluster(new() { Patient = true });
         var leader = await cluster.Leader();
         await Page.GotoAsync($"{leader.Url}/#/new?collection=books");
+        await Expect(Button("Save")).ToBeVisibleAsync();
         await Task.WhenAll(cluster.Nodes.Where(node => node != leader).Select(node => node.Kill()));
 
         await Button("Save").ClickAsync();
@@ -160,7 +161,8 @@ public sealed class DashboardStatusTests(ServedCluster served) : BrowserTest
         });
         await Page.GotoAsync(leader.Url);
 
-        await Expect(Page.GetByRole(AriaRole.Dialog)).ToContainTextAsync("No key was sent.");
+        await Expect(Page.GetByRole(AriaRole.Dialog)).ToContainTextAsync("Paste the key that you got");
+        await Expect(Page.GetByRole(AriaRole.Dialog)).Not.ToContainTextAsync("No key was sent.");
         await Page.GetByLabel("Key", new() { Exact = true }).FillAsync("raeder");
         await Page.Keyboard.PressAsync("Enter");
         await Expect(Page.GetByRole(AriaRole.Dialog)).ToContainTextAsync("That key is not valid");

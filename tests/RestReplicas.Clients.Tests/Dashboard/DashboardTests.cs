@@ -5,12 +5,12 @@ namespace RestReplicas.Clients.Tests.Dashboard;
 
 /// <summary>The page at <c>/</c>, in a browser.</summary>
 [Collection(OutsideClients.Name)]
-public sealed class DashboardTests(ServedCluster served) : BrowserTest
+public sealed class DashboardTests(ServedCluster served) : DashboardTest(served)
 {
     [Fact]
     public async Task It_says_who_leads_and_a_click_hands_leadership_over()
     {
-        var (leader, follower) = await served.Roles();
+        var (leader, follower) = await Served.Roles();
         await Page.GotoAsync(follower.Url);
         await Expect(Verdict()).ToHaveTextAsync($"{leader.Name} leads.");
 
@@ -66,7 +66,7 @@ public sealed class DashboardTests(ServedCluster served) : BrowserTest
     public async Task What_a_node_says_is_text_whatever_is_in_it()
     {
         const string Markup = "<img src=/ onerror=alert(1)>";
-        var (leader, _) = await served.Roles();
+        var (leader, _) = await Served.Roles();
         await ChangeStatus(status => status["nodes"]![0]!["lastError"] = Markup);
 
         await Page.GotoAsync(leader.Url);
@@ -79,18 +79,17 @@ public sealed class DashboardTests(ServedCluster served) : BrowserTest
     public async Task Documents_are_found_edited_and_deleted_by_keyboard_and_keep_every_digit()
     {
         const string Document = """{"title":"<b>Edda</b>","isbn":12345678901234567890.10,"pages":300}""";
-        var (leader, follower) = await served.Roles();
+        var (leader, follower) = await Served.Roles();
         const string Edda = "/v1/dashboard/edda";
-        await served.Put(Edda, Document);
-        await served.Put("/v1/dashboard/other", """{"title":"Other","pages":7}""");
+        await Served.Put(Edda, Document);
+        await Served.Put("/v1/dashboard/other", """{"title":"Other","pages":7}""");
+        await Served.Cluster.AllHave("/v1/dashboard/other");
         await GiveNodesTime();
         await Page.GotoAsync($"{follower.Url}/#/data/dashboard");
         await Expect(Page.GetByRole(AriaRole.Row)).ToHaveCountAsync(3);
 
-        await Page.GetByLabel("Member").FillAsync("pages");
-        await Page.GetByLabel("Comparison").SelectOptionAsync("gte");
-        await Page.GetByLabel("Value").FillAsync("100");
-        await Page.Keyboard.PressAsync("Enter");
+        await Button("Filter").PressAsync("Enter");
+        await Filter("pages", "gte", "100");
         await Expect(Page.GetByRole(AriaRole.Row)).ToHaveCountAsync(2);
         await Expect(Page.GetByRole(AriaRole.Cell, new() { Name = "12345678901234567890.10" })).ToBeVisibleAsync();
         await Expect(Page.GetByRole(AriaRole.Cell, new() { Name = "<b>Edda</b>" })).ToBeVisibleAsync();
@@ -101,7 +100,7 @@ public sealed class DashboardTests(ServedCluster served) : BrowserTest
         await Button("Edit").PressAsync("Enter");
         var text = Page.GetByRole(AriaRole.Textbox, new() { Name = "Document" });
         await text.FillAsync((await text.InputValueAsync()).Replace("300", "301", StringComparison.Ordinal));
-        await served.Put($"{Edda}?expires=2099-12-31T12:00:00Z", Document.Replace("Edda", "Saga", StringComparison.Ordinal));
+        await Served.Put($"{Edda}?expires=2099-12-31T12:00:00Z", Document.Replace("Edda", "Saga", StringComparison.Ordinal));
         await Page.Keyboard.PressAsync("Control+s");
         await Expect(Page.GetByRole(AriaRole.Alert)).ToContainTextAsync("Somebody has changed this document meanwhile.");
         await Expect(Page.Locator("mark")).ToHaveTextAsync(
@@ -117,14 +116,14 @@ public sealed class DashboardTests(ServedCluster served) : BrowserTest
         await Button("Delete …").PressAsync("Enter");
         await Button("Delete").PressAsync("Enter");
         await Expect(Page.GetByRole(AriaRole.Row)).ToHaveCountAsync(2);
-        Assert.Equal(["Failed to load resource: the server responded with a status of 412 (Precondition Failed)"], Browser.Complaints);
+        Assert.Equal(["Failed to load resource: the server responded with a status of 412 (Precondition Failed)"], Complaints);
     }
 
     [Fact]
     public async Task It_shows_changes_as_they_happen_and_asks_for_a_key_where_one_is_needed()
     {
-        var (leader, _) = await served.Roles();
-        await served.Put("/v1/live/first", """{"n":1}""");
+        var (leader, _) = await Served.Roles();
+        await Served.Put("/v1/live/first", """{"n":1}""");
         await Page.RouteAsync(new Regex("^http://[^/]+/(v1|cluster)"), async route =>
         {
             if (route.Request.Headers.GetValueOrDefault("x-api-key") == "right")
@@ -137,7 +136,7 @@ public sealed class DashboardTests(ServedCluster served) : BrowserTest
         });
         await Page.GotoAsync($"{leader.Url}/#/data/live");
 
-        await Expect(Page.GetByRole(AriaRole.Dialog)).ToContainTextAsync("Send a key.");
+        await Expect(Page.GetByRole(AriaRole.Dialog)).ToContainTextAsync("Please enter your key");
         foreach (var key in (string[])["wrong", "right"])
         {
             await Page.GetByLabel("Key", new() { Exact = true }).FillAsync(key);
@@ -145,7 +144,7 @@ public sealed class DashboardTests(ServedCluster served) : BrowserTest
         }
 
         await Expect(Page.GetByRole(AriaRole.Row)).ToHaveCountAsync(2);
-        await served.Put("/v1/live/second", """{"n":2}""");
+        await Served.Put("/v1/live/second", """{"n":2}""");
         await Expect(Page.GetByRole(AriaRole.Row)).ToHaveCountAsync(3);
     }
 

@@ -5,14 +5,14 @@ namespace RestReplicas.Clients.Tests.Dashboard;
 
 /// <summary>What others wrote is shown by the dashboard as it is stored, whatever is in it.</summary>
 [Collection(OutsideClients.Name)]
-public sealed class DashboardTextTests(ServedCluster served) : BrowserTest
+public sealed class DashboardTextTests(ServedCluster served) : DashboardTest(served)
 {
     [Fact]
     public async Task What_changes_the_order_of_text_is_shown_as_an_escape_and_saved_as_it_was()
     {
         const string Document = "{ \"a\u202eb\": \"x\u2066y\u007f\",\t\"escaped\":\"\\u202Ez\\u00f8\", \"שלום\":\"עולם\" }";
-        var (leader, _) = await served.Roles();
-        await served.Put("/v1/texts/odd", Document);
+        var (leader, _) = await Served.Roles();
+        await Served.Put("/v1/texts/odd", Document);
         await GiveNodesTime();
         await Page.GotoAsync($"{leader.Url}/#/data/texts");
         await Expect(Page.GetByRole(AriaRole.Columnheader, new() { Name = @"a\u202eb" })).ToBeVisibleAsync();
@@ -20,7 +20,7 @@ public sealed class DashboardTextTests(ServedCluster served) : BrowserTest
         await Browser.Picture(Page, "odd-text-list");
 
         await Page.GetByRole(AriaRole.Link, new() { Name = "odd" }).ClickAsync();
-        var shown = Page.GetByLabel("Document", new() { Exact = true });
+        var shown = Json;
         await Expect(shown).ToContainTextAsync(@"""a\u202eb"": ""x\u2066y\u007f""");
         await Expect(shown).ToContainTextAsync(@"""escaped"": ""\u202ezø""");
         await Browser.Picture(Page, "odd-text");
@@ -30,6 +30,6 @@ public sealed class DashboardTextTests(ServedCluster served) : BrowserTest
         await Page.Keyboard.PressAsync("Control+s");
         await Expect(Button("Edit")).ToBeVisibleAsync();
         Assert.Equal(Document, await leader.Http.GetStringAsync("/v1/texts/odd", TestContext.Current.CancellationToken));
-        Assert.Empty(Browser.Complaints);
+        Assert.Empty(Complaints);
     }
 }

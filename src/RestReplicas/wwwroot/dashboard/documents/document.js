@@ -7,6 +7,7 @@ import { announceChange } from '../data/live.js';
 import { nameOf, valuesIn } from '../data/members.js';
 import { Message } from '../data/messages.js';
 import { attempt, busy, confirmChange, failure, heading, momentButton, notice } from '../data/parts.js';
+import { mayLeave } from '../data/unsaved.js';
 import { authorOf, count, exactTime, shorten, textOf } from '../data/words.js';
 import { offerUndo } from '../list/removal.js';
 import { schemaForForm } from '../rules/schemas.js';
@@ -95,6 +96,7 @@ class DocumentView {
     const headers = this.#shown && { 'If-None-Match': `"${this.#shown.version}"` };
     const response = await find(`${this.#path}?${momentQuery(this.#page)}`, { signal: this.#page.signal, headers });
     if (response?.status === 304) {
+      await this.#timeline.update(this.#shown?.version); // it may have failed before
       return;
     }
 
@@ -169,7 +171,7 @@ class DocumentView {
 
   /** @param {Stored | undefined} original */
   #startEditing(original) {
-    if (!original || this.#editor?.mayClose() === false) {
+    if (!original || !mayLeave()) {
       return;
     }
 

@@ -64,7 +64,7 @@ export class Editor {
   constructor(options) {
     this.#options = options;
     this.#base = options.original;
-    const cancel = button('Cancel', () => this.mayClose() && options.cancelled());
+    const cancel = button('Cancel', () => mayLeave() && options.cancelled());
     this.element = make('form', {
       class: 'editor',
       submit: event => {
@@ -96,11 +96,6 @@ export class Editor {
 
   get hasConflict() {
     return this.#answer.querySelector('.conflict') !== null;
-  }
-
-  /** Asks the user if closing would lose changes. */
-  mayClose() {
-    return mayLeave();
   }
 
   /**
@@ -145,7 +140,8 @@ export class Editor {
       return source;
     }
 
-    return isJson(text) && !source.includes('\n') ? compact(text) : text;
+    const hadLineBreaks = source.includes('\n') && compact(source) !== '{}'; // a new document begins as an empty one
+    return isJson(text) && !hadLineBreaks ? compact(text) : text;
   }
 
   async #send() {
@@ -245,10 +241,10 @@ export class Editor {
       return;
     }
 
-    const lines = mistakes.map(mistake => make('li', {},
-      mistake.names.length > 0 && button(mistake.names.join('.'), () => this.#goTo(mistake), { class: 'word' }),
-      mistake.names.length > 0 && ': ',
-      mistake.explain()));
+    // A unique index on several members has one explanation for all of them.
+    const lines = [...Map.groupBy(mistakes, ({ explain }) => explain)].map(([explain, [first]]) => make('li', {},
+      first.names.length > 0 && [button(first.names.join('.'), () => this.#goTo(first), { class: 'word' }), ': '],
+      explain()));
     this.#showAnswer(notice('This was not saved.', make('ul', {}, lines)));
     this.#form?.mark(mistakes);
     this.#goTo(mistakes[0]);

@@ -67,7 +67,8 @@ export class Form {
    * @param {string[]} names
    */
   #fieldOf(names) {
-    const isOnPath = (/** @type {Field} */ field) => field.names.slice(0, names.length).every((name, i) => name === names[i]);
+    /** @param {Field} field */
+    const isOnPath = field => field.names.slice(0, names.length).every((name, index) => name === names[index]);
     return names.length ? this.#fields.find(isOnPath) : undefined;
   }
 

@@ -2,7 +2,7 @@
 
 import { asRefusal, call, pathTo } from '../data/api.js';
 import { namesOf } from '../data/members.js';
-import { documentLink } from '../data/parts.js';
+import { linkInNewTab } from '../data/parts.js';
 import { make } from '../shared/dom.js';
 
 /** @import { Problem } from '../data/api.js' */
@@ -33,18 +33,10 @@ export async function mistakesIn({ type, errors = [], index, holder }, collectio
 
   const paths = await pathsOfIndex(collection, index);
   const rule = paths.length > 1 ? `The combination of ${paths.join(' and ')} must be unique.` : 'This must be unique.';
-  const explain = () => make('span', {}, rule, holder ? [' The document ', holderLink(collection, holder), ' has it.'] : []);
+  const explain = () => make('span', {}, rule,
+    holder && [' The document ', linkInNewTab(collection, holder), ' has it.']);
   const members = paths.length ? paths.map(path => namesOf(path.replace(/\[\]$/, ''))) : [[]];
   return members.map(names => ({ names, explain }));
-}
-
-/**
- * Opens another tab, so that the editor keeps its changes. As the opener's tab, that one gets a copy of the key.
- * @param {string} collection
- * @param {string} holder
- */
-function holderLink(collection, holder) {
-  return Object.assign(documentLink(collection, holder), { target: '_blank', rel: 'opener' });
 }
 
 /** @param {string} pointer such as #/nights/0 */

@@ -80,7 +80,8 @@ export function conflictNotice(collection, moment, { conflicts, conflicting }) {
   const lines = conflicting.map(({ id, index, holder }) => make('li', {},
     documentLink(collection, id, { moment }),
     ': ',
-    holder ? [documentLink(collection, holder), ` has its value of ${index}.`] : `it has too many values of ${index}.`));
+    holder && documentLink(collection, holder),
+    holder ? ` has its value of ${index}.` : `it has too many values of ${index}.`));
   const unnamed = conflicts - conflicting.length;
   return notice(`${documents(conflicts)} cannot be restored.`, [
     make('p', {}, 'A value must be unique. Change or delete the document that has it now, and try again.'),

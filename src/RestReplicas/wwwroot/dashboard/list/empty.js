@@ -60,7 +60,8 @@ function otherSpelling(page, hint) {
  * @param {string} hint
  */
 function looserFilter(page, hint) {
-  const exact = filtersOf(page.query).find(({ path, operator }) => operator !== 'like' && hint.includes(` ${path}[like]=`));
+  const exact = filtersOf(page.query)
+    .find(({ path, operator }) => operator !== 'like' && hint.includes(` ${path}[like]=`));
   if (!exact) {
     return undefined;
   }

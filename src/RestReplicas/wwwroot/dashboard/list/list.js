@@ -83,7 +83,7 @@ class ListView {
   #keepEarlierRows() {
     const earlier = this.#frame.content.querySelector('.documents');
     if (earlier) {
-      this.#table.focusKey = earlier.contains(document.activeElement) && document.activeElement?.getAttribute('data-key');
+      this.#table.focusKey = earlier.querySelector(':focus')?.getAttribute('data-key');
       replace(this.#body, make('div', { class: 'scroll stale', inert: true }, earlier.cloneNode(true)));
     }
   }
@@ -195,7 +195,8 @@ class ListView {
     const amount = `${count.format(number)}${isExact ? '' : '+'}`;
     const label = isFiltered ? `Delete ${amount} matching …` : `Delete all ${amount} …`;
     const attributes = { class: 'plain delete icon bin', 'data-key': 'delete' };
-    fill(this.#actions, number > 0 && moment === undefined && button(label, () => deleteMatching(this.#page), attributes));
+    const canDelete = number > 0 && moment === undefined;
+    fill(this.#actions, canDelete && button(label, () => deleteMatching(this.#page), attributes));
   }
 }
 
@@ -214,5 +215,5 @@ function pageLinks(page, next) {
   const following = next && linkWith(page, new URLSearchParams([...first, ['cursor', next]]));
   const links = [['First page', cursor && linkWith(page, first)], ['Previous', previous], ['Next', following]];
   return make('nav', { class: 'actions', 'aria-label': 'Pages of the list' },
-    links.filter(([, href]) => href).map(([name, href]) => make('a', { class: 'button', href, 'data-key': name }, name)));
+    links.map(([name, href]) => href && make('a', { class: 'button', href, 'data-key': name }, name)));
 }

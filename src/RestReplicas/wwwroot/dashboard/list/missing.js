@@ -95,13 +95,13 @@ export class MissingDocuments {
 
     const ids = [...restorable, ...conflicting.map(({ id }) => id)].sort();
     const links = ids.slice(0, MAX_NAMED).map(id => make('li', {}, documentLink(collection, id, this.#page)));
-    const canFilter = isComplete && number <= MAX_FILTERED;
+    const onlyThese = isComplete && number <= MAX_FILTERED && linkWith(this.#page, this.#queryFor(ids));
     const label = isComplete ? `Restore ${documents(restorable.length)} …` : 'Restore all that are missing …';
     replace(this.#comparison,
       make('div', { class: 'bar' },
         make('h3', {}, `${isComplete ? '' : 'At least '}${documentsAre(number)} missing today.`),
         make('div', { class: 'actions' },
-          canFilter && make('a', { class: 'button', href: linkWith(this.#page, this.#queryFor(ids)) }, 'Show only these'),
+          onlyThese && make('a', { class: 'button', href: onlyThese }, 'Show only these'),
           (restorable.length > 0 || !isComplete) && button(label, () => this.#restore(preview), { class: 'main' }))),
       make('ul', { class: 'ids', 'aria-label': 'Missing today' },
         links,
@@ -125,9 +125,8 @@ export class MissingDocuments {
 
     const { number, refusal } = await changeAll(
       'restored', collection, selectionOf(query), progress => replace(this.#comparison, progress));
-    replace(this.#outcome,
-      (number > 0 || !refusal) && make('p', { class: 'success' }, `${documentsAre(number)} back. Newer documents were kept.`),
-      refusal && failure(refusal));
+    const success = make('p', { class: 'success' }, `${documentsAre(number)} back. Newer documents were kept.`);
+    replace(this.#outcome, (number > 0 || !refusal) && success, refusal && failure(refusal));
     replace(this.#comparison, busy('Comparing with today …'));
     await this.compare();
   }

@@ -47,7 +47,7 @@ export async function deleteSelected(collection, items) {
   } catch (error) {
     const refusal = asRefusal(error);
     message.show([404, 412].includes(refusal.status)
-      ? notice('Nothing was deleted.', 'Somebody has just changed or deleted one of these documents. Look at them again.')
+      ? notice('Nothing was deleted.', 'Somebody has just changed or deleted one of them. Look at them again.')
       : failure(refusal));
     return false;
   } finally {

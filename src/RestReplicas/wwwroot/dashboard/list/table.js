@@ -22,7 +22,7 @@ export class DocumentTable {
 
   /**
    * The data-key of the element that gets the focus when the rows are first shown.
-   * @type {string | false | null | undefined}
+   * @type {string | null | undefined}
    */
   focusKey;
 

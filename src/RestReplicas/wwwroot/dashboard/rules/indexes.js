@@ -23,10 +23,13 @@ export async function showIndexes(root, page) {
   let isBusy = false;
   let wake = new AbortController();
 
+  /** @param {Index} index */
+  const remove = index => change(() => deleteIndex(page, index));
+
   const load = () => attempt(list, async () => {
     const indexes = await readIndexes(page);
     isBusy = indexes.some(isInProgress);
-    fill(list, indexes.length ? tableOf(page, indexes, index => change(() => deleteIndex(page, index))) : noIndexes(page));
+    fill(list, indexes.length ? tableOf(page, indexes, remove) : noIndexes(page));
   });
 
   /** @param {() => Promise<HTMLElement | undefined>} work returns what the user has to know */
@@ -157,7 +160,8 @@ class IndexForm {
     placeholder: index > 0 && 'optional',
   }));
 
-  #pathFields = this.#paths.map((path, index) => make('label', { class: 'field' }, index ? 'And on' : 'Index on', path));
+  #pathFields = this.#paths
+    .map((path, index) => make('label', { class: 'field' }, index ? 'And on' : 'Index on', path));
 
   #rule = make('div', { class: 'rule' },
     make('label', { class: 'check' }, this.#ignoreCase, 'Upper and lower case are the same'),

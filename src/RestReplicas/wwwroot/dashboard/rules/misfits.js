@@ -1,7 +1,7 @@
 // Counts the stored documents that would not fit a schema.
 
 import { PageReader, pathTo } from '../data/api.js';
-import { documentLink } from '../data/parts.js';
+import { linkInNewTab } from '../data/parts.js';
 import { count, documents } from '../data/words.js';
 import { make } from '../shared/dom.js';
 import { validatorFor } from './validator.js';
@@ -65,7 +65,8 @@ function reasonFor({ required = [], properties = {} }, document, fits) {
     return `${missing} is missing`;
   }
 
-  const unfit = Object.keys(document).find(name => Object.hasOwn(properties, name) && !fits(properties[name], document[name]));
+  const unfit = Object.keys(document)
+    .find(name => Object.hasOwn(properties, name) && !fits(properties[name], document[name]));
   return unfit === undefined ? 'breaks another rule' : `${unfit} does not fit`;
 }
 
@@ -81,10 +82,7 @@ export function verdictOn({ checked, number, isComplete }) {
  */
 export function misfitReport(collection, misfits) {
   const { number, examples } = misfits;
-  const lines = examples.map(({ id, reason }) => {
-    const link = Object.assign(documentLink(collection, id), { target: '_blank', rel: 'opener' }); // the draft stays open
-    return make('li', {}, link, `: ${reason}`);
-  });
+  const lines = examples.map(({ id, reason }) => make('li', {}, linkInNewTab(collection, id), `: ${reason}`));
   return make('div', { class: number ? 'warning' : 'success' },
     make('h3', {}, verdictOn(misfits)),
     make('ul', {}, lines, number > lines.length && make('li', {}, `And ${count.format(number - lines.length)} more.`)));

@@ -63,6 +63,7 @@ class SchemaView {
   /** @param {Stored} stored */
   async #show(stored) {
     const fit = make('div', { role: 'status' }, busy('Checking the documents …'));
+    const json = coloured(indent(stored.text));
     replace(this.element,
       make('div', { class: 'bar' }, fit, make('div', { class: 'actions' },
         button('Remove …', () => this.#remove(stored), { class: 'icon bin' }),
@@ -70,7 +71,7 @@ class SchemaView {
         button('Edit', () => this.#edit(stored), { class: 'main icon pen' }))),
       make('div', { class: 'beside' },
         outlineOf(JSON.parse(stored.text)),
-        make('pre', { class: 'json', tabindex: 0, role: 'group', 'aria-label': 'Schema' }, coloured(indent(stored.text)))));
+        make('pre', { class: 'json', tabindex: 0, role: 'group', 'aria-label': 'Schema' }, json)));
 
     await attempt(fit, async () => {
       const { collection, signal } = this.#page;

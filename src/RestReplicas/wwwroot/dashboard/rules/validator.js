@@ -1,5 +1,5 @@
-// Checks documents against a schema that is not saved yet, which nodes cannot do. It takes the keywords that nodes take,
-// but compares numbers as JavaScript does. Writes are checked by nodes only.
+// Checks documents against a schema that is not saved yet, which nodes cannot do. It takes the keywords that nodes
+// take, but compares numbers as JavaScript does. Writes are checked by nodes only.
 
 import { isObject } from '../data/members.js';
 import { follow, isDate } from './schemas.js';
@@ -75,7 +75,8 @@ const FOR_NUMBERS = {
   maximum: (bound, number) => number <= bound,
   exclusiveMinimum: (bound, number) => number > bound,
   exclusiveMaximum: (bound, number) => number < bound,
-  multipleOf: (divisor, number) => Number.isInteger(Number((number / divisor).toPrecision(15))), // 0.3 ÷ 0.1 is inexact
+  // Rounded, because 0.3 ÷ 0.1 is not exactly 3.
+  multipleOf: (divisor, number) => Number.isInteger(Number((number / divisor).toPrecision(15))),
 };
 
 /** @type {Keywords<string>} */
@@ -108,7 +109,8 @@ const FOR_ARRAYS = {
 
 /** @type {Keywords<Record<string, unknown>>[string]} */
 const fitsDependencies = (rules, object, _, fits) => Object.entries(rules)
-  .every(([name, rule]) => !Object.hasOwn(object, name) || fits(Array.isArray(rule) ? { required: rule } : rule, object));
+  .filter(([name]) => Object.hasOwn(object, name))
+  .every(([, rule]) => fits(Array.isArray(rule) ? { required: rule } : rule, object));
 
 /** @type {Keywords<Record<string, unknown>>} */
 const FOR_OBJECTS = {
@@ -130,9 +132,14 @@ const FOR_OBJECTS = {
 };
 
 /** @type {Map<string, Map<string, Keywords<any>[string]>>} */
-const KEYWORDS_BY_TYPE = new Map(
-  Object.entries({ null: {}, boolean: {}, number: FOR_NUMBERS, string: FOR_STRINGS, array: FOR_ARRAYS, object: FOR_OBJECTS })
-    .map(([type, keywords]) => [type, new Map(Object.entries({ ...FOR_ALL, ...keywords }))]));
+const KEYWORDS_BY_TYPE = new Map(Object.entries({
+  null: {},
+  boolean: {},
+  number: FOR_NUMBERS,
+  string: FOR_STRINGS,
+  array: FOR_ARRAYS,
+  object: FOR_OBJECTS,
+}).map(([type, keywords]) => [type, new Map(Object.entries({ ...FOR_ALL, ...keywords }))]));
 
 /**
  * Returns a function that checks a value against a part of the schema. It throws if the schema is malformed.

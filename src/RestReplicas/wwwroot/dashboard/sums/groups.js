@@ -42,7 +42,8 @@ export function merge(parts) {
     const [left = 0] = Object.values(skipped);
     return { values, labels: values.map(labelOf), count, sum: decimalOf(added), skipped: left };
   });
-  return combine(groups, ({ values }) => JSON.stringify(values)).sort((one, other) => compare(one.values, other.values));
+  const merged = combine(groups, ({ values }) => JSON.stringify(values));
+  return merged.sort((one, other) => compare(one.values, other.values));
 }
 
 /**

@@ -82,7 +82,7 @@ async function readSums(page, choice, showProgress) {
     }
 
     const result = await readPages(page, parameters, showProgress);
-    return { ...result, note: `The node does not know your time zone, ${zone}. Times are grouped as they are written.` };
+    return { ...result, note: `Times are grouped as they are written: the node does not know the zone ${zone}.` };
   }
 }
 
