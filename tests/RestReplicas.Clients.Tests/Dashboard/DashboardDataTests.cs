@@ -182,15 +182,15 @@ public sealed class DashboardDataTests(ServedCluster served) : DashboardTest(ser
     public async Task A_poll_does_not_replace_an_editor_that_was_just_opened()
     {
         await Served.Put("/v1/polled/a", """{"n":1}""");
-        await Open("data/polled/a");
-        await Expect(Button("Edit")).ToBeVisibleAsync();
+        var hasPolled = false;
         TaskCompletionSource isWaiting = new(TaskCreationOptions.RunContinuationsAsynchronously);
         TaskCompletionSource isEditing = new(TaskCreationOptions.RunContinuationsAsynchronously);
         await Page.RouteAsync(new Regex(@"/v1/polled/a(\?|$)"), async route =>
         {
             var answer = await route.FetchAsync();
             var isPoll = route.Request.Headers.ContainsKey("if-none-match");
-            if (!isPoll)
+            hasPolled |= isPoll;
+            if (hasPolled && !isPoll)
             {
                 isWaiting.TrySetResult();
                 await isEditing.Task;
@@ -200,6 +200,8 @@ public sealed class DashboardDataTests(ServedCluster served) : DashboardTest(ser
             await route.FulfillAsync(new() { Response = answer, Headers = headers });
         });
 
+        await Open("data/polled/a");
+        await Expect(Button("Edit")).ToBeVisibleAsync();
         await Served.Put("/v1/polled/a", """{"n":2}""");
         await isWaiting.Task.WaitAsync(Eventually.Limit, Cancelled);
         await Button("Edit").ClickAsync();

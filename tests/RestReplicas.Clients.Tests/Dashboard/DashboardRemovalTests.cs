@@ -23,6 +23,7 @@ public sealed class DashboardRemovalTests(ServedCluster served) : DashboardTest(
         await Expect(Button("Delete all 4 …")).ToBeHiddenAsync();
         await Filter("n", "gte", "3000000000000000000001");
         await Delete("Delete 2 matching …", "Delete 2 matching?", "in which n ≥ 3000000000000000000001");
+        await Link("Show all documents").ClickAsync();
         await Expect(Ids).ToHaveTextAsync(["1", "2"]);
 
         await Page.ReloadAsync();

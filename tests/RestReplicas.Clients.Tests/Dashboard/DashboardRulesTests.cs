@@ -74,6 +74,7 @@ public sealed class DashboardRulesTests(ServedCluster served) : DashboardTest(se
         await Button("Create the index").ClickAsync();
         await Expect(row).ToContainTextAsync("failed");
         await Expect(row.GetByRole(AriaRole.Link)).ToHaveCountAsync(2);
+        await Expect(Button("Create the index")).ToBeEnabledAsync();
         await Browser.Picture(Page, "indexes");
 
         await Button("Delete the index unique-email").ClickAsync();

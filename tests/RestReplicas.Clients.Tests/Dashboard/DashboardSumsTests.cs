@@ -77,19 +77,20 @@ public sealed class DashboardSumsTests(ServedCluster served) : DashboardTest(ser
     public async Task A_change_that_comes_just_after_the_sums_were_read_is_added()
     {
         await Served.Put("/v1/late/1", "{}");
-        var reads = 0;
+        TaskCompletionSource read = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        TaskCompletionSource written = new(TaskCreationOptions.RunContinuationsAsynchronously);
         await Page.RouteAsync(new Regex("/v1/late/_summary"), async route =>
         {
             var sums = await route.FetchAsync();
-            if (Interlocked.Increment(ref reads) == 1)
-            {
-                await Served.Put("/v1/late/2", "{}");
-            }
-
+            read.TrySetResult();
+            await written.Task;
             await route.FulfillAsync(new() { Response = sums });
         });
 
         await Open("data/late/_sums");
+        await read.Task.WaitAsync(Eventually.Limit, Cancelled);
+        await Served.Put("/v1/late/2", "{}");
+        written.SetResult();
 
         await Expect(Page.Locator(".figures dd")).ToHaveTextAsync("2");
     }

@@ -24,6 +24,7 @@ public sealed class DashboardTaskTests(ServedCluster served) : DashboardTest(ser
         await Expect(Total).ToHaveTextAsync("63 documents");
         await Field("Search").PressSequentiallyAsync("oslo muller");
 
+        await Expect(Page).ToHaveURLAsync(new Regex("=muller$"));
         await Expect(Ids).ToHaveTextAsync(["g3"]);
         await Expect(Total).ToHaveTextAsync("1 document matches");
         await Expect(Field("Search")).ToBeFocusedAsync();
@@ -91,9 +92,10 @@ public sealed class DashboardTaskTests(ServedCluster served) : DashboardTest(ser
     [Fact]
     public async Task The_history_of_a_booking_says_who_changed_what()
     {
-        await Send("PUT", "watched/b1", """{"room":12,"status":"open"}""", actor: "ann");
-        await Send("PUT", "watched/b1", """{"room":14,"status":"open"}""", actor: "ben");
-        await Send("PUT", "watched/b1", """{"room":14,"status":"paid","note":"<b>"}""", actor: "cem");
+        // In batches, because single writes keep every version only while the cluster has few writes.
+        await Store("watched", [("b1", """{"room":12,"status":"open"}""")], actor: "ann");
+        await Store("watched", [("b1", """{"room":14,"status":"open"}""")], actor: "ben");
+        await Store("watched", [("b1", """{"room":14,"status":"paid","note":"<b>"}""")], actor: "cem");
         await Open("data/watched");
 
         await Link("b1").ClickAsync();
@@ -103,7 +105,7 @@ public sealed class DashboardTaskTests(ServedCluster served) : DashboardTest(ser
         await Expect(entries.Nth(0).Locator(".changes li")).ToHaveTextAsync(["status open → paid", "note <b>"]);
         await Expect(entries.Nth(1).Locator(".changes li")).ToHaveTextAsync(["room 12 → 14"]);
 
-        await Send("DELETE", "watched/b1", actor: "dora");
+        await Send("DELETE", "watched?room=14", actor: "dora");
         await Expect(entries.First).ToContainTextAsync("Deleted by dora");
     }
 

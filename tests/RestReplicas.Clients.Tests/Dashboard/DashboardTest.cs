@@ -35,11 +35,11 @@ public abstract class DashboardTest(ServedCluster served) : BrowserTest
 
     private protected Task<string> Read(string path) => Send("GET", path);
 
-    private protected Task Store(string collection, IEnumerable<(string Id, string Json)> documents)
+    private protected Task Store(string collection, IEnumerable<(string Id, string Json)> documents, string? actor = null)
     {
         var operations = documents.Select(document =>
             $$"""{"op":"put","collection":"{{collection}}","id":"{{document.Id}}","document":{{document.Json}}}""");
-        return Send("POST", "_batch", $$"""{"operations":[{{string.Join(',', operations)}}]}""");
+        return Send("POST", "_batch", $$"""{"operations":[{{string.Join(',', operations)}}]}""", actor);
     }
 
     /// <summary>Creates an index, and waits until it has checked the stored documents.</summary>

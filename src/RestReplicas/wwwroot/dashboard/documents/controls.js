@@ -87,7 +87,7 @@ function choice(choices, value, change) {
   const all = new Map([...choices, value].filter(one => one !== undefined && one !== null)
     .map(one => [JSON.stringify(one), one]));
   const options = [...all].map(([json, one]) => make('option', { value: json }, labelOf(one)));
-  const control = make('select', { change: () => change(control.value || undefined) },
+  const control = make('select', { change: event => change(event.target.value || undefined) },
     make('option', { value: '' }, '–'), options);
   control.value = JSON.stringify(value) ?? '';
   return { control };
@@ -123,7 +123,8 @@ function number(value, change) {
  * @param {Change} change
  */
 function text({ schema }, value, change) {
-  const read = () => change(quoted(control.value));
+  /** @param {{ target: { value: string } }} event */
+  const read = ({ target }) => change(quoted(target.value));
   const isDay = schema.format === 'date' && (value === '' || isDate(value));
   const control = value.length > LONG_TEXT || value.includes('\n')
     ? make('textarea', { input: read })

@@ -57,7 +57,7 @@ export class Editor {
     autocapitalize: 'off',
     autocomplete: 'off',
     rows: 20,
-    input: () => this.#form?.show(this.#text.value),
+    input: event => this.#form?.show(event.target.value),
   });
 
   /** @param {EditorOptions} options */

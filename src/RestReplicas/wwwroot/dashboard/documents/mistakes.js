@@ -3,6 +3,7 @@
 import { asRefusal, call, pathTo } from '../data/api.js';
 import { namesOf } from '../data/members.js';
 import { linkInNewTab } from '../data/parts.js';
+import { namesInPointer } from '../rules/schemas.js';
 import { make } from '../shared/dom.js';
 
 /** @import { Problem } from '../data/api.js' */
@@ -37,11 +38,6 @@ export async function mistakesIn({ type, errors = [], index, holder }, collectio
     holder && [' The document ', linkInNewTab(collection, holder), ' has it.']);
   const members = paths.length ? paths.map(path => namesOf(path.replace(/\[\]$/, ''))) : [[]];
   return members.map(names => ({ names, explain }));
-}
-
-/** @param {string} pointer such as #/nights/0 */
-function namesInPointer(pointer) {
-  return pointer.split('/').slice(1).map(name => decodeURIComponent(name).replaceAll('~1', '/').replaceAll('~0', '~'));
 }
 
 /**

@@ -150,7 +150,7 @@ class ListView {
 
     if (!items.length) {
       this.#table.show([], []);
-      replace(this.#body, emptyList(this.#page, reader.isAtEnd, hint));
+      fill(this.#body, emptyList(this.#page, reader.isAtEnd, hint));
     }
 
     this.#rows = reader.rows;

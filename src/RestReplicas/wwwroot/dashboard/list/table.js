@@ -5,7 +5,7 @@ import { isNumber, isObject, isUsable, nameOf, valueAt } from '../data/members.j
 import { documentLink } from '../data/parts.js';
 import { without } from '../data/query.js';
 import { authorOf, exactTime, shorten, textOf } from '../data/words.js';
-import { button, clock, date, isToday, make, replace } from '../shared/dom.js';
+import { button, clock, date, isToday, make, partOf, replace, write } from '../shared/dom.js';
 import { Selection } from './selection.js';
 
 /** @import { Page } from '../data/address.js' */
@@ -64,7 +64,16 @@ export class DocumentTable {
   /** @param {Map<string, string>} marks labels by id */
   mark(marks) {
     this.#marks = marks;
-    this.#render(() => false);
+    this.#showMarks();
+  }
+
+  /** Leaves the rows in place, because somebody may be about to click on one. */
+  #showMarks() {
+    this.#scroll.querySelectorAll('tbody tr').forEach((row, index) => {
+      const mark = this.#marks.get(this.items[index].id);
+      row.classList.toggle('marked', mark !== undefined);
+      write(partOf(row, 'span'), mark ?? '');
+    });
   }
 
   /** @param {(item: Item) => boolean} isChanged */
@@ -80,6 +89,7 @@ export class DocumentTable {
     const rows = this.items.map(item => this.#row(item, timeName, isChanged(item)));
     replace(this.#scroll, make('table', { class: 'documents' }, make('thead', {}, head), make('tbody', {}, rows)));
     this.#selection?.update();
+    this.#showMarks();
     this.#takeFocus();
   }
 
@@ -131,7 +141,6 @@ export class DocumentTable {
    */
   #row(item, timeName, isChanged) {
     const link = documentLink(this.#page.collection, item.id, this.#page);
-    const mark = this.#marks.get(item.id);
     /** @param {MouseEvent} event */
     const open = ({ target }) => {
       const isControl = target instanceof Element && target.closest('a, .select');
@@ -139,9 +148,9 @@ export class DocumentTable {
         link.click();
       }
     };
-    return make('tr', { class: [isChanged && 'changed', mark && 'marked'].filter(Boolean).join(' '), click: open },
+    return make('tr', { class: isChanged && 'changed', click: open },
       this.#selection && make('td', { class: 'select' }, this.#selection.boxFor(item)),
-      make('td', { class: 'id' }, link, mark && make('span', { class: 'badge fair' }, mark)),
+      make('td', { class: 'id' }, link, make('span', { class: 'badge fair' })),
       this.#columns.map(path => cellOf(nameOf(path), valueAt(item.document, path))),
       make('td', { 'data-name': timeName, class: 'quiet' },
         timeOf(item.updatedAt),

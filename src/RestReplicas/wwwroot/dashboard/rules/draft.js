@@ -61,7 +61,7 @@ export class SchemaDraft {
       make('div', { class: 'beside' }, this.#outline, this.#text),
       make('div', { class: 'actions' },
         this.#save,
-        button('Check the documents', () => this.#checkAgain()),
+        button('Check', () => this.#checkAgain()),
         button('Cancel', () => this.#cancel())));
     const start = this.#text.value;
     guardChanges(() => this.element.isConnected && this.#text.value !== start);

@@ -122,7 +122,7 @@ function conditionsOf({ ignoreCase, where }) {
  */
 function stateOf(collection, index) {
   if (index.state === 'failed') {
-    const reason = make('div', {}, 'It refuses nothing. See ', linksTo(collection, index.ids ?? []), '.');
+    const reason = make('div', { class: 'quiet' }, 'Not enforced. See ', linksTo(collection, index.ids ?? []), '.');
     return [make('span', { class: 'badge bad' }, 'failed'), reason];
   }
 

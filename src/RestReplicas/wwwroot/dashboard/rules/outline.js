@@ -60,6 +60,10 @@ function requiredBox({ name, isRequired }, setRequired) {
 
 /** @param {Property} property */
 function kindOf(property) {
+  if ('enum' in property.schema) {
+    return 'choice';
+  }
+
   const items = typeOf(property.schema) === 'array' && itemsOf(property);
   return items && items.type ? `${kindsIn(property.schema)} (${kindsIn(items)})` : kindsIn(property.schema);
 }

@@ -67,7 +67,7 @@ class SchemaView {
     replace(this.element,
       make('div', { class: 'bar' }, fit, make('div', { class: 'actions' },
         button('Remove …', () => this.#remove(stored), { class: 'icon bin' }),
-        button('Propose a new one', () => this.#propose(stored.version)),
+        button('Propose anew', () => this.#propose(stored.version)),
         button('Edit', () => this.#edit(stored), { class: 'main icon pen' }))),
       make('div', { class: 'beside' },
         outlineOf(JSON.parse(stored.text)),

@@ -44,11 +44,23 @@ export async function schemaForForm(collection, signal) {
 export function follow(reference, root) {
   /** @type {any} */
   let target = root;
-  for (const name of decodeURIComponent(reference).split('/').slice(1)) {
-    target = target?.[name.replaceAll('~1', '/').replaceAll('~0', '~')];
+  for (const name of namesInPointer(reference)) {
+    target = target?.[name];
   }
 
   return target;
+}
+
+/** @param {string} pointer such as #/nights/0 */
+export function namesInPointer(pointer) {
+  let decoded = pointer;
+  try {
+    decoded = decodeURIComponent(pointer);
+  } catch {
+    // A % that encodes nothing stands for itself.
+  }
+
+  return decoded.split('/').slice(1).map(name => name.replaceAll('~1', '/').replaceAll('~0', '~'));
 }
 
 /**

@@ -49,11 +49,16 @@ function canonical(value) {
 }
 
 /**
+ * Nodes match code points, as with the flag u, but also take escapes such as \- that this flag forbids.
  * @param {string} pattern
  * @param {string} text
  */
 function matches(pattern, text) {
-  return new RegExp(pattern, /\\[pP]\{|\\u\{/.test(pattern) ? 'u' : '').test(text);
+  try {
+    return new RegExp(pattern, 'u').test(text);
+  } catch {
+    return new RegExp(pattern).test(text);
+  }
 }
 
 /** @type {Keywords<unknown>} */

@@ -66,6 +66,10 @@ async function withKey(ask) {
 
 /** Returns the title and the detail of a problem. A proxy's response may have another format. */
 export async function problemOf(response) {
+  if (response.status === 401) { // a node's own text is for programs, and speaks of headers
+    return { title: 'This needs a key.', detail: 'Choose “Enter key” or “Change key” at the top of the page.' };
+  }
+
   const { title, detail, ...rest } = await response.json().catch(() => {}) ?? {};
   return { ...rest, title: title ?? `Status ${response.status}.`, detail: detail ?? (title ? '' : response.statusText || 'The answer has no explanation.') };
 }
