@@ -102,9 +102,7 @@ public sealed class DashboardPastTests(ServedCluster served) : DashboardTest(ser
     }
 
     /// <returns>A time just before the deletion.</returns>
-    private async Task<DateTime> DeleteAugust(ReplicaProcess node, int expected)
-    {
-        Assert.Equal($$"""{"deleted":{{expected}},"next":null}""", await Curl(node, "DELETE", $"bookings?{August}"));
-        return await LastEndOf("bookings/b001");
-    }
+    private Task<DateTime> DeleteAugust(ReplicaProcess node, int expected) => TimeOf(
+        async () => Assert.Equal($$"""{"deleted":{{expected}},"next":null}""", await Curl(node, "DELETE", $"bookings?{August}")),
+        "bookings/b001");
 }

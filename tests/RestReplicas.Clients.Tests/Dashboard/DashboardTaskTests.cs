@@ -116,8 +116,7 @@ public sealed class DashboardTaskTests(ServedCluster served) : DashboardTest(ser
 
         await Define("months", "night", """{"paths":["room","arrival"],"unique":true}""");
         await Store("months", Enumerable.Range(1, 6).Select(i => ($"b{i}", Booking(i, i < 6 ? "2027-08-15" : "2027-09-15"))));
-        await Send("DELETE", "months?room[gte]=2");
-        var deleted = await LastEndOf("months/b2");
+        var deleted = await TimeOf(() => Send("DELETE", "months?room[gte]=2"), "months/b2");
         await Served.Put("/v1/months/sold", Booking(3, "2027-08-15"));
         await UseTimeZone("UTC");
         await Open("data/months");

@@ -49,10 +49,13 @@ public abstract class DashboardTest(ServedCluster served) : BrowserTest
         return (await Read($"{collection}/_indexes/{name}")).Contains("\"state\":\"ready\"", StringComparison.Ordinal);
     });
 
-    /// <summary>Returns when a document was last replaced or deleted. As <c>.at</c>, that time is just before the change.</summary>
-    private protected async Task<DateTime> LastEndOf(string path)
+    /// <summary>Returns the cluster's time of a deletion. As <c>.at</c>, that time reads the state before it.</summary>
+    /// <param name="document">One of the first documents that are deleted.</param>
+    private protected async Task<DateTime> TimeOf(Func<Task> delete, string document)
     {
-        var versions = JsonNode.Parse(await Read($"{path}/_versions"))!["items"]!.AsArray();
+        await Store("moments", [("a", "{}")]); // the state before a batch is a moment, however busy the cluster is
+        await delete();
+        var versions = JsonNode.Parse(await Read($"{document}/_versions"))!["items"]!.AsArray();
         return versions.Select(version => version!["until"]).OfType<JsonNode>().First().GetValue<DateTime>();
     }
 
