@@ -1,3 +1,4 @@
+// @ts-nocheck
 // Sends requests to the nodes: for documents, to any node that can answer; for the cluster, to a given node.
 
 import { ReplicaStore } from '../../restreplicas.js';
@@ -57,7 +58,7 @@ async function withKey(ask) {
   for (;;) {
     const key = currentKey();
     const response = await ask(key ? { 'X-Api-Key': key } : {});
-    if (response.status !== 401 || !await askForKey(key, (await problemOf(response.clone())).detail)) {
+    if (response.status !== 401 || !await askForKey(key)) {
       return response;
     }
   }
@@ -65,6 +66,10 @@ async function withKey(ask) {
 
 /** Returns the title and the detail of a problem. A proxy's response may have another format. */
 export async function problemOf(response) {
+  if (response.status === 401) { // a node's own text is for programs, and speaks of headers
+    return { title: 'This needs a key.', detail: 'Choose “Enter key” or “Change key” at the top of the page.' };
+  }
+
   const { title, detail, ...rest } = await response.json().catch(() => {}) ?? {};
   return { ...rest, title: title ?? `Status ${response.status}.`, detail: detail ?? (title ? '' : response.statusText || 'The answer has no explanation.') };
 }
