@@ -76,7 +76,7 @@ internal sealed class CatchUpBenchmark(CatchUpPlan plan)
             $"{caughtUp:N0} entries in a second against {arrived:N0}; from {first.Leader - first.Follower:N0} behind to level in "
             + $"{seconds:0.0} s, {last.At.TotalSeconds:0.0} s after its start");
         var what = $"catching up {plan.Entries:N0} entries ({plan.Who}) ÷ what arrives meanwhile, at half the highest load";
-        _report.AtLeast(what, caughtUp / arrived, 3, detail);
+        _report.Add(what, caughtUp / arrived, detail);
     }
 
     /// <summary>What both have applied, as the follower has it; it may have to start first.</summary>

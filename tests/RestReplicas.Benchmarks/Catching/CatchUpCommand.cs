@@ -5,7 +5,7 @@ namespace RestReplicas.Benchmarks.Catching;
 internal static class CatchUpCommand
 {
     private const string Examples = """
-        catchup                                 as the target says: some minutes
+        catchup                                 at full size: some minutes
         catchup --entries 50000 --seconds 2     a first look
         catchup --entries 1000000 --who learner the follower is no voter
         catchup --who wiped                     it comes back with an empty disk

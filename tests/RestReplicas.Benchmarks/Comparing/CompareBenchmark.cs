@@ -36,12 +36,12 @@ internal sealed class CompareBenchmark(ComparePlan plan)
         await Write(machine, results, cancelled);
     }
 
-    /// <summary>Without a store, its sides and the targets that need them fall away.</summary>
+    /// <summary>Without a store, its sides and the quotients that need them fall away.</summary>
     private Row Wanted(Row row)
     {
         var sides = row.Sides.Where(s => !plan.Without.Contains(s.Store)).ToList();
-        var targets = row.Targets.Select(t => t with { Against = sides.IndexOf(row.Sides[t.Against]) }).Where(t => t.Against >= 0);
-        return row with { Sides = sides, Targets = [.. targets] };
+        var quotients = row.Quotients.Select(t => t with { Against = sides.IndexOf(row.Sides[t.Against]) }).Where(t => t.Against >= 0);
+        return row with { Sides = sides, Quotients = [.. quotients] };
     }
 
     private async Task Write(string machine, List<RowResult> results, CancellationToken cancelled)

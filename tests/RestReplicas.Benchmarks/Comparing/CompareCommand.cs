@@ -13,7 +13,7 @@ internal static class CompareCommand
 
     public static Command Make()
     {
-        var command = new BenchmarkCommand("compare", "Writes and reads beside a three-node etcd, a replicated PostgreSQL and a bare Kestrel: throughput, latency and processor time, against the targets.", Examples);
+        var command = new BenchmarkCommand("compare", "Writes and reads beside a three-node etcd, a replicated PostgreSQL and a bare Kestrel: throughput, latency and processor time.", Examples);
         var rounds = command.Number("--rounds", "Rounds of each row that count; one more comes before them", 1, 100, 3);
         var seconds = command.Number("--seconds", "How long each cluster is measured in each round", 1, 600, 5);
         var warmUp = command.Number("--warm-up", "Seconds of the same load before that", 1, 600, 3);

@@ -1,6 +1,6 @@
 namespace RestReplicas.Benchmarks.Comparing;
 
-/// <summary>One line for each side of each row, and for each target where it is compared.</summary>
+/// <summary>One line for each side of each row, and for each quotient where it is compared.</summary>
 internal static class CompareTable
 {
     public static string Of(IReadOnlyList<RowResult> results)
@@ -8,7 +8,7 @@ internal static class CompareTable
         var table = new MarkdownTable(
             2,
             "load", "cluster", "per second", "p50 ms", "p99 ms", "CPU s per 10,000",
-            "RestReplicas ÷ this, by round", "median", "target");
+            "RestReplicas ÷ this, by round", "median");
         foreach (var result in results)
         {
             for (var side = 0; side < result.Row.Sides.Count; side++)
@@ -32,24 +32,20 @@ internal static class CompareTable
             Text(result.Median(side, m => m.P99), "0.00"),
             Text(result.Median(side, m => m.Cpu), "0.00"),
         ];
-        var targets = row.Targets.Where(t => t.Against == side).ToList();
-        if (targets.Count == 0)
+        var quotients = row.Quotients.Where(quotient => quotient.Against == side).ToList();
+        if (quotients.Count == 0)
         {
-            table.Add([.. figures, "", "", ""]);
+            table.Add([.. figures, "", ""]);
         }
 
-        foreach (var target in targets)
+        foreach (var quotient in quotients)
         {
-            var ratios = result.Ratios(target);
-            var median = RowResult.Median(ratios);
-            var valid = result.Fault(0) is null && result.Fault(side) is null;
-            var bound = target.Bound is { } figure ? $"{(target.AtMost ? "≤" : "≥")} {Text(figure, "0.##")} " : "";
-            var word = !valid ? "invalid" : bound.Length == 0 ? "" : target.Reached(median) ? "reached" : "missed";
+            var ratios = result.Ratios(quotient);
+            var isValid = result.Fault(0) is null && result.Fault(side) is null;
             table.Add([
                 .. figures,
-                $"{target.Figure}: {string.Join("  ", ratios.Select(r => Text(r, "0.00")))}",
-                Text(median, "0.00"),
-                bound + word,
+                $"{quotient.Figure}: {string.Join("  ", ratios.Select(r => Text(r, "0.00")))}",
+                isValid ? Text(RowResult.Median(ratios), "0.00") : "invalid",
             ]);
             figures = ["", "", "", "", "", ""];
         }

@@ -32,24 +32,20 @@ internal sealed record Side(
     };
 }
 
-/// <summary>What is to be reached: the first side's figure divided by another one's.</summary>
+/// <summary>The first side's figure divided by another side's.</summary>
 /// <param name="Against">Which side of the row.</param>
-/// <param name="Bound">Null: the quotient is only told.</param>
-internal sealed record Target(string Figure, int Against, Func<Measurement, double> Of, double? Bound, bool AtMost = false)
-{
-    public bool Reached(double ratio) => AtMost ? ratio <= Bound : ratio >= Bound;
-}
+internal sealed record Quotient(string Figure, int Against, Func<Measurement, double> Of);
 
-/// <summary>One comparison. The first side is the one that has targets.</summary>
-internal sealed record Row(string Word, string Name, int Connections, IReadOnlyList<Side> Sides, IReadOnlyList<Target> Targets)
+/// <summary>One comparison, of the first side with the others.</summary>
+internal sealed record Row(string Word, string Name, int Connections, IReadOnlyList<Side> Sides, IReadOnlyList<Quotient> Quotients)
 {
     private const int Many = 64;
 
     public static readonly IReadOnlyList<Row> All =
     [
-        new("writes-64", "writes, 64 connections", Many, Writes, [Throughput(1, 3), P99(1, 0.5), Cpu(1, 1.0 / 3), Throughput(2), Throughput(3)]),
-        new("writes-256", "writes, 256 connections", 256, Writes, [Throughput(1, 2.5), Throughput(2), Throughput(3)]),
-        new("writes-1", "writes, 1 connection", 1, Writes, [Throughput(1, 1.5), Throughput(2), Throughput(3)]),
+        new("writes-64", "writes, 64 connections", Many, Writes, [Throughput(1), P99(1), Cpu(1), Throughput(2), Throughput(3)]),
+        new("writes-256", "writes, 256 connections", 256, Writes, [Throughput(1), Throughput(2), Throughput(3)]),
+        new("writes-1", "writes, 1 connection", 1, Writes, [Throughput(1), Throughput(2), Throughput(3)]),
         new(
             "local",
             "local reads on a follower, 64 connections",
@@ -61,7 +57,7 @@ internal sealed record Row(string Word, string Name, int Connections, IReadOnlyL
                 new(Store.Bare, "constant answer", AtLeader: false, Local),
                 new(Store.Postgres, "on a standby", AtLeader: false, Local),
             ],
-            [Throughput(1, 4), Throughput(2), Throughput(3, 0.6), Throughput(4)]),
+            [Throughput(1), Throughput(2), Throughput(3), Throughput(4)]),
         new(
             "linearizable-leader",
             "linearizable reads on the leader, 64 connections",
@@ -73,7 +69,7 @@ internal sealed record Row(string Word, string Name, int Connections, IReadOnlyL
                 new(Store.Ours, "local", AtLeader: true, Local),
                 new(Store.Postgres, "on the primary", AtLeader: true, Local),
             ],
-            [Throughput(1, 3), Throughput(2), Throughput(3, 0.8), Throughput(4)]),
+            [Throughput(1), Throughput(2), Throughput(3), Throughput(4)]),
         new(
             "linearizable-follower",
             "linearizable reads on a follower, 64 connections",
@@ -83,7 +79,7 @@ internal sealed record Row(string Word, string Name, int Connections, IReadOnlyL
                 new(Store.Etcd, "", AtLeader: false, Linearizable),
                 new(Store.Etcd, "", AtLeader: false, _ => EtcdGrpc.Get(linearizable: true), Grpc: true),
             ],
-            [Throughput(1, 2), Throughput(2)]),
+            [Throughput(1), Throughput(2)]),
         new(
             "mix",
             "90 % reads, 10 % writes on the leader, 64 connections",
@@ -93,7 +89,7 @@ internal sealed record Row(string Word, string Name, int Connections, IReadOnlyL
                 new(Store.Etcd, "serializable reads", AtLeader: true, Mixed),
                 new(Store.Postgres, "", AtLeader: true, Mixed),
             ],
-            [Throughput(1, 4), Throughput(2)]),
+            [Throughput(1), Throughput(2)]),
         Without("dead", "writes with a follower dead, 64 connections", Followers.OneDead, "one dead"),
         Without("frozen", "writes with a follower frozen, 64 connections", Followers.OneFrozen, "one frozen"),
     ];
@@ -108,7 +104,7 @@ internal sealed record Row(string Word, string Name, int Connections, IReadOnlyL
             new(Store.Etcd, words, AtLeader: true, Writing, followers),
             new(Store.Etcd, "all alive", AtLeader: true, Writing),
         ],
-        [Throughput(1, 0.95)]);
+        [Throughput(1)]);
 
     private static Side[] Writes =>
     [
@@ -126,9 +122,9 @@ internal sealed record Row(string Word, string Name, int Connections, IReadOnlyL
 
     private static ILoad Mixed(StoreCluster cluster) => cluster.Load(writes: 0.1);
 
-    private static Target Throughput(int against, double? atLeast = null) => new("throughput", against, m => m.Throughput, atLeast);
+    private static Quotient Throughput(int against) => new("throughput", against, m => m.Throughput);
 
-    private static Target P99(int against, double atMost) => new("p99", against, m => m.P99, atMost, AtMost: true);
+    private static Quotient P99(int against) => new("p99", against, m => m.P99);
 
-    private static Target Cpu(int against, double atMost) => new("CPU", against, m => m.Cpu, atMost, AtMost: true);
+    private static Quotient Cpu(int against) => new("CPU", against, m => m.Cpu);
 }

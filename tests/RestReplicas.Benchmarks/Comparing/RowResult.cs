@@ -11,7 +11,7 @@ internal sealed class RowResult(Row row)
 
     public double Median(int side, Func<Measurement, double> of) => Median([.. Rounds.Select(r => of(r[side]))]);
 
-    public IReadOnlyList<double> Ratios(Target target) => [.. Rounds.Select(r => target.Of(r[0]) / target.Of(r[target.Against]))];
+    public IReadOnlyList<double> Ratios(Quotient quotient) => [.. Rounds.Select(r => quotient.Of(r[0]) / quotient.Of(r[quotient.Against]))];
 
     /// <summary>Of an even number, the mean of the two in the middle.</summary>
     public static double Median(IReadOnlyList<double> numbers)

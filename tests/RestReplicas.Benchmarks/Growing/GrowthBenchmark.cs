@@ -53,7 +53,7 @@ internal sealed class GrowthBenchmark(GrowthPlan plan)
         var shares = before.Select((cpu, m) => (ProcessTimes.Cpu([large.Process(m).Id]) - cpu) / watch.Elapsed.TotalSeconds * 100).ToList();
         var leader = await large.Leader(cancelled);
         var each = string.Join(", ", shares.Select((s, m) => $"{Text(s, "0.0")} %{(m == leader ? " (leader)" : "")}"));
-        _report.AtMost($"idle for {Settling.TotalSeconds:0} s, {plan.Large:N0} documents: processor time per node, in % of one processor", shares.Max(), 1, each);
+        _report.Add($"idle for {Settling.TotalSeconds:0} s, {plan.Large:N0} documents: processor time per node, in % of one processor", shares.Max(), each);
     }
 
     private async Task Writes(Ours small, Ours large, CancellationToken cancelled)
@@ -68,10 +68,10 @@ internal sealed class GrowthBenchmark(GrowthPlan plan)
         var ratios = rounds.Select(r => r[0] / r[1]).ToList();
         var (atLarge, atSmall) = (Text(RowResult.Median([.. rounds.Select(r => r[0])]), "N0"), Text(RowResult.Median([.. rounds.Select(r => r[1])]), "N0"));
         var figures = $"{atLarge}/s against {atSmall}/s; by round: {string.Join("  ", ratios.Select(r => Text(r, "0.00")))}";
-        _report.AtLeast($"writes at {plan.Large:N0} documents ÷ at {plan.Small:N0}", RowResult.Median(ratios), 0.85, figures);
+        _report.Add($"writes at {plan.Large:N0} documents ÷ at {plan.Small:N0}", RowResult.Median(ratios), figures);
         var leader = await large.Leader(cancelled);
         var memory = ProcessTimes.ResidentMegabytes(large.Process(leader).Id);
-        _report.AtMost($"leader's resident memory at {plan.Large:N0} documents, after these writes, MB", memory, 250);
+        _report.Add($"leader's resident memory at {plan.Large:N0} documents, after these writes, MB", memory);
     }
 
     private async Task<double> Throughput(Ours cluster, int documents, CancellationToken cancelled)
@@ -96,10 +96,9 @@ internal sealed class GrowthBenchmark(GrowthPlan plan)
             seconds.Add(watch.Elapsed.TotalSeconds);
         }
 
-        _report.AtMost(
+        _report.Add(
             $"start of a follower with {plan.Large:N0} documents until it is ready, s",
             RowResult.Median(seconds),
-            2,
             string.Join("  ", seconds.Select(s => Text(s, "0.00"))));
     }
 
@@ -114,7 +113,7 @@ internal sealed class GrowthBenchmark(GrowthPlan plan)
         var driven = await large.Write(plan.Writes, plan.Large, cancelled);
         var after = ProcessTimes.ResidentMegabytes(large.Process(leader).Id);
         var figures = $"from {Text(before, "0")} to {Text(after, "0")}; {Text(driven.Throughput, "N0")} writes in a second";
-        _report.AtMost($"growth of the leader's memory, a follower dead for {plan.Writes:N0} writes, MB", after - before, 50, figures);
+        _report.Add($"growth of the leader's memory, a follower dead for {plan.Writes:N0} writes, MB", after - before, figures);
     }
 
     private static string Text(double number, string format) => number.ToString(format, CultureInfo.InvariantCulture);

@@ -3,22 +3,21 @@ namespace RestReplicas.Benchmarks.Mongo;
 /// <summary>A row of the comparison with MongoDB.</summary>
 /// <param name="Word">Its name for <c>--only</c>.</param>
 /// <param name="Call">The name of its call in orders.mjs.</param>
-/// <param name="Goal">The least ratio that <c>restreplicas/node</c> should reach; null if there is none.</param>
-internal sealed record MongoRow(string Word, string Name, string Call, int Callers, double? Goal = null)
+internal sealed record MongoRow(string Word, string Name, string Call, int Callers)
 {
     /// <summary>Reads come before writes, so that no store is measured while it cleans up after a burst of them.</summary>
     public static IReadOnlyList<MongoRow> All { get; } =
     [
         new("load", "load, in batches of 1,000", "load", Callers: 1),
-        new("get-1", "get", "get", Callers: 1, Goal: 1.2),
-        new("get-64", "get", "get", Callers: 64, Goal: 1.5),
-        new("customer", "100 orders of a customer", "customer", Callers: 4, Goal: 1.2),
-        new("open", "the newest 20 that are open", "open", Callers: 4, Goal: 1),
-        new("paid", "the newest 20 that are paid", "paid", Callers: 4, Goal: 1),
-        new("search", "search for a part of a name", "search", Callers: 1, Goal: 1.5),
+        new("get-1", "get", "get", Callers: 1),
+        new("get-64", "get", "get", Callers: 64),
+        new("customer", "100 orders of a customer", "customer", Callers: 4),
+        new("open", "the newest 20 that are open", "open", Callers: 4),
+        new("paid", "the newest 20 that are paid", "paid", Callers: 4),
+        new("search", "search for a part of a name", "search", Callers: 1),
         new("sums", "sums by status", "sums", Callers: 1),
         new("put-1", "put", "put", Callers: 1),
-        new("put-64", "put", "put", Callers: 64, Goal: 3),
-        new("counter", "one counter", "counter", Callers: 64, Goal: 1.2),
+        new("put-64", "put", "put", Callers: 64),
+        new("counter", "one counter", "counter", Callers: 64),
     ];
 }

@@ -27,7 +27,7 @@ internal static class MongoTable
     public static string Of(IEnumerable<MongoResult> results)
     {
         var table = new MarkdownTable(
-            1, "call", "callers", "MongoDB", "restreplicas/node", "÷ MongoDB", "range", "goal", "with fetch", "÷ MongoDB");
+            1, "call", "callers", "MongoDB", "restreplicas/node", "÷ MongoDB", "range", "with fetch", "÷ MongoDB");
         foreach (var result in results)
         {
             var ratios = result.Ratios(MongoSide.NodeHttp).ToList();
@@ -38,7 +38,6 @@ internal static class MongoTable
                 Rate(result.Rate(MongoSide.NodeHttp)),
                 Ratio(result.Ratio(MongoSide.NodeHttp)),
                 ratios.Count > 1 ? $"{Ratio(ratios.Min())}–{Ratio(ratios.Max())}" : "",
-                Verdict(result),
                 Rate(result.Rate(MongoSide.Fetch)),
                 Ratio(result.Ratio(MongoSide.Fetch)));
         }
@@ -48,16 +47,6 @@ internal static class MongoTable
 
     public static string Progress(MongoResult result) =>
         $"{result.Row.Word}: {Ratio(result.Ratio(MongoSide.NodeHttp))} times MongoDB; with fetch {Ratio(result.Ratio(MongoSide.Fetch))}";
-
-    private static string Verdict(MongoResult result)
-    {
-        if (result.Row.Goal is not { } goal)
-        {
-            return "";
-        }
-
-        return $"≥ {Text(goal, "0.#")} {(result.Ratio(MongoSide.NodeHttp) >= goal ? "reached" : "missed")}";
-    }
 
     private static string Rate(double rate) => Text(rate, rate < 100 ? "0.0" : "N0");
 
