@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 source tests/pages/lib.bash
-# Scheduled backups (docs/operations.md): changing their key, and a drill beside the running cluster.
+# Scheduled backups (docs/backups.md): changing their key, and a drill beside the running cluster.
 
 installed
 place=/var/backups/restreplicas
@@ -13,7 +13,7 @@ cat >/etc/restreplicas/appsettings.json <<END
 {
   "Node": { "Name": "n1", "PublicUrl": "$real", "PeerUrl": "http://127.0.0.1:9081", "DataDirectory": "/var/lib/restreplicas" },
   "Cluster": { "Voters": { "n1": "http://127.0.0.1:9081" } },
-  $(block docs/operations.md 'On a schedule' 1)
+  $(block docs/backups.md 'Scheduled backups' 1)
 }
 END
 
@@ -44,25 +44,25 @@ put $real edda
 earlier=$(now)
 until_true 60 is_restorable "$earlier"
 
-step "docs/operations.md: a running node makes a backup with the new key"
-page docs/operations.md 'Changing the key'
+step "docs/backups.md: a running node makes a backup with the new key"
+page docs/backups.md 'Changing the key'
 put $real egil
 until_true 90 is_restorable "$(now)"
 mapfile -t made < <(backups)
 decrypts backup-old.key "${made[0]}"
 decrypts backup.key "${made[-1]}"
 
-step "docs/operations.md: the new key alone restores the newest state, and an earlier time takes both"
+step "docs/backups.md: the new key alone restores the newest state, and an earlier time takes both"
 restores 'edda egil'
 if restreplicas recover --from $place --at "$earlier" --data ~/refused --name n1 --force; then
     echo "The new key alone has restored a time before the change." && exit 1
 fi
 restores edda --at "$earlier" --Backups:KeyFile=backup-old.key
 
-step "docs/operations.md: a drill has the backup and the log, and its writes stay in it"
+step "docs/backups.md: a drill has the backup and the log, and its writes stay in it"
 put $real njal
 until_true 60 is_restorable "$(now)"
-(cd ~/spare && page docs/operations.md 'A drill') &
+(cd ~/spare && page docs/backups.md 'A drill') &
 until_true 120 curl -sfo /dev/null $drill/health/leader
 [[ $(ids $drill) == 'edda egil njal' ]]
 put $drill test
@@ -72,5 +72,5 @@ until_true 60 is_restorable "$(now)"
 [[ $(ids $real) == 'edda egil njal vatnsdaela' ]]
 [[ $(curl -sf $real/cluster) == *'"warnings":[]'* ]]
 
-step "docs/operations.md: the drill is not mistaken for the real cluster"
+step "docs/backups.md: the drill is not mistaken for the real cluster"
 restores 'edda egil njal vatnsdaela'

@@ -10,7 +10,7 @@ spread() { [[ $(leaders) == 3 ]]; }
 
 step "One command starts three clusters, and their leaders spread"
 here() { sed 's/^restreplicas/exec &/'; }
-(cd ~ && page docs/clusters.md 'Several clusters on the same machines' 1 >started) &
+(cd ~ && page docs/clusters.md 'Multiple clusters' 1 >started) &
 until_true 180 grep 'Ctrl-C' ~/started
 until_true 240 spread
 

@@ -13,7 +13,7 @@
 # runs it from what is committed.
 #
 # Each shell block of each page has to be run by a script, or to stand in tests/pages/not-run, as "PAGE#HEADING N | reason". A script need
-# not be about a page.
+# not be about a page. ScriptTests in RestReplicas.Tests checks in a second that the blocks exist, and that none is forgotten.
 set -euo pipefail
 trap 'echo "failed: ${BASH_SOURCE[0]}:$LINENO: $BASH_COMMAND (exit code $?)"' ERR
 export PATH=$PATH:$HOME/.dotnet/tools
@@ -103,7 +103,7 @@ nodes() {
     local i
     for i in 1 2 3; do
         mkdir "/tmp/n$i" && cp -p secret keys.json "/tmp/n$i"
-        (cd "/tmp/n$i" && here() { as_node "$i"; } && page docs/deployment.md 'Running on machines' 2 >log 2>&1) &
+        (cd "/tmp/n$i" && here() { as_node "$i"; } && page docs/deployment.md Deployment 2 >log 2>&1) &
     done
     until_true 180 curl -sfo /dev/null http://10.0.0.1:8081/health/ready
 }

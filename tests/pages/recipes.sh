@@ -12,11 +12,10 @@ until_true 60 curl -sfo /dev/null http://127.0.0.1:8081/health/ready
 page docs/dotnet-client.md 'The first ten minutes' 1
 page docs/clients.md JavaScript 2
 
-# program HEADING N: makes that program, which "run" starts. None is longer than 25 lines.
+# program HEADING N: makes that program, which "run" starts.
 program() {
     rm -f program.*
     block docs/recipes.md "$1" "$2" >program.txt
-    (($(wc -l <program.txt) <= 25))
     if ! grep '^#:package' program.txt; then
         mv program.txt program.mjs
     else

@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
 source tests/pages/lib.bash
-# A node as a systemd service (docs/install.md), and what its operators do (docs/operations.md).
+# A node as a systemd service (docs/install.md), and what its operators do (docs/backups.md).
 
 installed
 [[ -e artifacts/linux-x64/restreplicas ]] || eval "$(block docs/install.md 'Single file' | grep ^dotnet)"
 redis
 
 step "docs/install.md: the unit's command starts a node, as the service's user"
-page docs/deployment.md 'Running on machines' 1 >key
+page docs/deployment.md Deployment 1 >key
 RESTREPLICAS_API_KEY=$(<key) && export RESTREPLICAS_API_KEY
 page docs/install.md 'One node as a service' 1
 [[ $(id -u restreplicas):$(id -g restreplicas) == 1654:1654 ]]
@@ -28,24 +28,24 @@ until_true 180 curl -sfo /dev/null http://n1:8081/health/ready
 document() { curl -sfL -H "X-Api-Key: $RESTREPLICAS_API_KEY" "http://n1:8081/v1/books/edda?timeout=20000" "$@"; }
 until_true 30 document -X PUT -H 'Content-Type: application/json' -d '{"title":"Edda"}'
 
-step "docs/operations.md: a backup that only its owner reads"
+step "docs/backups.md: a backup that only its owner reads"
 cd ~
-page docs/operations.md Backups
+page docs/backups.md 'A single backup'
 [[ $(stat -c %a backup.db) == 600 ]]
 
-step "docs/operations.md: root recovers the disk that is left, and the service starts"
+step "docs/backups.md: root recovers the disk that is left, and the service starts"
 systemctl stop restreplicas
 stop "${others[@]}"
 here() { grep -v 'backup.db'; }
-page docs/operations.md Recovery
+page docs/backups.md Restore
 systemctl start restreplicas
 until_true 180 document
 
-step "docs/operations.md: root restores the backup, and the service starts"
+step "docs/backups.md: root restores the backup, and the service starts"
 systemctl stop restreplicas
 rm -r /var/lib/restreplicas/*
 here() { grep -v 'disk that is left'; }
-page docs/operations.md Recovery
+page docs/backups.md Restore
 systemctl start restreplicas
 until_true 180 document
 

@@ -1,6 +1,6 @@
 namespace RestReplicas.Cluster.Tests.Balancing;
 
-/// <summary>Clients that follow redirects, without a balancer, set as docs/balancers.md says.</summary>
+/// <summary>Clients that follow redirects, without a balancer, set as docs/retries.md says.</summary>
 [MostlyWaiting]
 public sealed class RedirectTests : ClusterTest
 {
@@ -12,7 +12,7 @@ public sealed class RedirectTests : ClusterTest
     [Fact]
     public async Task Curl_writes_through_a_follower_though_the_leader_was_just_killed()
     {
-        Assert.Contains($"`curl {string.Join(' ', Options)} -H \"Idempotency-Key: $(openssl rand -hex 16)\"`", await File.ReadAllTextAsync(Path.Combine(Programs.Repository, "docs", "balancers.md"), Cancelled), StringComparison.Ordinal);
+        Assert.Contains($"`curl {string.Join(' ', Options)} -H \"Idempotency-Key: $(openssl rand -hex 16)\"`", await File.ReadAllTextAsync(Path.Combine(Programs.Repository, "docs", "retries.md"), Cancelled), StringComparison.Ordinal);
         var cluster = await StartCluster();
         var followers = await cluster.Followers();
         await (await cluster.Leader()).Kill();

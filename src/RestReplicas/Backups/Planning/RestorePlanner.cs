@@ -1,7 +1,7 @@
 namespace RestReplicas.Backups.Planning;
 
 /// <summary>
-/// Decides what a restore takes from a place ("Recovery" in docs/operations.md). It does no IO. <c>recover</c> and <c>open</c> ask it, and
+/// Decides what a restore takes from a place ("Restore" in docs/backups.md). It does no IO. <c>recover</c> and <c>open</c> ask it, and
 /// so do the nodes, for what they check, remove and report. So a node cannot promise what a restore would not deliver.
 /// </summary>
 internal static class RestorePlanner
