@@ -11,7 +11,7 @@ public sealed class KeyTableTests : IDisposable
     private const string Batch = """{"operations":[{"op":"post","collection":"books","document":{}}]}""";
 
     /// <summary>Route, the scopes of which one is needed (none: open to everybody), and a request for it.</summary>
-    private static readonly (string Route, string Scopes, string Path, string? Body)[] Table =
+    internal static readonly (string Route, string Scopes, string Path, string? Body)[] Table =
     [
         ("GET /", "", "/", null),
         ("GET /dashboard/{file}", "", "/dashboard/main.js", null),

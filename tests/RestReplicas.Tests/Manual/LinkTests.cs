@@ -1,0 +1,73 @@
+namespace RestReplicas.Tests.Manual;
+
+public sealed partial class LinkTests
+{
+    private static readonly string[] Specification =
+        ["src/RestReplicas.Protocol/PROTOCOL.md", "src/RestReplicas.Protocol/GUARANTEES.md"];
+
+    [Fact]
+    public void Every_link_into_the_repository_leads_to_a_file_and_its_anchor()
+    {
+        var pages = ManualPage.All.Concat(Specification.Select(name => new ManualPage(name)));
+        var links = pages.SelectMany(page => page.Links.Where(IsLocal).Select(link => (Page: page.Name, Link: link))).ToList();
+
+        Assert.Contains(("README.md", "docs/concepts.md#glossary"), links);
+        Assert.Equal("", string.Join('\n', links.Where(found => !Leads(found.Page, found.Link))));
+    }
+
+    [Theory]
+    [InlineData("api.md#batches", true)]
+    [InlineData("#glossary", true)]
+    [InlineData("../http", true)]
+    [InlineData("api.md#glossary", false)]
+    [InlineData("#batches", false)]
+    [InlineData("no-such-page.md", false)]
+    public void A_link_starts_at_its_own_page(string link, bool leads) => Assert.Equal(leads, Leads("docs/concepts.md", link));
+
+    [Fact]
+    public void The_README_links_to_every_page()
+    {
+        var linked = new ManualPage("README.md").Links.Append("README.md");
+        Assert.Empty(ManualPage.All.Select(page => page.Name).Except(linked));
+    }
+
+    [Fact]
+    public void Published_links_still_lead_somewhere()
+    {
+        var lines = File.ReadLines(ManualPage.InRepository("tests/RestReplicas.Tests/Manual/published-links.txt"));
+        foreach (var words in lines.Where(line => !line.StartsWith('#')).Select(line => line.Split(' ')))
+        {
+            var page = new ManualPage(words[0]);
+            Assert.All(words[1..], anchor => Assert.True(page.HasAnchor(anchor), $"{page.Name} has lost #{anchor}."));
+        }
+    }
+
+    [Fact]
+    public void Pages_that_messages_and_comments_name_exist()
+    {
+        var files = Directory.EnumerateFiles(ManualPage.InRepository("src"), "*.cs", SearchOption.AllDirectories)
+            .Concat(Directory.EnumerateFiles(ManualPage.InRepository("compose"), "*"))
+            .Append(ManualPage.InRepository("appsettings.json"));
+        var named = files.SelectMany(file => PageName().Matches(File.ReadAllText(file))).Select(match => match.Value).ToHashSet();
+
+        Assert.Contains("docs/operations.md", named);
+        Assert.Empty(named.Except(ManualPage.All.Select(page => page.Name)));
+    }
+
+    private static bool IsLocal(string link) => !link.Contains("://", StringComparison.Ordinal);
+
+    private static bool Leads(string page, string link)
+    {
+        var parts = link.Split('#');
+        var target = parts[0] == "" ? page : Path.Combine(Path.GetDirectoryName(page)!, parts[0]);
+        if (!Path.Exists(ManualPage.InRepository(target)))
+        {
+            return false;
+        }
+
+        return parts.Length == 1 || new ManualPage(target).HasAnchor(parts[1]);
+    }
+
+    [GeneratedRegex(@"\bdocs/[a-z-]+\.md")]
+    private static partial Regex PageName();
+}

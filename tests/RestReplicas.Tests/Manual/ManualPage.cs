@@ -1,0 +1,100 @@
+using Markdig;
+using Markdig.Extensions.AutoIdentifiers;
+using Markdig.Extensions.Tables;
+using Markdig.Renderers.Html;
+using Markdig.Syntax;
+using Markdig.Syntax.Inlines;
+
+namespace RestReplicas.Tests.Manual;
+
+/// <summary>A fenced block, named as tests/pages/lib.bash names it.</summary>
+/// <param name="Number">Counts the blocks under the heading, from 1.</param>
+internal sealed record PageBlock(string Page, string Heading, int Number, string Language)
+{
+    public override string ToString() => $"{Page}#{Heading} {Number}";
+}
+
+/// <summary>A Markdown file of the repository, read as GitHub reads it.</summary>
+internal sealed partial class ManualPage
+{
+    private static readonly MarkdownPipeline Pipeline =
+        new MarkdownPipelineBuilder().UsePipeTables().UseAutoIdentifiers(AutoIdentifierOptions.GitHub).Build();
+
+    private readonly MarkdownDocument _document;
+
+    /// <param name="name">The path from the top of the repository: <c>docs/api.md</c>.</param>
+    public ManualPage(string name)
+    {
+        Name = name;
+        Text = File.ReadAllText(InRepository(name));
+        _document = Markdown.Parse(Text, Pipeline);
+    }
+
+    /// <summary>README.md and the pages in docs.</summary>
+    public static IReadOnlyList<ManualPage> All { get; } =
+    [
+        new("README.md"),
+        .. Directory.EnumerateFiles(InRepository("docs"), "*.md").Select(file => new ManualPage($"docs/{Path.GetFileName(file)}")),
+    ];
+
+    public string Name { get; }
+
+    public string Text { get; }
+
+    /// <summary>The targets of links and pictures, as they are written.</summary>
+    public IEnumerable<string> Links => _document.Descendants<LinkInline>().Select(link => link.Url!);
+
+    public static string InRepository(string path) => Path.Combine(Programs.Repository, path);
+
+    /// <summary>Returns the texts that stand in backticks.</summary>
+    public static IEnumerable<string> CodeIn(string markdown) => Code().Matches(markdown).Select(match => match.Groups[1].Value);
+
+    public bool HasAnchor(string anchor) =>
+        _document.Descendants<HeadingBlock>().Any(heading => heading.GetAttributes().Id == anchor)
+        || Text.Contains($"<a id=\"{anchor}\">", StringComparison.Ordinal);
+
+    public IEnumerable<PageBlock> Blocks()
+    {
+        foreach (var section in Under<FencedCodeBlock>().GroupBy(found => found.Heading))
+        {
+            foreach (var (index, found) in section.Index())
+            {
+                yield return new PageBlock(Name, section.Key, index + 1, found.Block.Info ?? "");
+            }
+        }
+    }
+
+    /// <summary>Returns the cells of each row in the tables under a heading, without the rows that name the columns.</summary>
+    public List<string[]> Rows(string heading) =>
+    [
+        .. Under<TableRow>()
+            .Where(found => found.Heading == heading && !found.Block.IsHeader)
+            .Select(found => found.Block.Select(Source).ToArray()),
+    ];
+
+    /// <summary>Returns the items of all lists, each with the heading above it.</summary>
+    public IEnumerable<(string Heading, string Text)> Items() =>
+        Under<ListItemBlock>().Select(found => (found.Heading, Source(found.Block)));
+
+    [GeneratedRegex("`([^`]+)`")]
+    private static partial Regex Code();
+
+    private IEnumerable<(string Heading, T Block)> Under<T>()
+        where T : Block
+    {
+        var heading = "";
+        foreach (var block in _document.Descendants<Block>())
+        {
+            if (block is HeadingBlock)
+            {
+                heading = Source(block).TrimStart('#', ' ');
+            }
+            else if (block is T wanted)
+            {
+                yield return (heading, wanted);
+            }
+        }
+    }
+
+    private string Source(Block block) => block.Span.IsEmpty ? "" : Text.Substring(block.Span.Start, block.Span.Length).Trim();
+}

@@ -1,0 +1,160 @@
+using System.Diagnostics.Metrics;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.Configuration;
+using RestReplicas.Api.Errors;
+using RestReplicas.Api.OpenApi;
+using RestReplicas.Telemetry;
+using RestReplicas.Tests.Api.Access;
+using RestReplicas.Tests.Api.Swagger;
+
+namespace RestReplicas.Tests.Manual;
+
+/// <summary>The reference pages have what the code has, and nothing else. CommandPageTests does the same for commands.</summary>
+public sealed partial class ReferenceTests : FolderTest
+{
+    [Fact]
+    public async Task The_headers_are_those_of_the_OpenAPI_document()
+    {
+        await using var node = await StartWithAllFeatures();
+        var description = await Description.Of(node);
+        var operations = description.Operations.Values.ToList();
+        var inRequests = operations.SelectMany(Description.Parameters)
+            .Where(parameter => parameter.GetProperty("in").GetString() == "header")
+            .Select(parameter => parameter.GetProperty("name").GetString()!)
+            .Concat(["X-Api-Key", "Authorization"]); // OpenAPI has these as security schemes
+        var inResponses = operations.SelectMany(description.Answers).SelectMany(answer => description.Headers(answer.Answer).Keys);
+
+        var page = new ManualPage("docs/headers.md");
+        AssertSame(inRequests, Column(page, "Request headers", 0));
+        AssertSame(inResponses, Column(page, "Response headers", 0));
+    }
+
+    [Fact]
+    public async Task The_metrics_are_those_that_a_node_has()
+    {
+        await using var node = await StartWithAllFeatures();
+        node.Services.GetRequiredService<MetricsCollector>(); // creates the instruments
+        var meters = node.Services.GetRequiredService<IMeterFactory>();
+        var names = new List<string>();
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = (instrument, _) =>
+        {
+            if (instrument.Meter.Name == NodeMetrics.Name && instrument.Meter.Scope == meters)
+            {
+                names.Add(new MetricFamily(instrument).Name);
+            }
+        };
+        listener.Start();
+
+        var documented = Column(new ManualPage("docs/metrics.md"), "Metrics and alerts", 0);
+        AssertSame(names, documented.Select(name => $"restreplicas_{name}"));
+    }
+
+    [Fact]
+    public void The_alerts_are_those_of_the_rules_for_Prometheus()
+    {
+        var rules = File.ReadAllText(ManualPage.InRepository("compose/prometheus/alerts.yml"));
+        var alerts = Alert().Matches(rules).Select(match => match.Groups["name"].Value);
+        var documented = Column(new ManualPage("docs/metrics.md"), "Metrics and alerts", 2);
+        AssertSame(alerts, documented.Append("ReplicaDown")); // has no metric of ours, and stands below the table
+    }
+
+    [Fact]
+    public void The_settings_and_their_defaults_are_those_of_the_code()
+    {
+        // SettingsTests compares the defaults in this file with those in the code.
+        var file = new ConfigurationBuilder().AddJsonFile(ManualPage.InRepository("appsettings.json")).Build();
+        var keys = typeof(Settings).GetProperties().SelectMany(section => section.PropertyType.GetProperties()
+            .Where(setting => setting.SetMethod is not null)
+            .Select(setting => $"{section.Name}:{setting.Name}"));
+
+        var documented = new List<string>();
+        foreach (var (section, item) in new ManualPage("docs/settings.md").Items().Where(item => item.Heading != "Settings"))
+        {
+            var beforeMeaning = item[..item.IndexOf(": ", StringComparison.Ordinal)];
+            var settings = Setting().Matches(beforeMeaning);
+            documented.AddRange(settings.Select(match => $"{section}:{match.Groups["name"].Value}={match.Groups["default"].Value}"));
+        }
+
+        AssertSame(keys.Select(key => $"{key}={file[key]}"), documented);
+    }
+
+    [Fact]
+    public async Task The_problem_types_are_those_of_the_code_and_of_HAProxy()
+    {
+        await using var node = await StartWithAllFeatures();
+        var described = node.Services.GetRequiredService<EndpointDataSource>().Endpoints
+            .SelectMany(route => route.Metadata.GetMetadata<RouteDocs>()?.Problems ?? [])
+            .Select(problem => $"{problem.Status} {problem.Type}");
+        var made = Directory.EnumerateFiles(ManualPage.InRepository("src/RestReplicas/Api"), "*.cs", SearchOption.AllDirectories)
+            .SelectMany(source => ProblemInCode().Matches(File.ReadAllText(source)));
+        var balanced = ProblemInHAProxy().Matches(File.ReadAllText(ManualPage.InRepository("compose/haproxy/haproxy.cfg")));
+        var problems = described.Concat(made.Concat(balanced).Select(StatusAndType)).ToList();
+
+        var rows = new ManualPage("docs/problems.md").Rows("Problem types");
+        var pairs = from row in rows
+                    from status in row[0].Split(", ")
+                    from type in ManualPage.CodeIn(row[1])
+                    select $"{status} {type}";
+        Assert.Empty(problems.Except(pairs));
+        AssertSame(problems.Select(problem => problem.Split(' ')[1]), rows.SelectMany(row => ManualPage.CodeIn(row[1])));
+    }
+
+    [Fact]
+    public void Every_route_that_needs_a_key_stands_in_the_row_of_its_scope()
+    {
+        var rows = new ManualPage("docs/access.md").Rows("Scopes").ToDictionary(row => row[0], row => row[1]);
+        foreach (var (route, scopes, _, _) in KeyTableTests.Table.Where(row => row.Scopes != ""))
+        {
+            var title = scopes switch
+            {
+                "both" => "`read` and `write`, both",
+                "read write" => "`read` or `write`",
+                _ => $"`{scopes}`",
+            };
+            var paths = ManualPage.CodeIn(rows[title]).Select(code => code.Split(' ')[^1].Split('?')[0]);
+            Assert.Contains(route.Split(' ')[1], paths);
+        }
+    }
+
+    private static IEnumerable<string> Column(ManualPage page, string heading, int column) =>
+        page.Rows(heading).SelectMany(row => ManualPage.CodeIn(row[column]));
+
+    private static void AssertSame(IEnumerable<string> inCode, IEnumerable<string> onPage)
+    {
+        var code = inCode.ToHashSet(StringComparer.OrdinalIgnoreCase);
+        var page = onPage.ToHashSet(StringComparer.OrdinalIgnoreCase);
+        var missing = string.Join(", ", code.Where(name => !page.Contains(name)));
+        var unknown = string.Join(", ", page.Where(name => !code.Contains(name)));
+
+        Assert.NotEmpty(code);
+        Assert.True(code.SetEquals(page), $"Not on the page: {missing}. Not in the code: {unknown}.");
+    }
+
+    private static string StatusAndType(Match match)
+    {
+        var constant = match.Groups["constant"];
+        var type = constant.Success ? typeof(Problems).GetField(constant.Value)!.GetValue(null) : match.Groups["type"].Value;
+        return $"{match.Groups["status"].Value} {type}";
+    }
+
+    [GeneratedRegex(@"- alert: (?<name>\w+)")]
+    private static partial Regex Alert();
+
+    [GeneratedRegex(@"`(?<name>\w+)`(?: \((?<default>[^)]+)\))?")]
+    private static partial Regex Setting();
+
+    [GeneratedRegex("""\(\s*(?:"(?<type>[a-z-]+)"|(?<constant>\w+Type)),\s*(?:StatusCodes\.Status)?(?<status>[45]\d\d)""")]
+    private static partial Regex ProblemInCode();
+
+    [GeneratedRegex("""return status (?<status>\d{3}) .*?"type":"(?<type>[a-z-]+)""")]
+    private static partial Regex ProblemInHAProxy();
+
+    /// <summary>Some headers, metrics and problems exist only with keys, backups or the session cookie.</summary>
+    private Task<WebNode> StartWithAllFeatures()
+    {
+        var backups = Directory.CreateDirectory(Path.Combine(Folder, "backups")).FullName;
+        (string Key, string Value)[] settings = [("Sessions:Cookie", "true"), ("Backups:To", backups), .. Keys.Setting("reader", "read")];
+        return WebNode.StartAlone(Path.Combine(Folder, "data"), settings);
+    }
+}

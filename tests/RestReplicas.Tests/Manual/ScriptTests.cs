@@ -1,0 +1,54 @@
+namespace RestReplicas.Tests.Manual;
+
+/// <summary>Finds in a second what tests/release would find only at its end: scripts and pages that no longer fit.</summary>
+public sealed class ScriptTests
+{
+    private readonly List<PageBlock> _blocks = [.. ManualPage.All.SelectMany(page => page.Blocks())];
+
+    private readonly List<BlockReference> _references =
+    [
+        .. Directory.EnumerateFiles(ManualPage.InRepository("tests/pages"), "*sh")
+            .SelectMany(script => BlockReference.InScript(File.ReadAllText(script))),
+        .. File.ReadLines(ManualPage.InRepository("tests/pages/not-run")).Select(BlockReference.InExcuse),
+    ];
+
+    [Fact]
+    public void Every_block_that_a_script_or_an_excuse_names_exists()
+    {
+        var lost = _references.Where(reference => !_blocks.Exists(reference.Names));
+        Assert.Equal("", string.Join('\n', lost));
+    }
+
+    [Fact]
+    public void Every_shell_block_has_a_script_or_an_excuse()
+    {
+        var commands = _blocks.Where(block => block.Language == "sh").ToList();
+        var forgotten = commands.Where(block => !_references.Exists(reference => reference.Names(block)));
+
+        Assert.Contains(new PageBlock("README.md", "RestReplicas", 2, "sh"), commands);
+        Assert.Equal("", string.Join('\n', forgotten));
+    }
+
+    [Fact]
+    public void References_are_found_in_calls_and_through_functions()
+    {
+        const string Script = """
+            # page docs/comment.md Comment
+            page docs/a.md Plain >log
+            [[ $(block docs/a.md "The user's" 3) == x ]]
+            example() { page docs/b.md "$1" "$2"; }
+            step "The example works"
+            example 'Two words' 2
+            example Loop $((n + 1))
+            """;
+        BlockReference[] expected =
+        [
+            new("docs/a.md", "Plain", 1),
+            new("docs/a.md", "The user's", 3),
+            new("docs/b.md", "Two words", 2),
+            new("docs/b.md", "Loop", null),
+        ];
+
+        Assert.Equal(expected, BlockReference.InScript(Script));
+    }
+}
