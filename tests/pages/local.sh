@@ -74,7 +74,7 @@ process=$(awk -F│ -v name="$killed" '$2 ~ name { print $5 + 0 }' /tmp/replicas
 ((process > 1))
 here() { sed "s/12345/$process/; s/start n1/start $killed/; s/^dotnet run/& --no-build/"; }
 tutorial 'Kill the leader' 1
-until_true 60 grep -e "-- start $killed" /tmp/replicas
+until_true 60 grep 'was ended by signal 9' /tmp/replicas
 is_replaced() { [[ $(leader_of "$follower") == n[^"${killed#n}"] ]]; }
 until_true 60 is_replaced
 [[ $(tutorial 'Kill the leader' 2) == *'"items":[{"id":"ann"'*'{"id":"bob"'* ]]
