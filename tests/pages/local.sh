@@ -53,8 +53,8 @@ curl -sfL -X PUT http://127.0.0.1:8081/v1/counters/invoices -H 'Content-Type: ap
 
 step "docs/tutorial.md: a write at a follower, and its staleness"
 tutorial() { page docs/tutorial.md "$1" "$2"; }
-command=$(block docs/tutorial.md 'Start three nodes')
-[[ $(block README.md RestReplicas 1) == "$command "* ]] # so these nodes are the tutorial's
+start=$(block docs/tutorial.md 'Start three nodes')
+[[ $(block README.md RestReplicas 1) == "$start "* ]] # so these nodes are the tutorial's
 until_true 60 grep Ctrl-C /tmp/replicas
 follower=
 tutorial 'Write at a follower' 1

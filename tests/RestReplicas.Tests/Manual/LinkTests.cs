@@ -10,9 +10,10 @@ public sealed partial class LinkTests
     {
         var pages = ManualPage.All.Concat(Specification.Select(name => new ManualPage(name)));
         var links = pages.SelectMany(page => page.Links.Where(IsLocal).Select(link => (Page: page.Name, Link: link))).ToList();
+        var broken = links.Where(found => !Leads(found.Page, found.Link)).ToList();
 
         Assert.Contains(("README.md", "docs/concepts.md#glossary"), links);
-        Assert.Equal("", string.Join('\n', links.Where(found => !Leads(found.Page, found.Link))));
+        Assert.True(broken.Count == 0, $"These links lead nowhere:\n{string.Join('\n', broken)}");
     }
 
     [Theory]

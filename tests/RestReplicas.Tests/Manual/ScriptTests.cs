@@ -15,18 +15,18 @@ public sealed class ScriptTests
     [Fact]
     public void Every_block_that_a_script_or_an_excuse_names_exists()
     {
-        var lost = _references.Where(reference => !_blocks.Exists(reference.Names));
-        Assert.Equal("", string.Join('\n', lost));
+        var lost = _references.Where(reference => !_blocks.Exists(reference.Names)).ToList();
+        Assert.True(lost.Count == 0, $"No page has these blocks:\n{string.Join('\n', lost)}");
     }
 
     [Fact]
     public void Every_shell_block_has_a_script_or_an_excuse()
     {
         var commands = _blocks.Where(block => block.Language == "sh").ToList();
-        var forgotten = commands.Where(block => !_references.Exists(reference => reference.Names(block)));
+        var forgotten = commands.Where(block => !_references.Exists(reference => reference.Names(block))).ToList();
 
         Assert.Contains(new PageBlock("README.md", "RestReplicas", 2, "sh"), commands);
-        Assert.Equal("", string.Join('\n', forgotten));
+        Assert.True(forgotten.Count == 0, $"Add these to a script in tests/pages, or to not-run:\n{string.Join('\n', forgotten)}");
     }
 
     [Fact]
