@@ -5,7 +5,7 @@ dotnet build --nologo --verbosity quiet src/RestReplicas.Local
 unset -f dotnet # from here on, in this network
 
 step "README.md: three replicas, a document, an import"
-here() { sed '/^dotnet test/d'; } # tests/run has run all of its tests
+here() { sed '/^tests.run/d; /^dotnet test/d'; } # tests/run has run all of its tests
 page README.md RestReplicas 1 >/tmp/replicas &
 until_true 180 curl -sf http://127.0.0.1:8083/health/ready
 here() { cat; }
