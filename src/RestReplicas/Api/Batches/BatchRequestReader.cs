@@ -9,7 +9,7 @@ namespace RestReplicas.Api.Batches;
 /// <summary>
 /// Parses <c>{"operations":[{"op":"put","collection":"books","id":"edda","document":{…},"ifMatch":"7.48213"}, …]}</c>.
 /// Documents are stored byte for byte. Unknown members are errors, because a misspelt condition must not become an
-/// unconditional write.
+/// unconditional write. Generated clients write <c>"op":"Put"</c>, and null for each member that a program has not set.
 /// </summary>
 public sealed class BatchRequestReader(ReadOnlyMemory<byte> body, DocumentOptions limits)
 {
@@ -29,7 +29,7 @@ public sealed class BatchRequestReader(ReadOnlyMemory<byte> body, DocumentOption
         ["check"] = ["op", "collection", "id", "ifMatch", "ifNoneMatch"],
     };
 
-    private static readonly int MaxMembers = MembersOf.Values.Max(members => members.Length);
+    private static readonly string[] AllMembers = [.. MembersOf.Values.SelectMany(members => members).Distinct()];
 
     private readonly List<BatchOperation> _operations = [];
     private ValidationError? _error;
@@ -98,18 +98,20 @@ public sealed class BatchRequestReader(ReadOnlyMemory<byte> body, DocumentOption
 
     private BatchOperation? Read(RawJsonValue operation, string at)
     {
-        if (operation.Kind == JsonValueKind.Object && operation.HasMoreThan(MaxMembers))
+        if (operation.Kind == JsonValueKind.Object && operation.HasMoreThan(AllMembers.Length))
         {
-            return Refuse<BatchOperation>($"An operation has at most {MaxMembers} members.", operation, at);
+            return Refuse<BatchOperation>($"An operation has at most {AllMembers.Length} members.", operation, at);
         }
 
-        if (operation.Kind != JsonValueKind.Object || Text(operation, "op") is not { } op || !MembersOf.TryGetValue(op, out var known))
+        if (operation.Kind != JsonValueKind.Object || ReadOp(operation) is not { } op)
         {
             return Refuse<BatchOperation>(
                 $"An operation is an object whose 'op' is one of: {string.Join(", ", MembersOf.Keys)}.", operation, $"{at}/op");
         }
 
-        if (operation.Members.FirstOrDefault(member => !known.Contains(member.Name)) is { Name: { } unknown, Value: var value })
+        var known = MembersOf[op];
+        var unexpected = operation.Members.FirstOrDefault(member => !known.Contains(member.Name) && !IsUnset(member));
+        if (unexpected is { Name: { } unknown, Value: var value })
         {
             var path = $"{at}/{JsonPointer.Escape(unknown)}";
             return Refuse<BatchOperation>($"'{op}' takes only these members: {string.Join(", ", known)}.", value, path);
@@ -135,6 +137,24 @@ public sealed class BatchRequestReader(ReadOnlyMemory<byte> body, DocumentOption
             _ => new(new Change.Put(collection, id, condition, ReadDocument(operation, at), expiry)),
         };
     }
+
+    /// <summary>Returns the operation's name in lower case, or null if there is no such operation.</summary>
+    private static string? ReadOp(RawJsonValue operation)
+    {
+        var text = Text(operation, "op");
+        foreach (var name in MembersOf.Keys)
+        {
+            if (name.Equals(text, StringComparison.OrdinalIgnoreCase))
+            {
+                return name;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Whether this is a member of any kind of operation, with the value null.</summary>
+    private static bool IsUnset(RawJsonMember member) => member.Value.Kind == JsonValueKind.Null && AllMembers.Contains(member.Name);
 
     private Patch? ReadPatch(RawJsonValue operation, string at)
     {
@@ -165,15 +185,16 @@ public sealed class BatchRequestReader(ReadOnlyMemory<byte> body, DocumentOption
     }
 
     /// <summary>Reads a condition in the format of the headers If-Match and If-None-Match, but versions need no quotes.</summary>
-    private Condition? ReadCondition(RawJsonValue operation, string at) => (operation["ifMatch"], operation["ifNoneMatch"]) switch
-    {
-        (null, null) => null,
-        (not null, { } other) => Refuse<Condition>("Send 'ifMatch' or 'ifNoneMatch', not both.", other, $"{at}/ifNoneMatch"),
-        (null, not null) when Text(operation, "ifNoneMatch") == "*" => new Condition.Absent(),
-        (null, { } none) =>
-            Refuse<Condition>("'ifNoneMatch' must be \"*\", which requires that the document does not exist.", none, $"{at}/ifNoneMatch"),
-        ({ } match, null) => ReadMatch(Text(operation, "ifMatch") ?? "", match, at),
-    };
+    private Condition? ReadCondition(RawJsonValue operation, string at) =>
+        (Optional(operation, "ifMatch"), Optional(operation, "ifNoneMatch")) switch
+        {
+            (null, null) => null,
+            (not null, { } other) => Refuse<Condition>("Send 'ifMatch' or 'ifNoneMatch', not both.", other, $"{at}/ifNoneMatch"),
+            (null, not null) when Text(operation, "ifNoneMatch") == "*" => new Condition.Absent(),
+            (null, { } none) => Refuse<Condition>(
+                "'ifNoneMatch' must be \"*\", which requires that the document does not exist.", none, $"{at}/ifNoneMatch"),
+            ({ } match, null) => ReadMatch(Text(operation, "ifMatch") ?? "", match, at),
+        };
 
     private Condition? ReadMatch(string text, RawJsonValue member, string at)
     {
@@ -185,7 +206,7 @@ public sealed class BatchRequestReader(ReadOnlyMemory<byte> body, DocumentOption
 
     private Expiry? ReadExpiry(RawJsonValue operation, string at)
     {
-        if (operation[ExpiryText.Name] is not { } member)
+        if (Optional(operation, ExpiryText.Name) is not { } member)
         {
             return null;
         }
@@ -193,6 +214,10 @@ public sealed class BatchRequestReader(ReadOnlyMemory<byte> body, DocumentOption
         var fault = ExpiryText.Read(Text(operation, ExpiryText.Name) ?? "", out var expiry);
         return fault is null ? expiry : Refuse<Expiry?>(fault, member, $"{at}/{ExpiryText.Name}");
     }
+
+    /// <summary>Returns the member, or null if it is missing or has the value null.</summary>
+    private static RawJsonValue? Optional(RawJsonValue operation, string name) =>
+        operation[name] is { Kind: not JsonValueKind.Null } member ? member : null;
 
     private static string? Text(RawJsonValue operation, string name) =>
         operation[name] is { Kind: JsonValueKind.String } text ? text.GetString() : null;

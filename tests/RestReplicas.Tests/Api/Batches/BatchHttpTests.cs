@@ -47,6 +47,7 @@ public class BatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
     [Theory]
     [InlineData("""{"op":"put","collection":"none","id":"x","document":{},"ifMatch":"*"}""", 412, "precondition-failed", "/operations/1", null)]
     [InlineData("""{"op":"put","collection":"none","id":"there","document":{},"ifNoneMatch":"*"}""", 412, "precondition-failed", "/operations/1", null)]
+    [InlineData("""{"op":"Put","collection":"none","id":"there","document":{},"ifMatch":"1.1","ifNoneMatch":null}""", 412, "precondition-failed", "/operations/1", null)]
     [InlineData("""{"op":"put","collection":"none","id":"there","document":{},"ifMatch":"1.1"}""", 412, "precondition-failed", "/operations/1", null)]
     [InlineData("""{"op":"check","collection":"none","id":"there","ifMatch":"\"1.1\""}""", 412, "precondition-failed", "/operations/1", null)]
     [InlineData("""{"op":"delete","collection":"none","id":"x"}""", 404, "not-found", "/operations/1", null)]
@@ -67,6 +68,31 @@ public class BatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
         Assert.NotNull(problem.Member("position"));
         (await Node.Get("/v1/none/first")).Is(404);
         Assert.Equal("""{"n":1}""", (await Node.Get("/v1/none/there")).Text);
+    }
+
+    [Fact]
+    public async Task Null_members_of_an_operation_count_as_missing_but_nulls_in_documents_and_patches_keep_their_meaning()
+    {
+        await Node.Put("/v1/unset/merged?expires=12h", """{"n":1,"m":1}""");
+        await Node.Put("/v1/unset/gone", "{}");
+
+        var answer = await Batch("""
+            {"operations":[
+              {"op":"Put","collection":"unset","id":"new","document":{"n":null},"patch":null,"ifMatch":null,"ifNoneMatch":"*","expires":null},
+              {"op":"Post","collection":"unset","id":null,"document":{},"patch":null,"ifMatch":null,"ifNoneMatch":null,"expires":null},
+              {"op":"Patch","collection":"unset","id":"merged","document":null,"patch":{"m":null},"ifMatch":"*","ifNoneMatch":null,"expires":null},
+              {"op":"Delete","collection":"unset","id":"gone","document":null,"patch":null,"ifMatch":null,"ifNoneMatch":null,"expires":null},
+              {"op":"CHECK","collection":"unset","id":"none","document":null,"patch":null,"ifMatch":null,"ifNoneMatch":"*","expires":null}
+            ]}
+            """);
+
+        var results = answer.Is(200).Json.GetProperty("results").EnumerateArray();
+        Assert.Equal([201, 201, 200, 204, 200], results.Select(result => result.GetProperty("status").GetInt32()));
+        var created = await Node.Get("/v1/unset/new");
+        Assert.Equal(("""{"n":null}""", "never"), (created.Text, created["Replica-Expires"]));
+        var merged = await Node.Get("/v1/unset/merged");
+        Assert.Equal("""{"n":1}""", merged.Text);
+        Assert.NotEqual("never", merged["Replica-Expires"]);
     }
 
     [Fact]
@@ -135,6 +161,12 @@ public class BatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
     [InlineData("""{"operations":[{"op":"patch","collection":"a","id":"b","patch":"{}"}]}""", "/operations/0/patch")]
     [InlineData("""{"operations":[{"op":"patch","collection":"a","id":"b","patch":[{"op":"add","path":"x","value":1}]}]}""", "/operations/0/patch/0/path")]
     [InlineData("""{"operations":[{"op":"delete","collection":"a","id":"b"},{"op":"check","collection":"a","id":"b","ifMatch":"*"}]}""", "/operations/1/id")]
+    [InlineData("""{"operations":[{"op":null,"collection":"a","id":"b"}]}""", "/operations/0/op")]
+    [InlineData("""{"operations":[{"op":"Put","collection":"a","id":null,"document":{}}]}""", "/operations/0/id")]
+    [InlineData("""{"operations":[{"op":"Put","collection":"a","id":"b","document":null}]}""", "/operations/0/document")]
+    [InlineData("""{"operations":[{"op":"Put","collection":"a","id":"b","document":{},"ifmatch":null}]}""", "/operations/0/ifmatch")]
+    [InlineData("""{"operations":[{"op":"Patch","collection":"a","id":"b","patch":null}]}""", "/operations/0/patch")]
+    [InlineData("""{"operations":[{"op":"Check","collection":"a","id":"b","ifMatch":null,"ifNoneMatch":null}]}""", "/operations/0")]
     public async Task A_body_that_is_no_batch_is_refused_with_its_fault(string body, string path)
     {
         var problem = (await Batch(body)).IsProblem(400, "invalid-batch");
