@@ -68,7 +68,8 @@ public static class Program
         return Compose(builder, args);
     }
 
-    internal static WebApplication Compose(WebApplicationBuilder builder, params string[] args)
+    /// <summary>Makes a node of a builder whose content root is this assembly's folder. RestReplicas.Testing calls it by its name.</summary>
+    public static WebApplication Compose(WebApplicationBuilder builder, params string[] args)
     {
         builder.AddSettings(args); // appsettings.json < environment < command line; reports all errors together
         builder.AddNode(); // the replica: its data directory, its lease, its client for peers

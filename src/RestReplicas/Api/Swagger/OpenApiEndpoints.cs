@@ -32,6 +32,7 @@ public static class OpenApiEndpoints
         builder.Services.AddSingleton<DocumentedLimits>();
         builder.Services.AddSingleton<OpenApiDocuments>();
         builder.Services.AddSwaggerGen();
+        var comments = Path.Combine(builder.Environment.ContentRootPath, $"{typeof(OpenApiEndpoints).Assembly.GetName().Name}.xml");
         builder.Services.AddOptions<SwaggerGenOptions>().Configure<AccessOptions>((swagger, access) =>
         {
             swagger.SwaggerDoc(Version, new OpenApiInfo
@@ -70,7 +71,7 @@ public static class OpenApiEndpoints
             swagger.NonNullableReferenceTypesAsRequired();
             swagger.MapType<object>(() => AnyObject); // object is the type of documents
             swagger.UseAllOfToExtendReferenceSchemas(); // a reference alone cannot be nullable
-            swagger.IncludeXmlComments(typeof(OpenApiEndpoints).Assembly);
+            swagger.IncludeXmlComments(comments);
         });
         return builder;
     }

@@ -1,0 +1,79 @@
+using System.Net.Http.Json;
+using System.Runtime.Loader;
+using RestReplicas.Client;
+using RestReplicas.Testing;
+
+namespace RestReplicas.Clients.Tests.DotNet;
+
+/// <summary>The package RestReplicas.Testing. tests/pages/dotnet-client.sh uses it as a package.</summary>
+public sealed class TestServerTests
+{
+    [Fact]
+    public async Task Servers_that_start_together_share_no_documents_but_the_stores_of_one_do()
+    {
+        await Task.WhenAll(Enumerable.Range(0, 3).Select(async number =>
+        {
+            await using var server = await ReplicaTestServer.StartAsync(Cancelled);
+            await server.CreateStore(Patient).Collection<Note>("notes").AddAsync("only", new Note(number), cancellationToken: Cancelled);
+
+            var notes = server.CreateStore(Patient).Collection<Note>("notes").ListAsync(cancellationToken: Cancelled);
+
+            Assert.Equal(new Note(number), Assert.Single(await notes.ToListAsync(Cancelled)).Value);
+        }));
+    }
+
+    [Fact]
+    public async Task Disposing_ends_open_requests_and_removes_the_folder_and_the_stores()
+    {
+        await using var server = await ReplicaTestServer.StartAsync(Cancelled);
+        var notes = server.CreateStore(Patient).Collection<Note>("notes");
+        await notes.PutAsync("a", new Note(1), cancellationToken: Cancelled);
+        using var http = new HttpClient { DefaultRequestHeaders = { { "Accept", "text/event-stream" } } };
+        using var feed = await http.GetAsync($"{server.Url}/v1/_changes", HttpCompletionOption.ResponseHeadersRead, Cancelled);
+        Assert.NotEmpty(Directory.GetFileSystemEntries(server.DataDirectory));
+
+        await server.DisposeAsync();
+
+        Assert.False(Directory.Exists(server.DataDirectory));
+        var ending = await Record.ExceptionAsync(() => feed.Content.ReadAsStringAsync(Cancelled).WaitAsync(Eventually.Limit, Cancelled));
+        Assert.True(ending is null or HttpRequestException, $"{ending}");
+        await Assert.ThrowsAsync<ObjectDisposedException>(() => notes.GetAsync("a", cancellationToken: Cancelled));
+        Assert.Throws<ObjectDisposedException>(() => server.CreateStore());
+    }
+
+    [Fact]
+    public async Task Settings_apply_and_a_wrong_one_is_named()
+    {
+        await using var server = await ReplicaTestServer.StartAsync(Setting("Documents:MaxBytes", "1024"), Cancelled);
+        var texts = server.CreateStore(Patient).Collection<Dictionary<string, string>>("texts");
+
+        var tooLarge = await Assert.ThrowsAsync<ReplicaStoreException>(
+            () => texts.AddAsync(new Dictionary<string, string> { ["text"] = new('a', 2000) }, Cancelled));
+        var misspelt = await Assert.ThrowsAnyAsync<Exception>(
+            () => ReplicaTestServer.StartAsync(Setting("Documents:MaxByte", "1024"), Cancelled));
+
+        Assert.Equal("too-large", tooLarge.Problem);
+        Assert.Contains("Did you mean Documents:MaxBytes?", misspelt.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_server_has_its_own_assemblies_and_describes_its_API_with_their_comments()
+    {
+        await using var server = await ReplicaTestServer.StartAsync(Cancelled);
+        using var http = new HttpClient { Timeout = Eventually.Limit };
+
+        var api = await http.GetFromJsonAsync<JsonNode>($"{server.Url}/swagger/v1/swagger.json", Cancelled);
+
+        Assert.Equal("A batch, as a client sends it.", (string?)api!["components"]!["schemas"]!["BatchToRun"]!["description"]);
+        var context = Assert.Single(AssemblyLoadContext.All, context => context.Name == "RestReplicas.Server");
+        Assert.Superset(
+            new HashSet<string?> { "RestReplicas", "Microsoft.OpenApi", "SQLitePCLRaw.core" },
+            context.Assemblies.Select(assembly => assembly.GetName().Name).ToHashSet());
+    }
+
+    private static void Patient(ReplicaStoreOptions options) => options.Timeout = Eventually.Limit;
+
+    private static Dictionary<string, string?> Setting(string name, string value) => new() { [name] = value };
+
+    private sealed record Note(int Number);
+}
