@@ -1,5 +1,6 @@
 using RestReplicas.Api.Documents;
 using RestReplicas.Api.Errors;
+using RestReplicas.Api.Lists;
 using RestReplicas.Api.OpenApi;
 
 namespace RestReplicas.Api.Collections;
@@ -33,6 +34,7 @@ public static class CollectionDocs
             new("all", "query", "Deletes all documents of the collection in one step.", "true"),
             new("keep", "query", "With all=true: keeps the indexes.", "indexes", "indexes"),
             SharedDocs.Actor,
+            ListDocs.FiltersOfChange, // last, because generated clients pass parameters by position
         ],
         Answers =
         [
@@ -54,7 +56,7 @@ public static class CollectionDocs
         + "Documents that the patch does not fit stay unchanged. A filter that selects all documents because none has its member is "
         + "refused, unless the patch sets that member or `all=true` is also given.")
     {
-        Parameters = [.. Parameters, SharedDocs.BodyCoding, AllowsAll, SharedDocs.Actor],
+        Parameters = [.. Parameters, SharedDocs.BodyCoding, AllowsAll, SharedDocs.Actor, ListDocs.FiltersOfChange],
         Bodies = DocumentDocs.Patch.Bodies,
         Answers =
         [

@@ -24,7 +24,7 @@ public sealed class CollectionWriteHandler(
     public Task<IResult> Delete(string collection, HttpContext context)
     {
         var query = new QueryStringReader(context.Request);
-        return query.OneOf("all", "true") is null || MaySelectAll(context.Request)
+        return query.OneOf("all", "true") is null || MaySelectAll(query)
             ? ChangeMatching(collection, query, new SelectionDelete(), body: default, context)
             : Empty(collection, query, context);
     }
@@ -58,11 +58,10 @@ public sealed class CollectionWriteHandler(
     }
 
     /// <summary>Whether the client confirms, with <c>all=true</c>, filters that may select all documents.</summary>
-    internal static bool MeansAll(HttpRequest request, QueryStringReader query) =>
-        MaySelectAll(request) && query.OneOf("all", "true") is not null;
+    internal static bool MeansAll(QueryStringReader query) => MaySelectAll(query) && query.OneOf("all", "true") is not null;
 
     /// <summary>Whether a filter also selects documents without its member. A misspelled name then selects all of them.</summary>
-    private static bool MaySelectAll(HttpRequest request) => request.Query.Any(given =>
+    private static bool MaySelectAll(QueryStringReader query) => query.All.Any(given =>
         given.Key.EndsWith("[ne]", StringComparison.Ordinal)
         || (given.Key.EndsWith("[exists]", StringComparison.Ordinal) && given.Value == "false"));
 
@@ -107,7 +106,7 @@ public sealed class CollectionWriteHandler(
         string collection, QueryStringReader query, SelectionOperation operation, ReadOnlyMemory<byte> body, HttpContext context)
     {
         var conditions = WriteConditions.Read(query, options);
-        var meansAll = MeansAll(context.Request, query);
+        var meansAll = MeansAll(query);
         var isLimited = query.Text("limit") is not null;
         if (ListRequest.Read(query, collection, limits) is not { } list)
         {

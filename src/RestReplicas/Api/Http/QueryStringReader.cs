@@ -12,6 +12,12 @@ namespace RestReplicas.Api.Http;
 /// </summary>
 public sealed partial class QueryStringReader(HttpRequest request)
 {
+    /// <summary>
+    /// The parameter whose value is a query string of filters, for generated clients that cannot send parameters with arbitrary names.
+    /// Without the dot, the name is a filter on a member <c>filters</c>.
+    /// </summary>
+    public const string PackedFilters = ".filters";
+
     private static readonly List<KeyValuePair<string, string>> Nothing = [];
 
     /// <summary>Parameters in which jQuery, Ext JS and others send the time, to bypass caches. They are ignored.</summary>
@@ -58,13 +64,27 @@ public sealed partial class QueryStringReader(HttpRequest request)
         return value is "" ? null : value;
     }
 
-    /// <summary>Returns all parameters that were not read yet. A name may occur more than once.</summary>
+    /// <summary>All parameters, and the filters in <see cref="PackedFilters"/>.</summary>
+    public IEnumerable<KeyValuePair<string, string>> All => _given.SelectMany(Unpack);
+
+    /// <summary>
+    /// Returns all parameters that were not read yet, and the filters in <see cref="PackedFilters"/>. A name may occur more than once.
+    /// </summary>
     public IReadOnlyList<KeyValuePair<string, string>> Rest()
     {
-        var rest = _given.Where(given => !_known.Contains(given.Key)).ToList();
-        foreach (var (name, value) in rest)
+        var unread = _given.Where(given => !_known.Contains(given.Key)).ToList();
+        foreach (var (name, value) in unread)
         {
             _known.Add(name);
+            if (name == PackedFilters)
+            {
+                CheckPacked(value);
+            }
+        }
+
+        var rest = unread.SelectMany(Unpack).ToList();
+        foreach (var (name, value) in rest)
+        {
             if (value.Length == 0)
             {
                 Refuse(name, $"'{name}' has no value. An empty text is written {name}=\"\".");
@@ -126,6 +146,21 @@ public sealed partial class QueryStringReader(HttpRequest request)
 
     public void Refuse(string name, string detail) => Fault ??= Problems.InvalidRequest(name, detail);
 
+    /// <summary>Refuses a value without filters, because a restore would then take all documents.</summary>
+    private void CheckPacked(string filters)
+    {
+        if (Split(filters).Count == 0 || CheckEncoding(filters) is not null)
+        {
+            Refuse(
+                PackedFilters,
+                $"'{PackedFilters}' has one or more filters, written as in a URL: author=Snorri&pages[lt]=100. "
+                + "In their values, write % as %25, & as %26 and + as %2B.");
+        }
+    }
+
+    private static List<KeyValuePair<string, string>> Unpack(KeyValuePair<string, string> given) =>
+        given.Key == PackedFilters ? Split(given.Value) : [given];
+
     private T Service<T>()
         where T : notnull => request.HttpContext.RequestServices.GetRequiredService<T>();
 
@@ -183,13 +218,19 @@ public sealed partial class QueryStringReader(HttpRequest request)
             return Nothing;
         }
 
+        var given = Split(query.Value);
+        given.RemoveAll(parameter => CacheBusters.Contains(parameter.Key) && IsMilliseconds(parameter.Value));
+        return given;
+    }
+
+    private static List<KeyValuePair<string, string>> Split(string? query)
+    {
         var given = new List<KeyValuePair<string, string>>();
-        foreach (var pair in new QueryStringEnumerable(query.Value))
+        foreach (var pair in new QueryStringEnumerable(query))
         {
             given.Add(new(pair.DecodeName().ToString(), pair.DecodeValue().ToString()));
         }
 
-        given.RemoveAll(parameter => CacheBusters.Contains(parameter.Key) && IsMilliseconds(parameter.Value));
         return given;
     }
 

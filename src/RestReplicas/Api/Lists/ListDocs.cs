@@ -27,7 +27,10 @@ public static class ListDocs
         + ".id, .version and .updatedAt are paths, too; .valid=false finds the documents that do not fit the collection's schema. "
         + "A member with the name of a parameter needs an operator: limit[eq]=5.",
         """{"customer.country[in]":"IS,NO","total[gte]":"10"}""")
-    { IsOpen = true };
+    { IsOpen = true, Prefilled = """{".updatedAt[gte]":"2026-01-01"}""" };
+
+    /// <summary>The filters of a request that changes the documents. Tools send the example as it is, so it selects none.</summary>
+    internal static readonly ParameterDocs FiltersOfChange = Filters with { Prefilled = """{".updatedAt[lt]":"2000-01-01"}""" };
 
     public static readonly RouteDocs List = new(
         "listDocuments",

@@ -61,7 +61,8 @@ public static class PastDocs
     {
         Parameters =
         [
-            .. CollectionDocs.Delete.Parameters.Where(parameter => parameter.Name is not ("all" or "keep") && parameter != Actor),
+            .. CollectionDocs.Delete.Parameters.Where(
+                parameter => parameter.Name is not ("all" or "keep" or "filters") && parameter != Actor),
             At with { Required = () => Rfc3339.Of(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()) },
             new(
                 ".until",
@@ -72,6 +73,7 @@ public static class PastDocs
             new("preview", "query", "Only lists the documents that would be restored.", "true", "true"),
             CollectionDocs.AllowsAll,
             Actor,
+            ListDocs.FiltersOfChange,
         ],
         Answers =
         [

@@ -39,7 +39,7 @@ public sealed class RestoreHandler(
         var until = query.Moment(".until");
         var isPreview = query.OneOf("preview", "true") is not null;
         var isLimited = query.Text("limit") is not null;
-        var meansAll = CollectionWriteHandler.MeansAll(context.Request, query);
+        var meansAll = CollectionWriteHandler.MeansAll(query);
         CheckPeriod(query, at, until);
         if (ListRequest.Read(query, collection, limits, at, until?.Text ?? "") is not { } list)
         {

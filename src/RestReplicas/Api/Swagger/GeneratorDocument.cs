@@ -1,3 +1,6 @@
+using RestReplicas.Api.Http;
+using RestReplicas.Api.Lists;
+
 namespace RestReplicas.Api.Swagger;
 
 /// <summary>
@@ -16,6 +19,7 @@ internal static class GeneratorDocument
             foreach (var parameter in operation["parameters"]?.AsArray() ?? [])
             {
                 Share(parameter!.AsObject(), schemas);
+                RenameFilters(parameter.AsObject());
             }
 
             // A generated method with a result could not return anything for 204.
@@ -73,6 +77,22 @@ internal static class GeneratorDocument
 
             parameter["schema"] = Reference(name);
         }
+    }
+
+    /// <summary>
+    /// Gives the filters a name that nodes understand. NSwag makes a dictionary of them, and sends each entry as a parameter. Kiota makes
+    /// a string, and sends it under the parameter's name.
+    /// </summary>
+    private static void RenameFilters(JsonObject parameter)
+    {
+        if ((string?)parameter["name"] != ListDocs.Filters.Name)
+        {
+            return;
+        }
+
+        parameter["name"] = QueryStringReader.PackedFilters;
+        parameter["x-originalName"] = ListDocs.Filters.Name;
+        parameter["description"] = $"As one string, filters are written as in a URL: `author=Snorri&pages[lt]=100`. {parameter["description"]}";
     }
 
     /// <summary>Makes all problems refer to one schema, and all arbitrary objects to the schema <see cref="Document"/>.</summary>

@@ -87,8 +87,7 @@ public sealed class RouteOperationFilter(DocumentedLimits limits, AccessOptions 
     }
 
     /// <summary>
-    /// Puts the example of an optional parameter into its description, because Swagger UI would otherwise send it. The filters, whose names
-    /// are arbitrary, get an example that selects every document, because Swagger UI would otherwise make one up.
+    /// Puts the example of an optional parameter into its description, because Swagger UI would otherwise send it.
     /// </summary>
     private OpenApiParameter Parameter(ParameterDocs parameter)
     {
@@ -107,7 +106,7 @@ public sealed class RouteOperationFilter(DocumentedLimits limits, AccessOptions 
             Example = required switch
             {
                 not null => JsonValue.Create(required),
-                null when parameter.IsOpen => new JsonObject { [".updatedAt[gte]"] = "2026-01-01" },
+                null when parameter.Prefilled is { } json => JsonNode.Parse(json),
                 null => null,
             },
             Schema = parameter switch

@@ -43,7 +43,53 @@ internal static class KiotaBookshop
             Expect(missing.Type == "not-found" && missing.Message == missing.Detail);
         }
 
+        await ChangeMatching(new RestReplicasClient(adapter));
         await RepeatWithOneKey();
+    }
+
+    /// <summary>Filters are one string here, written as in a URL.</summary>
+    private static async Task ChangeMatching(RestReplicasClient shop)
+    {
+        var name = $"books-{Guid.NewGuid():N}";
+        var books = shop.V1[name];
+        await shop.V1.Batch.PostAsync(new() { Operations = [Put("a", "Edda", 100), Put("b", "Egil & Njál", 200), Put("c", "Saga", 300)] });
+        Expect(await Ids($"pages[gte]=200&title={Uri.EscapeDataString("Egil & Njál")}") == "b");
+
+        await books.PatchAsync(new() { AdditionalData = { ["lent"] = true } }, request => request.QueryParameters.Filters = "pages[lt]=200");
+        Expect(await Ids("lent=true") == "a");
+
+        var headers = new HeadersInspectionHandlerOption { InspectResponseHeaders = true };
+        await books.DeleteAsync(request =>
+        {
+            request.QueryParameters.Filters = "pages[gte]=200";
+            request.Options.Add(headers);
+        });
+        Expect(await Ids(filters: null) == "a");
+
+        await books.Restore.PostAsync(request =>
+        {
+            request.QueryParameters.At = headers.ResponseHeaders["Replica-At"].Single();
+            request.QueryParameters.Filters = "pages=300";
+        });
+        Expect(await Ids(filters: null) == "a,c");
+
+        BatchToRunOperation Put(string id, string title, int pages) => new()
+        {
+            Op = BatchToRunOperation_op.Put,
+            Collection = name,
+            Id = id,
+            Document = new() { AdditionalData = { ["title"] = title, ["pages"] = pages } },
+        };
+
+        async Task<string> Ids(string? filters)
+        {
+            var page = await books.GetAsync(request =>
+            {
+                request.QueryParameters.Filters = filters;
+                request.QueryParameters.Consistency = Consistency.Linearizable;
+            });
+            return string.Join(',', page!.Items!.Select(item => item.Id));
+        }
     }
 
     /// <summary>The client does so by itself after 504, when a write may have happened.</summary>

@@ -56,6 +56,56 @@ namespace Bookshop
             {
                 Expect(missing.Result.Type == "not-found");
             }
+
+            await SendBatches(shop, books);
+            await ChangeMatching(shop, books);
+        }
+
+        private static async Task SendBatches(RestReplicasClient shop, string books)
+        {
+            var added = await shop.RunBatchAsync(new BatchToRun
+            {
+                Operations =
+                [
+                    new() { Op = BatchToRunOperationOp.Put, Collection = books, Id = "a", Document = new Book("Edda", 100), IfNoneMatch = "*" },
+                    new() { Op = BatchToRunOperationOp.Put, Collection = books, Id = "b", Document = new Book("Egils saga", 200) },
+                    new() { Op = BatchToRunOperationOp.Put, Collection = books, Id = "c", Document = new Book("Njáls saga", 250) },
+                    new() { Op = BatchToRunOperationOp.Put, Collection = books, Id = "d", Document = new Book("Draft", 1), Expires = "1h" },
+                    new() { Op = BatchToRunOperationOp.Post, Collection = $"{books}-loans", Document = new { Book = "a" } },
+                ],
+            });
+            Expect(added.Result.Results.All(result => result.Status == 201));
+
+            var changed = await shop.RunBatchAsync(new BatchToRun
+            {
+                Operations =
+                [
+                    new() { Op = BatchToRunOperationOp.Check, Collection = books, Id = "a", IfMatch = added.Result.Position },
+                    new() { Op = BatchToRunOperationOp.Patch, Collection = books, Id = "c", Patch = new { Pages = 300 } },
+                    new() { Op = BatchToRunOperationOp.Delete, Collection = books, Id = "d" },
+                ],
+            });
+            Expect(changed.Result.Results.Select(result => result.Status).SequenceEqual([200, 200, 204]));
+        }
+
+        private static async Task ChangeMatching(RestReplicasClient shop, string books)
+        {
+            await shop.PatchDocumentsAsync(books, new { Lent = true }, filters: Filter("pages[lt]", "200"));
+            Expect(await Ids(Filter("lent", "true")) == "a");
+
+            var deleted = await shop.DeleteDocumentsAsync(books, filters: Filter("pages[gte]", "200"));
+            Expect(await Ids(filters: null) == "a");
+
+            await shop.RestoreDocumentsAsync(books, deleted.Headers["Replica-At"].Single(), filters: Filter("pages", "300"));
+            Expect(await Ids(filters: null) == "a,c");
+
+            static Dictionary<string, string> Filter(string name, string value) => new() { [name] = value };
+
+            async Task<string> Ids(Dictionary<string, string>? filters)
+            {
+                var page = await shop.ListDocumentsAsync(books, filters: filters, consistency: Consistency.Linearizable);
+                return string.Join(',', page.Result.Items.Select(item => item.Id));
+            }
         }
 
         internal static void Expect(bool condition, [System.Runtime.CompilerServices.CallerArgumentExpression(nameof(condition))] string what = "") =>

@@ -25,6 +25,8 @@ for (const title of ["Egils saga", "Laxdæla saga", "Njáls saga"]) {
 await lendTo("Ari", await add({ title: "Heimskringla", pages: 240 }));
 assert.deepEqual(await longer(250), ["Edda"]);
 assert.deepEqual((await all(2)).sort(), ["Edda", "Egils saga", "Heimskringla", "Laxdæla saga", "Njáls saga"]);
+await removeShorter(210);
+assert.deepEqual((await all(2)).sort(), ["Edda", "Heimskringla"]);
 await remove(id);
 assert.deepEqual(await history(id), ["created", "replaced", "replaced", "deleted"]);
 console.log("The bookshop is in order.");
@@ -169,6 +171,14 @@ async function all(limit: number): Promise<string[]> {
     assert.equal(response.headers.has("Link"), cursor !== null);
   }
   return titles;
+}
+
+async function removeShorter(pages: number): Promise<void> {
+  const { error } = await client.DELETE("/v1/{collection}", {
+    params: { path: { collection }, query: { filters: { "pages[lt]": `${pages}` } } },
+    querySerializer: { object: { style: "form", explode: true } },
+  });
+  assert.equal(error, undefined);
 }
 
 async function remove(id: string): Promise<void> {

@@ -43,6 +43,9 @@ public class OpenApiTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
     [InlineData("GET /v1/{collection}/{id}", "collection,id,consistency,maxStaleness,minPosition,timeout,Cache-Control,If-Match,If-None-Match,Accept-Encoding,.at")]
     [InlineData("GET /v1/{collection}", "collection,limit,cursor,sort,fields,filters,Prefer,consistency,maxStaleness,minPosition,timeout,Cache-Control,Accept-Encoding,.at")]
     [InlineData("GET /v1/{collection}/_changes", "collection,since,Last-Event-ID,lastEventId,limit,include,wait,Accept")]
+    [InlineData("DELETE /v1/{collection}", "collection,acks,timeout,Idempotency-Key,limit,cursor,all,keep,Replica-Actor,filters")]
+    [InlineData("PATCH /v1/{collection}", "collection,acks,timeout,Idempotency-Key,limit,cursor,Content-Encoding,all,Replica-Actor,filters")]
+    [InlineData("POST /v1/{collection}/_restore", "collection,acks,timeout,Idempotency-Key,limit,cursor,.at,.until,preview,all,Replica-Actor,filters")]
     [InlineData("GET /health/follower", "maxStaleness")]
     public async Task Every_parameter_is_named(string route, string parameters)
     {
@@ -61,6 +64,21 @@ public class OpenApiTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
             Assert.False(name == "all" && (parameter.TryGetProperty("example", out _) || schema.TryGetProperty("enum", out _)));
             Assert.True(name != "acks" || schema.GetProperty("default").GetString() == "majority");
         }
+    }
+
+    [Theory]
+    [InlineData("DELETE /v1/{collection}")]
+    [InlineData("PATCH /v1/{collection}")]
+    [InlineData("POST /v1/{collection}/_restore")]
+    public async Task The_filters_that_a_tool_fills_into_a_change_select_no_document(string route)
+    {
+        await fixture.Node.Put("/v1/prefilled/edda", "{}");
+        var filters = Description.Parameters((await Operations())[route]).Single(p => p.GetProperty("name").GetString() == "filters");
+        var query = string.Join('&', filters.GetProperty("example").EnumerateObject().Select(filter => $"{filter.Name}={filter.Value}"));
+
+        var page = (await fixture.Node.Get($"/v1/prefilled?{query}")).Is(200);
+
+        Assert.Empty(page.Json.GetProperty("items").EnumerateArray());
     }
 
     /// <summary>A write that is refused before it is in a log has no position.</summary>

@@ -20,7 +20,10 @@ internal static class ForeignParameters
             "Sort a list with sort=total, in descending order with sort=-total, and newest first with sort=-.updatedAt."),
         ("q _q query search $search s keyword keywords term text fulltext title_like",
             "Search for a part of a text with title[like]=edda, or in either of two members with [title,author][like]=edda."),
-        ("filter filters $filter where _where selector and or $or not match",
+        ("filters",
+            "A filter is a parameter of its own: total[gte]=10. A client that sends all filters as one text names it .filters, "
+            + "as those do that are generated from this node's /swagger/v1/generators.json."),
+        ("filter $filter where _where selector and or $or not match",
             "A filter is member=value or member[operator]=value: total[gte]=10. All of them must match."),
         ("fields select $select _fields field attributes columns properties only exclude projection view",
             "Select members with fields=title,author in a list; for one document, use .id=edda&fields=title."),
