@@ -37,7 +37,8 @@ public sealed class ReplicaStore : IDisposable
         var nodes = new NodeList(options.Nodes);
         _options = options;
         _ownHttp = http is null ? new HttpClient(CreateHandler()) { Timeout = Timeout.InfiniteTimeSpan } : null;
-        _sender = new(http ?? _ownHttp!, nodes, options, logger ?? NullLogger<ReplicaStore>.Instance);
+        Logger = logger ?? NullLogger<ReplicaStore>.Instance;
+        _sender = new(http ?? _ownHttp!, nodes, options, Logger);
     }
 
     /// <summary>Returns a collection whose documents are of this type. <c>JsonElement</c> and <c>byte[]</c> give them as stored.</summary>
@@ -102,6 +103,8 @@ public sealed class ReplicaStore : IDisposable
     internal Action<UnreadableDocumentException>? OnUnreadable => _options.OnUnreadable;
 
     internal UpdateQueue Updates { get; } = new();
+
+    internal ILogger Logger { get; }
 
     internal Deadline Deadline() => Sending.Deadline.After(_options.Timeout);
 

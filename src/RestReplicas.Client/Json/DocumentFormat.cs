@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization.Metadata;
+using RestReplicas.Client.Queries;
 
 namespace RestReplicas.Client.Json;
 
@@ -18,6 +19,9 @@ internal sealed class DocumentFormat<T>(JsonSerializerOptions options, JsonTypeI
 
     /// <summary>Writes the values of filters on these documents.</summary>
     public ValueFormat Values => new(options, type);
+
+    /// <summary>The root of the members that expressions name.</summary>
+    public StoredMember Document => new(options, typeof(T)) { Contract = type, NumberHandling = options.NumberHandling };
 
     public ReadOnlyMemory<byte> Write(T document) => document switch
     {

@@ -1,4 +1,6 @@
+using System.Collections;
 using System.Text.Json.Serialization.Metadata;
+using RestReplicas.Client.Queries;
 
 namespace RestReplicas.Client.Json;
 
@@ -6,35 +8,28 @@ namespace RestReplicas.Client.Json;
 /// <param name="documents">The type of the documents; null if it is not known.</param>
 internal sealed class ValueFormat(JsonSerializerOptions options, JsonTypeInfo? documents)
 {
-    /// <param name="before">The query up to the value: <c>sort=-pages&amp;customer.kind[ne]=</c>.</param>
-    public string Write<T>(T value, string before)
+    /// <summary>Returns a value without the quotes of JSON.</summary>
+    /// <param name="filter">The name of the parameter, <c>customer.kind[ne]</c>; null if the value is not that of a filter.</param>
+    public string Write(object? value, Type type, string? filter) =>
+        filter is not null && ToJson(value, type, filter) is { } json ? JsonText.Unquote(json) : Text(value);
+
+    /// <summary>Returns a value as JSON, in which a text has quotes.</summary>
+    public string WriteQuoted(object? value, string filter)
     {
-        var parameter = before[(before.LastIndexOf('&') + 1)..].TrimStart('?');
-        var end = parameter.IndexOf('=', StringComparison.Ordinal);
-        if (value is null || end < 0 || parameter[..end] is "sort" or "fields") // these contain names of members, not values
+        var json = ToJson(value, value?.GetType() ?? typeof(object), filter);
+        return json ?? (value is null or bool || Numbers.IsNumber(value.GetType()) ? Text(value) : JsonText.Quote(Text(value)));
+    }
+
+    /// <summary>Returns the elements of a collection; null for a single value, such as a text or the bytes of Base64.</summary>
+    public List<object?>? ElementsOf(object? value, Type type, string? filter)
+    {
+        if (value is string or byte[] || value is not IEnumerable elements)
         {
-            return Text(value);
+            return null;
         }
 
-        var json = new ArrayBufferWriter<byte>(64);
-        using (var writer = new Utf8JsonWriter(json))
-        {
-            if (FindConverter<T>(parameter) is { } converter)
-            {
-                converter.Write(writer, value, options);
-            }
-            else if (FindType<T>() is { } type)
-            {
-                JsonSerializer.Serialize(writer, value, type);
-            }
-            else // a source-generated context without this type, so no document has it
-            {
-                return Text(value);
-            }
-        }
-
-        var reader = new Utf8JsonReader(json.WrittenSpan);
-        return reader.Read() && reader.TokenType == JsonTokenType.String ? reader.GetString()! : Encoding.UTF8.GetString(json.WrittenSpan);
+        var hasConverter = FindConvertedMember(type, filter ?? "") is not null || FindType(type)?.Kind == JsonTypeInfoKind.None;
+        return hasConverter && ToJson(value, type, filter ?? "") is not ['[', ..] ? null : [.. elements.Cast<object?>()];
     }
 
     private static string Text(object? value) => value switch
@@ -44,37 +39,35 @@ internal sealed class ValueFormat(JsonSerializerOptions options, JsonTypeInfo? d
         _ => value?.ToString() ?? "null",
     };
 
-    private JsonTypeInfo? FindType<T>() =>
-        options.TryGetTypeInfo(typeof(T), out var type) ? type : WireFormat.Default.GetTypeInfo(typeof(T));
-
-    /// <summary>Returns the filtered member's converter if it can write values of this type; otherwise null.</summary>
-    private JsonConverter<T>? FindConverter<T>(string filter)
+    /// <summary>Returns null for null, and for a type that a source-generated context lacks, so that no document has it.</summary>
+    private string? ToJson(object? value, Type type, string filter)
     {
-        var converter = FindMemberConverter(filter);
-        if (converter is null || !converter.CanConvert(typeof(T)))
+        if (value is null)
         {
             return null;
         }
 
-        if (converter is JsonConverterFactory factory)
+        if (FindConvertedMember(value.GetType(), filter) is { CustomConverter: { } converter } member)
         {
-            converter = factory.CreateConverter(typeof(T), options);
+            return JsonText.Write(value, converter, member.PropertyType, options);
         }
 
-        return converter as JsonConverter<T>;
+        return FindType(type) is { } contract ? JsonText.Write(value, contract) : null;
     }
 
-    /// <summary>Returns the converter that an attribute sets for the filtered member; null if there is none.</summary>
-    private JsonConverter? FindMemberConverter(string filter)
+    private JsonTypeInfo? FindType(Type type) => options.TryGetTypeInfo(type, out var found) ? found : WireFormat.Default.GetTypeInfo(type);
+
+    /// <summary>Returns the filtered member if an attribute gives it a converter for values of this type; otherwise null.</summary>
+    private JsonPropertyInfo? FindConvertedMember(Type type, string filter)
     {
         JsonPropertyInfo? member = null;
-        var type = documents;
-        foreach (var name in filter[..filter.AsSpan().IndexOfAny('[', '=')].Split('.'))
+        var owner = documents;
+        foreach (var name in filter.Split('[')[0].Split('.'))
         {
-            member = type?.Properties.FirstOrDefault(property => property.Name == name);
-            type = member is not null && options.TryGetTypeInfo(member.PropertyType, out var next) ? next : null;
+            member = owner?.Properties.FirstOrDefault(property => property.Name == name);
+            owner = member is not null && options.TryGetTypeInfo(member.PropertyType, out var next) ? next : null;
         }
 
-        return member?.CustomConverter;
+        return member is { CustomConverter: not null } && member.PropertyType.IsAssignableFrom(type) ? member : null;
     }
 }

@@ -38,12 +38,18 @@ internal sealed record ProblemError(string? Pointer, string? Detail);
 
 internal sealed record IndexDefinition(string Path);
 
+/// <summary>The answer to the definition of an index or a schema.</summary>
+internal sealed record RuleAnswer(string? Hint);
+
+/// <param name="Next">The cursor with which the deletion continues; null if it is complete.</param>
+internal sealed record DeleteAnswer(long Deleted, string? Next);
+
 internal sealed record BatchAnswer(string Position);
 
 internal sealed record WriteAnswer(string Version);
 
 /// <param name="Next">The cursor of the next page; null on the last one.</param>
-internal sealed record ListPage(IReadOnlyList<ListItem> Items, string? Next);
+internal sealed record ListPage(IReadOnlyList<ListItem> Items, string? Next, string? Hint = null);
 
 internal sealed record ListItem(
     string Id, string Version, DateTimeOffset UpdatedAt, DateTimeOffset? ExpiresAt, JsonRange Document, DateTimeOffset? Until = null);
@@ -52,7 +58,7 @@ internal sealed record ListItem(
 internal sealed record RestoreAnswer(long Restored, long Changed, long Conflicts, string? Next);
 
 /// <param name="Next">The cursor of the next page; null on the last one. The next page may contain the same groups again.</param>
-internal sealed record SummaryPage(IReadOnlyList<DocumentGroup> Items, string? Next);
+internal sealed record SummaryPage(IReadOnlyList<DocumentGroup> Items, string? Next, string? Hint = null);
 
 /// <param name="Next">The position from which to continue.</param>
 /// <param name="Emptied">
@@ -73,6 +79,8 @@ internal sealed record DocumentChange(
 [JsonSerializable(typeof(BatchAnswer))]
 [JsonSerializable(typeof(WriteAnswer))]
 [JsonSerializable(typeof(IndexDefinition))]
+[JsonSerializable(typeof(RuleAnswer))]
+[JsonSerializable(typeof(DeleteAnswer))]
 [JsonSerializable(typeof(ListPage))]
 [JsonSerializable(typeof(RestoreAnswer))]
 [JsonSerializable(typeof(ChangePage))]

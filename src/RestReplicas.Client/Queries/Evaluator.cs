@@ -1,0 +1,60 @@
+using System.Collections;
+using System.Linq.Expressions;
+using System.Reflection;
+
+namespace RestReplicas.Client.Queries;
+
+/// <summary>Computes the parts of an expression that do not depend on the document. Generates no code, so it works with native AOT.</summary>
+internal static class Evaluator
+{
+    public static object? Evaluate(Expression expression) => expression switch
+    {
+        ConstantExpression constant => constant.Value,
+        MemberExpression { Expression: ConstantExpression { Value: { } closure }, Member: FieldInfo field } => field.GetValue(closure),
+        _ => Interpret(expression),
+    };
+
+    /// <summary>Returns the array that the compiler has converted to a span. Since C# 14, it does so for <c>array.Contains(x)</c>.</summary>
+    public static Expression WithoutSpan(Expression expression) => expression switch
+    {
+        { Type.IsByRefLike: false } => expression,
+        MethodCallExpression { Method.Name: "op_Implicit" or "AsSpan", Arguments: [var array] } => WithoutSpan(array),
+        UnaryExpression { NodeType: ExpressionType.Convert } conversion => WithoutSpan(conversion.Operand),
+        _ => expression,
+    };
+
+    /// <summary>Whether the call is <c>Contains</c> for a span or a sequence, without a comparer.</summary>
+    public static bool IsStaticContains(MethodCallExpression call) =>
+        call is { Method.Name: "Contains", Arguments: [_, _] or [_, _, ConstantExpression { Value: null }] }
+        && (call.Method.DeclaringType == typeof(Enumerable) || call.Method.DeclaringType == typeof(MemoryExtensions));
+
+    private static object? Interpret(Expression expression)
+    {
+        var boxed = Expression.Convert(new SpanRemover(expression).Visit(expression), typeof(object));
+        return Expression.Lambda<Func<object?>>(boxed).Compile(preferInterpretation: true)();
+    }
+
+    private static bool Contains(IEnumerable? values, object? value) => values is not null && values.Cast<object?>().Contains(value);
+
+    /// <summary>Replaces calls with spans, which the interpreter cannot hold.</summary>
+    private sealed class SpanRemover(Expression whole) : ExpressionVisitor
+    {
+        private static readonly MethodInfo ContainsMethod = new Func<IEnumerable?, object?, bool>(Contains).Method;
+
+        protected override Expression VisitMethodCall(MethodCallExpression node)
+        {
+            if (!node.Arguments.Any(argument => argument.Type.IsByRefLike))
+            {
+                return base.VisitMethodCall(node);
+            }
+
+            var values = WithoutSpan(node.Arguments[0]);
+            if (!IsStaticContains(node) || !values.Type.IsArray)
+            {
+                throw Unsupported.Because(whole, "It uses a span. Compute the value before the query, and use its variable.");
+            }
+
+            return Expression.Call(ContainsMethod, Visit(values), Expression.Convert(Visit(node.Arguments[1]), typeof(object)));
+        }
+    }
+}

@@ -1,0 +1,86 @@
+using RestReplicas.Client.Json;
+
+namespace RestReplicas.Client.Queries;
+
+/// <summary>Writes the text of an interpolated query.</summary>
+internal sealed class QueryWriter(ValueFormat values)
+{
+    /// <summary>The parameters so far, of which the last may be incomplete.</summary>
+    private readonly List<string> _parameters = [""];
+
+    /// <summary>The indexes of the parameters that were given an empty collection.</summary>
+    private readonly HashSet<int> _withoutElements = [];
+
+    /// <summary>The name of the filter whose value comes next; null within a name, or in a parameter that takes names of members.</summary>
+    private string? Filter => _parameters[^1].TrimStart('?').Split('=', 2) is [not ("sort" or "fields") and var name, _] ? name : null;
+
+    public void Append(string? text)
+    {
+        var parts = (text ?? "").Split('&');
+        _parameters[^1] += parts[0];
+        _parameters.AddRange(parts[1..]);
+    }
+
+    /// <param name="type">The declared type of the value.</param>
+    public void AppendValue(object? value, Type type, string? format)
+    {
+        if (values.ElementsOf(value, type, Filter) is not { } elements)
+        {
+            Append(Uri.EscapeDataString(Formatted(value, format) ?? values.Write(value, type, Filter)));
+        }
+        else if (Filter is null or "group" or "sum" or "min" or "max" or ".avg")
+        {
+            Append(string.Join(',', elements.Select(name => Uri.EscapeDataString(values.Write(name, typeof(object), filter: null)))));
+        }
+        else
+        {
+            AppendElements(elements, Filter, format);
+        }
+    }
+
+    public override string ToString()
+    {
+        var parameters = _parameters.Select((text, index) => _withoutElements.Contains(index) ? WithoutElements(text) : text);
+        return string.Join('&', parameters.OfType<string>());
+    }
+
+    private static string? Formatted(object? value, string? format) =>
+        format is not null && value is IFormattable formattable ? formattable.ToString(format, CultureInfo.InvariantCulture) : null;
+
+    /// <summary>
+    /// The cluster refuses a filter without a value. But no document has one of no values, and every document has none of them.
+    /// </summary>
+    private static string? WithoutElements(string parameter) => parameter.Split('=', 2) switch
+    {
+        [var name, ""] when FilterText.OperatorOf(name) is "in" or "eq" => ListQuery.NoDocument,
+        [var name, ""] when FilterText.OperatorOf(name) is "ne" => null,
+        _ => parameter,
+    };
+
+    /// <summary>Separates the values of <c>in</c> by commas. Other operators take one value, so their filter is repeated.</summary>
+    private void AppendElements(List<object?> elements, string filter, string? format)
+    {
+        if (elements is [])
+        {
+            _withoutElements.Add(_parameters.Count - 1);
+        }
+
+        var isOnOnePath = !filter.StartsWith('[');
+        var valuesPerFilter = FilterText.OperatorOf(filter) == "in" ? FilterText.MaxValues : 1;
+        if (!isOnOnePath && FilterText.OperatorOf(filter) is "in" or "eq" && elements.Count > valuesPerFilter)
+        {
+            throw new ArgumentException($"'{filter}' has too many values. On several paths, [in] takes {FilterText.MaxValues}, and = one.");
+        }
+
+        var lists = elements.Select(element => Uri.EscapeDataString(Quoted(element, filter, format))).Chunk(valuesPerFilter);
+        Append(string.Join($"&{filter}=", lists.Select(list => string.Join(',', list))));
+    }
+
+    /// <summary>A formatted number stays without quotes, so that it matches numbers.</summary>
+    private string Quoted(object? element, string filter, string? format) => Formatted(element, format) switch
+    {
+        null => values.WriteQuoted(element, filter),
+        var text when Numbers.IsNumber(element!.GetType()) && !text.Contains(',', StringComparison.Ordinal) => text,
+        var text => JsonText.Quote(text),
+    };
+}

@@ -1,0 +1,98 @@
+using System.Runtime.CompilerServices;
+using RestReplicas.Client.Json;
+using RestReplicas.Client.Queries;
+using RestReplicas.Client.Sending;
+
+namespace RestReplicas.Client;
+
+// Reads lists and sums whose query is a text.
+public sealed partial class ReplicaCollection<T>
+{
+    /// <summary>
+    /// Returns the documents that match the query, page by page. Each document that does not change meanwhile is returned exactly once,
+    /// also when nodes fail.
+    /// </summary>
+    /// <param name="query">
+    /// Filters and a sort: <c>"pages[gte]=100&amp;sort=-pages"</c>, or <c>$"title={title}"</c>, which escapes the value.
+    /// </param>
+    /// <param name="consistency">How fresh the data must be. By default it includes everything that this store has written or read.</param>
+    /// <param name="cancellationToken">Cancels the enumeration.</param>
+    public IAsyncEnumerable<Document<T>> ListAsync(
+        ListQuery query = default, ReadConsistency consistency = default, CancellationToken cancellationToken = default) =>
+        List(new(HttpMethod.Get, _path) { Query = TextOf(query), Consistency = consistency }, id: null, cancellationToken);
+
+    /// <summary>Counts the matching documents and adds up their numbers, by group. Reads all pages of the result.</summary>
+    /// <param name="query">
+    /// The paths to group by and to add up, and filters: <c>"group=soldAt[month],shop&amp;sum=price&amp;status=paid"</c>.
+    /// </param>
+    /// <param name="consistency">How fresh the data must be. By default it includes everything that this store has written or read.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <returns>
+    /// The groups, in the order of their values. Without <c>group</c>, one group of all documents; none if no document matches.
+    /// </returns>
+    public async Task<IReadOnlyList<DocumentGroup>> SummarizeAsync(
+        ListQuery query, ReadConsistency consistency = default, CancellationToken cancellationToken = default)
+    {
+        var request = new Request(HttpMethod.Get, $"{_path}/_summary") { Query = TextOf(query), Consistency = consistency };
+        var groups = new List<DocumentGroup>();
+        for (var next = request; next is not null;)
+        {
+            var answer = await _store.Send(next, cancellationToken).ConfigureAwait(false);
+            var page = answer.Read(WireFormat.Default.SummaryPage);
+            LogHint(request, page.Hint);
+            groups = DocumentGroup.Merge(groups, page.Items);
+            next = request.After(page.Next);
+        }
+
+        return groups;
+    }
+
+    internal string TextOf(ListQuery query) => query.ToString(Format.Values).TrimStart('?').Replace("#", "%23", StringComparison.Ordinal);
+
+    /// <summary>Returns the documents of all pages.</summary>
+    /// <param name="request">Null if it is known that there are none.</param>
+    /// <param name="id">The id of all items if they are versions of one document; otherwise null.</param>
+    private async IAsyncEnumerable<Document<T>> List(Request? request, string? id, [EnumeratorCancellation] CancellationToken cancelled)
+    {
+        for (var next = request; next is not null;)
+        {
+            var answer = await _store.Send(next, cancelled).ConfigureAwait(false);
+            var page = answer.Read(WireFormat.Default.ListPage);
+            LogHint(request!, page.Hint);
+            foreach (var document in DocumentsOf(page, answer, id))
+            {
+                yield return document;
+            }
+
+            next = request!.After(page.Next);
+        }
+    }
+
+    /// <summary>Converts the documents one by one, so that those before an unreadable one are returned.</summary>
+    private IEnumerable<Document<T>> DocumentsOf(ListPage page, Answer answer, string? id)
+    {
+        foreach (var item in page.Items)
+        {
+            Document<T> document;
+            try
+            {
+                document = Read(id is null ? item : item with { Id = id }, answer);
+            }
+            catch (UnreadableDocumentException unreadable) when (_store.OnUnreadable is not null)
+            {
+                _store.OnUnreadable(unreadable);
+                continue;
+            }
+
+            yield return document;
+        }
+    }
+
+    private void LogHint(Request request, string? hint)
+    {
+        if (hint is not null)
+        {
+            _store.Logger.Hint(request.Method, request.Path, hint);
+        }
+    }
+}

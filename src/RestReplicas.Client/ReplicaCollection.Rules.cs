@@ -1,0 +1,111 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Linq.Expressions;
+using RestReplicas.Client.Json;
+using RestReplicas.Client.Queries;
+using RestReplicas.Client.Sending;
+
+namespace RestReplicas.Client;
+
+// Defines indexes and the schema.
+public sealed partial class ReplicaCollection<T>
+{
+    /// <summary>The pause before the next request for a unique index. A node that is shutting down answers without waiting.</summary>
+    private static readonly TimeSpan CheckPause = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>
+    /// Defines an index, which speeds up filters on its member and sorting by it. A program can call this at each start. A plain index is
+    /// filled in the background. For a unique one, the call returns when all stored documents are checked, however long that takes.
+    /// </summary>
+    /// <param name="name">The index's name, unique in this collection.</param>
+    /// <param name="path">The member: <c>p =&gt; p.Sku</c>. For a list, the index has each of its elements.</param>
+    /// <param name="unique">Whether no two documents may have the same value. Null is no value.</param>
+    /// <param name="ignoreCase">Whether a unique index takes A to Z for a to z.</param>
+    /// <param name="where">The documents to which a unique index applies: <c>s =&gt; s.Status != Status.Cancelled</c>. Null for all.</param>
+    /// <param name="cancellationToken">Cancels the call, but not the check of the stored documents.</param>
+    /// <exception cref="ReplicaStoreException">With the problem <c>not-unique</c>: stored documents break the index.</exception>
+    /// <exception cref="NotSupportedException">An index cannot have such an expression.</exception>
+    public Task PutIndexAsync(
+        string name,
+        Expression<Func<T, object?>> path,
+        bool unique = false,
+        bool ignoreCase = false,
+        Expression<Func<T, bool>>? where = null,
+        CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(path);
+        return PutIndexAsync(name, [path], unique, ignoreCase, where, cancellationToken);
+    }
+
+    /// <summary>Defines an index on several members. A unique one refuses the same combination of values.</summary>
+    /// <param name="name">The index's name, unique in this collection.</param>
+    /// <param name="paths">Up to four members, of which one can be a list: <c>[s =&gt; s.Room, s =&gt; s.Nights]</c>.</param>
+    /// <param name="unique">Whether no two documents may have the same values. A document with a null among them has none.</param>
+    /// <param name="ignoreCase">Whether a unique index takes A to Z for a to z.</param>
+    /// <param name="where">The documents to which a unique index applies: <c>s =&gt; s.Status != Status.Cancelled</c>. Null for all.</param>
+    /// <param name="cancellationToken">Cancels the call, but not the check of the stored documents.</param>
+    /// <exception cref="ReplicaStoreException">With the problem <c>not-unique</c>: stored documents break the index.</exception>
+    /// <exception cref="NotSupportedException">An index cannot have such an expression.</exception>
+    public Task PutIndexAsync(
+        string name,
+        IEnumerable<Expression<Func<T, object?>>> paths,
+        bool unique = false,
+        bool ignoreCase = false,
+        Expression<Func<T, bool>>? where = null,
+        CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(paths);
+        if (!unique && (ignoreCase || where is not null))
+        {
+            throw new ArgumentException("Only a unique index takes ignoreCase and where.", nameof(unique));
+        }
+
+        return PutIndex(name, IndexBody.Write(Format.Document, paths, unique, ignoreCase, where), cancellationToken);
+    }
+
+    /// <summary>Defines an index, which speeds up filters on its path and sorting by it. It is filled in the background.</summary>
+    /// <param name="name">The index's name, unique in this collection.</param>
+    /// <param name="path">The indexed member: <c>"pages"</c>, <c>"customer.country"</c>.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public Task PutIndexAsync(string name, string path, CancellationToken cancellationToken = default) =>
+        PutIndex(name, JsonSerializer.Serialize(new(path), WireFormat.Default.IndexDefinition), cancellationToken);
+
+#if NET9_0_OR_GREATER
+    /// <summary>
+    /// Makes the cluster refuse documents that do not fit the type, from any program. The schema is that of
+    /// <see cref="System.Text.Json.Schema.JsonSchemaExporter"/>, and replaces an earlier one. Stored documents are not checked.
+    /// </summary>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="NotSupportedException">The documents are raw JSON, or a converter writes them.</exception>
+    public Task PutSchemaAsync(CancellationToken cancellationToken = default) => Format.Document is { HasOwnConverter: false, Contract: { } type }
+        ? PutSchemaAsync(TypeSchema.Of(type), cancellationToken)
+        : throw new NotSupportedException($"{typeof(T).Name} does not describe the members of the documents. Pass a schema as text.");
+#endif
+
+    /// <summary>
+    /// Makes the cluster refuse documents that do not fit a JSON Schema, which replaces an earlier one. Stored documents are not checked.
+    /// </summary>
+    /// <param name="schema">A JSON Schema of draft 2020-12, or of draft 7.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public Task PutSchemaAsync([StringSyntax(StringSyntaxAttribute.Json)] string schema, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(schema);
+        return PutRule($"{_path}/_schema", schema, cancellationToken);
+    }
+
+    private async Task PutIndex(string name, string definition, CancellationToken cancelled) =>
+        await PutRule($"{_path}/_indexes/{Names.Check(name)}", definition, cancelled).ConfigureAwait(false);
+
+    /// <summary>Repeats the request while the cluster answers 202, which means that it still checks the stored documents.</summary>
+    private async Task PutRule(string path, string definition, CancellationToken cancelled)
+    {
+        var request = new Request(HttpMethod.Put, path) { IdempotencyKey = Names.Create(), Body = Encoding.UTF8.GetBytes(definition) };
+        var answer = await _store.Send(request, cancelled).ConfigureAwait(false);
+        while (answer.Status == HttpStatusCode.Accepted)
+        {
+            await Task.Delay(CheckPause, cancelled).ConfigureAwait(false);
+            answer = await _store.Send(request, cancelled).ConfigureAwait(false);
+        }
+
+        LogHint(request, answer.Body.IsEmpty ? null : answer.Read(WireFormat.Default.RuleAnswer).Hint);
+    }
+}

@@ -1,0 +1,194 @@
+using RestReplicas.Client.Json;
+using RestReplicas.Client.Sending;
+
+namespace RestReplicas.Client;
+
+// Stores, updates and deletes single documents.
+public sealed partial class ReplicaCollection<T>
+{
+    /// <summary>Stores the document, or replaces the existing one.</summary>
+    /// <param name="id">1 to 128 letters, digits, <c>-</c>, <c>.</c>, <c>_</c> or <c>~</c>; it must not begin with <c>_</c>.</param>
+    /// <param name="document">A JSON object.</param>
+    /// <param name="ifVersion">The version to replace; null to write unconditionally.</param>
+    /// <param name="idempotencyKey">Null to generate one.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public Task<Document<T>> PutAsync(
+        string id, T document, string? ifVersion = null, string? idempotencyKey = null, CancellationToken cancellationToken = default) =>
+        Put(id, document, ifVersion, ifAbsent: false, idempotencyKey, expires: null, _store.Deadline(), cancellationToken);
+
+    /// <summary>
+    /// Stores a document that expires after <paramref name="lifetime"/>, such as a session. A later put without a lifetime makes it
+    /// permanent.
+    /// </summary>
+    /// <param name="id">The document's id.</param>
+    /// <param name="document">A JSON object.</param>
+    /// <param name="lifetime">Rounded up to whole seconds.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public Task<Document<T>> PutAsync(string id, T document, TimeSpan lifetime, CancellationToken cancellationToken = default) =>
+        Put(id, document, ifVersion: null, ifAbsent: false, idempotencyKey: null, ExpiryOf(lifetime), _store.Deadline(), cancellationToken);
+
+    /// <summary>
+    /// Stores a document that expires after <paramref name="lifetime"/>, if it still has a version. This renews a lock or a session.
+    /// </summary>
+    /// <param name="id">The document's id.</param>
+    /// <param name="document">A JSON object.</param>
+    /// <param name="lifetime">Rounded up to whole seconds.</param>
+    /// <param name="ifVersion">The version to replace; null to write unconditionally.</param>
+    /// <param name="idempotencyKey">Null to generate one.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public Task<Document<T>> PutAsync(
+        string id,
+        T document,
+        TimeSpan lifetime,
+        string? ifVersion,
+        string? idempotencyKey = null,
+        CancellationToken cancellationToken = default) =>
+        Put(id, document, ifVersion, ifAbsent: false, idempotencyKey, ExpiryOf(lifetime), _store.Deadline(), cancellationToken);
+
+    /// <summary>Stores a new document under a generated id.</summary>
+    /// <param name="document">A JSON object.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public Task<Document<T>> AddAsync(T document, CancellationToken cancellationToken = default) =>
+        AddAsync(Names.Create(), document, idempotencyKey: null, cancellationToken);
+
+    /// <summary>Stores a new document. Fails with <see cref="HttpStatusCode.PreconditionFailed"/> if the id is taken.</summary>
+    /// <param name="id">The document's id.</param>
+    /// <param name="document">A JSON object.</param>
+    /// <param name="idempotencyKey">Null to generate one.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public Task<Document<T>> AddAsync(
+        string id, T document, string? idempotencyKey = null, CancellationToken cancellationToken = default) =>
+        Put(id, document, ifVersion: null, ifAbsent: true, idempotencyKey, expires: null, _store.Deadline(), cancellationToken);
+
+    /// <summary>
+    /// Stores a new document that expires, such as a lock. Fails with <see cref="HttpStatusCode.PreconditionFailed"/> if the id is taken.
+    /// </summary>
+    /// <param name="id">The document's id.</param>
+    /// <param name="document">A JSON object.</param>
+    /// <param name="lifetime">Rounded up to whole seconds.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public Task<Document<T>> AddAsync(string id, T document, TimeSpan lifetime, CancellationToken cancellationToken = default) =>
+        Put(id, document, ifVersion: null, ifAbsent: true, idempotencyKey: null, ExpiryOf(lifetime), _store.Deadline(), cancellationToken);
+
+    /// <summary>
+    /// Reads the document, changes it and writes it. Starts again if another client has written it meanwhile, so no change is lost or made
+    /// twice. Keeps members that the type does not have, and the time of expiry.
+    /// </summary>
+    /// <param name="id">The id of an existing document.</param>
+    /// <param name="change">Returns the new content for the current one. May be called several times.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public Task<Document<T>> UpdateAsync(string id, Func<T, T> change, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(change);
+        if (!DocumentIds.IsPossible(id))
+        {
+            return Task.FromException<Document<T>>(NoDocument(id, ifVersion: null));
+        }
+
+        var deadline = _store.Deadline();
+        return _store.Updates.Run(PathOf(id), () => Update(id, change, deadline, cancellationToken), deadline, cancellationToken);
+    }
+
+    /// <summary>Deletes the document. Returns whether there was one.</summary>
+    /// <param name="id">The document's id.</param>
+    /// <param name="ifVersion">The version to delete; null for any.</param>
+    /// <param name="idempotencyKey">Null to generate one.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public async Task<bool> DeleteAsync(
+        string id, string? ifVersion = null, string? idempotencyKey = null, CancellationToken cancellationToken = default)
+    {
+        if (!DocumentIds.IsPossible(id))
+        {
+            return ifVersion is null ? false : throw NoDocument(id, ifVersion);
+        }
+
+        var request = new Request(HttpMethod.Delete, PathOf(id))
+        {
+            IdempotencyKey = idempotencyKey ?? Names.Create(),
+            IfVersion = ifVersion,
+            MayFindNothing = true,
+        };
+        var answer = await _store.Send(request, cancellationToken).ConfigureAwait(false);
+        if (answer.IsSuccess)
+        {
+            return true;
+        }
+
+        if (answer.SaysNotFound())
+        {
+            return false;
+        }
+
+        // The 404 is from a proxy, so only a read can tell whether there is a document.
+        if (await GetAsync(id, cancellationToken: cancellationToken).ConfigureAwait(false) is null)
+        {
+            return false;
+        }
+
+        var message = $"DELETE {request.Path} was answered 404, but not by a node of RestReplicas: the document still exists.";
+        throw new ReplicaStoreException(message, WriteOutcome.NotApplied) { StatusCode = answer.Status };
+    }
+
+    private static string ExpiryOf(TimeSpan lifetime) => $"{(long)Math.Ceiling(lifetime.TotalSeconds)}s";
+
+    private static bool IsVersionConflict(ReplicaStoreException refusal) =>
+        refusal is { StatusCode: HttpStatusCode.PreconditionFailed, Outcome: WriteOutcome.NotApplied };
+
+    /// <summary>Returns the exception for a change of a document that does not exist, with the status that a node would send.</summary>
+    private ReplicaStoreException NoDocument(string id, string? ifVersion) =>
+        new($"There is no document '{id}' in '{Name}', so nothing was changed.", WriteOutcome.NotApplied)
+        {
+            StatusCode = ifVersion is null ? HttpStatusCode.NotFound : HttpStatusCode.PreconditionFailed,
+            Problem = ifVersion is null ? "not-found" : "precondition-failed",
+        };
+
+    private async Task<Document<T>> Update(string id, Func<T, T> change, Deadline deadline, CancellationToken cancelled)
+    {
+        var newest = ReadConsistency.Session;
+        var unknown = new List<JsonProperty>();
+        while (true)
+        {
+            var document = await Get(id, newest, unknown, deadline, cancelled).ConfigureAwait(false);
+            if (document is null)
+            {
+                throw NoDocument(id, ifVersion: null);
+            }
+
+            try
+            {
+                var expires = document.ExpiresAt is { } end ? WireFormat.Write(end) : null;
+                var changed = change(document.Value);
+                var put = Put(id, changed, document.Version, ifAbsent: false, idempotencyKey: null, expires, deadline, cancelled, unknown);
+                return await put.ConfigureAwait(false);
+            }
+            catch (ReplicaStoreException refusal) when (IsVersionConflict(refusal) && !deadline.IsOver)
+            {
+                // A cache may still have the old version.
+                newest = refusal.CurrentVersion is { } version ? ReadConsistency.AtLeast(version) : ReadConsistency.Session;
+            }
+        }
+    }
+
+    private async Task<Document<T>> Put(
+        string id,
+        T document,
+        string? ifVersion,
+        bool ifAbsent,
+        string? idempotencyKey,
+        string? expires,
+        Deadline deadline,
+        CancellationToken cancelled,
+        List<JsonProperty>? unknown = null)
+    {
+        var request = new Request(HttpMethod.Put, PathOf(id))
+        {
+            Query = expires is null ? "" : $"expires={expires}",
+            IdempotencyKey = idempotencyKey ?? Names.Create(),
+            IfVersion = ifVersion,
+            IfAbsent = ifAbsent,
+            Body = Format.Write(document, unknown),
+        };
+        var answer = await _store.Send(request, deadline, cancelled).ConfigureAwait(false);
+        return new(id, document, answer.ReadVersion());
+    }
+}

@@ -1,0 +1,111 @@
+using System.Linq.Expressions;
+using RestReplicas.Client.Queries;
+
+namespace RestReplicas.Client;
+
+/// <summary>
+/// The documents of a collection that match filters, in an order. The cluster filters and sorts; the client never does. A query is
+/// immutable and thread-safe, and sends requests only when it is enumerated, or one of its asynchronous methods is called.
+/// </summary>
+/// <remarks>
+/// Names and values are written as the serializer writes them in documents. Variables are read when the expression is passed. An
+/// expression that the cluster cannot evaluate throws a <see cref="NotSupportedException"/> at that time.
+/// </remarks>
+public sealed class ReplicaQuery<T> : IAsyncEnumerable<Document<T>>
+    where T : notnull
+{
+    private readonly ReplicaCollection<T> _collection;
+    private readonly QueryParts _parts;
+
+    internal ReplicaQuery(ReplicaCollection<T> collection, QueryParts parts)
+    {
+        _collection = collection;
+        _parts = parts;
+    }
+
+    /// <summary>Returns a query for the documents that also meet this predicate.</summary>
+    /// <param name="predicate">Comparisons of members with values: <c>p =&gt; p.Price &gt;= min &amp;&amp; skus.Contains(p.Sku)</c>.</param>
+    /// <exception cref="NotSupportedException">The cluster has no filter for a part of the predicate. The message names it.</exception>
+    public ReplicaQuery<T> Where(Expression<Func<T, bool>> predicate)
+    {
+        ArgumentNullException.ThrowIfNull(predicate);
+        return new(_collection, _parts.Where(predicate));
+    }
+
+    /// <summary>Returns a query for the documents that also match filters which C# cannot express.</summary>
+    /// <param name="filters">As in a URL: <c>$"name[like]={text}&amp;.updatedAt[gte]={time}"</c>.</param>
+    public ReplicaQuery<T> Where(ListQuery filters) => new(_collection, _parts.Where(_collection.TextOf(filters)));
+
+    /// <summary>Returns a query that is sorted by a member. Null comes first, and texts are compared by their code points.</summary>
+    /// <param name="key">The member: <c>p =&gt; p.Price</c>.</param>
+    /// <exception cref="NotSupportedException">The key is not a member, or its stored values have another order than in C#.</exception>
+    public ReplicaQuery<T> OrderBy<TKey>(Expression<Func<T, TKey>> key)
+    {
+        ArgumentNullException.ThrowIfNull(key);
+        return new(_collection, _parts.OrderBy(key, isDescending: false));
+    }
+
+    /// <summary>Returns a query that is sorted by a member, the greatest value first.</summary>
+    /// <inheritdoc cref="OrderBy"/>
+    public ReplicaQuery<T> OrderByDescending<TKey>(Expression<Func<T, TKey>> key)
+    {
+        ArgumentNullException.ThrowIfNull(key);
+        return new(_collection, _parts.OrderBy(key, isDescending: true));
+    }
+
+    /// <summary>Returns a query in which documents with equal keys are sorted by another member. There can be four keys in all.</summary>
+    /// <inheritdoc cref="OrderBy"/>
+    public ReplicaQuery<T> ThenBy<TKey>(Expression<Func<T, TKey>> key)
+    {
+        ArgumentNullException.ThrowIfNull(key);
+        return new(_collection, _parts.ThenBy(key, isDescending: false));
+    }
+
+    /// <summary>Returns a query in which documents with equal keys are sorted by another member, the greatest value first.</summary>
+    /// <inheritdoc cref="OrderBy"/>
+    public ReplicaQuery<T> ThenByDescending<TKey>(Expression<Func<T, TKey>> key)
+    {
+        ArgumentNullException.ThrowIfNull(key);
+        return new(_collection, _parts.ThenBy(key, isDescending: true));
+    }
+
+    /// <summary>Returns a query that reads with another consistency, or reads the past.</summary>
+    /// <param name="consistency">How fresh the data must be. By default it includes everything that this store has written or read.</param>
+    public ReplicaQuery<T> WithConsistency(ReadConsistency consistency) => new(_collection, _parts with { Consistency = consistency });
+
+    /// <summary>Returns a page. Each document that does not change meanwhile is on exactly one page.</summary>
+    /// <param name="pageSize">The number of documents. It may differ from page to page.</param>
+    /// <param name="continuationToken">The <see cref="Page{T}.ContinuationToken"/> of the page before; null or empty for the first.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="ReplicaStoreException">With <see cref="HttpStatusCode.BadRequest"/>: the token is not of this query.</exception>
+    public Task<Page<T>> GetPageAsync(int pageSize, string? continuationToken = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(pageSize);
+        return _collection.GetPage(_parts, pageSize, continuationToken is "" ? null : continuationToken, cancellationToken);
+    }
+
+    /// <summary>Returns the exact number of matching documents. The cluster counts them; they are not transferred.</summary>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public Task<long> CountAsync(CancellationToken cancellationToken = default) => _collection.Count(_parts, cancellationToken);
+
+    /// <summary>
+    /// Deletes the matching documents, and returns their number. This is not atomic: the cluster deletes them in steps, so a call that
+    /// fails may have deleted some.
+    /// </summary>
+    /// <param name="all">
+    /// Confirms a query that may select all documents by mistake: one without filters, or with <c>!=</c> or <c>== null</c> for a member
+    /// that no stored document has. Without it, such a query throws and deletes nothing.
+    /// </param>
+    /// <param name="idempotencyKey">With the same key, the cluster does this only once. Null to generate one.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public Task<long> DeleteAsync(bool all = false, string? idempotencyKey = null, CancellationToken cancellationToken = default) =>
+        _collection.Delete(_parts, all, idempotencyKey, cancellationToken);
+
+    /// <summary>Enumerates the matching documents, page by page. Each one that does not change meanwhile is returned exactly once.</summary>
+    /// <param name="cancellationToken">Cancels the enumeration.</param>
+    public IAsyncEnumerator<Document<T>> GetAsyncEnumerator(CancellationToken cancellationToken = default) =>
+        _collection.List(_parts, cancellationToken).GetAsyncEnumerator(cancellationToken);
+
+    /// <summary>Returns the filters and the sort, as they are sent in the URL.</summary>
+    public override string ToString() => _parts.IsEmpty ? ListQuery.NoDocument : _parts.Text;
+}
