@@ -195,7 +195,7 @@ public sealed class CallTests
     [InlineData("..")]
     [InlineData("_changes")]
     public async Task No_id_leads_to_another_route(string id) =>
-        await Assert.ThrowsAnyAsync<ArgumentException>(() => new ScriptedNodes(_ => Written()).Counters().GetAsync(id, cancellationToken: Cancelled));
+        await Assert.ThrowsAnyAsync<ArgumentException>(() => new ScriptedNodes(_ => Written()).Counters().AddAsync(id, One, null, Cancelled));
 
     [JsonDerivedType(typeof(Circle), "circle")]
     private record Shape(string Name);

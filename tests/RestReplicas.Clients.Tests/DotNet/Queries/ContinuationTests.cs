@@ -1,0 +1,55 @@
+using static RestReplicas.Clients.Tests.DotNet.ScriptedNodes;
+
+namespace RestReplicas.Clients.Tests.DotNet.Queries;
+
+/// <summary>A call is complete also when a node ends its answer early, as it does for large collections.</summary>
+public sealed class ContinuationTests
+{
+    private const string Item = """{"id":"a","version":"1.7","updatedAt":"2026-12-22T12:00:00Z","document":{"owner":"one","count":1}}""";
+
+    [Fact]
+    public async Task A_page_is_filled_from_short_and_empty_ones()
+    {
+        string[] items = [Item, "", $"{Item},{Item}"];
+        using var nodes = new ScriptedNodes(got => Answer(HttpStatusCode.OK, $$"""{"items":[{{items[got.Number - 1]}}],"next":"c{{got.Number}}"}"""));
+
+        var page = await nodes.Counters().Where(counter => counter.Count > 0).GetPageAsync(3, "c0", Cancelled);
+
+        Assert.Equal((3, "c3"), (page.Items.Count, page.ContinuationToken));
+        Assert.Equal(
+            ["cursor=c0&limit=3&count[gt]=0", "cursor=c1&limit=2&count[gt]=0", "cursor=c2&limit=2&count[gt]=0"],
+            nodes.Got.Select(got => got.Target["/v1/counters?".Length..]));
+    }
+
+    [Fact]
+    public async Task A_count_and_a_deletion_add_up_all_their_answers()
+    {
+        using var nodes = new ScriptedNodes(got =>
+        {
+            var next = got.Target.Contains("cursor", StringComparison.Ordinal) ? "null" : "\"x\"";
+            return Answer(HttpStatusCode.OK, $$"""{"items":[{"by":{},"count":100000}],"deleted":200,"next":{{next}}}""");
+        });
+        var query = nodes.Counters().Where(counter => counter.Count > 0).OrderBy(counter => counter.Owner);
+
+        Assert.Equal(200_000, await query.CountAsync(Cancelled));
+        Assert.Equal(400, await query.DeleteAsync(idempotencyKey: "mine", cancellationToken: Cancelled));
+
+        Assert.Equal(
+            [
+                "GET /v1/counters/_summary?count[gt]=0 ", "GET /v1/counters/_summary?cursor=x&count[gt]=0 ",
+                "DELETE /v1/counters?count[gt]=0 mine", "DELETE /v1/counters?cursor=x&count[gt]=0 mine",
+            ],
+            nodes.Got.Select(got => $"{got.Method} {got.Target} {got.Key}"));
+    }
+
+    [Fact]
+    public async Task A_unique_index_is_requested_until_its_documents_are_checked()
+    {
+        using var nodes = new ScriptedNodes(got => Answer(got.Number < 3 ? HttpStatusCode.Accepted : HttpStatusCode.Created, "{}"));
+
+        await nodes.Counters().PutIndexAsync("owner", counter => counter.Owner, unique: true, cancellationToken: Cancelled);
+
+        Assert.Equal(3, nodes.Got.Count);
+        Assert.Single(nodes.Got.DistinctBy(got => got.Key));
+    }
+}

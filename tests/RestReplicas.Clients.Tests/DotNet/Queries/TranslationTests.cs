@@ -1,0 +1,180 @@
+using System.Linq.Expressions;
+using RestReplicas.Client;
+
+namespace RestReplicas.Clients.Tests.DotNet.Queries;
+
+/// <summary>Which filters an expression becomes, and what is refused before any request.</summary>
+public sealed class TranslationTests : IDisposable
+{
+    private readonly ScriptedNodes _nodes = new(_ => ScriptedNodes.Written());
+
+    private ReplicaCollection<Article> Articles => _nodes.Store().Collection<Article>("articles");
+
+    public void Dispose() => _nodes.Dispose();
+
+    [Fact]
+    public void Comparisons_become_filters_that_an_index_can_serve()
+    {
+        var min = 9.95m;
+        string[] names = ["Smith, John", "10"];
+
+        var query = Articles.Where(a => a.Price >= min && names.Contains(a.Name)).Where(a => a.IsActive && a.Tags.Contains("red"));
+
+        Assert.Equal(
+            """price[gte]=9.95&name[in]="Smith, John","10"&isActive[eq]=true&tags[][eq]="red"&sort=-price,maker.homeTown""",
+            Sent(query.OrderByDescending(a => a.Price).ThenBy(a => a.Maker!.HomeTown)));
+    }
+
+    [Fact]
+    public void A_later_OrderBy_comes_first_as_in_LINQ()
+    {
+        var query = Articles.OrderBy(a => a.Name).ThenBy(a => a.Price).OrderByDescending(a => a.Price).ThenBy(a => a.Limit);
+
+        Assert.Equal("sort=-price,limit,name", Sent(query));
+    }
+
+    [Fact]
+    public void A_query_keeps_the_values_that_its_variables_had()
+    {
+        var min = 1;
+        var query = Articles.Where(a => a.Limit > min);
+        min = 2;
+
+        Assert.Equal("limit[gt]=1&limit[lt]=2", Sent(query.Where(a => a.Limit < min)));
+        Assert.Equal("limit[gt]=1", Sent(query));
+    }
+
+    [Fact]
+    public void Two_filters_with_one_name_must_both_hold()
+    {
+        Assert.Equal("""name[eq]=a&[name,name][eq]="b" """.Trim(), Sent(Articles.Where("name[eq]=a").Where(a => a.Name == "b")));
+        Assert.Throws<ArgumentException>(() => Articles.Where("name=a").Where("name=b"));
+        Assert.Throws<ArgumentException>(() => Articles.Where("all=true"));
+    }
+
+    [Fact]
+    public void Derived_types_are_found_by_their_discriminator()
+    {
+        var shapes = _nodes.Store().Collection<Shape>("shapes");
+
+        Assert.Equal("""$type[eq]="circle"&radius[gt]=2""", Sent(shapes.Where(shape => shape is Circle && ((Circle)shape).Radius > 2)));
+        Assert.Equal("$type[ne]=4", Sent(shapes.Where(shape => !(shape is Square))));
+    }
+
+    [Fact]
+    public void Attributes_of_a_property_decide_how_its_values_are_written()
+    {
+        var accounts = _nodes.Store().Collection<Account>("accounts");
+        var time = DateTimeOffset.FromUnixTimeSeconds(1234);
+
+        Assert.Equal(
+            """number[eq]="7"&closedAt[exists]=false&seenAt[eq]=1234""",
+            Sent(accounts.Where(account => account.Number == 7 && account.ClosedAt == null && account.SeenAt == time)));
+        Assert.Throws<NotSupportedException>(() => accounts.Where(account => account.Number > 7));
+        Assert.Throws<NotSupportedException>(() => accounts.Where(account => account.SeenAt > time));
+        Assert.Throws<NotSupportedException>(() => accounts.Where(account => account.ClosedAt == null || account.ClosedAt == time));
+    }
+
+    [Fact]
+    public void What_the_cluster_cannot_evaluate_throws_and_is_named()
+    {
+        var text = "a";
+        var anyCase = new HashSet<string>(StringComparer.OrdinalIgnoreCase) { "a" };
+        var many = Enumerable.Range(0, 17).ToList();
+        var keys = Enumerable.Range(0, 200).Select(_ => Guid.NewGuid()).ToList();
+        (string Named, Expression<Func<Article, bool>> Predicate)[] cases =
+        [
+            ("a.Name.EndsWith(text, Ordinal)", a => a.IsActive && a.Name.EndsWith(text, StringComparison.Ordinal)),
+            ("a.Name.Contains(text, OrdinalIgnoreCase)", a => a.Name.Contains(text, StringComparison.OrdinalIgnoreCase)),
+            ("a.Name.Trim()", a => a.Name.Trim() == text),
+            ("a.Name.Length", a => a.Name.Length > 3),
+            ("a.Name.Contains(text)", a => !a.Name.Contains(text)),
+            ("text.Contains(a.Name)", a => text.Contains(a.Name)),
+            ("a.SoldAt.Year", a => a.SoldAt.Year == 2026),
+            ("(a.Limit + 1)", a => a.Limit + 1 > 3),
+            ("(a.Name == a.Note)", a => a.Name == a.Note),
+            ("((a.Limit > 1) OrElse (a.Name == text))", a => a.Limit > 1 || a.Name == text),
+            ("(a.Rank > Convert(1, Nullable`1))", a => !(a.Rank > 1)),
+            ("Convert(a.Price, Int32)", a => (int)a.Price == 1),
+            ("(a.Warranty > TimeSpan.Zero)", a => a.Warranty > TimeSpan.Zero),
+            ("a.Secret", a => a.Secret == text),
+            ("anyCase.Contains(a.Name)", a => anyCase.Contains(a.Name)),
+            ("many.Contains(a.Limit)", a => !many.Contains(a.Limit)),
+            ("keys.Contains(a.Key)", a => keys.Contains(a.Key)),
+            ("a.Sizes.Any(size => ((size > 1) AndAlso (size < 5)))", a => a.Sizes.Any(size => size > 1 && size < 5)),
+            ("a.Sizes.Any(size => a.IsActive)", a => a.Sizes.Any(size => a.IsActive)),
+            ("(a.Maker == new Maker(text, null))", a => a.Maker == new Maker(text, null)),
+        ];
+
+        foreach (var (named, predicate) in cases)
+        {
+            var refusal = Assert.Throws<NotSupportedException>(() => Articles.Where(predicate));
+            Assert.StartsWith($"The cluster cannot evaluate '{named}'. ", refusal.Message, StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
+    public void A_sort_that_would_differ_from_LINQ_throws()
+    {
+        var fourKeys = Articles.OrderBy(a => a.Name).ThenBy(a => a.Note).ThenBy(a => a.Price).ThenBy(a => a.Key);
+
+        Assert.Throws<NotSupportedException>(() => Articles.OrderBy(a => a.NamedStage));
+        Assert.Throws<NotSupportedException>(() => Articles.OrderBy(a => a.Warranty));
+        Assert.Throws<NotSupportedException>(() => Articles.OrderBy(a => a.Maker));
+        Assert.Throws<NotSupportedException>(() => Articles.OrderBy(a => -a.Price));
+        Assert.Throws<NotSupportedException>(() => fourKeys.ThenBy(a => a.Limit));
+    }
+
+    [Fact]
+    public async Task A_patch_whose_result_the_type_could_not_read_throws()
+    {
+        await Assert.ThrowsAsync<ArgumentException>(() => Patch(patch => patch.Set(a => a.Limit, 1.5)));
+        await Assert.ThrowsAsync<ArgumentException>(() => Patch(patch => patch.Set(a => a.Shelf, 256)));
+        await Assert.ThrowsAsync<ArgumentException>(() => Patch(patch => patch.Set(a => a.Limit, (int?)null)));
+        await Assert.ThrowsAsync<ArgumentException>(() => Patch(patch => patch.Set(a => a.Name, (object)1)));
+        await Assert.ThrowsAsync<ArgumentException>(() => Patch(patch => patch.Append(a => a.Tags, (object)1)));
+        await Assert.ThrowsAsync<ArgumentException>(() => Patch(patch => patch.Increment(a => a.Limit, 1.0m)));
+        await Assert.ThrowsAsync<NotSupportedException>(() => Patch(patch => patch.Remove(a => a.Name)));
+        await Assert.ThrowsAsync<NotSupportedException>(() => Patch(patch => patch.Set(a => a.Secret, "")));
+        Assert.Empty(_nodes.Got);
+
+        Task Patch(Action<PatchBuilder<Article>> patch) => Articles.PatchAsync("a", patch, cancellationToken: Cancelled);
+    }
+
+    [Fact]
+    public async Task An_index_that_the_cluster_cannot_have_throws()
+    {
+        await Assert.ThrowsAsync<NotSupportedException>(() => Articles.PutIndexAsync("i", a => a.Maker, cancellationToken: Cancelled));
+        await Assert.ThrowsAsync<NotSupportedException>(() =>
+            Articles.PutIndexAsync("i", a => a.Name, unique: true, where: a => a.Price > 1, cancellationToken: Cancelled));
+        await Assert.ThrowsAsync<ArgumentException>(() =>
+            Articles.PutIndexAsync("i", a => a.Name, where: a => a.IsActive, cancellationToken: Cancelled));
+        await Assert.ThrowsAsync<NotSupportedException>(() => _nodes.Store().Collection<JsonElement>("raw").PutSchemaAsync(Cancelled));
+        Assert.Empty(_nodes.Got);
+    }
+
+    private static string Sent<T>(ReplicaQuery<T> query)
+        where T : notnull => Uri.UnescapeDataString(query.ToString());
+
+    [JsonDerivedType(typeof(Circle), "circle")]
+    [JsonDerivedType(typeof(Square), 4)]
+    private abstract record Shape;
+
+    private sealed record Circle(int Radius) : Shape;
+
+    private sealed record Square(int Side) : Shape;
+
+    private sealed record Account(
+        [property: JsonNumberHandling(JsonNumberHandling.WriteAsString)] long Number,
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] DateTimeOffset? ClosedAt,
+        [property: JsonConverter(typeof(UnixSeconds))] DateTimeOffset? SeenAt);
+
+    private sealed class UnixSeconds : JsonConverter<DateTimeOffset>
+    {
+        public override DateTimeOffset Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+            DateTimeOffset.FromUnixTimeSeconds(reader.GetInt64());
+
+        public override void Write(Utf8JsonWriter writer, DateTimeOffset value, JsonSerializerOptions options) =>
+            writer.WriteNumberValue(value.ToUnixTimeSeconds());
+    }
+}
