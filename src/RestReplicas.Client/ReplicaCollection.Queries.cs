@@ -43,8 +43,8 @@ public sealed partial class ReplicaCollection<T>
         var request = RequestFor(query);
         do
         {
-            var limit = Math.Min(size - documents.Count, MaxPageSize);
-            var limited = request with { Query = string.Create(CultureInfo.InvariantCulture, $"limit={limit}&{request.Query}").TrimEnd('&') };
+            var limit = Math.Min(size - documents.Count, MaxPageSize).ToString(CultureInfo.InvariantCulture);
+            var limited = request with { Query = $"limit={limit}&{request.Query}".TrimEnd('&') };
             var answer = await _store.Send(limited.After(cursor) ?? limited, cancelled).ConfigureAwait(false);
             var page = answer.Read(WireFormat.Default.ListPage);
             LogHint(request, page.Hint);
@@ -80,7 +80,11 @@ public sealed partial class ReplicaCollection<T>
             return 0;
         }
 
-        var request = new Request(HttpMethod.Delete, _path) { Query = Selection(query, all), IdempotencyKey = idempotencyKey ?? Names.Create() };
+        var request = new Request(HttpMethod.Delete, _path)
+        {
+            Query = Selection(query, all),
+            IdempotencyKey = idempotencyKey ?? Names.Create(),
+        };
         try
         {
             return await DeleteInSteps(request, cancelled).ConfigureAwait(false);

@@ -20,7 +20,7 @@ public sealed partial class ReplicaCollection<T>
     /// <param name="path">The member: <c>p =&gt; p.Sku</c>. For a list, the index has each of its elements.</param>
     /// <param name="unique">Whether no two documents may have the same value. Null is no value.</param>
     /// <param name="ignoreCase">Whether a unique index takes A to Z for a to z.</param>
-    /// <param name="where">The documents to which a unique index applies: <c>s =&gt; s.Status != Status.Cancelled</c>. Null for all.</param>
+    /// <param name="where">The documents that a unique index concerns: <c>s =&gt; s.Status != Status.Cancelled</c>. Null for all.</param>
     /// <param name="cancellationToken">Cancels the call, but not the check of the stored documents.</param>
     /// <exception cref="ReplicaStoreException">With the problem <c>not-unique</c>: stored documents break the index.</exception>
     /// <exception cref="NotSupportedException">An index cannot have such an expression.</exception>
@@ -41,7 +41,7 @@ public sealed partial class ReplicaCollection<T>
     /// <param name="paths">Up to four members, of which one can be a list: <c>[s =&gt; s.Room, s =&gt; s.Nights]</c>.</param>
     /// <param name="unique">Whether no two documents may have the same values. A document with a null among them has none.</param>
     /// <param name="ignoreCase">Whether a unique index takes A to Z for a to z.</param>
-    /// <param name="where">The documents to which a unique index applies: <c>s =&gt; s.Status != Status.Cancelled</c>. Null for all.</param>
+    /// <param name="where">The documents that a unique index concerns: <c>s =&gt; s.Status != Status.Cancelled</c>. Null for all.</param>
     /// <param name="cancellationToken">Cancels the call, but not the check of the stored documents.</param>
     /// <exception cref="ReplicaStoreException">With the problem <c>not-unique</c>: stored documents break the index.</exception>
     /// <exception cref="NotSupportedException">An index cannot have such an expression.</exception>
@@ -76,9 +76,10 @@ public sealed partial class ReplicaCollection<T>
     /// </summary>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="NotSupportedException">The documents are raw JSON, or a converter writes them.</exception>
-    public Task PutSchemaAsync(CancellationToken cancellationToken = default) => Format.Document is { HasOwnConverter: false, Contract: { } type }
-        ? PutSchemaAsync(TypeSchema.Of(type), cancellationToken)
-        : throw new NotSupportedException($"{typeof(T).Name} does not describe the members of the documents. Pass a schema as text.");
+    public Task PutSchemaAsync(CancellationToken cancellationToken = default) =>
+        Format.Document is { HasOwnConverter: false, Contract: { } type }
+            ? PutSchemaAsync(TypeSchema.Of(type), cancellationToken)
+            : throw new NotSupportedException($"{typeof(T).Name} does not describe the members of the documents. Pass a schema as text.");
 #endif
 
     /// <summary>

@@ -24,7 +24,7 @@ public sealed class ReplicaQuery<T> : IAsyncEnumerable<Document<T>>
     }
 
     /// <summary>Returns a query for the documents that also meet this predicate.</summary>
-    /// <param name="predicate">Comparisons of members with values: <c>p =&gt; p.Price &gt;= min &amp;&amp; skus.Contains(p.Sku)</c>.</param>
+    /// <param name="predicate">The condition: <c>p =&gt; p.Price &gt;= min &amp;&amp; skus.Contains(p.Sku)</c>.</param>
     /// <exception cref="NotSupportedException">The cluster has no filter for a part of the predicate. The message names it.</exception>
     public ReplicaQuery<T> Where(Expression<Func<T, bool>> predicate)
     {
@@ -101,7 +101,7 @@ public sealed class ReplicaQuery<T> : IAsyncEnumerable<Document<T>>
     public Task<long> DeleteAsync(bool all = false, string? idempotencyKey = null, CancellationToken cancellationToken = default) =>
         _collection.Delete(_parts, all, idempotencyKey, cancellationToken);
 
-    /// <summary>Enumerates the matching documents, page by page. Each one that does not change meanwhile is returned exactly once.</summary>
+    /// <summary>Enumerates the matching documents. Each document that does not change meanwhile is returned exactly once.</summary>
     /// <param name="cancellationToken">Cancels the enumeration.</param>
     public IAsyncEnumerator<Document<T>> GetAsyncEnumerator(CancellationToken cancellationToken = default) =>
         _collection.List(_parts, cancellationToken).GetAsyncEnumerator(cancellationToken);

@@ -1,7 +1,6 @@
 #if NET9_0_OR_GREATER
 using System.Text.Json.Schema;
 using System.Text.Json.Serialization.Metadata;
-using RestReplicas.Client.Queries;
 
 namespace RestReplicas.Client.Json;
 
@@ -29,8 +28,17 @@ internal static class TypeSchema
 
     private static bool MayBeOmitted(JsonPropertyInfo property)
     {
-        var canBeDefault = property.PropertyType.IsValueType || property.IsGetNullable;
-        return property.Get is null || (canBeDefault && StoredMember.Omits(property, StoredMember.DefaultOf(property.PropertyType)));
+        if (property.Get is null || property.ShouldSerialize is not null)
+        {
+            return true;
+        }
+
+        return property.Options.DefaultIgnoreCondition switch
+        {
+            JsonIgnoreCondition.WhenWritingNull => property.IsGetNullable,
+            JsonIgnoreCondition.WhenWritingDefault => property.IsGetNullable || property.PropertyType.IsValueType,
+            _ => false,
+        };
     }
 }
 #endif

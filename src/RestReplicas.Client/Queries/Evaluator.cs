@@ -4,7 +4,7 @@ using System.Reflection;
 
 namespace RestReplicas.Client.Queries;
 
-/// <summary>Computes the parts of an expression that do not depend on the document. Generates no code, so it works with native AOT.</summary>
+/// <summary>Computes the parts of an expression that do not depend on the document. Generates no code, for native AOT.</summary>
 internal static class Evaluator
 {
     public static object? Evaluate(Expression expression) => expression switch
@@ -14,7 +14,7 @@ internal static class Evaluator
         _ => Interpret(expression),
     };
 
-    /// <summary>Returns the array that the compiler has converted to a span. Since C# 14, it does so for <c>array.Contains(x)</c>.</summary>
+    /// <summary>Returns the array that the compiler has converted to a span, as C# 14 does for <c>array.Contains(x)</c>.</summary>
     public static Expression WithoutSpan(Expression expression) => expression switch
     {
         { Type.IsByRefLike: false } => expression,

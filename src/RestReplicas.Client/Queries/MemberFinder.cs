@@ -136,11 +136,12 @@ internal sealed class MemberFinder
     private static bool IsWritten(JsonPropertyInfo property, MemberInfo member)
     {
         var ignoresReadOnly = member is FieldInfo ? property.Options.IgnoreReadOnlyFields : property.Options.IgnoreReadOnlyProperties;
-        var isIgnored = ignoresReadOnly
-            && property is { Set: null, ShouldSerialize: null }
-            && ContractOf(property.PropertyType, property.Options)?.Kind is not (JsonTypeInfoKind.Enumerable or JsonTypeInfoKind.Dictionary);
+        var isIgnored = ignoresReadOnly && property is { Set: null, ShouldSerialize: null } && !IsCollection(property);
         return property is { Get: not null, IsExtensionData: false } && !isIgnored;
     }
+
+    private static bool IsCollection(JsonPropertyInfo property) =>
+        ContractOf(property.PropertyType, property.Options)?.Kind is JsonTypeInfoKind.Enumerable or JsonTypeInfoKind.Dictionary;
 
     private StoredMember ResolveOwner(Expression owner, Expression whole)
     {

@@ -67,7 +67,7 @@ internal sealed partial class PredicateTranslator
         Expression[] operands = call.Object is null ? [.. call.Arguments] : [call.Object, .. call.Arguments];
         if (call.Method.DeclaringType == typeof(string))
         {
-            return TextCall(call, WithoutOrdinal(call, operands), isNegated);
+            return Text(call, WithoutOrdinal(call, operands), isNegated);
         }
 
         return (call.Method.Name, operands) switch
@@ -94,10 +94,12 @@ internal sealed partial class PredicateTranslator
             return operands;
         }
 
-        return members.ValueOf(operands[^1], call) is StringComparison.Ordinal ? operands[..^1] : throw Unsupported.Because(call, OnlyOrdinal);
+        return members.ValueOf(operands[^1], call) is StringComparison.Ordinal
+            ? operands[..^1]
+            : throw Unsupported.Because(call, OnlyOrdinal);
     }
 
-    private List<Condition> TextCall(MethodCallExpression call, Expression[] operands, bool isNegated) => (call.Method.Name, operands) switch
+    private List<Condition> Text(MethodCallExpression call, Expression[] operands, bool isNegated) => (call.Method.Name, operands) switch
     {
         ("Equals", [var left, var right]) => Equality(call, left, right, isNegated),
         ("IsNullOrEmpty", [var text]) => Logic.OneOf(call, members.Find(text), [null, ""], isNegated),
@@ -147,7 +149,8 @@ internal sealed partial class PredicateTranslator
         return Comparisons.Equal(source, members.Find(item), values.Cast<object?>(), isNegated);
     }
 
-    private List<Condition> Any(Expression source, Expression collection, LambdaExpression predicate, bool isPredicateNegated, bool isNegated)
+    private List<Condition> Any(
+        Expression source, Expression collection, LambdaExpression predicate, bool isPredicateNegated, bool isNegated)
     {
         var array = members.FindArray(collection);
         var each = EachOf(array, predicate.Parameters[0].Type);

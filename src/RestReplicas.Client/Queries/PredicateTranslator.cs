@@ -117,7 +117,8 @@ internal sealed partial class PredicateTranslator(MemberFinder members)
             .Where(derived => test.TypeOperand.IsAssignableFrom(derived.DerivedType))
             .Select(derived => derived.TypeDiscriminator)
             .ToList();
-        if (discriminators is null or [] || discriminators.Contains(null) || member.IsEach || test.TypeOperand.IsAssignableFrom(member.Type))
+        var isDerived = !test.TypeOperand.IsAssignableFrom(member.Type);
+        if (!isDerived || discriminators is null or [] || discriminators.Contains(null) || member.IsEach)
         {
             throw Unsupported.Because(test, "It needs a derived type with a discriminator: [JsonDerivedType(typeof(Circle), \"circle\")].");
         }

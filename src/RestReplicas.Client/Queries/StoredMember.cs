@@ -75,30 +75,23 @@ internal sealed record StoredMember(JsonSerializerOptions Options, Type Type)
         : [false, true];
 
     /// <summary>The default of the property's type, such as null or 0.</summary>
-    public object? Default => Property is null ? null : DefaultOf(Property.PropertyType);
+    public object? Default =>
+        Property is { PropertyType.IsValueType: true } ? Evaluator.Evaluate(Expression.Default(Property.PropertyType)) : null;
 
     /// <summary>Whether the serializer leaves out a default that is not null, such as 0.</summary>
-    public bool OmitsDefault => Default is { } value && Omits(value);
+    public bool OmitsDefault =>
+        (Property?.ShouldSerialize is not null || Options.DefaultIgnoreCondition == JsonIgnoreCondition.WhenWritingDefault)
+        && Default is { } value
+        && Omits(value);
 
-    /// <summary>Whether the serializer leaves out a property that has this value.</summary>
-    public static bool Omits(JsonPropertyInfo property, object? value)
+    /// <summary>Whether the serializer leaves the member out if it has this value.</summary>
+    public bool Omits(object? value) => Property switch
     {
-        if (property.ShouldSerialize is { } isWritten)
-        {
-            return !isWritten(null!, value); // the conditions of [JsonIgnore] do not look at the object
-        }
-
-        return property.Options.DefaultIgnoreCondition switch
-        {
-            JsonIgnoreCondition.WhenWritingNull => value is null,
-            JsonIgnoreCondition.WhenWritingDefault => Equals(value, DefaultOf(property.PropertyType)),
-            _ => false,
-        };
-    }
-
-    public static object? DefaultOf(Type type) => type.IsValueType ? Evaluator.Evaluate(Expression.Default(type)) : null;
-
-    public bool Omits(object? value) => Property is not null && Omits(Property, value);
+        null => false,
+        { ShouldSerialize: { } isWritten } => !IsWritten(isWritten, value),
+        _ when Options.DefaultIgnoreCondition == JsonIgnoreCondition.WhenWritingDefault => Equals(value, Default),
+        _ => Options.DefaultIgnoreCondition == JsonIgnoreCondition.WhenWritingNull && value is null,
+    };
 
     /// <summary>Returns the JSON that a document has for this value.</summary>
     public string Write(object? value)
@@ -118,6 +111,19 @@ internal sealed record StoredMember(JsonSerializerOptions Options, Type Type)
 
     private static string EscapeForPointer(string name) =>
         name.Replace("~", "~0", StringComparison.Ordinal).Replace("/", "~1", StringComparison.Ordinal);
+
+    /// <summary>The conditions of <c>[JsonIgnore]</c> look only at the value, but one that a program sets may need the object.</summary>
+    private bool IsWritten(Func<object, object?, bool> shouldSerialize, object? value)
+    {
+        try
+        {
+            return shouldSerialize(null!, value);
+        }
+        catch (Exception error) when (error is NullReferenceException or ArgumentNullException)
+        {
+            throw new NotSupportedException($"Whether '{Path}' is stored depends on other members. {Unsupported.UseText}", error);
+        }
+    }
 
     private JsonSerializerOptions OptionsForValues()
     {

@@ -2,7 +2,8 @@ namespace RestReplicas.Client.Queries;
 
 /// <summary>
 /// Makes the cluster compare a <see cref="DateTime"/> as C# does, which ignores its kind. The serializer writes <c>Z</c>, an offset or
-/// nothing after the time. The cluster compares a bound that has one as an instant, and other bounds as texts.
+/// nothing after the time. The cluster compares a bound that has one as an instant, and other bounds as texts. Neither is right for all
+/// three forms, so the kind of the given time tells which ones to expect.
 /// </summary>
 internal static class TimeFilters
 {

@@ -59,7 +59,8 @@ internal static class ValueFilters
 
         var omitted = member.Write(values.First(member.Omits));
         throw Unsupported.Because(
-            source, $"The member is not stored when it is {omitted}, and no filter finds stored and missing ones. {Unsupported.WriteAlways}");
+            source,
+            $"The member is not stored when it is {omitted}, and no filter finds stored and missing ones. {Unsupported.WriteAlways}");
     }
 
     private static List<Filter> Excluding(OneOf condition, bool isForIndex)
@@ -77,7 +78,8 @@ internal static class ValueFilters
             filters.Add(Filter.Exists(source, member, true));
         }
 
-        filters.AddRange(excluded.SelectMany(value => TextsOf(value, member, source)).Select(text => new Filter(source, member, "ne", text)));
+        var texts = excluded.SelectMany(value => TextsOf(value, member, source));
+        filters.AddRange(texts.Select(text => new Filter(source, member, "ne", text)));
         return filters;
     }
 

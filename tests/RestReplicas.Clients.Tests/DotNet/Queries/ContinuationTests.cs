@@ -11,7 +11,8 @@ public sealed class ContinuationTests
     public async Task A_page_is_filled_from_short_and_empty_ones()
     {
         string[] items = [Item, "", $"{Item},{Item}"];
-        using var nodes = new ScriptedNodes(got => Answer(HttpStatusCode.OK, $$"""{"items":[{{items[got.Number - 1]}}],"next":"c{{got.Number}}"}"""));
+        using var nodes = new ScriptedNodes(got =>
+            Answer(HttpStatusCode.OK, $$"""{"items":[{{items[got.Number - 1]}}],"next":"c{{got.Number}}"}"""));
 
         var page = await nodes.Counters().Where(counter => counter.Count > 0).GetPageAsync(3, "c0", Cancelled);
 

@@ -7,7 +7,8 @@ internal sealed class Draws(Random random)
 
     private static readonly string[] Texts =
     [
-        "", "a", "A", "ab", "null", "true", "10", "10.0", "Smith, John", " a", "a&b=c#d+%20", "\"a\"", "a\\", "İı", "Müller", "日本", "a\nb",
+        "", "a", "A", "ab", "null", "true", "10", "10.0", "Smith, John", " a", "a&b=c#d+%20", "\"a\"", "a\\",
+        "İı", "Müller", "日本", "a\nb",
     ];
 
     private static readonly long[] Ticks =
@@ -35,7 +36,7 @@ internal sealed class Draws(Random random)
 
     public long Serial() => Of(long.MinValue, -1, 0, 9_007_199_254_740_992, 9_007_199_254_740_993, long.MaxValue);
 
-    public decimal Price() => Of(-1.5m, 0m, 0.00m, 1m, 1.00m, 1.5m, 2.4m, 9.95m, 1234.5m, 0.0000000000000000000000000001m, decimal.MaxValue);
+    public decimal Price() => Of(-1.5m, 0m, 0.00m, 1m, 1.00m, 1.5m, 2.4m, 9.95m, 1234.5m, 1e-28m, decimal.MaxValue);
 
     public double Weight() => Of(-1e300, -0.5, 0, 0.1, 0.1 + 0.2, 0.3, 1e-7, 2, 1e21);
 
@@ -45,7 +46,8 @@ internal sealed class Draws(Random random)
 
     public Stage Stage() => Of(Enum.GetValues<Stage>());
 
-    public DateTimeOffset Instant() => new DateTimeOffset(Midnight.AddTicks(Of(Ticks)), TimeSpan.Zero).ToOffset(TimeSpan.FromHours(Of(-8, 0, 5.5)));
+    public DateTimeOffset Instant() =>
+        new DateTimeOffset(Midnight.AddTicks(Of(Ticks)), TimeSpan.Zero).ToOffset(TimeSpan.FromHours(Of(-8, 0, 5.5)));
 
     public DateTime Time()
     {

@@ -10,10 +10,11 @@ internal sealed class Predicates(Draws draw)
 
     private static readonly ExpressionType[] Comparisons =
     [
-        .. Equalities, ExpressionType.LessThan, ExpressionType.LessThanOrEqual, ExpressionType.GreaterThan, ExpressionType.GreaterThanOrEqual,
+        .. Equalities,
+        ExpressionType.LessThan, ExpressionType.LessThanOrEqual, ExpressionType.GreaterThan, ExpressionType.GreaterThanOrEqual,
     ];
 
-    /// <summary>Returns one predicate of each form. With the default options of the serializer, the cluster can evaluate them all.</summary>
+    /// <summary>Returns one predicate of each form. With the default serializer, the cluster can evaluate them all.</summary>
     public Predicate[] Simple() =>
     [
         .. Ordered().Select(predicate => Vary(predicate, Comparisons)),
@@ -23,7 +24,7 @@ internal sealed class Predicates(Draws draw)
         .. OfCollections(),
     ];
 
-    /// <summary>Joins predicates with and, or and not. Neighbours in the list often concern the same member, so they are preferred.</summary>
+    /// <summary>Joins predicates with and, or and not. It prefers neighbours in the list, which often have the same member.</summary>
     public Predicate Compound()
     {
         Predicate[][] variants = [Simple(), Simple(), Simple()];
@@ -60,7 +61,6 @@ internal sealed class Predicates(Draws draw)
         var day = draw.Day();
         var opens = draw.TimeOfDay();
         var key = draw.Key();
-        var count = draw.Of(0, 1, 2);
         return
         [
             a => a.Limit == number, a => a.Limit == numberOrNull, a => a.Limit == price, a => a.Limit == weight, a => a.Limit == serial,
@@ -80,7 +80,6 @@ internal sealed class Predicates(Draws draw)
             a => a.Opens == opens,
             a => a.Key == key,
             draw.Of<Predicate>(a => a.Tags.Count == 0, a => a.Sizes.Length == 0),
-            a => (a.Tags.Count > count) == true,
         ];
     }
 
@@ -105,6 +104,7 @@ internal sealed class Predicates(Draws draw)
             a => a.Maker == null,
             a => a.Warranty == duration,
             a => a.Code == code,
+            a => (a.Tags.Count > 1) == truth,
         ];
     }
 

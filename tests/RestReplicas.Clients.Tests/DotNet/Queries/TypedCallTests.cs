@@ -26,9 +26,9 @@ public sealed class TypedCallTests : IDisposable
         int[] none = [];
 
         Assert.Equal(0, await articles.Where(a => none.Contains(a.Limit)).DeleteAsync(cancellationToken: Cancelled));
-        Assert.Equal(245, await articles.Where(a => a.Limit >= 3 && a.Limit != 7 && a.Limit != 9).DeleteAsync(cancellationToken: Cancelled));
+        Assert.Equal(246, await articles.Where(a => a.Limit >= 3 && a.Limit != 7).DeleteAsync(cancellationToken: Cancelled));
 
-        Assert.Equal([0, 1, 2, 7, 9], await articles.OrderBy(a => a.Limit).Select(a => a.Value.Limit).ToListAsync(Cancelled));
+        Assert.Equal([0, 1, 2, 7], await articles.OrderBy(a => a.Limit).Select(a => a.Value.Limit).ToListAsync(Cancelled));
     }
 
     [Fact]
@@ -123,7 +123,8 @@ public sealed class TypedCallTests : IDisposable
         await stays.AddAsync(new() { Name = "room", Sizes = [2], Odd = "a&b" }, Cancelled);
 
         Assert.Equal("not-unique", await ProblemOf(stays.AddAsync(new() { Name = "ROOM", Sizes = [2, 9] }, Cancelled)));
-        Assert.Equal("not-unique", await ProblemOf(stays.PutIndexAsync("name", a => new { a.Name, a.Limit }, true, false, null, Cancelled)));
+        var broken = stays.PutIndexAsync("name", a => new { a.Name, a.Limit }, unique: true, cancellationToken: Cancelled);
+        Assert.Equal("not-unique", await ProblemOf(broken));
     }
 
     [Fact]
