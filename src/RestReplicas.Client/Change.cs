@@ -25,4 +25,14 @@ public enum ChangeKind
 /// processed. After a stop in the middle of a batch, the whole batch is returned again.
 /// </param>
 public sealed record Change<T>(
-    string Collection, string Id, ChangeKind Kind, T? Value, string Version, DateTimeOffset UpdatedAt, string Position);
+    string Collection, string Id, ChangeKind Kind, T? Value, string Version, DateTimeOffset UpdatedAt, string Position)
+{
+    /// <summary>The time when the new content expires; null if never.</summary>
+    public DateTimeOffset? ExpiresAt { get; init; }
+
+    /// <summary>Who wrote the new content, as in <see cref="Document{T}.UpdatedBy"/>; null for a deletion.</summary>
+    public string? UpdatedBy { get; init; }
+
+    /// <summary>Who deleted the document, in the same form; null for other changes, and if the document has expired.</summary>
+    public string? DeletedBy { get; init; }
+}

@@ -16,4 +16,13 @@ public sealed record Document<T>(string Id, T Value, string Version)
 
     /// <summary>The time when this version was replaced or deleted; null for the current one. Set only by <c>VersionsAsync</c>.</summary>
     public DateTimeOffset? Until { get; init; }
+
+    /// <summary>
+    /// The author of this version: the name of the API key, then a slash and the actor, as in <c>shop/ann</c>. Null if the write had
+    /// neither, or the cluster is below level 5. Set for documents that were read, not for those that a write returns.
+    /// </summary>
+    public string? UpdatedBy { get; init; }
+
+    /// <summary>Who deleted this version, in the form of <see cref="UpdatedBy"/>. Set only by <c>VersionsAsync</c>.</summary>
+    public string? DeletedBy { get; init; }
 }

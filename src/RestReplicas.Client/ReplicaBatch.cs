@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using RestReplicas.Client.Json;
+using RestReplicas.Client.Leases;
 using RestReplicas.Client.Sending;
 
 namespace RestReplicas.Client;
@@ -9,6 +10,8 @@ public sealed class ReplicaBatch
 {
     private readonly ReplicaStore _store;
     private readonly ArrayBufferWriter<byte> _operations = new(1024);
+    private readonly LeaseFences _fences = new();
+    private int _count;
 
     internal ReplicaBatch(ReplicaStore store) => _store = store;
 
@@ -20,6 +23,15 @@ public sealed class ReplicaBatch
     public ReplicaBatch Put<T>(ReplicaCollection<T> collection, string id, T document, string? ifVersion = null)
         where T : notnull => Write("put", collection.Name, id, collection.Format.Write(document).Span, ifVersion);
 
+    /// <summary>Stores a document that expires after <paramref name="lifetime"/>, or replaces the existing one with it.</summary>
+    /// <param name="collection">The document's collection.</param>
+    /// <param name="id">The document's id.</param>
+    /// <param name="document">A JSON object.</param>
+    /// <param name="lifetime">Counts from when the batch is applied. Rounded up to whole seconds.</param>
+    /// <param name="ifVersion">The version to replace; null to write unconditionally.</param>
+    public ReplicaBatch Put<T>(ReplicaCollection<T> collection, string id, T document, TimeSpan lifetime, string? ifVersion = null)
+        where T : notnull => Write("put", collection.Name, id, collection.Format.Write(document).Span, ifVersion, lifetime: lifetime);
+
     /// <summary>
     /// Stores a new document. If the id is taken, the whole batch fails with <see cref="System.Net.HttpStatusCode.PreconditionFailed"/>.
     /// </summary>
@@ -28,6 +40,17 @@ public sealed class ReplicaBatch
     /// <param name="document">A JSON object.</param>
     public ReplicaBatch Add<T>(ReplicaCollection<T> collection, string id, T document)
         where T : notnull => Write("put", collection.Name, id, collection.Format.Write(document).Span, ifAbsent: true);
+
+    /// <summary>
+    /// Stores a new document that expires. If the id is taken, the whole batch fails with
+    /// <see cref="System.Net.HttpStatusCode.PreconditionFailed"/>.
+    /// </summary>
+    /// <param name="collection">The document's collection.</param>
+    /// <param name="id">The document's id.</param>
+    /// <param name="document">A JSON object.</param>
+    /// <param name="lifetime">Counts from when the batch is applied. Rounded up to whole seconds.</param>
+    public ReplicaBatch Add<T>(ReplicaCollection<T> collection, string id, T document, TimeSpan lifetime)
+        where T : notnull => Write("put", collection.Name, id, collection.Format.Write(document).Span, ifAbsent: true, lifetime: lifetime);
 
     /// <summary>Changes parts of a document.</summary>
     /// <param name="collection">The document's collection.</param>
@@ -54,27 +77,52 @@ public sealed class ReplicaBatch
     public ReplicaBatch Check<T>(ReplicaCollection<T> collection, string id, string? version)
         where T : notnull => Write("check", collection.Name, id, ifVersion: version, ifAbsent: version is null);
 
+    /// <summary>
+    /// Fences the batch: it is applied only while the lease is held. Otherwise it fails with a <see cref="ReplicaStoreException"/> whose
+    /// <see cref="ReplicaStoreException.Lease"/> is set. A renewal never fails it. The check takes two of the batch's operations.
+    /// </summary>
+    /// <param name="lease">A lease in the same cluster.</param>
+    public ReplicaBatch Check(ReplicaLease lease)
+    {
+        ArgumentNullException.ThrowIfNull(lease);
+        _fences.Add(lease);
+        return this;
+    }
+
     /// <summary>Sends the batch. Returns its position, which is the version of every document that it stored.</summary>
     /// <param name="idempotencyKey">With the same key, the same batch is applied only once within 24 hours. Null to generate one.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     public async Task<string> ExecuteAsync(string? idempotencyKey = null, CancellationToken cancellationToken = default)
     {
-        byte[] body = [.. """{"operations":["""u8, .. _operations.WrittenSpan, .. "]}"u8];
-        var request = new Request(HttpMethod.Post, "/v1/_batch") { Body = body, IdempotencyKey = idempotencyKey ?? Names.Create() };
-        var answer = await _store.Send(request, cancellationToken).ConfigureAwait(false);
-        return answer.Read(WireFormat.Default.BatchAnswer).Position; // not from the header, which has the position of the last attempt
+        var request = new Request(HttpMethod.Post, "/v1/_batch") { Body = CreateBody(), IdempotencyKey = idempotencyKey ?? Names.Create() };
+        try
+        {
+            var answer = await _store.Send(request, cancellationToken).ConfigureAwait(false);
+            return answer.Read(WireFormat.Default.BatchAnswer).Position; // not from the header, which has the position of the last attempt
+        }
+        catch (ReplicaStoreException refusal) when (_fences.FindLost(refusal, _count) is { } lost)
+        {
+            lost.LoseBy(refusal);
+            throw LeaseFences.Explain(lost, refusal);
+        }
     }
 
     /// <param name="value">The document of a <c>put</c>, or the patch of a <c>patch</c>.</param>
     internal ReplicaBatch Write(
         string operation, string collection, string id, ReadOnlySpan<byte> value = default,
-        string? ifVersion = null, bool ifAbsent = false, DateTimeOffset? expires = null)
+        string? ifVersion = null, bool ifAbsent = false, DateTimeOffset? expires = null, TimeSpan? lifetime = null)
     {
-        if (_operations.WrittenCount > 0)
+        if (lifetime <= TimeSpan.Zero)
+        {
+            throw new ArgumentOutOfRangeException(nameof(lifetime), lifetime, "A lifetime must be greater than zero.");
+        }
+
+        if (_count > 0)
         {
             _operations.Write(","u8);
         }
 
+        _count++;
         using var json = new Utf8JsonWriter(_operations);
         json.WriteStartObject();
         json.WriteString("op", operation);
@@ -89,6 +137,10 @@ public sealed class ReplicaBatch
         {
             json.WriteString("expires", time);
         }
+        else if (lifetime is { } duration)
+        {
+            json.WriteString("expires", string.Create(CultureInfo.InvariantCulture, $"{Math.Ceiling(duration.TotalSeconds):F0}s"));
+        }
 
         if (operation is "put" or "patch")
         {
@@ -98,5 +150,13 @@ public sealed class ReplicaBatch
 
         json.WriteEndObject();
         return this;
+    }
+
+    private byte[] CreateBody()
+    {
+        var checks = new ReplicaBatch(_store); // another batch, so that this one can be extended and sent again
+        _fences.AddChecks(checks);
+        var separator = _count > 0 && checks._count > 0 ? ","u8 : [];
+        return [.. """{"operations":["""u8, .. _operations.WrittenSpan, .. separator, .. checks._operations.WrittenSpan, .. "]}"u8];
     }
 }

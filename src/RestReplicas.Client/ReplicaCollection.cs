@@ -206,20 +206,16 @@ public sealed class ReplicaCollection<T>
         CancellationToken cancellationToken = default)
     {
         var request = Restore(time, query, until) with { IdempotencyKey = idempotencyKey ?? Names.Create() };
-        var restored = 0L;
-        var changed = 0L;
-        var conflicts = 0L;
+        var result = new RestoreResult(Restored: 0, Changed: 0);
         for (var next = request; next is not null;)
         {
             var answer = await _store.Send(next, cancellationToken).ConfigureAwait(false);
             var step = answer.Read(WireFormat.Default.RestoreAnswer);
-            restored += step.Restored;
-            changed += step.Changed;
-            conflicts += step.Conflicts;
+            result = result.Add(step);
             next = request.After(step.Next);
         }
 
-        return new(restored, changed) { Conflicts = conflicts };
+        return result;
     }
 
     /// <summary>Returns the documents that <see cref="RestoreAsync"/> would restore, with their earlier content. Changes nothing.</summary>
@@ -296,7 +292,12 @@ public sealed class ReplicaCollection<T>
 
                     // Only the last change of a batch has the batch's position, so a reader that stops earlier gets the batch again.
                     var continueFrom = change == committed.Changes[^1] ? committed.Position : position;
-                    yield return new(change.Collection, change.Id, KindOf(change), value, change.Version, change.UpdatedAt, continueFrom);
+                    yield return new(change.Collection, change.Id, KindOf(change), value, change.Version, change.UpdatedAt, continueFrom)
+                    {
+                        ExpiresAt = change.ExpiresAt,
+                        UpdatedBy = change.UpdatedBy,
+                        DeletedBy = change.DeletedBy,
+                    };
                 }
 
                 if (_store.OnUnreadable is null && first is not null)
@@ -397,7 +398,7 @@ public sealed class ReplicaCollection<T>
         }
 
         var document = answer.IsSuccess && answer.Version is { } version
-            ? new ListItem(id, version, UpdatedAt: default, answer.ExpiresAt, new JsonRange(0, answer.Body.Length))
+            ? new ListItem(id, version, UpdatedAt: default, answer.ExpiresAt, new(0, answer.Body.Length), UpdatedBy: answer.Author)
             : null;
         if (document is not null && answer.SaysExpiry(isForWrite))
         {
@@ -484,6 +485,8 @@ public sealed class ReplicaCollection<T>
             ExpiresAt = item.ExpiresAt,
             UpdatedAt = item.UpdatedAt == default ? null : item.UpdatedAt,
             Until = item.Until,
+            UpdatedBy = item.UpdatedBy,
+            DeletedBy = item.DeletedBy,
         };
     }
 

@@ -1,7 +1,9 @@
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using RestReplicas.Client.Hosting;
 using RestReplicas.Client.Json;
+using RestReplicas.Client.Leases;
 using RestReplicas.Client.Sending;
 
 namespace RestReplicas.Client;
@@ -12,16 +14,26 @@ namespace RestReplicas.Client;
 /// </summary>
 public sealed class ReplicaStore : IDisposable
 {
+    private static readonly TimeSpan ShortestLease = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LongestLease = TimeSpan.FromDays(1);
+
     private readonly ReplicaStoreOptions _options;
     private readonly HttpClient? _ownHttp;
     private readonly RequestSender _sender;
 
+    /// <summary>Null in a store from <see cref="WithActor"/>, which owns nothing.</summary>
+    private readonly CancellationTokenSource? _disposal;
+
+    /// <summary>Null if the actor is that of the options; empty for none.</summary>
+    private readonly string? _actor;
+
     /// <param name="nodes">
-    /// The addresses of one or more nodes, separated by commas: <c>http://n1:8081,http://n2:8081,http://n3:8081</c>.
+    /// The addresses of one or more nodes, separated by commas: <c>http://n1:8081,http://n2:8081,http://n3:8081</c>. Or a connection
+    /// string: <c>Endpoint=http://n1:8081,http://n2:8081;Key=rr_…</c>.
     /// </param>
-    /// <param name="apiKey">The API key; null if the cluster has no keys.</param>
+    /// <param name="apiKey">The API key; null if the cluster has no keys, or the connection string has the key.</param>
     public ReplicaStore(string nodes, string? apiKey = null)
-        : this(new ReplicaStoreOptions { Nodes = nodes, ApiKey = apiKey })
+        : this(OptionsOf(nodes, apiKey))
     {
     }
 
@@ -30,15 +42,37 @@ public sealed class ReplicaStore : IDisposable
     /// Sends the requests; the store does not dispose it. Null to create one. It must not follow redirects
     /// (<see cref="HttpClientHandler.AllowAutoRedirect"/>) or repeat requests, and its <see cref="HttpClient.Timeout"/> should be infinite.
     /// </param>
-    /// <param name="logger">Logs each retry.</param>
+    /// <param name="logger">Logs each retry, and what happens to leases.</param>
     public ReplicaStore(ReplicaStoreOptions options, HttpClient? http = null, ILogger<ReplicaStore>? logger = null)
     {
         ArgumentNullException.ThrowIfNull(options);
         var nodes = new NodeList(options.Nodes);
         _options = options;
         _ownHttp = http is null ? new HttpClient(CreateHandler()) { Timeout = Timeout.InfiniteTimeSpan } : null;
-        _sender = new(http ?? _ownHttp!, nodes, options, logger ?? NullLogger<ReplicaStore>.Instance);
+        Logger = logger ?? NullLogger<ReplicaStore>.Instance;
+        _sender = new(http ?? _ownHttp!, nodes, options, Logger);
+        _disposal = new();
+        Disposed = _disposal.Token;
+        Updates = new();
     }
+
+    private ReplicaStore(ReplicaStore original, string actor)
+    {
+        _options = original._options;
+        _sender = original._sender;
+        _actor = actor;
+        Logger = original.Logger;
+        Disposed = original.Disposed;
+        Updates = original.Updates;
+    }
+
+    /// <summary>
+    /// Returns a store whose collections and batches write for a user, who is stored in <see cref="Document{T}.UpdatedBy"/>. It is cheap
+    /// enough for each request: it shares the connections, the settings and the session of this store, and need not be disposed.
+    /// </summary>
+    /// <param name="actor">The user's name: at most 128 bytes of UTF-8, without control characters. Null or empty for none.</param>
+    public ReplicaStore WithActor(string? actor) =>
+        ActorHeader.FindError(actor) is { } error ? throw new ArgumentException(error, nameof(actor)) : new(this, actor ?? "");
 
     /// <summary>Returns a collection whose documents are of this type. <c>JsonElement</c> and <c>byte[]</c> give them as stored.</summary>
     /// <param name="name">A letter, then letters, digits, <c>_</c> or <c>-</c>. A collection exists once it holds a document.</param>
@@ -53,6 +87,29 @@ public sealed class ReplicaStore : IDisposable
 
     /// <summary>Returns an empty batch: changes of several documents that are applied atomically.</summary>
     public ReplicaBatch CreateBatch() => new(this);
+
+    /// <summary>
+    /// Waits until this program holds the lease of that name, which one instance holds at a time. It also waits while the cluster does not
+    /// answer. The lease is renewed until it is lost or disposed.
+    /// </summary>
+    /// <param name="name">Up to 121 letters, digits, <c>-</c>, <c>.</c>, <c>_</c> or <c>~</c>.</param>
+    /// <param name="lifetime">How long the lease outlives a holder that has died: from a second to a day.</param>
+    /// <param name="cancellationToken">Ends the waiting. It has no effect on a lease that was returned.</param>
+    /// <exception cref="ReplicaStoreException">The cluster refuses the name, or the API key.</exception>
+    public Task<ReplicaLease> AcquireLeaseAsync(string name, TimeSpan lifetime, CancellationToken cancellationToken = default) =>
+        AcquireLeaseAsync(name, lifetime, new LeaseOptions(), cancellationToken);
+
+    /// <inheritdoc cref="AcquireLeaseAsync(string, TimeSpan, CancellationToken)"/>
+    /// <param name="options">The lease's collection, and the name of this instance.</param>
+    public Task<ReplicaLease> AcquireLeaseAsync(
+        string name, TimeSpan lifetime, LeaseOptions options, CancellationToken cancellationToken = default)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        ArgumentOutOfRangeException.ThrowIfLessThan(lifetime, ShortestLease);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(lifetime, LongestLease);
+        ArgumentNullException.ThrowIfNull(options);
+        return new LeaseAcquirer(this, new LeaseDocuments(this, name, lifetime, options)).Acquire(cancellationToken);
+    }
 
     /// <summary>
     /// Returns the cluster's current position. To copy all documents and then follow their changes, get it before you read the first
@@ -71,8 +128,14 @@ public sealed class ReplicaStore : IDisposable
         return _sender.SeenPosition ?? answer.Read(WireFormat.Default.ChangePage).Next; // the node may be behind the newest position seen
     }
 
-    /// <summary>Closes the connections, unless they belong to an <see cref="HttpClient"/> that was passed in.</summary>
-    public void Dispose() => _ownHttp?.Dispose();
+    /// <summary>
+    /// Closes the connections, unless they belong to an <see cref="HttpClient"/> that was passed in. Leases that are still held are lost.
+    /// </summary>
+    public void Dispose()
+    {
+        _disposal?.Cancel();
+        _ownHttp?.Dispose();
+    }
 
     /// <summary>
     /// Creates a handler that does not follow redirects. <see cref="RequestSender"/> follows them, because they name the leader.
@@ -101,12 +164,40 @@ public sealed class ReplicaStore : IDisposable
 
     internal Action<UnreadableDocumentException>? OnUnreadable => _options.OnUnreadable;
 
-    internal UpdateQueue Updates { get; } = new();
+    internal UpdateQueue Updates { get; }
+
+    internal ILogger Logger { get; }
+
+    internal CancellationToken Disposed { get; }
 
     internal Deadline Deadline() => Sending.Deadline.After(_options.Timeout);
 
-    internal Task<Answer> Send(Request request, CancellationToken cancelled) => _sender.Send(request, Deadline(), cancelled);
+    internal Task<Answer> Send(Request request, CancellationToken cancelled) => Send(request, Deadline(), cancelled);
 
-    internal Task<Answer> Send(Request request, Deadline deadline, CancellationToken cancelled) =>
-        _sender.Send(request, deadline, cancelled);
+    internal Task<Answer> Send(Request request, Deadline deadline, CancellationToken cancelled)
+    {
+        if (request.IsWrite && (_actor ?? _options.Actor) is { } actor)
+        {
+            request = request with { Actor = actor };
+        }
+
+        return _sender.Send(request, deadline, cancelled);
+    }
+
+    private static ReplicaStoreOptions OptionsOf(string nodes, string? apiKey)
+    {
+        ArgumentNullException.ThrowIfNull(nodes);
+        var options = new ReplicaStoreOptions();
+        if (ConnectionString.HasKeywords(nodes))
+        {
+            ConnectionString.Apply(nodes, "The connection string", options);
+        }
+        else
+        {
+            options.Nodes = nodes;
+        }
+
+        options.ApiKey = apiKey ?? options.ApiKey;
+        return options;
+    }
 }

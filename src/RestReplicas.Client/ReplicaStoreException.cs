@@ -10,6 +10,11 @@ public enum WriteOutcome
     Unknown,
 }
 
+/// <summary>A place where a document does not fit its schema, or where a schema is wrong.</summary>
+/// <param name="Path">The place, as a JSON Pointer in a URI fragment: <c>#/nights/0</c>.</param>
+/// <param name="Detail">What is wrong there.</param>
+public sealed record SchemaViolation(string Path, string Detail);
+
 /// <summary>
 /// The cluster refused a request, or did not answer in time. <see cref="Outcome"/> says whether a write was applied.
 /// </summary>
@@ -26,7 +31,10 @@ public sealed class ReplicaStoreException : Exception
     /// </summary>
     public HttpStatusCode? StatusCode { get; internal init; }
 
-    /// <summary>The problem's type, as listed in the API guide: <c>precondition-failed</c>.</summary>
+    /// <summary>
+    /// The problem's type, as listed in the API guide: <c>precondition-failed</c>. If there was no final answer in time, it is the last
+    /// problem that any node has reported, such as <c>no-leader</c>.
+    /// </summary>
     public string? Problem { get; internal init; }
 
     /// <summary>With <see cref="HttpStatusCode.PreconditionFailed"/>, the version that was found; null if there is no document.</summary>
@@ -43,6 +51,22 @@ public sealed class ReplicaStoreException : Exception
 
     /// <summary>The write's position in the log, if it is known: <c>GET /v1/_positions/{position}</c> says what became of it.</summary>
     public string? Position { get; internal init; }
+
+    /// <summary>With <c>not-unique</c> or <c>too-many-values</c>, the name of the unique index.</summary>
+    public string? Index => Details?.Index;
+
+    /// <summary>With <c>not-unique</c>, the id of the document that has the value; null if the API key may not read it.</summary>
+    public string? Holder => Details?.Holder;
+
+    /// <summary>With <c>not-unique</c> for a new index, the ids of stored documents that break it; otherwise empty.</summary>
+    public IReadOnlyList<string> Ids => Details?.Ids ?? [];
+
+    /// <summary>With <c>schema-violation</c> or <c>invalid-schema</c>, up to ten places that are wrong; otherwise empty.</summary>
+    public IReadOnlyList<SchemaViolation> Errors =>
+        [.. (Details?.Errors ?? []).Select(error => new SchemaViolation(error.Pointer ?? "#", error.Detail ?? ""))];
+
+    /// <summary>The name of the lease whose loss made a batch fail; null for other errors.</summary>
+    public string? Lease { get; internal init; }
 
     /// <summary>The body of the refusal; null if there was none.</summary>
     internal Json.Problem? Details { get; init; }

@@ -17,6 +17,12 @@ public sealed class ReplicaStoreOptions
     public string? ApiKey { get; set; }
 
     /// <summary>
+    /// The user for whom the store writes, which is stored in <see cref="Document{T}.UpdatedBy"/>. Null for none. For a different user in
+    /// each request, see <see cref="ReplicaStore.WithActor"/>.
+    /// </summary>
+    public string? Actor { get; set; }
+
+    /// <summary>
     /// How long a call may take, including retries. After that, it fails with a <see cref="ReplicaStoreException"/>. Default 30 s. A
     /// <see cref="CancellationToken"/> can end a call sooner.
     /// </summary>
@@ -44,6 +50,9 @@ public sealed class ReplicaStoreOptions
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, // no needless escapes: people read the stored documents, too
         TypeInfoResolver = JsonSerializer.IsReflectionEnabledByDefault ? Reflection() : JsonTypeInfoResolver.Combine(),
     };
+
+    /// <summary>The setting in which a connection string was looked for, for errors; null if none was.</summary>
+    internal string? ConnectionSetting { get; set; }
 
     [UnconditionalSuppressMessage(
         "Trimming", "IL2026", Justification = "Only called where reflection is enabled, which it is not in trimmed programs.")]

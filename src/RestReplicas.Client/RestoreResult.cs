@@ -1,3 +1,5 @@
+using RestReplicas.Client.Json;
+
 namespace RestReplicas.Client;
 
 /// <summary>The result of <see cref="ReplicaCollection{T}.RestoreAsync"/>.</summary>
@@ -5,6 +7,36 @@ namespace RestReplicas.Client;
 /// <param name="Changed">The number of documents that exist with other content. They were not changed.</param>
 public sealed record RestoreResult(long Restored, long Changed)
 {
+    private const int MaxConflicting = 100;
+
     /// <summary>The number of documents that are still missing or unchanged, because they would break a unique index.</summary>
     public long Conflicts { get; init; }
+
+    /// <summary>The first 100 of the documents that <see cref="Conflicts"/> counts.</summary>
+    public IReadOnlyList<RestoreConflict> Conflicting { get; init; } = [];
+
+    /// <summary>The number of documents that were restored although they do not fit the collection's schema.</summary>
+    public long Invalid { get; init; }
+
+    /// <summary>Whether the numbers are equal. <see cref="Conflicting"/> only gives examples, and is not compared.</summary>
+    /// <param name="other">Another result.</param>
+    public bool Equals(RestoreResult? other) =>
+        other is not null && (Restored, Changed, Conflicts, Invalid) == (other.Restored, other.Changed, other.Conflicts, other.Invalid);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => HashCode.Combine(Restored, Changed, Conflicts, Invalid);
+
+    /// <summary>Returns the result after one more request of the same restore.</summary>
+    internal RestoreResult Add(RestoreAnswer step) => new(Restored + step.Restored, Changed + step.Changed)
+    {
+        Conflicts = Conflicts + step.Conflicts,
+        Conflicting = [.. Conflicting.Concat(step.Conflicting ?? []).Take(MaxConflicting)],
+        Invalid = Invalid + step.Invalid,
+    };
 }
+
+/// <summary>A document that was not restored, because it would break a unique index.</summary>
+/// <param name="Id">The document's id.</param>
+/// <param name="Index">The name of the unique index.</param>
+/// <param name="Holder">The id of the document that has the value now; null if the restored one has too many values.</param>
+public sealed record RestoreConflict(string Id, string Index, string? Holder);

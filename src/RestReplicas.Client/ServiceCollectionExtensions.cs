@@ -1,28 +1,39 @@
 using Microsoft.Extensions.Configuration;
-using Microsoft.Extensions.DependencyInjection.Extensions;
-using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Options;
 using RestReplicas.Client;
-using RestReplicas.Configuration.Loading;
+using RestReplicas.Client.Hosting;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
 /// <summary>Adds a <see cref="ReplicaStore"/> to the services of a program.</summary>
+/// <remarks>
+/// A host checks the settings when it starts, without a request to the cluster. If the same store is added again, the later settings
+/// override the earlier ones.
+/// </remarks>
 public static class RestReplicasServiceCollectionExtensions
 {
-    private const string Section = "RestReplicas";
-
     /// <summary>
-    /// Adds a <see cref="ReplicaStore"/> with the settings in section <c>RestReplicas</c>: <c>Nodes</c>, <c>ApiKey</c>, <c>Timeout</c> and
-    /// <c>NodeTimeout</c>, as in <see cref="ReplicaStoreOptions"/>.
+    /// Adds a <see cref="ReplicaStore"/> with the settings in section <c>RestReplicas</c>, named as in <see cref="ReplicaStoreOptions"/>,
+    /// and in the connection string <c>RestReplicas</c>, which overrides them.
     /// </summary>
     /// <param name="services">The program's services.</param>
     /// <param name="configuration">The program's configuration.</param>
     /// <returns>The <see cref="HttpClient"/> of the store, to configure certificates or handlers.</returns>
-    public static IHttpClientBuilder AddRestReplicas(this IServiceCollection services, IConfiguration configuration)
+    public static IHttpClientBuilder AddRestReplicas(this IServiceCollection services, IConfiguration configuration) =>
+        services.AddRestReplicas(configuration, StoreName.Product);
+
+    /// <summary>
+    /// Adds a <see cref="ReplicaStore"/> with the settings in section <c>RestReplicas</c>, and in a connection string, which overrides
+    /// them.
+    /// </summary>
+    /// <param name="services">The program's services.</param>
+    /// <param name="configuration">The program's configuration.</param>
+    /// <param name="connectionName">The name in the section <c>ConnectionStrings</c>; with Aspire, the name of the resource.</param>
+    /// <returns>The <see cref="HttpClient"/> of the store, to configure certificates or handlers.</returns>
+    public static IHttpClientBuilder AddRestReplicas(this IServiceCollection services, IConfiguration configuration, string connectionName)
     {
         ArgumentNullException.ThrowIfNull(configuration);
-        return services.AddRestReplicas(options => Read(configuration.GetSection(Section), options));
+        ArgumentException.ThrowIfNullOrEmpty(connectionName);
+        return services.AddRestReplicas(options => ConfigurationReader.Read(configuration, StoreName.Default, connectionName, options));
     }
 
     /// <summary>Adds a <see cref="ReplicaStore"/> with these settings.</summary>
@@ -32,42 +43,33 @@ public static class RestReplicasServiceCollectionExtensions
     public static IHttpClientBuilder AddRestReplicas(this IServiceCollection services, Action<ReplicaStoreOptions> configure)
     {
         ArgumentNullException.ThrowIfNull(services);
-        services.Configure(configure);
-        services.TryAddSingleton(provider => new ReplicaStore(
-            provider.GetRequiredService<IOptions<ReplicaStoreOptions>>().Value,
-            provider.GetRequiredService<IHttpClientFactory>().CreateClient(Section),
-            provider.GetService<ILogger<ReplicaStore>>()));
-        return services.AddHttpClient(Section)
-            .ConfigureHttpClient(http => http.Timeout = Timeout.InfiniteTimeSpan)
-            .ConfigurePrimaryHttpMessageHandler(ReplicaStore.CreateHandler)
-            .SetHandlerLifetime(Timeout.InfiniteTimeSpan) // the handler itself renews its connections
-
-            // Removes the resilience handler that project templates add to every client: it would keep asking a dead node, while the store
-            // asks another one.
-            .ConfigureAdditionalHttpMessageHandlers((handlers, _) =>
-            {
-                foreach (var handler in handlers.Where(handler => handler.GetType().Name == "ResilienceHandler").ToList())
-                {
-                    handlers.Remove(handler);
-                }
-            });
+        return new StoreRegistration(services, StoreName.Default).Add(configure);
     }
 
-    private static void Read(IConfigurationSection section, ReplicaStoreOptions options)
+    /// <summary>
+    /// Adds a <see cref="ReplicaStore"/> for <c>[FromKeyedServices(name)]</c>, with the settings in section <c>RestReplicas:NAME</c>, and
+    /// in the connection string of that name, which overrides them. It shares no setting with other stores.
+    /// </summary>
+    /// <param name="services">The program's services.</param>
+    /// <param name="name">The service key.</param>
+    /// <param name="configuration">The program's configuration.</param>
+    /// <returns>The <see cref="HttpClient"/> of the store, to configure certificates or handlers.</returns>
+    public static IHttpClientBuilder AddKeyedRestReplicas(this IServiceCollection services, string name, IConfiguration configuration)
     {
-        options.Nodes = section[nameof(options.Nodes)] ?? options.Nodes;
-        options.ApiKey = section[nameof(options.ApiKey)] ?? options.ApiKey;
-        options.Timeout = ReadTime(section, nameof(options.Timeout)) ?? options.Timeout;
-        options.NodeTimeout = ReadTime(section, nameof(options.NodeTimeout)) ?? options.NodeTimeout;
+        ArgumentNullException.ThrowIfNull(configuration);
+        return services.AddKeyedRestReplicas(name, options => ConfigurationReader.Read(configuration, new StoreName(name), name, options));
     }
 
-    private static TimeSpan? ReadTime(IConfigurationSection section, string name)
+    /// <summary>Adds a <see cref="ReplicaStore"/> for <c>[FromKeyedServices(name)]</c>, with these settings.</summary>
+    /// <param name="services">The program's services.</param>
+    /// <param name="name">The service key.</param>
+    /// <param name="configure">Sets at least <see cref="ReplicaStoreOptions.Nodes"/>.</param>
+    /// <returns>The <see cref="HttpClient"/> of the store, to configure certificates or handlers.</returns>
+    public static IHttpClientBuilder AddKeyedRestReplicas(
+        this IServiceCollection services, string name, Action<ReplicaStoreOptions> configure)
     {
-        if (section[name] is not { } text)
-        {
-            return null;
-        }
-
-        return DurationText.Read(text) ?? throw new FormatException($"{Section}:{name} {DurationText.Rule}");
+        ArgumentNullException.ThrowIfNull(services);
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        return new StoreRegistration(services, new StoreName(name)).Add(configure);
     }
 }

@@ -6,6 +6,7 @@ namespace RestReplicas.Client.Json;
 /// <param name="Path">JSON Pointer to the invalid part of the body: <c>/operations/3/document</c>.</param>
 /// <param name="Index">With <c>not-unique</c>, the name of the unique index.</param>
 /// <param name="Holder">With <c>not-unique</c>, the id of the document that has the value.</param>
+/// <param name="Ids">With <c>not-unique</c> for a new index, stored documents that break it.</param>
 /// <param name="Errors">With <c>schema-violation</c>, the places that do not fit.</param>
 internal sealed record Problem(
     string? Type = null,
@@ -17,6 +18,7 @@ internal sealed record Problem(
     string? Path = null,
     string? Index = null,
     string? Holder = null,
+    IReadOnlyList<string>? Ids = null,
     IReadOnlyList<ProblemError>? Errors = null)
 {
     /// <summary>The index of the refused operation. If the operation could not be read, only the path contains its index.</summary>
@@ -46,10 +48,18 @@ internal sealed record WriteAnswer(string Version);
 internal sealed record ListPage(IReadOnlyList<ListItem> Items, string? Next);
 
 internal sealed record ListItem(
-    string Id, string Version, DateTimeOffset UpdatedAt, DateTimeOffset? ExpiresAt, JsonRange Document, DateTimeOffset? Until = null);
+    string Id,
+    string Version,
+    DateTimeOffset UpdatedAt,
+    DateTimeOffset? ExpiresAt,
+    JsonRange Document,
+    DateTimeOffset? Until = null,
+    string? UpdatedBy = null,
+    string? DeletedBy = null);
 
 /// <param name="Next">As for a list.</param>
-internal sealed record RestoreAnswer(long Restored, long Changed, long Conflicts, string? Next);
+internal sealed record RestoreAnswer(
+    long Restored, long Changed, long Conflicts, IReadOnlyList<RestoreConflict>? Conflicting, long Invalid, string? Next);
 
 /// <param name="Next">The cursor of the next page; null on the last one. The next page may contain the same groups again.</param>
 internal sealed record SummaryPage(IReadOnlyList<DocumentGroup> Items, string? Next);
@@ -65,7 +75,15 @@ internal sealed record ChangePage(IReadOnlyList<ChangeEvent> Events, string Next
 internal sealed record ChangeEvent(string Position, IReadOnlyList<DocumentChange> Changes);
 
 internal sealed record DocumentChange(
-    string Collection, string Id, string Kind, string Version, DateTimeOffset UpdatedAt, DateTimeOffset? ExpiresAt, JsonRange? Document);
+    string Collection,
+    string Id,
+    string Kind,
+    string Version,
+    DateTimeOffset UpdatedAt,
+    DateTimeOffset? ExpiresAt,
+    JsonRange? Document,
+    string? UpdatedBy = null,
+    string? DeletedBy = null);
 
 /// <summary>MaxDepth allows the deepest documents that a cluster can be configured to accept.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, MaxDepth = 1024)]

@@ -26,6 +26,7 @@ internal sealed class Answer
         Location = response.Headers.Location;
         RetryAfter = RetryAfterOf(response);
         Version = VersionOf(Header(response, "ETag"));
+        Author = Header(response, "Replica-Updated-By") is { } author ? Uri.UnescapeDataString(author) : null;
         _isPage = response.Content.Headers.NonValidated.TryGetValues("Content-Type", out var type)
             && type.ToString().StartsWith("text/html", StringComparison.OrdinalIgnoreCase);
         var expiry = Header(response, "Replica-Expires");
@@ -60,6 +61,9 @@ internal sealed class Answer
 
     /// <summary>The document's version, from its entity tag. Null if a proxy removed or replaced the tag.</summary>
     public string? Version { get; }
+
+    /// <summary>Who wrote the document; null if that is not stored.</summary>
+    public string? Author { get; }
 
     public ReadOnlyMemory<byte> Body { get; private set; }
 

@@ -6,21 +6,29 @@ internal sealed class Failures(Request request)
     /// <summary>After this many 500 responses the call fails: the request itself may cause them.</summary>
     private const int MaxInternalErrors = 3;
 
+    /// <summary>The number of reasons in an exception: several for each node of a large cluster.</summary>
+    private const int MaxReasons = 20;
+
     /// <summary>How long to avoid a node after an error: about the duration of a failover.</summary>
     private static readonly TimeSpan ShortBackoff = TimeSpan.FromMilliseconds(100);
 
     /// <summary>The maximum pause grows by this step with each failure after the first, up to 23 steps.</summary>
     private static readonly TimeSpan PauseStep = TimeSpan.FromMilliseconds(20);
 
+    /// <summary>The newest reason for each node and kind of failure. The last attempt says little: it often meets a dead node.</summary>
+    private readonly List<(Node Node, string Kind, string Reason)> _reasons = [];
+
     private int _count;
     private int _internalErrors;
     private bool _mayHaveHappened;
     private string? _position;
+    private string? _problem;
     private Exception? _error;
 
     /// <summary>How long to avoid the node that failed last.</summary>
     public TimeSpan Backoff { get; private set; }
 
+    /// <summary>Why the last attempt has failed.</summary>
     public string Reason { get; private set; } = "";
 
     public bool AreFinal => _internalErrors >= MaxInternalErrors;
@@ -34,20 +42,24 @@ internal sealed class Failures(Request request)
         _count++;
         _error = error;
         _mayHaveHappened |= wasSent;
-        Reason = wasSilent
-            ? $"{node} did not answer in time"
-            : $"{node} closed the connection or cannot be reached ({(error.InnerException ?? error).Message})";
+        if (wasSilent)
+        {
+            Record(node, "silent", "did not answer in time");
+        }
+        else
+        {
+            Record(node, "unreachable", $"closed the connection or cannot be reached ({(error.InnerException ?? error).Message})");
+        }
     }
 
     /// <summary>Adds a response after which another attempt may succeed.</summary>
     public void Add(Node node, Answer answer)
     {
         _count++;
-        _error = null;
         if (answer.IsRedirect)
         {
             Backoff = TimeSpan.Zero;
-            Reason = $"{node} says that the leader is at {answer.Location?.GetLeftPart(UriPartial.Authority)}, which does not answer";
+            Record(node, "redirect", $"says that the leader is at {AuthorityOf(answer.Location)}, which does not answer");
             return;
         }
 
@@ -66,7 +78,9 @@ internal sealed class Failures(Request request)
         }
 
         var detail = problem.Detail ?? "the response is not from a node of RestReplicas, but perhaps from a proxy in front of one";
-        Reason = $"{node} answers {(int)answer.Status}: {detail}";
+        var status = $"{(int)answer.Status} {problem.Type}".TrimEnd();
+        _problem = problem.Type ?? _problem;
+        Record(node, status, $"answers {status}: {detail}");
     }
 
     /// <summary>
@@ -108,7 +122,8 @@ internal sealed class Failures(Request request)
     /// <summary>Returns the exception for a request that has no time left, or is not repeated.</summary>
     public Exception GiveUp(CancellationToken cancelled)
     {
-        var message = $"{request.Method} {request.Path} failed: {Reason.TrimEnd('.')}.";
+        var reasons = _reasons.Select(known => $"{known.Reason.TrimEnd('.')}.");
+        var message = $"{request.Method} {request.Path} failed: {string.Join(' ', reasons)}";
         if (request.IsWrite)
         {
             message += _mayHaveHappened
@@ -118,9 +133,24 @@ internal sealed class Failures(Request request)
 
         var failure = new ReplicaStoreException(message, _mayHaveHappened ? WriteOutcome.Unknown : WriteOutcome.NotApplied, _error)
         {
+            Problem = _problem,
             IdempotencyKey = request.IdempotencyKey,
             Position = _position,
         };
         return cancelled.IsCancellationRequested ? new OperationCanceledException(failure.Message, failure, cancelled) : failure;
+    }
+
+    private static string? AuthorityOf(Uri? location) =>
+        location is { IsAbsoluteUri: true } ? location.GetLeftPart(UriPartial.Authority) : location?.OriginalString;
+
+    private void Record(Node node, string kind, string text)
+    {
+        Reason = $"{node} {text}";
+        _reasons.RemoveAll(known => known.Node == node && known.Kind == kind);
+        _reasons.Add((node, kind, Reason));
+        if (_reasons.Count > MaxReasons)
+        {
+            _reasons.RemoveAt(0);
+        }
     }
 }

@@ -13,20 +13,12 @@ internal sealed class NodeList
     /// <exception cref="ArgumentException">There is no address, or one is not an absolute URL.</exception>
     public NodeList(string addresses)
     {
-        var nodes = new List<Node>();
-        foreach (var text in addresses.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
+        if (FindError(addresses) is { } error)
         {
-            var address = Normalize(text) ?? throw new ArgumentException(
-                $"'{text}' is not a node's address, such as http://n1:8081. Separate several addresses by commas.", nameof(addresses));
-            nodes.Add(new Node(address));
+            throw new ArgumentException(error, nameof(addresses));
         }
 
-        if (nodes.Count == 0)
-        {
-            throw new ArgumentException("Name at least one node of the cluster: http://n1:8081.", nameof(addresses));
-        }
-
-        _configured = [.. nodes];
+        _configured = [.. Split(addresses).Select(text => new Node(Normalize(text)!))];
         _nodes = _configured;
         _reader = _nodes[Random.Shared.Next(_nodes.Length)]; // spreads the reads of many clients
         _leader = _reader;
@@ -34,6 +26,25 @@ internal sealed class NodeList
 
     /// <summary>The last known leader; at first, a random node.</summary>
     public Node Leader => _leader;
+
+    /// <summary>Returns why a text is not a list of addresses, or null.</summary>
+    public static string? FindError(string addresses)
+    {
+        var texts = Split(addresses);
+        if (texts.Length == 0)
+        {
+            return "Name at least one node of the cluster: http://n1:8081.";
+        }
+
+        if (Array.Find(texts, text => Normalize(text) is null) is not { } wrong)
+        {
+            return null;
+        }
+
+        // The text may be a connection string in the wrong place, whose key must not reach a log.
+        var shown = wrong.IndexOfAny(['=', ';']) is >= 0 and var end ? $"{wrong[..(end + 1)]}…" : wrong;
+        return $"'{shown}' is not a node's address, such as http://n1:8081. Separate several addresses by commas.";
+    }
 
     /// <summary>Returns the node to ask. Nodes that are backing off are chosen only if all are.</summary>
     public Node Choose(bool prefersLeader)
@@ -104,6 +115,9 @@ internal sealed class NodeList
     /// </summary>
     private static bool IsSafe(Node from, Uri to) =>
         to.Scheme == Uri.UriSchemeHttps || (to.Scheme == Uri.UriSchemeHttp && from.Address.StartsWith("http:", StringComparison.Ordinal));
+
+    private static string[] Split(string addresses) =>
+        addresses.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 
     private static string? Normalize(string text)
     {

@@ -4,6 +4,8 @@ namespace RestReplicas.Client.Sending;
 /// <param name="Path">The path, from its first slash, without the query.</param>
 internal sealed record Request(HttpMethod Method, string Path)
 {
+    public const string ApiKeyHeader = "X-Api-Key";
+
     private const int BytesPerSecond = 1 << 20;
 
     /// <summary>The longest timeout that nodes accept by default, in milliseconds.</summary>
@@ -17,6 +19,9 @@ internal sealed record Request(HttpMethod Method, string Path)
 
     /// <summary>The key with which a write is applied only once, however often it is sent; null for reads.</summary>
     public string? IdempotencyKey { get; init; }
+
+    /// <summary>The user for whom a write is made; null or empty for none.</summary>
+    public string? Actor { get; init; }
 
     /// <summary>The version that the document must have.</summary>
     public string? IfVersion { get; init; }
@@ -62,7 +67,7 @@ internal sealed record Request(HttpMethod Method, string Path)
         var message = new HttpRequestMessage(Method, node.Address + Path + QueryFor(minPosition, limit));
         if (apiKey is not null)
         {
-            message.Headers.TryAddWithoutValidation("X-Api-Key", apiKey);
+            message.Headers.TryAddWithoutValidation(ApiKeyHeader, apiKey);
         }
 
         if (IsWrite)
@@ -74,6 +79,11 @@ internal sealed record Request(HttpMethod Method, string Path)
             }
 
             message.Headers.TryAddWithoutValidation("Idempotency-Key", IdempotencyKey);
+            if (!string.IsNullOrEmpty(Actor))
+            {
+                message.Headers.TryAddWithoutValidation(ActorHeader.Name, Uri.EscapeDataString(Actor));
+            }
+
             if (IfVersion is not null)
             {
                 message.Headers.TryAddWithoutValidation("If-Match", IfVersion == "*" ? IfVersion : $"\"{IfVersion}\"");

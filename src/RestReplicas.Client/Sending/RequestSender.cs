@@ -10,6 +10,7 @@ internal sealed class RequestSender(HttpClient http, NodeList nodes, ReplicaStor
 {
     private const int MaxRedirects = 5;
     private static readonly TimeSpan MaxTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan NoTimeout = TimeSpan.FromMilliseconds(int.MaxValue);
 
     private readonly Session _session = new();
 
@@ -28,7 +29,7 @@ internal sealed class RequestSender(HttpClient http, NodeList nodes, ReplicaStor
     {
         using var activity = Telemetry.Start(request);
         cancelled.ThrowIfCancellationRequested();
-        var timeout = request.TimeoutOf(options.NodeTimeout);
+        var timeout = request.TimeoutOf(options.NodeTimeout == Timeout.InfiniteTimeSpan ? NoTimeout : options.NodeTimeout);
         var redirects = 0;
         var node = Choose(request);
         var needed = request.ReadsOwnWrites ? _session.Seen : null;
@@ -110,6 +111,11 @@ internal sealed class RequestSender(HttpClient http, NodeList nodes, ReplicaStor
             node = Choose(request);
             redirects = 0;
             await failures.Pause(node, deadline, cancelled).ConfigureAwait(false);
+            if (deadline.IsOver || cancelled.IsCancellationRequested)
+            {
+                // An attempt without any time could only make the outcome of a write unknown.
+                throw Telemetry.Record(activity, failures.GiveUp(cancelled));
+            }
         }
     }
 

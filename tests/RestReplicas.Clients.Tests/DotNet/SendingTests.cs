@@ -71,7 +71,7 @@ public sealed class SendingTests
         var activity = Assert.Single(activities, activity => activity.DisplayName == "GET /v1/activities");
         Assert.Equal(["GET", "/v1/activities/a", "RestReplicas.Client.ReplicaStoreException"], activity.Tags.Select(tag => tag.Value));
         Assert.Equal((ActivityStatusCode.Error, error.Message), (activity.Status, activity.StatusDescription));
-        Assert.Equal((3, "GET /v1/activities/a failed: http://n1 answers 500: No."), (nodes.Got.Count, error.Message));
+        Assert.Equal((3, "GET /v1/activities/a failed: http://n1 answers 500 internal-error: No."), (nodes.Got.Count, error.Message));
     }
 
     [Fact]
