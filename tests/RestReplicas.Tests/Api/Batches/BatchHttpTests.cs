@@ -47,7 +47,7 @@ public class BatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
     [Theory]
     [InlineData("""{"op":"put","collection":"none","id":"x","document":{},"ifMatch":"*"}""", 412, "precondition-failed", "/operations/1", null)]
     [InlineData("""{"op":"put","collection":"none","id":"there","document":{},"ifNoneMatch":"*"}""", 412, "precondition-failed", "/operations/1", null)]
-    [InlineData("""{"op":"Put","collection":"none","id":"there","document":{},"ifMatch":"1.1","ifNoneMatch":null}""", 412, "precondition-failed", "/operations/1", null)]
+    [InlineData("""{"op":"Put","collection":"none","id":"there","document":{},"patch":null,"ifMatch":"1.1"}""", 412, "precondition-failed", "/operations/1", null)]
     [InlineData("""{"op":"put","collection":"none","id":"there","document":{},"ifMatch":"1.1"}""", 412, "precondition-failed", "/operations/1", null)]
     [InlineData("""{"op":"check","collection":"none","id":"there","ifMatch":"\"1.1\""}""", 412, "precondition-failed", "/operations/1", null)]
     [InlineData("""{"op":"delete","collection":"none","id":"x"}""", 404, "not-found", "/operations/1", null)]
