@@ -24,10 +24,16 @@ internal sealed class Predicates(Draws draw)
         .. OfCollections(),
     ];
 
-    /// <summary>Joins predicates with and, or and not. It prefers neighbours in the list, which often have the same member.</summary>
-    public Predicate Compound()
+    /// <summary>Returns predicates that join simple ones with and, or and not.</summary>
+    public Predicate[] Compound(int count)
     {
         Predicate[][] variants = [Simple(), Simple(), Simple()];
+        return [.. Enumerable.Range(0, count).Select(_ => Join(variants))];
+    }
+
+    /// <summary>Prefers neighbours in the lists, which often have the same member.</summary>
+    private Predicate Join(Predicate[][] variants)
+    {
         var first = draw.Of([.. Enumerable.Range(0, variants[0].Length)]);
         var parts = variants.Select(forms => draw.Truth() ? forms[(first + draw.Of(0, 0, 1)) % forms.Length] : draw.Of(forms));
         var article = Expression.Parameter(typeof(Article), "a");

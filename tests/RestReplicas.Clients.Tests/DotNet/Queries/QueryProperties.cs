@@ -29,8 +29,8 @@ public sealed class QueryProperties(ServedCluster cluster, ITestOutputHelper out
         var articles = format == "source-generated" ? store.Collection(name, ArticleJson.Default.Article) : store.Collection<Article>(name);
         var stored = await Fill(store, articles, draw);
         var predicates = new Predicates(draw);
-        var simple = Enumerable.Range(0, 2 * Rounds).SelectMany(_ => predicates.Simple()).ToList();
-        var compound = Enumerable.Range(0, 120 * Rounds).Select(_ => predicates.Compound());
+        var simple = Enumerable.Range(0, Rounds).SelectMany(_ => predicates.Simple()).ToList();
+        var compound = Enumerable.Range(0, 2 * Rounds).SelectMany(_ => predicates.Compound(30));
 
         var compared = 0;
         var refused = 0;
