@@ -1,6 +1,12 @@
 using RestReplicas.Clients.Tests;
+using RestReplicas.Clients.Tests.DotNet;
 using Xunit.MicrosoftTestingPlatform;
 using Xunit.Runner.InProc.SystemConsole;
+
+if (args is [LeaseHolder.Command, var nodes])
+{
+    await LeaseHolder.Lead(nodes);
+}
 
 return DotNetTest.HasStarted(args)
     ? await DotNetTest.Run(args, FileShare.Read, RunOnTestPlatform)
