@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Linq.Expressions;
 using System.Reflection;
 using System.Text.Json.Serialization.Metadata;
@@ -12,6 +13,11 @@ internal sealed class MemberFinder
     /// <summary>The parameters of the lambdas: the document, and the elements of <c>Any</c> and <c>All</c>.</summary>
     private readonly Dictionary<ParameterExpression, StoredMember> _parameters = [];
 
+    /// <remarks>
+    /// The compiler does not name the operators of <see cref="decimal"/> in an expression, so they are looked up by reflection. Without the
+    /// dependency, a native program lacks them, and throws when it creates <c>p =&gt; p.Price &gt;= min</c>.
+    /// </remarks>
+    [DynamicDependency(DynamicallyAccessedMemberTypes.PublicMethods, typeof(decimal))]
     public MemberFinder(LambdaExpression lambda, StoredMember document)
     {
         if (document.Options.TypeInfoResolver is not null)
