@@ -280,7 +280,7 @@ export class ReplicaStoreError extends Error {
   readonly outcome: 'notApplied' | 'unknown';
   /** The status of the answer, such as 412; undefined if there was none in time. */
   readonly statusCode?: number;
-  /** The problem's type, as listed in the API guide: 'precondition-failed'. */
+  /** The problem's type, as listed in docs/problems.md: 'precondition-failed'. */
   readonly problem?: string;
   /** With 412, the version that was found; null if there is no document. */
   readonly currentVersion?: string | null;
