@@ -78,13 +78,10 @@ until_true 60 grep 'was ended by signal 9' /tmp/replicas
 is_replaced() { [[ $(leader_of "$follower") == n[^"${killed#n}"] ]]; }
 until_true 60 is_replaced
 [[ $(tutorial 'Kill the leader' 2) == *'"items":[{"id":"ann"'*'{"id":"bob"'* ]]
-written=$(date +%s)
 tutorial 'Kill the leader' 3
 until_true 180 curl -sf "http://127.0.0.1:808${killed#n}/v1/visits/bob"
 
 step "docs/tutorial.md: a deletion is undone, and the later write stays"
-is_later() { (($(date +%s) > written)); } # the page notes the time in whole seconds
-until_true 60 is_later
 tutorial 'Delete by mistake' 1 >/tmp/deleted
 grep -F '{"deleted":2,"next":null}' /tmp/deleted
 [[ $(tutorial Undo 1) == *'"id":"ann"'*'"id":"bob"'* ]]
