@@ -8,6 +8,17 @@ const ON_NODE = ['src/RestReplicas.JavaScript/**/node.js', 'tests/RestReplicas.B
 const TESTS = 'tests/RestReplicas.Clients.Tests/javascript/*.mjs';
 const DASHBOARD = 'src/RestReplicas/wwwroot/dashboard/**/*.js';
 
+/** TypeScript skips a file of the dashboard that does not ask to be checked. */
+const typeChecked = {
+  create: context => ({
+    Program(node) {
+      if (!context.sourceCode.text.startsWith('// @ts-check\n')) {
+        context.report({ node, message: 'Begin the file with // @ts-check.' });
+      }
+    },
+  }),
+};
+
 export default [
   { ignores: ['tests/RestReplicas.Clients.Tests/javascript/{checks,programs,scripted}.mjs'] }, // older than these rules
   {
@@ -45,5 +56,10 @@ export default [
     },
   },
   { files: [...ON_NODE, TESTS], languageOptions: { globals: globals.node } },
-  { files: [DASHBOARD], languageOptions: { ecmaVersion: 2024, globals: globals.browser } },
+  {
+    files: [DASHBOARD],
+    languageOptions: { ecmaVersion: 2024, globals: globals.browser },
+    plugins: { dashboard: { rules: { 'type-checked': typeChecked } } },
+    rules: { 'dashboard/type-checked': 'error' },
+  },
 ];

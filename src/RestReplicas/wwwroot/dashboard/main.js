@@ -1,3 +1,4 @@
+// @ts-check
 // Shows the page that the address names. What comes after # is not sent to the server, so every node serves every page.
 
 import { watchCluster } from './cluster/cluster.js';

@@ -1,4 +1,3 @@
-// @ts-nocheck
 /** The time span of a chart in milliseconds. */
 export const SPAN = 120_000;
 

@@ -1,4 +1,3 @@
-// @ts-nocheck
 // The state of the cluster, asked for every second.
 
 import { $, ask, clock, fill, make, pause, whenVisible, write } from '../shared/dom.js';

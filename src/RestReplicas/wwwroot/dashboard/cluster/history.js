@@ -1,4 +1,3 @@
-// @ts-nocheck
 // The events of the cluster: the merged histories of all nodes that this browser can reach.
 
 import { $, clock, make, write } from '../shared/dom.js';

@@ -1,4 +1,3 @@
-// @ts-nocheck
 // Decides whether this page may change the cluster. Nodes refuse changes from unknown origins, such as the address of a load balancer.
 
 import { here, send } from '../shared/nodes.js';

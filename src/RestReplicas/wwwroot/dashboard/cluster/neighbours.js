@@ -1,4 +1,3 @@
-// @ts-nocheck
 // Shows the other clusters on these machines, on every page: a collection that this cluster does not have may be in one of them.
 
 import { $, fill, make } from '../shared/dom.js';

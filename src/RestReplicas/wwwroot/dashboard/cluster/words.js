@@ -1,4 +1,3 @@
-// @ts-nocheck
 // Converts GET /cluster and /cluster/history to sentences. Nothing here changes the page.
 
 const and = new Intl.ListFormat('en-GB');

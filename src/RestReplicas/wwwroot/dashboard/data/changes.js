@@ -1,4 +1,3 @@
-// @ts-nocheck
 // Follows the change feed. It uses fetch, because EventSource cannot send a key, and reads one page at a time, so that the browser keeps up with any
 // number of writes.
 

@@ -1,4 +1,3 @@
-// @ts-nocheck
 // Converts dates as people write them to ISO 8601, to find documents that contain such dates.
 
 const ISO = /^\d{4}-\d\d(-\d\d|$)/;

@@ -1,4 +1,3 @@
-// @ts-nocheck
 // Formats JSON without changing its values: numbers keep their digits, and strings their escapes.
 
 import { make, visible } from '../shared/dom.js';

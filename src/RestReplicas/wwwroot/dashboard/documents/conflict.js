@@ -1,3 +1,4 @@
+// @ts-check
 // What the editor shows if somebody else has written the document first.
 
 import { indent } from '../data/json.js';

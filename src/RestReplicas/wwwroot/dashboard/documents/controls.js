@@ -1,3 +1,4 @@
+// @ts-check
 // The controls of a form. Each shows a value, and turns what the user enters into JSON. The node judges the result.
 
 import { indent, parse } from '../data/json.js';

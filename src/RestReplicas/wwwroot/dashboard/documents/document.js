@@ -1,3 +1,4 @@
+// @ts-check
 // One document: read, edited and deleted.
 
 import { linkTo, momentQuery } from '../data/address.js';

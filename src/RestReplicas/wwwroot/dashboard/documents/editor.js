@@ -1,3 +1,4 @@
+// @ts-check
 // The editor of a document. It edits the text, so values that the user does not touch stay as they are.
 
 import { asRefusal, call, find, JSON_BODY, pathTo, storedIn } from '../data/api.js';

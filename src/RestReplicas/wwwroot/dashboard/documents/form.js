@@ -1,3 +1,4 @@
+// @ts-check
 // A form for the members that a schema names. The JSON beside it is the document: fields change its text.
 
 import { isJson, readSpan, spanAt, withMember, withoutMember } from '../data/spans.js';

@@ -1,3 +1,4 @@
+// @ts-check
 // Finds the members for which a schema or a unique index has refused a document.
 
 import { asRefusal, call, pathTo } from '../data/api.js';

@@ -1,3 +1,4 @@
+// @ts-check
 // A new document.
 
 import { linkTo } from '../data/address.js';

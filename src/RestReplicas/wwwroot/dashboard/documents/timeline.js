@@ -1,3 +1,4 @@
+// @ts-check
 // The history of a document: who changed what, from each version to the next one.
 
 import { asRefusal, PageReader, pathTo } from '../data/api.js';

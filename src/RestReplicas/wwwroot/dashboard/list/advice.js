@@ -1,3 +1,4 @@
+// @ts-check
 // Offers to create the index that a list needs.
 
 import { attempt, busy } from '../data/parts.js';

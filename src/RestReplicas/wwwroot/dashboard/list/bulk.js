@@ -1,3 +1,4 @@
+// @ts-check
 // Deletes or restores all documents that filters select.
 
 import { asRefusal, call, pathTo } from '../data/api.js';

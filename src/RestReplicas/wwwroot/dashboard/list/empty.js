@@ -1,3 +1,4 @@
+// @ts-check
 // What a list without documents says, and the filters that it suggests instead.
 
 import { linkWith, momentQuery } from '../data/address.js';

@@ -1,3 +1,4 @@
+// @ts-check
 // The documents of a collection, in pages.
 
 import { linkWith } from '../data/address.js';

@@ -1,3 +1,4 @@
+// @ts-check
 // Finds the documents that existed at the selected time and are missing today, and restores them.
 
 import { linkWith, momentQuery } from '../data/address.js';

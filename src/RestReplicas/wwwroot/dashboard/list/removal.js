@@ -1,3 +1,4 @@
+// @ts-check
 // Deletes documents, and offers to undo that.
 
 import { asRefusal, call, countDocuments, isAbort, JSON_BODY, pathTo } from '../data/api.js';

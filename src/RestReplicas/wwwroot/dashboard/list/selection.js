@@ -1,3 +1,4 @@
+// @ts-check
 // The rows that the user has selected, and the bar that deletes them.
 
 import { count } from '../data/words.js';

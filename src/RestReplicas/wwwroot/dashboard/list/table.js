@@ -1,3 +1,4 @@
+// @ts-check
 // A page of documents as a table, whose rows can be selected.
 
 import { linkWith } from '../data/address.js';

@@ -1,3 +1,4 @@
+// @ts-check
 // The editor of a schema. Before it saves, it says how many documents would not fit.
 
 import { asRefusal, call, isAbort, JSON_BODY } from '../data/api.js';

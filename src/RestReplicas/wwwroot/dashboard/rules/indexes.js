@@ -1,3 +1,4 @@
+// @ts-check
 // The indexes of a collection, including the unique ones: shown, created and deleted.
 
 import { asRefusal, call, isAbort, pathTo } from '../data/api.js';

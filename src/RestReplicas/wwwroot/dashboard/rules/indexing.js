@@ -1,3 +1,4 @@
+// @ts-check
 // Creates indexes, and waits for them.
 
 import { call, JSON_BODY, pathTo } from '../data/api.js';

@@ -1,3 +1,4 @@
+// @ts-check
 // Counts the stored documents that would not fit a schema.
 
 import { PageReader, pathTo } from '../data/api.js';

@@ -1,3 +1,4 @@
+// @ts-check
 // A schema as a table of its members, in words.
 
 import { textOf } from '../data/words.js';

@@ -1,3 +1,4 @@
+// @ts-check
 // Proposes a schema that describes most of the stored documents. What only a few documents have is taken for a mistake.
 
 import { FORMATS, jsonTypeOf } from './validator.js';

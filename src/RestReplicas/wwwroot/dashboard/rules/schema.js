@@ -1,3 +1,4 @@
+// @ts-check
 // The schema of a collection: shown, proposed, changed and removed.
 
 import { linkTo } from '../data/address.js';

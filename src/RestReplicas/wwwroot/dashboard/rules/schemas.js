@@ -1,3 +1,4 @@
+// @ts-check
 // Reads the JSON Schema of a collection, and what it says about members.
 
 import { asRefusal, find, pathTo } from '../data/api.js';

@@ -1,3 +1,4 @@
+// @ts-check
 // Checks documents against a schema that is not saved yet, which nodes cannot do. It takes the keywords that nodes
 // take, but compares numbers as JavaScript does. Writes are checked by nodes only.
 

@@ -1,3 +1,4 @@
+// @ts-check
 // Builds the page. Text from users and nodes is always text, never markup.
 
 /** @typedef {Node | string | false | null | undefined} Child */

@@ -1,3 +1,4 @@
+// @ts-check
 // The API key that the user gave. It is kept for this tab, and sent to the nodes of this cluster only.
 
 import { $, ask, partOf, write } from './dom.js';

@@ -1,4 +1,3 @@
-// @ts-nocheck
 // The names of collections and documents, and the URLs that contain names.
 
 /** The rules for names, as patterns for inputs. */

@@ -1,4 +1,3 @@
-// @ts-nocheck
 // Sends requests to the nodes: for documents, to any node that can answer; for the cluster, to a given node.
 
 import { ReplicaStore } from '../../restreplicas.js';

@@ -1,3 +1,4 @@
+// @ts-check
 // A bar for each value of the first group. Further groups divide the bars.
 
 import { count } from '../data/words.js';

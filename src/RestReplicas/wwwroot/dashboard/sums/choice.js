@@ -1,3 +1,4 @@
+// @ts-check
 // What the sums group by and add up. The address has it in .group and .sum.
 
 import { isDay } from '../data/days.js';

@@ -1,3 +1,4 @@
+// @ts-check
 // Adds up the groups of several pages. Decimals are added exactly.
 
 import { isNumber } from '../data/members.js';

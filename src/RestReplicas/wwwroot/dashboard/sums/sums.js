@@ -1,3 +1,4 @@
+// @ts-check
 // Counts and sums of the documents that the filters select, in groups.
 
 import { linkWith } from '../data/address.js';
