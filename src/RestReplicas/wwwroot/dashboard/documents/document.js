@@ -2,20 +2,19 @@
 // One document: read, edited and deleted.
 
 import { linkTo, momentQuery } from '../data/address.js';
-import { asRefusal, call, find, isAbort, JSON_BODY, pathTo, storedIn } from '../data/api.js';
+import { asRefusal, find, hasExpired, isAbort, pathTo, storedIn } from '../data/api.js';
 import { coloured, indent, parse } from '../data/json.js';
-import { announceChange } from '../data/live.js';
 import { nameOf, valuesIn } from '../data/members.js';
 import { Message } from '../data/messages.js';
 import { attempt, busy, confirmChange, failure, heading, momentButton, notice } from '../data/parts.js';
 import { mayLeave } from '../data/unsaved.js';
 import { authorOf, count, exactTime, shorten, textOf } from '../data/words.js';
-import { offerUndo } from '../list/removal.js';
 import { schemaForForm } from '../rules/schemas.js';
 import { button, clock, make, pause, replace, whenVisible, write } from '../shared/dom.js';
 import { sourceOf } from '../shared/nodes.js';
 import { Editor } from './editor.js';
 import { Timeline } from './timeline.js';
+import { offerToPutBack } from './undo.js';
 
 /** @import { Page } from '../data/address.js' */
 /** @import { Stored } from '../data/api.js' */
@@ -62,7 +61,7 @@ class DocumentView {
   constructor(page) {
     this.#page = page;
     this.#path = pathTo(page.collection, page.id);
-    this.#timeline = new Timeline(page, earlier => this.#startEditing({ ...earlier, version: this.#shown?.version }));
+    this.#timeline = new Timeline(page, earlier => this.#useVersion(earlier));
   }
 
   /** @param {HTMLElement} root */
@@ -170,6 +169,19 @@ class DocumentView {
     this.#delete.hidden = false;
   }
 
+  /**
+   * A document that exists keeps its expiry. That of the earlier version is not shown, and may have passed.
+   * @param {Stored} earlier
+   */
+  #useVersion(earlier) {
+    const { text } = earlier;
+    if (this.#shown) {
+      this.#startEditing({ ...this.#shown, text });
+    } else {
+      this.#startEditing(hasExpired(earlier) ? { text } : earlier);
+    }
+  }
+
   /** @param {Stored | undefined} original */
   #startEditing(original) {
     if (!original || !mayLeave()) {
@@ -239,28 +251,4 @@ function valueList(document) {
     return make('div', {}, make('dt', {}, nameOf(path)), make('dd', {}, shorten(text, MAX_VALUE_LENGTH)));
   });
   return make('dl', { class: 'values' }, rows);
-}
-
-/**
- * The undo stores the text again, so it needs no history.
- * @param {Page} page
- * @param {Stored} stored
- */
-function offerToPutBack({ collection, id }, { text, expires }) {
-  const message = new Message();
-  const deleted = `Deleted ${collection}/${id}.`;
-  const undo = async () => {
-    message.show(busy('Restoring …'));
-    try {
-      const path = `${pathTo(collection, id)}?${new URLSearchParams(expires ? { expires } : {})}`;
-      await call(path, { method: 'PUT', headers: { ...JSON_BODY, 'If-None-Match': '*' }, body: text });
-      message.finish(`${collection}/${id} is back.`);
-      announceChange('own');
-    } catch (error) {
-      const refusal = asRefusal(error);
-      const isTaken = refusal.status === 412;
-      offerUndo(message, deleted, undo, isTaken ? notice('Another document has that id now.', '') : failure(refusal));
-    }
-  };
-  offerUndo(message, deleted, undo);
 }

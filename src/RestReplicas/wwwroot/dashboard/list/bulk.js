@@ -12,9 +12,14 @@ import { make } from '../shared/dom.js';
 /** @typedef {{ conflicts: number, conflicting: Conflict[] }} Conflicts */
 
 /**
+ * @typedef {object} Period
+ * @property {string} [before] the moment before a change; missing below level 4
+ * @property {string} [until] the position after it; missing below level 5
+ */
+
+/**
  * @typedef {object} Progress
  * @property {number} number of the documents that were changed
- * @property {string} [before] the moment before the change
  * @property {Refusal} [refusal] why it ended early
  */
 
@@ -31,12 +36,12 @@ const KINDS = {
  * @param {string} collection
  * @param {URLSearchParams} selection
  * @param {(progress: HTMLElement) => void} show
- * @returns {Promise<Progress & Conflicts>}
+ * @returns {Promise<Progress & Period & Conflicts>}
  */
 export async function changeAll(kind, collection, selection, show) {
   const { method, route, doing } = KINDS[kind];
   const query = new URLSearchParams(selection);
-  /** @type {Progress & Conflicts} */
+  /** @type {Progress & Period & Conflicts} */
   const result = { number: 0, conflicts: 0, conflicting: [] };
   try {
     let next;
@@ -44,7 +49,9 @@ export async function changeAll(kind, collection, selection, show) {
       show(busy(`${doing} … ${result.number ? `${count.format(result.number)} so far.` : ''}`));
       const response = await call(`${pathTo(collection, ...route)}?${query}`, { method });
       const answer = await response.json();
-      result.before ??= response.headers.get('Replica-At') ?? undefined;
+      const { before, until } = periodOf(response);
+      result.before ??= before;
+      result.until = until ?? result.until;
       result.number += answer[kind];
       addConflicts(result, answer);
       next = answer.next;
@@ -56,6 +63,14 @@ export async function changeAll(kind, collection, selection, show) {
 
   announceChange('own');
   return result;
+}
+
+/**
+ * @param {Response} response to a change of many documents
+ * @returns {Period}
+ */
+export function periodOf({ headers }) {
+  return { before: headers.get('Replica-At') ?? undefined, until: headers.get('Replica-Until') ?? undefined };
 }
 
 /**

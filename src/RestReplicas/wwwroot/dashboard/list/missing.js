@@ -2,7 +2,7 @@
 // Finds the documents that existed at the selected time and are missing today, and restores them.
 
 import { linkWith, momentQuery } from '../data/address.js';
-import { PageReader, pathTo } from '../data/api.js';
+import { asRefusal, PageReader, pathTo } from '../data/api.js';
 import { attempt, busy, confirmChange, documentLink, failure } from '../data/parts.js';
 import { describeSelection, selectionOf } from '../data/query.js';
 import { count, documents, documentsAre } from '../data/words.js';
@@ -21,6 +21,11 @@ const MAX_NAMED = 12;
 
 /** More ids may not fit into a URL. */
 const MAX_FILTERED = 50;
+
+const MAY_ONLY_READ = 'To see which documents are missing today, and to restore them, you need a key that may write.';
+
+/** @param {Preview} preview */
+const canRestore = ({ restorable, isComplete }) => restorable.length > 0 || !isComplete;
 
 export class MissingDocuments {
   #page;
@@ -45,11 +50,25 @@ export class MissingDocuments {
     }
 
     await attempt(this.#comparison, async () => {
-      const preview = await this.#preview(selectionOf(this.#page.query));
-      this.#show(preview);
-      const isAllNamed = preview.isComplete && preview.conflicts === preview.conflicting.length;
-      this.#mark(isAllNamed ? preview : await this.#preview(this.#queryFor(this.#table.items.map(({ id }) => id))));
+      try {
+        await this.#compareNow();
+      } catch (error) {
+        if (asRefusal(error).status !== 403) {
+          throw error;
+        }
+
+        replace(this.#comparison, make('p', { class: 'quiet' }, MAY_ONLY_READ));
+      }
     });
+  }
+
+  async #compareNow() {
+    const preview = await this.#preview(selectionOf(this.#page.query));
+    const isAllNamed = preview.isComplete && preview.conflicts === preview.conflicting.length;
+    const shownIds = this.#table.items.map(({ id }) => id);
+    this.#show(preview);
+    this.#mark(isAllNamed ? preview : await this.#preview(this.#queryFor(shownIds)));
+    return preview;
   }
 
   /** @param {string[]} ids */
@@ -98,16 +117,27 @@ export class MissingDocuments {
     const links = ids.slice(0, MAX_NAMED).map(id => make('li', {}, documentLink(collection, id, this.#page)));
     const onlyThese = isComplete && number <= MAX_FILTERED && linkWith(this.#page, this.#queryFor(ids));
     const label = isComplete ? `Restore ${documents(restorable.length)} …` : 'Restore all that are missing …';
+    const restore = button(label, () => this.#compareAndRestore(), { class: 'main', 'data-key': 'restore' });
     replace(this.#comparison,
       make('div', { class: 'bar' },
         make('h3', {}, `${isComplete ? '' : 'At least '}${documentsAre(number)} missing today.`),
         make('div', { class: 'actions' },
           onlyThese && make('a', { class: 'button', href: onlyThese }, 'Show only these'),
-          (restorable.length > 0 || !isComplete) && button(label, () => this.#restore(preview), { class: 'main' }))),
+          canRestore(preview) && restore)),
       make('ul', { class: 'ids', 'aria-label': 'Missing today' },
         links,
         number > MAX_NAMED && make('li', { class: 'quiet' }, `and ${count.format(number - MAX_NAMED)} more`)),
       conflictNotice(collection, moment, preview));
+  }
+
+  /** Compares again before it asks, because more documents may have been deleted since the page was opened. */
+  #compareAndRestore() {
+    return attempt(this.#comparison, async () => {
+      const preview = await this.#compareNow();
+      if (canRestore(preview)) {
+        await this.#restore(preview);
+      }
+    });
   }
 
   /** @param {Preview} preview */

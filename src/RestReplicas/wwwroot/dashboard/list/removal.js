@@ -8,11 +8,16 @@ import { busy, confirmChange, failure, notice } from '../data/parts.js';
 import { describeSelection, selectionOf } from '../data/query.js';
 import { count, documents, documentsAre } from '../data/words.js';
 import { button, make } from '../shared/dom.js';
-import { changeAll, conflictNotice } from './bulk.js';
+import { changeAll, conflictNotice, periodOf } from './bulk.js';
 
 /** @import { Page } from '../data/address.js' */
 /** @import { Item } from '../data/api.js' */
 /** @import { Content } from '../shared/dom.js' */
+/** @import { Period } from './bulk.js' */
+
+/** @typedef {Period & { collection: string, selection: URLSearchParams, number: number }} Deletion */
+
+const NOT_EXACT = 'They are as they were up to ten seconds before the deletion. Check what was changed in that time.';
 
 /**
  * Shows what was deleted, with a button that undoes it.
@@ -27,12 +32,13 @@ export function offerUndo(message, text, undo, trouble) {
 
 /**
  * Deletes the rows if the user agrees, all or none. Returns whether they were deleted.
- * @param {string} collection
+ * @param {Page} page
  * @param {Item[]} items
  */
-export async function deleteSelected(collection, items) {
+export async function deleteSelected({ collection, signal }, items) {
   const question = `Delete ${documents(items.length)}?`;
-  if (!await confirmChange({ question, explanation: await wayBack(collection), action: 'Delete', isGrave: true })) {
+  const explanation = await wayBack(collection);
+  if (signal.aborted || !await confirmChange({ question, explanation, action: 'Delete', isGrave: true })) {
     return false;
   }
 
@@ -42,8 +48,7 @@ export async function deleteSelected(collection, items) {
     const body = JSON.stringify({ operations });
     const response = await call(pathTo('_batch'), { method: 'POST', headers: JSON_BODY, body });
     const selection = new URLSearchParams({ '.id[in]': items.map(({ id }) => id).join(',') });
-    const before = response.headers.get('Replica-At') ?? undefined;
-    reportDeletion(message, { collection, selection, number: items.length, before });
+    reportDeletion(message, { collection, selection, number: items.length, ...periodOf(response) });
     return true;
   } catch (error) {
     const refusal = asRefusal(error);
@@ -61,15 +66,12 @@ export async function deleteSelected(collection, items) {
  * @param {Page} page
  */
 export async function deleteMatching(page) {
-  const { collection, query } = page;
+  const { collection, query, signal } = page;
   const selection = selectionOf(query);
   const message = new Message(busy('Counting …'));
+  let counted;
   try {
-    const words = await questionFor(page);
-    message.close();
-    if (!await confirmChange({ ...words, action: 'Delete', isGrave: true })) {
-      return;
-    }
+    counted = await countDocuments(collection, selection, signal); // the total of the list may be old
   } catch (error) {
     message.close();
     if (!isAbort(error)) {
@@ -79,26 +81,50 @@ export async function deleteMatching(page) {
     return;
   }
 
-  const asked = selection.size ? selection : new URLSearchParams({ all: 'true', keep: 'indexes' });
-  const { number, before, refusal } = await changeAll('deleted', collection, asked, progress => message.show(progress));
-  reportDeletion(message, { collection, selection, number, before }, refusal && failure(refusal));
+  const words = await questionFor(page, counted);
+  message.close();
+  if (signal.aborted || !await confirmChange({ ...words, action: 'Delete', isGrave: true })) {
+    return;
+  }
+
+  const asked = deletionQuery(selection, counted.position);
+  const { refusal, ...done } = await changeAll('deleted', collection, asked, progress => message.show(progress));
+  reportDeletion(message, { collection, selection, ...done }, refusal && failure(refusal));
 }
 
 /**
- * Counts the documents again, because the total of the list may be old.
- * @param {Page} page
+ * Filters spare what was written after the count, because the user has not agreed to lose it.
+ * @param {URLSearchParams} selection
+ * @param {string | undefined} position at which the documents were counted
  */
-async function questionFor({ collection, query, signal }) {
-  const selection = selectionOf(query);
-  const { number, isExact } = await countDocuments(collection, selection, signal);
+function deletionQuery(selection, position) {
+  if (!selection.size) {
+    return new URLSearchParams({ all: 'true', keep: 'indexes' });
+  }
+
+  const query = new URLSearchParams(selection);
+  if (position) {
+    query.append('.version[lte]', position);
+  }
+
+  return query;
+}
+
+/**
+ * @param {Page} page
+ * @param {{ number: number, isExact: boolean }} counted
+ */
+async function questionFor({ collection, query }, { number, isExact }) {
   const amount = `${isExact ? '' : 'at least '}${count.format(number)}`;
   const undoing = await wayBack(collection);
-  return selection.size
-    ? {
-      question: `Delete ${amount} matching?`,
-      explanation: `They are the documents of ${collection} in which ${describeSelection(query)}. ${undoing}`,
-    }
-    : { question: `Delete all ${amount} of ${collection}?`, explanation: undoing };
+  if (!selectionOf(query).size) {
+    return { question: `Delete all ${amount} of ${collection}?`, explanation: undoing };
+  }
+
+  return {
+    question: `Delete ${amount} matching?`,
+    explanation: `They are the documents of ${collection} in which ${describeSelection(query)}. ${undoing}`,
+  };
 }
 
 /**
@@ -116,11 +142,30 @@ async function wayBack(collection) {
 }
 
 /**
+ * Returns the query that undoes a deletion. With .until, what others have deleted since stays deleted. But .until
+ * also overwrites what they have written between the steps of a deletion, so it is only for one that took one step.
+ * @param {URLSearchParams} selection
+ * @param {string} before
+ * @param {string | undefined} until
+ */
+function undoQuery(selection, before, until) {
+  const query = new URLSearchParams([['.at', before], ...selection]);
+  if (until && indexOf(until) === indexOf(before) + 1) {
+    query.set('.until', until);
+  }
+
+  return query;
+}
+
+/** @param {string} position such as 7.48100 */
+const indexOf = position => Number(position.split('.')[1]);
+
+/**
  * @param {Message} message
- * @param {{ collection: string, selection: URLSearchParams, number: number, before?: string }} deletion
+ * @param {Deletion} deletion
  * @param {Content} [trouble]
  */
-function reportDeletion(message, { collection, selection, number, before }, trouble) {
+function reportDeletion(message, { collection, selection, number, before, until }, trouble) {
   const text = `Deleted ${documents(number)} of ${collection}.`;
   if (!before) {
     message.show((number > 0 || !trouble) && make('p', {}, text), trouble);
@@ -129,7 +174,7 @@ function reportDeletion(message, { collection, selection, number, before }, trou
 
   let restored = 0;
   const undo = async () => {
-    const query = new URLSearchParams([['.at', before], ...selection]);
+    const query = undoQuery(selection, before, until);
     const result = await changeAll('restored', collection, query, progress => message.show(progress));
     restored += result.number;
     const obstacle = result.refusal ? failure(result.refusal) : conflictNotice(collection, before, result);
@@ -137,7 +182,10 @@ function reportDeletion(message, { collection, selection, number, before }, trou
     if (obstacle) {
       offerUndo(message, restored ? `${text} ${back}` : text, undo, obstacle);
     } else if (restored < number) {
-      message.show(make('p', {}, `${text} ${back} The others exist again, or the history does not have them.`));
+      const rest = 'The others were written or deleted again, or the history does not have them.';
+      message.show(make('p', {}, `${text} ${back} ${rest}`));
+    } else if (!until) {
+      message.show(make('p', {}, `${back} ${NOT_EXACT}`));
     } else {
       message.finish(back);
     }

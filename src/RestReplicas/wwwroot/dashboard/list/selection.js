@@ -5,10 +5,11 @@ import { count } from '../data/words.js';
 import { button, make, write } from '../shared/dom.js';
 import { deleteSelected } from './removal.js';
 
+/** @import { Page } from '../data/address.js' */
 /** @import { Item } from '../data/api.js' */
 
 export class Selection {
-  #collection;
+  #page;
 
   /** @type {Item[]} */
   #items = [];
@@ -42,9 +43,9 @@ export class Selection {
     button('Clear', () => this.#select(this.#items, false)),
     this.#delete);
 
-  /** @param {string} collection */
-  constructor(collection) {
-    this.#collection = collection;
+  /** @param {Page} page */
+  constructor(page) {
+    this.#page = page;
   }
 
   /**
@@ -113,7 +114,7 @@ export class Selection {
 
   async #deleteRows() {
     const selected = this.#items.filter(({ id }) => this.#ids.has(id));
-    if (await deleteSelected(this.#collection, selected)) {
+    if (await deleteSelected(this.#page, selected)) {
       this.#select(selected, false);
     }
   }

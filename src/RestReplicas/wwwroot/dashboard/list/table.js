@@ -43,7 +43,7 @@ export class DocumentTable {
   /** @param {Page} page */
   constructor(page) {
     this.#page = page;
-    this.#selection = page.moment === undefined ? new Selection(page.collection) : undefined;
+    this.#selection = page.moment === undefined ? new Selection(page) : undefined;
     this.element = make('div', {}, this.#scroll, this.#selection?.element);
   }
 

@@ -16,6 +16,7 @@ import { make } from '../shared/dom.js';
 
 const GROUP_LABELS = ['Group by', 'Then by', 'And by'];
 const UNITS = ['month', 'day', 'year'];
+const METADATA_NAMES = new Map([['.updatedAt', 'last change'], ['.updatedBy', 'author of last change']]);
 
 /** @param {string} group */
 export const isByTime = group => /\[(month|day|year)\]$/.test(group);
@@ -26,7 +27,7 @@ export const isByTime = group => /\[(month|day|year)\]$/.test(group);
  */
 export function groupName(group) {
   const [, path = group, unit] = /^(.*)\[(month|day|year)\]$/s.exec(group) ?? [];
-  const name = { '.updatedAt': 'last change', '.updatedBy': 'author of last change' }[path] ?? nameOf(path);
+  const name = METADATA_NAMES.get(path) ?? nameOf(path);
   return unit ? `${unit} of ${name}` : name;
 }
 
@@ -104,7 +105,7 @@ export function choosers(page, choice, go) {
 }
 
 /** @param {string} group */
-const withoutUnit = group => group.replace(/\[(month|day|year)\]$/, '');
+export const withoutUnit = group => group.replace(/\[(month|day|year)\]$/, '');
 
 /**
  * @param {string} label

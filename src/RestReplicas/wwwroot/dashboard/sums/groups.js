@@ -1,7 +1,7 @@
 // @ts-check
 // Adds up the groups of several pages. Decimals are added exactly.
 
-import { isNumber } from '../data/members.js';
+import { isNumber, namesOf, pathOf } from '../data/members.js';
 import { shorten, textOf } from '../data/words.js';
 
 /**
@@ -34,11 +34,12 @@ const collator = new Intl.Collator('en', { numeric: true });
 /**
  * Returns one group for each combination of values, in their order.
  * @param {PageGroup[]} parts
+ * @param {string[]} paths by which the documents are grouped, without units of time
  * @returns {Group[]}
  */
-export function merge(parts) {
+export function merge(parts, paths) {
   const groups = parts.map(({ by, count, sum = {}, skipped = {} }) => {
-    const values = Object.values(by);
+    const values = valuesAt(by, paths);
     const [added = 0] = Object.values(sum);
     const [left = 0] = Object.values(skipped);
     return { values, labels: values.map(labelOf), count, sum: decimalOf(added), skipped: left };
@@ -46,6 +47,19 @@ export function merge(parts) {
   const merged = combine(groups, ({ values }) => JSON.stringify(values));
   return merged.sort((one, other) => compare(one.values, other.values));
 }
+
+/**
+ * Finds values by their paths, and not by their order, because JavaScript moves names that are numbers to the front.
+ * @param {Record<string, unknown>} by
+ * @param {string[]} paths
+ */
+function valuesAt(by, paths) {
+  const values = new Map(Object.entries(by).map(([path, value]) => [withUsualEscapes(path), value]));
+  return paths.map(path => values.get(withUsualEscapes(path)));
+}
+
+/** @param {string} path */
+const withUsualEscapes = path => path.startsWith('.') ? path : namesOf(path).map(pathOf).join('.');
 
 /**
  * Adds up the groups with the same key. Each result has the values of its first group.

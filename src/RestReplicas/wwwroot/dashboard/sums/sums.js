@@ -11,7 +11,7 @@ import { selectionOf } from '../data/query.js';
 import { count, documents } from '../data/words.js';
 import { make, replace } from '../shared/dom.js';
 import { chartOf } from './chart.js';
-import { choiceOf, choosers, groupName, isByTime } from './choice.js';
+import { choiceOf, choosers, groupName, isByTime, withoutUnit } from './choice.js';
 import { formatDecimal, merge, totalOf } from './groups.js';
 
 /** @import { Page } from '../data/address.js' */
@@ -40,7 +40,13 @@ export async function showSums(root, page) {
 
   /** @type {PageReader | undefined} */
   let reader;
+  let reading = new AbortController();
+  page.signal.addEventListener('abort', () => reading.abort());
   const load = () => attempt(result, async () => {
+    page.signal.throwIfAborted();
+    reading.abort(); // or its older sums might arrive last
+    reading = new AbortController();
+    const { signal } = reading;
     await loadMembers(page);
     const choice = choiceOf(page);
     if (!reader) {
@@ -51,7 +57,7 @@ export async function showSums(root, page) {
       replace(frame.content, updates.offer, view);
     }
 
-    const found = await readSums(page, choice, text => replace(result, busy(text)));
+    const found = await readSums({ ...page, signal }, choice, text => replace(result, busy(text)));
     reader = found.reader;
     replace(result, present(found, choice));
   });
@@ -114,7 +120,7 @@ async function readPages({ collection, query, signal }, parameters, showProgress
  * @param {Choice} choice
  */
 function present({ parts, reader, note }, choice) {
-  const groups = merge(parts);
+  const groups = merge(parts, choice.groups.map(withoutUnit));
   const total = totalOf(groups);
   const isGrouped = choice.groups.length > 0 && groups.length > 0;
   const notes = [

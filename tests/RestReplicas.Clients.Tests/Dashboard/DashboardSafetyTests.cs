@@ -1,0 +1,123 @@
+using Microsoft.Playwright;
+using static Microsoft.Playwright.Assertions;
+
+namespace RestReplicas.Clients.Tests.Dashboard;
+
+/// <summary>The dashboard changes what the user has agreed to, and nothing else.</summary>
+[Collection(OutsideClients.Name)]
+public sealed class DashboardSafetyTests(ServedCluster served) : DashboardTest(served)
+{
+    private ILocator Question => Page.Locator("#confirming h2");
+
+    [Fact]
+    public async Task One_click_does_not_confirm_two_deletions()
+    {
+        await Store("asked", [("a", """{"n":1}"""), ("b", """{"n":1}""")]);
+        TaskCompletionSource mayCount = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        await Page.RouteAsync("**/v1/asked/_summary*", async route =>
+        {
+            await mayCount.Task;
+            await route.ContinueAsync();
+        });
+        await Open("data/asked?n=1");
+        await Button("Delete 2 matching …").ClickAsync();
+        await Field("Select a").CheckAsync();
+        await Button("Delete 1 selected …").PressAsync("Enter");
+        await Expect(Question).ToHaveTextAsync("Delete 1 document?");
+
+        mayCount.SetResult();
+
+        await Expect(Page.Locator("#messages")).Not.ToContainTextAsync("Counting");
+        await Expect(Question).ToHaveTextAsync("Delete 1 document?");
+        await Confirm("Delete");
+        await Expect(Ids).ToHaveTextAsync(["b"]);
+    }
+
+    [Fact]
+    public async Task What_is_written_during_the_question_is_not_deleted()
+    {
+        await Store("spared", [("a", """{"n":1}""")]);
+        await Open("data/spared?n=1");
+        await Button("Delete 1 matching …").ClickAsync();
+        await Expect(Question).ToHaveTextAsync("Delete 1 matching?");
+
+        await Store("spared", [("b", """{"n":1}""")]);
+        await Confirm("Delete");
+
+        await Expect(Messages).ToContainTextAsync("Deleted 1 document of spared.");
+        Assert.Equal("""{"n":1}""", await Read("spared/b"));
+    }
+
+    [Fact]
+    public async Task An_undo_does_not_bring_back_what_somebody_has_deleted_since()
+    {
+        await Store("undone", [("a", "{}"), ("b", "{}")]);
+        await Open("data/undone");
+        await Button("Delete all 2 …").ClickAsync();
+        await Confirm("Delete");
+        await Expect(Button("Undo")).ToBeVisibleAsync();
+        await Store("undone", [("b", """{"n":2}""")]);
+        await Send("DELETE", "undone?n=2");
+
+        await Button("Undo").ClickAsync();
+
+        await Expect(Messages).ToContainTextAsync("1 document is back.");
+        await Expect(Ids).ToHaveTextAsync(["a"]);
+    }
+
+    [Fact]
+    public async Task The_deletion_of_a_document_that_does_not_fit_the_schema_is_undone()
+    {
+        await Store("unfit", [("a", """{"n":1}""")]);
+        await Served.Put("/v1/unfit/_schema", """{"required":["name"]}""");
+        await Open("data/unfit/a");
+        await Button("Delete …").ClickAsync();
+        await Confirm("Delete");
+        await Expect(Page.GetByText("There are no documents in unfit.")).ToBeVisibleAsync();
+
+        await Button("Undo").ClickAsync();
+
+        await Expect(Ids).ToHaveTextAsync(["a"]);
+    }
+
+    [Fact]
+    public async Task A_restore_asks_about_the_documents_that_are_missing_by_now()
+    {
+        await Store("recounted", [("a", """{"n":1}"""), ("b", """{"n":2}""")]);
+        var before = await TimeOf(() => Send("DELETE", "recounted?n=1"), "recounted/a");
+        await Open($"data/recounted?.at={before:yyyy-MM-ddTHH:mm:ss.fffZ}");
+        await Expect(Button("Restore 1 document …")).ToBeVisibleAsync();
+        await Send("DELETE", "recounted/b");
+
+        await Button("Restore 1 document …").ClickAsync();
+
+        await Expect(Question).ToHaveTextAsync("Restore 2 documents?");
+    }
+
+    [Fact]
+    public async Task An_earlier_version_does_not_bring_its_expiry_along()
+    {
+        const string Expiring = """{"op":"put","collection":"lasting","id":"a","document":{"n":1},"expires":"2099-12-31T12:00:00Z"}""";
+        const string Lasting = """{"op":"put","collection":"lasting","id":"a","document":{"n":2}}""";
+        await Send("POST", "_batch", $$"""{"operations":[{{Expiring}}]}""");
+        await Send("POST", "_batch", $$"""{"operations":[{{Lasting}}]}""");
+        await Open("data/lasting/a");
+
+        await Button("Use this version …").ClickAsync();
+        await Button("Save").ClickAsync();
+
+        await Expect(Page.Locator(".values dd")).ToHaveTextAsync("1");
+        Assert.DoesNotContain("expiresAt", await Read("lasting"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Groups_stay_in_their_columns_whatever_their_names()
+    {
+        await Store("ordered", [("a", """{"a-b":"first","2024":"second","constructor":"third"}""")]);
+
+        await Open("data/ordered/_sums?.group=a%5C-b,2024,constructor");
+
+        await Expect(Page.Locator(".sums th")).ToHaveTextAsync(["a-b", "2024", "constructor", "documents"]);
+        await Expect(Page.Locator(".sums tbody td")).ToHaveTextAsync(["first", "second", "third", "1"]);
+    }
+}
