@@ -27,7 +27,7 @@ public sealed class DashboardRulesTests(ServedCluster served) : DashboardTest(se
         await Button("Undo").ClickAsync();
 
         await Expect(Page.GetByText("1 document cannot be restored.")).ToBeVisibleAsync();
-        await Expect(Page.GetByText("a: c has its value of room.")).ToBeVisibleAsync();
+        await Expect(Page.GetByText("a: its room now belongs to c.")).ToBeVisibleAsync();
         await Expect(Button("Undo")).ToBeVisibleAsync();
 
         await Open($"data/resold?.at={Uri.EscapeDataString(before!)}");

@@ -127,7 +127,7 @@ public sealed class DashboardTaskTests(ServedCluster served) : DashboardTest(ser
 
         await Expect(Page.GetByText("4 documents are missing today.")).ToBeVisibleAsync();
         await Expect(Page.Locator("tbody .id")).ToHaveTextAsync(["b1", "b2missing", "b3missing, conflict", "b4missing", "b5missing"]);
-        await Expect(Page.Locator(".conflicts li")).ToHaveTextAsync("b3: sold has its value of night.");
+        await Expect(Page.Locator(".conflicts li")).ToHaveTextAsync("b3: its combination of room and arrival now belongs to sold.");
         await Expect(Link("sold")).ToHaveAttributeAsync("href", "#/data/months/sold");
         await Browser.Picture(Page, "missing");
 

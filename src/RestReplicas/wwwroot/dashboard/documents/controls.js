@@ -1,7 +1,7 @@
 // @ts-check
 // The controls of a form. Each shows a value, and turns what the user enters into JSON. The node judges the result.
 
-import { indent, parse } from '../data/json.js';
+import { compact, indent, parse } from '../data/json.js';
 import { isJson } from '../data/spans.js';
 import { textOf } from '../data/words.js';
 import { choicesOf, isDate, itemsOf, typeOf } from '../rules/schemas.js';
@@ -17,6 +17,8 @@ import { input, make, visible } from '../shared/dom.js';
 /** @typedef {{ control: HTMLElement, tip?: string }} Control */
 
 const LONG_TEXT = 60;
+const SHOWN_AS_EMPTY = ['""', '[]', 'null'];
+const NO_CHOICE = '–';
 const NUMBER = /^-?(0|[1-9]\d*)(\.\d+)?([eE][+-]?\d+)?$/;
 
 /**
@@ -27,13 +29,14 @@ const NUMBER = /^-?(0|[1-9]\d*)(\.\d+)?([eE][+-]?\d+)?$/;
  */
 export function controlFor(property, json, change) {
   const value = json === undefined || json === 'null' ? undefined : parse(json);
-  /** @type {Change} */
-  const changeOrClear = entered => change(entered ?? emptyValue(property));
   const choices = choicesOf(property.schema);
   if (choices) {
-    return choice(choices, value, changeOrClear);
+    return choice(property, choices, json, change);
   }
 
+  const cleared = looksEmpty(json) ? json : emptyValue(property); // typing and erasing changes nothing
+  /** @type {Change} */
+  const changeOrClear = entered => change(entered ?? cleared);
   const type = typeOf(property.schema);
   if (type === 'number' || type === 'integer') {
     return number(value, changeOrClear);
@@ -43,9 +46,11 @@ export function controlFor(property, json, change) {
     return text(property, value ?? '', changeOrClear);
   }
 
-  const itemType = type === 'array' && typeOf(itemsOf(property));
-  return itemType === 'string' && isListOfLines(value ?? []) ? lines(value ?? [], changeOrClear) : raw(json, change);
+  return hasTextItems(property) && isListOfLines(value ?? []) ? lines(value ?? [], changeOrClear) : raw(json, change);
 }
+
+/** @param {string | undefined} json */
+const looksEmpty = json => SHOWN_AS_EMPTY.includes(compact(json ?? ''));
 
 /**
  * Returns the value of an empty field: none, unless the schema requires the member and allows an empty value.
@@ -74,23 +79,29 @@ function emptyValue({ schema, isRequired, isNullable }) {
  */
 const isPlainText = value => typeof value === 'string' && value === visible(value) && !value.includes('\r');
 
+/** @param {Property} property */
+const hasTextItems = property => typeOf(property.schema) === 'array' && typeOf(itemsOf(property)) === 'string';
+
 /** @param {unknown} value */
 function isListOfLines(value) {
   return Array.isArray(value) && value.every(item => isPlainText(item) && item !== '' && !item.includes('\n'));
 }
 
 /**
+ * @param {Property} property
  * @param {unknown[]} choices
- * @param {unknown} value
+ * @param {string | undefined} json
  * @param {Change} change
  */
-function choice(choices, value, change) {
-  const all = new Map([...choices, value].filter(one => one !== undefined && one !== null)
-    .map(one => [JSON.stringify(one), one]));
-  const options = [...all].map(([json, one]) => make('option', { value: json }, labelOf(one)));
-  const control = make('select', { change: event => change(event.target.value || undefined) },
-    make('option', { value: '' }, '–'), options);
-  control.value = JSON.stringify(value) ?? '';
+function choice(property, choices, json, change) {
+  const present = json === undefined ? [] : [parse(json)];
+  const all = new Map([...choices, ...present].map(one => [JSON.stringify(one), labelOf(one)]));
+  const areDistinct = new Set([NO_CHOICE, '', ...all.values()]).size === all.size + 2; // unlike 1 and "1"
+  const options = [...all].map(([value, label]) => make('option', { value }, areDistinct ? label : value));
+  const cleared = all.has('null') ? undefined : emptyValue(property);
+  const control = make('select', { change: event => change(event.target.value || cleared) },
+    make('option', { value: '' }, NO_CHOICE), options);
+  control.value = JSON.stringify(present[0]) ?? '';
   return { control };
 }
 

@@ -7,7 +7,7 @@ import { announceChange } from '../data/live.js';
 import { Message } from '../data/messages.js';
 import { busy, failure, notice } from '../data/parts.js';
 import { isJson, readSpan, spanAt } from '../data/spans.js';
-import { guardChanges, mayLeave, releaseChanges } from '../data/unsaved.js';
+import { guardChanges, lockInput, mayLeave, releaseChanges } from '../data/unsaved.js';
 import { propertiesOf } from '../rules/schemas.js';
 import { button, make, replace, visible, write } from '../shared/dom.js';
 import { conflictOf } from './conflict.js';
@@ -112,7 +112,9 @@ export class Editor {
     this.#form?.show(this.#text.value);
     this.#formPlace.hidden = !this.#form;
     replace(this.#formPlace, this.#form?.element);
-    write(this.#tip, this.#form ? 'Ctrl+S saves.' : 'Ctrl+S saves. A collection with a schema has a form here.');
+    replace(this.#tip,
+      make('span', { class: 'shortcut' }, 'Ctrl+S saves. '),
+      !this.#form && 'A collection with a schema has a form here.');
   }
 
   /** @param {number} [position] of the cursor in the JSON */
@@ -154,8 +156,9 @@ export class Editor {
     this.#save.disabled = true;
     this.#form?.mark([]);
     replace(this.#answer, busy('Saving …'));
+    lockInput(this.element, true);
     try {
-      await this.#store(target);
+      await this.#store(target).finally(() => lockInput(this.element, false));
     } catch (error) {
       await this.#showRefusal(asRefusal(error), target);
     } finally {

@@ -1,9 +1,9 @@
 // @ts-check
 // Finds the members for which a schema or a unique index has refused a document.
 
-import { asRefusal, call, pathTo } from '../data/api.js';
 import { namesOf } from '../data/members.js';
 import { linkInNewTab } from '../data/parts.js';
+import { pathsOfIndex } from '../rules/indexing.js';
 import { namesInPointer } from '../rules/schemas.js';
 import { make } from '../shared/dom.js';
 
@@ -47,19 +47,4 @@ export async function mistakesIn({ type, errors = [], index, holder }, collectio
  */
 function missingMember(detail) {
   return /^The member "(.*?)" is required/s.exec(detail)?.slice(1) ?? [];
-}
-
-/**
- * @param {string} collection
- * @param {string} index
- * @returns {Promise<string[]>} none if the index cannot be read
- */
-async function pathsOfIndex(collection, index) {
-  try {
-    const response = await call(pathTo(collection, '_indexes', index));
-    return (await response.json()).paths;
-  } catch (error) {
-    asRefusal(error);
-    return [];
-  }
 }

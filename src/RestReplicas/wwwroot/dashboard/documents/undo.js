@@ -5,7 +5,7 @@ import { asRefusal, call, hasExpired, JSON_BODY, PageReader, pathTo } from '../d
 import { announceChange } from '../data/live.js';
 import { Message } from '../data/messages.js';
 import { busy, failure, notice } from '../data/parts.js';
-import { offerUndo } from '../list/removal.js';
+import { offerUndo } from '../list/undoing.js';
 
 /** @import { Page } from '../data/address.js' */
 /** @import { Stored } from '../data/api.js' */

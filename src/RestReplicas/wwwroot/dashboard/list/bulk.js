@@ -5,6 +5,7 @@ import { asRefusal, call, pathTo } from '../data/api.js';
 import { announceChange } from '../data/live.js';
 import { busy, documentLink, notice } from '../data/parts.js';
 import { count, documents } from '../data/words.js';
+import { pathsOfIndex } from '../rules/indexing.js';
 import { make } from '../shared/dom.js';
 
 /** @import { Refusal } from '../data/api.js' */
@@ -20,6 +21,7 @@ import { make } from '../shared/dom.js';
 /**
  * @typedef {object} Progress
  * @property {number} number of the documents that were changed
+ * @property {number} skipped documents that a restore has left out, because they exist with other content or expired
  * @property {Refusal} [refusal] why it ended early
  */
 
@@ -42,7 +44,7 @@ export async function changeAll(kind, collection, selection, show) {
   const { method, route, doing } = KINDS[kind];
   const query = new URLSearchParams(selection);
   /** @type {Progress & Period & Conflicts} */
-  const result = { number: 0, conflicts: 0, conflicting: [] };
+  const result = { number: 0, skipped: 0, conflicts: 0, conflicting: [] };
   try {
     let next;
     do {
@@ -53,6 +55,7 @@ export async function changeAll(kind, collection, selection, show) {
       result.before ??= before;
       result.until = until ?? result.until;
       result.number += answer[kind];
+      result.skipped += answer.changed ?? 0;
       addConflicts(result, answer);
       next = answer.next;
       query.set('cursor', next);
@@ -88,19 +91,37 @@ export function addConflicts(total, { conflicts = 0, conflicting = [] }) {
  * @param {string} moment when the documents existed
  * @param {Conflicts} found
  */
-export function conflictNotice(collection, moment, { conflicts, conflicting }) {
+export async function conflictNotice(collection, moment, { conflicts, conflicting }) {
   if (!conflicts) {
     return undefined;
   }
 
-  const lines = conflicting.map(({ id, index, holder }) => make('li', {},
-    documentLink(collection, id, { moment }),
-    ': ',
-    holder && documentLink(collection, holder),
-    holder ? ` has its value of ${index}.` : `it has too many values of ${index}.`));
+  const indexes = [...new Set(conflicting.map(({ index }) => index))];
+  const values = await Promise.all(indexes.map(index => uniqueValueOf(collection, index)));
+  const lines = conflicting.map(({ id, index, holder }) => {
+    const value = values[indexes.indexOf(index)];
+    const reason = holder
+      ? [`its ${value} now belongs to `, documentLink(collection, holder), '.']
+      : `its ${value} has too many items.`;
+    return make('li', {}, documentLink(collection, id, { moment }), ': ', reason);
+  });
   const unnamed = conflicts - conflicting.length;
   return notice(`${documents(conflicts)} cannot be restored.`, [
     make('p', {}, 'A value must be unique. Change or delete the document that has it now, and try again.'),
     make('ul', { class: 'conflicts' }, lines, unnamed > 0 && make('li', {}, `And ${count.format(unnamed)} more.`)),
   ]);
+}
+
+/**
+ * Names what an index keeps unique: "room", or "combination of room and arrival".
+ * @param {string} collection
+ * @param {string} index
+ */
+async function uniqueValueOf(collection, index) {
+  const paths = await pathsOfIndex(collection, index);
+  if (!paths.length) {
+    return `value in the index ${index}`;
+  }
+
+  return paths.length > 1 ? `combination of ${paths.join(' and ')}` : paths[0];
 }

@@ -66,7 +66,7 @@ export class MissingDocuments {
     const preview = await this.#preview(selectionOf(this.#page.query));
     const isAllNamed = preview.isComplete && preview.conflicts === preview.conflicting.length;
     const shownIds = this.#table.items.map(({ id }) => id);
-    this.#show(preview);
+    await this.#show(preview);
     this.#mark(isAllNamed ? preview : await this.#preview(this.#queryFor(shownIds)));
     return preview;
   }
@@ -104,7 +104,7 @@ export class MissingDocuments {
   }
 
   /** @param {Preview} preview */
-  #show(preview) {
+  async #show(preview) {
     const { collection, moment = '' } = this.#page;
     const { restorable, conflicts, conflicting, isComplete } = preview;
     const number = restorable.length + conflicts;
@@ -113,6 +113,7 @@ export class MissingDocuments {
       return;
     }
 
+    const obstacle = await conflictNotice(collection, moment, preview);
     const ids = [...restorable, ...conflicting.map(({ id }) => id)].sort();
     const links = ids.slice(0, MAX_NAMED).map(id => make('li', {}, documentLink(collection, id, this.#page)));
     const onlyThese = isComplete && number <= MAX_FILTERED && linkWith(this.#page, this.#queryFor(ids));
@@ -127,7 +128,7 @@ export class MissingDocuments {
       make('ul', { class: 'ids', 'aria-label': 'Missing today' },
         links,
         number > MAX_NAMED && make('li', { class: 'quiet' }, `and ${count.format(number - MAX_NAMED)} more`)),
-      conflictNotice(collection, moment, preview));
+      obstacle);
   }
 
   /** Compares again before it asks, because more documents may have been deleted since the page was opened. */

@@ -6,29 +6,12 @@ import { announceChange } from '../data/live.js';
 import { Message } from '../data/messages.js';
 import { busy, confirmChange, failure, notice } from '../data/parts.js';
 import { describeSelection, selectionOf } from '../data/query.js';
-import { count, documents, documentsAre } from '../data/words.js';
-import { button, make } from '../shared/dom.js';
-import { changeAll, conflictNotice, periodOf } from './bulk.js';
+import { count, documents } from '../data/words.js';
+import { changeAll, periodOf } from './bulk.js';
+import { reportDeletion, schemaVersionFor } from './undoing.js';
 
 /** @import { Page } from '../data/address.js' */
 /** @import { Item } from '../data/api.js' */
-/** @import { Content } from '../shared/dom.js' */
-/** @import { Period } from './bulk.js' */
-
-/** @typedef {Period & { collection: string, selection: URLSearchParams, number: number }} Deletion */
-
-const NOT_EXACT = 'They are as they were up to ten seconds before the deletion. Check what was changed in that time.';
-
-/**
- * Shows what was deleted, with a button that undoes it.
- * @param {Message} message
- * @param {string} text
- * @param {() => unknown} undo
- * @param {Content} [trouble] what went wrong so far
- */
-export function offerUndo(message, text, undo, trouble) {
-  message.show(make('p', {}, text), button('Undo', undo, { class: 'main' }), trouble);
-}
 
 /**
  * Deletes the rows if the user agrees, all or none. Returns whether they were deleted.
@@ -47,8 +30,9 @@ export async function deleteSelected({ collection, signal }, items) {
   try {
     const body = JSON.stringify({ operations });
     const response = await call(pathTo('_batch'), { method: 'POST', headers: JSON_BODY, body });
-    const selection = new URLSearchParams({ '.id[in]': items.map(({ id }) => id).join(',') });
-    reportDeletion(message, { collection, selection, number: items.length, ...periodOf(response) });
+    const ids = items.map(({ id }) => id);
+    const selection = new URLSearchParams({ '.id[in]': ids.join(',') });
+    reportDeletion(message, { collection, selection, ids, number: items.length, ...periodOf(response) });
     return true;
   } catch (error) {
     const refusal = asRefusal(error);
@@ -82,6 +66,7 @@ export async function deleteMatching(page) {
   }
 
   const words = await questionFor(page, counted);
+  const schemaVersion = await schemaVersionFor(collection, selection);
   message.close();
   if (signal.aborted || !await confirmChange({ ...words, action: 'Delete', isGrave: true })) {
     return;
@@ -89,7 +74,8 @@ export async function deleteMatching(page) {
 
   const asked = deletionQuery(selection, counted.position);
   const { refusal, ...done } = await changeAll('deleted', collection, asked, progress => message.show(progress));
-  reportDeletion(message, { collection, selection, ...done }, refusal && failure(refusal));
+  const deletion = { collection, selection: selection.size ? asked : selection, schemaVersion, ...done };
+  reportDeletion(message, deletion, refusal && failure(refusal));
 }
 
 /**
@@ -139,56 +125,4 @@ async function wayBack(collection) {
     asRefusal(error);
     return 'It may take a backup to bring them back.';
   }
-}
-
-/**
- * Returns the query that undoes a deletion. With .until, what others have deleted since stays deleted. But .until
- * also overwrites what they have written between the steps of a deletion, so it is only for one that took one step.
- * @param {URLSearchParams} selection
- * @param {string} before
- * @param {string | undefined} until
- */
-function undoQuery(selection, before, until) {
-  const query = new URLSearchParams([['.at', before], ...selection]);
-  if (until && indexOf(until) === indexOf(before) + 1) {
-    query.set('.until', until);
-  }
-
-  return query;
-}
-
-/** @param {string} position such as 7.48100 */
-const indexOf = position => Number(position.split('.')[1]);
-
-/**
- * @param {Message} message
- * @param {Deletion} deletion
- * @param {Content} [trouble]
- */
-function reportDeletion(message, { collection, selection, number, before, until }, trouble) {
-  const text = `Deleted ${documents(number)} of ${collection}.`;
-  if (!before) {
-    message.show((number > 0 || !trouble) && make('p', {}, text), trouble);
-    return;
-  }
-
-  let restored = 0;
-  const undo = async () => {
-    const query = undoQuery(selection, before, until);
-    const result = await changeAll('restored', collection, query, progress => message.show(progress));
-    restored += result.number;
-    const obstacle = result.refusal ? failure(result.refusal) : conflictNotice(collection, before, result);
-    const back = `${documentsAre(restored)} back.`;
-    if (obstacle) {
-      offerUndo(message, restored ? `${text} ${back}` : text, undo, obstacle);
-    } else if (restored < number) {
-      const rest = 'The others were written or deleted again, or the history does not have them.';
-      message.show(make('p', {}, `${text} ${back} ${rest}`));
-    } else if (!until) {
-      message.show(make('p', {}, `${back} ${NOT_EXACT}`));
-    } else {
-      message.finish(back);
-    }
-  };
-  offerUndo(message, text, undo, trouble);
 }

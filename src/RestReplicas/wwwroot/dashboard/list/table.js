@@ -44,7 +44,7 @@ export class DocumentTable {
   constructor(page) {
     this.#page = page;
     this.#selection = page.moment === undefined ? new Selection(page) : undefined;
-    this.element = make('div', {}, this.#scroll, this.#selection?.element);
+    this.element = make('div', {}, this.#selection?.element, this.#scroll); // Tab reaches the bar before the rows
   }
 
   /**

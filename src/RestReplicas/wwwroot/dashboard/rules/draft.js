@@ -2,12 +2,12 @@
 // The editor of a schema. Before it saves, it says how many documents would not fit.
 
 import { asRefusal, call, isAbort, JSON_BODY } from '../data/api.js';
-import { compact, indent } from '../data/json.js';
+import { compact, indent, parse } from '../data/json.js';
 import { isObject } from '../data/members.js';
 import { Message } from '../data/messages.js';
 import { busy, confirmChange, failure, notice } from '../data/parts.js';
 import { isJson, withMember } from '../data/spans.js';
-import { guardChanges, mayLeave, releaseChanges } from '../data/unsaved.js';
+import { guardChanges, lockInput, mayLeave, releaseChanges } from '../data/unsaved.js';
 import { count, documents } from '../data/words.js';
 import { button, make, replace, visible } from '../shared/dom.js';
 import { findMisfits, MalformedSchema, misfitReport, verdictOn } from './misfits.js';
@@ -20,6 +20,8 @@ import { schemaPath } from './schemas.js';
 /** @import { Schema } from './schemas.js' */
 
 const CONSEQUENCE = 'They stay as they are, but whoever changes one has to correct it.';
+const AFTER_CONFLICT = 'Nothing was saved. Copy what you need of your text, choose Cancel to see the stored schema, '
+  + 'and make your change there.';
 
 export class SchemaDraft {
   #page;
@@ -106,7 +108,7 @@ export class SchemaDraft {
     replace(this.#report);
     const schema = this.#schema();
     replace(this.#outline, schema
-      ? outlineOf(schema, (name, isRequired) => this.#setRequired(schema, name, isRequired))
+      ? outlineOf(parse(this.#text.value), (name, isRequired) => this.#setRequired(schema, name, isRequired))
       : make('p', { class: 'news' }, 'The JSON is not a valid object yet.'));
   }
 
@@ -174,11 +176,15 @@ export class SchemaDraft {
     this.#save.disabled = true;
     try {
       if (await this.#isAgreed()) {
+        lockInput(this.element, true);
         await this.#store();
       }
     } catch (error) {
-      this.#show(failure(asRefusal(error)));
+      const refusal = asRefusal(error);
+      const isConflict = refusal.status === 412;
+      this.#show(isConflict ? notice('Somebody has changed the schema meanwhile.', AFTER_CONFLICT) : failure(refusal));
     } finally {
+      lockInput(this.element, false);
       this.#save.disabled = false;
     }
   }

@@ -1,7 +1,7 @@
 // @ts-check
 // Creates indexes, and waits for them.
 
-import { call, JSON_BODY, pathTo } from '../data/api.js';
+import { asRefusal, call, JSON_BODY, pathTo } from '../data/api.js';
 import { pause } from '../shared/dom.js';
 
 /** @import { Page } from '../data/address.js' */
@@ -83,5 +83,20 @@ export async function waitForIndex({ collection, signal }, name, showProgress) {
 
     showProgress(percentOf(index));
     await pause(INDEX_POLL, signal);
+  }
+}
+
+/**
+ * @param {string} collection
+ * @param {string} index
+ * @returns {Promise<string[]>} none if the index cannot be read
+ */
+export async function pathsOfIndex(collection, index) {
+  try {
+    const response = await call(pathTo(collection, '_indexes', index));
+    return (await response.json()).paths;
+  } catch (error) {
+    asRefusal(error);
+    return [];
   }
 }

@@ -16,15 +16,15 @@ const KINDS = new Map([
 /** @type {Record<string, (rule: any) => string>} */
 const LIMITS = {
   enum: values => `one of: ${[values].flat().map(textOf).join(', ')}`,
-  minimum: bound => `at least ${bound}`,
-  maximum: bound => `at most ${bound}`,
-  exclusiveMinimum: bound => `more than ${bound}`,
-  exclusiveMaximum: bound => `less than ${bound}`,
-  minLength: length => length === 1 ? 'not empty' : `at least ${length} characters`,
-  maxLength: length => `at most ${length} characters`,
-  minItems: length => length === 1 ? 'not empty' : `at least ${length} items`,
-  maxItems: length => `at most ${length} items`,
-  pattern: pattern => `matches ${pattern}`,
+  minimum: bound => `at least ${textOf(bound)}`,
+  maximum: bound => `at most ${textOf(bound)}`,
+  exclusiveMinimum: bound => `more than ${textOf(bound)}`,
+  exclusiveMaximum: bound => `less than ${textOf(bound)}`,
+  minLength: length => length === 1 ? 'not empty' : `at least ${textOf(length)} characters`,
+  maxLength: length => `at most ${textOf(length)} characters`,
+  minItems: length => length === 1 ? 'not empty' : `at least ${textOf(length)} items`,
+  maxItems: length => `at most ${textOf(length)} items`,
+  pattern: pattern => `matches ${textOf(pattern)}`,
 };
 
 /**

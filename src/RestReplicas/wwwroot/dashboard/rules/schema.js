@@ -2,11 +2,11 @@
 // The schema of a collection: shown, proposed, changed and removed.
 
 import { linkTo } from '../data/address.js';
-import { call, countDocuments, find, PageReader, pathTo } from '../data/api.js';
+import { asRefusal, call, countDocuments, find, PageReader, pathTo } from '../data/api.js';
 import { showFrame } from '../data/frame.js';
-import { coloured, indent } from '../data/json.js';
+import { coloured, indent, parse } from '../data/json.js';
 import { Message } from '../data/messages.js';
-import { attempt, busy, confirmChange } from '../data/parts.js';
+import { attempt, busy, confirmChange, notice } from '../data/parts.js';
 import { documents } from '../data/words.js';
 import { button, make, replace } from '../shared/dom.js';
 import { versionOf } from '../shared/nodes.js';
@@ -71,7 +71,7 @@ class SchemaView {
         button('Propose anew', () => this.#propose(stored.version)),
         button('Edit', () => this.#edit(stored), { class: 'main icon pen' }))),
       make('div', { class: 'beside' },
-        outlineOf(JSON.parse(stored.text)),
+        outlineOf(parse(stored.text)),
         make('pre', { class: 'json', tabindex: 0, role: 'group', 'aria-label': 'Schema' }, json)));
 
     await attempt(fit, async () => {
@@ -118,10 +118,26 @@ class SchemaView {
     if (await confirmChange({ question, explanation, action: 'Remove', isGrave: true })) {
       replace(this.element, busy('Removing …'));
       await attempt(this.element, async () => {
-        await call(schemaPath(collection), { method: 'DELETE', headers: { 'If-Match': `"${version}"` } });
-        new Message().finish(`Removed the schema of ${collection}.`);
+        await removeSchema(collection, version);
         await this.load();
       });
     }
+  }
+}
+
+/**
+ * @param {string} collection
+ * @param {string | undefined} version that the user has seen
+ */
+async function removeSchema(collection, version) {
+  try {
+    await call(schemaPath(collection), { method: 'DELETE', headers: { 'If-Match': `"${version}"` } });
+    new Message().finish(`Removed the schema of ${collection}.`);
+  } catch (error) {
+    if (asRefusal(error).status !== 412) {
+      throw error;
+    }
+
+    new Message(notice('Somebody has changed the schema meanwhile.', 'Nothing was removed. Look at the schema again.'));
   }
 }

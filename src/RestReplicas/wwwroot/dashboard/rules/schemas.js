@@ -2,7 +2,9 @@
 // Reads the JSON Schema of a collection, and what it says about members.
 
 import { asRefusal, find, pathTo } from '../data/api.js';
+import { parse } from '../data/json.js';
 import { isObject } from '../data/members.js';
+import { textOf } from '../data/words.js';
 
 /** @typedef {Record<string, any>} Schema */
 
@@ -29,7 +31,8 @@ export const schemaPath = collection => pathTo(collection, '_schema');
  */
 export async function schemaForForm(collection, signal) {
   try {
-    const schema = await (await find(schemaPath(collection), { signal }))?.json();
+    const response = await find(schemaPath(collection), { signal });
+    const schema = response && parse(await response.text());
     return isObject(schema) ? schema : undefined;
   } catch (error) {
     asRefusal(error);
@@ -103,7 +106,7 @@ function flatten(schema, root, depth = 0) {
  */
 export function propertiesOf(schema, root) {
   const { properties = {}, required = [] } = flatten(schema, root);
-  const names = new Set([...Object.keys(properties), ...required.map(String)]);
+  const names = new Set([...Object.keys(properties), ...required.map(textOf)]);
   return [...names].filter(name => properties[name] !== false).map(name => {
     const flat = flatten(properties[name], root);
     const isNullable = [flat.type].flat().includes('null') || listIn(flat.enum).includes(null);

@@ -1,0 +1,176 @@
+// @ts-check
+// Reports a deletion, undoes it, and says what has become of each document.
+
+import { asRefusal, find, PageReader, pathTo } from '../data/api.js';
+import { busy, failure } from '../data/parts.js';
+import { isSchemaFilter, without } from '../data/query.js';
+import { documents, documentsAre } from '../data/words.js';
+import { schemaPath } from '../rules/schemas.js';
+import { button, make } from '../shared/dom.js';
+import { versionOf } from '../shared/nodes.js';
+import { changeAll, conflictNotice } from './bulk.js';
+
+/** @import { Item } from '../data/api.js' */
+/** @import { Message } from '../data/messages.js' */
+/** @import { Content } from '../shared/dom.js' */
+/** @import { Period } from './bulk.js' */
+
+/**
+ * @typedef {object} Deleted
+ * @property {string} collection
+ * @property {URLSearchParams} selection
+ * @property {number} number
+ * @property {string[]} [ids] if the user has selected rows
+ * @property {string} [schemaVersion] if the schema has selected the documents
+ */
+
+/** @typedef {Deleted & Period} Deletion */
+
+const NOT_EXACT = 'They are as they were up to ten seconds before the deletion. Check what was changed in that time.';
+
+/**
+ * Shows what was deleted, with a button that undoes it. The button gets the focus, unless the user is typing.
+ * @param {Message} message
+ * @param {string} text
+ * @param {() => unknown} undo
+ * @param {Content} [trouble] what went wrong so far
+ */
+export function offerUndo(message, text, undo, trouble) {
+  const undoButton = button('Undo', undo, { class: 'main' });
+  message.show(make('p', {}, text), undoButton, trouble);
+  if (!document.activeElement?.matches(':read-write, select')) {
+    undoButton.focus({ preventScroll: true });
+  }
+}
+
+/**
+ * @param {Message} message
+ * @param {Deletion} deletion
+ * @param {Content} [trouble]
+ */
+export function reportDeletion(message, deletion, trouble) {
+  const { collection, selection, number, before, until } = deletion;
+  const text = `Deleted ${documents(number)} of ${collection}.`;
+  if (!before) {
+    message.show((number > 0 || !trouble) && make('p', {}, text), trouble);
+    return;
+  }
+
+  let restored = 0;
+  let takenIds = deletion.ids;
+  const undo = async () => {
+    message.show(busy('Restoring …'));
+    takenIds = await existingAmong(collection, takenIds); // a second undo must not find what the first has restored
+    const query = await undoQuery(deletion, before);
+    const result = await changeAll('restored', collection, query, progress => message.show(progress));
+    restored += result.number;
+    const back = `${documentsAre(restored)} back.`;
+    if (result.refusal) {
+      offerUndo(message, restored ? `${text} ${back}` : text, undo, failure(result.refusal));
+      return;
+    }
+
+    const hasAllFilters = [...selection.keys()].every(name => query.has(name)); // or other documents were skipped, too
+    const rest = number - restored - result.conflicts;
+    const account = [text, back, ...describeRest(rest, takenIds, hasAllFilters ? result.skipped : 0)].join(' ');
+    if (result.conflicts) {
+      offerUndo(message, account, undo, await conflictNotice(collection, before, result));
+    } else if (rest > 0) {
+      message.show(make('p', {}, account));
+    } else if (!until) {
+      message.show(make('p', {}, `${back} ${NOT_EXACT}`));
+    } else {
+      message.finish(back);
+    }
+  };
+  offerUndo(message, text, undo, trouble);
+}
+
+/**
+ * Returns sentences about the documents that are neither back nor in conflict.
+ * @param {number} rest their number
+ * @param {string[] | undefined} takenIds those that exist again, if they are known
+ * @param {number} skipped by the restore
+ */
+function describeRest(rest, takenIds, skipped) {
+  const taken = Math.min(rest, takenIds?.length ?? skipped);
+  const sentences = [];
+  if (taken > 0) {
+    const subject = `${documents(taken)} ${taken === 1 ? 'exists' : 'exist'} again`;
+    sentences.push(takenIds
+      ? `${subject}, and ${taken === 1 ? 'was' : 'were'} not overwritten: ${takenIds.join(', ')}.`
+      : `${subject}, or ${taken === 1 ? 'has' : 'have'} expired. Nothing was overwritten.`);
+  }
+
+  if (rest > taken) {
+    sentences.push(`${documentsAre(rest - taken)} not restored: written or deleted again, or not in the history.`);
+  }
+
+  return sentences;
+}
+
+/**
+ * Returns the ids that documents have today; undefined if that is not known.
+ * @param {string} collection
+ * @param {string[] | undefined} ids
+ */
+async function existingAmong(collection, ids) {
+  if (!ids?.length) {
+    return ids;
+  }
+
+  const query = new URLSearchParams({ '.id[in]': ids.join(','), consistency: 'linearizable' });
+  const reader = new PageReader(pathTo(collection), query, {});
+  /** @type {Item[]} */
+  const items = [];
+  try {
+    while (reader.mayContinue) {
+      items.push(...(await reader.read(ids.length)).items);
+    }
+  } catch (error) {
+    asRefusal(error);
+  }
+
+  return reader.isAtEnd ? items.map(({ id }) => id) : undefined;
+}
+
+/**
+ * Returns the version of the schema if the selection depends on it, and it can be read.
+ * @param {string} collection
+ * @param {URLSearchParams} selection
+ * @returns {Promise<string | undefined>}
+ */
+export async function schemaVersionFor(collection, selection) {
+  if (![...selection.keys()].some(isSchemaFilter)) {
+    return undefined;
+  }
+
+  try {
+    const response = await find(schemaPath(collection));
+    return response && versionOf(response);
+  } catch (error) {
+    asRefusal(error);
+    return undefined;
+  }
+}
+
+/**
+ * Returns the query that undoes a deletion. With .until, what others have deleted since stays deleted. But .until
+ * also overwrites what they have written between the steps of a deletion, so it is only for one that took one step.
+ * Nodes judge .valid by today's schema, so that filter stays only if it is needed and still means the same.
+ * @param {Deletion} deletion
+ * @param {string} before
+ */
+async function undoQuery({ collection, selection, until, schemaVersion }, before) {
+  const query = new URLSearchParams([['.at', before], ...selection]);
+  if (until && indexOf(until) === indexOf(before) + 1) {
+    query.set('.until', until);
+    return without(query, isSchemaFilter);
+  }
+
+  const isSameSchema = schemaVersion !== undefined && schemaVersion === await schemaVersionFor(collection, selection);
+  return isSameSchema ? query : without(query, isSchemaFilter);
+}
+
+/** @param {string} position such as 7.48100 */
+const indexOf = position => Number(position.split('.')[1]);
