@@ -1,3 +1,4 @@
+// @ts-check
 // Deletes documents, and offers to undo that.
 
 import { asRefusal, call, countDocuments, isAbort, JSON_BODY, pathTo } from '../data/api.js';
@@ -5,33 +6,22 @@ import { announceChange } from '../data/live.js';
 import { Message } from '../data/messages.js';
 import { busy, confirmChange, failure, notice } from '../data/parts.js';
 import { describeSelection, selectionOf } from '../data/query.js';
-import { count, documents, documentsAre } from '../data/words.js';
-import { button, make } from '../shared/dom.js';
-import { changeAll, conflictNotice } from './bulk.js';
+import { count, documents } from '../data/words.js';
+import { changeAll, periodOf } from './bulk.js';
+import { reportDeletion, schemaVersionFor } from './undoing.js';
 
 /** @import { Page } from '../data/address.js' */
 /** @import { Item } from '../data/api.js' */
-/** @import { Content } from '../shared/dom.js' */
-
-/**
- * Shows what was deleted, with a button that undoes it.
- * @param {Message} message
- * @param {string} text
- * @param {() => unknown} undo
- * @param {Content} [trouble] what went wrong so far
- */
-export function offerUndo(message, text, undo, trouble) {
-  message.show(make('p', {}, text), button('Undo', undo, { class: 'main' }), trouble);
-}
 
 /**
  * Deletes the rows if the user agrees, all or none. Returns whether they were deleted.
- * @param {string} collection
+ * @param {Page} page
  * @param {Item[]} items
  */
-export async function deleteSelected(collection, items) {
+export async function deleteSelected({ collection, signal }, items) {
   const question = `Delete ${documents(items.length)}?`;
-  if (!await confirmChange({ question, explanation: await wayBack(collection), action: 'Delete', isGrave: true })) {
+  const explanation = await wayBack(collection);
+  if (signal.aborted || !await confirmChange({ question, explanation, action: 'Delete', isGrave: true })) {
     return false;
   }
 
@@ -40,9 +30,9 @@ export async function deleteSelected(collection, items) {
   try {
     const body = JSON.stringify({ operations });
     const response = await call(pathTo('_batch'), { method: 'POST', headers: JSON_BODY, body });
-    const selection = new URLSearchParams({ '.id[in]': items.map(({ id }) => id).join(',') });
-    const before = response.headers.get('Replica-At') ?? undefined;
-    reportDeletion(message, { collection, selection, number: items.length, before });
+    const ids = items.map(({ id }) => id);
+    const selection = new URLSearchParams({ '.id[in]': ids.join(',') });
+    reportDeletion(message, { collection, selection, ids, number: items.length, ...periodOf(response) });
     return true;
   } catch (error) {
     const refusal = asRefusal(error);
@@ -60,15 +50,12 @@ export async function deleteSelected(collection, items) {
  * @param {Page} page
  */
 export async function deleteMatching(page) {
-  const { collection, query } = page;
+  const { collection, query, signal } = page;
   const selection = selectionOf(query);
   const message = new Message(busy('Counting …'));
+  let counted;
   try {
-    const words = await questionFor(page);
-    message.close();
-    if (!await confirmChange({ ...words, action: 'Delete', isGrave: true })) {
-      return;
-    }
+    counted = await countDocuments(collection, selection, signal); // the total of the list may be old
   } catch (error) {
     message.close();
     if (!isAbort(error)) {
@@ -78,26 +65,52 @@ export async function deleteMatching(page) {
     return;
   }
 
-  const asked = selection.size ? selection : new URLSearchParams({ all: 'true', keep: 'indexes' });
-  const { number, before, refusal } = await changeAll('deleted', collection, asked, progress => message.show(progress));
-  reportDeletion(message, { collection, selection, number, before }, refusal && failure(refusal));
+  const words = await questionFor(page, counted);
+  const schemaVersion = await schemaVersionFor(collection, selection);
+  message.close();
+  if (signal.aborted || !await confirmChange({ ...words, action: 'Delete', isGrave: true })) {
+    return;
+  }
+
+  const asked = deletionQuery(selection, counted.position);
+  const { refusal, ...done } = await changeAll('deleted', collection, asked, progress => message.show(progress));
+  const deletion = { collection, selection: selection.size ? asked : selection, schemaVersion, ...done };
+  reportDeletion(message, deletion, refusal && failure(refusal));
 }
 
 /**
- * Counts the documents again, because the total of the list may be old.
- * @param {Page} page
+ * Filters spare what was written after the count, because the user has not agreed to lose it.
+ * @param {URLSearchParams} selection
+ * @param {string | undefined} position at which the documents were counted
  */
-async function questionFor({ collection, query, signal }) {
-  const selection = selectionOf(query);
-  const { number, isExact } = await countDocuments(collection, selection, signal);
+function deletionQuery(selection, position) {
+  if (!selection.size) {
+    return new URLSearchParams({ all: 'true', keep: 'indexes' });
+  }
+
+  const query = new URLSearchParams(selection);
+  if (position) {
+    query.append('.version[lte]', position);
+  }
+
+  return query;
+}
+
+/**
+ * @param {Page} page
+ * @param {{ number: number, isExact: boolean }} counted
+ */
+async function questionFor({ collection, query }, { number, isExact }) {
   const amount = `${isExact ? '' : 'at least '}${count.format(number)}`;
   const undoing = await wayBack(collection);
-  return selection.size
-    ? {
-      question: `Delete ${amount} matching?`,
-      explanation: `They are the documents of ${collection} in which ${describeSelection(query)}. ${undoing}`,
-    }
-    : { question: `Delete all ${amount} of ${collection}?`, explanation: undoing };
+  if (!selectionOf(query).size) {
+    return { question: `Delete all ${amount} of ${collection}?`, explanation: undoing };
+  }
+
+  return {
+    question: `Delete ${amount} matching?`,
+    explanation: `They are the documents of ${collection} in which ${describeSelection(query)}. ${undoing}`,
+  };
 }
 
 /**
@@ -112,34 +125,4 @@ async function wayBack(collection) {
     asRefusal(error);
     return 'It may take a backup to bring them back.';
   }
-}
-
-/**
- * @param {Message} message
- * @param {{ collection: string, selection: URLSearchParams, number: number, before?: string }} deletion
- * @param {Content} [trouble]
- */
-function reportDeletion(message, { collection, selection, number, before }, trouble) {
-  const text = `Deleted ${documents(number)} of ${collection}.`;
-  if (!before) {
-    message.show((number > 0 || !trouble) && make('p', {}, text), trouble);
-    return;
-  }
-
-  let restored = 0;
-  const undo = async () => {
-    const query = new URLSearchParams([['.at', before], ...selection]);
-    const result = await changeAll('restored', collection, query, progress => message.show(progress));
-    restored += result.number;
-    const obstacle = result.refusal ? failure(result.refusal) : conflictNotice(collection, before, result);
-    const back = `${documentsAre(restored)} back.`;
-    if (obstacle) {
-      offerUndo(message, restored ? `${text} ${back}` : text, undo, obstacle);
-    } else if (restored < number) {
-      message.show(make('p', {}, `${text} ${back} The others exist again, or the history does not have them.`));
-    } else {
-      message.finish(back);
-    }
-  };
-  offerUndo(message, text, undo, trouble);
 }

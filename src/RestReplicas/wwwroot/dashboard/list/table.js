@@ -1,3 +1,4 @@
+// @ts-check
 // A page of documents as a table, whose rows can be selected.
 
 import { linkWith } from '../data/address.js';
@@ -42,8 +43,8 @@ export class DocumentTable {
   /** @param {Page} page */
   constructor(page) {
     this.#page = page;
-    this.#selection = page.moment === undefined ? new Selection(page.collection) : undefined;
-    this.element = make('div', {}, this.#scroll, this.#selection?.element);
+    this.#selection = page.moment === undefined ? new Selection(page) : undefined;
+    this.element = make('div', {}, this.#selection?.element, this.#scroll); // Tab reaches the bar before the rows
   }
 
   /**
