@@ -12,14 +12,18 @@ namespace Microsoft.Extensions.DependencyInjection;
 public static class RestReplicasServiceCollectionExtensions
 {
     /// <summary>
-    /// Adds a <see cref="ReplicaStore"/> with the settings in section <c>RestReplicas</c>, named as in <see cref="ReplicaStoreOptions"/>,
-    /// and in the connection string <c>RestReplicas</c>, which overrides them.
+    /// Adds a <see cref="ReplicaStore"/> with the settings in section <c>RestReplicas</c>, named as in <see cref="ReplicaStoreOptions"/>.
+    /// If no nodes are set, it also reads the connection string <c>RestReplicas</c>.
     /// </summary>
     /// <param name="services">The program's services.</param>
     /// <param name="configuration">The program's configuration.</param>
     /// <returns>The <see cref="HttpClient"/> of the store, to configure certificates or handlers.</returns>
-    public static IHttpClientBuilder AddRestReplicas(this IServiceCollection services, IConfiguration configuration) =>
-        services.AddRestReplicas(configuration, StoreName.Product);
+    public static IHttpClientBuilder AddRestReplicas(this IServiceCollection services, IConfiguration configuration)
+    {
+        ArgumentNullException.ThrowIfNull(configuration);
+        return services.AddRestReplicas(
+            options => ConfigurationReader.Read(configuration, StoreName.Default, connectionName: null, options));
+    }
 
     /// <summary>
     /// Adds a <see cref="ReplicaStore"/> with the settings in section <c>RestReplicas</c>, and in a connection string, which overrides

@@ -7,8 +7,12 @@ namespace RestReplicas.Client.Hosting;
 internal static class ConfigurationReader
 {
     /// <summary>Reads the store's section, and then its connection string, which wins as in Aspire's integrations.</summary>
+    /// <param name="connectionName">
+    /// Null if the program names none. The connection string <c>RestReplicas</c> is then read only if the store has no nodes: a program
+    /// that sets them may have such a string for a purpose of its own.
+    /// </param>
     /// <exception cref="FormatException">A setting cannot be read. The message names it.</exception>
-    public static void Read(IConfiguration configuration, StoreName name, string connectionName, ReplicaStoreOptions options)
+    public static void Read(IConfiguration configuration, StoreName name, string? connectionName, ReplicaStoreOptions options)
     {
         var section = configuration.GetSection(name.Section);
         options.Nodes = ReadNodes(section.GetSection(nameof(options.Nodes))) ?? options.Nodes;
@@ -17,7 +21,12 @@ internal static class ConfigurationReader
         options.Timeout = ReadTime(section.GetSection(nameof(options.Timeout))) ?? options.Timeout;
         options.NodeTimeout = ReadTime(section.GetSection(nameof(options.NodeTimeout))) ?? options.NodeTimeout;
 
-        options.ConnectionSetting = $"ConnectionStrings:{connectionName}";
+        if (connectionName is null && !string.IsNullOrWhiteSpace(options.Nodes))
+        {
+            return;
+        }
+
+        options.ConnectionSetting = $"ConnectionStrings:{connectionName ?? StoreName.Product}";
         var connectionString = configuration[options.ConnectionSetting];
         if (!string.IsNullOrWhiteSpace(connectionString))
         {

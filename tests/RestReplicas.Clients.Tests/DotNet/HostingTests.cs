@@ -16,11 +16,11 @@ public sealed class HostingTests
     [InlineData("""{"RestReplicas":{"Nodes":["http://n1"]},"RestReplicas:Nodes":"http://n9"}""", "http://n9  30")]
     [InlineData("""{"ConnectionStrings":{"restreplicas":"http://n1,http://n2"}}""", "http://n1,http://n2  30")]
     [InlineData("""{"ConnectionStrings":{"RestReplicas":"endpoint=http://n1; Key='k;=';Timeout=00:00:07;"}}""", "http://n1 k;= 7")]
-    [InlineData(
-        """{"ConnectionStrings:RestReplicas":"Nodes=http://n9","RestReplicas":{"Nodes":"http://n1","ApiKey":"k"}}""",
-        "http://n9 k 30")]
+    [InlineData("""{"ConnectionStrings:RestReplicas":"Nodes=http://n9","RestReplicas:ApiKey":"k"}""", "http://n9 k 30")]
+    [InlineData("""{"ConnectionStrings:RestReplicas":"Nodes=http://n9;Key=k","RestReplicas:Nodes":"http://n1"}""", "http://n1  30")]
+    [InlineData("""{"ConnectionStrings:RestReplicas":"Server=own;Format=1","RestReplicas:Nodes":"http://n1"}""", "http://n1  30")]
     [InlineData("""{"ConnectionStrings:RestReplicas":"","RestReplicas":{"Nodes":"http://n1"}}""", "http://n1  30")]
-    public async Task Settings_come_from_the_section_and_then_from_the_connection_string(string json, string expected)
+    public async Task Settings_come_from_the_section_and_if_it_has_no_nodes_from_the_connection_string(string json, string expected)
     {
         var builder = Builder(json);
         builder.Services.AddRestReplicas(builder.Configuration);
@@ -54,6 +54,19 @@ public sealed class HostingTests
 
         Assert.True(error.Message.Names(setting, hint), error.Message);
         Assert.DoesNotContain("secret", $"{error}", StringComparison.OrdinalIgnoreCase);
+    }
+
+    [Theory]
+    [InlineData("shop")]
+    [InlineData("RestReplicas")]
+    public async Task A_connection_string_that_the_program_names_overrides_the_section(string name)
+    {
+        var builder = Builder($$"""{"ConnectionStrings:{{name}}":"http://n9","RestReplicas:Nodes":"http://n1"}""");
+        builder.Services.AddRestReplicas(builder.Configuration, name);
+
+        using var host = await Start(builder);
+
+        Assert.Equal("http://n9", host.Services.GetRequiredService<IOptions<ReplicaStoreOptions>>().Value.Nodes);
     }
 
     [Fact]
