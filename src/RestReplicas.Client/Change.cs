@@ -35,4 +35,14 @@ public sealed record Change<T>(
 
     /// <summary>Who deleted the document, in the same form; null for other changes, and if the document has expired.</summary>
     public string? DeletedBy { get; init; }
+
+    /// <summary>Compares the parameters of the constructor. The expiry and the authors follow from them.</summary>
+    /// <param name="other">Another change.</param>
+    public bool Equals(Change<T>? other) => other is not null && Compared.Equals(other.Compared);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => Compared.GetHashCode();
+
+    private (string, string, ChangeKind, T?, string, DateTimeOffset, string) Compared =>
+        (Collection, Id, Kind, Value, Version, UpdatedAt, Position);
 }

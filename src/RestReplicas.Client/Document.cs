@@ -25,4 +25,14 @@ public sealed record Document<T>(string Id, T Value, string Version)
 
     /// <summary>Who deleted this version, in the form of <see cref="UpdatedBy"/>. Set only by <c>VersionsAsync</c>.</summary>
     public string? DeletedBy { get; init; }
+
+    /// <summary>Compares all but the authors, so that a document that was read is equal to the one that its write has returned.</summary>
+    /// <param name="other">Another document.</param>
+    public bool Equals(Document<T>? other) => other is not null && Compared.Equals(other.Compared);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => Compared.GetHashCode();
+
+    private (string, T, string, DateTimeOffset?, DateTimeOffset?, DateTimeOffset?) Compared =>
+        (Id, Value, Version, ExpiresAt, UpdatedAt, Until);
 }

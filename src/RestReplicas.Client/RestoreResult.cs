@@ -18,13 +18,13 @@ public sealed record RestoreResult(long Restored, long Changed)
     /// <summary>The number of documents that were restored although they do not fit the collection's schema.</summary>
     public long Invalid { get; init; }
 
-    /// <summary>Whether the numbers are equal. <see cref="Conflicting"/> only gives examples, and is not compared.</summary>
+    /// <summary>Compares the three outcomes. <see cref="Conflicting"/> and <see cref="Invalid"/> only describe them further.</summary>
     /// <param name="other">Another result.</param>
     public bool Equals(RestoreResult? other) =>
-        other is not null && (Restored, Changed, Conflicts, Invalid) == (other.Restored, other.Changed, other.Conflicts, other.Invalid);
+        other is not null && (Restored, Changed, Conflicts) == (other.Restored, other.Changed, other.Conflicts);
 
     /// <inheritdoc/>
-    public override int GetHashCode() => HashCode.Combine(Restored, Changed, Conflicts, Invalid);
+    public override int GetHashCode() => HashCode.Combine(Restored, Changed, Conflicts);
 
     /// <summary>Returns the result after one more request of the same restore.</summary>
     internal RestoreResult Add(RestoreAnswer step) => new(Restored + step.Restored, Changed + step.Changed)

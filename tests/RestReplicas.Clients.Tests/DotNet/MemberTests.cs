@@ -38,6 +38,46 @@ public sealed class MemberTests(KeyedNode node) : IDisposable
     }
 
     [Fact]
+    public async Task The_author_does_not_make_a_document_or_a_change_unequal()
+    {
+        var counters = _store.Collection<Counter>("equality");
+        var since = await _store.GetPositionAsync(Cancelled);
+        var written = await counters.PutAsync("a", One, cancellationToken: Cancelled);
+
+        var read = await counters.GetAsync("a", cancellationToken: Cancelled);
+        var change = await counters.ChangesAsync(since, Cancelled).FirstAsync(Cancelled);
+
+        var expected = new Change<Counter>("equality", "a", ChangeKind.Created, One, written.Version, change.UpdatedAt, change.Position);
+        Assert.Equal(("shop", "shop"), (read!.UpdatedBy, change.UpdatedBy));
+        Assert.Equal((written, written.GetHashCode()), (read, read.GetHashCode()));
+        Assert.Equal((expected, expected.GetHashCode()), (change, change.GetHashCode()));
+        Assert.NotEqual(written with { Value = new("two", 2) }, read);
+        Assert.NotEqual(expected with { Kind = ChangeKind.Replaced }, change);
+    }
+
+    [Theory]
+    [InlineData(""" "op":"put","document":{} """)]
+    [InlineData(""" "op":"patch","patch":{} """)]
+    [InlineData(""" "op":"delete" """)]
+    public async Task A_version_that_is_null_is_no_condition_only_as_generated_clients_write_it(string members)
+    {
+        var counters = _store.Collection<Counter>("null-versions");
+        var stored = await counters.PutAsync("a", One, cancellationToken: Cancelled);
+
+        var refusal = await Refused(Send(""" "ifMatch":null """));
+
+        Assert.Equal(("invalid-batch", "/operations/0/ifMatch"), (refusal.Problem, refusal.Details!.Path));
+        Assert.Equal(stored, await counters.GetAsync("a", cancellationToken: Cancelled));
+        Assert.Equal(HttpStatusCode.OK, (await Send(""" "ifMatch":null,"ifNoneMatch":null """)).Status);
+
+        Task<Answer> Send(string conditions)
+        {
+            var body = Encoding.UTF8.GetBytes($$"""{"operations":[{"collection":"null-versions","id":"a",{{members}},{{conditions}}}]}""");
+            return _store.Send(new Request(HttpMethod.Post, "/v1/_batch") { IdempotencyKey = Names.Create(), Body = body }, Cancelled);
+        }
+    }
+
+    [Fact]
     public async Task The_actor_of_the_options_is_the_default()
     {
         var options = new ReplicaStoreOptions { Nodes = $"{node.Urls[0]}", ApiKey = ApiKeys.Of("shop"), Actor = "job" };
@@ -105,7 +145,8 @@ public sealed class MemberTests(KeyedNode node) : IDisposable
 
         var result = await counters.RestoreAsync(before, cancellationToken: Cancelled);
 
-        Assert.Equal(new RestoreResult(Restored: 1, Changed: 0) { Conflicts = 1, Invalid = 1 }, result);
+        Assert.Equal(new RestoreResult(Restored: 1, Changed: 0) { Conflicts = 1 }, result);
+        Assert.Equal(1, result.Invalid);
         Assert.Equal([new RestoreConflict("a", "owner", "c")], result.Conflicting);
     }
 

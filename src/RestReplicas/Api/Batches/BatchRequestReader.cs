@@ -126,6 +126,13 @@ public sealed class BatchRequestReader(ReadOnlyMemory<byte> body, DocumentOption
                 nameProblem.Detail, operation[nameProblem.Parameter!] ?? operation, $"{at}/{nameProblem.Parameter}");
         }
 
+        // Generated clients write both conditions. A null in this one alone is a version that a program has failed to find.
+        if (op != "post" && operation["ifMatch"] is { Kind: JsonValueKind.Null } noVersion && operation["ifNoneMatch"] is null)
+        {
+            return Refuse<BatchOperation>(
+                "'ifMatch' is null. Send the document's version, or leave the member out for no condition.", noVersion, $"{at}/ifMatch");
+        }
+
         var condition = ReadCondition(operation, at);
         var expiry = ReadExpiry(operation, at);
         return op switch
