@@ -30,8 +30,9 @@ internal sealed class LeaseFences
             return null;
         }
 
-        if (refusal.Operation - ownOperations is >= 0 and var check)
+        if (refusal.Operation is { } operation && operation >= ownOperations)
         {
+            var check = operation - ownOperations;
             return _leases.ElementAtOrDefault(check / ChecksPerLease);
         }
 

@@ -74,7 +74,8 @@ internal static class Comparisons
     {
         if (count is <= 0 or > int.MaxValue)
         {
-            return Logic.Constant(source, count <= 0 != isNegated);
+            var holdsForAll = count <= 0;
+            return Logic.Constant(source, holdsForAll != isNegated);
         }
 
         var last = array with { Names = [.. array.Names, (count - 1).ToString(CultureInfo.InvariantCulture)] };

@@ -57,9 +57,12 @@ internal sealed class MemberFinder
         : Evaluator.Evaluate(expression);
 
     /// <summary>Returns a member of the document, but not the document itself.</summary>
-    public StoredMember Find(Expression expression) => Resolve(expression) is { Names.Count: > 0 } member
-        ? member
-        : throw Unsupported.Because(expression, "It is the whole document. Name one of its members.");
+    public StoredMember Find(Expression expression) => Resolve(expression) switch
+    {
+        { IsDowncast: true } => throw Unsupported.Because(expression, "A cast only leads to a member. Test the type with 'is'."),
+        { Names.Count: 0 } => throw Unsupported.Because(expression, "It is the whole document. Name one of its members."),
+        var member => member,
+    };
 
     /// <summary>Returns a member that is stored as an array.</summary>
     public StoredMember FindArray(Expression expression) => Find(expression) is { Kind: JsonTypeInfoKind.Enumerable, IsEach: false } array
@@ -173,7 +176,7 @@ internal sealed class MemberFinder
 
         if (from.IsAssignableFrom(to) && member.Kind == JsonTypeInfoKind.Object)
         {
-            return member with { Type = to, Contract = ContractOf(to, member.Options) };
+            return member with { Type = to, Contract = ContractOf(to, member.Options), IsDowncast = true };
         }
 
         throw Unsupported.Because(cast, $"It converts the member to {to.Name}. Convert the other value to {from.Name} instead.");

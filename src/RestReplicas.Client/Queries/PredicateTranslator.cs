@@ -27,7 +27,8 @@ internal sealed partial class PredicateTranslator(MemberFinder members)
     {
         if (!members.UsesDocument(expression))
         {
-            return Logic.Constant(expression, Evaluator.Evaluate(expression) is true != isNegated);
+            var isTrue = Evaluator.Evaluate(expression) is true;
+            return Logic.Constant(expression, isTrue != isNegated);
         }
 
         return expression switch
@@ -52,7 +53,8 @@ internal sealed partial class PredicateTranslator(MemberFinder members)
     private List<Condition> Junction(BinaryExpression junction, bool needsBoth, bool isNegated)
     {
         var left = Translate(junction.Left, isNegated);
-        if (needsBoth ? left is [Never] : left is [])
+        var isDecided = needsBoth ? left is [Never] : left is [];
+        if (isDecided)
         {
             return left;
         }
@@ -89,7 +91,8 @@ internal sealed partial class PredicateTranslator(MemberFinder members)
         if (FindCountedArray(stored) is { } array && value is int count)
         {
             var least = relation is Relation.Greater or Relation.LessOrEqual ? count + 1L : count;
-            return Comparisons.AtLeast(comparison, array, least, isNegated == relation.Holds(1));
+            var isUpperBound = relation is Relation.Less or Relation.LessOrEqual;
+            return Comparisons.AtLeast(comparison, array, least, isUpperBound != isNegated);
         }
 
         return Comparisons.Range(comparison, members.Find(stored), relation, value, isNegated);

@@ -8,6 +8,12 @@ internal sealed record QueryParts(StoredMember Document)
 {
     private const int MaxSortKeys = 4;
 
+    /// <summary>Names that the cluster does not take for filters, so that a query with one would select more documents.</summary>
+    private static readonly string[] Parameters =
+    [
+        "sort", "fields", "limit", "cursor", "group", "all", "keep", "acks", "timeout", "consistency", "maxStaleness", "minPosition",
+    ];
+
     public ReadConsistency Consistency { get; init; }
 
     /// <summary>The filters, as in a URL; empty if all documents match.</summary>
@@ -45,7 +51,7 @@ internal sealed record QueryParts(StoredMember Document)
         var parameters = filters.Split('&', StringSplitOptions.RemoveEmptyEntries);
         foreach (var name in parameters.Select(FilterText.NameOf))
         {
-            if (name is "sort" or "fields" or "limit" or "cursor" or "all" or "group")
+            if (Parameters.Contains(name))
             {
                 throw new ArgumentException($"'{name}' is not a filter. For a member of that name, write {name}[eq]=.", nameof(filters));
             }

@@ -38,6 +38,9 @@ internal sealed record StoredMember(JsonSerializerOptions Options, Type Type)
     /// <summary>Whether this stands for each element of the array at <see cref="Names"/>.</summary>
     public bool IsEach { get; init; }
 
+    /// <summary>Whether a cast has made <see cref="Type"/> a derived type, which not all values of the member have.</summary>
+    public bool IsDowncast { get; init; }
+
     /// <summary>The type without <see cref="Nullable{T}"/>.</summary>
     public Type ValueType => Nullable.GetUnderlyingType(Type) ?? Type;
 

@@ -42,7 +42,8 @@ internal sealed class NodeList
         }
 
         // The text may be a connection string in the wrong place, whose key must not reach a log.
-        var shown = wrong.IndexOfAny(['=', ';']) is >= 0 and var end ? $"{wrong[..(end + 1)]}…" : wrong;
+        var end = wrong.IndexOfAny(['=', ';']);
+        var shown = end < 0 ? wrong : $"{wrong[..(end + 1)]}…";
         return $"'{shown}' is not a node's address, such as http://n1:8081. Separate several addresses by commas.";
     }
 

@@ -52,6 +52,33 @@ public sealed class TranslationTests : IDisposable
         Assert.Throws<ArgumentException>(() => Articles.Where("all=true"));
     }
 
+    [Theory]
+    [InlineData("timeout")]
+    [InlineData("acks")]
+    [InlineData("keep")]
+    [InlineData("consistency")]
+    [InlineData("maxStaleness")]
+    [InlineData("minPosition")]
+    public void A_member_with_the_name_of_a_parameter_needs_its_operator(string name)
+    {
+        Assert.Throws<ArgumentException>(() => Articles.Where($"{name}={5000}"));
+        Assert.Equal($"{name}[eq]=5000", Sent(Articles.Where($"{name}[eq]={5000}")));
+    }
+
+    [Fact]
+    public async Task A_cast_to_a_derived_type_only_leads_to_its_members()
+    {
+        var signs = _nodes.Store().Collection<Sign>("signs");
+
+        Assert.Equal("shape.radius[gt]=2", Sent(signs.Where(sign => (sign.Shape as Circle)!.Radius > 2)));
+
+        // The filters would match squares too, and the patch would write a circle without its discriminator.
+        Assert.Throws<NotSupportedException>(() => signs.Where(sign => (sign.Shape as Circle) != null));
+        Assert.Throws<NotSupportedException>(() => signs.Where(sign => (sign.Shape as Circle) == null));
+        await Assert.ThrowsAsync<NotSupportedException>(() =>
+            signs.PatchAsync("a", patch => patch.Set(sign => (Circle)sign.Shape, new Circle(1)), cancellationToken: Cancelled));
+    }
+
     [Fact]
     public void Derived_types_are_found_by_their_discriminator()
     {
@@ -163,6 +190,8 @@ public sealed class TranslationTests : IDisposable
     private sealed record Circle(int Radius) : Shape;
 
     private sealed record Square(int Side) : Shape;
+
+    private sealed record Sign(Shape Shape);
 
     private sealed record Account(
         [property: JsonNumberHandling(JsonNumberHandling.WriteAsString)] long Number,

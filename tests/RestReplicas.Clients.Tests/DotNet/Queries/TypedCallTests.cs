@@ -52,6 +52,22 @@ public sealed class TypedCallTests : IDisposable
     }
 
     [Fact]
+    public async Task Filters_on_the_same_or_on_missing_members_are_combined_as_in_the_expression()
+    {
+        var articles = await Fill(
+            "typed-combined",
+            new() { Name = "a", Tags = ["x"], Sizes = [1] },
+            new() { Name = "b", Tags = ["x"] },
+            new() { Name = "c" });
+
+        Assert.Equal(2, await articles.Where(a => a.Tags.Count == 0 || a.Sizes.Length == 0).CountAsync(Cancelled));
+        Assert.Equal(0, await articles.Where("name=a").Where(a => a.Name == "b").DeleteAsync(cancellationToken: Cancelled));
+        Assert.Equal(0, await articles.Where("name=a").Where("name[eq]=b").DeleteAsync(cancellationToken: Cancelled));
+        Assert.Equal(1, await articles.Where("name[in]=a,b").Where(a => a.Name == "b" || a.Name == "c").CountAsync(Cancelled));
+        Assert.Equal(0, await articles.Where(a => a.Tags.Any() && a.Tags.Count == 0).CountAsync(Cancelled));
+    }
+
+    [Fact]
     public async Task A_token_of_another_query_is_refused()
     {
         var articles = await Fill("typed-token", new() { Limit = 1 }, new() { Limit = 2 });
