@@ -16,7 +16,9 @@ step "JavaScript: the package works installed, and from the clone's folder"
 (
     page docs/clients.md JavaScript 2
     block docs/clients.md JavaScript 1 | sed 's/n\([123]\):8081/127.0.0.1:808\1/g; s/, { apiKey }//; s/changes()/changes({ since: "0" })/; $s/console.*/{ & process.exit(); }/' >bookings.mjs
-    node bookings.mjs | tee /dev/stderr | grep -q 'created.*room: 12'
+    said=$(node bookings.mjs)
+    echo "$said"
+    [[ $said == *created*'room: 12'* ]]
     rm -r node_modules && npm install "$clone/src/RestReplicas.JavaScript" && node bookings.mjs
 )
 

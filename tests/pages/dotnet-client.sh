@@ -49,14 +49,22 @@ pages() {
 }
 runs_job() { grep 'This instance runs the job' "$1"; }
 has() { curl -s "$2" | grep -E "$1"; }
+# kill_leader: the one that leads now, which on a busy machine need not be the first.
+kill_leader() {
+    local name process
+    name=$(curl -sf http://127.0.0.1:8081/cluster | sed -n 's/.*"leader":"\(n[1-3]\)","leaderUrl.*/\1/p')
+    [[ -n $name ]] || return 1
+    process=$(awk -F│ -v name="$name" '$2 ~ name { print $5 + 0 }' /tmp/replicas)
+    ((process > 1)) && kill -9 "$process"
+}
 reports() { has "$1" http://127.0.0.1:8081/v1/reports/bestseller || has "$1" http://127.0.0.1:8082/v1/reports/bestseller; }
 
 step "It sells everything once, though the leader is killed; it has pages, and its job runs"
 cd /tmp/shop
+export RestReplicas__Timeout=00:03:00 # a failover on a busy machine
 (unset -f dotnet && example 4) > >(tee /tmp/first) & # in this network
 until_true 180 curl -so /dev/null http://127.0.0.1:5000
-leader=$(sed -n 's/.* kill -9 //p' /tmp/replicas)
-(until_true 60 has '"sold":[1-9]' http://127.0.0.1:5000/products/edda && kill -9 "$leader") &
+(until_true 60 has '"sold":[1-9]' http://127.0.0.1:5000/products/edda && until_true 60 kill_leader) &
 killing=$!
 sells
 wait $killing
@@ -66,7 +74,7 @@ for i in $(seq 20); do
 done
 pages 5000
 until_true 60 reports '"sold":300'
-runs_job /tmp/first
+until_true 60 runs_job /tmp/first
 
 step "It does so as a native program, which takes over the job when the first instance ends"
 sed -i 's/<PropertyGroup>/&<PublishAot>true<\/PublishAot>/' shop.csproj
