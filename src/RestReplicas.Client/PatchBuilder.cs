@@ -34,21 +34,13 @@ public sealed class PatchBuilder<T>
     /// <param name="member">The member: <c>p =&gt; p.Sold</c>.</param>
     /// <param name="amount">Negative to subtract.</param>
     public PatchBuilder<T> Increment<TNumber>(Expression<Func<T, TNumber>> member, TNumber amount)
-        where TNumber : INumber<TNumber>
-    {
-        var target = Find(member);
-        if (!Numbers.IsNumber(target.ValueType) || target.HasOwnConverter || target.IsNumberAsText)
-        {
-            throw Unsupported.Because(member, "The member is not stored as a plain number. Change it with UpdateAsync.");
-        }
+        where TNumber : INumber<TNumber> => AddIncrement(member, amount);
 
-        if (!TNumber.IsFinite(amount) || (Numbers.IsInteger(target.ValueType) && !Numbers.IsInteger(typeof(TNumber))))
-        {
-            throw new ArgumentException($"The amount does not fit '{target.Path}', whose type is {target.ValueType.Name}.", nameof(amount));
-        }
-
-        return Add("increment", target.Pointer, amount.ToString(null, CultureInfo.InvariantCulture));
-    }
+    /// <summary>Adds to a nullable number. Concurrent increments are not lost. A missing member counts as 0, but null is refused.</summary>
+    /// <param name="member">The member: <c>p =&gt; p.Rank</c>.</param>
+    /// <param name="amount">Negative to subtract.</param>
+    public PatchBuilder<T> Increment<TNumber>(Expression<Func<T, TNumber?>> member, TNumber amount)
+        where TNumber : struct, INumber<TNumber> => AddIncrement(member, amount);
 
     /// <summary>Adds an element at the end of a list.</summary>
     /// <param name="list">The list or array: <c>p =&gt; p.Tags</c>.</param>
@@ -101,6 +93,23 @@ public sealed class PatchBuilder<T>
     {
         ArgumentNullException.ThrowIfNull(member);
         return MemberFinder.Find(member, _document);
+    }
+
+    private PatchBuilder<T> AddIncrement<TNumber>(LambdaExpression member, TNumber amount)
+        where TNumber : INumber<TNumber>
+    {
+        var target = Find(member);
+        if (!Numbers.IsNumber(target.ValueType) || target.HasOwnConverter || target.IsNumberAsText)
+        {
+            throw Unsupported.Because(member, "The member is not stored as a plain number. Change it with UpdateAsync.");
+        }
+
+        if (!TNumber.IsFinite(amount) || (Numbers.IsInteger(target.ValueType) && !Numbers.IsInteger(typeof(TNumber))))
+        {
+            throw new ArgumentException($"The amount does not fit '{target.Path}', whose type is {target.ValueType.Name}.", nameof(amount));
+        }
+
+        return Add("increment", target.Pointer, amount.ToString(null, CultureInfo.InvariantCulture));
     }
 
     private PatchBuilder<T> Add(string operation, string pointer, string? json = null)

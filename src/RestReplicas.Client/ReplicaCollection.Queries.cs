@@ -80,16 +80,24 @@ public sealed partial class ReplicaCollection<T>
             return 0;
         }
 
+        if (query.SelectsAll && !all)
+        {
+            throw new InvalidOperationException(
+                "The query selects all documents: it has no filter, or looks for an empty text. Nothing was deleted. "
+                + "If you mean all, pass all: true.");
+        }
+
+        var isGuarded = !all && query.MatchesMissingMembers && query.NeedsGuard;
         var request = new Request(HttpMethod.Delete, _path)
         {
-            Query = Selection(query, all),
+            Query = Selection(query, isGuarded),
             IdempotencyKey = idempotencyKey ?? Names.Create(),
         };
         try
         {
             return await DeleteInSteps(request, cancelled).ConfigureAwait(false);
         }
-        catch (ReplicaStoreException refusal) when (refusal.StatusCode == HttpStatusCode.BadRequest && query.MatchesMissingMembers && !all)
+        catch (ReplicaStoreException refusal) when (refusal.StatusCode == HttpStatusCode.BadRequest && isGuarded)
         {
             // The cluster refuses a filter on a member that no document has, even if there is nothing to delete.
             if (await Count(query, cancelled).ConfigureAwait(false) > 0)
@@ -101,16 +109,14 @@ public sealed partial class ReplicaCollection<T>
         }
     }
 
-    private static string Selection(QueryParts query, bool all)
+    private static string Selection(QueryParts query, bool isGuarded)
     {
-        if (query.Filters.Length > 0)
+        if (query.Filters.Length == 0)
         {
-            return all && query.MatchesMissingMembers ? $"{query.Filters}&all=true" : query.Filters;
+            return "all=true&keep=indexes";
         }
 
-        return all
-            ? "all=true&keep=indexes"
-            : throw new InvalidOperationException("The query selects all documents. Nothing was deleted. If you mean all, pass all: true.");
+        return query.MatchesMissingMembers && !isGuarded ? $"{query.Filters}&all=true" : query.Filters;
     }
 
     private async Task<long> DeleteInSteps(Request request, CancellationToken cancelled)

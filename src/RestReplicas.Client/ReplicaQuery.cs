@@ -93,8 +93,8 @@ public sealed class ReplicaQuery<T> : IAsyncEnumerable<Document<T>>
     /// fails may have deleted some.
     /// </summary>
     /// <param name="all">
-    /// Confirms a query that may select all documents by mistake: one without filters, or with <c>!=</c> or <c>== null</c> for a member
-    /// that no stored document has. Without it, such a query throws and deletes nothing.
+    /// Confirms a query that may select all documents by mistake: one without filters, one that only looks for an empty text, or one
+    /// whose only condition holds because no stored document has its member. Without it, such a query throws and deletes nothing.
     /// </param>
     /// <param name="idempotencyKey">With the same key, the cluster does this only once. Null to generate one.</param>
     /// <param name="cancellationToken">Cancels the call.</param>

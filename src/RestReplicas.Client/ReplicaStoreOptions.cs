@@ -54,6 +54,9 @@ public sealed class ReplicaStoreOptions
     /// <summary>The setting in which a connection string was looked for, for errors; null if none was.</summary>
     internal string? ConnectionSetting { get; set; }
 
+    /// <summary>The settings that have no effect, and are not logged yet. The configuration is read before there is a logger.</summary>
+    internal ConcurrentQueue<Hosting.IgnoredSetting> IgnoredSettings { get; } = [];
+
     [UnconditionalSuppressMessage(
         "Trimming", "IL2026", Justification = "Only called where reflection is enabled, which it is not in trimmed programs.")]
     [UnconditionalSuppressMessage(

@@ -6,6 +6,12 @@ namespace RestReplicas.Client.Hosting;
 /// <summary>Reads the options of a store from a program's configuration, without reflection.</summary>
 internal static class ConfigurationReader
 {
+    private static readonly string[] Settings =
+    [
+        nameof(ReplicaStoreOptions.Nodes), nameof(ReplicaStoreOptions.ApiKey), nameof(ReplicaStoreOptions.Actor),
+        nameof(ReplicaStoreOptions.Timeout), nameof(ReplicaStoreOptions.NodeTimeout),
+    ];
+
     /// <summary>Reads the store's section, and then its connection string, which wins as in Aspire's integrations.</summary>
     /// <param name="connectionName">
     /// Null if the program names none. The connection string <c>RestReplicas</c> is then read only if the store has no nodes: a program
@@ -15,7 +21,8 @@ internal static class ConfigurationReader
     public static void Read(IConfiguration configuration, StoreName name, string? connectionName, ReplicaStoreOptions options)
     {
         var section = configuration.GetSection(name.Section);
-        options.Nodes = ReadNodes(section.GetSection(nameof(options.Nodes))) ?? options.Nodes;
+        NoteUnknownSettings(section, options);
+        options.Nodes = ReadNodes(configuration, section.GetSection(nameof(options.Nodes)), options) ?? options.Nodes;
         options.ApiKey = section[nameof(options.ApiKey)] ?? options.ApiKey;
         options.Actor = section[nameof(options.Actor)] ?? options.Actor;
         options.Timeout = ReadTime(section.GetSection(nameof(options.Timeout))) ?? options.Timeout;
@@ -34,11 +41,40 @@ internal static class ConfigurationReader
         }
     }
 
-    /// <summary>A text wins over an array, so that one environment variable can replace the array of a file.</summary>
-    private static string? ReadNodes(IConfigurationSection nodes)
+    /// <summary>Looks at values and arrays. An object may be the section of a named store.</summary>
+    private static void NoteUnknownSettings(IConfigurationSection section, ReplicaStoreOptions options)
+    {
+        var values = section.GetChildren().Where(setting => !string.IsNullOrEmpty(setting.Value ?? setting["0"]));
+        foreach (var unknown in values.Where(setting => !Settings.Contains(setting.Key, StringComparer.OrdinalIgnoreCase)))
+        {
+            var advice = unknown.Key.ToUpperInvariant() switch
+            {
+                "KEY" => $"Name it {section.Path}:{nameof(options.ApiKey)}.",
+                "ENDPOINT" => $"Name it {section.Path}:{nameof(options.Nodes)}.",
+                _ => $"The settings are {string.Join(", ", Settings)}.",
+            };
+            options.IgnoredSettings.Enqueue(new(unknown.Path, advice));
+        }
+    }
+
+    /// <summary>Of a text and an array, the one from the later source wins. If their order is not known, the text does.</summary>
+    private static string? ReadNodes(IConfiguration configuration, IConfigurationSection nodes, ReplicaStoreOptions options)
     {
         var elements = nodes.GetChildren().ToList();
-        if (!string.IsNullOrEmpty(nodes.Value) || elements.Count == 0)
+        if (!string.IsNullOrEmpty(nodes.Value) && elements.Count > 0)
+        {
+            var sources = (configuration as IConfigurationRoot)?.Providers.ToList() ?? [];
+            var ofText = sources.FindLastIndex(source => source.TryGet(nodes.Path, out _));
+            var laterKeys = sources.Skip(ofText + 1).SelectMany(source => source.GetChildKeys([], nodes.Path)).ToList();
+            if (laterKeys is [] && (ofText < 0 || sources[ofText].GetChildKeys([], nodes.Path).Any()))
+            {
+                options.IgnoredSettings.Enqueue(new(elements[0].Path, $"{nodes.Path} is also set as a text. Remove one of the two."));
+            }
+
+            elements.RemoveAll(element => !laterKeys.Contains(element.Key, StringComparer.OrdinalIgnoreCase));
+        }
+
+        if (elements.Count == 0)
         {
             return nodes.Value;
         }

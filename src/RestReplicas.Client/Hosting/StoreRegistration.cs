@@ -29,6 +29,12 @@ internal sealed class StoreRegistration(IServiceCollection services, StoreName n
         var options = name.Key is null
             ? provider.GetRequiredService<IOptions<ReplicaStoreOptions>>().Value
             : provider.GetRequiredService<IOptionsMonitor<ReplicaStoreOptions>>().Get(name.OptionsName);
+        var log = provider.GetService<ILogger<ReplicaStore>>();
+        while (log is not null && options.IgnoredSettings.TryDequeue(out var ignored))
+        {
+            log.SettingIgnored(ignored.Path, ignored.Reason);
+        }
+
         OptionsValidator.Validate(options, name);
         return options;
     }

@@ -29,6 +29,9 @@ internal sealed record Filter(Expression Source, IReadOnlyList<string> Paths, st
 
     public bool HoldsWithoutMember => Operator == "ne" || (Operator == "exists" && Values is ["false"]);
 
+    /// <summary>Whether this looks for the empty text, which is a part of every text.</summary>
+    public bool HoldsForEveryText => Operator is "prefix" or "contains" && Values is ["\"\""];
+
     public static Filter Exists(Expression source, StoredMember member, bool exists) =>
         new(source, member, "exists", exists ? "true" : "false");
 }

@@ -71,7 +71,8 @@ internal static class Numbers
         }
     }
 
-    private static (decimal Min, decimal Max)? RangeOf(TypeCode code) => code switch
+    /// <summary>Returns null for a type that is not an integer or a character.</summary>
+    public static (decimal Min, decimal Max)? RangeOf(TypeCode code) => code switch
     {
         TypeCode.SByte => (sbyte.MinValue, sbyte.MaxValue),
         TypeCode.Byte => (byte.MinValue, byte.MaxValue),

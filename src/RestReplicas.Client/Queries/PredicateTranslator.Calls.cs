@@ -11,7 +11,8 @@ internal sealed partial class PredicateTranslator
         "Filters exist for Equals, StartsWith, Contains, IsNullOrEmpty, Any, All and ContainsKey, without a comparer.";
 
     private const string OnlyOrdinal =
-        "Texts are compared ordinally. To ignore case and accents, pass a filter as text: Where($\"name[like]={text}\").";
+        "Texts are compared ordinally. For equality in any case, store the text in lower case in a member of its own, and compare that. "
+        + "To search, use Where($\"name[like]={text}\"): it ignores case and accents, but also matches parts of a text.";
 
     private static bool IsLinq(MethodCallExpression call) => call.Method.DeclaringType == typeof(Enumerable);
 

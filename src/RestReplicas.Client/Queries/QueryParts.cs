@@ -26,11 +26,21 @@ internal sealed record QueryParts(StoredMember Document)
     public string Text => Order is [] ? Filters : $"{Filters}&sort={string.Join(',', Order.Select(key => key.Text))}".TrimStart('&');
 
     /// <summary>Whether a filter also matches the documents that lack its member.</summary>
-    public bool MatchesMissingMembers => Filters.Split('&').Any(parameter =>
-    {
-        var @operator = FilterText.OperatorOf(FilterText.NameOf(parameter));
-        return @operator == "ne" || (@operator == "exists" && parameter.EndsWith("=false", StringComparison.Ordinal));
-    });
+    public bool MatchesMissingMembers => Filters.Split('&').Any(HoldsWithoutMember);
+
+    /// <summary>Whether the query has no filters, or only searches for the empty text. It must not be <see cref="IsEmpty"/>.</summary>
+    public bool SelectsAll => Given is [] && NarrowingFilters is [];
+
+    /// <summary>
+    /// Whether a deletion needs the cluster's guard, which refuses a filter that holds because no document has its member. It does if such
+    /// a filter is a text, which may be misspelled, or if the query has no other condition, so that all documents would be deleted.
+    /// </summary>
+    public bool NeedsGuard => Given is []
+        ? NarrowingFilters is var filters
+            && filters.TrueForAll(filter => filter.HoldsWithoutMember && filter.Paths.SequenceEqual(filters[0].Paths))
+        : Given.Any(parameter => HoldsWithoutMember(parameter) || FilterText.NameOf(parameter) == ".filters");
+
+    private List<Filter> NarrowingFilters => ValueFilters.Of(Conditions).FindAll(filter => !filter.HoldsForEveryText);
 
     private IReadOnlyList<Condition> Conditions { get; init; } = [];
 
@@ -74,6 +84,12 @@ internal sealed record QueryParts(StoredMember Document)
         var keys = Order.ToList();
         keys.Insert(KeysOfLastOrder, KeyOf(key, isDescending));
         return With(key, keys) with { KeysOfLastOrder = keys.Take(KeysOfLastOrder + 1).DistinctBy(each => each.Path).Count() };
+    }
+
+    private static bool HoldsWithoutMember(string parameter)
+    {
+        var @operator = FilterText.OperatorOf(FilterText.NameOf(parameter));
+        return @operator == "ne" || (@operator == "exists" && parameter.EndsWith("=false", StringComparison.Ordinal));
     }
 
     private QueryParts With(IReadOnlyList<Condition> conditions, IReadOnlyList<string> given) => this with

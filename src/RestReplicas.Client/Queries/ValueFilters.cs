@@ -91,6 +91,14 @@ internal static class ValueFilters
             return [.. TimeFilters.EqualTimes(time).Select(equal => member.Write(equal))];
         }
 
+        if (value is string text && InstantTexts.IsInstant(text))
+        {
+            throw Unsupported.Because(
+                source,
+                $"It compares \"{text}\" as an instant, which is equal to other texts for the same time. If you mean the instant, make the "
+                + "member a DateTimeOffset, or pass the filter as text to Where. A text's StartsWith and Contains compare characters.");
+        }
+
         if (value is decimal && member.IsNumberAsText)
         {
             throw Unsupported.Because(source, $"The number is stored as a text, and \"1.0\" is not \"1\". {Unsupported.UseText}");

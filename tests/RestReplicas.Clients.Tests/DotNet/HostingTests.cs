@@ -69,6 +69,40 @@ public sealed class HostingTests
         Assert.Equal("http://n9", host.Services.GetRequiredService<IOptions<ReplicaStoreOptions>>().Value.Nodes);
     }
 
+    [Theory]
+    [InlineData("Nodes", "Nodes:0")]
+    [InlineData("Nodes:0", "Nodes")]
+    [InlineData("Nodes:1", "Nodes", "Nodes:0")]
+    public async Task Of_a_text_and_an_array_of_nodes_the_later_source_wins(params string[] settings)
+    {
+        var builder = Builder("{}");
+        foreach (var (number, setting) in settings.Index())
+        {
+            builder.Configuration.AddInMemoryCollection([new($"RestReplicas:{setting}", $"http://n{number}")]);
+        }
+
+        builder.Services.AddRestReplicas(builder.Configuration);
+
+        using var host = await Start(builder);
+
+        Assert.Equal($"http://n{settings.Length - 1}", host.Services.GetRequiredService<IOptions<ReplicaStoreOptions>>().Value.Nodes);
+    }
+
+    [Fact]
+    public async Task An_unknown_setting_is_logged_at_the_start_without_its_value()
+    {
+        using var logs = new RecordingLogs();
+        var builder = Builder("""{"RestReplicas":{"nodes":"http://n1","Key":"secret","Timout":"1","archive":{"Nodes":"http://n2"}}}""");
+        builder.Logging.AddProvider(logs).SetMinimumLevel(LogLevel.Warning);
+        builder.Services.AddRestReplicas(builder.Configuration);
+
+        using var host = await Start(builder);
+
+        Assert.True(logs.Text.Names("RestReplicas:Key", "RestReplicas:ApiKey", "RestReplicas:Timout"), logs.Text);
+        Assert.Equal(2, logs.Text.Split('\n').Length);
+        Assert.DoesNotContain("secret", logs.Text, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_second_registration_overrides_the_first()
     {

@@ -140,6 +140,48 @@ public sealed class TranslationTests : IDisposable
         }
     }
 
+    [Theory]
+    [InlineData("2024-01-01T00:00:00Z")]
+    [InlineData("2024-01-01t00:00:00.000z")]
+    [InlineData("2024-01-01T01:00+01:00")]
+    [InlineData("2024-01-01T01:00:00 01:00")]
+    [InlineData("2024-01-01 01:00:00+01")]
+    [InlineData("2024-01-01 01:00:00-0100")]
+    public void A_text_that_the_cluster_would_compare_as_an_instant_throws(string time)
+    {
+        string[] texts = ["a", time];
+        Expression<Func<Article, bool>>[] predicates =
+        [
+            a => a.Name == time, a => a.Note != time, a => texts.Contains(a.Name), a => a.Tags.Contains(time),
+            a => a.Tags.All(tag => tag != time),
+        ];
+
+        foreach (var predicate in predicates)
+        {
+            var refusal = Assert.Throws<NotSupportedException>(() => Articles.Where(predicate));
+            Assert.True(refusal.Message.Names(time, "DateTimeOffset"), refusal.Message);
+        }
+
+        Assert.StartsWith("name[contains]=", Sent(Articles.Where(a => a.Name.Contains(time))), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("2024-01-01")]
+    [InlineData("2024-01-01T00:00:00")]
+    [InlineData("2024-01-01 10:00-11:00")]
+    [InlineData("2024-01-01T00:00:00Z.log")]
+    public void Other_texts_with_a_date_are_compared(string text) =>
+        Assert.Equal($"name[eq]=\"{text}\"", Sent(Articles.Where(a => a.Name == text)));
+
+    [Fact]
+    public void The_advice_for_ignoring_case_says_that_like_matches_parts()
+    {
+        var refusal = Assert.Throws<NotSupportedException>(() =>
+            Articles.Where(a => a.Name.Equals("a", StringComparison.OrdinalIgnoreCase)));
+
+        Assert.True(refusal.Message.Names("lower case", "matches parts"), refusal.Message);
+    }
+
     [Fact]
     public void A_sort_that_would_differ_from_LINQ_throws()
     {

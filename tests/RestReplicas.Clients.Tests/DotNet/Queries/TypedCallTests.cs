@@ -8,11 +8,13 @@ namespace RestReplicas.Clients.Tests.DotNet.Queries;
 public sealed class TypedCallTests : IDisposable
 {
     private readonly Warnings _warnings = new();
+    private readonly string _nodes;
     private readonly ReplicaStore _store;
 
     public TypedCallTests(ServedCluster cluster)
     {
-        var options = new ReplicaStoreOptions { Nodes = string.Join(',', cluster.Urls), Timeout = Eventually.Limit };
+        _nodes = string.Join(',', cluster.Urls);
+        var options = new ReplicaStoreOptions { Nodes = _nodes, Timeout = Eventually.Limit };
         options.SerializerOptions.DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull;
         _store = new(options, logger: _warnings);
     }
@@ -42,13 +44,45 @@ public sealed class TypedCallTests : IDisposable
 
         await Assert.ThrowsAsync<InvalidOperationException>(() => unfiltered.DeleteAsync(cancellationToken: Cancelled));
         await Assert.ThrowsAsync<InvalidOperationException>(() => past.DeleteAsync(all: true, cancellationToken: Cancelled));
-        await Assert.ThrowsAsync<ReplicaStoreException>(() => withoutNote.DeleteAsync(cancellationToken: Cancelled));
+        await Assert.ThrowsAsync<ReplicaStoreException>(() => Delete(articles.Where(a => a.Note == null)));
+        await Assert.ThrowsAsync<ReplicaStoreException>(() => Delete(withoutNote.Where("misspelled[ne]=1")));
         Assert.Equal(3, await unfiltered.CountAsync(Cancelled));
 
         Assert.Equal(1, await withoutNote.DeleteAsync(all: true, cancellationToken: Cancelled));
         Assert.Equal(1, await articles.Where(a => a.Limit == 2).DeleteAsync(all: true, cancellationToken: Cancelled));
         Assert.Equal(1, await unfiltered.DeleteAsync(all: true, cancellationToken: Cancelled));
-        Assert.Equal(0, await withoutNote.DeleteAsync(cancellationToken: Cancelled));
+        Assert.Equal(0, await Delete(articles.Where(a => a.Note == null)));
+    }
+
+    [Fact]
+    public async Task A_deletion_that_only_looks_for_an_empty_text_must_be_confirmed()
+    {
+        var articles = await Fill("typed-empty-text", new() { Limit = 1, Note = "a" }, new() { Limit = 2, Note = "b" }, new());
+        var text = "";
+        var withNote = articles.Where(a => a.Note != null && a.Note.StartsWith(text, StringComparison.Ordinal));
+
+        await Assert.ThrowsAsync<InvalidOperationException>(() => Delete(withNote));
+        await Assert.ThrowsAsync<InvalidOperationException>(() => Delete(articles.Where(a => a.Name.Contains(text))));
+        await Assert.ThrowsAsync<InvalidOperationException>(() =>
+            Delete(articles.Where(a => a.Name.Contains(text) || a.Odd.Contains(text))));
+
+        Assert.Equal(1, await Delete(withNote.Where(a => a.Limit == 1)));
+        Assert.Equal(1, await withNote.DeleteAsync(all: true, cancellationToken: Cancelled));
+        Assert.Equal(1, await articles.Query().CountAsync(Cancelled));
+    }
+
+    [Fact]
+    public async Task A_narrow_deletion_needs_no_confirmation_for_a_member_that_no_document_has()
+    {
+        var articles = await Fill(
+            "typed-narrow", [.. Enumerable.Range(0, 5).Select(number => new Article { Limit = number, Tags = ["a", "b"] })]);
+
+        Assert.Equal(1, await Delete(articles.Where(a => a.Tags.Count == 2 && a.Limit == 3)));
+        Assert.Equal(1, await Delete(articles.Where(a => a.Limit == 1 && a.Sizes.Length == 0)));
+        Assert.Equal(1, await Delete(articles.Where("limit[eq]=2").Where(a => a.Note == null)));
+        Assert.Equal(1, await Delete(articles.Where(a => a.Limit != 0 && a.Note == null)));
+
+        Assert.Equal(0, Assert.Single(await articles.Query().ToListAsync(Cancelled)).Value.Limit);
     }
 
     [Fact]
@@ -90,11 +124,11 @@ public sealed class TypedCallTests : IDisposable
         var version = await articles.PatchAsync(
             "0",
             patch => patch
-                .Set(a => a.Price, 20).Increment(a => a.Price, -0.05m).Increment(a => a.Limit, 1).Increment(a => a.Rank!.Value, 2)
+                .Set(a => a.Price, 20).Increment(a => a.Price, -0.05m).Increment(a => a.Limit, 1).Increment(a => a.Rank!.Value, 1)
                 .Set(a => a.Note, null).Set(a => a.Day, null).Set(a => a.Odd, "\"é\"").Set(a => a.Shelf, 7)
                 .Set(a => a.NamedStage, Stage.Paid).Set(a => a.Code, new Code(5)).Set(a => a.Maker!.HomeTown, "Bergen")
                 .Set(a => a.Tags[1], "B").Remove(a => a.Tags[0]).Append(a => a.Tags, "d").Append(a => a.Sizes, 4)
-                .Remove(a => a.Stock["x"]).Increment(a => a.Stock["a/b"], 3),
+                .Remove(a => a.Stock["x"]).Increment(a => a.Stock["a/b"], 3).Increment(a => a.Rank, 1),
             cancellationToken: Cancelled);
         await _store.CreateBatch().Patch(articles, "0", patch => patch.Increment(a => a.Limit, 1), version).ExecuteAsync(null, Cancelled);
 
@@ -159,6 +193,25 @@ public sealed class TypedCallTests : IDisposable
         {
             Assert.Equal("schema-violation", await ProblemOf(raw.AddAsync(JsonElement.Parse(wrong), Cancelled)));
         }
+    }
+
+    [Fact]
+    public async Task The_schema_of_a_type_allows_missing_nullable_members_and_has_the_bounds_of_integers()
+    {
+        using var store = new ReplicaStore(new ReplicaStoreOptions { Nodes = _nodes, Timeout = Eventually.Limit }); // it writes nulls
+        var raw = store.Collection<JsonElement>("typed-bounds");
+        var shelves = store.Collection<Shelf>("typed-bounds");
+        await raw.PutAsync("old", JsonElement.Parse("""{"level":254,"label":null}"""), cancellationToken: Cancelled);
+        await shelves.PutSchemaAsync(Cancelled);
+
+        await Patch(patch => patch.Increment(shelf => shelf.Level, 1));
+
+        Assert.Equal("schema-violation", await ProblemOf(Patch(patch => patch.Increment(shelf => shelf.Level, 1))));
+        Assert.Equal("schema-violation", await ProblemOf(Patch(patch => patch.Increment(shelf => shelf.Free, -1))));
+        Assert.Equal("schema-violation", await ProblemOf(raw.AddAsync(JsonElement.Parse("""{"level":1}"""), Cancelled)));
+        Assert.Equal(new Shelf(255, null, null) { Label = null }, (await shelves.GetAsync("old", cancellationToken: Cancelled))!.Value);
+
+        Task Patch(Action<PatchBuilder<Shelf>> patch) => shelves.PatchAsync("old", patch, cancellationToken: Cancelled);
     }
 
     [Fact]
@@ -261,6 +314,8 @@ public sealed class TypedCallTests : IDisposable
         Assert.InRange(renewed.ExpiresAt!.Value, DateTimeOffset.UtcNow.AddDays(9), DateTimeOffset.UtcNow.AddDays(11));
     }
 
+    private static Task<long> Delete(ReplicaQuery<Article> query) => query.DeleteAsync(cancellationToken: Cancelled);
+
     private static async Task<string?> ProblemOf(Task call) => (await Assert.ThrowsAsync<ReplicaStoreException>(() => call)).Problem;
 
     /// <summary>Stores articles under the ids 0, 1 and so on.</summary>
@@ -275,6 +330,11 @@ public sealed class TypedCallTests : IDisposable
 
         await batch.ExecuteAsync(cancellationToken: Cancelled);
         return articles;
+    }
+
+    private sealed record Shelf(byte Level, string? Note, ushort? Free)
+    {
+        public required string? Label { get; init; }
     }
 
     private sealed class Warnings : ILogger<ReplicaStore>
