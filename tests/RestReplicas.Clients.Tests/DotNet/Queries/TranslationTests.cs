@@ -52,6 +52,33 @@ public sealed class TranslationTests : IDisposable
         Assert.Throws<ArgumentException>(() => Articles.Where("all=true"));
     }
 
+    [Theory]
+    [InlineData("timeout")]
+    [InlineData("acks")]
+    [InlineData("keep")]
+    [InlineData("consistency")]
+    [InlineData("maxStaleness")]
+    [InlineData("minPosition")]
+    public void A_member_with_the_name_of_a_parameter_needs_its_operator(string name)
+    {
+        Assert.Throws<ArgumentException>(() => Articles.Where($"{name}={5000}"));
+        Assert.Equal($"{name}[eq]=5000", Sent(Articles.Where($"{name}[eq]={5000}")));
+    }
+
+    [Fact]
+    public async Task A_cast_to_a_derived_type_only_leads_to_its_members()
+    {
+        var signs = _nodes.Store().Collection<Sign>("signs");
+
+        Assert.Equal("shape.radius[gt]=2", Sent(signs.Where(sign => (sign.Shape as Circle)!.Radius > 2)));
+
+        // The filters would match squares too, and the patch would write a circle without its discriminator.
+        Assert.Throws<NotSupportedException>(() => signs.Where(sign => (sign.Shape as Circle) != null));
+        Assert.Throws<NotSupportedException>(() => signs.Where(sign => (sign.Shape as Circle) == null));
+        await Assert.ThrowsAsync<NotSupportedException>(() =>
+            signs.PatchAsync("a", patch => patch.Set(sign => (Circle)sign.Shape, new Circle(1)), cancellationToken: Cancelled));
+    }
+
     [Fact]
     public void Derived_types_are_found_by_their_discriminator()
     {
@@ -113,6 +140,48 @@ public sealed class TranslationTests : IDisposable
         }
     }
 
+    [Theory]
+    [InlineData("2024-01-01T00:00:00Z")]
+    [InlineData("2024-01-01t00:00:00.000z")]
+    [InlineData("2024-01-01T01:00+01:00")]
+    [InlineData("2024-01-01T01:00:00 01:00")]
+    [InlineData("2024-01-01 01:00:00+01")]
+    [InlineData("2024-01-01 01:00:00-0100")]
+    public void A_text_that_the_cluster_would_compare_as_an_instant_throws(string time)
+    {
+        string[] texts = ["a", time];
+        Expression<Func<Article, bool>>[] predicates =
+        [
+            a => a.Name == time, a => a.Note != time, a => texts.Contains(a.Name), a => a.Tags.Contains(time),
+            a => a.Tags.All(tag => tag != time),
+        ];
+
+        foreach (var predicate in predicates)
+        {
+            var refusal = Assert.Throws<NotSupportedException>(() => Articles.Where(predicate));
+            Assert.True(refusal.Message.Names(time, "DateTimeOffset"), refusal.Message);
+        }
+
+        Assert.StartsWith("name[contains]=", Sent(Articles.Where(a => a.Name.Contains(time))), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("2024-01-01")]
+    [InlineData("2024-01-01T00:00:00")]
+    [InlineData("2024-01-01 10:00-11:00")]
+    [InlineData("2024-01-01T00:00:00Z.log")]
+    public void Other_texts_with_a_date_are_compared(string text) =>
+        Assert.Equal($"name[eq]=\"{text}\"", Sent(Articles.Where(a => a.Name == text)));
+
+    [Fact]
+    public void The_advice_for_ignoring_case_says_that_like_matches_parts()
+    {
+        var refusal = Assert.Throws<NotSupportedException>(() =>
+            Articles.Where(a => a.Name.Equals("a", StringComparison.OrdinalIgnoreCase)));
+
+        Assert.True(refusal.Message.Names("lower case", "matches parts"), refusal.Message);
+    }
+
     [Fact]
     public void A_sort_that_would_differ_from_LINQ_throws()
     {
@@ -163,6 +232,8 @@ public sealed class TranslationTests : IDisposable
     private sealed record Circle(int Radius) : Shape;
 
     private sealed record Square(int Side) : Shape;
+
+    private sealed record Sign(Shape Shape);
 
     private sealed record Account(
         [property: JsonNumberHandling(JsonNumberHandling.WriteAsString)] long Number,
