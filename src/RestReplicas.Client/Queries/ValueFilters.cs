@@ -73,8 +73,9 @@ internal static class ValueFilters
             filters.Add(new(source, member, "gte", "\"\"")); // all texts, which `ne=null` would not be
             excluded = values.Where(value => value is not null);
         }
-        else if (values.Any(value => value is null || member.Omits(value)))
+        else if (values.Any(value => value is null || value.Equals(member.Default) || member.Omits(value)))
         {
+            // A missing member is read as its default, also in a document that is older than the member.
             filters.Add(Filter.Exists(source, member, true));
         }
 

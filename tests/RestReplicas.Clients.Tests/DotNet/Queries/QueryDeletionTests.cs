@@ -1,0 +1,107 @@
+using RestReplicas.Client;
+
+namespace RestReplicas.Clients.Tests.DotNet.Queries;
+
+/// <summary>A query deletes what its expression selects, and asks for a confirmation if that may be everything.</summary>
+[Collection(OutsideClients.Name)]
+public sealed class QueryDeletionTests(ServedCluster cluster) : TypedCallTest(cluster)
+{
+    [Fact]
+    public async Task A_query_deletes_only_the_documents_that_match()
+    {
+        var articles = await Fill("typed-delete", [.. Enumerable.Range(0, 250).Select(number => new Article { Limit = number })]);
+        int[] none = [];
+
+        Assert.Equal(0, await articles.Where(a => none.Contains(a.Limit)).DeleteAsync(cancellationToken: Cancelled));
+        Assert.Equal(246, await articles.Where(a => a.Limit >= 3 && a.Limit != 7).DeleteAsync(cancellationToken: Cancelled));
+
+        Assert.Equal([0, 1, 2, 7], await articles.OrderBy(a => a.Limit).Select(a => a.Value.Limit).ToListAsync(Cancelled));
+    }
+
+    [Fact]
+    public async Task A_deletion_that_may_select_everything_by_mistake_must_be_confirmed()
+    {
+        var articles = await Fill("typed-all", new() { Limit = 1 }, new() { Limit = 2 }, new() { Limit = 3 });
+        string? search = null;
+        var unfiltered = articles.Where(a => search == null || a.Name == search);
+        var withoutNote = articles.Where(a => a.Note == null && a.Limit == 1);
+        var past = withoutNote.WithConsistency(ReadConsistency.AsOf(DateTimeOffset.UtcNow));
+
+        await Assert.ThrowsAsync<InvalidOperationException>(() => unfiltered.DeleteAsync(cancellationToken: Cancelled));
+        await Assert.ThrowsAsync<InvalidOperationException>(() => past.DeleteAsync(all: true, cancellationToken: Cancelled));
+        await Assert.ThrowsAsync<ReplicaStoreException>(() => Delete(articles.Where(a => a.Note == null)));
+        await Assert.ThrowsAsync<ReplicaStoreException>(() => Delete(withoutNote.Where("misspelled[ne]=1")));
+        Assert.Equal(3, await unfiltered.CountAsync(Cancelled));
+
+        Assert.Equal(1, await withoutNote.DeleteAsync(all: true, cancellationToken: Cancelled));
+        Assert.Equal(1, await articles.Where(a => a.Limit == 2).DeleteAsync(all: true, cancellationToken: Cancelled));
+        Assert.Equal(1, await unfiltered.DeleteAsync(all: true, cancellationToken: Cancelled));
+        Assert.Equal(0, await Delete(articles.Where(a => a.Note == null)));
+    }
+
+    [Fact]
+    public async Task A_deletion_that_only_looks_for_an_empty_text_must_be_confirmed()
+    {
+        var articles = await Fill("typed-empty-text", new() { Limit = 1, Note = "a" }, new() { Limit = 2, Note = "b" }, new());
+        var text = "";
+        var withNote = articles.Where(a => a.Note != null && a.Note.StartsWith(text, StringComparison.Ordinal));
+
+        await Assert.ThrowsAsync<InvalidOperationException>(() => Delete(withNote));
+        await Assert.ThrowsAsync<InvalidOperationException>(() => Delete(articles.Where(a => a.Name.Contains(text))));
+        await Assert.ThrowsAsync<InvalidOperationException>(() =>
+            Delete(articles.Where(a => a.Name.Contains(text) || a.Odd.Contains(text))));
+
+        Assert.Equal(1, await Delete(withNote.Where(a => a.Limit == 1)));
+        Assert.Equal(1, await withNote.DeleteAsync(all: true, cancellationToken: Cancelled));
+        Assert.Equal(1, await articles.Query().CountAsync(Cancelled));
+    }
+
+    [Fact]
+    public async Task A_narrow_deletion_needs_no_confirmation_for_a_member_that_no_document_has()
+    {
+        var articles = await Fill(
+            "typed-narrow", [.. Enumerable.Range(0, 5).Select(number => new Article { Limit = number, Tags = ["a", "b"] })]);
+
+        Assert.Equal(1, await Delete(articles.Where(a => a.Tags.Count == 2 && a.Limit == 3)));
+        Assert.Equal(1, await Delete(articles.Where(a => a.Limit == 1 && a.Sizes.Length == 0)));
+        Assert.Equal(1, await Delete(articles.Where("limit[eq]=2").Where(a => a.Note == null)));
+        Assert.Equal(1, await Delete(articles.Where(a => a.Limit != 0 && a.Note == null)));
+
+        Assert.Equal(0, Assert.Single(await articles.Query().ToListAsync(Cancelled)).Value.Limit);
+    }
+
+    [Fact]
+    public async Task Filters_on_the_same_or_on_missing_members_are_combined_as_in_the_expression()
+    {
+        var articles = await Fill(
+            "typed-combined",
+            new() { Name = "a", Tags = ["x"], Sizes = [1] },
+            new() { Name = "b", Tags = ["x"] },
+            new() { Name = "c" });
+
+        Assert.Equal(2, await articles.Where(a => a.Tags.Count == 0 || a.Sizes.Length == 0).CountAsync(Cancelled));
+        Assert.Equal(0, await articles.Where("name=a").Where(a => a.Name == "b").DeleteAsync(cancellationToken: Cancelled));
+        Assert.Equal(0, await articles.Where("name=a").Where("name[eq]=b").DeleteAsync(cancellationToken: Cancelled));
+        Assert.Equal(1, await articles.Where("name[in]=a,b").Where(a => a.Name == "b" || a.Name == "c").CountAsync(Cancelled));
+        Assert.Equal(0, await articles.Where(a => a.Tags.Any() && a.Tags.Count == 0).CountAsync(Cancelled));
+    }
+
+    [Fact]
+    public async Task A_document_that_is_older_than_a_member_is_not_deleted_for_differing_from_its_default()
+    {
+        var articles = await Fill("typed-older", new Article { Name = "a", Limit = 1, Stage = Stage.Paid, Key = Guid.NewGuid() });
+        var raw = Store.Collection<JsonElement>("typed-older");
+        await raw.PutAsync("older", JsonElement.Parse("""{"name":"a"}"""), cancellationToken: Cancelled);
+        var named = articles.Where(a => a.Name == "a");
+        Stage[] unpaid = [Stage.Open, Stage.Cancelled];
+
+        Assert.Equal(2, await named.Where(a => a.Limit != 5).CountAsync(Cancelled));
+        Assert.Equal(1, await named.Where(a => a.Key != Guid.Empty).CountAsync(Cancelled));
+        Assert.Equal(1, await named.Where(a => !unpaid.Contains(a.Stage)).CountAsync(Cancelled));
+        Assert.Equal(1, await Delete(named.Where(a => a.Limit != 0)));
+
+        Assert.Equal("older", Assert.Single(await named.ToListAsync(Cancelled)).Id);
+    }
+
+    private static Task<long> Delete(ReplicaQuery<Article> query) => query.DeleteAsync(cancellationToken: Cancelled);
+}
