@@ -95,7 +95,8 @@ public sealed class ReplicaStore : IDisposable
     /// <param name="name">Up to 121 letters, digits, <c>-</c>, <c>.</c>, <c>_</c> or <c>~</c>.</param>
     /// <param name="lifetime">How long the lease outlives a holder that has died: from a second to a day.</param>
     /// <param name="cancellationToken">Ends the waiting. It has no effect on a lease that was returned.</param>
-    /// <exception cref="ReplicaStoreException">The cluster refuses the name, or the API key.</exception>
+    /// <exception cref="ArgumentException">The name is too long, or has other characters.</exception>
+    /// <exception cref="ReplicaStoreException">The cluster refuses the collection, or the API key.</exception>
     public Task<ReplicaLease> AcquireLeaseAsync(string name, TimeSpan lifetime, CancellationToken cancellationToken = default) =>
         AcquireLeaseAsync(name, lifetime, new LeaseOptions(), cancellationToken);
 
@@ -104,7 +105,7 @@ public sealed class ReplicaStore : IDisposable
     public Task<ReplicaLease> AcquireLeaseAsync(
         string name, TimeSpan lifetime, LeaseOptions options, CancellationToken cancellationToken = default)
     {
-        ArgumentException.ThrowIfNullOrEmpty(name);
+        LeaseDocuments.CheckName(name);
         ArgumentOutOfRangeException.ThrowIfLessThan(lifetime, ShortestLease);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(lifetime, LongestLease);
         ArgumentNullException.ThrowIfNull(options);

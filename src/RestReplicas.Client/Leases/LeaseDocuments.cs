@@ -11,13 +11,24 @@ internal sealed class LeaseDocuments(ReplicaStore store, string name, TimeSpan l
     private const string AnyVersion = "*";
 
     private readonly string _collection = options.Collection;
-    private readonly string _holderId = $"{name}.holder";
+    private readonly string _holderId = HolderIdOf(name);
     private readonly string _fenceId = $"{name}.fence";
     private readonly byte[] _content = ContentOf(options.Holder);
 
     public string Name => name;
 
     public TimeSpan Lifetime => lifetime;
+
+    /// <exception cref="ArgumentException">The lease's documents cannot have ids that begin with this name.</exception>
+    public static void CheckName(string name)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        if (!DocumentIds.IsPossible(HolderIdOf(name)))
+        {
+            throw new ArgumentException(
+                $"'{name}' cannot name a lease. Use up to 121 ASCII letters, digits, '-', '.', '_' or '~'.", nameof(name));
+        }
+    }
 
     public async Task<bool> IsHeld(CancellationToken cancelled)
     {
@@ -52,6 +63,8 @@ internal sealed class LeaseDocuments(ReplicaStore store, string name, TimeSpan l
     public void AddChecks(ReplicaBatch batch, string token) => batch
         .Write("check", _collection, _fenceId, ifVersion: token)
         .Write("check", _collection, _holderId, ifVersion: AnyVersion);
+
+    private static string HolderIdOf(string name) => $"{name}.holder";
 
     private static byte[] ContentOf(string? holder)
     {

@@ -103,9 +103,14 @@ public sealed class LeaseTests(KeyedNode node) : IDisposable
     [Fact]
     public async Task A_name_or_a_lifetime_that_cannot_work_fails_without_waiting()
     {
-        var error = await Assert.ThrowsAsync<ReplicaStoreException>(() => _store.AcquireLeaseAsync("a b", Hour, Cancelled));
+        var longest = new string('a', 121);
+        foreach (var name in (string[])["a b", "ä", longest + "a"])
+        {
+            var error = await Assert.ThrowsAsync<ArgumentException>(() => _store.AcquireLeaseAsync(name, Hour, Cancelled));
+            Assert.StartsWith($"'{name}' cannot name a lease.", error.Message, StringComparison.Ordinal);
+        }
 
-        Assert.Equal(HttpStatusCode.BadRequest, error.StatusCode);
+        await using var lease = await _store.AcquireLeaseAsync(longest, Hour, Cancelled);
         await Assert.ThrowsAsync<ArgumentOutOfRangeException>(() => _store.AcquireLeaseAsync("a", TimeSpan.FromSeconds(0.9), Cancelled));
         await Assert.ThrowsAsync<ArgumentOutOfRangeException>(() => _store.AcquireLeaseAsync("a", Hour * 25, Cancelled));
     }
