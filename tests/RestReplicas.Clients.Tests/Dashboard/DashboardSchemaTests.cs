@@ -115,4 +115,31 @@ public sealed class DashboardSchemaTests(ServedCluster served) : DashboardTest(s
             """{"left":null,"paid":true,"address":{"town":"\"Oslo\""},"tags":["late, tired","dog"],"price":19.90,"extra":[1,{}]}""";
         Assert.Equal(Expected, await Read("formed/a"));
     }
+
+    [Fact]
+    public async Task Typing_and_erasing_in_the_form_leaves_no_empty_object()
+    {
+        await Served.Put(
+            "/v1/nested/_schema",
+            """
+            {"properties":{"missing":{"properties":{"inner":{"properties":{"first":{"type":"string"}}}}},
+              "unset":{"properties":{"second":{"type":"string"}}},"empty":{"properties":{"third":{"type":"string"}}},
+              "count":{"type":"number"}}}
+            """);
+        await Served.Put("/v1/nested/a", """{"unset":null,"empty":{},"count":1}""");
+        await Open("data/nested/a");
+        await Button("Edit").ClickAsync();
+
+        foreach (var name in (string[])["first", "second", "third"])
+        {
+            await Field(name).FillAsync("x");
+            await Field(name).ClearAsync();
+        }
+
+        await Field("count").FillAsync("2");
+        await Button("Save").ClickAsync();
+
+        await Expect(Button("Edit")).ToBeVisibleAsync();
+        Assert.Equal("""{"unset":null,"empty":{},"count":2}""", await Read("nested/a"));
+    }
 }

@@ -25,6 +25,8 @@ export class Form {
 
   /** @type {Field[]} */
   #fields = [];
+  /** The document's text when the fields were made. */
+  #shown = '{}';
 
   /**
    * @param {Schema} schema
@@ -42,6 +44,7 @@ export class Form {
     this.#note.hidden = isObject;
     if (isObject) {
       this.#fields = [];
+      this.#shown = text;
       replace(this.#fieldset, this.#fieldsFor(this.#schema, [], text, readSpan(text)));
     }
   }
@@ -108,7 +111,7 @@ export class Form {
     const id = `field-${this.#fields.length}`;
     const { control, tip } = controlFor(property, json, changed => {
       setErrors(field, []);
-      this.#edit(text => changed === undefined ? withoutMember(text, names) : withMember(text, names, changed));
+      this.#edit(text => changed === undefined ? this.#without(text, names) : withMember(text, names, changed));
     });
     const field = { names, control, error: make('div', { class: 'mistake' }) };
     this.#fields.push(field);
@@ -121,6 +124,25 @@ export class Form {
       make('label', { for: id, class: property.isRequired && 'required' }, titleOf(property)),
       control,
       make('div', { id: `${id}-notes` }, field.error, description && make('p', { class: 'quiet' }, description)));
+  }
+
+  /**
+   * Removes a member, and the objects that the form has created only for that member.
+   * @param {string} text
+   * @param {string[]} names
+   * @returns {string}
+   */
+  #without(text, names) {
+    const rest = withoutMember(text, names);
+    const parent = names.slice(0, -1);
+    const isEmpty = spanAt(readSpan(rest), parent)?.children.size === 0;
+    const shown = spanAt(readSpan(this.#shown), parent);
+    const wasObject = shown && this.#shown[shown.start] === '{';
+    if (!isEmpty || wasObject) {
+      return rest;
+    }
+
+    return shown ? withMember(rest, parent, 'null') : this.#without(rest, parent);
   }
 }
 
