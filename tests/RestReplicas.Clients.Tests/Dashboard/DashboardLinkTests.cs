@@ -36,7 +36,10 @@ public sealed partial class DashboardLinkTests(ServedCluster served) : BrowserTe
         }
 
         await Eventually.Holds(() => Task.FromResult(asked.Contains("/v1/last/one")), () => "the last link is followed");
-        var right = links.Select(Place).OfType<string>().SelectMany(place => (string[])[place, SchemaOf(place), place + "/_changes", place + "/_versions", place + "/_summary", place + "/_indexes"]).Concat(["/v1", "/cluster", "/cluster/history", "/restreplicas.js", "/swagger/v1/servers.json"]);
+        string[] endings = ["", "/_changes", "/_versions", "/_summary", "/_indexes"];
+        var right = links.Select(Place).OfType<string>()
+            .SelectMany(place => endings.Select(ending => place + ending).Append(SchemaOf(place)))
+            .Concat(["/v1", "/cluster", "/cluster/history", "/restreplicas.js", "/swagger/v1/servers.json"]);
         var others = asked.Except(right).Where(path => !path.StartsWith("/dashboard/", StringComparison.Ordinal)).ToList(); // those are the page itself
         Assert.Equal([], others);
     }

@@ -101,7 +101,7 @@ public sealed class DashboardStatusTests(ServedCluster served) : BrowserTest
         await Expect(line).ToHaveTextAsync(new Regex("restreplicas-2 .*n2.*<b>odd</b>"));
         Assert.Equal(["http://127.0.0.1:8182/#/data"], await line.Locator("a[href]").EvaluateAllAsync<string[]>("links => links.map(link => link.href)"));
         await Browser.Picture(Page, "neighbours-data");
-        await Page.GetByRole(AriaRole.Link, new() { Name = "Cluster" }).ClickAsync();
+        await Page.GetByRole(AriaRole.Link, new() { Name = "Cluster", Exact = true }).ClickAsync();
         await Expect(line).ToBeVisibleAsync();
         await Expect(Page.GetByRole(AriaRole.Log)).ToContainTextAsync("n1 hands leadership over to n2. n1 leads 2 of the clusters.");
         await Browser.Picture(Page, "neighbours");
@@ -172,7 +172,7 @@ public sealed class DashboardStatusTests(ServedCluster served) : BrowserTest
         await Expect(Page.GetByRole(AriaRole.Link, new() { Name = "New document" })).ToBeVisibleAsync();
         await Expect(Page.GetByText("That key may not do this.")).ToBeHiddenAsync();
         await Browser.Picture(Page, "may-only-read");
-        await Page.GetByRole(AriaRole.Link, new() { Name = "Cluster" }).ClickAsync();
+        await Page.GetByRole(AriaRole.Link, new() { Name = "Cluster", Exact = true }).ClickAsync();
         await Expect(Page.GetByText("That key may not do this.")).ToBeVisibleAsync();
     }
 }

@@ -96,7 +96,7 @@ public sealed class DashboardTests(ServedCluster served) : DashboardTest(served)
         await Expect(Page.GetByText($"Read from {follower.Name}, at most")).ToBeVisibleAsync();
         await Browser.Picture(Page, "documents");
 
-        await Page.GetByRole(AriaRole.Link, new() { Name = "edda" }).PressAsync("Enter");
+        await Link("edda").PressAsync("Enter");
         await Button("Edit").PressAsync("Enter");
         var text = Page.GetByRole(AriaRole.Textbox, new() { Name = "Document" });
         await text.FillAsync((await text.InputValueAsync()).Replace("300", "301", StringComparison.Ordinal));

@@ -19,7 +19,7 @@ public sealed class DashboardTextTests(ServedCluster served) : DashboardTest(ser
         await Expect(Page.GetByRole(AriaRole.Cell, new() { Name = @"x\u2066y\u007f" })).ToBeVisibleAsync();
         await Browser.Picture(Page, "odd-text-list");
 
-        await Page.GetByRole(AriaRole.Link, new() { Name = "odd" }).ClickAsync();
+        await Link("odd").ClickAsync();
         var shown = Json;
         await Expect(shown).ToContainTextAsync(@"""a\u202eb"": ""x\u2066y\u007f""");
         await Expect(shown).ToContainTextAsync(@"""escaped"": ""\u202ezø""");
