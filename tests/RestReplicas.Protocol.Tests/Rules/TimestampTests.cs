@@ -82,6 +82,18 @@ public sealed class TimestampTests : BenchTest
     }
 
     [Fact]
+    public void The_time_of_an_entry_is_not_in_the_future_after_the_clocks_were_set_forward()
+    {
+        Lead(0, 0);
+        Bench.SetWall(Bench.Now.Wall + Hour);
+        Tell(2, 0);
+        Tell(3, 0);
+
+        Assert.Equal(Bench.Now.Wall, Dated());
+        Assert.Equal(Bench.Now.Wall, Bench.View.Time.At(Bench.Now.Clock));
+    }
+
+    [Fact]
     public void A_new_leader_goes_on_from_when_it_got_the_last_entry()
     {
         var (heard, ahead) = (Bench.Now.Clock, Bench.Now.Wall + Hour);
