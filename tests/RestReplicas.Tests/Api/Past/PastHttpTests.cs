@@ -197,13 +197,12 @@ public sealed class PastHttpTests
             () => SpinWait.SpinUntil(() => node.IsStopping, Eventually.Limit));
         var first = leader.Send("POST", path, ("Idempotency-Key", "once"));
         await midway;
+        await node.StopAsync(Cancelled); // The host would wait for the frozen thread before it stops the node.
         await cluster.Kill(leader.Name);
-        await Assert.ThrowsAnyAsync<Exception>(async () => (await first).Is(200));
-        Answer again;
-        while ((again = await (await cluster.AnyLeader()).Send("POST", path, ("Idempotency-Key", "once"))).Status != 200)
-        {
-            await Task.Delay(50, TestContext.Current.CancellationToken);
-        }
+        await Assert.ThrowsAnyAsync<Exception>(async () => Assert.Null((await first).Is(200).Member("next")));
+        var again = await Eventually.Gives(
+            async () => await (await cluster.AnyLeader()).Send("POST", path, ("Idempotency-Key", "once")) is { Status: 200 } ok ? ok : null,
+            () => "the repeated restore succeeds");
 
         Volatile.Write(ref done, true);
         await others;
