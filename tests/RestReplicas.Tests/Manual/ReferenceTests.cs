@@ -103,19 +103,28 @@ public sealed partial class ReferenceTests : FolderTest
     [Fact]
     public void Every_route_that_needs_a_key_stands_in_the_row_of_its_scope()
     {
-        var rows = new ManualPage("docs/access.md").Rows("Scopes").ToDictionary(row => row[0], row => row[1]);
-        foreach (var (route, scopes, _, _) in KeyTableTests.Table.Where(row => row.Scopes != ""))
+        var inCode = KeyTableTests.Table.Where(row => row.Scopes != "").Select(row => $"{TitleOf(row.Scopes)}: {row.Route}");
+        var onPage = from row in new ManualPage("docs/access.md").Rows("Scopes")
+                     from route in RoutesIn(row[1])
+                     select $"{row[0]}: {route}";
+
+        // The table of keys has one row for this route: the deletion of all documents.
+        AssertSame(inCode.Append($"{TitleOf("both")}: DELETE /v1/{{collection}}"), onPage);
+
+        static string TitleOf(string scopes) => scopes switch
         {
-            var title = scopes switch
-            {
-                "both" => "`read` and `write`, both",
-                "read write" => "`read` or `write`",
-                _ => $"`{scopes}`",
-            };
-            var paths = ManualPage.CodeIn(rows[title]).Select(code => code.Split(' ')[^1].Split('?')[0]);
-            Assert.Contains(route.Split(' ')[1], paths);
-        }
+            "both" => "`read` and `write`, both",
+            "read write" => "`read` or `write`",
+            _ => $"`{scopes}`",
+        };
     }
+
+    /// <summary>Returns each method with each path that follows it, as in "`PUT` and `DELETE /a`" or "`GET` of `/a`, `/b`".</summary>
+    private static IEnumerable<string> RoutesIn(string cell) =>
+        from match in MethodsAndPaths().Matches(string.Join(' ', ManualPage.CodeIn(cell)))
+        from method in match.Groups["method"].Captures
+        from path in match.Groups["path"].Captures
+        select $"{method.Value} {path.Value.Split('?')[0]}";
 
     private static IEnumerable<string> Column(ManualPage page, string heading, int column) =>
         page.Rows(heading).SelectMany(row => ManualPage.CodeIn(row[column]));
@@ -137,6 +146,9 @@ public sealed partial class ReferenceTests : FolderTest
         var type = constant.Success ? typeof(Problems).GetField(constant.Value)!.GetValue(null) : match.Groups["type"].Value;
         return $"{match.Groups["status"].Value} {type}";
     }
+
+    [GeneratedRegex(@"(?:(?<method>[A-Z]+) )+(?:(?<path>/\S*) ?)+")]
+    private static partial Regex MethodsAndPaths();
 
     [GeneratedRegex(@"- alert: (?<name>\w+)")]
     private static partial Regex Alert();
