@@ -4,11 +4,15 @@ namespace RestReplicas.Cluster.Tests.Operations;
 [Collection(TimeLimits.Name)]
 public sealed class RollingRestartTests : ClusterTest
 {
-    [Fact]
-    public async Task A_rolling_restart_fails_not_one_request_of_clients_that_follow_redirects()
+    /// <summary>One seed for the clients, or as many as <c>ROUNDS</c> says.</summary>
+    public static TheoryData<int> Seeds =>
+        [.. Enumerable.Range(1, int.Parse(Environment.GetEnvironmentVariable("ROUNDS") ?? "1", CultureInfo.InvariantCulture))];
+
+    [Theory, MemberData(nameof(Seeds))]
+    public async Task A_rolling_restart_fails_not_one_request_of_clients_that_follow_redirects(int seed)
     {
         var cluster = await StartCluster(new() { Patient = true });
-        await using var load = await Workload.Start(cluster, clients: 0);
+        await using var load = await Workload.Start(cluster, clients: 0, seed);
         load.Join(4, cluster.Nodes);
         foreach (var node in cluster.Nodes)
         {
