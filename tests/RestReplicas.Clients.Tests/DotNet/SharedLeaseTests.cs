@@ -1,3 +1,5 @@
+using static RestReplicas.Clients.Tests.LeaseContenders;
+
 namespace RestReplicas.Clients.Tests.DotNet;
 
 /// <summary>
@@ -32,8 +34,7 @@ public sealed class SharedLeaseTests : ClusterTest
         await TakesOver(restarted, from: script);
         await restarted.Kill();
 
-        // The check reads the whole log: each write must have the token of the last acquisition before it.
-        var tenures = int.Parse(await JavaScript.InNode("leading.mjs", "check", nodes), CultureInfo.InvariantCulture);
+        var tenures = await CheckTenures(nodes);
         TestContext.Current.TestOutputHelper?.WriteLine($"{tenures} tenures have written.");
         Assert.True(tenures >= 8, $"Only {tenures} tenures have written.");
     }
@@ -54,28 +55,5 @@ public sealed class SharedLeaseTests : ClusterTest
         await cluster.Leader(except: leader);
         leader.Process.Thaw();
         await cluster.AllReady();
-    }
-
-    /// <summary>Freezes an instance until the other one leads. When it runs again, its next write must be refused.</summary>
-    private static async Task FreezeUntilReplaced(ChildProcess frozen, ChildProcess other, Func<Task> meanwhile)
-    {
-        frozen.Freeze();
-        var tenure = Tenure(frozen);
-        await meanwhile();
-        await TakesOver(other, from: frozen);
-        frozen.Thaw();
-        await Eventually.Holds(() => frozen.Output.Contains($"fenced {tenure}"), () => $"{tenure} is fenced:\n{Tail(frozen)}");
-    }
-
-    private static Task TakesOver(ChildProcess next, ChildProcess from) =>
-        Eventually.Holds(() => Tenure(next) > Tenure(from), () => $"the next instance leads. It printed:\n{Tail(next)}");
-
-    private static string Tail(ChildProcess instance) => string.Join('\n', instance.Output.TakeLast(20));
-
-    /// <summary>Returns the log index at which the instance last acquired a lease under which it wrote; 0 if it never did.</summary>
-    private static long Tenure(ChildProcess instance)
-    {
-        var line = instance.Output.LastOrDefault(line => line.StartsWith("wrote ", StringComparison.Ordinal));
-        return line is null ? 0 : long.Parse(line.Split(' ')[1], CultureInfo.InvariantCulture);
     }
 }
