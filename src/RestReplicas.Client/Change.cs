@@ -30,10 +30,10 @@ public sealed record Change<T>(
     /// <summary>The time when the new content expires; null if never.</summary>
     public DateTimeOffset? ExpiresAt { get; init; }
 
-    /// <summary>Who wrote the new content, as in <see cref="Document{T}.UpdatedBy"/>; null for a deletion.</summary>
+    /// <summary>The author of the new content, as in <see cref="Document{T}.UpdatedBy"/>; null for a deletion.</summary>
     public string? UpdatedBy { get; init; }
 
-    /// <summary>Who deleted the document, in the same form; null for other changes, and if the document has expired.</summary>
+    /// <summary>The author of the deletion, in the same form; null for other changes, and if the document has expired.</summary>
     public string? DeletedBy { get; init; }
 
     /// <summary>Compares the parameters of the constructor. The expiry and the authors follow from them.</summary>

@@ -23,7 +23,7 @@ public sealed record Document<T>(string Id, T Value, string Version)
     /// </summary>
     public string? UpdatedBy { get; init; }
 
-    /// <summary>Who deleted this version, in the form of <see cref="UpdatedBy"/>. Set only by <c>VersionsAsync</c>.</summary>
+    /// <summary>The author of the deletion, in the form of <see cref="UpdatedBy"/>. Set only by <c>VersionsAsync</c>.</summary>
     public string? DeletedBy { get; init; }
 
     /// <summary>Compares all but the authors, so that a document that was read is equal to the one that its write has returned.</summary>

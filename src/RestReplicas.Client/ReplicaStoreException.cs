@@ -12,7 +12,7 @@ public enum WriteOutcome
 
 /// <summary>A place where a document does not fit its schema, or where a schema is wrong.</summary>
 /// <param name="Path">The place, as a JSON Pointer in a URI fragment: <c>#/nights/0</c>.</param>
-/// <param name="Detail">What is wrong there.</param>
+/// <param name="Detail">The description of the error.</param>
 public sealed record SchemaViolation(string Path, string Detail);
 
 /// <summary>

@@ -32,7 +32,7 @@ public sealed class ReplicaTestServer : IAsyncDisposable
     public static Task<ReplicaTestServer> StartAsync(CancellationToken cancellationToken = default) =>
         StartAsync(new Dictionary<string, string?>(), cancellationToken);
 
-    /// <summary>Starts a server with settings, and returns when it accepts writes. If a setting is invalid, the exception names it.</summary>
+    /// <summary>Starts a server with settings, and returns when it accepts writes. The exception for a wrong setting names it.</summary>
     /// <param name="settings">
     /// Settings of a node, such as <c>["Documents:MaxBytes"] = "4096"</c>. The server chooses its name, addresses and folder itself.
     /// </param>

@@ -68,7 +68,7 @@ public static class Program
         return Compose(builder, args);
     }
 
-    /// <summary>Makes a node of a builder whose content root is this assembly's folder. RestReplicas.Testing calls it by its name.</summary>
+    /// <summary>Makes a node of a builder whose content root is this assembly's folder. RestReplicas.Testing calls it by name.</summary>
     public static WebApplication Compose(WebApplicationBuilder builder, params string[] args)
     {
         builder.AddSettings(args); // appsettings.json < environment < command line; reports all errors together

@@ -57,7 +57,7 @@ internal static class ConfigurationReader
         }
     }
 
-    /// <summary>Of a text and an array, the one from the later source wins. If their order is not known, the text does.</summary>
+    /// <summary>The later source decides between a text and an array. If their order is not known, the text wins.</summary>
     private static string? ReadNodes(IConfiguration configuration, IConfigurationSection nodes, ReplicaStoreOptions options)
     {
         var elements = nodes.GetChildren().ToList();

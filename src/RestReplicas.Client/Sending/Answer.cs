@@ -62,7 +62,7 @@ internal sealed class Answer
     /// <summary>The document's version, from its entity tag. Null if a proxy removed or replaced the tag.</summary>
     public string? Version { get; }
 
-    /// <summary>Who wrote the document; null if that is not stored.</summary>
+    /// <summary>The author of the document; null if that is not stored.</summary>
     public string? Author { get; }
 
     public ReadOnlyMemory<byte> Body { get; private set; }

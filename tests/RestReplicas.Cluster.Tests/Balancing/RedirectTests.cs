@@ -12,7 +12,9 @@ public sealed class RedirectTests : ClusterTest
     [Fact]
     public async Task Curl_writes_through_a_follower_though_the_leader_was_just_killed()
     {
-        Assert.Contains($"`curl {string.Join(' ', Options)} -H \"Idempotency-Key: $(openssl rand -hex 16)\"`", await File.ReadAllTextAsync(Path.Combine(Programs.Repository, "docs", "retries.md"), Cancelled), StringComparison.Ordinal);
+        var page = await File.ReadAllTextAsync(Path.Combine(Programs.Repository, "docs", "retries.md"), Cancelled);
+        var command = $"`curl {string.Join(' ', Options)} -H \"Idempotency-Key: $(openssl rand -hex 16)\"`";
+        Assert.Contains(command, page, StringComparison.Ordinal);
         var cluster = await StartCluster();
         var followers = await cluster.Followers();
         await (await cluster.Leader()).Kill();

@@ -92,7 +92,8 @@ internal static class GeneratorDocument
 
         parameter["name"] = QueryStringReader.PackedFilters;
         parameter["x-originalName"] = ListDocs.Filters.Name;
-        parameter["description"] = $"As one string, filters are written as in a URL: `author=Snorri&pages[lt]=100`. {parameter["description"]}";
+        const string AsOneString = "As one string, filters are written as in a URL: `author=Snorri&pages[lt]=100`.";
+        parameter["description"] = $"{AsOneString} {parameter["description"]}";
     }
 
     /// <summary>Makes all problems refer to one schema, and all arbitrary objects to the schema <see cref="Document"/>.</summary>
