@@ -20,7 +20,7 @@ public sealed class ClaimLimiter(DocumentReader reader) : IDisposable
         QueueProcessingOrder = QueueProcessingOrder.OldestFirst,
     });
 
-    /// <summary>Waits until the changes may be proposed. The caller disposes the turn when they have a result.</summary>
+    /// <summary>Waits until the changes may be proposed. The turn is disposed when they are applied, or have failed.</summary>
     public ValueTask<Turn> WaitForTurn(WriteAttempt attempt, IReadOnlyList<Change> changes) =>
         CountValues(changes, reader.Rules) is > FewValues and var values ? Wait(attempt, values) : new(Turn.AtOnce);
 
@@ -54,13 +54,14 @@ public sealed class ClaimLimiter(DocumentReader reader) : IDisposable
 
     private async ValueTask<Turn> Wait(WriteAttempt attempt, int values)
     {
-        using var timeout = new CancellationTokenSource(attempt.Deadline.Remaining);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(attempt.Caller.Revoked);
+        timeout.CancelAfter(attempt.Deadline.Remaining);
         try
         {
             var lease = await _values.AcquireAsync(values, timeout.Token);
             return new Turn(lease.IsAcquired, lease);
         }
-        catch (OperationCanceledException)
+        catch (OperationCanceledException) when (!attempt.Caller.Revoked.IsCancellationRequested)
         {
             return new Turn(HasCome: false, Lease: null);
         }

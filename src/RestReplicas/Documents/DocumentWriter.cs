@@ -98,7 +98,7 @@ public sealed class DocumentWriter(Node node, DocumentLocks locks, SchemaChecker
             return new WriteResult.TooSlow();
         }
 
-        var (write, refusal) = node.Queue(CommandOf(attempt, changes), attempt.Acks, attempt.Deadline.Remaining, basis?.Write);
+        var (write, refusal) = node.Queue(CommandOf(attempt, changes), attempt.Acks, attempt.Deadline.Remaining, basis?.Write, turn.Lease);
         if (write is null)
         {
             return refusal!;
@@ -165,9 +165,13 @@ public sealed class DocumentWriter(Node node, DocumentLocks locks, SchemaChecker
     private async ValueTask<WriteResult> Propose(WriteAttempt attempt, IReadOnlyList<Change> changes)
     {
         using var turn = await claims.WaitForTurn(attempt, changes);
-        return turn.HasCome
-            ? await node.Write(CommandOf(attempt, changes), attempt.Acks, attempt.Deadline.Remaining, CancellationToken.None)
-            : new WriteResult.TooSlow();
+        if (!turn.HasCome)
+        {
+            return new WriteResult.TooSlow();
+        }
+
+        var (write, refusal) = node.Queue(CommandOf(attempt, changes), attempt.Acks, attempt.Deadline.Remaining, earlier: null, turn.Lease);
+        return write is null ? refusal! : await write.Answer;
     }
 
     private Command CommandOf(WriteAttempt attempt, IReadOnlyList<Change> changes)

@@ -140,7 +140,9 @@ public sealed partial class Node : IHostedService, IDisposable
 
     /// <summary>Like <see cref="Write"/>, but returns the queued write, or else the reason why nothing was queued.</summary>
     /// <param name="earlier">The write from whose document the command was computed (<see cref="WriteBasis"/>); null if none.</param>
-    internal (PendingWrite? Write, WriteResult? Refusal) Queue(Command command, Acks acks, TimeSpan timeout, PendingWrite? earlier)
+    /// <param name="untilApplied">See <see cref="PendingWrite.UntilApplied"/>.</param>
+    internal (PendingWrite? Write, WriteResult? Refusal) Queue(
+        Command command, Acks acks, TimeSpan timeout, PendingWrite? earlier, IDisposable? untilApplied = null)
     {
         if (Refuse(command) is { } refusal)
         {
@@ -170,7 +172,12 @@ public sealed partial class Node : IHostedService, IDisposable
         }
 
         // Step 2: queued. From here on the loop always completes the write.
-        var write = new PendingWrite(payload, acks, NodeClock.Elapsed + timeout) { Basis = basis, Changes = command.Changes };
+        var write = new PendingWrite(payload, acks, NodeClock.Elapsed + timeout)
+        {
+            Basis = basis,
+            Changes = command.Changes,
+            UntilApplied = untilApplied,
+        };
         return Post(write) ? (write, null) : (null, new WriteResult.NotLeader());
     }
 

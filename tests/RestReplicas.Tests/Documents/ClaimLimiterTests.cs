@@ -32,6 +32,20 @@ public sealed class ClaimLimiterTests : StoreTest, IAsyncLifetime
         Assert.True((await second).HasCome);
     }
 
+    [Fact]
+    public async Task Revoking_the_key_ends_the_wait_for_a_turn()
+    {
+        await World.RunAll(Unique("n[]"));
+        using var limiter = new ClaimLimiter(World.Reader);
+        using var key = new CancellationTokenSource();
+        using var first = await limiter.WaitForTurn(Within(Eventually.Limit), FullBatch);
+        var second = limiter.WaitForTurn(Within(Eventually.Limit) with { Caller = new("shop", key.Token) }, FullBatch).AsTask();
+
+        await key.CancelAsync();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => second);
+    }
+
     [Theory]
     [InlineData("n", 0, 0, 0)]
     [InlineData("n[]", 500, 1000, 10_000)]

@@ -16,6 +16,9 @@ internal sealed class PendingWrite(ReadOnlyMemory<byte> payload, Acks acks, Time
     /// <summary><see cref="RuleTracker"/> may raise it before the write is proposed.</summary>
     public Acks Acks { get; set; } = acks;
 
+    /// <summary>Disposed on the loop if the write is applied, but its answer still waits for disks. The caller disposes it too.</summary>
+    public IDisposable? UntilApplied { get; init; }
+
     /// <summary>Null if its request is not traced.</summary>
     public WriteTrace? Trace { get; } = WriteTrace.Begin();
 

@@ -10,6 +10,21 @@ public sealed class RuleClusterTests
 {
     private const string NeedsN = """{"required":["n"]}""";
 
+    [Fact]
+    public async Task A_batch_that_waits_only_for_a_dead_voter_does_not_keep_the_turn_of_others()
+    {
+        await using var cluster = await WebCluster.Start(3, WebNode.KeepsLeading, ("Writes:LongestTimeLimit", "00:05:00"));
+        var leader = await cluster.Leader();
+        (await leader.Define("stays", UniqueEach)).Is(201);
+        await cluster.Kill((await cluster.Follower()).Name);
+        var puts = Enumerable.Range(0, 10).Select(i => PutOf("stays", $"d{i}", N($"[{i}]")));
+        var waiting = leader.Post("/v1/_batch?acks=all&timeout=300000", BatchOf(puts));
+        await Eventually.Holds(async () => (await leader.Get("/v1/stays/d0")).Status == 200);
+
+        (await leader.Delete("/v1/stays/d0")).Is(204);
+        Assert.False(waiting.IsCompleted);
+    }
+
     /// <summary>Nothing commits while the only follower is away, so each document is checked before its rule is applied.</summary>
     [Fact]
     public async Task A_write_obeys_the_rules_before_it_in_the_log_also_with_acks_leader()
