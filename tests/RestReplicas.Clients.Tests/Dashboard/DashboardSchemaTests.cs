@@ -122,7 +122,7 @@ public sealed class DashboardSchemaTests(ServedCluster served) : DashboardTest(s
         await Served.Put(
             "/v1/nested/_schema",
             """
-            {"properties":{"missing":{"properties":{"inner":{"properties":{"first":{"type":"string"}}}}},
+            {"properties":{"missing":{"properties":{"inner":{"required":["first"],"properties":{"first":{"type":"string"}}}}},
               "unset":{"properties":{"second":{"type":"string"}}},"empty":{"properties":{"third":{"type":"string"}}},
               "count":{"type":"number"}}}
             """);

@@ -98,7 +98,7 @@ export class Form {
         return make('fieldset', { class: 'form' }, legend, this.#fieldsFor(property.schema, names, text, root));
       }
 
-      return this.#field(property, names, json);
+      return this.#field(property, names, json, isObjectAt(text, spanAt(root, parent)));
     });
   }
 
@@ -106,10 +106,12 @@ export class Form {
    * @param {Property} property
    * @param {string[]} names
    * @param {string | undefined} json the present value
+   * @param {boolean} hasParent whether the object that contains the member exists
    */
-  #field(property, names, json) {
+  #field(property, names, json, hasParent) {
     const id = `field-${this.#fields.length}`;
-    const { control, tip } = controlFor(property, json, changed => {
+    const isRequired = property.isRequired && hasParent; // a missing object requires nothing
+    const { control, tip } = controlFor({ ...property, isRequired }, json, changed => {
       setErrors(field, []);
       this.#edit(text => changed === undefined ? this.#without(text, names) : withMember(text, names, changed));
     });
@@ -137,14 +139,19 @@ export class Form {
     const parent = names.slice(0, -1);
     const isEmpty = spanAt(readSpan(rest), parent)?.children.size === 0;
     const shown = spanAt(readSpan(this.#shown), parent);
-    const wasObject = shown && this.#shown[shown.start] === '{';
-    if (!isEmpty || wasObject) {
+    if (!isEmpty || isObjectAt(this.#shown, shown)) {
       return rest;
     }
 
     return shown ? withMember(rest, parent, 'null') : this.#without(rest, parent);
   }
 }
+
+/**
+ * @param {string} text
+ * @param {Span | undefined} span
+ */
+const isObjectAt = (text, span) => span !== undefined && text[span.start] === '{';
 
 /** @param {Property} property */
 const titleOf = ({ name, schema }) => typeof schema.title === 'string' ? schema.title : name;
