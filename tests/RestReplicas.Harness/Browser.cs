@@ -74,8 +74,18 @@ public sealed class Browser : IAsyncDisposable
                 "--no-sandbox", "--disable-gpu", "--in-process-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking",
                 "--disable-component-update", "--disable-sync", $"--host-resolver-rules=MAP {Stranger} 127.0.0.1",
             ],
+            Env = InUtc(),
             Timeout = Limit,
         }));
+    }
+
+    /// <summary>Returns this process's environment with the time zone UTC, because pages show times in the viewer's zone.</summary>
+    private static Dictionary<string, string> InUtc()
+    {
+        var variables = Environment.GetEnvironmentVariables();
+        var environment = variables.Keys.Cast<string>().ToDictionary(name => name, name => (string)variables[name]!);
+        environment["TZ"] = "UTC";
+        return environment;
     }
 
     /// <summary>Of the assembly: its end is theirs.</summary>
