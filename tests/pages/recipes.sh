@@ -63,6 +63,7 @@ for n in 1 2; do
 
     step "One of three servers does the job ($n)"
     program 'One of several servers does the nightly job' $n
+    while [[ $(date -u +%H%M) == 2359 ]]; do sleep 1; done # all three must mean the same night
     servers=()
     for _ in 1 2 3; do run & servers+=($!); done >said
     for server in "${servers[@]}"; do wait "$server"; done

@@ -119,7 +119,7 @@ public sealed class RestoreAccidentTests(CephServer ceph) : RestoreTest(ceph)
     [Fact]
     public async Task Lost_log_files_are_noticed_and_written_again()
     {
-        (string Key, string Value)[] settings = [.. Settings(), ("Backups:Every", "366.00:00:00")];
+        (string Key, string Value)[] settings = Settings();
         await using (var node = await WebNode.StartAlone(Folder, settings))
         {
             await IsLogged(node);

@@ -47,6 +47,7 @@ public abstract class RestoreTest(CephServer ceph) : BackupTest
         .. isBucket ? ceph.Settings($"log-{Guid.NewGuid():N}") : [("Backups:To", NewFolder("backups"))],
         ("Backups:KeyFile", WriteKey()),
         ("Backups:LogEvery", "00:00:00.2"),
+        ("Backups:Every", "366.00:00:00"), // no second backup at midnight
     ];
 
     protected string NewFolder(string name) => Directory.CreateDirectory(Path.Combine(Folder, name)).FullName;
