@@ -163,8 +163,8 @@ public sealed class DashboardDataTests(ServedCluster served) : DashboardTest(ser
     public async Task The_search_looks_in_the_shown_columns_and_the_total_counts_all_pages()
     {
         var red = Enumerable.Range(10, 60).Select(i => ($"{i}", """{"name":"red","note":"plain"}"""));
-        await Store("shown", [.. red, ("80", """{"name":"blue","note":"red"}"""), ("81", """{"name":"blue"}""")]);
-        await Open("data/shown");
+        await Store("searched", [.. red, ("80", """{"name":"blue","note":"red"}"""), ("81", """{"name":"blue"}""")]);
+        await Open("data/searched");
 
         await Field("Search").FillAsync("RED");
         await Expect(Total).ToHaveTextAsync("61 documents match");
