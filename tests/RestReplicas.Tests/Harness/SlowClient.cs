@@ -18,6 +18,7 @@ internal sealed class SlowClient(WebNode node) : IDisposable
     /// <summary>Repeats it until there is room: what another request took is free a moment after its end.</summary>
     public async Task<HttpResponseMessage> Open(string path, CancellationToken cancelled, params (string Name, string Value)[] headers)
     {
+        var waiting = Stopwatch.StartNew();
         while (true)
         {
             using var request = new HttpRequestMessage(HttpMethod.Get, path);
@@ -30,6 +31,7 @@ internal sealed class SlowClient(WebNode node) : IDisposable
 
             Assert.Equal(HttpStatusCode.TooManyRequests, response.StatusCode);
             response.Dispose();
+            Assert.True(waiting.Elapsed < Eventually.Limit, $"There is never room for {path}.");
         }
     }
 

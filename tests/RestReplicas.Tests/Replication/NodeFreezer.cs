@@ -7,7 +7,7 @@ internal static class NodeFreezer
 {
     /// <summary>Holds the node's own thread: not one that asks, nor one that brings a message.</summary>
     public static Task Freeze(this Node node, Action hold) =>
-        node.FreezeWhen(() => !Thread.CurrentThread.IsThreadPoolThread && Thread.CurrentThread.Name is not null, hold);
+        node.FreezeWhen(() => Thread.CurrentThread.Name == "replica", hold);
 
     /// <summary>Holds the first iteration of the loop after which the condition is true. It must be false at the call.</summary>
     public static async Task FreezeWhen(this Node node, Func<bool> condition, Action hold)

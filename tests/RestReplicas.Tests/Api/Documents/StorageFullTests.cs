@@ -21,7 +21,7 @@ public class StorageFullTests
         (await (await cluster.Leader()).Put("/v1/books/_indexes/by-y", """{"path":"y"}""")).Is(201);
         var written = 0;
         Answer last;
-        while ((last = await (await cluster.Leader()).Put($"/v1/books/b{written}", body)).Status == 201)
+        while ((last = await (await cluster.Leader()).Put($"/v1/books/b{written}", body)).Status == 201 && written <= 100)
         {
             written++;
         }

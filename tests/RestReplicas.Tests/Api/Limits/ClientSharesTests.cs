@@ -26,7 +26,7 @@ public class ClientSharesTests
         var writes = Writes();
         var requests = new List<Request>();
         string? refusal = null;
-        while (refusal is null)
+        while (refusal is null && requests.Count < 100)
         {
             requests.Add(new("one"));
             refusal = Begin(writes, requests[^1], bytes, patches)?.Detail;

@@ -169,10 +169,11 @@ public sealed class PastHttpTests
         var accident = (await leader.Send("DELETE", "/v1/bookings?room[gt]=0")).Is(200);
         Assert.Equal("3000", accident.Member("deleted"));
         var (new_, done) = (new Dictionary<string, string>(), false);
+        var writing = Stopwatch.StartNew(); // if the test fails, nothing else ends the loop
         var others = Task.Run(async () =>
         {
             var random = new Random(3);
-            while (!Volatile.Read(ref done))
+            while (!Volatile.Read(ref done) && writing.Elapsed < Eventually.Limit)
             {
                 var id = $"b{random.Next(1, 3001):00}";
                 try

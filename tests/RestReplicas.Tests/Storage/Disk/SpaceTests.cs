@@ -81,7 +81,7 @@ public sealed class SpaceTests
     {
         using var world = new StoreWorld(new() { MaxDatabaseBytes = 6 << 20, Reserve = Reserve });
         var entries = await FillUntilLow(world);
-        while (world.Failure is null)
+        while (world.Failure is null && entries < 2000)
         {
             await world.TrySave(Written(1, ++entries, Put("more", new string('x', 100_000))));
         }
