@@ -9,8 +9,8 @@ public sealed class UpgradeTests : ClusterTest
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
 
-    /// <summary>In which the lease is renewed several times, and would be taken by whoever thinks that he may.</summary>
-    private static readonly TimeSpan Calm = TimeSpan.FromSeconds(4);
+    /// <summary>How long the lease is watched after each restart, for a node that takes it from the leader.</summary>
+    private static readonly TimeSpan Calm = TimeSpan.FromSeconds(2);
 
     private static readonly string Earlier = Environment.GetEnvironmentVariable("RESTREPLICAS_EARLIER") ?? "";
 
