@@ -23,7 +23,8 @@ public sealed class WorldTests
     private static async Task Run(int voters, int seeds, int level = ClusterLevel.Newest)
     {
         var (first, last) = Setting("SEED") is { } one ? (one, one) : (1, Setting("SEEDS") ?? seeds);
-        for (var seed = first; seed <= last; seed++)
+        var options = new ParallelOptions { MaxDegreeOfParallelism = 2, CancellationToken = Cancelled }; // clusters mostly wait
+        await Parallel.ForAsync(first, last + 1, options, async (seed, _) =>
         {
             var steps = Histories.Draw(seed, Setting("STEPS") ?? 420);
             var watch = Stopwatch.StartNew();
@@ -34,7 +35,7 @@ public sealed class WorldTests
             }
 
             TestContext.Current.SendDiagnosticMessage($"seed {seed}: {watch.Elapsed.TotalSeconds:F1} s");
-        }
+        });
     }
 
     /// <summary>Leaves out what is not needed: each kind of step, then halves and ever less, down to single steps.</summary>
