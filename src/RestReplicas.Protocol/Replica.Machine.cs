@@ -66,9 +66,10 @@ public sealed partial class Replica
         _slowSince = Machine.Delay < (IsSlow ? TolerableDelay / 2 : TolerableDelay) ? null : _slowSince ?? _now.Clock;
     }
 
+    private bool IsSick => StorageLow || (Machine.Delay >= TolerableDelay && !_options.KeepsSlowLeader);
+
     /// <summary>The voter that this leader is going to hand over to; null if its machine is well, or no voter is much better off.</summary>
-    private Progress? Successor =>
-        OwnDelay >= TolerableDelay && Serving && _transfer is null && _now.Clock >= _nextHandoverAt ? FindQuickerLeader() : null;
+    private Progress? Successor => IsSick && Serving && _transfer is null && _now.Clock >= _nextHandoverAt ? FindQuickerLeader() : null;
 
     /// <summary>Hands over if this machine is slow or its disk full, and another voter is much better off. Runs with heartbeats.</summary>
     private void HandOverIfSick()

@@ -29,8 +29,8 @@ internal sealed record ClusterShape
     public bool Patient { get; init; }
 
     /// <summary>
-    /// <see cref="Patient"/>, and the leader also stays through a stall of 14 s, and while writes wait 600 ms for its machine. It needs
-    /// Redis, without which the first election takes as long. So does one in the first 15 s, or after a leader that falls silent.
+    /// <see cref="Patient"/>, and the leader also stays through a stall of 14 s. It needs Redis, without which the first election takes
+    /// as long. So does one in the first 15 s, or after a leader that falls silent.
     /// </summary>
     public bool Steady { get; init; }
 
@@ -54,6 +54,7 @@ internal sealed class TestCluster
         ["Writes__TimeLimit"] = "00:00:50",
         ["Reads__TimeLimit"] = "00:00:50",
         ["Reads__CatchUp"] = "00:00:10",
+        ["RESTREPLICAS_TEST_KEEP_SLOW_LEADER"] = "1",
     };
 
     /// <summary>What a <see cref="ClusterShape.Steady"/> cluster has over <see cref="Patience"/>.</summary>

@@ -51,6 +51,9 @@ public sealed record ReplicaOptions
     /// <summary>Whether the cluster's time is frozen, so that an earlier state can be inspected.</summary>
     public bool StopsTime { get; init; }
 
+    /// <summary>Whether a leader stays although its machine is slow. It still hands over if its disk is nearly full.</summary>
+    public bool KeepsSlowLeader { get; init; }
+
     public TimeSpan SnapshotPin { get; init; } = TimeSpan.FromMinutes(5);
 
     public long DigestEvery { get; init; } = 1024;

@@ -64,4 +64,10 @@ public sealed record ReplicationOptions
 
     [Range(0, 10)]
     public int BatchRetries { get; set; } = 2;
+
+    /// <summary>
+    /// For tests, whose nodes share one busy machine: a slow leader does not hand over. Earlier releases run beside this one in tests, so
+    /// it is a variable that they ignore, and no setting.
+    /// </summary>
+    internal bool KeepsSlowLeader { get; set; } = Environment.GetEnvironmentVariable("RESTREPLICAS_TEST_KEEP_SLOW_LEADER") == "1";
 }

@@ -48,6 +48,17 @@ public sealed class SlowMachineTests : BenchTest
     }
 
     [Fact]
+    public void A_leader_that_is_kept_hands_over_only_if_its_disk_is_nearly_full()
+    {
+        Lead(voters: 3, keepsSlowLeader: true);
+        Bench.Late = TimeSpan.FromMilliseconds(300);
+        Assert.DoesNotContain(Bench.Live(3000), effect => effect is HandsOver);
+
+        Bench.Step(new DiskSpace(true));
+        Assert.Contains(Bench.Live(3000), effect => effect is HandsOver);
+    }
+
+    [Fact]
     public void One_long_pause_is_no_illness()
     {
         Bench.Live(2000);
@@ -193,9 +204,9 @@ public sealed class SlowMachineTests : BenchTest
         }
     }
 
-    private void Lead(int voters)
+    private void Lead(int voters, bool keepsSlowLeader = false)
     {
-        Bench = new(terms: [1], voters: voters, with: options => options with { Lease = null });
+        Bench = new(terms: [1], voters: voters, with: options => options with { Lease = null, KeepsSlowLeader = keepsSlowLeader });
         Bench.Machines[2] = Bench.Machines[3] = new(TimeSpan.FromMilliseconds(1), default);
         Bench.Serve();
         Bench.Live(500);

@@ -76,6 +76,7 @@ internal sealed class WebNode : IAsyncDisposable
             .. settings.Where(s => s != KeepsLeading && s != StaysAtLevel4).Select(s => $"--{s.Key}={s.Value}"),
         ];
         var app = Program.Build(args);
+        app.Services.GetRequiredService<ReplicationOptions>().KeepsSlowLeader = true;
         var isAlone = voters.Count == 1 && settings.All(setting => setting.Key != "Replication:QuorumTimeout");
         if (isAlone || settings.Contains(KeepsLeading))
         {
