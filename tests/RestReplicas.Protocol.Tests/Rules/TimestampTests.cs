@@ -85,6 +85,8 @@ public sealed class TimestampTests : BenchTest
     public void The_time_of_an_entry_is_not_in_the_future_after_the_clocks_were_set_forward()
     {
         Lead(0, 0);
+        Bench.Propose();
+        Bench.Save();
         Bench.SetWall(Bench.Now.Wall + Hour);
         Tell(2, 0);
         Tell(3, 0);
