@@ -115,12 +115,7 @@ public sealed partial class Replica
     {
         var first = new Position(_term, _log.LastIndex + 1);
         var timestamp = Timestamp();
-        if (timestamp > _nextTime.At(_now.Clock))
-        {
-            // The clocks were set forward since the last heartbeat. The view must not call this entry's time the future.
-            CompareClocks();
-        }
-
+        _nextTime = new(timestamp, _now.Clock); // the clocks may have been set forward since the last heartbeat
         var entries = new Entry[payloads.Count];
         for (var i = 0; i < entries.Length; i++)
         {
