@@ -89,7 +89,9 @@ public sealed class SendingTests
     public async Task A_node_that_may_only_be_slow_has_twice_the_time_for_the_next_attempt()
     {
         var nodes = new ScriptedNodes(got => Task.Delay(100, Cancelled).ContinueWith(_ => Written(), TaskScheduler.Default));
-        await Counters(nodes.Store(nodeTimeout: TimeSpan.FromMilliseconds(20))).PutAsync("a", One, cancellationToken: Cancelled);
+        var counters = Counters(nodes.Store(nodeTimeout: TimeSpan.FromMilliseconds(20)));
+
+        Assert.Equal("1.2", (await counters.PutAsync("a", One, cancellationToken: Cancelled)).Version);
     }
 
     [Fact]
