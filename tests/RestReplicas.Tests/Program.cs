@@ -2,6 +2,10 @@ using RestReplicas.Tests;
 using Xunit.MicrosoftTestingPlatform;
 using Xunit.Runner.InProc.SystemConsole;
 
+// The nodes in this process take SIGTERM for themselves: they would drain, and the run would go on.
+const int Terminated = 128 + Posix.SigTerm;
+using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, _ => Environment.Exit(Terminated));
+
 return DotNetTest.HasStarted(args)
     ? await DotNetTest.Run(args, FileShare.None, RunOnTestPlatform)
     : await ConsoleRunner.Run(args);
