@@ -142,4 +142,30 @@ public sealed class DashboardSchemaTests(ServedCluster served) : DashboardTest(s
         await Expect(Button("Edit")).ToBeVisibleAsync();
         Assert.Equal("""{"unset":null,"empty":{},"count":2}""", await Read("nested/a"));
     }
+
+    [Fact]
+    public async Task A_new_object_takes_the_empty_values_of_its_required_members()
+    {
+        await Served.Put(
+            "/v1/addressed/_schema",
+            """
+            {"properties":{"address":{"required":["street","note","tags"],"properties":{"street":{"type":"string"},
+              "note":{"type":["string","null"]},"tags":{"type":"array","items":{"type":"string"}}}}}}
+            """);
+        await Served.Put("/v1/addressed/a", "{}");
+        await Open("data/addressed/a");
+        await Button("Edit").ClickAsync();
+
+        await Field("street").FillAsync("Storgata");
+        foreach (var name in (string[])["note", "tags"])
+        {
+            await Field(name).FillAsync("x");
+            await Field(name).ClearAsync();
+        }
+
+        await Button("Save").ClickAsync();
+
+        await Expect(Button("Edit")).ToBeVisibleAsync();
+        Assert.Equal("""{"address":{"street":"Storgata","note":null,"tags":[]}}""", await Read("addressed/a"));
+    }
 }

@@ -10,11 +10,16 @@ import { input, make, visible } from '../shared/dom.js';
 /** @import { Property } from '../rules/schemas.js' */
 
 /**
- * Takes the new value as JSON, or undefined if the member is to be removed.
+ * Takes the new value as JSON, or undefined if the field is empty.
  * @typedef {(json: string | undefined) => void} Change
  */
 
-/** @typedef {{ control: HTMLElement, tip?: string }} Control */
+/**
+ * @typedef {object} Control
+ * @property {HTMLElement} control
+ * @property {string} [tip]
+ * @property {string} [cleared] the JSON of the member while the field is empty; without it, the member is removed
+ */
 
 const LONG_TEXT = 60;
 const SHOWN_AS_EMPTY = ['""', '[]', 'null'];
@@ -35,22 +40,20 @@ export function controlFor(property, json, change) {
   }
 
   const cleared = looksEmpty(json) ? json : emptyValue(property); // typing and erasing changes nothing
-  /** @type {Change} */
-  const changeOrClear = entered => change(entered ?? cleared);
   const type = typeOf(property.schema);
   if (type === 'number' || type === 'integer') {
-    return number(value, changeOrClear);
+    return { ...number(value, change), cleared };
   }
 
   if (type === 'string' && isPlainText(value ?? '')) {
-    return text(property, value ?? '', changeOrClear);
+    return { ...text(property, value ?? '', change), cleared };
   }
 
-  return hasTextItems(property) && isListOfLines(value ?? []) ? lines(value ?? [], changeOrClear) : raw(json, change);
+  return hasTextItems(property) && isListOfLines(value ?? []) ? { ...lines(value ?? [], change), cleared } : raw(json, change);
 }
 
 /** @param {string | undefined} json */
-const looksEmpty = json => SHOWN_AS_EMPTY.includes(compact(json ?? ''));
+export const looksEmpty = json => SHOWN_AS_EMPTY.includes(compact(json ?? ''));
 
 /**
  * Returns the value of an empty field: none, unless the schema requires the member and allows an empty value.
@@ -99,10 +102,10 @@ function choice(property, choices, json, change) {
   const areDistinct = new Set([NO_CHOICE, '', ...all.values()]).size === all.size + 2; // unlike 1 and "1"
   const options = [...all].map(([value, label]) => make('option', { value }, areDistinct ? label : value));
   const cleared = all.has('null') ? undefined : emptyValue(property);
-  const control = make('select', { change: event => change(event.target.value || cleared) },
+  const control = make('select', { change: event => change(event.target.value || undefined) },
     make('option', { value: '' }, NO_CHOICE), options);
   control.value = JSON.stringify(present[0]) ?? '';
-  return { control };
+  return { control, cleared };
 }
 
 /** @param {unknown} value */

@@ -4,7 +4,7 @@
 import { isJson, readSpan, spanAt, withMember, withoutMember } from '../data/spans.js';
 import { propertiesOf } from '../rules/schemas.js';
 import { make, replace } from '../shared/dom.js';
-import { controlFor } from './controls.js';
+import { controlFor, looksEmpty } from './controls.js';
 
 /** @import { Span } from '../data/spans.js' */
 /** @import { Property, Schema } from '../rules/schemas.js' */
@@ -98,7 +98,7 @@ export class Form {
         return make('fieldset', { class: 'form' }, legend, this.#fieldsFor(property.schema, names, text, root));
       }
 
-      return this.#field(property, names, json, isObjectAt(text, spanAt(root, parent)));
+      return this.#field(property, names, json);
     });
   }
 
@@ -106,14 +106,12 @@ export class Form {
    * @param {Property} property
    * @param {string[]} names
    * @param {string | undefined} json the present value
-   * @param {boolean} hasParent whether the object that contains the member exists
    */
-  #field(property, names, json, hasParent) {
+  #field(property, names, json) {
     const id = `field-${this.#fields.length}`;
-    const isRequired = property.isRequired && hasParent; // a missing object requires nothing
-    const { control, tip } = controlFor({ ...property, isRequired }, json, changed => {
+    const { control, tip, cleared } = controlFor(property, json, changed => {
       setErrors(field, []);
-      this.#edit(text => changed === undefined ? this.#without(text, names) : withMember(text, names, changed));
+      this.#edit(text => changed === undefined ? this.#clear(text, names, cleared) : withMember(text, names, changed));
     });
     const field = { names, control, error: make('div', { class: 'mistake' }) };
     this.#fields.push(field);
@@ -129,29 +127,26 @@ export class Form {
   }
 
   /**
-   * Removes a member, and the objects that the form has created only for that member.
+   * Empties a member, and removes the objects that the form has created if they then hold only empty values.
    * @param {string} text
    * @param {string[]} names
+   * @param {string | undefined} cleared what the member becomes; undefined removes it
    * @returns {string}
    */
-  #without(text, names) {
-    const rest = withoutMember(text, names);
+  #clear(text, names, cleared) {
+    const rest = cleared === undefined ? withoutMember(text, names) : withMember(text, names, cleared);
     const parent = names.slice(0, -1);
-    const isEmpty = spanAt(readSpan(rest), parent)?.children.size === 0;
+    const members = spanAt(readSpan(rest), parent)?.children.values() ?? [];
+    const isEmpty = [...members].every(({ start, end }) => looksEmpty(rest.slice(start, end)));
     const shown = spanAt(readSpan(this.#shown), parent);
-    if (!isEmpty || isObjectAt(this.#shown, shown)) {
+    const wasObject = shown && this.#shown[shown.start] === '{';
+    if (!isEmpty || wasObject) {
       return rest;
     }
 
-    return shown ? withMember(rest, parent, 'null') : this.#without(rest, parent);
+    return this.#clear(rest, parent, shown && 'null');
   }
 }
-
-/**
- * @param {string} text
- * @param {Span | undefined} span
- */
-const isObjectAt = (text, span) => span !== undefined && text[span.start] === '{';
 
 /** @param {Property} property */
 const titleOf = ({ name, schema }) => typeof schema.title === 'string' ? schema.title : name;
