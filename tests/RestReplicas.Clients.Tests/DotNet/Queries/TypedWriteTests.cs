@@ -7,7 +7,7 @@ namespace RestReplicas.Clients.Tests.DotNet.Queries;
 public sealed class TypedWriteTests(ServedCluster cluster) : TypedCallTest(cluster)
 {
     [Fact]
-    public async Task A_patchStores_what_the_serializer_would_have_written()
+    public async Task A_patch_stores_what_the_serializer_would_have_written()
     {
         CultureInfo.CurrentCulture = OtherCulture.Create();
         var before = new Article { Note = "old", Price = 1m, Maker = new("Oslo", 1900), Tags = ["a", "b", "c"], Stock = { ["x"] = 1 } };
