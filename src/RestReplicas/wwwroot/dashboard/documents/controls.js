@@ -49,7 +49,11 @@ export function controlFor(property, json, change) {
     return { ...text(property, value ?? '', change), cleared };
   }
 
-  return hasTextItems(property) && isListOfLines(value ?? []) ? { ...lines(value ?? [], change), cleared } : raw(json, change);
+  if (hasTextItems(property) && isListOfLines(value ?? [])) {
+    return { ...lines(value ?? [], change), cleared };
+  }
+
+  return raw(json, change);
 }
 
 /** @param {string | undefined} json */
