@@ -34,7 +34,7 @@ internal static class Needs
     public static string Shared(string name)
     {
         var path = Path.GetFullPath(Path.Combine(Harness.Programs.Repository, "..", "shared", name));
-        Assert.SkipUnless(Path.Exists(path), $"../shared/{name} is not there.");
+        Assert.SkipUnless(Path.Exists(path), $"../shared/{name} is not there. docs/development.md says where to get it.");
         return path;
     }
 
@@ -43,5 +43,6 @@ internal static class Needs
     public static void Root([DoesNotReturnIf(false)] bool has, string action) => Assert.SkipUnless(has, $"Only root can {action}.");
 
     /// <summary>Returns the exception that skips the test.</summary>
-    public static SkipException NotInstalled(string name) => SkipException.ForSkip($"{name} is not installed. tests/run installs it.");
+    public static SkipException NotInstalled(string name) =>
+        SkipException.ForSkip($"{name} is not installed, or not on the PATH. tests/run installs what is missing.");
 }
