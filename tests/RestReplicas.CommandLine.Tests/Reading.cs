@@ -37,7 +37,7 @@ internal static class Reading
 
     private static T Read<T>(string name, byte[] content, InputOptions? options, Func<IRecordSource, T> result)
     {
-        var folder = Directory.CreateTempSubdirectory("restreplicas-import-");
+        var folder = Leftovers.CreateFolder();
         try
         {
             var path = Path.Combine(folder.FullName, name);

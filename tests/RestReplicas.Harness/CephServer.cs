@@ -15,7 +15,7 @@ public sealed class CephServer : SkippingFixture
 
     protected override async Task StartAsync()
     {
-        _directory = Directory.CreateTempSubdirectory("ceph-");
+        _directory = Leftovers.CreateFolder();
         await File.WriteAllTextAsync(Path.Combine(_directory.FullName, "secret"), Secret + "\n");
         _process = Process.Start(new ProcessStartInfo("/usr/bin/python3", [Path.Combine(ThisFolder(), "ceph-s3.py"), _directory.FullName, "nodes", Secret])
         {

@@ -24,9 +24,23 @@ public static class DotNetTest
         Environment.SetEnvironmentVariable("DOTNET_TieredPGO", "0");
         Environment.SetEnvironmentVariable("DOTNET_TC_CallCounting", "0");
 
+        var selection = Selection(arguments);
+        if (arguments.Contains("--list-tests"))
+        {
+            return await runner(selection);
+        }
+
         await using var turn = await WaitForTurn(sharing);
-        var hasFilter = arguments.Any(argument => argument.StartsWith("--filter", StringComparison.Ordinal));
-        return await runner(hasFilter ? arguments : [.. arguments, "--filter-not-trait", "Speed=Slow"]);
+        Leftovers.DeleteAbandoned(Path.GetTempPath());
+        return await runner(selection);
+    }
+
+    /// <summary>Adds a filter against slow tests, unless a filter selects tests. One that excludes tests does not count.</summary>
+    internal static string[] Selection(string[] arguments)
+    {
+        var selects = arguments.Any(argument =>
+            argument.StartsWith("--filter-", StringComparison.Ordinal) && !argument.StartsWith("--filter-not-", StringComparison.Ordinal));
+        return selects ? arguments : [.. arguments, "--filter-not-trait", "Speed=Slow"];
     }
 
     /// <summary><c>dotnet test</c> starts projects side by side, but each of them needs two processors to keep its time limits.</summary>

@@ -5,7 +5,7 @@ public abstract class FolderTest : IAsyncDisposable
 {
     private readonly Stack<object> _owned = [];
 
-    protected string Folder { get; } = Directory.CreateTempSubdirectory("restreplicas-").FullName;
+    protected string Folder { get; } = Leftovers.CreateFolder().FullName;
 
     public virtual async ValueTask DisposeAsync()
     {

@@ -6,7 +6,7 @@ namespace RestReplicas.Harness;
 /// </summary>
 internal sealed partial class NginxProcess : Balancer
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("restreplicas-nginx-").FullName;
+    private readonly string _folder = Leftovers.CreateFolder().FullName;
 
     /// <summary>The nodes under a path of a site, as another server in the same nginx publishes them.</summary>
     public string PrefixedUrl => $"http://{PrefixedAddress}/db";

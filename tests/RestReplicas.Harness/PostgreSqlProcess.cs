@@ -17,7 +17,7 @@ public sealed class PostgreSqlProcess : SkippingFixture
 
     protected override async Task StartAsync()
     {
-        _folder = Directory.CreateTempSubdirectory("restreplicas-postgresql-").FullName;
+        _folder = Leftovers.CreateFolder().FullName;
         if (Environment.IsPrivilegedProcess)
         {
             await Cli.Output(["chown", Owner, _folder]);

@@ -31,7 +31,7 @@ internal sealed partial class RedisProcess(string host, int port, string folder,
             Needs.Program(Redis);
         }
 
-        var redis = new RedisProcess("127.0.0.1", Ports.Free(), Directory.CreateTempSubdirectory("redis-").FullName, options) { _ownsFolder = true };
+        var redis = new RedisProcess("127.0.0.1", Ports.Free(), Leftovers.CreateFolder().FullName, options) { _ownsFolder = true };
         await redis.Start();
         return redis;
     }

@@ -13,7 +13,7 @@ public class ServedCluster : IAsyncLifetime
     internal TestCluster Cluster { get; }
 
     /// <summary>For files that the tools read and write.</summary>
-    public string Folder { get; } = Directory.CreateTempSubdirectory("restreplicas-clients-").FullName;
+    public string Folder { get; } = Leftovers.CreateFolder().FullName;
 
     public IReadOnlyList<Uri> Urls => [.. Cluster.Nodes.Select(n => new Uri(n.Url))];
 

@@ -65,7 +65,7 @@ internal sealed class TestCluster
         ["Lease__Ttl"] = "00:00:20",
     };
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("restreplicas-").FullName;
+    private readonly string _folder = Leftovers.CreateFolder().FullName;
     private readonly bool _hasDiskFaults;
 
     public TestCluster(ClusterShape shape)

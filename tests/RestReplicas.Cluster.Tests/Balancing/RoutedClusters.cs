@@ -19,7 +19,7 @@ public sealed class RoutedClusters : SkippingFixture
 
     protected override async Task StartAsync()
     {
-        _folder = Directory.CreateTempSubdirectory("restreplicas-routed-").FullName;
+        _folder = Leftovers.CreateFolder().FullName;
         var shape = BalancerCampaign.Shape(testbed: null) with { HasProxies = false, Patient = true };
         First = new(shape with { Steady = true });
         Second = new(shape with { Replicas = 1, RedisServers = 0 });

@@ -13,7 +13,7 @@ public sealed class RestoreDrillTests(CephServer ceph) : ClusterTest, IClassFixt
     [InlineData(true)]
     public async Task All_nodes_are_lost_under_load_and_the_commands_of_the_manual_bring_all_but_the_last_seconds_back(bool isBucket)
     {
-        var folder = Directory.CreateTempSubdirectory("restreplicas-drill-").FullName;
+        var folder = Leftovers.CreateFolder().FullName;
         var key = Path.Combine(folder, "backup.key");
         await File.WriteAllTextAsync(key, "correct horse battery staple\n", Cancelled);
         IReadOnlyList<(string, string)> place = isBucket ? ceph.Settings("drill") : [("Backups:To", Directory.CreateDirectory(Path.Combine(folder, "backups")).FullName)];

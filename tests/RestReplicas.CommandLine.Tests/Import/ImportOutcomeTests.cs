@@ -12,7 +12,7 @@ public sealed class ImportOutcomeTests(ServedCluster served) : IDisposable
     private const int Records = 60;
     private const string ByN = """{"name":"by-n","path":"n"}""";
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("restreplicas-outcome-").FullName;
+    private readonly string _folder = Leftovers.CreateFolder().FullName;
     private readonly string _name = $"outcome{Guid.NewGuid():N}";
     private readonly int _seed = int.TryParse(Environment.GetEnvironmentVariable("SEED"), out var given) ? given : 1;
 

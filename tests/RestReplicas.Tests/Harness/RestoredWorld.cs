@@ -13,7 +13,7 @@ internal sealed class RestoredWorld : IAsyncDisposable
 
     private const string Original = "o";
 
-    private readonly string _root = Directory.CreateTempSubdirectory("restored-tests-").FullName;
+    private readonly string _root = Leftovers.CreateFolder().FullName;
     private readonly Dictionary<string, string> _voters = WebNode.Voters(3);
     private readonly Dictionary<string, WebNode> _running = [];
     private readonly Network _network = new();

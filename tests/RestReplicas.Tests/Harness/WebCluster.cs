@@ -13,7 +13,7 @@ internal sealed class WebCluster : IAsyncDisposable
         ("Replication:CampaignLimit", "00:00:03"), ("Replication:SaveLimit", "00:00:30"),
     ];
 
-    private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("restreplicas-");
+    private readonly DirectoryInfo _directory = Leftovers.CreateFolder();
     private readonly ConcurrentDictionary<string, string> _listens = [];
     private readonly Dictionary<string, WebNode> _nodes = [];
     private readonly (string Key, string Value)[] _settings;

@@ -3,7 +3,7 @@ namespace RestReplicas.Tests.Harness;
 /// <summary>One node that is a cluster of its own, for all tests of a class: each uses collections of its own.</summary>
 public class WebNodeFixture : IAsyncLifetime
 {
-    private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("restreplicas-");
+    private readonly DirectoryInfo _directory = Leftovers.CreateFolder();
 
     internal WebNode Node { get; private set; } = null!;
 

@@ -43,7 +43,7 @@ public sealed class LeaseRefusals
     [Fact]
     public async Task A_server_that_cannot_save_is_named()
     {
-        var directory = Directory.CreateTempSubdirectory("gone-");
+        var directory = Leftovers.CreateFolder();
         await using var redis = await RedisProcess.StartNew("--dir", directory.FullName, "--save", "3600 1");
         await using var node = new Warned(redis.Address);
         await LeaseWorld.Acquire(node.Lease);
@@ -103,7 +103,7 @@ public sealed class LeaseRefusals
     [Fact]
     public async Task A_server_that_still_loads_is_named_until_it_has_loaded()
     {
-        var directory = Directory.CreateTempSubdirectory("loaded-");
+        var directory = Leftovers.CreateFolder();
         await using var redis = await RedisProcess.StartNew(
             "--dir", directory.FullName, "--enable-debug-command", "yes", "--key-load-delay", "2000", "--loading-process-events-interval-bytes", "1024");
         await redis.Ask("DEBUG POPULATE 30000");

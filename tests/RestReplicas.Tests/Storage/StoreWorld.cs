@@ -37,7 +37,7 @@ internal sealed class StoreWorld : IDisposable
     public StoreWorld(StorageOptions? options = null, TimeProvider? time = null, int digestEvery = 1024, string? root = null, bool isChecked = true)
     {
         _isChecked = isChecked;
-        _root = root ?? Directory.CreateTempSubdirectory("store-").FullName;
+        _root = root ?? Leftovers.CreateFolder().FullName;
         _digestEvery = digestEvery;
         _options = options ?? new StorageOptions();
         // However slow the machine is, what was asked for together is one transaction.

@@ -72,7 +72,7 @@ public class SummaryOptionTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
     [Fact]
     public async Task No_page_of_several_has_an_average_and_all_have_the_same_zone()
     {
-        var directory = Directory.CreateTempSubdirectory("restreplicas-");
+        var directory = Leftovers.CreateFolder();
         await using (var node = await WebNode.StartAlone(directory.FullName, ("Documents:MaxScan", "1000")))
         {
             foreach (var part in Enumerable.Range(0, 1001).Chunk(1000))

@@ -24,7 +24,7 @@ public sealed class CheckpointStress : IDisposable
     /// <summary>In memory where there is such a place: what is looked for is a race, which needs many commits and no disk.</summary>
     private readonly string _folder = Directory.Exists("/dev/shm")
         ? Directory.CreateDirectory($"/dev/shm/restreplicas-{Guid.NewGuid():N}").FullName
-        : Directory.CreateTempSubdirectory("stress-").FullName;
+        : Leftovers.CreateFolder().FullName;
 
     private readonly SemaphoreSlim _told = new(0);
     private readonly Dictionary<string, string> _documents = [];

@@ -1,0 +1,33 @@
+namespace RestReplicas.Tests.Harness;
+
+/// <summary>What the test projects do for <c>dotnet test</c>.</summary>
+public sealed class DotNetTestTests : FolderTest
+{
+    [Theory]
+    [InlineData("--no-progress", false)]
+    [InlineData("--filter-not-class *Foo", false)]
+    [InlineData("--filter-class *Foo", true)]
+    [InlineData("--filter-not-class *Foo --filter-trait Speed=Slow", true)]
+    public void Slow_tests_run_only_if_a_filter_selects_tests(string arguments, bool withSlow)
+    {
+        var selection = string.Join(' ', DotNetTest.Selection(arguments.Split(' ')));
+
+        Assert.Equal(withSlow ? arguments : $"{arguments} --filter-not-trait Speed=Slow", selection);
+    }
+
+    [Fact]
+    public void Only_the_folders_of_test_processes_that_have_ended_are_deleted()
+    {
+        var running = Path.GetFileName(Folder);
+        var ended = running.Replace($"-{Environment.ProcessId}-", $"-{int.MaxValue}-", StringComparison.Ordinal);
+        foreach (var name in (string[])[running, ended, "restreplicas-open-1"])
+        {
+            Directory.CreateDirectory(Path.Combine(Folder, name, "n1"));
+        }
+
+        Leftovers.DeleteAbandoned(Folder);
+
+        var kept = Directory.GetDirectories(Folder).Select(Path.GetFileName).Order(StringComparer.Ordinal);
+        Assert.Equal(["restreplicas-open-1", running], kept);
+    }
+}
