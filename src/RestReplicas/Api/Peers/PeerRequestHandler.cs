@@ -112,8 +112,7 @@ internal sealed class PeerRequestHandler(
             context.Features.GetRequiredFeature<OpenConnection>().Leader = request.Header.From;
         }
 
-        using var spans = request is AppendRequest ? BatchSpans.Receive(context.Request.Headers, node.Status.Name) : null;
-        if (await node.HandlePeerRequest(request, context.RequestAborted) is not { } response)
+        if (await HandleTraced(context, request) is not { } response)
         {
             context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
             return;
@@ -127,6 +126,13 @@ internal sealed class PeerRequestHandler(
         context.Response.Headers[PeerLevel.MaxLevelHeader] = PeerLevel.Text(response.Header.MaxLevel);
         context.Response.Headers[MachineHeader.Name] = response.Header.Machine is { } machine ? MachineHeader.Text(machine) : null;
         await Send(context, WireFormat.Encode(response));
+    }
+
+    /// <summary>Ends the spans before the answer is sent, so that no trace shows a write as answered before it was durable.</summary>
+    private async Task<Response?> HandleTraced(HttpContext context, Request request)
+    {
+        using var spans = request is AppendRequest ? BatchSpans.Receive(context.Request.Headers, node.Status.Name) : null;
+        return await node.HandlePeerRequest(request, context.RequestAborted);
     }
 
     /// <summary>Allocates the announced length, up to the limit. Returns null and sets the status if it refuses the request.</summary>
