@@ -8,6 +8,8 @@ namespace RestReplicas.Api.Lists;
 /// <summary>Threads for lists that may take long, and the limit of how many run or wait.</summary>
 public sealed class ListThreadPool(ReadOptions options, LimitOptions limits) : IDisposable
 {
+    private static readonly TimeSpan ShortestWait = TimeSpan.FromMilliseconds(1);
+
     private readonly WorkThreads _threads = new("lists");
     private readonly PerClientLimit _limit = new(options.ListQueue, limits.ClientPercent, "lists", "Reads:ListQueue");
 
@@ -51,7 +53,12 @@ public sealed class ListThreadPool(ReadOptions options, LimitOptions limits) : I
 
     private static async ValueTask<bool> Ends(Task task, Deadline deadline)
     {
-        await task.WaitAsync(deadline.Remaining).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        // Timers fire up to some milliseconds early, and callers ask the deadline why nothing was read.
+        while (!task.IsCompleted && !deadline.IsOver)
+        {
+            await task.WaitAsync(deadline.AtLeast(ShortestWait)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
         return task.IsCompleted;
     }
 }

@@ -93,5 +93,27 @@ public class LongReadsTests
         }
     }
 
+    [Fact]
+    public async Task A_request_gives_up_only_when_its_deadline_is_over()
+    {
+        using var reads = Pool(1000);
+        using var release = new ManualResetEventSlim();
+        var busy = Enumerable.Range(0, WorkThreads.Count)
+            .Select(_ => reads.Run(null, Patient, () => release.Wait(Eventually.Limit)).AsTask())
+            .ToList();
+        try
+        {
+            var deadline = Deadline.After(TimeSpan.FromMilliseconds(0.99)); // which a timer takes for 0
+
+            Assert.Null(await reads.TryRun(deadline, () => "read"));
+            Assert.True(deadline.IsOver);
+        }
+        finally
+        {
+            release.Set();
+            await Task.WhenAll(busy);
+        }
+    }
+
     private static ListThreadPool Pool(int most) => new(new ReadOptions { ListQueue = most }, new LimitOptions());
 }
