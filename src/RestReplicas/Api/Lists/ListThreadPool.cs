@@ -8,7 +8,7 @@ namespace RestReplicas.Api.Lists;
 /// <summary>Threads for lists that may take long, and the limit of how many run or wait.</summary>
 public sealed class ListThreadPool(ReadOptions options, LimitOptions limits) : IDisposable
 {
-    private static readonly TimeSpan ShortestWait = TimeSpan.FromMilliseconds(1);
+    private static readonly Problem TimedOut = Problems.Busy("The timeout expired while the request waited for other lists.");
 
     private readonly WorkThreads _threads = new("lists");
     private readonly PerClientLimit _limit = new(options.ListQueue, limits.ClientPercent, "lists", "Reads:ListQueue");
@@ -31,7 +31,7 @@ public sealed class ListThreadPool(ReadOptions options, LimitOptions limits) : I
             var reading = _threads.Run(() => TryClaim() ? read() : default, client);
             if (_limit.Taken > WorkThreads.Count && !await Ends(reading, deadline) && TryClaim())
             {
-                return (default, Problems.Busy("The timeout expired while the request waited for other lists."));
+                return (default, TimedOut);
             }
 
             return (await reading, null);
@@ -45,20 +45,19 @@ public sealed class ListThreadPool(ReadOptions options, LimitOptions limits) : I
         }
     }
 
-    /// <summary>Reads for no client in particular. Returns null if the read was not begun.</summary>
-    public async ValueTask<T?> TryRun<T>(Deadline deadline, Func<T> read)
-        where T : class => (await Run(client: null, deadline, read)).Value;
+    /// <summary>Reads for no client in particular. The value is null if the read was not begun.</summary>
+    public async ValueTask<(T? Value, bool HasTimedOut)> TryRun<T>(Deadline deadline, Func<T> read)
+        where T : class
+    {
+        var (value, problem) = await Run(client: null, deadline, read);
+        return (value, problem == TimedOut);
+    }
 
     public void Dispose() => _threads.Dispose();
 
     private static async ValueTask<bool> Ends(Task task, Deadline deadline)
     {
-        // Timers fire up to some milliseconds early, and callers ask the deadline why nothing was read.
-        while (!task.IsCompleted && !deadline.IsOver)
-        {
-            await task.WaitAsync(deadline.AtLeast(ShortestWait)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-
+        await task.WaitAsync(deadline.Remaining).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return task.IsCompleted;
     }
 }

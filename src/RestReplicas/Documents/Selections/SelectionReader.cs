@@ -31,9 +31,10 @@ public sealed class SelectionReader(DocumentReader reader, ListRunner runList, W
     /// <exception cref="PatchBudgetException">The first document alone takes more work than is left.</exception>
     public async ValueTask<(SelectionStep? Step, WriteResult? Refusal)> Read(Selection selection, StepBounds bounds)
     {
-        if (await runList(bounds.Deadline, () => FindMatches(selection, bounds)) is not { } matches)
+        var (matches, hasTimedOut) = await runList(bounds.Deadline, () => FindMatches(selection, bounds));
+        if (matches is null)
         {
-            return (null, bounds.Deadline.IsOver ? new WriteResult.TooSlow() : new WriteResult.Overloaded());
+            return (null, hasTimedOut ? new WriteResult.TooSlow() : new WriteResult.Overloaded());
         }
 
         if (matches.Refusal is not null)
@@ -174,6 +175,6 @@ public sealed record SelectionPreview(ListResult.Page Page, Tally Tally);
 public sealed record Matches(ListResult.Page Page, WriteResult? Refusal);
 
 /// <summary>
-/// Reads on one of the threads that all lists share. Returns null if too many lists are queued, or if none of the threads is free in time.
+/// Reads on one of the threads that all lists share. The value is null if too many lists are queued, or if no thread is free in time.
 /// </summary>
-public delegate ValueTask<Matches?> ListRunner(Deadline deadline, Func<Matches> read);
+public delegate ValueTask<(Matches? Value, bool HasTimedOut)> ListRunner(Deadline deadline, Func<Matches> read);

@@ -93,20 +93,19 @@ public class LongReadsTests
         }
     }
 
-    [Fact]
-    public async Task A_request_gives_up_only_when_its_deadline_is_over()
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(1, true)]
+    public async Task A_read_that_is_not_begun_says_whether_its_time_was_over_or_the_queue_was_full(int freePlaces, bool hasTimedOut)
     {
-        using var reads = Pool(1000);
+        using var reads = Pool(WorkThreads.Count + freePlaces);
         using var release = new ManualResetEventSlim();
         var busy = Enumerable.Range(0, WorkThreads.Count)
             .Select(_ => reads.Run(null, Patient, () => release.Wait(Eventually.Limit)).AsTask())
             .ToList();
         try
         {
-            var deadline = Deadline.After(TimeSpan.FromMilliseconds(0.99)); // which a timer takes for 0
-
-            Assert.Null(await reads.TryRun(deadline, () => "read"));
-            Assert.True(deadline.IsOver);
+            Assert.Equal((null, hasTimedOut), await reads.TryRun(Deadline.After(TimeSpan.Zero), () => "read"));
         }
         finally
         {
