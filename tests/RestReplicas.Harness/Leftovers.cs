@@ -19,9 +19,9 @@ internal static class Leftovers
         foreach (var folder in Directory.GetDirectories(temporary, $"{Prefix}*-*"))
         {
             var name = Path.GetFileName(folder);
-            var process = name[Prefix.Length..name.LastIndexOf('-')];
+            var isOfTest = int.TryParse(name[Prefix.Length..name.LastIndexOf('-')], CultureInfo.InvariantCulture, out var process);
             var hasDisk = mounts.Contains(name, StringComparison.Ordinal); // it may be frozen, and a deletion would never end
-            if (hasDisk || Directory.Exists($"/proc/{process}"))
+            if (!isOfTest || ProcessTable.Runs(process) || hasDisk)
             {
                 continue;
             }
