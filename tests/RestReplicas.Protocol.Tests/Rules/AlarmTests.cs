@@ -4,35 +4,35 @@ namespace RestReplicas.Protocol.Tests.Rules;
 public sealed class AlarmTests : BenchTest
 {
     [Fact]
-    public void A_message_that_would_remove_a_committed_entry_stops_the_node()
+    public void A_follower_fails_fast_when_an_append_would_remove_a_committed_entry()
     {
         Bench = new(terms: [1, 1, 1], term: 2, applied: 3);
         Stops(() => Bench.Ask(Peers.Append(2, 2, Peers.At(1, 1), [2])));
     }
 
     [Fact]
-    public void A_leader_whose_log_differs_below_the_commit_index_stops_the_node()
+    public void A_follower_fails_fast_when_the_leaders_log_differs_at_a_committed_index()
     {
         Bench = new(terms: [1, 1, 1], term: 2, applied: 2);
         Stops(() => Bench.Ask(Peers.Append(2, 3, Peers.At(2, 2), [3])));
     }
 
     [Fact]
-    public void A_second_leader_of_the_same_term_stops_the_first()
+    public void A_leader_fails_fast_when_it_hears_another_leader_of_the_same_term()
     {
         Bench.Serve();
         Stops(() => Bench.Ask(Peers.Heartbeat(2, term: 2)));
     }
 
     [Fact]
-    public void A_second_leader_of_the_same_term_stops_a_follower_of_the_first()
+    public void A_follower_fails_fast_when_it_hears_two_leaders_in_the_same_term()
     {
         Bench.Hear();
         Stops(() => Bench.Ask(Peers.Heartbeat(3, term: 1)));
     }
 
     [Fact]
-    public void A_follower_that_acknowledges_more_than_there_is_stops_the_leader()
+    public void A_leader_fails_fast_when_a_follower_acknowledges_an_index_beyond_the_leaders_log()
     {
         Bench.Serve();
         Bench.Propose();
@@ -41,20 +41,20 @@ public sealed class AlarmTests : BenchTest
     }
 
     [Fact]
-    public void A_configuration_of_another_cluster_stops_the_node()
+    public void A_follower_fails_fast_on_a_configuration_entry_with_another_cluster_id()
     {
         var stranger = Bench.Configuration with { Cluster = new(new(5, 5, 5, new byte[8])) };
         Stops(() => Bench.Ask(Peers.Configure(stranger)));
     }
 
     [Fact]
-    public void A_file_that_has_applied_more_than_it_holds_is_not_started_from()
+    public void A_node_fails_to_start_if_its_applied_index_is_beyond_the_end_of_its_log()
     {
         Stops(() => _ = new Bench(terms: [1], applied: 2));
     }
 
     [Fact]
-    public void A_monotonic_clock_that_goes_back_stops_the_node()
+    public void A_node_fails_fast_when_its_monotonic_clock_goes_back()
     {
         Bench.Tick();
         Bench.Sleep(-1);
@@ -62,19 +62,19 @@ public sealed class AlarmTests : BenchTest
     }
 
     [Fact]
-    public void A_save_that_was_not_asked_for_stops_the_node()
+    public void A_node_fails_fast_when_storage_reports_a_save_that_was_never_requested()
     {
         Stops(() => Bench.Step(new Saved(1)));
     }
 
     [Fact]
-    public void An_entry_that_was_not_to_be_applied_stops_the_node()
+    public void A_node_fails_fast_when_storage_reports_applying_an_uncommitted_entry()
     {
         Stops(() => Bench.Apply(1));
     }
 
     [Fact]
-    public void An_entry_whose_bytes_were_changed_is_not_intact()
+    public void An_entry_fails_its_checksum_if_its_position_kind_timestamp_or_payload_is_changed()
     {
         var entry = Entry.Create(Peers.At(3, 7), EntryKind.Command, 5, new byte[] { 1, 2, 3, 4, 5, 6, 7, 8, 9 });
         Assert.True(entry.IsIntact);

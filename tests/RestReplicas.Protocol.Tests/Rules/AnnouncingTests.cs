@@ -4,7 +4,7 @@ namespace RestReplicas.Protocol.Tests.Rules;
 public sealed class AnnouncingTests : BenchTest
 {
     [Fact]
-    public void A_node_that_hears_no_leader_tells_the_voters_in_turn_every_second_or_two()
+    public void A_node_without_a_leader_announces_itself_to_one_voter_after_another_every_one_to_two_seconds()
     {
         Bench = new(with: o => o with { Name = Peers.Name(4), Address = Address });
         Assert.Empty(Bench.Pass(990).OfType<Send>());
@@ -23,7 +23,7 @@ public sealed class AnnouncingTests : BenchTest
     }
 
     [Fact]
-    public void It_tells_the_voters_of_its_log_too_and_never_itself()
+    public void A_node_announces_itself_to_the_other_voters_named_in_its_settings_or_its_log()
     {
         Bench = new(terms: [1], voters: 3, with: o => o with { Voters = [Peers.Name(1), Peers.Name(7)], Lease = new() });
         var told = Bench.Pass(10_000).OfType<Send>().Select(s => Peers.Number(s.To)).Distinct();
@@ -31,7 +31,7 @@ public sealed class AnnouncingTests : BenchTest
     }
 
     [Fact]
-    public void Who_hears_a_leader_does_not_announce_itself()
+    public void A_node_that_hears_a_leader_does_not_announce_itself()
     {
         Bench = new(terms: [1], named: false);
         for (var i = 0; i < 50; i++)
@@ -49,7 +49,7 @@ public sealed class AnnouncingTests : BenchTest
     }
 
     [Fact]
-    public void The_leader_says_that_it_leads_and_feeds_whoever_announced_itself_in_the_same_step()
+    public void A_leader_answers_an_announcement_with_its_address_and_starts_replicating_to_the_new_node()
     {
         Bench.Serve();
         var answer = Assert.IsType<AnnounceResponse>(Bench.Ask(Peers.Announce(4)));
@@ -60,7 +60,7 @@ public sealed class AnnouncingTests : BenchTest
     }
 
     [Fact]
-    public void A_follower_says_whom_it_follows_and_feeds_nobody()
+    public void A_follower_answers_an_announcement_with_the_leaders_address_and_does_nothing_else()
     {
         Bench.Hear();
         var answer = Assert.IsType<AnnounceResponse>(Bench.Ask(Peers.Announce(4)));
@@ -69,7 +69,7 @@ public sealed class AnnouncingTests : BenchTest
     }
 
     [Fact]
-    public void Who_hears_no_leader_itself_names_none()
+    public void A_follower_whose_leader_is_silent_answers_an_announcement_without_naming_a_leader()
     {
         Bench.Hear();
         Bench.Sleep(1000);
@@ -78,7 +78,7 @@ public sealed class AnnouncingTests : BenchTest
     }
 
     [Fact]
-    public void Told_who_leads_it_tells_that_one_at_once()
+    public void A_node_announces_itself_to_the_leader_as_soon_as_a_voter_names_that_leader()
     {
         Announce();
         var send = Assert.Single(Bench.Answer(Bench.LastSent(2), Told(2, leader: 3)).OfType<Send>());
@@ -89,14 +89,14 @@ public sealed class AnnouncingTests : BenchTest
     [Theory]
     [InlineData(2)] // the answering node itself: it knows now
     [InlineData(1)] // this node, as far as that one knows
-    public void Told_that_nobody_else_leads_it_tells_nobody_else(int leader)
+    public void A_node_sends_no_further_announcement_if_the_response_names_the_responder_or_itself_as_leader(int leader)
     {
         Announce();
         Assert.Empty(Bench.Answer(Bench.LastSent(2), Told(2, leader)));
     }
 
     [Fact]
-    public void Told_who_leads_when_a_leader_is_heard_again_it_leaves_it_at_that()
+    public void A_node_that_hears_a_leader_again_ignores_a_late_response_to_its_announcement()
     {
         Announce();
         var announced = Bench.LastSent(2);
@@ -105,7 +105,7 @@ public sealed class AnnouncingTests : BenchTest
     }
 
     [Fact]
-    public void An_announcement_raises_no_term()
+    public void An_announcement_with_a_higher_term_does_not_change_the_leaders_term()
     {
         Bench.Serve();
         Bench.Ask(Peers.Announce(4, term: 9, blank: false));
@@ -114,7 +114,7 @@ public sealed class AnnouncingTests : BenchTest
     }
 
     [Fact]
-    public void A_node_of_another_cluster_is_not_fed()
+    public void A_leader_refuses_an_announcement_from_a_node_of_another_cluster()
     {
         Bench.Serve();
         var stranger = Peers.Announce(4) with { Header = Peers.Header(4, 0) with { Cluster = new(Guid.Empty) } };
@@ -123,7 +123,7 @@ public sealed class AnnouncingTests : BenchTest
     }
 
     [Fact]
-    public void Nobody_is_fed_under_the_leaders_own_name()
+    public void A_leader_does_not_replicate_to_a_node_that_announces_itself_under_the_leaders_name()
     {
         Bench.Serve();
         Bench.Ask(Peers.Announce(1, disk: 11));
@@ -132,7 +132,7 @@ public sealed class AnnouncingTests : BenchTest
     }
 
     [Fact]
-    public void Who_announces_itself_again_is_not_fed_from_the_start_again()
+    public void A_repeated_announcement_does_not_reset_a_learners_replication_progress()
     {
         Bench.Serve();
         Bench.Join(4);
@@ -143,7 +143,7 @@ public sealed class AnnouncingTests : BenchTest
     }
 
     [Fact]
-    public void The_number_of_nodes_that_one_leader_feeds_is_bounded()
+    public void A_leader_replicates_to_at_most_64_nodes()
     {
         Bench.Serve();
         for (var i = 4; i < 200; i++)
@@ -155,7 +155,7 @@ public sealed class AnnouncingTests : BenchTest
     }
 
     [Fact]
-    public void A_learner_that_was_not_heard_for_half_a_minute_is_forgotten_and_may_come_again()
+    public void A_leader_drops_a_learner_after_30_seconds_of_silence_and_lets_it_rejoin()
     {
         Bench.Serve();
         Bench.Join(4);
@@ -171,7 +171,7 @@ public sealed class AnnouncingTests : BenchTest
     }
 
     [Fact]
-    public void A_node_that_announced_itself_and_never_answers_is_forgotten_too()
+    public void A_leader_drops_a_node_that_announced_itself_and_never_responded()
     {
         Bench.Serve();
         Bench.Silent.Add(4);

@@ -4,7 +4,7 @@ namespace RestReplicas.Protocol.Tests.Rules;
 public sealed class CampaignTests : BenchTest
 {
     [Fact]
-    public void A_pre_vote_asks_every_other_voter_at_the_next_term_and_saves_nothing()
+    public void A_candidate_requests_pre_votes_for_the_next_term_from_all_other_voters_without_saving_anything()
     {
         Bench = new(terms: [1, 4], term: 6);
         Bench.Stand();
@@ -18,7 +18,7 @@ public sealed class CampaignTests : BenchTest
     }
 
     [Fact]
-    public void Votes_are_asked_for_when_the_own_vote_is_on_disk_and_not_before()
+    public void A_candidate_requests_votes_only_after_its_own_vote_is_saved()
     {
         Bench.Stand();
         Bench.Grant(2);
@@ -31,7 +31,7 @@ public sealed class CampaignTests : BenchTest
     }
 
     [Fact]
-    public void With_a_majority_of_votes_it_leads_and_appends_a_noop_of_its_term()
+    public void An_elected_candidate_becomes_leader_and_appends_a_noop_in_its_term()
     {
         Bench = new(terms: [1, 1]);
         Bench.Elect();
@@ -42,7 +42,7 @@ public sealed class CampaignTests : BenchTest
     }
 
     [Fact]
-    public void It_takes_writes_when_its_noop_is_applied_and_not_before()
+    public void A_new_leader_accepts_writes_only_after_its_noop_is_applied()
     {
         Bench.Elect();
         Assert.IsType<NotProposed>(Assert.Single(Bench.Step(new Propose([new byte[] { 1 }]))));
@@ -53,7 +53,7 @@ public sealed class CampaignTests : BenchTest
     }
 
     [Fact]
-    public void A_vote_of_a_disk_that_the_configuration_does_not_name_counts_for_nothing()
+    public void A_pre_vote_from_a_disk_id_that_is_not_in_the_configuration_is_not_counted()
     {
         Bench.Stand();
         Bench.Answer(Bench.LastSent(2), Peers.Grant(2, Bench.LastSent(2)) with { Header = Peers.Header(2, 1, disk: 22) });
@@ -64,7 +64,7 @@ public sealed class CampaignTests : BenchTest
     }
 
     [Fact]
-    public void One_voter_is_not_counted_twice()
+    public void A_duplicate_pre_vote_from_the_same_voter_is_counted_once()
     {
         Bench = new(terms: [1], voters: 5);
         Bench.Stand();
@@ -77,7 +77,7 @@ public sealed class CampaignTests : BenchTest
     }
 
     [Fact]
-    public void A_late_pre_vote_is_no_vote()
+    public void A_late_pre_vote_is_not_counted_as_a_vote()
     {
         Bench.Stand();
         var late = Bench.LastSent(3);
@@ -88,7 +88,7 @@ public sealed class CampaignTests : BenchTest
     }
 
     [Fact]
-    public void A_granted_pre_vote_from_a_voter_that_raised_its_term_already_counts()
+    public void A_pre_vote_counts_even_if_the_voter_is_already_in_the_next_term()
     {
         Bench.Stand();
         Bench.Answer(Bench.LastSent(2), Peers.Grant(2, Bench.LastSent(2)) with { Header = Peers.Header(2, term: 2) });
@@ -105,7 +105,7 @@ public sealed class CampaignTests : BenchTest
     }
 
     [Fact]
-    public void A_candidate_that_hears_a_leader_of_its_own_term_follows_it()
+    public void A_candidate_that_hears_a_leader_of_its_term_becomes_a_follower_and_releases_the_lease()
     {
         Bench.Stand();
         Bench.Hear();
@@ -114,7 +114,7 @@ public sealed class CampaignTests : BenchTest
     }
 
     [Fact]
-    public void A_campaign_ends_after_its_limit()
+    public void A_candidate_gives_up_and_releases_the_lease_after_CampaignLimit()
     {
         Bench.Stand();
         Assert.Empty(Bench.Pass(990));
@@ -123,7 +123,7 @@ public sealed class CampaignTests : BenchTest
     }
 
     [Fact]
-    public void Told_of_a_leader_it_tries_again_when_that_silence_could_be_over()
+    public void A_candidate_refused_because_voters_hear_a_leader_retries_once_their_election_timeouts_can_expire()
     {
         Bench.Stand();
         Bench.Answer(Bench.LastSent(2), Peers.Refuse(2, Bench.LastSent(2), VoteRefusal.HeardLeader, silence: 700));
@@ -133,7 +133,7 @@ public sealed class CampaignTests : BenchTest
     }
 
     [Fact]
-    public void Behind_another_log_it_waits_longer_each_time_up_to_twice_the_silence()
+    public void A_candidate_whose_log_is_behind_backs_off_exponentially_up_to_twice_the_election_timeout()
     {
         List<int> waits = [];
         for (var i = 0; i < 6; i++)
@@ -153,7 +153,7 @@ public sealed class CampaignTests : BenchTest
     }
 
     [Fact]
-    public void A_leader_that_was_heard_meanwhile_ends_every_wait()
+    public void A_heartbeat_resets_a_refused_candidates_backoff_to_the_election_timeout()
     {
         Bench.Stand();
         Bench.BothRefuse(VoteRefusal.HeardLeader, silence: 9000);
@@ -163,7 +163,7 @@ public sealed class CampaignTests : BenchTest
     }
 
     [Fact]
-    public void A_voter_that_a_committed_configuration_omits_does_not_stand_until_a_leader_feeds_it()
+    public void A_voter_that_is_told_of_its_removal_does_not_campaign_until_it_hears_a_leader_again()
     {
         Bench.Stand();
         var omitted = Peers.Refuse(2, Bench.LastSent(2), VoteRefusal.LogBehind) with { OmitsCandidate = true };
@@ -176,14 +176,14 @@ public sealed class CampaignTests : BenchTest
     }
 
     [Fact]
-    public void A_disk_that_the_configuration_does_not_name_never_stands()
+    public void A_node_whose_disk_id_is_not_in_the_configuration_never_campaigns()
     {
         Bench = new(terms: [1], named: false);
         Assert.Empty(Bench.Pass(20_000).ButAnnouncements());
     }
 
     [Fact]
-    public void A_node_whose_save_failed_does_not_stand_until_one_succeeded()
+    public void A_node_whose_save_failed_does_not_campaign_until_a_save_succeeds()
     {
         Bench = new(terms: [1, 1], term: 3, votedFor: 2, saveFailed: true);
         Assert.Equal(new HardState(new(3), Peers.Disk(2)), Assert.IsType<Save>(Assert.Single(Bench.Pass(5000).ButAnnouncements())).Hard);
@@ -192,7 +192,7 @@ public sealed class CampaignTests : BenchTest
     }
 
     [Fact]
-    public void A_node_whose_save_hangs_does_not_stand_and_gives_up_a_campaign()
+    public void A_candidate_whose_save_hangs_gives_up_and_does_not_campaign_until_the_save_completes()
     {
         Bench = new(terms: [1], with: o => o with { CampaignLimit = TimeSpan.FromSeconds(30) });
         Bench.Stand();
@@ -206,7 +206,7 @@ public sealed class CampaignTests : BenchTest
 
     /// <summary>On a starved machine all takes longer; where answers come, the limit is what it was.</summary>
     [Fact]
-    public void A_campaign_takes_twice_as_long_after_each_that_nobody_answered_in_time()
+    public void The_campaign_timeout_doubles_after_each_unanswered_campaign_until_a_leader_is_heard()
     {
         foreach (var length in new[] { 1000, 2000, 4000, 8000, 8000 })
         {
@@ -220,7 +220,7 @@ public sealed class CampaignTests : BenchTest
     }
 
     [Fact]
-    public void Who_is_silent_is_asked_again_and_any_of_the_answers_counts_once()
+    public void A_candidate_asks_a_silent_voter_again_and_still_counts_its_response_to_the_first_request()
     {
         Bench = new(terms: [1], voters: 5);
         Bench.Stand();

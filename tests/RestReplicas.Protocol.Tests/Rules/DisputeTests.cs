@@ -6,7 +6,7 @@ public sealed class DisputeTests : BenchTest
     private static readonly Digest Right = new(1, 7);
 
     [Fact]
-    public void A_follower_that_started_again_is_judged_by_the_state_that_it_finds_then()
+    public void A_digest_mismatch_is_cleared_when_the_follower_restarts_and_reports_the_leaders_digest()
     {
         Bench.Elect();
         Bench.Commit();

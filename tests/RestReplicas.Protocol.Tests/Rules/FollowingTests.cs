@@ -4,7 +4,7 @@ namespace RestReplicas.Protocol.Tests.Rules;
 public sealed class FollowingTests : BenchTest
 {
     [Fact]
-    public void A_follower_acknowledges_a_batch_when_it_is_on_disk_and_not_before()
+    public void A_follower_acknowledges_a_batch_only_after_saving_it()
     {
         Assert.Null(Bench.Ask(Peers.Append(2, 1, Peers.At(1, 1), [1, 1])));
         Assert.Equal([Peers.At(1, 2), Peers.At(1, 3)], Bench.Effects.OfType<Save>().Single().Entries.Select(e => e.Position));
@@ -13,7 +13,7 @@ public sealed class FollowingTests : BenchTest
     }
 
     [Fact]
-    public void A_repeated_batch_is_acknowledged_when_the_first_one_is_on_disk()
+    public void A_duplicate_batch_is_not_saved_again_and_is_acknowledged_once_the_original_is_saved()
     {
         var batch = Peers.Append(2, 1, Peers.At(1, 1), [1, 1]);
         Bench.Ask(batch);
@@ -24,21 +24,21 @@ public sealed class FollowingTests : BenchTest
     }
 
     [Fact]
-    public void A_heartbeat_acknowledges_no_more_than_it_verified()
+    public void A_heartbeat_response_acknowledges_no_entry_beyond_the_heartbeats_previous_index()
     {
         Bench = new(terms: [1, 1, 1]);
         Assert.Equal((true, Peers.At(1, 2)), Acknowledged(Bench.Ask(Peers.Heartbeat(2, 1, Peers.At(1, 2)))));
     }
 
     [Fact]
-    public void A_heartbeat_waits_for_no_save_and_acknowledges_no_more_than_is_saved()
+    public void A_follower_answers_a_heartbeat_during_a_save_and_acknowledges_only_saved_entries()
     {
         Bench.Ask(Peers.Append(2, 1, Peers.At(1, 1), [1, 1]));
         Assert.Equal((true, Peers.At(1, 1)), Acknowledged(Bench.Ask(Peers.Heartbeat(2, 1, Peers.At(1, 3)))));
     }
 
     [Fact]
-    public void The_first_answer_in_a_new_term_waits_until_that_term_is_on_disk()
+    public void A_follower_responds_in_a_new_term_only_after_saving_that_term()
     {
         Assert.Null(Bench.Ask(Peers.Heartbeat(2, term: 5)));
         Assert.Equal(new HardState(new(5), null), Bench.Effects.OfType<Save>().Single().Hard);
@@ -66,7 +66,7 @@ public sealed class FollowingTests : BenchTest
     }
 
     [Fact]
-    public void An_answer_of_another_cluster_deposes_nobody()
+    public void A_response_with_a_higher_term_from_another_cluster_does_not_depose_the_leader()
     {
         Bench.Serve();
         Bench.Pass(100);
@@ -79,7 +79,7 @@ public sealed class FollowingTests : BenchTest
     [InlineData(9, 9, 3, 6)] // beyond its end: its last position
     [InlineData(2, 6, 1, 3)] // another term there: skips all of term 3 back to the last of term 1
     [InlineData(3, 7, 3, 6)]
-    public void At_a_mismatch_it_names_the_last_position_that_both_could_share_and_changes_nothing(
+    public void A_follower_rejects_a_mismatched_append_with_a_hint_of_the_last_position_that_may_match(
         long term, long index, long hintTerm, long hintIndex)
     {
         Bench = new(terms: [1, 1, 1, 3, 3, 3], term: 9);
@@ -90,7 +90,7 @@ public sealed class FollowingTests : BenchTest
     }
 
     [Fact]
-    public void Entries_are_removed_from_the_first_one_that_conflicts()
+    public void A_follower_truncates_its_log_from_the_first_conflicting_entry()
     {
         Bench = new(terms: [1, 1, 1, 2, 2], term: 3);
         Bench.Ask(Peers.Append(2, 3, Peers.At(1, 2), [1, 3]));
@@ -101,7 +101,7 @@ public sealed class FollowingTests : BenchTest
     }
 
     [Fact]
-    public void A_late_message_whose_entries_it_has_removes_nothing_after_them()
+    public void A_delayed_append_of_known_entries_does_not_truncate_the_followers_log()
     {
         Bench = new(terms: [1, 1, 1, 1, 1]);
         Assert.Equal((true, Peers.At(1, 3)), Acknowledged(Bench.Ask(Peers.Append(2, 1, Peers.At(1, 1), [1, 1]))));
@@ -110,7 +110,7 @@ public sealed class FollowingTests : BenchTest
     }
 
     [Fact]
-    public void Removing_entries_lowers_what_is_saved_at_once()
+    public void Truncating_the_log_lowers_the_saved_index_immediately()
     {
         Bench = new(terms: [1, 1, 1], term: 2);
         Bench.Ask(Peers.Append(2, 2, Peers.At(1, 1), [2, 2]));
@@ -121,7 +121,7 @@ public sealed class FollowingTests : BenchTest
     }
 
     [Fact]
-    public void A_save_that_ends_after_a_removal_raises_what_is_saved_only_to_below_it()
+    public void A_save_that_completes_after_a_truncation_does_not_count_the_truncated_entries_as_saved()
     {
         Bench.Ask(Peers.Append(2, 1, Peers.At(1, 1), [1, 1, 1]));
         var first = Bench.Effects.OfType<Save>().Single().Ticket;
@@ -133,7 +133,7 @@ public sealed class FollowingTests : BenchTest
     }
 
     [Fact]
-    public void A_batch_is_a_success_only_if_the_term_is_still_its_own_when_it_is_on_disk()
+    public void A_follower_refuses_a_batch_if_the_term_changes_while_the_batch_is_being_saved()
     {
         Bench.Ask(Peers.Append(2, 1, Peers.At(1, 1), [1]));
         var asked = Bench.LastQuestion;
@@ -143,13 +143,13 @@ public sealed class FollowingTests : BenchTest
     }
 
     [Fact]
-    public void A_followers_commit_index_starts_at_what_it_has_applied()
+    public void A_followers_commit_index_starts_at_its_applied_index()
     {
         Assert.Equal(2, new Bench(terms: [1, 1, 1], applied: 2).View.Commit);
     }
 
     [Fact]
-    public void Its_commit_index_rises_to_what_this_very_message_verified()
+    public void A_follower_commits_no_further_than_the_last_index_that_the_append_verified()
     {
         Bench = new(terms: [1, 1, 1, 1]);
         Bench.Ask(Peers.Heartbeat(2, 1, Peers.At(1, 2), commit: 4));
@@ -159,7 +159,7 @@ public sealed class FollowingTests : BenchTest
     }
 
     [Fact]
-    public void Its_commit_index_never_falls()
+    public void A_followers_commit_index_never_decreases()
     {
         Bench = new(terms: [1, 1, 1]);
         Bench.Ask(Peers.Heartbeat(2, 1, Peers.At(1, 3), commit: 3));
@@ -169,7 +169,7 @@ public sealed class FollowingTests : BenchTest
     }
 
     [Fact]
-    public void Only_what_is_committed_and_saved_is_applied()
+    public void A_follower_applies_only_entries_that_are_both_committed_and_saved()
     {
         Bench.Ask(Peers.Append(2, 1, Peers.At(1, 1), [1, 1], commit: 2));
         Assert.Equal([new Apply(1)], Bench.Effects.OfType<Apply>());

@@ -8,7 +8,7 @@ public sealed class FullDiskTests : BenchTest
     public FullDiskTests() => Bench = new(terms: [1], with: options => options with { Lease = null });
 
     [Fact]
-    public void A_leader_that_is_low_on_space_holds_writes_back_as_soon_as_it_has_a_successor()
+    public void A_leader_low_on_disk_space_stops_accepting_writes_if_another_voter_can_take_over()
     {
         Bench.Serve();
         Bench.Live(500);
@@ -19,7 +19,7 @@ public sealed class FullDiskTests : BenchTest
     }
 
     [Fact]
-    public void Writes_are_no_longer_held_back_when_the_other_voters_turn_out_to_be_low_too()
+    public void A_leader_low_on_disk_space_accepts_proposals_again_when_the_other_voters_are_low_too()
     {
         Bench.Serve();
         Bench.Live(500);
@@ -32,7 +32,7 @@ public sealed class FullDiskTests : BenchTest
     }
 
     [Fact]
-    public void Writes_are_no_longer_held_back_when_the_handover_has_failed()
+    public void A_leader_low_on_disk_space_accepts_writes_again_when_the_leadership_transfer_fails()
     {
         Bench.Serve();
         Bench.Live(500);
@@ -45,7 +45,7 @@ public sealed class FullDiskTests : BenchTest
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_leader_without_space_orders_a_successor_and_steps_down(bool serves)
+    public void A_leader_with_a_full_disk_sends_a_transfer_request_and_steps_down(bool serves)
     {
         Bench.Elect();
         Bench.Commit();
@@ -62,7 +62,7 @@ public sealed class FullDiskTests : BenchTest
     }
 
     [Fact]
-    public void A_node_without_space_tells_its_leader_and_campaigns_only_when_it_has_some()
+    public void A_follower_with_a_full_disk_reports_it_and_does_not_campaign_until_space_is_freed()
     {
         Bench.Step(new OutOfSpace(true));
         Assert.True(Assert.IsType<AppendResponse>(Bench.Hear()).State.Low);
@@ -74,7 +74,7 @@ public sealed class FullDiskTests : BenchTest
     }
 
     [Fact]
-    public void A_follower_whose_entries_wait_for_space_saves_its_term_once_when_it_loses_its_leader()
+    public void A_follower_with_a_full_disk_and_unsaved_entries_saves_its_term_once_after_losing_its_leader()
     {
         Bench.Ask(Peers.Append(2, 1, Peers.At(1, 1), [1]));
         Bench.Step(new OutOfSpace(true));

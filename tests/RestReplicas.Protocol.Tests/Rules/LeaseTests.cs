@@ -7,7 +7,7 @@ public sealed class LeaseTests : BenchTest
         o => o with { Lease = new() { StepDownOnLoss = true } };
 
     [Fact]
-    public void A_voter_that_hears_a_leader_leaves_the_lease_alone()
+    public void A_voter_tries_to_acquire_the_lease_only_after_the_election_timeout()
     {
         Bench.Hear();
         Assert.Empty(Bench.Pass(990).OfType<LeaseCall>());
@@ -15,7 +15,7 @@ public sealed class LeaseTests : BenchTest
     }
 
     [Fact]
-    public void A_voter_that_hears_no_leader_contends_for_the_lease_with_one_call_to_Redis_at_a_time()
+    public void A_voter_without_a_leader_has_only_one_lease_request_to_Redis_in_flight()
     {
         Assert.Single(Bench.Tick().OfType<LeaseCall.Acquire>());
         Assert.Empty(Bench.Pass(5000).OfType<LeaseCall>());
@@ -23,7 +23,7 @@ public sealed class LeaseTests : BenchTest
     }
 
     [Fact]
-    public void A_lease_that_was_released_is_contended_for_at_once()
+    public void A_voter_tries_to_acquire_the_lease_as_soon_as_the_holder_releases_it()
     {
         Bench.Tick();
         Bench.Step(new LeaseAnswer.HeldByOther("t9", TimeSpan.FromSeconds(5)));
@@ -32,7 +32,7 @@ public sealed class LeaseTests : BenchTest
     }
 
     [Fact]
-    public void A_lease_that_comes_after_a_leader_was_heard_is_given_back()
+    public void A_voter_releases_a_lease_that_is_granted_after_it_heard_a_leader()
     {
         Bench.Tick();
         Bench.Hear();
@@ -41,7 +41,7 @@ public sealed class LeaseTests : BenchTest
     }
 
     [Fact]
-    public void A_campaign_that_fails_releases_the_lease_at_once()
+    public void A_failed_campaign_releases_the_lease_immediately()
     {
         Bench.Stand();
         Bench.Step(new RequestFailed(Peers.Name(2), Bench.LastSent(2).Sequence));
@@ -50,7 +50,7 @@ public sealed class LeaseTests : BenchTest
     }
 
     [Fact]
-    public void A_leader_renews_its_lease_every_second_before_anybody_can_miss_it()
+    public void A_leader_renews_its_lease_every_second()
     {
         Bench.Serve();
         Bench.PassUntil<LeaseCall.Renew>();
@@ -64,7 +64,7 @@ public sealed class LeaseTests : BenchTest
     }
 
     [Fact]
-    public void A_leader_that_loses_its_lease_leads_on_says_so_and_takes_it_again()
+    public void A_leader_that_loses_its_lease_keeps_serving_in_failsafe_state_and_reacquires_the_lease()
     {
         Bench.Serve();
         Bench.PassUntil<LeaseCall.Renew>();
@@ -78,7 +78,7 @@ public sealed class LeaseTests : BenchTest
     }
 
     [Fact]
-    public void A_leader_whose_Redis_is_silent_leads_on_and_keeps_trying()
+    public void A_leader_keeps_serving_and_retries_the_lease_renewal_while_Redis_is_unreachable()
     {
         Bench.Serve();
         Bench.PassUntil<LeaseCall.Renew>();
@@ -92,7 +92,7 @@ public sealed class LeaseTests : BenchTest
     }
 
     [Fact]
-    public void Under_the_strict_rule_a_leader_that_loses_its_lease_steps_down()
+    public void With_StepDownOnLoss_a_leader_that_loses_its_lease_steps_down()
     {
         Bench = new(terms: [1], with: Strict);
         Bench.Serve();
@@ -104,7 +104,7 @@ public sealed class LeaseTests : BenchTest
     }
 
     [Fact]
-    public void Under_the_strict_rule_a_leader_steps_down_when_its_lease_is_over_though_Redis_is_silent()
+    public void With_StepDownOnLoss_a_leader_steps_down_when_its_lease_expires_while_Redis_is_unreachable()
     {
         Bench = new(terms: [1], with: Strict);
         Bench.Serve();
@@ -117,7 +117,7 @@ public sealed class LeaseTests : BenchTest
     }
 
     [Fact]
-    public void A_renewal_that_is_answered_after_the_lease_was_given_back_does_not_bring_it_back()
+    public void A_late_renewal_response_does_not_restore_a_released_lease()
     {
         Bench.Serve();
         Bench.PassUntil<LeaseCall.Renew>();
@@ -129,7 +129,7 @@ public sealed class LeaseTests : BenchTest
     }
 
     [Fact]
-    public void When_Redis_was_silent_for_GiveUpAfter_a_voter_stands_without_a_lease_after_a_wait_of_its_own()
+    public void A_voter_campaigns_without_a_lease_once_Redis_is_unreachable_for_GiveUpAfter_plus_a_random_delay()
     {
         var waits = new HashSet<int>();
         for (ulong seed = 1; seed <= 8; seed++)
@@ -156,7 +156,7 @@ public sealed class LeaseTests : BenchTest
     }
 
     [Fact]
-    public void An_answer_from_Redis_ends_its_silence()
+    public void A_voter_does_not_campaign_without_a_lease_while_Redis_responds_occasionally()
     {
         Bench.Tick();
         for (var i = 0; i < 20; i++)
@@ -168,7 +168,7 @@ public sealed class LeaseTests : BenchTest
     }
 
     [Fact]
-    public void Under_the_strict_rule_nobody_stands_without_a_lease()
+    public void With_StepDownOnLoss_a_voter_never_campaigns_without_a_lease()
     {
         Bench = new(terms: [1], with: Strict);
         Bench.Tick();
@@ -181,7 +181,7 @@ public sealed class LeaseTests : BenchTest
     }
 
     [Fact]
-    public void Without_Redis_a_voter_stands_after_a_random_wait_within_the_silence()
+    public void Without_Redis_a_voter_campaigns_after_a_random_delay_of_at_most_the_election_timeout()
     {
         var waits = new HashSet<int>();
         for (ulong seed = 1; seed <= 8; seed++)
@@ -196,7 +196,7 @@ public sealed class LeaseTests : BenchTest
     }
 
     [Fact]
-    public void Losing_the_lease_does_not_stop_a_campaign_under_way()
+    public void A_campaign_without_a_lease_continues_when_Redis_reports_another_lease_holder()
     {
         // Redis comes back, with somebody else's lease in it, while n1 stands without one.
         Bench.Tick();

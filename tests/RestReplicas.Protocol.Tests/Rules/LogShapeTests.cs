@@ -4,7 +4,7 @@ namespace RestReplicas.Protocol.Tests.Rules;
 public sealed class LogShapeTests
 {
     [Fact]
-    public void An_empty_log_ends_at_zero_and_contains_only_that()
+    public void An_empty_log_contains_only_position_zero()
     {
         var log = new LogTerms();
         Assert.Equal(Position.Zero, log.Last);
@@ -14,7 +14,7 @@ public sealed class LogShapeTests
     }
 
     [Fact]
-    public void Every_index_has_the_term_that_was_appended_there()
+    public void The_log_returns_the_term_that_was_appended_at_each_index()
     {
         long[] terms = [1, 1, 2, 5, 5, 5, 9];
         var log = Peers.Log(terms);
@@ -25,7 +25,7 @@ public sealed class LogShapeTests
     }
 
     [Fact]
-    public void Entries_are_appended_without_gaps_and_terms_never_fall()
+    public void Appending_an_entry_with_a_nonconsecutive_index_or_a_lower_term_throws()
     {
         var log = Peers.Log(1, 3);
         Assert.Throws<InvariantBrokenException>(() => log.Append(Peers.At(3, 4)));
@@ -38,7 +38,7 @@ public sealed class LogShapeTests
     [InlineData(5, 4)]
     [InlineData(4, 3)]
     [InlineData(1, 0)]
-    public void Removing_leaves_everything_before(long from, long last)
+    public void Truncating_the_log_at_an_index_keeps_all_earlier_entries(long from, long last)
     {
         long[] terms = [1, 1, 2, 5, 5, 5];
         var log = Peers.Log(terms);
@@ -53,13 +53,14 @@ public sealed class LogShapeTests
     [InlineData(4, 9, 4, 5)] // beyond the end
     [InlineData(9, 2, 1, 2)] // the index limits too
     [InlineData(0, 5, 0, 0)]
-    public void The_last_position_at_or_below_a_limit_is_what_two_logs_could_share(long term, long index, long sharedTerm, long sharedIndex)
+    public void LastAtOrBelow_returns_the_last_position_within_both_the_given_term_and_the_given_index(
+        long term, long index, long sharedTerm, long sharedIndex)
     {
         Assert.Equal(Peers.At(sharedTerm, sharedIndex), Peers.Log(1, 1, 1, 4, 4).LastAtOrBelow(Peers.At(term, index)));
     }
 
     [Fact]
-    public void Any_two_logs_find_where_they_part_by_hints_alone()
+    public void Mismatch_hints_find_a_common_position_of_two_logs_in_at_most_one_round_per_term()
     {
         // Leader and follower exchange "you may share this with me" until they do: in as many rounds as they differ in terms.
         var random = new Random(5);

@@ -7,7 +7,7 @@ public sealed class QuietTests : BenchTest
     private int _passed;
 
     [Fact]
-    public void A_leader_that_nobody_asked_anything_of_late_is_heard_less_often_and_says_so()
+    public void An_idle_leader_doubles_its_heartbeat_interval_and_marks_the_heartbeats_as_quiet()
     {
         Bench.Serve();
         Pass(5000);
@@ -20,7 +20,7 @@ public sealed class QuietTests : BenchTest
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_write_or_a_read_to_be_confirmed_brings_back_the_usual_pace(bool write)
+    public void A_write_or_a_linearizable_read_restores_an_idle_leaders_normal_heartbeat_interval(bool write)
     {
         Bench.Serve();
         Pass(3000);
@@ -46,7 +46,7 @@ public sealed class QuietTests : BenchTest
     }
 
     [Fact]
-    public void While_a_follower_has_not_applied_everything_the_pace_is_the_usual()
+    public void A_leader_keeps_the_normal_heartbeat_interval_while_followers_have_unapplied_entries()
     {
         Bench.Serve();
         Pass(3000, behind: 1);
@@ -54,7 +54,7 @@ public sealed class QuietTests : BenchTest
     }
 
     [Fact]
-    public void A_follower_misses_heartbeats_by_what_it_was_told()
+    public void A_follower_waits_twice_as_long_before_probing_the_leader_after_a_quiet_heartbeat()
     {
         Bench.Ask(Peers.Heartbeat(2, term: 1));
         Assert.Equal(250, Bench.PassUntil<Probe>());

@@ -4,7 +4,7 @@ namespace RestReplicas.Protocol.Tests.Rules;
 public sealed class ReadingTests : BenchTest
 {
     [Fact]
-    public void A_read_is_confirmed_by_messages_that_were_sent_after_it_came()
+    public void A_linearizable_read_is_confirmed_only_by_heartbeats_sent_after_the_read_arrived()
     {
         Bench.Serve();
         Bench.Pass(100);
@@ -15,7 +15,7 @@ public sealed class ReadingTests : BenchTest
     }
 
     [Fact]
-    public void Many_reads_share_one_confirmation_but_none_joins_one_under_way()
+    public void Reads_that_arrive_during_a_heartbeat_round_are_confirmed_together_by_the_next_round()
     {
         Bench.Serve();
         Bench.Step(new Read(1));
@@ -28,7 +28,7 @@ public sealed class ReadingTests : BenchTest
     }
 
     [Fact]
-    public void A_read_sees_what_was_committed_when_it_came()
+    public void A_read_index_is_the_commit_index_at_the_time_the_read_arrived()
     {
         Bench.Serve();
         Bench.Propose();
@@ -38,7 +38,7 @@ public sealed class ReadingTests : BenchTest
     }
 
     [Fact]
-    public void No_more_voters_are_asked_than_it_takes_and_the_one_that_answered_last()
+    public void A_leader_of_three_confirms_a_read_by_asking_only_the_voter_that_responded_last()
     {
         Bench.Serve();
         Bench.Sleep(5);
@@ -54,7 +54,7 @@ public sealed class ReadingTests : BenchTest
     }
 
     [Fact]
-    public void Where_the_one_that_was_asked_is_silent_the_answer_to_the_next_heartbeat_confirms()
+    public void A_read_is_confirmed_by_the_next_regular_heartbeat_if_the_voter_that_was_asked_is_silent()
     {
         Bench.Serve();
         Bench.Step(new Read(1));
@@ -64,7 +64,7 @@ public sealed class ReadingTests : BenchTest
     }
 
     [Fact]
-    public void A_disk_that_does_not_count_confirms_nothing()
+    public void A_response_from_a_disk_id_that_is_not_in_the_configuration_does_not_confirm_a_read()
     {
         Bench.Serve();
         Bench.Step(new Read(1));
@@ -73,7 +73,7 @@ public sealed class ReadingTests : BenchTest
     }
 
     [Fact]
-    public void A_leader_whose_noop_is_not_applied_confirms_nothing()
+    public void A_leader_fails_linearizable_reads_until_its_noop_is_applied()
     {
         Bench.Elect();
         Bench.Commit();
@@ -84,7 +84,7 @@ public sealed class ReadingTests : BenchTest
     }
 
     [Fact]
-    public void A_voters_question_confirms_itself_where_two_are_a_majority()
+    public void A_leader_of_three_answers_a_voters_ReadIndex_request_without_a_heartbeat_round()
     {
         Bench.Serve();
         Assert.Equal(2, Assert.IsType<ReadIndexResponse>(Bench.Ask(new ReadIndexRequest(Peers.Header(3, 2)))).Index);
@@ -98,7 +98,7 @@ public sealed class ReadingTests : BenchTest
     [InlineData(3, 1, null)] // of another term
     [InlineData(3, 3, null)]
     [InlineData(3, 2, 33)] // with another disk
-    public void A_leader_asks_a_voter_before_it_answers_anybody_elses_read(int from, int term, int? disk)
+    public void A_ReadIndex_request_from_a_nonvoter_or_another_term_waits_for_a_heartbeat_round(int from, int term, int? disk)
     {
         Bench.Serve();
         Assert.Null(Bench.Ask(new ReadIndexRequest(Peers.Header(from, term, disk))));
@@ -107,7 +107,7 @@ public sealed class ReadingTests : BenchTest
     }
 
     [Fact]
-    public void Of_five_voters_one_more_is_asked()
+    public void A_leader_of_five_needs_a_heartbeat_round_to_answer_a_voters_ReadIndex_request()
     {
         Bench = new(terms: [1], voters: 5);
         Bench.Serve();
@@ -127,7 +127,7 @@ public sealed class ReadingTests : BenchTest
     }
 
     [Fact]
-    public void A_follower_asks_its_leader_once_at_a_time()
+    public void A_follower_has_only_one_ReadIndex_request_in_flight()
     {
         Bench.Hear();
         Bench.Step(new Read(1));
@@ -141,7 +141,7 @@ public sealed class ReadingTests : BenchTest
     }
 
     [Fact]
-    public void A_follower_that_gets_no_confirmation_fails_the_read()
+    public void A_follower_fails_a_read_if_its_ReadIndex_request_fails_or_returns_no_index()
     {
         Bench.Hear();
         Bench.Step(new Read(1));
@@ -151,7 +151,7 @@ public sealed class ReadingTests : BenchTest
     }
 
     [Fact]
-    public void A_follower_that_hears_no_leader_asks_nobody()
+    public void A_follower_without_a_leader_fails_a_linearizable_read_immediately()
     {
         Assert.Equal([new ReadFailed(1)], Bench.Step(new Read(1)));
         Bench.Hear();
@@ -160,7 +160,7 @@ public sealed class ReadingTests : BenchTest
     }
 
     [Fact]
-    public void A_follower_that_is_asked_confirms_nothing()
+    public void A_follower_answers_a_ReadIndex_request_without_an_index()
     {
         Bench.Hear();
         Assert.Null(Assert.IsType<ReadIndexResponse>(Bench.Ask(new ReadIndexRequest(Peers.Header(3, 1)))).Index);

@@ -6,7 +6,7 @@ public sealed class ReplicatingTests : BenchTest
     public ReplicatingTests() => Bench.Serve();
 
     [Fact]
-    public void A_write_commits_when_a_majority_has_saved_it_and_the_leaders_copy_counts_only_then()
+    public void A_leader_counts_itself_toward_a_commit_only_after_saving_the_entry()
     {
         Bench.Propose();
         Bench.Match(2, Bench.LastBatch(2));
@@ -17,7 +17,7 @@ public sealed class ReplicatingTests : BenchTest
     }
 
     [Fact]
-    public void Commands_that_need_a_position_are_appended_there_or_not_at_all()
+    public void A_proposal_for_a_specific_log_position_is_refused_if_that_position_is_taken()
     {
         var last = Bench.View.Last;
         var proposal = new Propose([new byte[1]], OnlyAt: last with { Index = last.Index + 1 });
@@ -27,7 +27,7 @@ public sealed class ReplicatingTests : BenchTest
     }
 
     [Fact]
-    public void Two_followers_are_a_majority_without_the_leaders_own_copy_but_it_is_applied_only_from_disk()
+    public void An_entry_saved_by_both_followers_commits_but_the_leader_applies_it_only_after_its_own_save()
     {
         Bench.Propose();
         Bench.AllMatch();
@@ -37,7 +37,7 @@ public sealed class ReplicatingTests : BenchTest
     }
 
     [Fact]
-    public void An_entry_of_an_older_term_is_not_committed_by_counting()
+    public void An_entry_of_an_older_term_is_not_committed_by_counting_replicas()
     {
         // Raft, figure 8: such an entry can still be removed by a leader that has neither.
         Bench = new(terms: [1, 2, 2]);
@@ -54,7 +54,7 @@ public sealed class ReplicatingTests : BenchTest
     }
 
     [Fact]
-    public void A_disk_that_the_configuration_does_not_name_commits_nothing()
+    public void Acknowledgements_from_disk_ids_that_are_not_in_the_configuration_do_not_commit_an_entry()
     {
         Bench.Propose();
         Bench.Save();
@@ -69,7 +69,7 @@ public sealed class ReplicatingTests : BenchTest
     }
 
     [Fact]
-    public void One_batch_is_in_flight_per_follower_and_what_arrives_meanwhile_forms_the_next()
+    public void Entries_proposed_while_a_batch_is_in_flight_are_sent_together_in_the_next_batch()
     {
         Bench.Propose();
         var first = Bench.LastBatch(2);
@@ -83,7 +83,7 @@ public sealed class ReplicatingTests : BenchTest
     }
 
     [Fact]
-    public void A_batch_that_fails_is_tried_again_with_the_next_heartbeat_and_not_at_once()
+    public void A_failed_batch_is_retried_with_the_next_heartbeat_instead_of_immediately()
     {
         Bench.Propose();
         Assert.Empty(Bench.Step(new RequestFailed(Peers.Name(2), Bench.LastBatch(2).Sequence)));
@@ -92,7 +92,7 @@ public sealed class ReplicatingTests : BenchTest
     }
 
     [Fact]
-    public void A_follower_that_is_behind_is_fed_from_its_hint()
+    public void A_leader_uses_a_followers_mismatch_hint_to_skip_back_over_conflicting_entries()
     {
         Bench = new(terms: [1, 1, 1, 1, 4, 4]);
         Bench.Elect();
@@ -134,7 +134,7 @@ public sealed class ReplicatingTests : BenchTest
     }
 
     [Fact]
-    public void A_heartbeat_names_what_the_follower_acknowledged_last_in_this_term_and_nothing_before_that()
+    public void A_heartbeats_previous_position_is_zero_until_the_follower_acknowledges_an_entry_in_this_term()
     {
         Bench = new(terms: [1, 1]);
         Bench.Elect();
@@ -146,7 +146,7 @@ public sealed class ReplicatingTests : BenchTest
     }
 
     [Fact]
-    public void Heartbeats_leave_every_100_ms()
+    public void A_leader_sends_heartbeats_every_100_ms()
     {
         Bench.PassAsLeader(500);
         for (var i = 0; i < 5; i++)
@@ -169,7 +169,7 @@ public sealed class ReplicatingTests : BenchTest
     }
 
     [Fact]
-    public void A_follower_that_forgot_what_it_acknowledged_counts_no_longer()
+    public void A_follower_that_lost_acknowledged_entries_no_longer_counts_toward_commits()
     {
         Bench.Pass(100);
         var heartbeat = Bench.LastHeartbeat(2);
@@ -186,7 +186,7 @@ public sealed class ReplicatingTests : BenchTest
     }
 
     [Fact]
-    public void What_an_old_disk_acknowledged_is_not_the_new_ones()
+    public void A_followers_match_index_is_reset_when_it_responds_with_a_new_disk_id()
     {
         // n2 is wiped after it acknowledged 3, and its new disk answers: only n1 and n3 are left to commit 4.
         Bench.Propose();
@@ -198,7 +198,7 @@ public sealed class ReplicatingTests : BenchTest
     }
 
     [Fact]
-    public void A_send_that_is_of_no_leadership_any_more_is_ignored()
+    public void A_deposed_leader_ignores_a_late_acknowledgement()
     {
         Bench.Propose();
         var batch = Bench.LastBatch(2);

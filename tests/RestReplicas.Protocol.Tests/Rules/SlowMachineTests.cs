@@ -31,7 +31,8 @@ public sealed class SlowMachineTests : BenchTest
     [InlineData(-1, "full old", 0)]
     [InlineData(-1, "back back", 2)]
     [InlineData(-1, "old old", 2)]
-    public void Leadership_goes_to_a_voter_under_which_writes_are_much_quicker(int own, string machines, int successor)
+    public void A_slow_or_full_leader_transfers_leadership_only_if_another_voter_would_serve_writes_much_better(
+        int own, string machines, int successor)
     {
         var others = machines.Split(' ');
         Lead(voters: others.Length + 1);
@@ -48,7 +49,7 @@ public sealed class SlowMachineTests : BenchTest
     }
 
     [Fact]
-    public void A_leader_that_is_kept_hands_over_only_if_its_disk_is_nearly_full()
+    public void With_KeepsSlowLeader_a_leader_transfers_leadership_for_low_disk_space_but_not_for_slowness()
     {
         Lead(voters: 3, keepsSlowLeader: true);
         Bench.Late = TimeSpan.FromMilliseconds(300);
@@ -59,7 +60,7 @@ public sealed class SlowMachineTests : BenchTest
     }
 
     [Fact]
-    public void One_long_pause_is_no_illness()
+    public void A_single_long_pause_does_not_trigger_a_leadership_transfer()
     {
         Bench.Live(2000);
         Bench.Step(new Tick(TimeSpan.FromMilliseconds(700)));
@@ -67,7 +68,7 @@ public sealed class SlowMachineTests : BenchTest
     }
 
     [Fact]
-    public void A_disk_that_was_slow_does_not_stay_so_while_nothing_is_written()
+    public void A_leader_stops_reporting_a_slow_disk_after_a_minute_without_writes()
     {
         Bench.Machines[2] = Bench.Machines[3] = new(TimeSpan.FromMilliseconds(150), default);
         Bench.DiskWaits = true;
@@ -85,7 +86,7 @@ public sealed class SlowMachineTests : BenchTest
     }
 
     [Fact]
-    public void A_leader_on_a_sick_machine_does_not_wait_for_its_own_disk()
+    public void A_leader_with_a_slow_disk_transfers_leadership_without_waiting_for_its_own_save()
     {
         List<Effect> effects = [];
         Bench.DiskWaits = true;
@@ -106,7 +107,7 @@ public sealed class SlowMachineTests : BenchTest
     }
 
     [Fact]
-    public void Who_has_handed_over_stands_back_and_twice_as_long_each_time()
+    public void A_slow_leader_that_transferred_leadership_is_deprioritized_for_10_minutes_and_next_time_for_20()
     {
         List<int> minutes = [];
         for (var time = 0; time < 2; time++)
@@ -135,7 +136,7 @@ public sealed class SlowMachineTests : BenchTest
     }
 
     [Fact]
-    public void If_all_stand_back_leadership_goes_round_more_slowly_each_time()
+    public void A_slow_leader_waits_longer_before_each_transfer_when_all_voters_were_recently_slow_leaders()
     {
         Be(2, "back");
         Be(3, "back");
@@ -163,7 +164,7 @@ public sealed class SlowMachineTests : BenchTest
     [Theory]
     [InlineData("300")]
     [InlineData("full")]
-    public void A_transfer_prefers_a_quick_voter_that_stands_back_to_a_sick_one(string sick)
+    public void A_leadership_transfer_prefers_a_formerly_slow_voter_to_a_currently_slow_or_full_voter(string sick)
     {
         Be(2, sick);
         Be(3, "back");
@@ -178,7 +179,7 @@ public sealed class SlowMachineTests : BenchTest
     [InlineData(false, "23", true)]
     [InlineData(true, "", false)]
     [InlineData(true, "2", true)]
-    public void Writes_are_refused_only_where_no_majority_that_answers_has_room(bool own, string low, bool full)
+    public void A_leader_reports_full_storage_only_if_no_responsive_majority_has_disk_space(bool own, string low, bool full)
     {
         Bench.Low.UnionWith(low.Select(number => number - '0'));
         Bench.Live(300);

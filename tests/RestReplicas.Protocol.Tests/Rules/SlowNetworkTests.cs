@@ -37,7 +37,7 @@ public sealed class SlowNetworkTests : BenchTest
     }
 
     [Fact]
-    public void A_node_that_no_longer_leads_does_not_call_its_network_slow()
+    public void A_deposed_leader_stops_reporting_a_slow_network()
     {
         Lead(300, 300);
         Bench.Live(12_000);
@@ -47,7 +47,7 @@ public sealed class SlowNetworkTests : BenchTest
     }
 
     [Fact]
-    public void Busy_processors_are_not_taken_for_a_slow_network()
+    public void CPU_delays_are_not_reported_as_a_slow_network()
     {
         Lead(300, 300);
         Bench.Late = TimeSpan.FromMilliseconds(120);
@@ -59,7 +59,7 @@ public sealed class SlowNetworkTests : BenchTest
     }
 
     [Fact]
-    public void A_network_that_is_quick_now_and_then_is_not_slow()
+    public void The_network_is_not_reported_as_slow_if_round_trips_are_occasionally_fast()
     {
         Lead(300, 300);
         for (var round = 0; round < 4; round++)

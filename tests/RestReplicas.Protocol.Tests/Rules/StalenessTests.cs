@@ -6,14 +6,14 @@ public sealed class StalenessTests : BenchTest
     private const ulong Own = 77;
 
     [Fact]
-    public void A_follower_that_nobody_told_knows_nothing_of_its_age()
+    public void A_followers_staleness_is_unknown_until_the_leader_echoes_its_clock_stamp()
     {
         Bench.Hear();
         Assert.Null(Bench.View.Freshness);
     }
 
     [Fact]
-    public void The_bound_is_the_time_since_the_stamp_plus_the_quorum_age()
+    public void A_followers_staleness_is_the_age_of_its_echoed_clock_stamp_plus_the_leaders_quorum_age()
     {
         Bench = new(terms: [1], applied: 1);
         var stamp = Stamped();
@@ -24,7 +24,7 @@ public sealed class StalenessTests : BenchTest
     }
 
     [Fact]
-    public void A_message_proves_nothing_until_its_commit_index_is_applied()
+    public void A_heartbeat_bounds_staleness_only_after_its_commit_index_is_applied()
     {
         Bench = new(terms: [1, 1], applied: 1);
         Bench.Ask(Peers.Heartbeat(2, 1, Peers.At(1, 2), commit: 2, echo: new(Stamped(), TimeSpan.Zero)));
@@ -34,7 +34,7 @@ public sealed class StalenessTests : BenchTest
     }
 
     [Fact]
-    public void A_message_that_does_not_match_proves_nothing()
+    public void A_heartbeat_that_does_not_match_the_followers_log_gives_no_staleness_bound()
     {
         Bench = new(terms: [1, 1], applied: 1);
         Bench.Ask(Peers.Heartbeat(2, 1, Peers.At(1, 5), commit: 1, echo: new(Stamped(), TimeSpan.Zero)));
@@ -42,7 +42,7 @@ public sealed class StalenessTests : BenchTest
     }
 
     [Fact]
-    public void A_stamp_of_another_process_is_worth_nothing()
+    public void An_echoed_clock_stamp_of_another_process_gives_no_staleness_bound()
     {
         Bench = new(terms: [1], applied: 1);
         Bench.Ask(Peers.Heartbeat(2, 1, Peers.At(1, 1), commit: 1, echo: new(new(Own + 1, Bench.Now), TimeSpan.Zero)));
@@ -50,7 +50,7 @@ public sealed class StalenessTests : BenchTest
     }
 
     [Fact]
-    public void An_older_proof_does_not_replace_a_better_one_and_theirs_are_never_mixed()
+    public void A_delayed_heartbeat_does_not_replace_a_tighter_staleness_bound()
     {
         Bench = new(terms: [1], applied: 1);
         var early = Stamped();
@@ -62,7 +62,7 @@ public sealed class StalenessTests : BenchTest
     }
 
     [Fact]
-    public void What_waits_for_the_state_is_bounded()
+    public void A_follower_queues_at_most_64_staleness_bounds_for_unapplied_entries()
     {
         // The first 64 proofs wait for index 2; the newer ones found the queue full.
         Bench = new(terms: [1, 1], applied: 1);
@@ -77,7 +77,7 @@ public sealed class StalenessTests : BenchTest
     }
 
     [Fact]
-    public void A_wall_clock_that_disagrees_about_the_interval_makes_the_bound_unknown()
+    public void Staleness_is_unknown_if_the_wall_clock_jumps_by_more_than_250_ms()
     {
         Bench = new(terms: [1], applied: 1);
         Bench.Ask(Peers.Heartbeat(2, 1, Peers.At(1, 1), commit: 1, echo: new(Stamped(), TimeSpan.Zero)));
@@ -90,7 +90,7 @@ public sealed class StalenessTests : BenchTest
     }
 
     [Fact]
-    public void A_wall_clock_that_is_wrong_but_steady_changes_nothing()
+    public void A_constant_wall_clock_offset_does_not_affect_staleness()
     {
         Bench = new(terms: [1], applied: 1);
         Bench.SetWall(Bench.Now.Wall - 3_600_000);
@@ -100,7 +100,7 @@ public sealed class StalenessTests : BenchTest
     }
 
     [Fact]
-    public void On_the_leader_the_bound_is_the_age_of_the_newest_messages_that_a_majority_answered()
+    public void A_leaders_staleness_is_the_age_of_the_last_heartbeat_that_a_majority_answered()
     {
         Bench.Serve();
         Bench.PassUntil<Send>();
@@ -113,7 +113,7 @@ public sealed class StalenessTests : BenchTest
     }
 
     [Fact]
-    public void A_leader_knows_no_bound_until_its_noop_is_applied()
+    public void A_leaders_staleness_is_unknown_until_its_noop_is_applied()
     {
         Bench.Elect();
         Bench.Commit();
@@ -124,7 +124,7 @@ public sealed class StalenessTests : BenchTest
     }
 
     [Fact]
-    public void A_leader_echoes_each_followers_newest_stamp_with_its_quorum_age_of_that_moment()
+    public void An_append_echoes_the_followers_latest_clock_stamp_with_the_leaders_current_quorum_age()
     {
         Bench.Serve();
         Bench.PassUntil<Send>();
@@ -143,7 +143,7 @@ public sealed class StalenessTests : BenchTest
     }
 
     [Fact]
-    public void A_deposed_leaders_last_bound_stays_true_of_its_state_and_grows()
+    public void A_deposed_leaders_staleness_keeps_growing_from_its_last_contact_with_a_majority()
     {
         Bench.Serve();
         Bench.PassAsLeader(500);
@@ -153,13 +153,13 @@ public sealed class StalenessTests : BenchTest
     }
 
     [Fact]
-    public void Every_answer_carries_a_stamp_of_this_process()
+    public void A_heartbeat_response_carries_the_followers_process_nonce_and_clock_reading()
     {
         Assert.Equal(new Stamp(Own, Bench.Now), Assert.IsType<AppendResponse>(Bench.Hear()).Stamp);
     }
 
     [Fact]
-    public void A_bound_allows_for_clocks_that_differ_in_rate_by_a_thousandth()
+    public void Staleness_includes_a_margin_of_one_thousandth_for_clock_drift()
     {
         var start = new ClockReading(TimeSpan.FromSeconds(1), 0);
         Assert.Equal(TimeSpan.FromMilliseconds(100_100), new StalenessBound(start, TimeSpan.FromSeconds(40))

@@ -6,7 +6,7 @@ public sealed class StayingLeaderTests : BenchTest
     public StayingLeaderTests() => Bench.Serve();
 
     [Fact]
-    public void A_leader_that_no_majority_answers_steps_down_after_QuorumTimeout()
+    public void A_leader_steps_down_after_QuorumTimeout_without_responses_from_a_majority()
     {
         Bench.PassAsLeader(500);
         Assert.DoesNotContain(Bench.Pass(700), e => e is LeaseCall.Release);
@@ -17,7 +17,7 @@ public sealed class StayingLeaderTests : BenchTest
     }
 
     [Fact]
-    public void One_follower_of_two_is_a_majority_with_the_leader_itself()
+    public void A_leader_of_three_keeps_serving_while_one_follower_responds()
     {
         for (var i = 0; i < 50; i++)
         {
@@ -29,7 +29,7 @@ public sealed class StayingLeaderTests : BenchTest
     }
 
     [Fact]
-    public void An_answer_counts_from_when_its_message_was_sent_not_from_when_it_came()
+    public void QuorumTimeout_is_measured_from_sending_a_heartbeat_and_not_from_receiving_its_response()
     {
         Bench.Pass(110);
         var sent = Bench.Now;
@@ -45,7 +45,7 @@ public sealed class StayingLeaderTests : BenchTest
     }
 
     [Fact]
-    public void A_mismatch_is_an_answer_too()
+    public void A_leader_counts_log_mismatch_responses_as_contact_with_a_quorum()
     {
         for (var i = 0; i < 20; i++)
         {
@@ -59,7 +59,7 @@ public sealed class StayingLeaderTests : BenchTest
     }
 
     [Fact]
-    public void Answers_of_disks_that_the_configuration_does_not_name_keep_nobody_in_office()
+    public void A_leader_steps_down_if_only_disk_ids_that_are_not_in_the_configuration_respond()
     {
         for (var i = 0; i < 8; i++)
         {
@@ -75,7 +75,7 @@ public sealed class StayingLeaderTests : BenchTest
     }
 
     [Fact]
-    public void An_answer_in_another_term_is_no_answer()
+    public void A_leader_steps_down_if_it_receives_only_responses_of_an_older_term()
     {
         for (var i = 0; i < 8; i++)
         {
@@ -89,7 +89,7 @@ public sealed class StayingLeaderTests : BenchTest
     }
 
     [Fact]
-    public void A_frozen_leader_steps_down_before_it_takes_a_write()
+    public void A_leader_resuming_from_a_long_pause_steps_down_instead_of_accepting_a_write()
     {
         Bench.Sleep(5000);
         Assert.Contains(Bench.Step(new Propose([new byte[] { 1 }])), e => e is NotProposed);
@@ -97,7 +97,7 @@ public sealed class StayingLeaderTests : BenchTest
     }
 
     [Fact]
-    public void A_frozen_leader_steps_down_before_it_counts_an_answer_that_confirms_a_read()
+    public void A_leader_resuming_from_a_long_pause_fails_a_pending_read_despite_a_heartbeat_response()
     {
         Bench.Step(new Read(1));
         var heartbeat = Bench.LastHeartbeat(2);
@@ -108,7 +108,7 @@ public sealed class StayingLeaderTests : BenchTest
     }
 
     [Fact]
-    public void A_frozen_leader_steps_down_before_it_commits()
+    public void A_leader_resuming_from_a_long_pause_steps_down_instead_of_committing()
     {
         Bench.Propose();
         Bench.Save();
@@ -121,14 +121,14 @@ public sealed class StayingLeaderTests : BenchTest
     }
 
     [Fact]
-    public void A_frozen_leader_steps_down_before_it_answers_another_nodes_read()
+    public void A_leader_resuming_from_a_long_pause_answers_a_ReadIndex_request_without_an_index()
     {
         Bench.Sleep(5000);
         Assert.Null(Assert.IsType<ReadIndexResponse>(Bench.Ask(new ReadIndexRequest(Peers.Header(2, 2)))).Index);
     }
 
     [Fact]
-    public void A_newer_term_in_an_answer_deposes()
+    public void A_leader_steps_down_and_saves_the_new_term_when_a_response_has_a_higher_term()
     {
         Bench.Pass(100);
         Bench.Answer(Bench.LastHeartbeat(2), Peers.OlderTerm(2, term: 7));
@@ -137,7 +137,7 @@ public sealed class StayingLeaderTests : BenchTest
     }
 
     [Fact]
-    public void A_newer_leader_deposes_an_older_one()
+    public void A_leader_follows_another_leader_whose_heartbeat_has_a_higher_term()
     {
         Bench.Ask(Peers.Heartbeat(3, term: 7));
         Assert.Equal((Role.Follower, new Term(7), Peers.Name(3)), (Bench.View.Role, Bench.View.Term, Bench.View.Leader));
@@ -156,7 +156,7 @@ public sealed class StayingLeaderTests : BenchTest
     }
 
     [Fact]
-    public void A_leader_whose_save_hangs_orders_the_most_caught_up_voter_to_campaign_and_goes_at_once()
+    public void A_leader_whose_save_hangs_sends_a_transfer_request_to_the_most_caught_up_voter_and_steps_down()
     {
         Bench.Propose();
         Bench.Match(3, Bench.LastBatch(3));
@@ -171,7 +171,7 @@ public sealed class StayingLeaderTests : BenchTest
     }
 
     [Fact]
-    public void A_deposed_leader_lets_others_stand_first()
+    public void A_leader_that_stepped_down_waits_a_random_delay_before_it_tries_to_acquire_the_lease()
     {
         var waits = new HashSet<int>();
         for (ulong seed = 1; seed <= 8; seed++)
@@ -189,7 +189,7 @@ public sealed class StayingLeaderTests : BenchTest
     }
 
     [Fact]
-    public void Why_it_stepped_down_is_told_until_a_leader_is_heard()
+    public void A_node_reports_why_it_stepped_down_until_it_hears_a_new_leader()
     {
         Bench.Pass(800);
         Assert.Contains("no majority", Bench.View.Refusal, StringComparison.Ordinal);
@@ -198,7 +198,7 @@ public sealed class StayingLeaderTests : BenchTest
     }
 
     [Fact]
-    public void Stepping_down_gives_the_lease_back_and_fails_the_reads_that_wait()
+    public void A_leader_that_steps_down_releases_the_lease_and_fails_pending_reads()
     {
         Bench.Step(new Read(1));
         Bench.Step(new Read(2));
@@ -208,7 +208,7 @@ public sealed class StayingLeaderTests : BenchTest
     }
 
     [Fact]
-    public void A_single_voter_leads_without_anybodys_answer()
+    public void A_single_voter_stays_leader_and_commits_without_any_responses()
     {
         Bench = new(terms: [1], voters: 1);
         Bench.Stand();

@@ -8,7 +8,7 @@ public sealed class ThriftTests : BenchTest
     public ThriftTests() => Lead(first: 3);
 
     [Fact]
-    public void Whoever_had_the_last_entries_first_is_sent_the_next_at_once_and_the_other_what_came_meanwhile()
+    public void A_leader_sends_new_entries_to_the_fastest_follower_immediately_and_batches_them_for_the_other()
     {
         Assert.Equal([Peers.Name(3)], Write());
         Bench.Match(3, Bench.LastBatch(3));
@@ -24,7 +24,7 @@ public sealed class ThriftTests : BenchTest
     }
 
     [Fact]
-    public void Where_the_first_is_silent_the_other_is_soon_sent_its_entries_and_is_the_first_from_then_on()
+    public void A_leader_switches_to_the_other_follower_when_the_fastest_follower_stops_responding()
     {
         Write();
         Bench.Sleep(SpareBatchEvery);
@@ -35,20 +35,20 @@ public sealed class ThriftTests : BenchTest
     }
 
     [Fact]
-    public void After_a_pause_all_are_sent_a_write_at_once()
+    public void The_first_write_after_an_idle_period_is_sent_to_all_followers_immediately()
     {
         Bench.Sleep(SpareBatchEvery);
         Assert.Equal([Peers.Name(2), Peers.Name(3)], Write());
     }
 
     [Fact]
-    public void A_write_that_all_are_to_have_is_sent_to_all_at_once()
+    public void A_write_with_acks_all_is_sent_to_all_followers_immediately()
     {
         Assert.Equal([Peers.Name(2), Peers.Name(3)], SentTo(Bench.Step(new Propose([new byte[] { 1 }], ToAll: true))));
     }
 
     [Fact]
-    public void Whoever_asks_for_its_readers_is_sent_what_it_lacks_at_once()
+    public void A_follower_that_sends_a_ReadIndex_request_gets_its_missing_entries_immediately()
     {
         Write();
         Bench.Ask(new ReadIndexRequest(Peers.Header(2, Bench.View.Term.Value)));
@@ -56,14 +56,14 @@ public sealed class ThriftTests : BenchTest
     }
 
     [Fact]
-    public void Whoever_is_to_lead_next_is_sent_what_it_lacks_at_once()
+    public void The_target_of_a_leadership_transfer_gets_its_missing_entries_immediately()
     {
         Write();
         Assert.Equal([Peers.Name(2)], SentTo(Bench.Step(new TransferLeadership(Peers.Name(2)))));
     }
 
     [Fact]
-    public void Whoever_lags_is_sent_one_batch_after_the_other()
+    public void A_lagging_follower_gets_its_next_batch_without_delay()
     {
         Bench.Sleep(SpareBatchEvery);
         Bench.Propose(count: 10);
@@ -76,7 +76,7 @@ public sealed class ThriftTests : BenchTest
     }
 
     [Fact]
-    public void Among_five_two_are_needed_and_two_may_wait()
+    public void A_leader_of_five_sends_a_new_entry_immediately_to_only_the_two_fastest_followers()
     {
         Lead(first: 5, voters: 5);
         Assert.Equal([Peers.Name(2), Peers.Name(5)], Write());

@@ -11,14 +11,14 @@ public sealed class TimestampTests : BenchTest
     [InlineData(-Hour, -Hour, -Hour)] // the leader's own is no better than the others
     [InlineData(Hour, null, 0)] // of two, the earlier one
     [InlineData(-Hour, null, -Hour)]
-    public void The_median_of_the_voters_clocks_dates_an_entry(long second, long? third, long expected)
+    public void An_entrys_timestamp_is_the_lower_median_of_the_voters_wall_clocks(long second, long? third, long expected)
     {
         Lead(second, third);
         Assert.Equal(Bench.Now.Wall + expected, Dated());
     }
 
     [Fact]
-    public void Clocks_that_were_told_are_moved_on_by_the_leaders_own()
+    public void A_leader_advances_reported_wall_clocks_by_the_time_elapsed_since_the_report()
     {
         Lead(-Hour, -Hour);
         var wall = Bench.Now.Wall;
@@ -29,7 +29,7 @@ public sealed class TimestampTests : BenchTest
     [Theory]
     [InlineData(-40, 0)] // the replies were under way for that long
     [InlineData(-60, -60)] // they cannot have been
-    public void The_time_that_replies_are_under_way_makes_no_entry_earlier(long error, long expected)
+    public void A_reported_clock_that_lags_by_less_than_the_round_trip_does_not_lower_entry_timestamps(long error, long expected)
     {
         Lead(0, 0);
         Bench.Propose();
@@ -42,7 +42,7 @@ public sealed class TimestampTests : BenchTest
     }
 
     [Fact]
-    public void A_clock_that_was_told_long_ago_dates_nothing()
+    public void A_clock_report_older_than_QuorumTimeout_does_not_affect_entry_timestamps()
     {
         Lead(0, Hour);
         Bench.Silent.Add(3);
@@ -52,7 +52,7 @@ public sealed class TimestampTests : BenchTest
     }
 
     [Fact]
-    public void Nor_does_the_leaders_own_clock_alone()
+    public void A_leader_without_recent_clock_reports_ignores_a_jump_of_its_own_wall_clock_in_entry_timestamps()
     {
         Lead(0, 0);
         var last = Dated();
@@ -63,7 +63,7 @@ public sealed class TimestampTests : BenchTest
     }
 
     [Fact]
-    public void After_clocks_were_ahead_the_time_goes_on_and_real_time_catches_up()
+    public void Timestamps_advance_2_percent_slower_after_clocks_are_set_back_until_the_clocks_catch_up()
     {
         Lead(0, 0);
         var first = Dated();
@@ -82,7 +82,7 @@ public sealed class TimestampTests : BenchTest
     }
 
     [Fact]
-    public void The_time_of_an_entry_is_not_in_the_future_after_the_clocks_were_set_forward()
+    public void Log_time_equals_the_wall_clock_after_all_clocks_are_set_forward()
     {
         Lead(0, 0);
         Bench.Propose();
@@ -96,7 +96,7 @@ public sealed class TimestampTests : BenchTest
     }
 
     [Fact]
-    public void A_new_leader_goes_on_from_when_it_got_the_last_entry()
+    public void A_new_leader_continues_from_the_last_entrys_timestamp_if_the_log_is_ahead_of_the_clocks()
     {
         var (heard, ahead) = (Bench.Now.Clock, Bench.Now.Wall + Hour);
         Bench.Ask(Peers.Append(2, 1, Peers.At(1, 1), []) with { Entries = [Peers.Entry(1, 2, ahead)] });
@@ -107,7 +107,7 @@ public sealed class TimestampTests : BenchTest
     }
 
     [Fact]
-    public void The_clock_of_a_disk_that_does_not_count_dates_nothing()
+    public void Clocks_of_nodes_whose_disk_ids_are_not_in_the_configuration_do_not_affect_entry_timestamps()
     {
         Lead(0, 0);
         foreach (var follower in (int[])[2, 3])
@@ -121,7 +121,7 @@ public sealed class TimestampTests : BenchTest
     }
 
     [Fact]
-    public void The_votes_tell_the_time_to_a_new_leader()
+    public void A_new_leader_timestamps_its_noop_using_the_clocks_in_the_vote_responses()
     {
         Bench.Stand();
         Bench.AllGrant(g => g with { Wall = Bench.Now.Wall - Hour });

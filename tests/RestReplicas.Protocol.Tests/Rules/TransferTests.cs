@@ -4,7 +4,7 @@ namespace RestReplicas.Protocol.Tests.Rules;
 public sealed class TransferTests : BenchTest
 {
     [Fact]
-    public void A_leader_orders_its_successor_when_all_is_applied_here_and_held_there()
+    public void A_leader_sends_one_transfer_request_once_its_log_is_applied_and_the_target_has_caught_up()
     {
         Bench.Serve();
         Bench.Propose();
@@ -18,7 +18,7 @@ public sealed class TransferTests : BenchTest
     }
 
     [Fact]
-    public void The_order_is_void_when_the_leader_serves_on()
+    public void A_transfer_request_expires_when_the_leaders_transfer_timeout_ends()
     {
         Bench.Serve();
         Bench.Propose();
@@ -32,7 +32,7 @@ public sealed class TransferTests : BenchTest
     }
 
     [Fact]
-    public void A_refused_order_ends_the_transfer_at_once()
+    public void A_leader_accepts_writes_again_as_soon_as_its_transfer_request_is_rejected()
     {
         Bench.Serve();
         Bench.Step(new TransferLeadership(Peers.Name(2)));
@@ -44,7 +44,7 @@ public sealed class TransferTests : BenchTest
     }
 
     [Fact]
-    public void An_obeyed_order_does_not_end_the_transfer()
+    public void A_leadership_transfer_stays_in_progress_after_the_target_accepts_the_request()
     {
         Bench.Serve();
         Bench.Step(new TransferLeadership(Peers.Name(2)));
@@ -53,7 +53,7 @@ public sealed class TransferTests : BenchTest
     }
 
     [Fact]
-    public void The_most_caught_up_voter_is_chosen_if_none_is_named()
+    public void A_leadership_transfer_without_a_target_chooses_the_most_caught_up_voter()
     {
         Bench.Serve();
         Bench.Propose();
@@ -64,7 +64,7 @@ public sealed class TransferTests : BenchTest
     }
 
     [Fact]
-    public void New_writes_are_held_back_until_the_transfer_is_over_and_then_taken_again()
+    public void A_leader_accepts_no_writes_during_a_leadership_transfer_and_resumes_when_the_transfer_times_out()
     {
         Bench.Serve();
         Bench.Step(new TransferLeadership(Peers.Name(2)));
@@ -77,7 +77,7 @@ public sealed class TransferTests : BenchTest
     [Theory]
     [InlineData(1)]
     [InlineData(9)]
-    public void Leadership_is_not_handed_to_itself_or_to_a_stranger(int to)
+    public void A_leadership_transfer_to_the_leader_itself_or_to_an_unknown_node_is_refused(int to)
     {
         Bench.Serve();
         Assert.Single(Bench.Step(new TransferLeadership(Peers.Name(to))).OfType<TransferRefused>());
@@ -85,7 +85,7 @@ public sealed class TransferTests : BenchTest
     }
 
     [Fact]
-    public void Leadership_is_not_handed_to_a_voter_that_does_not_answer()
+    public void A_leadership_transfer_to_an_unresponsive_voter_is_refused()
     {
         Bench.Serve();
         for (var i = 0; i < 10; i++)
@@ -99,7 +99,7 @@ public sealed class TransferTests : BenchTest
     }
 
     [Fact]
-    public void A_follower_obeys_its_leader_once_and_its_voters_need_not_wait_for_silence()
+    public void A_follower_that_accepts_a_transfer_request_starts_an_election_without_a_pre_vote()
     {
         Bench.Hear(token: "t9");
         Assert.True(Assert.IsType<TransferResponse>(Bench.Ask(Order())).Obeyed);
@@ -110,7 +110,7 @@ public sealed class TransferTests : BenchTest
     }
 
     [Fact]
-    public void An_order_is_not_obeyed_twice_but_that_of_a_later_leader_is()
+    public void A_follower_refuses_a_duplicate_transfer_request_but_accepts_a_request_of_a_later_term()
     {
         Bench.Hear(token: "t9");
         var order = Order();
@@ -124,7 +124,7 @@ public sealed class TransferTests : BenchTest
     }
 
     [Fact]
-    public void An_order_from_another_than_the_leader_for_a_longer_log_or_for_another_process_is_not_obeyed()
+    public void A_transfer_request_with_the_wrong_sender_last_position_or_process_nonce_is_rejected()
     {
         Bench.Hear(token: "t9");
         AssertDisobeyed(Order() with { Header = Peers.Header(3, 1) });
@@ -134,7 +134,7 @@ public sealed class TransferTests : BenchTest
     }
 
     [Fact]
-    public void An_order_that_was_delayed_past_its_deadline_is_not_obeyed()
+    public void A_follower_rejects_a_transfer_request_that_arrives_after_its_deadline()
     {
         Bench.Hear(token: "t9");
         var order = Order();
@@ -146,7 +146,8 @@ public sealed class TransferTests : BenchTest
     [Theory]
     [InlineData(new long[] { 1 }, null)]
     [InlineData(new long[] { 1, 1 }, VoteRefusal.LogBehind)]
-    public void An_ordered_candidate_is_judged_by_its_log_although_the_leader_is_heard(long[] ownLog, VoteRefusal? refusal)
+    public void A_voter_that_hears_a_leader_still_votes_for_a_transfer_target_unless_the_targets_log_is_behind(
+        long[] ownLog, VoteRefusal? refusal)
     {
         Bench = new(terms: ownLog);
         Bench.Hear(token: "t9");
@@ -155,7 +156,7 @@ public sealed class TransferTests : BenchTest
     }
 
     [Fact]
-    public void An_ordered_leader_replaces_its_predecessors_lease_without_waiting_for_its_end()
+    public void A_leader_elected_by_transfer_replaces_the_previous_leaders_lease_before_it_expires()
     {
         Bench.Hear(token: "t9");
         Bench.Ask(Order());
@@ -166,7 +167,7 @@ public sealed class TransferTests : BenchTest
     }
 
     [Fact]
-    public void Under_the_strict_rule_an_ordered_leader_has_CampaignLimit_to_get_the_lease()
+    public void With_StepDownOnLoss_a_leader_elected_by_transfer_steps_down_after_CampaignLimit_without_a_lease()
     {
         TakeOverUnderTheStrictRule();
         Bench.PassAsLeader(990);
@@ -176,7 +177,7 @@ public sealed class TransferTests : BenchTest
     }
 
     [Fact]
-    public void Under_the_strict_rule_an_ordered_leader_with_the_lease_stays()
+    public void With_StepDownOnLoss_a_leader_elected_by_transfer_stays_leader_once_it_has_the_lease()
     {
         TakeOverUnderTheStrictRule();
         Bench.Tick();
@@ -186,7 +187,7 @@ public sealed class TransferTests : BenchTest
     }
 
     [Fact]
-    public void Under_the_strict_rule_only_an_ordered_leader_is_waited_for()
+    public void With_StepDownOnLoss_a_candidate_that_lost_its_lease_steps_down_right_after_winning()
     {
         Bench = new(terms: [1], with: Strict);
         Bench.Stand();

@@ -4,7 +4,7 @@ namespace RestReplicas.Protocol.Tests.Rules;
 public sealed class TrimmingTests : BenchTest
 {
     [Fact]
-    public void For_a_slow_follower_a_leader_keeps_so_much_and_else_a_window()
+    public void A_leader_retains_more_log_entries_while_a_follower_lags_than_after_it_catches_up()
     {
         Bench.Serve();
         Bench.Sleep(25); // so that both are sent the next entries at once
@@ -18,7 +18,7 @@ public sealed class TrimmingTests : BenchTest
 
     /// <summary>Else a node that comes back while clients write would need one snapshot after another.</summary>
     [Fact]
-    public void The_log_after_a_snapshot_is_kept_for_its_receiver()
+    public void A_leader_does_not_trim_entries_after_a_snapshot_that_a_follower_still_needs()
     {
         Bench.Serve();
         Bench.Sleep(25);

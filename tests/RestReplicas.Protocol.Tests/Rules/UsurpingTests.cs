@@ -4,7 +4,7 @@ namespace RestReplicas.Protocol.Tests.Rules;
 public sealed class UsurpingTests : BenchTest
 {
     [Fact]
-    public void After_the_silence_a_voter_asks_for_pre_votes_while_a_silent_leader_holds_the_lease()
+    public void A_voter_requests_pre_votes_after_the_election_timeout_even_if_the_silent_leader_holds_the_lease()
     {
         LoseLeader();
         Assert.All(Bench.Effects.OfType<Send>(), s => Assert.True(((VoteRequest)s.Request).PreVote));
@@ -12,7 +12,7 @@ public sealed class UsurpingTests : BenchTest
     }
 
     [Fact]
-    public void With_a_majority_it_replaces_the_lease_and_then_asks_for_votes()
+    public void A_candidate_with_a_pre_vote_majority_replaces_the_old_leaders_lease_and_then_requests_votes()
     {
         LoseLeader();
         Assert.Equal([new LeaseCall.Replace("t9")], Bench.Grant(2));
@@ -23,7 +23,7 @@ public sealed class UsurpingTests : BenchTest
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_failed_or_unknown_compare_and_set_is_a_refusal(bool unknown)
+    public void A_campaign_ends_if_replacing_the_lease_fails_or_has_an_unknown_outcome(bool unknown)
     {
         LoseLeader();
         Bench.Grant(2);
@@ -33,7 +33,7 @@ public sealed class UsurpingTests : BenchTest
     }
 
     [Fact]
-    public void Refused_it_leaves_the_lease_where_it_is()
+    public void A_candidate_whose_pre_votes_are_refused_does_not_touch_the_leaders_lease()
     {
         LoseLeader();
         Bench.BothRefuse(VoteRefusal.HeardLeader, silence: 500);
@@ -42,7 +42,7 @@ public sealed class UsurpingTests : BenchTest
     }
 
     [Fact]
-    public void A_lease_that_was_replaced_after_the_campaign_ended_is_given_back()
+    public void A_node_releases_a_replaced_lease_that_is_granted_after_its_campaign_ended()
     {
         LoseLeader();
         Bench.Grant(2);
@@ -51,7 +51,7 @@ public sealed class UsurpingTests : BenchTest
     }
 
     [Fact]
-    public void A_voter_that_just_started_usurps_nobody()
+    public void A_newly_started_voter_waits_an_election_timeout_before_campaigning_against_a_lease_holder()
     {
         FindLeaseHeld();
         FindLeaseHeld(after: 990);
@@ -61,7 +61,7 @@ public sealed class UsurpingTests : BenchTest
     }
 
     [Fact]
-    public void A_token_first_seen_less_than_a_campaign_ago_is_left_alone()
+    public void A_voter_waits_CampaignLimit_before_campaigning_against_a_new_lease_holder()
     {
         // Its holder may be in the middle of its campaign.
         Bench = new(terms: [1], silentFor: 5000);
@@ -74,7 +74,7 @@ public sealed class UsurpingTests : BenchTest
     }
 
     [Fact]
-    public void A_refused_connection_after_two_missed_heartbeats_ends_the_silence_early()
+    public void A_follower_campaigns_early_if_the_leader_misses_two_heartbeats_and_refuses_connections()
     {
         Bench = new(terms: [1], silentFor: 5000);
         FindLeaseHeld();
@@ -92,7 +92,7 @@ public sealed class UsurpingTests : BenchTest
     }
 
     [Fact]
-    public void When_the_leaders_connection_ends_its_port_tells_at_once_whether_it_is_gone()
+    public void A_follower_probes_the_leader_when_its_connection_closes_and_seeks_the_lease_if_the_probe_is_refused()
     {
         Bench.Hear();
         Bench.Sleep(20);
@@ -104,7 +104,7 @@ public sealed class UsurpingTests : BenchTest
     }
 
     [Fact]
-    public void Where_its_port_is_still_open_it_is_tried_again_before_a_heartbeat_is_due()
+    public void A_follower_probes_a_disconnected_leader_again_before_the_next_heartbeat_is_due()
     {
         Bench.Hear();
         Bench.Step(new ConnectionEnded(Peers.Name(2)));
@@ -112,7 +112,7 @@ public sealed class UsurpingTests : BenchTest
     }
 
     [Fact]
-    public void A_voter_that_heard_a_leader_hears_none_when_it_stands_so_whoever_it_refused_and_is_ahead_waits_no_longer()
+    public void A_voter_ends_its_backoff_when_a_candidate_with_an_older_log_requests_a_pre_vote()
     {
         Bench = new(terms: [1, 1]);
         Bench.Stand();
@@ -123,7 +123,7 @@ public sealed class UsurpingTests : BenchTest
     }
 
     [Fact]
-    public void A_connection_that_a_living_leader_has_ended_means_nothing_nor_does_another_nodes()
+    public void A_follower_ignores_a_closed_connection_if_the_leader_is_heard_again_or_the_peer_is_not_the_leader()
     {
         Bench.Hear();
         Assert.Empty(Bench.Step(new ConnectionEnded(Peers.Name(3))));
@@ -135,7 +135,7 @@ public sealed class UsurpingTests : BenchTest
     }
 
     [Fact]
-    public void A_refused_connection_of_a_leader_that_was_heard_meanwhile_means_nothing()
+    public void A_follower_ignores_a_refused_probe_if_it_has_heard_the_leader_since()
     {
         Bench.Hear();
         Bench.Pass(250);
@@ -146,7 +146,7 @@ public sealed class UsurpingTests : BenchTest
     }
 
     [Fact]
-    public void A_refused_connection_of_another_node_means_nothing()
+    public void A_follower_ignores_a_refused_connection_to_a_node_other_than_the_leader()
     {
         Bench.Hear();
         Bench.Pass(250);

@@ -12,7 +12,7 @@ public sealed class VoteTests : BenchTest
     }
 
     [Fact]
-    public void A_vote_leaves_when_it_is_on_disk_and_not_before()
+    public void A_voter_sends_its_vote_only_after_saving_it()
     {
         Assert.Null(Bench.Ask(Peers.AskForVote(2, term: 2, last: Peers.At(1, 1))));
         Assert.Equal(new HardState(new(2), Peers.Disk(2)), Bench.Effects.OfType<Save>().Last().Hard);
@@ -22,7 +22,7 @@ public sealed class VoteTests : BenchTest
     }
 
     [Fact]
-    public void A_vote_that_is_saved_after_the_term_is_over_is_refused()
+    public void A_voter_refuses_a_vote_request_if_the_term_changes_while_the_vote_is_being_saved()
     {
         Bench.Ask(Peers.AskForVote(2, term: 2, last: Peers.At(1, 1)));
         var first = Bench.LastQuestion;
@@ -41,7 +41,7 @@ public sealed class VoteTests : BenchTest
     }
 
     [Fact]
-    public void A_vote_is_for_a_disk_so_a_wiped_candidate_is_another()
+    public void A_voter_refuses_a_second_vote_in_a_term_to_the_same_candidate_with_a_new_disk_id()
     {
         Bench = new(terms: [1], term: 2, votedFor: 2);
         var wiped = Peers.AskForVote(2, term: 2, last: Peers.At(1, 1), disk: 22);
@@ -56,7 +56,7 @@ public sealed class VoteTests : BenchTest
     }
 
     [Fact]
-    public void A_pre_vote_changes_nothing_and_may_be_given_to_many()
+    public void A_voter_grants_pre_votes_to_several_candidates_without_saving_or_changing_its_term()
     {
         Assert.Null(Vote(Bench.Ask(Peers.AskForPreVote(2, term: 2, last: Peers.At(1, 1)))).Refusal);
         Assert.Empty(Bench.Effects.OfType<Save>());
@@ -71,7 +71,7 @@ public sealed class VoteTests : BenchTest
     [InlineData(3, 3, false)]
     [InlineData(3, 4, false)]
     [InlineData(4, 1, false)] // newer last term, shorter
-    public void A_log_is_behind_by_its_last_term_then_by_its_last_index(long term, long index, bool behind)
+    public void A_voter_refuses_a_candidate_whose_log_is_behind_by_last_term_and_then_by_last_index(long term, long index, bool behind)
     {
         Bench = new(terms: [1, 3, 3]);
         VoteRefusal? expected = behind ? VoteRefusal.LogBehind : null;
@@ -80,7 +80,7 @@ public sealed class VoteTests : BenchTest
     }
 
     [Fact]
-    public void The_voters_own_log_counts_as_it_is_in_memory_saved_or_not()
+    public void A_voter_includes_its_unsaved_entries_when_comparing_logs_with_a_candidate()
     {
         Bench.Ask(Peers.Append(2, term: 1, Peers.At(1, 1), [1]));
         Bench.Sleep(1000);
@@ -88,7 +88,7 @@ public sealed class VoteTests : BenchTest
     }
 
     [Fact]
-    public void A_voter_that_hears_a_leader_refuses_everybody_and_says_for_how_long()
+    public void A_voter_that_hears_a_leader_refuses_pre_votes_and_reports_its_remaining_election_timeout()
     {
         Bench.Hear();
         Bench.Sleep(50);
@@ -101,7 +101,7 @@ public sealed class VoteTests : BenchTest
     }
 
     [Fact]
-    public void A_request_refused_because_a_leader_is_heard_raises_no_term()
+    public void A_voter_that_hears_a_leader_refuses_a_vote_request_without_raising_its_term()
     {
         Bench.Hear();
         Assert.Equal(VoteRefusal.HeardLeader, Vote(Bench.Ask(Peers.AskForVote(3, term: 9, last: Peers.At(1, 9)))).Refusal);
@@ -109,7 +109,7 @@ public sealed class VoteTests : BenchTest
     }
 
     [Fact]
-    public void A_leader_refuses_everybody_and_stays()
+    public void A_leader_refuses_a_vote_request_of_a_higher_term_and_keeps_serving()
     {
         Bench.Serve();
         Assert.Equal(VoteRefusal.HeardLeader, Vote(Bench.Ask(Peers.AskForVote(3, term: 9, last: Peers.At(8, 9)))).Refusal);
@@ -117,7 +117,7 @@ public sealed class VoteTests : BenchTest
     }
 
     [Fact]
-    public void A_leaders_own_past_leadership_does_not_make_it_refuse_others()
+    public void A_leader_that_has_just_stepped_down_grants_pre_votes()
     {
         Bench.Serve();
         Bench.Sleep(800);
@@ -127,7 +127,7 @@ public sealed class VoteTests : BenchTest
     }
 
     [Fact]
-    public void A_request_refused_for_its_log_raises_the_term_all_the_same()
+    public void A_voter_adopts_a_candidates_higher_term_even_when_refusing_it_for_an_outdated_log()
     {
         Bench = new(terms: [1, 1]);
         Assert.Null(Bench.Ask(Peers.AskForVote(3, term: 9, last: Peers.At(1, 1))));
@@ -137,7 +137,7 @@ public sealed class VoteTests : BenchTest
     }
 
     [Fact]
-    public void Nobody_refuses_because_of_its_own_configuration()
+    public void A_voter_grants_a_vote_to_a_candidate_that_is_not_in_the_voters_configuration()
     {
         Assert.Null(Vote(Bench.AskAndSave(Peers.AskForVote(9, term: 2, last: Peers.At(1, 1)))).Refusal);
     }
@@ -147,7 +147,8 @@ public sealed class VoteTests : BenchTest
     [InlineData(9, 0, 2, true)]
     [InlineData(9, 1, 2, false)] // it has that configuration itself
     [InlineData(9, 0, 0, false)] // not committed
-    public void A_refusal_says_whether_a_committed_configuration_beyond_the_candidates_log_omits_it(int from, long last, long applied, bool omits)
+    public void A_vote_refusal_tells_an_outdated_candidate_whether_a_committed_configuration_excludes_it(
+        int from, long last, long applied, bool omits)
     {
         Bench = new(terms: [1, 2], applied: applied);
         var answer = Vote(Bench.Ask(Peers.AskForPreVote(from, term: 3, last: last == 0 ? Position.Zero : Peers.At(1, last))));

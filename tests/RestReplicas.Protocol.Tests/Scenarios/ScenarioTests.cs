@@ -15,7 +15,7 @@ public sealed class ScenarioTests
 
     [Theory]
     [MemberData(nameof(Stories))]
-    public void A_story_is_told_the_same_way_every_time(string story)
+    public void A_scenario_script_produces_its_recorded_output(string story)
     {
         var file = Path.Combine(Folder(), story + ".txt");
         var expected = File.ReadAllText(file);

@@ -12,7 +12,7 @@ public sealed class SimulationTests
     private static readonly long Seeds = Setting("SEEDS", 200);
 
     [Fact]
-    public void No_invariant_is_violated_in_any_world()
+    public void No_invariant_is_violated_in_simulations_with_random_faults()
     {
         var seeds = Environment.GetEnvironmentVariable("SEED") is { Length: > 0 } one
             ? [ulong.Parse(one, CultureInfo.InvariantCulture)]
@@ -41,7 +41,7 @@ public sealed class SimulationTests
     }
 
     [Fact]
-    public void The_same_seed_makes_the_same_run()
+    public void A_simulation_is_deterministic_for_a_given_seed()
     {
         Assert.Equal(Run(42, 20_000).Trace, Run(42, 20_000).Trace);
         Assert.NotEqual(Run(42, 5_000).Trace, Run(43, 5_000).Trace);

@@ -6,7 +6,7 @@ public sealed class BootstrapTests : BenchTest
     public BootstrapTests() => Bench = new(terms: []);
 
     [Fact]
-    public void A_founder_names_the_voters_that_it_was_told_of()
+    public void A_bootstrap_vote_request_lists_the_configured_voters_and_has_no_cluster_id()
     {
         Bench.Stand();
         Assert.Equal([Peers.Name(1), Peers.Name(2), Peers.Name(3)], ((VoteRequest)Bench.LastSent(3).Request).Bootstrap);
@@ -14,7 +14,7 @@ public sealed class BootstrapTests : BenchTest
     }
 
     [Fact]
-    public void A_founder_needs_the_pre_vote_of_every_voter()
+    public void Bootstrap_requires_the_pre_vote_of_every_voter()
     {
         Bench.Stand();
         Bench.Grant(2);
@@ -24,7 +24,7 @@ public sealed class BootstrapTests : BenchTest
     }
 
     [Fact]
-    public void A_founder_needs_the_vote_of_every_voter()
+    public void Bootstrap_requires_the_vote_of_every_voter()
     {
         Bench.AskForVotes();
         Bench.Grant(2);
@@ -34,7 +34,7 @@ public sealed class BootstrapTests : BenchTest
     }
 
     [Fact]
-    public void One_voter_that_does_not_answer_ends_a_founding()
+    public void A_bootstrap_campaign_ends_when_the_request_to_one_voter_fails()
     {
         Bench.Stand();
         Bench.Step(new RequestFailed(Peers.Name(3), Bench.LastSent(3).Sequence));
@@ -43,7 +43,7 @@ public sealed class BootstrapTests : BenchTest
     }
 
     [Fact]
-    public void A_vote_that_does_not_say_that_its_disk_is_empty_founds_nothing()
+    public void Bootstrap_fails_if_the_votes_do_not_report_empty_disks()
     {
         Bench.AskForVotes();
         Bench.AllGrant(g => g with { EmptyDisk = false });
@@ -51,7 +51,7 @@ public sealed class BootstrapTests : BenchTest
     }
 
     [Fact]
-    public void Founders_with_the_same_disk_id_are_copies_of_one_directory_and_found_nothing()
+    public void Bootstrap_fails_if_two_voters_have_the_same_disk_id()
     {
         Bench.Stand();
         Bench.Grant(2);
@@ -61,7 +61,7 @@ public sealed class BootstrapTests : BenchTest
     }
 
     [Fact]
-    public void A_founder_counts_no_vote_of_a_copy_of_itself()
+    public void Bootstrap_fails_if_a_voter_has_the_candidates_own_disk_id()
     {
         Bench = new(voters: 2);
         Bench.Stand();
@@ -71,7 +71,7 @@ public sealed class BootstrapTests : BenchTest
     }
 
     [Fact]
-    public void The_first_entry_is_the_configuration_with_the_disks_that_voted_and_takes_the_noops_place()
+    public void Bootstrap_appends_a_configuration_with_the_voters_disk_ids_instead_of_a_noop()
     {
         Bench.AskForVotes();
         Bench.Answer(Bench.LastSent(2), Peers.Grant(2, Bench.LastSent(2)) with { Header = Peers.Header(2, 1, disk: 22) with { Cluster = null } });
@@ -84,7 +84,7 @@ public sealed class BootstrapTests : BenchTest
     }
 
     [Fact]
-    public void From_the_first_entry_on_messages_carry_the_cluster_and_a_majority_is_enough()
+    public void After_bootstrap_appends_carry_the_cluster_id_and_a_majority_is_enough_to_commit()
     {
         Bench.Elect();
         var founded = Bench.View.Configuration!.Cluster;
@@ -96,7 +96,7 @@ public sealed class BootstrapTests : BenchTest
     }
 
     [Fact]
-    public void An_empty_voter_grants_a_founding_and_says_that_its_disk_is_empty()
+    public void A_voter_with_an_empty_log_grants_a_bootstrap_vote_and_reports_an_empty_disk()
     {
         Bench = new(term: 4, votedFor: 2); // a term and a vote may be there
         var vote = Assert.IsType<VoteResponse>(Bench.AskAndSave(Peers.AskToFound(3, term: 5)));
@@ -105,7 +105,7 @@ public sealed class BootstrapTests : BenchTest
     }
 
     [Fact]
-    public void A_disk_that_is_no_longer_empty_when_its_vote_leaves_does_not_say_so()
+    public void A_voter_that_receives_an_entry_while_saving_its_bootstrap_vote_does_not_report_an_empty_disk()
     {
         Bench.Ask(Peers.AskToFound(3, term: 5));
         var asked = Bench.LastQuestion;
@@ -115,7 +115,7 @@ public sealed class BootstrapTests : BenchTest
     }
 
     [Fact]
-    public void A_voter_that_has_a_log_refuses_a_founding()
+    public void A_voter_with_log_entries_refuses_a_bootstrap_vote()
     {
         Bench = new(terms: [1]);
         Assert.NotNull(Assert.IsType<VoteResponse>(Bench.AskAndSave(Peers.AskToFound(3, term: 5))).Refusal);
@@ -124,26 +124,26 @@ public sealed class BootstrapTests : BenchTest
     }
 
     [Fact]
-    public void A_voter_that_was_told_of_other_voters_refuses_a_founding()
+    public void A_voter_configured_with_different_voters_refuses_a_bootstrap_vote()
     {
         Assert.Equal(VoteRefusal.OtherVoters, Assert.IsType<VoteResponse>(Bench.AskAndSave(Peers.AskToFound(3, term: 5, voters: [1, 2, 3, 4]))).Refusal);
     }
 
     [Fact]
-    public void An_empty_voter_grants_a_candidate_that_has_a_log()
+    public void A_voter_with_an_empty_log_votes_for_a_candidate_that_has_entries()
     {
         Assert.Null(Assert.IsType<VoteResponse>(Bench.AskAndSave(Peers.AskForVote(3, term: 5, last: Peers.At(4, 9)))).Refusal);
     }
 
     [Fact]
-    public void A_node_that_is_not_named_founds_nothing()
+    public void A_node_that_is_not_among_its_configured_voters_does_not_bootstrap_a_cluster()
     {
         Bench = new(with: o => o with { Voters = [Peers.Name(2), Peers.Name(3)] });
         Assert.Empty(Bench.Pass(10_000).ButAnnouncements());
     }
 
     [Fact]
-    public void A_wiped_voters_empty_disk_does_not_vote_for_a_candidate_with_a_log()
+    public void A_candidate_with_log_entries_does_not_count_the_pre_vote_of_a_wiped_voter()
     {
         Bench = new(terms: [1]);
         Bench.Stand();

@@ -10,7 +10,7 @@ public sealed class ChangingVotersTests : BenchTest
     }
 
     [Fact]
-    public void A_learner_that_has_caught_up_becomes_a_voter_with_the_disk_that_answers()
+    public void A_caught_up_learner_is_promoted_to_voter_under_its_current_disk_id()
     {
         Bench.Join(4, disk: 44);
         var changed = Assert.Single(Change(4, votes: true).OfType<ConfigurationChanged>());
@@ -22,7 +22,7 @@ public sealed class ChangingVotersTests : BenchTest
     }
 
     [Fact]
-    public void A_new_voter_counts_from_the_append_on()
+    public void A_new_voter_counts_toward_the_quorum_as_soon_as_the_configuration_is_appended()
     {
         Bench.Join(4);
         Change(4, votes: true);
@@ -34,7 +34,7 @@ public sealed class ChangingVotersTests : BenchTest
     }
 
     [Fact]
-    public void A_voter_that_goes_counts_no_more_from_the_append_on_and_is_fed_as_a_learner()
+    public void A_removed_voter_becomes_a_learner_as_soon_as_the_configuration_is_appended()
     {
         Change(3, votes: false);
         Bench.Save();
@@ -47,7 +47,7 @@ public sealed class ChangingVotersTests : BenchTest
     }
 
     [Fact]
-    public void The_next_change_waits_until_the_one_before_is_committed()
+    public void A_membership_change_is_refused_until_the_previous_change_is_committed()
     {
         Bench.Join(4);
         Bench.Join(5);
@@ -62,7 +62,7 @@ public sealed class ChangingVotersTests : BenchTest
     }
 
     [Fact]
-    public void Nothing_changes_before_an_entry_of_the_leaders_own_term_is_committed()
+    public void A_leader_refuses_membership_changes_until_an_entry_of_its_term_is_committed()
     {
         Bench = new(terms: [1]);
         Bench.Elect();
@@ -70,7 +70,7 @@ public sealed class ChangingVotersTests : BenchTest
     }
 
     [Fact]
-    public void A_follower_changes_nothing()
+    public void A_follower_refuses_membership_changes()
     {
         Bench = new(terms: [1]);
         Bench.Hear();
@@ -78,7 +78,7 @@ public sealed class ChangingVotersTests : BenchTest
     }
 
     [Fact]
-    public void Nothing_changes_while_leadership_is_handed_over()
+    public void A_leader_refuses_membership_changes_during_a_leadership_transfer()
     {
         Bench.Join(4);
         Bench.Step(new TransferLeadership(Peers.Name(2)));
@@ -89,13 +89,13 @@ public sealed class ChangingVotersTests : BenchTest
     [InlineData(1, false, "leadership")]
     [InlineData(1, true, "voter already")]
     [InlineData(2, true, "voter already")]
-    public void A_leader_does_not_remove_itself_and_adds_no_voter_twice(int voter, bool votes, string why)
+    public void A_leader_refuses_to_remove_itself_or_to_add_an_existing_voter(int voter, bool votes, string why)
     {
         AssertRefused(voter, votes, why);
     }
 
     [Fact]
-    public void Who_is_no_voter_is_not_removed()
+    public void Removing_a_node_that_is_not_a_voter_is_refused()
     {
         Bench.Join(4);
         AssertRefused(4, votes: false, "not a voter");
@@ -103,7 +103,7 @@ public sealed class ChangingVotersTests : BenchTest
     }
 
     [Fact]
-    public void A_voters_new_disk_does_not_take_its_place_in_one_step()
+    public void A_voter_with_a_new_disk_must_be_removed_before_it_can_be_added_again()
     {
         Bench.Disks[3] = 33;
         Bench.Live(500);
@@ -124,7 +124,7 @@ public sealed class ChangingVotersTests : BenchTest
     }
 
     [Fact]
-    public void A_learner_that_does_not_answer_any_more_is_not_added()
+    public void An_unresponsive_or_unknown_learner_is_not_promoted_to_voter()
     {
         Bench.Join(4);
         Bench.Silent.Add(4);
@@ -134,7 +134,7 @@ public sealed class ChangingVotersTests : BenchTest
     }
 
     [Fact]
-    public void A_learner_that_lacks_more_than_a_batch_has_not_caught_up()
+    public void A_lagging_learner_is_promoted_to_voter_only_after_it_has_caught_up()
     {
         Bench = new(terms: [.. Enumerable.Repeat(1L, 3000)]);
         Bench.Serve();
@@ -154,14 +154,14 @@ public sealed class ChangingVotersTests : BenchTest
     }
 
     [Fact]
-    public void A_learner_on_a_copy_of_a_voters_disk_is_not_added()
+    public void A_learner_with_the_disk_id_of_a_voter_is_not_promoted()
     {
         Bench.Join(4, disk: 2);
         AssertRefused(4, votes: true, "not caught up");
     }
 
     [Fact]
-    public void A_learner_that_forgot_what_it_acknowledged_is_not_added()
+    public void A_learner_that_lost_acknowledged_entries_is_not_promoted_to_voter()
     {
         Bench.Join(4);
         Bench.Pass(100);
@@ -170,7 +170,7 @@ public sealed class ChangingVotersTests : BenchTest
     }
 
     [Fact]
-    public void A_lone_voter_takes_a_second_one_and_needs_it_from_then_on()
+    public void A_single_voter_that_adds_a_second_voter_needs_both_for_a_quorum()
     {
         Bench = new(terms: [1], voters: 1);
         Bench.Stand();
@@ -192,7 +192,7 @@ public sealed class ChangingVotersTests : BenchTest
     /// nobody else can win, and with two voters, one of them without the change, neither could.
     /// </summary>
     [Fact]
-    public void Until_its_removal_is_committed_a_voter_stands_and_wins_only_by_others_votes()
+    public void A_voter_whose_removal_is_uncommitted_can_be_elected_by_the_others_and_then_transfers_leadership()
     {
         LoseVote(commit: 0);
         Bench.Stand();
@@ -213,7 +213,7 @@ public sealed class ChangingVotersTests : BenchTest
     }
 
     [Fact]
-    public void Once_its_removal_is_committed_a_voter_stands_no_more()
+    public void A_voter_whose_removal_is_committed_does_not_campaign()
     {
         LoseVote(commit: 2);
         Assert.DoesNotContain(Bench.Pass(5000), e => e is LeaseCall);

@@ -4,7 +4,7 @@ namespace RestReplicas.Protocol.Tests.Rules.Membership;
 public sealed class CopiedDiskTests
 {
     [Fact]
-    public void A_learner_on_a_copy_of_a_voters_disk_does_not_become_a_voter()
+    public void Adding_a_voter_with_another_voters_disk_id_to_a_configuration_throws()
     {
         var configuration = new ClusterConfiguration(new(Guid.NewGuid()), [new(new("n1"), new(Guid.NewGuid())), new(new("n2"), new(Guid.NewGuid()))]);
 

@@ -11,7 +11,7 @@ public sealed class LearnerTests : BenchTest
     }
 
     [Fact]
-    public void A_learner_gets_every_entry_and_every_commit()
+    public void A_learner_receives_all_entries_and_the_commit_index()
     {
         Bench.Propose(3);
         Bench.Live(200);
@@ -22,7 +22,7 @@ public sealed class LearnerTests : BenchTest
 
     /// <summary>Where nobody writes, no new entry would bring its acknowledgement.</summary>
     [Fact]
-    public void A_learner_that_has_all_by_a_snapshot_can_become_a_voter_at_once()
+    public void A_learner_that_caught_up_by_snapshot_can_be_promoted_without_a_new_write()
     {
         Bench.Silent.Add(5);
         Bench.Join(5);
@@ -36,7 +36,7 @@ public sealed class LearnerTests : BenchTest
     }
 
     [Fact]
-    public void A_learners_copy_commits_nothing()
+    public void A_learners_acknowledgement_does_not_count_toward_a_commit()
     {
         Bench.Propose();
         Bench.Save();
@@ -47,7 +47,7 @@ public sealed class LearnerTests : BenchTest
     }
 
     [Fact]
-    public void A_learners_answers_keep_nobody_in_office()
+    public void A_leader_steps_down_if_only_a_learner_responds()
     {
         Bench.Silent.UnionWith([2, 3]);
         Bench.Live(900);
@@ -55,7 +55,7 @@ public sealed class LearnerTests : BenchTest
     }
 
     [Fact]
-    public void A_learners_answer_confirms_no_read()
+    public void A_learners_response_does_not_confirm_a_linearizable_read()
     {
         Bench.Step(new Read(1));
         Assert.DoesNotContain(Bench.Match(4, Bench.LastHeartbeat(4)), e => e is ReadConfirmed);
@@ -63,7 +63,7 @@ public sealed class LearnerTests : BenchTest
     }
 
     [Fact]
-    public void A_learners_clock_dates_no_entry()
+    public void A_learners_clock_does_not_affect_entry_timestamps()
     {
         for (var i = 0; i < 2; i++)
         {
@@ -87,14 +87,14 @@ public sealed class LearnerTests : BenchTest
     }
 
     [Fact]
-    public void Leadership_is_not_handed_to_a_learner()
+    public void A_leadership_transfer_to_a_learner_is_refused()
     {
         Assert.Single(Bench.Step(new TransferLeadership(Peers.Name(4))).OfType<TransferRefused>());
         Assert.Null(Bench.View.TransferTo);
     }
 
     [Fact]
-    public void A_learner_obeys_no_order_to_campaign()
+    public void A_learner_rejects_a_transfer_request_from_the_leader()
     {
         Bench = new(terms: [1], named: false);
         Bench.Hear();
@@ -104,14 +104,14 @@ public sealed class LearnerTests : BenchTest
     }
 
     [Fact]
-    public void Who_follows_without_a_vote_says_that_it_is_a_learner()
+    public void A_node_whose_disk_id_is_not_in_the_configuration_reports_the_learner_role()
     {
         Assert.Equal(Role.Learner, new Bench(terms: [1], named: false).View.Role);
         Assert.Equal(Role.Follower, new Bench(terms: [1]).View.Role);
     }
 
     [Fact]
-    public void A_learner_may_ask_which_state_is_current()
+    public void A_learner_sends_a_ReadIndex_request_to_the_leader_for_a_linearizable_read()
     {
         Bench = new(terms: [1], named: false);
         Bench.Hear();
@@ -119,7 +119,7 @@ public sealed class LearnerTests : BenchTest
     }
 
     [Fact]
-    public void A_configuration_that_omits_it_makes_a_voter_a_learner_and_one_that_is_removed_again_a_voter()
+    public void A_removed_voter_becomes_a_voter_again_when_the_removal_entry_is_truncated()
     {
         Bench = new(terms: [1]);
         Bench.Ask(Peers.Configure(Bench.Configuration.Without(Bench.Self)));

@@ -10,7 +10,7 @@ public sealed class LevelTests : BenchTest
     [InlineData(New, New, New)]
     [InlineData(New, Old, Old)]
     [InlineData(New + 1, New, New)]
-    public void A_new_cluster_starts_at_the_newest_level_that_all_its_voters_read(int second, int third, int expected)
+    public void A_new_cluster_starts_at_the_highest_format_level_that_all_voters_support(int second, int third, int expected)
     {
         Bench = new();
         Bench.Stand();
@@ -24,7 +24,7 @@ public sealed class LevelTests : BenchTest
     }
 
     [Fact]
-    public void The_level_rises_when_everybody_reads_it_and_holds_once_it_is_applied()
+    public void A_raised_cluster_level_takes_effect_when_its_configuration_entry_is_applied()
     {
         Lead(New, New);
         var raised = Assert.Single(Bench.Step(new RaiseLevel()).OfType<ConfigurationChanged>());
@@ -38,7 +38,7 @@ public sealed class LevelTests : BenchTest
     }
 
     [Fact]
-    public void Each_node_that_cannot_read_it_or_does_not_say_so_keeps_the_level_down()
+    public void Raising_the_cluster_level_is_refused_if_a_node_is_unresponsive_or_does_not_support_the_new_level()
     {
         Lead(New, Old);
         Assert.Matches($"n3 .* levels .*{Old}", Refusal());
@@ -55,7 +55,7 @@ public sealed class LevelTests : BenchTest
 
     /// <summary>Who learns from an earlier leader announces itself within that time.</summary>
     [Fact]
-    public void A_new_leader_does_not_know_all_learners_yet()
+    public void A_new_leader_refuses_to_raise_the_cluster_level_for_30_seconds_while_learners_may_be_unknown()
     {
         Lead(New, New, milliseconds: 29_000);
         Assert.Contains("all nodes", Refusal(), StringComparison.Ordinal);
@@ -64,7 +64,7 @@ public sealed class LevelTests : BenchTest
     }
 
     [Fact]
-    public void Who_reads_only_earlier_levels_gets_no_entries_and_no_vote()
+    public void A_learner_that_does_not_support_the_cluster_level_gets_no_entries_and_is_not_promoted()
     {
         Lead(New, New);
         Bench.Step(new RaiseLevel());
@@ -81,7 +81,7 @@ public sealed class LevelTests : BenchTest
 
     /// <summary>Between the append and the commit, a learner was rolled back that has all but that entry.</summary>
     [Fact]
-    public void Who_was_rolled_back_while_the_level_rose_gets_no_vote()
+    public void A_learner_that_is_downgraded_while_the_cluster_level_is_raised_is_not_promoted()
     {
         Lead(New, New);
         Bench.MaxLevel[4] = New;
@@ -94,7 +94,7 @@ public sealed class LevelTests : BenchTest
     }
 
     [Fact]
-    public void Who_cannot_read_its_leaders_log_knows_why_it_gets_nothing()
+    public void A_follower_reports_the_leaders_cluster_level_as_unreadable_if_it_is_too_new()
     {
         var heartbeat = Peers.Heartbeat(2, term: 1);
         Bench.Ask(heartbeat with { Header = heartbeat.Header with { Level = New } });
@@ -104,7 +104,7 @@ public sealed class LevelTests : BenchTest
     }
 
     [Fact]
-    public void A_log_of_a_newer_level_is_not_saved()
+    public void A_follower_fails_fast_on_a_configuration_with_an_unsupported_cluster_level()
     {
         Bench = new(terms: [1], with: options => options with { MaxLevel = Old });
         var broken = Assert.Throws<InvariantBrokenException>(() => Bench.Ask(Peers.Configure(Bench.Configuration with { Level = New })));

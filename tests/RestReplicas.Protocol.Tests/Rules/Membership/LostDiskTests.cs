@@ -8,7 +8,7 @@ public sealed class LostDiskTests : BenchTest
     public LostDiskTests() => Bench.Serve();
 
     [Fact]
-    public void A_voters_new_disk_takes_the_place_of_the_lost_one_after_ReplaceAfter_out_then_in()
+    public void A_voter_with_a_new_disk_is_removed_and_added_again_after_ReplaceAfter()
     {
         Bench.Disks[3] = 33;
         Assert.Empty(Changes(Bench.Live(30_000)));
@@ -23,7 +23,7 @@ public sealed class LostDiskTests : BenchTest
     }
 
     [Fact]
-    public void A_disk_that_lost_entries_is_out_at_once_and_its_successor_is_not_blamed_for_it()
+    public void A_voter_that_lost_acknowledged_entries_is_removed_immediately_and_added_again_with_a_new_disk()
     {
         Bench.Live(500);
         Bench.Lose(disk: 3);
@@ -34,7 +34,7 @@ public sealed class LostDiskTests : BenchTest
     }
 
     [Fact]
-    public void The_new_disk_comes_in_only_when_the_old_one_is_out_for_good()
+    public void A_voters_new_disk_is_added_only_after_the_removal_of_its_old_disk_is_committed()
     {
         Bench.Disks[3] = 33;
         Bench.Live(29_000);
@@ -47,7 +47,7 @@ public sealed class LostDiskTests : BenchTest
     }
 
     [Fact]
-    public void A_new_disk_that_has_not_caught_up_takes_nobodys_place()
+    public void A_voters_new_disk_does_not_replace_the_old_disk_until_it_has_caught_up()
     {
         Bench = new(terms: [.. Enumerable.Repeat(1L, 3000)]);
         Bench.Serve();
@@ -59,7 +59,7 @@ public sealed class LostDiskTests : BenchTest
     }
 
     [Fact]
-    public void The_old_disk_heard_once_more_begins_the_wait_anew()
+    public void A_response_from_a_voters_old_disk_restarts_the_ReplaceAfter_timer()
     {
         Bench.Disks[3] = 33;
         Bench.Live(20_000);
@@ -71,7 +71,7 @@ public sealed class LostDiskTests : BenchTest
     }
 
     [Fact]
-    public void A_voter_that_only_does_not_answer_keeps_its_place_and_is_never_forgotten()
+    public void An_unresponsive_voter_is_never_removed_automatically()
     {
         Bench.Silent.Add(3);
         Assert.Empty(Changes(Bench.Live(90_000)));
@@ -79,7 +79,7 @@ public sealed class LostDiskTests : BenchTest
     }
 
     [Fact]
-    public void A_new_disk_that_went_silent_takes_nobodys_place()
+    public void A_voters_new_disk_does_not_replace_the_old_disk_if_the_node_stops_responding()
     {
         Bench.Disks[3] = 33;
         Bench.Live(20_000);
@@ -88,7 +88,7 @@ public sealed class LostDiskTests : BenchTest
     }
 
     [Fact]
-    public void Manual_leaves_it_to_the_operator()
+    public void A_lost_disk_is_not_replaced_automatically_when_replacement_is_manual()
     {
         Bench = new(terms: [1], with: o => o with { ReplaceAfter = null });
         Bench.Serve();
@@ -97,7 +97,7 @@ public sealed class LostDiskTests : BenchTest
     }
 
     [Fact]
-    public void A_later_leader_goes_on_where_the_disk_is_out_and_does_not_wait_again()
+    public void A_new_leader_completes_a_pending_disk_replacement_without_waiting_for_ReplaceAfter()
     {
         Bench = new(terms: [1], configured: _ => Out);
         Bench.Serve();
@@ -108,7 +108,7 @@ public sealed class LostDiskTests : BenchTest
     }
 
     [Fact]
-    public void The_operator_may_end_a_replacement_that_never_comes()
+    public void Removing_a_voter_cancels_its_pending_disk_replacement()
     {
         Bench = new(terms: [1], configured: _ => Out);
         Bench.Serve();
@@ -120,7 +120,7 @@ public sealed class LostDiskTests : BenchTest
     }
 
     [Fact]
-    public void Nobody_is_replaced_while_leadership_is_handed_over()
+    public void A_lost_disk_is_not_replaced_during_a_leadership_transfer()
     {
         Bench.Disks[3] = 33;
         Bench.Live(29_900);
@@ -131,7 +131,7 @@ public sealed class LostDiskTests : BenchTest
     }
 
     [Fact]
-    public void A_configuration_that_replaces_a_disk_survives_the_log()
+    public void A_pending_disk_replacement_survives_encoding_and_decoding_the_configuration()
     {
         Assert.Equal([Peers.Name(3)], ClusterConfiguration.Decode(Out.Encode().Span).Replacing);
     }

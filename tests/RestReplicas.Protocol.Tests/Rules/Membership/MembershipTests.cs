@@ -9,7 +9,7 @@ public sealed class MembershipTests
     [InlineData(3, 2)]
     [InlineData(4, 3)]
     [InlineData(5, 3)]
-    public void Two_majorities_of_the_same_voters_always_meet(int voters, int majority)
+    public void A_majority_is_the_smallest_number_above_half_of_the_voters(int voters, int majority)
     {
         Assert.Equal(majority, Of(voters).Majority);
         Assert.True(majority * 2 > voters);
@@ -21,13 +21,13 @@ public sealed class MembershipTests
     [InlineData(4, new long[] { 4, 4, 9 })]
     [InlineData(4, new long[] { 4, 9 })]
     [InlineData(3, new long[] { 1, 2, 3, 4, 5 })]
-    public void What_a_majority_has_reached_is_what_that_many_have_at_least(long reached, long[] each)
+    public void ReachedByMajority_returns_the_highest_value_that_a_majority_of_voters_has_reached(long reached, long[] each)
     {
         Assert.Equal(reached, Of(each.Length).ReachedByMajority(v => each[Peers.Number(v.Name) - 1]));
     }
 
     [Fact]
-    public void A_voter_is_a_name_with_its_disk()
+    public void A_configuration_recognizes_a_voter_only_if_both_name_and_disk_id_match()
     {
         Assert.True(Of(3).Names(Peers.Name(2), Peers.Disk(2)));
         Assert.False(Of(3).Names(Peers.Name(2), Peers.Disk(22)));
@@ -35,7 +35,7 @@ public sealed class MembershipTests
     }
 
     [Fact]
-    public void A_configuration_survives_the_log()
+    public void A_configuration_keeps_its_cluster_id_and_voters_when_encoded_and_decoded()
     {
         var read = ClusterConfiguration.Decode(Of(3).Encode().Span);
         Assert.Equal((Bench.Cluster, 3), (read.Cluster, read.Voters.Count));
@@ -43,7 +43,7 @@ public sealed class MembershipTests
     }
 
     [Fact]
-    public void A_configuration_of_an_unknown_format_is_never_skipped()
+    public void Decoding_a_configuration_of_an_unknown_format_throws()
     {
         var newer = Encoding.UTF8.GetString(Of(3).Encode().Span).Replace("\"Format\":1", "\"Format\":99", StringComparison.Ordinal);
         Assert.Throws<InvariantBrokenException>(() => ClusterConfiguration.Decode(Encoding.UTF8.GetBytes(newer)));

@@ -14,7 +14,8 @@ public sealed class PlantedFaultTests
     private const long Steps = 10_000;
 
     [Fact]
-    public void Every_planted_fault_has_its_place() => Assert.All(PlantedFault.All, fault => Nursery.Plant(fault));
+    public void The_code_pattern_of_every_planted_fault_matches_the_source_exactly_once() =>
+        Assert.All(PlantedFault.All, fault => Nursery.Plant(fault));
 
     /// <summary>Explicit, because it takes minutes: <c>tests/release</c> runs it.</summary>
     [Fact(Explicit = true)]
