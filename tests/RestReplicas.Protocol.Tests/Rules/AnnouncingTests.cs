@@ -1,19 +1,19 @@
 namespace RestReplicas.Protocol.Tests.Rules;
 
 /// <summary>PROTOCOL.md, Members: who hears no leader says where it is, and the leader feeds it from then on.</summary>
-public sealed class AnnouncingTests : BenchTest
+public sealed class AnnouncingTests : ReplicaTestBase
 {
     [Fact]
     public void A_node_without_a_leader_announces_itself_to_one_voter_after_another_every_one_to_two_seconds()
     {
-        Bench = new(with: o => o with { Name = Peers.Name(4), Address = Address });
-        Assert.Empty(Bench.Pass(990).OfType<Send>());
+        Driver = new(with: o => o with { Name = Peers.Name(4), Address = Address });
+        Assert.Empty(Driver.TickFor(990).OfType<Send>());
         List<NodeName> told = [];
         List<int> waits = [];
         for (var i = 0; i < 6; i++)
         {
-            waits.Add(Bench.PassUntil<Send>());
-            var send = Assert.Single(Bench.Effects.OfType<Send>());
+            waits.Add(Driver.TickUntil<Send>());
+            var send = Assert.Single(Driver.Effects.OfType<Send>());
             Assert.Equal(Address, Assert.IsType<AnnounceRequest>(send.Request).Address);
             told.Add(send.To);
         }
@@ -25,55 +25,55 @@ public sealed class AnnouncingTests : BenchTest
     [Fact]
     public void A_node_announces_itself_to_the_other_voters_named_in_its_settings_or_its_log()
     {
-        Bench = new(terms: [1], voters: 3, with: o => o with { Voters = [Peers.Name(1), Peers.Name(7)], Lease = new() });
-        var told = Bench.Pass(10_000).OfType<Send>().Select(s => Peers.Number(s.To)).Distinct();
+        Driver = new(terms: [1], voters: 3, with: o => o with { Voters = [Peers.Name(1), Peers.Name(7)], Lease = new() });
+        var told = Driver.TickFor(10_000).OfType<Send>().Select(s => Peers.Number(s.To)).Distinct();
         Assert.Equal([2, 3, 7], told.Order());
     }
 
     [Fact]
     public void A_node_that_hears_a_leader_does_not_announce_itself()
     {
-        Bench = new(terms: [1], named: false);
+        Driver = new(terms: [1], isVoter: false);
         for (var i = 0; i < 50; i++)
         {
-            Bench.Hear();
-            Assert.Empty(Bench.Pass(100).OfType<Send>());
+            Driver.ReceiveHeartbeat();
+            Assert.Empty(Driver.TickFor(100).OfType<Send>());
         }
     }
 
     [Fact]
     public void A_leader_does_not_announce_itself()
     {
-        Bench.Serve();
-        Assert.DoesNotContain(Bench.Live(5000), e => e is Send { Request: AnnounceRequest });
+        Driver.ElectAndServe();
+        Assert.DoesNotContain(Driver.RunFor(5000), e => e is Send { Request: AnnounceRequest });
     }
 
     [Fact]
     public void A_leader_answers_an_announcement_with_its_address_and_starts_replicating_to_the_new_node()
     {
-        Bench.Serve();
-        var answer = Assert.IsType<AnnounceResponse>(Bench.Ask(Peers.Announce(4)));
-        Assert.Equal((Bench.Self, Bench.Options.Address), (answer.Leader, answer.Address));
-        var batch = Assert.Single(Bench.Effects.OfType<Send>());
+        Driver.ElectAndServe();
+        var answer = Assert.IsType<AnnounceResponse>(Driver.Receive(Peers.Announce(4)));
+        Assert.Equal((ReplicaDriver.Self, Driver.Options.Address), (answer.Leader, answer.Address));
+        var batch = Assert.Single(Driver.Effects.OfType<Send>());
         Assert.Equal((Peers.Name(4), true), (batch.To, batch.IsBatch));
-        Assert.Contains(Bench.Pass(100).OfType<Send>(), s => s.To == Peers.Name(4) && !s.IsBatch);
+        Assert.Contains(Driver.TickFor(100).OfType<Send>(), s => s.To == Peers.Name(4) && !s.IsBatch);
     }
 
     [Fact]
     public void A_follower_answers_an_announcement_with_the_leaders_address_and_does_nothing_else()
     {
-        Bench.Hear();
-        var answer = Assert.IsType<AnnounceResponse>(Bench.Ask(Peers.Announce(4)));
+        Driver.ReceiveHeartbeat();
+        var answer = Assert.IsType<AnnounceResponse>(Driver.Receive(Peers.Announce(4)));
         Assert.Equal((Peers.Name(2), new NodeAddress("http://n2", "http://n2:9")), (answer.Leader, answer.Address));
-        Assert.Single(Bench.Effects);
+        Assert.Single(Driver.Effects);
     }
 
     [Fact]
     public void A_follower_whose_leader_is_silent_answers_an_announcement_without_naming_a_leader()
     {
-        Bench.Hear();
-        Bench.Sleep(1000);
-        var answer = Assert.IsType<AnnounceResponse>(Bench.Ask(Peers.Announce(4)));
+        Driver.ReceiveHeartbeat();
+        Driver.AdvanceClock(1000);
+        var answer = Assert.IsType<AnnounceResponse>(Driver.Receive(Peers.Announce(4)));
         Assert.Equal((null, null), (answer.Leader, answer.Address));
     }
 
@@ -81,7 +81,7 @@ public sealed class AnnouncingTests : BenchTest
     public void A_node_announces_itself_to_the_leader_as_soon_as_a_voter_names_that_leader()
     {
         Announce();
-        var send = Assert.Single(Bench.Answer(Bench.LastSent(2), Told(2, leader: 3)).OfType<Send>());
+        var send = Assert.Single(Driver.Respond(Driver.LastSent(2), NamesLeader(2, leader: 3)).OfType<Send>());
         Assert.Equal(Peers.Name(3), send.To);
         Assert.IsType<AnnounceRequest>(send.Request);
     }
@@ -92,103 +92,103 @@ public sealed class AnnouncingTests : BenchTest
     public void A_node_sends_no_further_announcement_if_the_response_names_the_responder_or_itself_as_leader(int leader)
     {
         Announce();
-        Assert.Empty(Bench.Answer(Bench.LastSent(2), Told(2, leader)));
+        Assert.Empty(Driver.Respond(Driver.LastSent(2), NamesLeader(2, leader)));
     }
 
     [Fact]
     public void A_node_that_hears_a_leader_again_ignores_a_late_response_to_its_announcement()
     {
         Announce();
-        var announced = Bench.LastSent(2);
-        Bench.Hear();
-        Assert.Empty(Bench.Answer(announced, Told(2, leader: 3)));
+        var announced = Driver.LastSent(2);
+        Driver.ReceiveHeartbeat();
+        Assert.Empty(Driver.Respond(announced, NamesLeader(2, leader: 3)));
     }
 
     [Fact]
     public void An_announcement_with_a_higher_term_does_not_change_the_leaders_term()
     {
-        Bench.Serve();
-        Bench.Ask(Peers.Announce(4, term: 9, blank: false));
-        Assert.Equal((Role.Leader, new Term(2)), (Bench.View.Role, Bench.View.Term));
-        Assert.Empty(Bench.Effects.OfType<Save>());
+        Driver.ElectAndServe();
+        Driver.Receive(Peers.Announce(4, term: 9, blank: false));
+        Assert.Equal((Role.Leader, new Term(2)), (Driver.View.Role, Driver.View.Term));
+        Assert.Empty(Driver.Effects.OfType<Save>());
     }
 
     [Fact]
     public void A_leader_refuses_an_announcement_from_a_node_of_another_cluster()
     {
-        Bench.Serve();
-        var stranger = Peers.Announce(4) with { Header = Peers.Header(4, 0) with { Cluster = new(Guid.Empty) } };
-        Assert.Equal(RequestRefusal.OtherCluster, Assert.IsType<RefusedResponse>(Bench.Ask(stranger)).Why);
-        Assert.Null(Bench.Follower(4));
+        Driver.ElectAndServe();
+        var foreign = Peers.Announce(4) with { Header = Peers.Header(4, 0) with { Cluster = new(Guid.Empty) } };
+        Assert.Equal(RequestRefusal.OtherCluster, Assert.IsType<RefusedResponse>(Driver.Receive(foreign)).Why);
+        Assert.Null(Driver.Follower(4));
     }
 
     [Fact]
     public void A_leader_does_not_replicate_to_a_node_that_announces_itself_under_the_leaders_name()
     {
-        Bench.Serve();
-        Bench.Ask(Peers.Announce(1, disk: 11));
-        Assert.Equal([2, 3], Bench.View.Followers.Select(f => Peers.Number(f.Name)));
-        Assert.Empty(Bench.Effects.OfType<Send>());
+        Driver.ElectAndServe();
+        Driver.Receive(Peers.Announce(1, disk: 11));
+        Assert.Equal([2, 3], Driver.View.Followers.Select(f => Peers.Number(f.Name)));
+        Assert.Empty(Driver.Effects.OfType<Send>());
     }
 
     [Fact]
     public void A_repeated_announcement_does_not_reset_a_learners_replication_progress()
     {
-        Bench.Serve();
-        Bench.Join(4);
-        Assert.Equal(2, Bench.Follower(4)!.Match);
-        Bench.Ask(Peers.Announce(4));
-        Assert.Empty(Bench.Effects.OfType<Send>());
-        Assert.Equal(2, Bench.Follower(4)!.Match);
+        Driver.ElectAndServe();
+        Driver.Join(4);
+        Assert.Equal(2, Driver.Follower(4)!.Match);
+        Driver.Receive(Peers.Announce(4));
+        Assert.Empty(Driver.Effects.OfType<Send>());
+        Assert.Equal(2, Driver.Follower(4)!.Match);
     }
 
     [Fact]
     public void A_leader_replicates_to_at_most_64_nodes()
     {
-        Bench.Serve();
+        Driver.ElectAndServe();
         for (var i = 4; i < 200; i++)
         {
-            Assert.IsType<AnnounceResponse>(Bench.Ask(Peers.Announce(i)));
+            Assert.IsType<AnnounceResponse>(Driver.Receive(Peers.Announce(i)));
         }
 
-        Assert.Equal(64, Bench.View.Followers.Count);
+        Assert.Equal(64, Driver.View.Followers.Count);
     }
 
     [Fact]
     public void A_leader_drops_a_learner_after_30_seconds_of_silence_and_lets_it_rejoin()
     {
-        Bench.Serve();
-        Bench.Join(4);
-        Bench.Silent.Add(4);
-        Bench.Live(29_000);
-        Assert.NotNull(Bench.Follower(4));
-        Bench.Live(1500);
-        Assert.Null(Bench.Follower(4));
+        Driver.ElectAndServe();
+        Driver.Join(4);
+        Driver.Unresponsive.Add(4);
+        Driver.RunFor(29_000);
+        Assert.NotNull(Driver.Follower(4));
+        Driver.RunFor(1500);
+        Assert.Null(Driver.Follower(4));
 
-        Bench.Silent.Clear();
-        Bench.Join(4);
-        Assert.Equal(Bench.View.Last.Index, Bench.Follower(4)!.Match);
+        Driver.Unresponsive.Clear();
+        Driver.Join(4);
+        Assert.Equal(Driver.View.Last.Index, Driver.Follower(4)!.Match);
     }
 
     [Fact]
     public void A_leader_drops_a_node_that_announced_itself_and_never_responded()
     {
-        Bench.Serve();
-        Bench.Silent.Add(4);
-        Bench.Ask(Peers.Announce(4));
-        Bench.Live(31_000);
-        Assert.Null(Bench.Follower(4));
+        Driver.ElectAndServe();
+        Driver.Unresponsive.Add(4);
+        Driver.Receive(Peers.Announce(4));
+        Driver.RunFor(31_000);
+        Assert.Null(Driver.Follower(4));
     }
 
     private static NodeAddress Address => new("http://four", "http://four:9");
 
-    private static AnnounceResponse Told(int from, int leader) =>
+    private static AnnounceResponse NamesLeader(int from, int leader) =>
         new(Peers.Header(from, 1), 0, Peers.Name(leader), new($"http://n{leader}", $"http://n{leader}:9"));
 
     /// <summary>n1 was wiped long ago, and tells n2 where it is.</summary>
     private void Announce()
     {
-        Bench = new(terms: [1], named: false);
-        Bench.PassUntil(e => e is Send { To.Value: "n2" });
+        Driver = new(terms: [1], isVoter: false);
+        Driver.TickUntil(e => e is Send { To.Value: "n2" });
     }
 }

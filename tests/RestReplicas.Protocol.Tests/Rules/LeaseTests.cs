@@ -1,131 +1,131 @@
 namespace RestReplicas.Protocol.Tests.Rules;
 
-/// <summary>PROTOCOL.md, Two authorities and Staying leader: the lease says who may try; losing it costs nobody leadership, but for the strict rule.</summary>
-public sealed class LeaseTests : BenchTest
+/// <summary>PROTOCOL.md, Two authorities and Staying leader: losing the lease deposes a leader only with StepDownOnLoss.</summary>
+public sealed class LeaseTests : ReplicaTestBase
 {
-    private static readonly Func<ReplicaOptions, ReplicaOptions> Strict =
+    private static readonly Func<ReplicaOptions, ReplicaOptions> WithStepDownOnLoss =
         o => o with { Lease = new() { StepDownOnLoss = true } };
 
     [Fact]
     public void A_voter_tries_to_acquire_the_lease_only_after_the_election_timeout()
     {
-        Bench.Hear();
-        Assert.Empty(Bench.Pass(990).OfType<LeaseCall>());
-        Assert.Single(Bench.Pass(10).OfType<LeaseCall.Acquire>());
+        Driver.ReceiveHeartbeat();
+        Assert.Empty(Driver.TickFor(990).OfType<LeaseCall>());
+        Assert.Single(Driver.TickFor(10).OfType<LeaseCall.Acquire>());
     }
 
     [Fact]
     public void A_voter_without_a_leader_has_only_one_lease_request_to_Redis_in_flight()
     {
-        Assert.Single(Bench.Tick().OfType<LeaseCall.Acquire>());
-        Assert.Empty(Bench.Pass(5000).OfType<LeaseCall>());
-        Assert.Empty(Bench.Step(new LeaseFreed()).OfType<LeaseCall>());
+        Assert.Single(Driver.Tick().OfType<LeaseCall.Acquire>());
+        Assert.Empty(Driver.TickFor(5000).OfType<LeaseCall>());
+        Assert.Empty(Driver.Step(new LeaseFreed()).OfType<LeaseCall>());
     }
 
     [Fact]
     public void A_voter_tries_to_acquire_the_lease_as_soon_as_the_holder_releases_it()
     {
-        Bench.Tick();
-        Bench.Step(new LeaseAnswer.HeldByOther("t9", TimeSpan.FromSeconds(5)));
-        Assert.Empty(Bench.Tick().OfType<LeaseCall>());
-        Assert.Single(Bench.Step(new LeaseFreed()).OfType<LeaseCall.Acquire>());
+        Driver.Tick();
+        Driver.Step(new LeaseAnswer.HeldByOther("t9", TimeSpan.FromSeconds(5)));
+        Assert.Empty(Driver.Tick().OfType<LeaseCall>());
+        Assert.Single(Driver.Step(new LeaseFreed()).OfType<LeaseCall.Acquire>());
     }
 
     [Fact]
     public void A_voter_releases_a_lease_that_is_granted_after_it_heard_a_leader()
     {
-        Bench.Tick();
-        Bench.Hear();
-        Assert.Equal([new LeaseCall.Release("t1")], Bench.Step(Bench.Granted()));
-        Assert.Null(Bench.View.Lease.Token);
+        Driver.Tick();
+        Driver.ReceiveHeartbeat();
+        Assert.Equal([new LeaseCall.Release("t1")], Driver.Step(Driver.GrantLease()));
+        Assert.Null(Driver.View.Lease.Token);
     }
 
     [Fact]
     public void A_failed_campaign_releases_the_lease_immediately()
     {
-        Bench.Stand();
-        Bench.Step(new RequestFailed(Peers.Name(2), Bench.LastSent(2).Sequence));
-        Assert.Empty(Bench.Effects);
-        Assert.Equal([new LeaseCall.Release("t1")], Bench.Step(new RequestFailed(Peers.Name(3), Bench.LastSent(3).Sequence)));
+        Driver.StartCampaign();
+        Driver.Step(new RequestFailed(Peers.Name(2), Driver.LastSent(2).Sequence));
+        Assert.Empty(Driver.Effects);
+        Assert.Equal([new LeaseCall.Release("t1")], Driver.Step(new RequestFailed(Peers.Name(3), Driver.LastSent(3).Sequence)));
     }
 
     [Fact]
     public void A_leader_renews_its_lease_every_second()
     {
-        Bench.Serve();
-        Bench.PassUntil<LeaseCall.Renew>();
-        Bench.Step(Bench.Granted());
+        Driver.ElectAndServe();
+        Driver.TickUntil<LeaseCall.Renew>();
+        Driver.Step(Driver.GrantLease());
         for (var i = 0; i < 3; i++)
         {
-            Assert.DoesNotContain(Bench.PassAsLeader(990), e => e is LeaseCall);
-            Assert.Contains(Bench.PassAsLeader(10), e => e is LeaseCall.Renew);
-            Bench.Step(Bench.Granted());
+            Assert.DoesNotContain(Driver.TickAndAckFor(990), e => e is LeaseCall);
+            Assert.Contains(Driver.TickAndAckFor(10), e => e is LeaseCall.Renew);
+            Driver.Step(Driver.GrantLease());
         }
     }
 
     [Fact]
     public void A_leader_that_loses_its_lease_keeps_serving_in_failsafe_state_and_reacquires_the_lease()
     {
-        Bench.Serve();
-        Bench.PassUntil<LeaseCall.Renew>();
-        Bench.Step(new LeaseAnswer.Lost());
-        Assert.True(Bench.View.Serving);
-        Assert.Equal(LeaseState.Failsafe, Bench.View.Lease.State);
+        Driver.ElectAndServe();
+        Driver.TickUntil<LeaseCall.Renew>();
+        Driver.Step(new LeaseAnswer.Lost());
+        Assert.True(Driver.View.Serving);
+        Assert.Equal(LeaseState.Failsafe, Driver.View.Lease.State);
 
-        Assert.Contains(Bench.PassAsLeader(1000), e => e is LeaseCall.Acquire);
-        Bench.Step(Bench.Granted());
-        Assert.Equal(new LeaseView(LeaseState.Held, "t2"), Bench.View.Lease);
+        Assert.Contains(Driver.TickAndAckFor(1000), e => e is LeaseCall.Acquire);
+        Driver.Step(Driver.GrantLease());
+        Assert.Equal(new LeaseView(LeaseState.Held, "t2"), Driver.View.Lease);
     }
 
     [Fact]
     public void A_leader_keeps_serving_and_retries_the_lease_renewal_while_Redis_is_unreachable()
     {
-        Bench.Serve();
-        Bench.PassUntil<LeaseCall.Renew>();
+        Driver.ElectAndServe();
+        Driver.TickUntil<LeaseCall.Renew>();
         for (var i = 0; i < 10; i++)
         {
-            Bench.Step(new LeaseAnswer.Unknown());
-            Assert.True(Bench.View.Serving);
-            Assert.Equal(LeaseState.Failsafe, Bench.View.Lease.State);
-            Assert.Contains(Bench.PassAsLeader(1000), e => e is LeaseCall.Renew);
+            Driver.Step(new LeaseAnswer.Unknown());
+            Assert.True(Driver.View.Serving);
+            Assert.Equal(LeaseState.Failsafe, Driver.View.Lease.State);
+            Assert.Contains(Driver.TickAndAckFor(1000), e => e is LeaseCall.Renew);
         }
     }
 
     [Fact]
     public void With_StepDownOnLoss_a_leader_that_loses_its_lease_steps_down()
     {
-        Bench = new(terms: [1], with: Strict);
-        Bench.Serve();
-        Bench.PassUntil<LeaseCall.Renew>();
-        Bench.Step(Bench.Granted());
-        Assert.Contains(Bench.PassAsLeader(1000), e => e is LeaseCall.Renew);
-        Bench.Step(new LeaseAnswer.Lost());
-        Assert.Equal(Role.Follower, Bench.View.Role);
+        Driver = new(terms: [1], with: WithStepDownOnLoss);
+        Driver.ElectAndServe();
+        Driver.TickUntil<LeaseCall.Renew>();
+        Driver.Step(Driver.GrantLease());
+        Assert.Contains(Driver.TickAndAckFor(1000), e => e is LeaseCall.Renew);
+        Driver.Step(new LeaseAnswer.Lost());
+        Assert.Equal(Role.Follower, Driver.View.Role);
     }
 
     [Fact]
     public void With_StepDownOnLoss_a_leader_steps_down_when_its_lease_expires_while_Redis_is_unreachable()
     {
-        Bench = new(terms: [1], with: Strict);
-        Bench.Serve();
-        Bench.PassUntil<LeaseCall.Renew>();
-        Bench.Step(new LeaseAnswer.Unknown());
-        Bench.PassAsLeader(4500);
-        Assert.Equal(Role.Leader, Bench.View.Role);
-        Bench.PassAsLeader(500);
-        Assert.Equal(Role.Follower, Bench.View.Role);
+        Driver = new(terms: [1], with: WithStepDownOnLoss);
+        Driver.ElectAndServe();
+        Driver.TickUntil<LeaseCall.Renew>();
+        Driver.Step(new LeaseAnswer.Unknown());
+        Driver.TickAndAckFor(4500);
+        Assert.Equal(Role.Leader, Driver.View.Role);
+        Driver.TickAndAckFor(500);
+        Assert.Equal(Role.Follower, Driver.View.Role);
     }
 
     [Fact]
     public void A_late_renewal_response_does_not_restore_a_released_lease()
     {
-        Bench.Serve();
-        Bench.PassUntil<LeaseCall.Renew>();
-        Bench.Answer(Bench.LastSent(2), Peers.OlderTerm(2, term: 9));
-        Assert.Contains(new LeaseCall.Release("t1"), Bench.Effects);
-        Bench.Step(Bench.Granted());
-        Assert.Null(Bench.View.Lease.Token);
-        Assert.DoesNotContain(Bench.Effects, e => e is Send);
+        Driver.ElectAndServe();
+        Driver.TickUntil<LeaseCall.Renew>();
+        Driver.Respond(Driver.LastSent(2), Peers.OlderTerm(2, term: 9));
+        Assert.Contains(new LeaseCall.Release("t1"), Driver.Effects);
+        Driver.Step(Driver.GrantLease());
+        Assert.Null(Driver.View.Lease.Token);
+        Assert.DoesNotContain(Driver.Effects, e => e is Send);
     }
 
     [Fact]
@@ -134,17 +134,17 @@ public sealed class LeaseTests : BenchTest
         var waits = new HashSet<int>();
         for (ulong seed = 1; seed <= 8; seed++)
         {
-            Bench = new(terms: [1], seed: seed);
-            Bench.Tick();
+            Driver = new(terms: [1], seed: seed);
+            Driver.Tick();
             var passed = 0;
-            while (!Bench.Effects.Any(Peers.AsksForVote))
+            while (!Driver.Effects.Any(Peers.IsVoteRequest))
             {
                 passed += 10;
-                Bench.Sleep(10);
-                Bench.Step(new LeaseAnswer.Unknown());
-                if (!Bench.Effects.Any(Peers.AsksForVote))
+                Driver.AdvanceClock(10);
+                Driver.Step(new LeaseAnswer.Unknown());
+                if (!Driver.Effects.Any(Peers.IsVoteRequest))
                 {
-                    Bench.Tick();
+                    Driver.Tick();
                 }
             }
 
@@ -158,25 +158,25 @@ public sealed class LeaseTests : BenchTest
     [Fact]
     public void A_voter_does_not_campaign_without_a_lease_while_Redis_responds_occasionally()
     {
-        Bench.Tick();
+        Driver.Tick();
         for (var i = 0; i < 20; i++)
         {
-            Bench.Pass(400);
-            Bench.Step(i % 5 == 4 ? new LeaseAnswer.HeldByOther($"t{i}", TimeSpan.FromSeconds(5)) : new LeaseAnswer.Unknown());
-            Assert.Equal(Role.Follower, Bench.View.Role);
+            Driver.TickFor(400);
+            Driver.Step(i % 5 == 4 ? new LeaseAnswer.HeldByOther($"t{i}", TimeSpan.FromSeconds(5)) : new LeaseAnswer.Unknown());
+            Assert.Equal(Role.Follower, Driver.View.Role);
         }
     }
 
     [Fact]
     public void With_StepDownOnLoss_a_voter_never_campaigns_without_a_lease()
     {
-        Bench = new(terms: [1], with: Strict);
-        Bench.Tick();
+        Driver = new(terms: [1], with: WithStepDownOnLoss);
+        Driver.Tick();
         for (var i = 0; i < 50; i++)
         {
-            Assert.All(Bench.Pass(400).ButAnnouncements(), e => Assert.IsType<LeaseCall.Acquire>(e));
-            Assert.All(Bench.Step(new LeaseAnswer.Unknown()), e => Assert.IsType<LeaseCall.Acquire>(e));
-            Assert.Equal(Role.Follower, Bench.View.Role);
+            Assert.All(Driver.TickFor(400).ExceptAnnouncements(), e => Assert.IsType<LeaseCall.Acquire>(e));
+            Assert.All(Driver.Step(new LeaseAnswer.Unknown()), e => Assert.IsType<LeaseCall.Acquire>(e));
+            Assert.Equal(Role.Follower, Driver.View.Role);
         }
     }
 
@@ -186,8 +186,8 @@ public sealed class LeaseTests : BenchTest
         var waits = new HashSet<int>();
         for (ulong seed = 1; seed <= 8; seed++)
         {
-            Bench = new(terms: [1], seed: seed, with: o => o with { Lease = null });
-            var wait = Bench.PassUntil(Peers.AsksForVote);
+            Driver = new(terms: [1], seed: seed, with: o => o with { Lease = null });
+            var wait = Driver.TickUntil(Peers.IsVoteRequest);
             Assert.InRange(wait, 10, 1010);
             waits.Add(wait);
         }
@@ -198,20 +198,20 @@ public sealed class LeaseTests : BenchTest
     [Fact]
     public void A_campaign_without_a_lease_continues_when_Redis_reports_another_lease_holder()
     {
-        // Redis comes back, with somebody else's lease in it, while n1 stands without one.
-        Bench.Tick();
-        for (var i = 0; i < 500 && Bench.View.Role == Role.Follower; i++)
+        // Redis comes back, with somebody else's lease in it, while n1 campaigns without one.
+        Driver.Tick();
+        for (var i = 0; i < 500 && Driver.View.Role == Role.Follower; i++)
         {
-            Bench.Step(new LeaseAnswer.Unknown());
-            Bench.Pass(200);
+            Driver.Step(new LeaseAnswer.Unknown());
+            Driver.TickFor(200);
         }
 
-        Assert.Equal(Role.Candidate, Bench.View.Role);
-        Bench.Step(new LeaseAnswer.HeldByOther("t9", TimeSpan.FromSeconds(5)));
-        Assert.Equal(Role.Candidate, Bench.View.Role);
-        Bench.AllGrant();
-        Bench.Save();
-        Bench.AllGrant();
-        Assert.Equal(Role.Leader, Bench.View.Role);
+        Assert.Equal(Role.Candidate, Driver.View.Role);
+        Driver.Step(new LeaseAnswer.HeldByOther("t9", TimeSpan.FromSeconds(5)));
+        Assert.Equal(Role.Candidate, Driver.View.Role);
+        Driver.AllGrant();
+        Driver.Save();
+        Driver.AllGrant();
+        Assert.Equal(Role.Leader, Driver.View.Role);
     }
 }

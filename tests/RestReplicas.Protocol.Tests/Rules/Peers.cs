@@ -1,6 +1,6 @@
 namespace RestReplicas.Protocol.Tests.Rules;
 
-/// <summary>What n2, n3, … say to the replica on the bench, in the fewest words.</summary>
+/// <summary>What n2, n3, … say to the replica under test, in the fewest words.</summary>
 internal static class Peers
 {
     public static NodeName Name(int number) => new($"n{number}");
@@ -20,7 +20,7 @@ internal static class Peers
     }
 
     public static Header Header(int from, long term, int? disk = null) =>
-        new(Name(from), Disk(disk ?? from), Bench.Cluster, new(term));
+        new(Name(from), Disk(disk ?? from), ReplicaDriver.Cluster, new(term));
 
     public static Entry Entry(long term, long index, long timestamp = 5) =>
         Protocol.Entry.Create(At(term, index), EntryKind.Command, timestamp, new byte[] { 1 });
@@ -43,27 +43,27 @@ internal static class Peers
     public static AppendRequest Configure(ClusterConfiguration configuration, long commit = 0) =>
         Append(2, term: 1, At(1, 1), [], commit) with { Entries = [Protocol.Entry.Create(At(1, 2), EntryKind.Configuration, 1, configuration.Encode())] };
 
-    public static VoteRequest AskForVote(int from, long term, Position last, int? disk = null) =>
+    public static VoteRequest RequestVote(int from, long term, Position last, int? disk = null) =>
         new(Header(from, term, disk), PreVote: false, last, Bootstrap: null);
 
-    public static VoteRequest AskForPreVote(int from, long term, Position last, int? disk = null) =>
-        AskForVote(from, term, last, disk) with { PreVote = true };
+    public static VoteRequest RequestPreVote(int from, long term, Position last, int? disk = null) =>
+        RequestVote(from, term, last, disk) with { PreVote = true };
 
-    /// <summary>An empty disk asks to found the cluster of n1, n2 and n3, or of others.</summary>
-    public static VoteRequest AskToFound(int from, long term, params int[] voters) => new(
+    /// <summary>An empty disk asks to bootstrap the cluster of n1, n2 and n3, or of others.</summary>
+    public static VoteRequest RequestBootstrapVote(int from, long term, params int[] voters) => new(
         Header(from, term) with { Cluster = null },
         PreVote: false,
         Position.Zero,
         [.. (voters.Length > 0 ? voters : [1, 2, 3]).Select(Name)]);
 
-    /// <summary>Yes. A pre-voter is still in the term before; a founder's voters have empty disks.</summary>
+    /// <summary>Yes. A pre-voter is still in the term before; at bootstrap, voters have empty disks.</summary>
     public static VoteResponse Grant(int from, Send asked, long wall = 0)
     {
         var request = (VoteRequest)asked.Request;
         var term = request.Header.Term.Value - (request.PreVote ? 1 : 0);
         var empty = request.Bootstrap is not null;
         return new(
-            Header(from, term) with { Cluster = empty ? null : Bench.Cluster },
+            Header(from, term) with { Cluster = empty ? null : ReplicaDriver.Cluster },
             wall,
             request.PreVote,
             Refusal: null,
@@ -95,13 +95,13 @@ internal static class Peers
 
     /// <summary>A node of this cluster, or (cluster unknown) a new one, says where it is.</summary>
     public static AnnounceRequest Announce(int from, long term = 0, int? disk = null, bool blank = true) => new(
-        Header(from, term, disk) with { Cluster = blank ? null : Bench.Cluster },
+        Header(from, term, disk) with { Cluster = blank ? null : ReplicaDriver.Cluster },
         new($"http://n{from}", $"http://n{from}:9"));
 
-    public static bool AsksForVote(Effect effect) => effect is Send { Request: VoteRequest };
+    public static bool IsVoteRequest(Effect effect) => effect is Send { Request: VoteRequest };
 
     /// <summary>Whoever hears no leader says where it is, whatever else it may do or leave.</summary>
-    public static IEnumerable<Effect> ButAnnouncements(this IEnumerable<Effect> effects) =>
+    public static IEnumerable<Effect> ExceptAnnouncements(this IEnumerable<Effect> effects) =>
         effects.Where(e => e is not Send { Request: AnnounceRequest });
 
     public static RefusedResponse OlderTerm(int from, long term) => new(Header(from, term), 0, RequestRefusal.OlderTerm);

@@ -1,9 +1,9 @@
 namespace RestReplicas.Protocol.Tests.Rules;
 
 /// <summary>PROTOCOL.md, Slow machines: a leader that is slow or full hands over where that helps, and only there.</summary>
-public sealed class SlowMachineTests : BenchTest
+public sealed class SlowMachineTests : ReplicaTestBase
 {
-    public SlowMachineTests() => Lead(voters: 3);
+    public SlowMachineTests() => BecomeLeader(voters: 3);
 
     /// <param name="own">How late the leader runs, in milliseconds; -1: its disk is low on space.</param>
     /// <param name="machines">The same of n2, n3, …; old: an earlier release, which does not say it; back: it stands back.</param>
@@ -35,75 +35,75 @@ public sealed class SlowMachineTests : BenchTest
         int own, string machines, int successor)
     {
         var others = machines.Split(' ');
-        Lead(voters: others.Length + 1);
+        BecomeLeader(voters: others.Length + 1);
         for (var i = 0; i < others.Length; i++)
         {
-            Be(i + 2, others[i]);
+            SetMachine(i + 2, others[i]);
         }
 
-        Bench.Live(200);
-        Bench.Late = TimeSpan.FromMilliseconds(Math.Max(0, own));
-        Bench.Step(new DiskSpace(own < 0));
-        var handovers = Bench.Live(3000).OfType<HandsOver>().Select(handover => Peers.Number(handover.To)).ToList();
+        Driver.RunFor(200);
+        Driver.TickDelay = TimeSpan.FromMilliseconds(Math.Max(0, own));
+        Driver.Step(new DiskSpace(own < 0));
+        var handovers = Driver.RunFor(3000).OfType<HandsOver>().Select(handover => Peers.Number(handover.To)).ToList();
         Assert.Equal(successor == 0 ? [] : [successor], handovers);
     }
 
     [Fact]
     public void With_KeepsSlowLeader_a_leader_transfers_leadership_for_low_disk_space_but_not_for_slowness()
     {
-        Lead(voters: 3, keepsSlowLeader: true);
-        Bench.Late = TimeSpan.FromMilliseconds(300);
-        Assert.DoesNotContain(Bench.Live(3000), effect => effect is HandsOver);
+        BecomeLeader(voters: 3, keepsSlowLeader: true);
+        Driver.TickDelay = TimeSpan.FromMilliseconds(300);
+        Assert.DoesNotContain(Driver.RunFor(3000), effect => effect is HandsOver);
 
-        Bench.Step(new DiskSpace(true));
-        Assert.Contains(Bench.Live(3000), effect => effect is HandsOver);
+        Driver.Step(new DiskSpace(true));
+        Assert.Contains(Driver.RunFor(3000), effect => effect is HandsOver);
     }
 
     [Fact]
     public void A_single_long_pause_does_not_trigger_a_leadership_transfer()
     {
-        Bench.Live(2000);
-        Bench.Step(new Tick(TimeSpan.FromMilliseconds(700)));
-        Assert.DoesNotContain(Bench.Live(3000), effect => effect is HandsOver);
+        Driver.RunFor(2000);
+        Driver.Step(new Tick(TimeSpan.FromMilliseconds(700)));
+        Assert.DoesNotContain(Driver.RunFor(3000), effect => effect is HandsOver);
     }
 
     [Fact]
     public void A_leader_stops_reporting_a_slow_disk_after_a_minute_without_writes()
     {
-        Bench.Machines[2] = Bench.Machines[3] = new(TimeSpan.FromMilliseconds(150), default);
-        Bench.DiskWaits = true;
+        Driver.Machines[2] = Driver.Machines[3] = new(TimeSpan.FromMilliseconds(150), default);
+        Driver.IsDiskBlocked = true;
         for (var write = 0; write < 10; write++)
         {
-            Bench.Propose();
-            Bench.Live(150);
-            Bench.Save();
+            Driver.Propose();
+            Driver.RunFor(150);
+            Driver.Save();
         }
 
-        Bench.Live(30_000);
-        Assert.True(Bench.View.IsSlow);
-        Bench.Live(31_000);
-        Assert.False(Bench.View.IsSlow);
+        Driver.RunFor(30_000);
+        Assert.True(Driver.View.IsSlow);
+        Driver.RunFor(31_000);
+        Assert.False(Driver.View.IsSlow);
     }
 
     [Fact]
     public void A_leader_with_a_slow_disk_transfers_leadership_without_waiting_for_its_own_save()
     {
         List<Effect> effects = [];
-        Bench.DiskWaits = true;
+        Driver.IsDiskBlocked = true;
         for (var write = 0; write < 20 && !effects.Exists(effect => effect is HandsOver); write++)
         {
-            Bench.Propose();
-            effects.AddRange(Bench.Live(150));
-            if (Bench.View.TransferTo is null)
+            Driver.Propose();
+            effects.AddRange(Driver.RunFor(150));
+            if (Driver.View.TransferTo is null)
             {
-                Bench.Save();
-                effects.AddRange(Bench.Live(10));
+                Driver.Save();
+                effects.AddRange(Driver.RunFor(10));
             }
         }
 
-        Assert.True(Bench.View.Saved < Bench.View.Last.Index);
+        Assert.True(Driver.View.Saved < Driver.View.Last.Index);
         Assert.Contains("for the disk of n1", effects.OfType<HandsOver>().Single().Why, StringComparison.Ordinal);
-        Assert.Equal(Bench.View.Last, effects.OfType<Send>().Select(send => send.Request).OfType<TransferRequest>().Single().Last);
+        Assert.Equal(Driver.View.Last, effects.OfType<Send>().Select(send => send.Request).OfType<TransferRequest>().Single().Last);
     }
 
     [Fact]
@@ -112,24 +112,24 @@ public sealed class SlowMachineTests : BenchTest
         List<int> minutes = [];
         for (var time = 0; time < 2; time++)
         {
-            Bench.Late = TimeSpan.FromMilliseconds(80);
-            for (var tick = 0; tick < 1000 && !Bench.Live(10).Exists(effect => effect is HandsOver); tick++)
+            Driver.TickDelay = TimeSpan.FromMilliseconds(80);
+            for (var tick = 0; tick < 1000 && !Driver.RunFor(10).Exists(effect => effect is HandsOver); tick++)
             {
             }
 
-            var term = Bench.View.Term.Value + 1;
-            Bench.Ask(Peers.Heartbeat(2, term));
-            Bench.Save();
-            Assert.True(Bench.View.Machine.StandsBack);
-            for (minutes.Add(0); Bench.View.Machine.StandsBack && minutes[^1] < 100; minutes[^1]++)
+            var term = Driver.View.Term.Value + 1;
+            Driver.Receive(Peers.Heartbeat(2, term));
+            Driver.Save();
+            Assert.True(Driver.View.Machine.StandsBack);
+            for (minutes.Add(0); Driver.View.Machine.StandsBack && minutes[^1] < 100; minutes[^1]++)
             {
-                Bench.Sleep(60_000);
-                Bench.Ask(Peers.Heartbeat(2, term));
+                Driver.AdvanceClock(60_000);
+                Driver.Receive(Peers.Heartbeat(2, term));
             }
 
-            Bench.Late = TimeSpan.Zero;
-            Bench.Serve();
-            Bench.Live(3000);
+            Driver.TickDelay = TimeSpan.Zero;
+            Driver.ElectAndServe();
+            Driver.RunFor(3000);
         }
 
         Assert.Equal([10, 20], minutes);
@@ -138,24 +138,24 @@ public sealed class SlowMachineTests : BenchTest
     [Fact]
     public void A_slow_leader_waits_longer_before_each_transfer_when_all_voters_were_recently_slow_leaders()
     {
-        Be(2, "back");
-        Be(3, "back");
+        SetMachine(2, "back");
+        SetMachine(3, "back");
         List<int> seconds = [];
         for (var round = 0; round < 4; round++)
         {
-            Bench.Late = TimeSpan.FromMilliseconds(80);
+            Driver.TickDelay = TimeSpan.FromMilliseconds(80);
             var tenths = 0;
-            while (tenths < 600 && !Bench.Live(100).Exists(effect => effect is HandsOver))
+            while (tenths < 600 && !Driver.RunFor(100).Exists(effect => effect is HandsOver))
             {
                 tenths++;
             }
 
             seconds.Add(tenths / 10);
-            Bench.Late = TimeSpan.Zero;
-            Bench.Ask(Peers.Heartbeat(2, Bench.View.Term.Value + 1));
-            Bench.Save();
-            Bench.Serve();
-            Bench.Live(11_000);
+            Driver.TickDelay = TimeSpan.Zero;
+            Driver.Receive(Peers.Heartbeat(2, Driver.View.Term.Value + 1));
+            Driver.Save();
+            Driver.ElectAndServe();
+            Driver.RunFor(11_000);
         }
 
         Assert.Equal([1, 6, 11, 21], seconds); // the first second makes the median
@@ -164,13 +164,13 @@ public sealed class SlowMachineTests : BenchTest
     [Theory]
     [InlineData("300")]
     [InlineData("full")]
-    public void A_leadership_transfer_prefers_a_formerly_slow_voter_to_a_currently_slow_or_full_voter(string sick)
+    public void A_leadership_transfer_prefers_a_formerly_slow_voter_to_a_currently_slow_or_full_voter(string degraded)
     {
-        Be(2, sick);
-        Be(3, "back");
-        Bench.Live(300);
-        Bench.Step(new TransferLeadership(null));
-        Assert.Equal(Peers.Name(3), Bench.View.TransferTo);
+        SetMachine(2, degraded);
+        SetMachine(3, "back");
+        Driver.RunFor(300);
+        Driver.Step(new TransferLeadership(null));
+        Assert.Equal(Peers.Name(3), Driver.View.TransferTo);
     }
 
     [Theory]
@@ -181,35 +181,35 @@ public sealed class SlowMachineTests : BenchTest
     [InlineData(true, "2", true)]
     public void A_leader_reports_full_storage_only_if_no_responsive_majority_has_disk_space(bool own, string low, bool full)
     {
-        Bench.Low.UnionWith(low.Select(number => number - '0'));
-        Bench.Live(300);
-        Bench.Step(new DiskSpace(own));
-        Assert.Equal(full, Bench.View.StorageFull);
+        Driver.LowOnSpace.UnionWith(low.Select(number => number - '0'));
+        Driver.RunFor(300);
+        Driver.Step(new DiskSpace(own));
+        Assert.Equal(full, Driver.View.StorageFull);
         if (low == "2")
         {
-            Bench.Silent.Add(3);
-            Bench.Live(900);
-            Assert.True(Bench.View.StorageFull || Bench.View.Role != Role.Leader);
+            Driver.Unresponsive.Add(3);
+            Driver.RunFor(900);
+            Assert.True(Driver.View.StorageFull || Driver.View.Role != Role.Leader);
         }
     }
 
-    private void Be(int number, string state)
+    private void SetMachine(int number, string state)
     {
         switch (state)
         {
-            case "old": Bench.Machines.Remove(number); break;
-            case "silent": Bench.Silent.Add(number); break;
-            case "back": Bench.Machines[number] = new(default, default, StandsBack: true); break;
-            case "full": Bench.Low.Add(number); break;
-            default: Bench.Machines[number] = new(TimeSpan.FromMilliseconds(int.Parse(state, CultureInfo.InvariantCulture)), default); break;
+            case "old": Driver.Machines.Remove(number); break;
+            case "silent": Driver.Unresponsive.Add(number); break;
+            case "back": Driver.Machines[number] = new(default, default, StandsBack: true); break;
+            case "full": Driver.LowOnSpace.Add(number); break;
+            default: Driver.Machines[number] = new(TimeSpan.FromMilliseconds(int.Parse(state, CultureInfo.InvariantCulture)), default); break;
         }
     }
 
-    private void Lead(int voters, bool keepsSlowLeader = false)
+    private void BecomeLeader(int voters, bool keepsSlowLeader = false)
     {
-        Bench = new(terms: [1], voters: voters, with: options => options with { Lease = null, KeepsSlowLeader = keepsSlowLeader });
-        Bench.Machines[2] = Bench.Machines[3] = new(TimeSpan.FromMilliseconds(1), default);
-        Bench.Serve();
-        Bench.Live(500);
+        Driver = new(terms: [1], voters: voters, with: options => options with { Lease = null, KeepsSlowLeader = keepsSlowLeader });
+        Driver.Machines[2] = Driver.Machines[3] = new(TimeSpan.FromMilliseconds(1), default);
+        Driver.ElectAndServe();
+        Driver.RunFor(500);
     }
 }

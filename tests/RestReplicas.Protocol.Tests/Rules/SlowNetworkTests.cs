@@ -1,7 +1,7 @@
 namespace RestReplicas.Protocol.Tests.Rules;
 
 /// <summary>PROTOCOL.md, Slow machines: a leader notices that writes wait for the network, and only that.</summary>
-public sealed class SlowNetworkTests : BenchTest
+public sealed class SlowNetworkTests : ReplicaTestBase
 {
     /// <param name="roundTrips">Of n2, n3, …, in milliseconds; -1: the node does not answer.</param>
     [Theory]
@@ -15,74 +15,74 @@ public sealed class SlowNetworkTests : BenchTest
     [InlineData(false, 300, 300, 0, 0)]
     public void The_network_is_slow_if_no_majority_replies_quickly(bool isSlow, params int[] roundTrips)
     {
-        Lead(roundTrips);
+        BecomeLeader(roundTrips);
 
-        Assert.DoesNotContain(Bench.Live(12_000), effect => effect is HandsOver);
-        Assert.True(Bench.View.Serving);
-        Assert.Equal(isSlow, Bench.View.IsNetworkSlow);
+        Assert.DoesNotContain(Driver.RunFor(12_000), effect => effect is HandsOver);
+        Assert.True(Driver.View.Serving);
+        Assert.Equal(isSlow, Driver.View.IsNetworkSlow);
     }
 
     [Fact]
     public void The_network_counts_as_slow_after_ten_seconds_and_until_it_is_quick_again()
     {
-        Lead(300, 300);
-        Bench.Live(9000);
-        Assert.False(Bench.View.IsNetworkSlow);
-        Bench.Live(2000);
-        Assert.True(Bench.View.IsNetworkSlow);
+        BecomeLeader(300, 300);
+        Driver.RunFor(9000);
+        Assert.False(Driver.View.IsNetworkSlow);
+        Driver.RunFor(2000);
+        Assert.True(Driver.View.IsNetworkSlow);
 
-        Bench.RoundTrips.Clear();
-        Bench.Live(1000);
-        Assert.False(Bench.View.IsNetworkSlow);
+        Driver.RoundTrips.Clear();
+        Driver.RunFor(1000);
+        Assert.False(Driver.View.IsNetworkSlow);
     }
 
     [Fact]
     public void A_deposed_leader_stops_reporting_a_slow_network()
     {
-        Lead(300, 300);
-        Bench.Live(12_000);
-        Bench.Ask(Peers.Heartbeat(2, Bench.View.Term.Value + 1));
+        BecomeLeader(300, 300);
+        Driver.RunFor(12_000);
+        Driver.Receive(Peers.Heartbeat(2, Driver.View.Term.Value + 1));
 
-        Assert.False(Bench.View.IsNetworkSlow);
+        Assert.False(Driver.View.IsNetworkSlow);
     }
 
     [Fact]
     public void CPU_delays_are_not_reported_as_a_slow_network()
     {
-        Lead(300, 300);
-        Bench.Late = TimeSpan.FromMilliseconds(120);
-        Bench.Machines[2] = Bench.Machines[3] = new(Disk: default, Processor: Bench.Late);
-        Bench.Live(15_000);
+        BecomeLeader(300, 300);
+        Driver.TickDelay = TimeSpan.FromMilliseconds(120);
+        Driver.Machines[2] = Driver.Machines[3] = new(Disk: default, Processor: Driver.TickDelay);
+        Driver.RunFor(15_000);
 
-        Assert.True(Bench.View.IsSlow);
-        Assert.False(Bench.View.IsNetworkSlow);
+        Assert.True(Driver.View.IsSlow);
+        Assert.False(Driver.View.IsNetworkSlow);
     }
 
     [Fact]
     public void The_network_is_not_reported_as_slow_if_round_trips_are_occasionally_fast()
     {
-        Lead(300, 300);
+        BecomeLeader(300, 300);
         for (var round = 0; round < 4; round++)
         {
-            Bench.RoundTrips[2] = 300;
-            Bench.Live(8000);
-            Assert.False(Bench.View.IsNetworkSlow);
-            Bench.RoundTrips[2] = 0;
-            Bench.Live(800);
+            Driver.RoundTrips[2] = 300;
+            Driver.RunFor(8000);
+            Assert.False(Driver.View.IsNetworkSlow);
+            Driver.RoundTrips[2] = 0;
+            Driver.RunFor(800);
         }
     }
 
-    private void Lead(params int[] roundTrips)
+    private void BecomeLeader(params int[] roundTrips)
     {
-        Bench = new(terms: [1], voters: roundTrips.Length + 1, with: options => options with { Lease = null });
-        Bench.Serve();
-        Bench.Live(500);
+        Driver = new(terms: [1], voters: roundTrips.Length + 1, with: options => options with { Lease = null });
+        Driver.ElectAndServe();
+        Driver.RunFor(500);
         for (var i = 0; i < roundTrips.Length; i++)
         {
-            Bench.RoundTrips[i + 2] = roundTrips[i];
+            Driver.RoundTrips[i + 2] = roundTrips[i];
             if (roundTrips[i] < 0)
             {
-                Bench.Silent.Add(i + 2);
+                Driver.Unresponsive.Add(i + 2);
             }
         }
     }

@@ -1,7 +1,7 @@
 namespace RestReplicas.Protocol.Tests.Rules;
 
 /// <summary>PROTOCOL.md, The life of a write: time enters the state only as the entry's timestamp, which no single wrong clock can set.</summary>
-public sealed class TimestampTests : BenchTest
+public sealed class TimestampTests : ReplicaTestBase
 {
     private const long Hour = 3_600_000;
 
@@ -13,17 +13,17 @@ public sealed class TimestampTests : BenchTest
     [InlineData(-Hour, null, -Hour)]
     public void An_entrys_timestamp_is_the_lower_median_of_the_voters_wall_clocks(long second, long? third, long expected)
     {
-        Lead(second, third);
-        Assert.Equal(Bench.Now.Wall + expected, Dated());
+        BecomeLeader(second, third);
+        Assert.Equal(Driver.Now.Wall + expected, NextTimestamp());
     }
 
     [Fact]
     public void A_leader_advances_reported_wall_clocks_by_the_time_elapsed_since_the_report()
     {
-        Lead(-Hour, -Hour);
-        var wall = Bench.Now.Wall;
-        Bench.Sleep(90);
-        Assert.Equal(wall - Hour + 90, Dated());
+        BecomeLeader(-Hour, -Hour);
+        var wall = Driver.Now.Wall;
+        Driver.AdvanceClock(90);
+        Assert.Equal(wall - Hour + 90, NextTimestamp());
     }
 
     [Theory]
@@ -31,128 +31,128 @@ public sealed class TimestampTests : BenchTest
     [InlineData(-60, -60)] // they cannot have been
     public void A_reported_clock_that_lags_by_less_than_the_round_trip_does_not_lower_entry_timestamps(long error, long expected)
     {
-        Lead(0, 0);
-        Bench.Propose();
-        Bench.Save();
-        Bench.Sleep(50);
-        Bench.SetWall(Bench.Now.Wall + Hour); // far from the last entry, which no later one precedes
-        Tell(2, error);
-        Tell(3, error);
-        Assert.Equal(Bench.Now.Wall + expected, Dated());
+        BecomeLeader(0, 0);
+        Driver.Propose();
+        Driver.Save();
+        Driver.AdvanceClock(50);
+        Driver.SetWall(Driver.Now.Wall + Hour); // far from the last entry, which no later one precedes
+        ReportClock(2, error);
+        ReportClock(3, error);
+        Assert.Equal(Driver.Now.Wall + expected, NextTimestamp());
     }
 
     [Fact]
     public void A_clock_report_older_than_QuorumTimeout_does_not_affect_entry_timestamps()
     {
-        Lead(0, Hour);
-        Bench.Silent.Add(3);
-        Bench.Live((int)Bench.Options.QuorumTimeout.TotalMilliseconds);
-        Bench.SetWall(Bench.Now.Wall + Hour);
-        Assert.Equal(Bench.Now.Wall - Hour, Dated());
+        BecomeLeader(0, Hour);
+        Driver.Unresponsive.Add(3);
+        Driver.RunFor((int)Driver.Options.QuorumTimeout.TotalMilliseconds);
+        Driver.SetWall(Driver.Now.Wall + Hour);
+        Assert.Equal(Driver.Now.Wall - Hour, NextTimestamp());
     }
 
     [Fact]
     public void A_leader_without_recent_clock_reports_ignores_a_jump_of_its_own_wall_clock_in_entry_timestamps()
     {
-        Lead(0, 0);
-        var last = Dated();
-        Bench.Pass((int)Bench.Options.QuorumTimeout.TotalMilliseconds - 10);
-        Bench.SetWall(Bench.Now.Wall + Hour);
-        Bench.Sleep(10); // it steps down with the next tick
-        Assert.Equal(last + 784, Dated());
+        BecomeLeader(0, 0);
+        var last = NextTimestamp();
+        Driver.TickFor((int)Driver.Options.QuorumTimeout.TotalMilliseconds - 10);
+        Driver.SetWall(Driver.Now.Wall + Hour);
+        Driver.AdvanceClock(10); // it steps down with the next tick
+        Assert.Equal(last + 784, NextTimestamp());
     }
 
     [Fact]
     public void Timestamps_advance_2_percent_slower_after_clocks_are_set_back_until_the_clocks_catch_up()
     {
-        Lead(0, 0);
-        var first = Dated();
-        Bench.SetWall(Bench.Now.Wall - Hour);
-        Tell(2, 0);
-        Tell(3, 0);
-        Assert.Equal(first, Dated());
+        BecomeLeader(0, 0);
+        var first = NextTimestamp();
+        Driver.SetWall(Driver.Now.Wall - Hour);
+        ReportClock(2, 0);
+        ReportClock(3, 0);
+        Assert.Equal(first, NextTimestamp());
 
-        Bench.Live(90_000);
-        Assert.InRange(Bench.View.Ahead.TotalMilliseconds, Hour - 2000, Hour - 1600);
-        Assert.Equal(first + 88_200, Bench.View.Time.At(Bench.Now.Clock), 1.0);
-        Assert.Equal(first + 88_200, Dated());
-        Bench.SetWall(Bench.Now.Wall + Hour);
-        Bench.Live(200);
-        Assert.Equal((0, Bench.Now.Wall), (Bench.View.Ahead.TotalMilliseconds, Dated()));
+        Driver.RunFor(90_000);
+        Assert.InRange(Driver.View.Ahead.TotalMilliseconds, Hour - 2000, Hour - 1600);
+        Assert.Equal(first + 88_200, Driver.View.Time.At(Driver.Now.Clock), 1.0);
+        Assert.Equal(first + 88_200, NextTimestamp());
+        Driver.SetWall(Driver.Now.Wall + Hour);
+        Driver.RunFor(200);
+        Assert.Equal((0, Driver.Now.Wall), (Driver.View.Ahead.TotalMilliseconds, NextTimestamp()));
     }
 
     [Fact]
     public void Log_time_equals_the_wall_clock_after_all_clocks_are_set_forward()
     {
-        Lead(0, 0);
-        Bench.Propose();
-        Bench.Save();
-        Bench.SetWall(Bench.Now.Wall + Hour);
-        Tell(2, 0);
-        Tell(3, 0);
+        BecomeLeader(0, 0);
+        Driver.Propose();
+        Driver.Save();
+        Driver.SetWall(Driver.Now.Wall + Hour);
+        ReportClock(2, 0);
+        ReportClock(3, 0);
 
-        Assert.Equal(Bench.Now.Wall, Dated());
-        Assert.Equal(Bench.Now.Wall, Bench.View.Time.At(Bench.Now.Clock));
+        Assert.Equal(Driver.Now.Wall, NextTimestamp());
+        Assert.Equal(Driver.Now.Wall, Driver.View.Time.At(Driver.Now.Clock));
     }
 
     [Fact]
     public void A_new_leader_continues_from_the_last_entrys_timestamp_if_the_log_is_ahead_of_the_clocks()
     {
-        var (heard, ahead) = (Bench.Now.Clock, Bench.Now.Wall + Hour);
-        Bench.Ask(Peers.Append(2, 1, Peers.At(1, 1), []) with { Entries = [Peers.Entry(1, 2, ahead)] });
-        Bench.Save();
-        Bench.AskForVotes();
-        var noop = Bench.Grant(2, Bench.Now.Wall).OfType<Save>().Single().Entries.Single();
-        Assert.Equal(ahead + ((Bench.Now.Clock - heard).TotalMilliseconds * 0.98), noop.Timestamp, 1.0);
+        var (heard, ahead) = (Driver.Now.Clock, Driver.Now.Wall + Hour);
+        Driver.Receive(Peers.Append(2, 1, Peers.At(1, 1), []) with { Entries = [Peers.Entry(1, 2, ahead)] });
+        Driver.Save();
+        Driver.WinPreVote();
+        var noop = Driver.Grant(2, Driver.Now.Wall).OfType<Save>().Single().Entries.Single();
+        Assert.Equal(ahead + ((Driver.Now.Clock - heard).TotalMilliseconds * 0.98), noop.Timestamp, 1.0);
     }
 
     [Fact]
     public void Clocks_of_nodes_whose_disk_ids_are_not_in_the_configuration_do_not_affect_entry_timestamps()
     {
-        Lead(0, 0);
+        BecomeLeader(0, 0);
         foreach (var follower in (int[])[2, 3])
         {
-            var answer = Peers.Matched(follower, Bench.LastBatch(follower), Bench.Now, disk: follower * 11);
-            Bench.Propose();
-            Bench.Answer(Bench.LastBatch(follower), answer with { Wall = Bench.Now.Wall - Hour, Matched = false, Acknowledged = Position.Zero });
+            var answer = Peers.Matched(follower, Driver.LastBatch(follower), Driver.Now, disk: follower * 11);
+            Driver.Propose();
+            Driver.Respond(Driver.LastBatch(follower), answer with { Wall = Driver.Now.Wall - Hour, Matched = false, Acknowledged = Position.Zero });
         }
 
-        Assert.Equal(Bench.Now.Wall, Dated());
+        Assert.Equal(Driver.Now.Wall, NextTimestamp());
     }
 
     [Fact]
     public void A_new_leader_timestamps_its_noop_using_the_clocks_in_the_vote_responses()
     {
-        Bench.Stand();
-        Bench.AllGrant(g => g with { Wall = Bench.Now.Wall - Hour });
-        Bench.Save();
-        var effects = Bench.Grant(2, Bench.Now.Wall - Hour);
-        Assert.Equal(Bench.Now.Wall - Hour, effects.OfType<Save>().Single().Entries.Single().Timestamp);
+        Driver.StartCampaign();
+        Driver.AllGrant(g => g with { Wall = Driver.Now.Wall - Hour });
+        Driver.Save();
+        var effects = Driver.Grant(2, Driver.Now.Wall - Hour);
+        Assert.Equal(Driver.Now.Wall - Hour, effects.OfType<Save>().Single().Entries.Single().Timestamp);
     }
 
     /// <summary>n1 leads; n2's and n3's wall clocks are off by so much, or n3 has not been heard.</summary>
-    private void Lead(long second, long? third)
+    private void BecomeLeader(long second, long? third)
     {
-        Bench.AskForVotes();
-        Bench.Grant(2, Bench.Now.Wall - (10 * Hour));
-        Bench.Save();
-        Tell(2, second);
-        Bench.Apply(2);
+        Driver.WinPreVote();
+        Driver.Grant(2, Driver.Now.Wall - (10 * Hour));
+        Driver.Save();
+        ReportClock(2, second);
+        Driver.Apply(2);
         if (third is { } told)
         {
-            Tell(3, told);
+            ReportClock(3, told);
         }
     }
 
-    private void Tell(int follower, long error)
+    private void ReportClock(int follower, long error)
     {
-        var batch = Bench.LastBatch(follower);
-        Bench.Answer(batch, Peers.Matched(follower, batch, Bench.Now) with { Wall = Bench.Now.Wall + error });
+        var batch = Driver.LastBatch(follower);
+        Driver.Respond(batch, Peers.Matched(follower, batch, Driver.Now) with { Wall = Driver.Now.Wall + error });
     }
 
-    private long Dated()
+    private long NextTimestamp()
     {
-        Bench.Propose();
-        return Bench.Effects.OfType<Save>().Single().Entries.Single().Timestamp;
+        Driver.Propose();
+        return Driver.Effects.OfType<Save>().Single().Entries.Single().Timestamp;
     }
 }

@@ -1,68 +1,68 @@
 namespace RestReplicas.Protocol.Tests.Rules;
 
 /// <summary>PROTOCOL.md, Becoming leader, steps 2 and 3, from the voter's side.</summary>
-public sealed class VoteTests : BenchTest
+public sealed class VoteTests : ReplicaTestBase
 {
     [Fact]
     public void A_voter_grants_one_vote_per_term()
     {
-        Assert.Null(Vote(Bench.AskAndSave(Peers.AskForVote(2, term: 2, last: Peers.At(1, 1)))).Refusal);
-        Assert.Equal(VoteRefusal.AlreadyVoted, Vote(Bench.Ask(Peers.AskForVote(3, term: 2, last: Peers.At(1, 9)))).Refusal);
-        Assert.Null(Vote(Bench.Ask(Peers.AskForVote(2, term: 2, last: Peers.At(1, 1)))).Refusal);
+        Assert.Null(Vote(Driver.ReceiveAndSave(Peers.RequestVote(2, term: 2, last: Peers.At(1, 1)))).Refusal);
+        Assert.Equal(VoteRefusal.AlreadyVoted, Vote(Driver.Receive(Peers.RequestVote(3, term: 2, last: Peers.At(1, 9)))).Refusal);
+        Assert.Null(Vote(Driver.Receive(Peers.RequestVote(2, term: 2, last: Peers.At(1, 1)))).Refusal);
     }
 
     [Fact]
     public void A_voter_sends_its_vote_only_after_saving_it()
     {
-        Assert.Null(Bench.Ask(Peers.AskForVote(2, term: 2, last: Peers.At(1, 1))));
-        Assert.Equal(new HardState(new(2), Peers.Disk(2)), Bench.Effects.OfType<Save>().Last().Hard);
-        Assert.Null(Bench.Ask(Peers.AskForVote(2, term: 2, last: Peers.At(1, 1))));
-        Bench.Save();
-        Assert.Equal(2, Bench.Effects.OfType<Reply>().Count(r => r.Response is VoteResponse { Refusal: null }));
+        Assert.Null(Driver.Receive(Peers.RequestVote(2, term: 2, last: Peers.At(1, 1))));
+        Assert.Equal(new HardState(new(2), Peers.Disk(2)), Driver.Effects.OfType<Save>().Last().Hard);
+        Assert.Null(Driver.Receive(Peers.RequestVote(2, term: 2, last: Peers.At(1, 1))));
+        Driver.Save();
+        Assert.Equal(2, Driver.Effects.OfType<Reply>().Count(r => r.Response is VoteResponse { Refusal: null }));
     }
 
     [Fact]
     public void A_voter_refuses_a_vote_request_if_the_term_changes_while_the_vote_is_being_saved()
     {
-        Bench.Ask(Peers.AskForVote(2, term: 2, last: Peers.At(1, 1)));
-        var first = Bench.LastQuestion;
-        Bench.Ask(Peers.AskForVote(3, term: 3, last: Peers.At(1, 1)));
-        var effects = Bench.Save();
-        Assert.IsType<RefusedResponse>(Bench.Reply(effects, first));
-        Assert.Null(Vote(Bench.Reply()).Refusal);
+        Driver.Receive(Peers.RequestVote(2, term: 2, last: Peers.At(1, 1)));
+        var first = Driver.LastCorrelation;
+        Driver.Receive(Peers.RequestVote(3, term: 3, last: Peers.At(1, 1)));
+        var effects = Driver.Save();
+        Assert.IsType<RefusedResponse>(ReplicaDriver.Reply(effects, first));
+        Assert.Null(Vote(Driver.Reply()).Refusal);
     }
 
     [Fact]
     public void A_vote_survives_a_restart()
     {
-        Bench = new(terms: [1], term: 2, votedFor: 2);
-        Assert.Equal(VoteRefusal.AlreadyVoted, Vote(Bench.Ask(Peers.AskForVote(3, term: 2, last: Peers.At(1, 1)))).Refusal);
-        Assert.Null(Vote(Bench.Ask(Peers.AskForVote(2, term: 2, last: Peers.At(1, 1)))).Refusal);
+        Driver = new(terms: [1], term: 2, votedFor: 2);
+        Assert.Equal(VoteRefusal.AlreadyVoted, Vote(Driver.Receive(Peers.RequestVote(3, term: 2, last: Peers.At(1, 1)))).Refusal);
+        Assert.Null(Vote(Driver.Receive(Peers.RequestVote(2, term: 2, last: Peers.At(1, 1)))).Refusal);
     }
 
     [Fact]
     public void A_voter_refuses_a_second_vote_in_a_term_to_the_same_candidate_with_a_new_disk_id()
     {
-        Bench = new(terms: [1], term: 2, votedFor: 2);
-        var wiped = Peers.AskForVote(2, term: 2, last: Peers.At(1, 1), disk: 22);
-        Assert.Equal(VoteRefusal.AlreadyVoted, Vote(Bench.Ask(wiped)).Refusal);
+        Driver = new(terms: [1], term: 2, votedFor: 2);
+        var wiped = Peers.RequestVote(2, term: 2, last: Peers.At(1, 1), disk: 22);
+        Assert.Equal(VoteRefusal.AlreadyVoted, Vote(Driver.Receive(wiped)).Refusal);
     }
 
     [Fact]
     public void A_candidate_votes_for_itself()
     {
-        Bench.AskForVotes();
-        Assert.Equal(VoteRefusal.AlreadyVoted, Vote(Bench.Ask(Peers.AskForVote(2, term: 2, last: Peers.At(1, 9)))).Refusal);
+        Driver.WinPreVote();
+        Assert.Equal(VoteRefusal.AlreadyVoted, Vote(Driver.Receive(Peers.RequestVote(2, term: 2, last: Peers.At(1, 9)))).Refusal);
     }
 
     [Fact]
     public void A_voter_grants_pre_votes_to_several_candidates_without_saving_or_changing_its_term()
     {
-        Assert.Null(Vote(Bench.Ask(Peers.AskForPreVote(2, term: 2, last: Peers.At(1, 1)))).Refusal);
-        Assert.Empty(Bench.Effects.OfType<Save>());
-        Assert.Null(Vote(Bench.Ask(Peers.AskForPreVote(3, term: 9, last: Peers.At(1, 1)))).Refusal);
-        Assert.Empty(Bench.Effects.OfType<Save>());
-        Assert.Equal(new Term(1), Bench.View.Term);
+        Assert.Null(Vote(Driver.Receive(Peers.RequestPreVote(2, term: 2, last: Peers.At(1, 1)))).Refusal);
+        Assert.Empty(Driver.Effects.OfType<Save>());
+        Assert.Null(Vote(Driver.Receive(Peers.RequestPreVote(3, term: 9, last: Peers.At(1, 1)))).Refusal);
+        Assert.Empty(Driver.Effects.OfType<Save>());
+        Assert.Equal(new Term(1), Driver.View.Term);
     }
 
     [Theory]
@@ -73,73 +73,73 @@ public sealed class VoteTests : BenchTest
     [InlineData(4, 1, false)] // newer last term, shorter
     public void A_voter_refuses_a_candidate_whose_log_is_behind_by_last_term_and_then_by_last_index(long term, long index, bool behind)
     {
-        Bench = new(terms: [1, 3, 3]);
+        Driver = new(terms: [1, 3, 3]);
         VoteRefusal? expected = behind ? VoteRefusal.LogBehind : null;
-        Assert.Equal(expected, Vote(Bench.Ask(Peers.AskForPreVote(2, term: 9, last: Peers.At(term, index)))).Refusal);
-        Assert.Equal(expected, Vote(Bench.AskAndSave(Peers.AskForVote(2, term: 9, last: Peers.At(term, index)))).Refusal);
+        Assert.Equal(expected, Vote(Driver.Receive(Peers.RequestPreVote(2, term: 9, last: Peers.At(term, index)))).Refusal);
+        Assert.Equal(expected, Vote(Driver.ReceiveAndSave(Peers.RequestVote(2, term: 9, last: Peers.At(term, index)))).Refusal);
     }
 
     [Fact]
     public void A_voter_includes_its_unsaved_entries_when_comparing_logs_with_a_candidate()
     {
-        Bench.Ask(Peers.Append(2, term: 1, Peers.At(1, 1), [1]));
-        Bench.Sleep(1000);
-        Assert.Equal(VoteRefusal.LogBehind, Vote(Bench.Ask(Peers.AskForPreVote(3, term: 2, last: Peers.At(1, 1)))).Refusal);
+        Driver.Receive(Peers.Append(2, term: 1, Peers.At(1, 1), [1]));
+        Driver.AdvanceClock(1000);
+        Assert.Equal(VoteRefusal.LogBehind, Vote(Driver.Receive(Peers.RequestPreVote(3, term: 2, last: Peers.At(1, 1)))).Refusal);
     }
 
     [Fact]
     public void A_voter_that_hears_a_leader_refuses_pre_votes_and_reports_its_remaining_election_timeout()
     {
-        Bench.Hear();
-        Bench.Sleep(50);
-        var answer = Vote(Bench.Ask(Peers.AskForPreVote(3, term: 2, last: Peers.At(1, 9))));
+        Driver.ReceiveHeartbeat();
+        Driver.AdvanceClock(50);
+        var answer = Vote(Driver.Receive(Peers.RequestPreVote(3, term: 2, last: Peers.At(1, 9))));
         Assert.Equal((VoteRefusal.HeardLeader, TimeSpan.FromMilliseconds(950)), (answer.Refusal, answer.Silence));
-        Bench.Sleep(949);
-        Assert.Equal(VoteRefusal.HeardLeader, Vote(Bench.Ask(Peers.AskForPreVote(3, term: 2, last: Peers.At(1, 9)))).Refusal);
-        Bench.Sleep(1);
-        Assert.Null(Vote(Bench.Ask(Peers.AskForPreVote(3, term: 2, last: Peers.At(1, 9)))).Refusal);
+        Driver.AdvanceClock(949);
+        Assert.Equal(VoteRefusal.HeardLeader, Vote(Driver.Receive(Peers.RequestPreVote(3, term: 2, last: Peers.At(1, 9)))).Refusal);
+        Driver.AdvanceClock(1);
+        Assert.Null(Vote(Driver.Receive(Peers.RequestPreVote(3, term: 2, last: Peers.At(1, 9)))).Refusal);
     }
 
     [Fact]
     public void A_voter_that_hears_a_leader_refuses_a_vote_request_without_raising_its_term()
     {
-        Bench.Hear();
-        Assert.Equal(VoteRefusal.HeardLeader, Vote(Bench.Ask(Peers.AskForVote(3, term: 9, last: Peers.At(1, 9)))).Refusal);
-        Assert.Equal(new Term(1), Bench.View.Term);
+        Driver.ReceiveHeartbeat();
+        Assert.Equal(VoteRefusal.HeardLeader, Vote(Driver.Receive(Peers.RequestVote(3, term: 9, last: Peers.At(1, 9)))).Refusal);
+        Assert.Equal(new Term(1), Driver.View.Term);
     }
 
     [Fact]
     public void A_leader_refuses_a_vote_request_of_a_higher_term_and_keeps_serving()
     {
-        Bench.Serve();
-        Assert.Equal(VoteRefusal.HeardLeader, Vote(Bench.Ask(Peers.AskForVote(3, term: 9, last: Peers.At(8, 9)))).Refusal);
-        Assert.True(Bench.View.Serving);
+        Driver.ElectAndServe();
+        Assert.Equal(VoteRefusal.HeardLeader, Vote(Driver.Receive(Peers.RequestVote(3, term: 9, last: Peers.At(8, 9)))).Refusal);
+        Assert.True(Driver.View.Serving);
     }
 
     [Fact]
     public void A_leader_that_has_just_stepped_down_grants_pre_votes()
     {
-        Bench.Serve();
-        Bench.Sleep(800);
-        Bench.Tick();
-        Assert.Equal(Role.Follower, Bench.View.Role);
-        Assert.Null(Vote(Bench.Ask(Peers.AskForPreVote(3, term: 3, last: Peers.At(2, 2)))).Refusal);
+        Driver.ElectAndServe();
+        Driver.AdvanceClock(800);
+        Driver.Tick();
+        Assert.Equal(Role.Follower, Driver.View.Role);
+        Assert.Null(Vote(Driver.Receive(Peers.RequestPreVote(3, term: 3, last: Peers.At(2, 2)))).Refusal);
     }
 
     [Fact]
     public void A_voter_adopts_a_candidates_higher_term_even_when_refusing_it_for_an_outdated_log()
     {
-        Bench = new(terms: [1, 1]);
-        Assert.Null(Bench.Ask(Peers.AskForVote(3, term: 9, last: Peers.At(1, 1))));
-        Bench.Save();
-        var answer = Vote(Bench.Reply());
+        Driver = new(terms: [1, 1]);
+        Assert.Null(Driver.Receive(Peers.RequestVote(3, term: 9, last: Peers.At(1, 1))));
+        Driver.Save();
+        var answer = Vote(Driver.Reply());
         Assert.Equal((VoteRefusal.LogBehind, new Term(9)), (answer.Refusal, answer.Header.Term));
     }
 
     [Fact]
     public void A_voter_grants_a_vote_to_a_candidate_that_is_not_in_the_voters_configuration()
     {
-        Assert.Null(Vote(Bench.AskAndSave(Peers.AskForVote(9, term: 2, last: Peers.At(1, 1)))).Refusal);
+        Assert.Null(Vote(Driver.ReceiveAndSave(Peers.RequestVote(9, term: 2, last: Peers.At(1, 1)))).Refusal);
     }
 
     [Theory]
@@ -150,8 +150,8 @@ public sealed class VoteTests : BenchTest
     public void A_vote_refusal_tells_an_outdated_candidate_whether_a_committed_configuration_excludes_it(
         int from, long last, long applied, bool omits)
     {
-        Bench = new(terms: [1, 2], applied: applied);
-        var answer = Vote(Bench.Ask(Peers.AskForPreVote(from, term: 3, last: last == 0 ? Position.Zero : Peers.At(1, last))));
+        Driver = new(terms: [1, 2], applied: applied);
+        var answer = Vote(Driver.Receive(Peers.RequestPreVote(from, term: 3, last: last == 0 ? Position.Zero : Peers.At(1, last))));
         Assert.Equal((VoteRefusal.LogBehind, omits), (answer.Refusal, answer.OmitsCandidate));
     }
 

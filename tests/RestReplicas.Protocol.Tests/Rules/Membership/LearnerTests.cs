@@ -1,65 +1,65 @@
 namespace RestReplicas.Protocol.Tests.Rules.Membership;
 
 /// <summary>PROTOCOL.md, Members: a learner is fed like a voter, and counts for nothing.</summary>
-public sealed class LearnerTests : BenchTest
+public sealed class LearnerTests : ReplicaTestBase
 {
     /// <summary>n1 leads n2 and n3, and feeds n4.</summary>
     public LearnerTests()
     {
-        Bench.Serve();
-        Bench.Join(4);
+        Driver.ElectAndServe();
+        Driver.Join(4);
     }
 
     [Fact]
     public void A_learner_receives_all_entries_and_the_commit_index()
     {
-        Bench.Propose(3);
-        Bench.Live(200);
-        Assert.Equal(5, Bench.Follower(4)!.Match);
-        Assert.False(Bench.Follower(4)!.Counts);
-        Assert.Equal(5, ((AppendRequest)Bench.LastHeartbeat(4).Request).Commit);
+        Driver.Propose(3);
+        Driver.RunFor(200);
+        Assert.Equal(5, Driver.Follower(4)!.Match);
+        Assert.False(Driver.Follower(4)!.Counts);
+        Assert.Equal(5, ((AppendRequest)Driver.LastHeartbeat(4).Request).Commit);
     }
 
     /// <summary>Where nobody writes, no new entry would bring its acknowledgement.</summary>
     [Fact]
     public void A_learner_that_caught_up_by_snapshot_can_be_promoted_without_a_new_write()
     {
-        Bench.Silent.Add(5);
-        Bench.Join(5);
-        Bench.Step(new RequestFailed(Peers.Name(5), Bench.LastBatch(5).Sequence));
-        var heartbeat = Bench.LastHeartbeat(5);
-        Bench.Answer(heartbeat, Peers.Matched(5, heartbeat, Bench.Now) with { State = StateReport.Nothing with { Applied = Bench.View.Applied } });
-        Bench.Silent.Clear();
-        Bench.Live(200);
-        Assert.Equal(Bench.View.Last.Index, Bench.Follower(5)!.Match);
-        Assert.Single(Bench.Step(new ChangeVoters(Peers.Name(5), Votes: true)).OfType<ConfigurationChanged>());
+        Driver.Unresponsive.Add(5);
+        Driver.Join(5);
+        Driver.Step(new RequestFailed(Peers.Name(5), Driver.LastBatch(5).Sequence));
+        var heartbeat = Driver.LastHeartbeat(5);
+        Driver.Respond(heartbeat, Peers.Matched(5, heartbeat, Driver.Now) with { State = StateReport.Nothing with { Applied = Driver.View.Applied } });
+        Driver.Unresponsive.Clear();
+        Driver.RunFor(200);
+        Assert.Equal(Driver.View.Last.Index, Driver.Follower(5)!.Match);
+        Assert.Single(Driver.Step(new ChangeVoters(Peers.Name(5), Votes: true)).OfType<ConfigurationChanged>());
     }
 
     [Fact]
     public void A_learners_acknowledgement_does_not_count_toward_a_commit()
     {
-        Bench.Propose();
-        Bench.Save();
-        Bench.Match(4, Bench.LastBatch(4));
-        Assert.Equal((3, 2), (Bench.Follower(4)!.Match, Bench.View.Commit));
-        Bench.Match(2, Bench.LastBatch(2));
-        Assert.Equal(3, Bench.View.Commit);
+        Driver.Propose();
+        Driver.Save();
+        Driver.Ack(4, Driver.LastBatch(4));
+        Assert.Equal((3, 2), (Driver.Follower(4)!.Match, Driver.View.Commit));
+        Driver.Ack(2, Driver.LastBatch(2));
+        Assert.Equal(3, Driver.View.Commit);
     }
 
     [Fact]
     public void A_leader_steps_down_if_only_a_learner_responds()
     {
-        Bench.Silent.UnionWith([2, 3]);
-        Bench.Live(900);
-        Assert.Equal(Role.Follower, Bench.View.Role);
+        Driver.Unresponsive.UnionWith([2, 3]);
+        Driver.RunFor(900);
+        Assert.Equal(Role.Follower, Driver.View.Role);
     }
 
     [Fact]
     public void A_learners_response_does_not_confirm_a_linearizable_read()
     {
-        Bench.Step(new Read(1));
-        Assert.DoesNotContain(Bench.Match(4, Bench.LastHeartbeat(4)), e => e is ReadConfirmed);
-        Assert.Contains(new ReadConfirmed(1, 2), Bench.Match(2, Bench.LastHeartbeat(2)));
+        Driver.Step(new Read(1));
+        Assert.DoesNotContain(Driver.Ack(4, Driver.LastHeartbeat(4)), e => e is ReadConfirmed);
+        Assert.Contains(new ReadConfirmed(1, 2), Driver.Ack(2, Driver.LastHeartbeat(2)));
     }
 
     [Fact]
@@ -67,66 +67,66 @@ public sealed class LearnerTests : BenchTest
     {
         for (var i = 0; i < 2; i++)
         {
-            var behind = Bench.Now.Wall - 60_000;
-            Bench.PassUntil(e => e is Send { To.Value: "n4" });
-            Bench.Answer(Bench.LastSent(4), Peers.Matched(4, Bench.LastSent(4), Bench.Now) with { Wall = behind });
-            Bench.Match(2, Bench.LastHeartbeat(2));
-            Bench.Answer(Bench.LastHeartbeat(3), Peers.Matched(3, Bench.LastHeartbeat(3), Bench.Now) with { Wall = behind + 120_000 });
+            var behind = Driver.Now.Wall - 60_000;
+            Driver.TickUntil(e => e is Send { To.Value: "n4" });
+            Driver.Respond(Driver.LastSent(4), Peers.Matched(4, Driver.LastSent(4), Driver.Now) with { Wall = behind });
+            Driver.Ack(2, Driver.LastHeartbeat(2));
+            Driver.Respond(Driver.LastHeartbeat(3), Peers.Matched(3, Driver.LastHeartbeat(3), Driver.Now) with { Wall = behind + 120_000 });
         }
 
-        Bench.Propose();
-        Assert.Equal(Bench.Now.Wall, Bench.Effects.OfType<Save>().Single().Entries[0].Timestamp);
+        Driver.Propose();
+        Assert.Equal(Driver.Now.Wall, Driver.Effects.OfType<Save>().Single().Entries[0].Timestamp);
     }
 
     [Fact]
     public void A_learner_is_not_asked_for_its_vote()
     {
-        Bench.PassUntil<LeaseCall.Release>();
-        Bench.Stand();
-        Assert.Equal([Peers.Name(2), Peers.Name(3)], Bench.Effects.OfType<Send>().Select(s => s.To));
+        Driver.TickUntil<LeaseCall.Release>();
+        Driver.StartCampaign();
+        Assert.Equal([Peers.Name(2), Peers.Name(3)], Driver.Effects.OfType<Send>().Select(s => s.To));
     }
 
     [Fact]
     public void A_leadership_transfer_to_a_learner_is_refused()
     {
-        Assert.Single(Bench.Step(new TransferLeadership(Peers.Name(4))).OfType<TransferRefused>());
-        Assert.Null(Bench.View.TransferTo);
+        Assert.Single(Driver.Step(new TransferLeadership(Peers.Name(4))).OfType<TransferRefused>());
+        Assert.Null(Driver.View.TransferTo);
     }
 
     [Fact]
     public void A_learner_rejects_a_transfer_request_from_the_leader()
     {
-        Bench = new(terms: [1], named: false);
-        Bench.Hear();
-        var order = new TransferRequest(Peers.Header(2, 1), Bench.View.Last, new(77, Bench.Now), TimeSpan.FromMilliseconds(500));
-        Assert.False(Assert.IsType<TransferResponse>(Bench.Ask(order)).Obeyed);
-        Assert.Equal(new Term(1), Bench.View.Term);
+        Driver = new(terms: [1], isVoter: false);
+        Driver.ReceiveHeartbeat();
+        var order = new TransferRequest(Peers.Header(2, 1), Driver.View.Last, new(77, Driver.Now), TimeSpan.FromMilliseconds(500));
+        Assert.False(Assert.IsType<TransferResponse>(Driver.Receive(order)).Obeyed);
+        Assert.Equal(new Term(1), Driver.View.Term);
     }
 
     [Fact]
     public void A_node_whose_disk_id_is_not_in_the_configuration_reports_the_learner_role()
     {
-        Assert.Equal(Role.Learner, new Bench(terms: [1], named: false).View.Role);
-        Assert.Equal(Role.Follower, new Bench(terms: [1]).View.Role);
+        Assert.Equal(Role.Learner, new ReplicaDriver(terms: [1], isVoter: false).View.Role);
+        Assert.Equal(Role.Follower, new ReplicaDriver(terms: [1]).View.Role);
     }
 
     [Fact]
     public void A_learner_sends_a_ReadIndex_request_to_the_leader_for_a_linearizable_read()
     {
-        Bench = new(terms: [1], named: false);
-        Bench.Hear();
-        Assert.IsType<ReadIndexRequest>(Assert.IsType<Send>(Assert.Single(Bench.Step(new Read(1)))).Request);
+        Driver = new(terms: [1], isVoter: false);
+        Driver.ReceiveHeartbeat();
+        Assert.IsType<ReadIndexRequest>(Assert.IsType<Send>(Assert.Single(Driver.Step(new Read(1)))).Request);
     }
 
     [Fact]
     public void A_removed_voter_becomes_a_voter_again_when_the_removal_entry_is_truncated()
     {
-        Bench = new(terms: [1]);
-        Bench.Ask(Peers.Configure(Bench.Configuration.Without(Bench.Self)));
-        Assert.Equal((Role.Learner, 2), (Bench.View.Role, Bench.View.Configuration!.Voters.Count));
+        Driver = new(terms: [1]);
+        Driver.Receive(Peers.Configure(Driver.Configuration.Without(ReplicaDriver.Self)));
+        Assert.Equal((Role.Learner, 2), (Driver.View.Role, Driver.View.Configuration!.Voters.Count));
 
-        Bench.Ask(Peers.Append(3, term: 2, Peers.At(1, 1), [2]));
-        Assert.Equal((Role.Follower, 3), (Bench.View.Role, Bench.View.Configuration!.Voters.Count));
-        Assert.Contains(Bench.Pass(2000), e => e is LeaseCall.Acquire);
+        Driver.Receive(Peers.Append(3, term: 2, Peers.At(1, 1), [2]));
+        Assert.Equal((Role.Follower, 3), (Driver.View.Role, Driver.View.Configuration!.Voters.Count));
+        Assert.Contains(Driver.TickFor(2000), e => e is LeaseCall.Acquire);
     }
 }

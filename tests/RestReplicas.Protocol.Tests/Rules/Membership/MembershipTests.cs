@@ -38,7 +38,7 @@ public sealed class MembershipTests
     public void A_configuration_keeps_its_cluster_id_and_voters_when_encoded_and_decoded()
     {
         var read = ClusterConfiguration.Decode(Of(3).Encode().Span);
-        Assert.Equal((Bench.Cluster, 3), (read.Cluster, read.Voters.Count));
+        Assert.Equal((ReplicaDriver.Cluster, 3), (read.Cluster, read.Voters.Count));
         Assert.Equal(Of(3).Voters, read.Voters);
     }
 
@@ -50,5 +50,5 @@ public sealed class MembershipTests
     }
 
     private static ClusterConfiguration Of(int voters) =>
-        new(Bench.Cluster, [.. Enumerable.Range(1, voters).Select(i => new Voter(Peers.Name(i), Peers.Disk(i)))]);
+        new(ReplicaDriver.Cluster, [.. Enumerable.Range(1, voters).Select(i => new Voter(Peers.Name(i), Peers.Disk(i)))]);
 }

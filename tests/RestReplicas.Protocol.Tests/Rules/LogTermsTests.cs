@@ -1,7 +1,7 @@
 namespace RestReplicas.Protocol.Tests.Rules;
 
 /// <summary>PROTOCOL.md, The life of a write and Replicating: all of a log that the rules look at.</summary>
-public sealed class LogShapeTests
+public sealed class LogTermsTests
 {
     [Fact]
     public void An_empty_log_contains_only_position_zero()

@@ -4,10 +4,10 @@ namespace RestReplicas.Protocol.Tests.Rules;
 /// Others that answer by themselves, for rules that take their time. A disk remembers how far it holds the log of n1;
 /// the voters' first disks hold all of it from the start.
 /// </summary>
-internal sealed partial class Bench
+internal sealed partial class ReplicaDriver
 {
-    private readonly Dictionary<int, long> _held = [];
-    private readonly PriorityQueue<Send, TimeSpan> _underWay = new();
+    private readonly Dictionary<int, long> _lastIndexByDisk = [];
+    private readonly PriorityQueue<Send, TimeSpan> _inFlight = new();
 
     /// <summary>The disks of those whose first one was lost.</summary>
     public Dictionary<int, int> Disks { get; } = [];
@@ -19,39 +19,39 @@ internal sealed partial class Bench
     public Dictionary<int, MachineReport> Machines { get; } = [];
 
     /// <summary>The others whose disks are low on space.</summary>
-    public HashSet<int> Low { get; } = [];
+    public HashSet<int> LowOnSpace { get; } = [];
 
     /// <summary>How many milliseconds the others' answers take, if they do not come immediately.</summary>
     public Dictionary<int, int> RoundTrips { get; } = [];
 
     /// <summary>How late this node's ticks run.</summary>
-    public TimeSpan Late { get; set; }
+    public TimeSpan TickDelay { get; set; }
 
     /// <summary>This node's disk saves nothing until a test says so.</summary>
-    public bool DiskWaits { get; set; }
+    public bool IsDiskBlocked { get; set; }
 
     /// <summary>Who answers nothing.</summary>
-    public HashSet<int> Silent { get; } = [];
+    public HashSet<int> Unresponsive { get; } = [];
 
     /// <summary>Who answers heartbeats, and fails every batch.</summary>
-    public HashSet<int> Stalled { get; } = [];
+    public HashSet<int> FailingBatches { get; } = [];
 
     /// <summary>
     /// Time passes while everything that the last step or one from now on asks for is done at once: by the others, by
     /// Redis and by the disk. Returns all effects but those of that last step.
     /// </summary>
-    public List<Effect> Live(int milliseconds)
+    public List<Effect> RunFor(int milliseconds)
     {
-        var all = CarryAll(Effects);
+        var all = ExecuteAll(Effects);
         for (var passed = 0; passed < milliseconds; passed += 10)
         {
-            Sleep(10);
-            var ticked = Step(new Tick(Late));
-            all.AddRange([.. ticked, .. CarryAll(ticked)]);
-            while (_underWay.TryPeek(out _, out var due) && due <= Now.Clock)
+            AdvanceClock(10);
+            var ticked = Step(new Tick(TickDelay));
+            all.AddRange([.. ticked, .. ExecuteAll(ticked)]);
+            while (_inFlight.TryPeek(out _, out var due) && due <= Now.Clock)
             {
-                var answered = Take(_underWay.Dequeue());
-                all.AddRange([.. answered, .. CarryAll(answered)]);
+                var answered = RespondToAppend(_inFlight.Dequeue());
+                all.AddRange([.. answered, .. ExecuteAll(answered)]);
             }
         }
 
@@ -66,23 +66,23 @@ internal sealed partial class Bench
             Disks[number] = other;
         }
 
-        Ask(Peers.Announce(number, disk: disk));
-        Live(200);
+        Receive(Peers.Announce(number, disk: disk));
+        RunFor(200);
     }
 
     /// <summary>A disk loses all that it has acknowledged.</summary>
-    public void Lose(int disk) => _held[disk] = 0;
+    public void LoseEntries(int disk) => _lastIndexByDisk[disk] = 0;
 
     public FollowerView? Follower(int number) => View.Followers.SingleOrDefault(f => f.Name == Peers.Name(number));
 
     /// <summary>What comes of carrying these out, and of carrying that out.</summary>
-    private List<Effect> CarryAll(List<Effect> effects)
+    private List<Effect> ExecuteAll(List<Effect> effects)
     {
         List<Effect> all = [];
         var open = new Queue<Effect>(effects);
         while (open.TryDequeue(out var effect))
         {
-            var more = Carry(effect) ?? [];
+            var more = Execute(effect) ?? [];
             all.AddRange(more);
             more.ForEach(open.Enqueue);
         }
@@ -90,12 +90,12 @@ internal sealed partial class Bench
         return all;
     }
 
-    private List<Effect>? Carry(Effect effect) => effect switch
+    private List<Effect>? Execute(Effect effect) => effect switch
     {
-        Save save when !DiskWaits => Step(new Saved(save.Ticket)),
+        Save save when !IsDiskBlocked => Step(new Saved(save.Ticket)),
         Apply apply when apply.Through > View.Applied => Apply(apply.Through),
-        LeaseCall.Renew => Step(Granted()),
-        Send { Request: AppendRequest } send when !Silent.Contains(Peers.Number(send.To)) => Deliver(send),
+        LeaseCall.Renew => Step(GrantLease()),
+        Send { Request: AppendRequest } send when !Unresponsive.Contains(Peers.Number(send.To)) => Deliver(send),
         _ => null,
     };
 
@@ -104,38 +104,38 @@ internal sealed partial class Bench
         var roundTrip = RoundTrips.GetValueOrDefault(Peers.Number(send.To));
         if (roundTrip == 0)
         {
-            return Take(send);
+            return RespondToAppend(send);
         }
 
-        _underWay.Enqueue(send, Now.Clock + TimeSpan.FromMilliseconds(roundTrip));
+        _inFlight.Enqueue(send, Now.Clock + TimeSpan.FromMilliseconds(roundTrip));
         return [];
     }
 
-    private List<Effect> Take(Send send)
+    private List<Effect> RespondToAppend(Send send)
     {
         var number = Peers.Number(send.To);
         var disk = Disks.GetValueOrDefault(number, number);
-        var held = _held.GetValueOrDefault(disk, Configuration.Names(send.To, Peers.Disk(disk)) ? long.MaxValue : 0);
-        if (send.IsBatch && Stalled.Contains(number))
+        var lastIndex = _lastIndexByDisk.GetValueOrDefault(disk, Configuration.Names(send.To, Peers.Disk(disk)) ? long.MaxValue : 0);
+        if (send.IsBatch && FailingBatches.Contains(number))
         {
             return Step(new RequestFailed(send.To, send.Sequence));
         }
 
-        if (((AppendRequest)send.Request).Previous.Index > held)
+        if (((AppendRequest)send.Request).Previous.Index > lastIndex)
         {
-            return Answer(send, Peers.Mismatch(number, send, Now, Position.Zero, disk));
+            return Respond(send, Peers.Mismatch(number, send, Now, Position.Zero, disk));
         }
 
-        _held[disk] = Math.Max(held, send.Through);
+        _lastIndexByDisk[disk] = Math.Max(lastIndex, send.Through);
         var matched = Peers.Matched(number, send, Now, disk);
-        return Answer(send, matched with
+        return Respond(send, matched with
         {
             Header = matched.Header with
             {
                 MaxLevel = MaxLevel.GetValueOrDefault(number, ClusterLevel.First),
                 Machine = Machines.TryGetValue(number, out var machine) ? machine : null,
             },
-            State = StateReport.Nothing with { Low = Low.Contains(number) },
+            State = StateReport.Nothing with { Low = LowOnSpace.Contains(number) },
         });
     }
 }

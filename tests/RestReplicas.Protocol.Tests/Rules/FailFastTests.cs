@@ -1,76 +1,76 @@
 namespace RestReplicas.Protocol.Tests.Rules;
 
 /// <summary>What can only be damage or a bug stops the node: it must not go on, and must not guess (PROTOCOL.md, Replicating, Damage and Invariants).</summary>
-public sealed class AlarmTests : BenchTest
+public sealed class FailFastTests : ReplicaTestBase
 {
     [Fact]
     public void A_follower_fails_fast_when_an_append_would_remove_a_committed_entry()
     {
-        Bench = new(terms: [1, 1, 1], term: 2, applied: 3);
-        Stops(() => Bench.Ask(Peers.Append(2, 2, Peers.At(1, 1), [2])));
+        Driver = new(terms: [1, 1, 1], term: 2, applied: 3);
+        AssertFailsFast(() => Driver.Receive(Peers.Append(2, 2, Peers.At(1, 1), [2])));
     }
 
     [Fact]
     public void A_follower_fails_fast_when_the_leaders_log_differs_at_a_committed_index()
     {
-        Bench = new(terms: [1, 1, 1], term: 2, applied: 2);
-        Stops(() => Bench.Ask(Peers.Append(2, 3, Peers.At(2, 2), [3])));
+        Driver = new(terms: [1, 1, 1], term: 2, applied: 2);
+        AssertFailsFast(() => Driver.Receive(Peers.Append(2, 3, Peers.At(2, 2), [3])));
     }
 
     [Fact]
     public void A_leader_fails_fast_when_it_hears_another_leader_of_the_same_term()
     {
-        Bench.Serve();
-        Stops(() => Bench.Ask(Peers.Heartbeat(2, term: 2)));
+        Driver.ElectAndServe();
+        AssertFailsFast(() => Driver.Receive(Peers.Heartbeat(2, term: 2)));
     }
 
     [Fact]
     public void A_follower_fails_fast_when_it_hears_two_leaders_in_the_same_term()
     {
-        Bench.Hear();
-        Stops(() => Bench.Ask(Peers.Heartbeat(3, term: 1)));
+        Driver.ReceiveHeartbeat();
+        AssertFailsFast(() => Driver.Receive(Peers.Heartbeat(3, term: 1)));
     }
 
     [Fact]
     public void A_leader_fails_fast_when_a_follower_acknowledges_an_index_beyond_the_leaders_log()
     {
-        Bench.Serve();
-        Bench.Propose();
-        var batch = Bench.LastBatch(2);
-        Stops(() => Bench.Answer(batch, Peers.Matched(2, batch, Bench.Now) with { Acknowledged = Peers.At(2, 9) }));
+        Driver.ElectAndServe();
+        Driver.Propose();
+        var batch = Driver.LastBatch(2);
+        AssertFailsFast(() => Driver.Respond(batch, Peers.Matched(2, batch, Driver.Now) with { Acknowledged = Peers.At(2, 9) }));
     }
 
     [Fact]
     public void A_follower_fails_fast_on_a_configuration_entry_with_another_cluster_id()
     {
-        var stranger = Bench.Configuration with { Cluster = new(new(5, 5, 5, new byte[8])) };
-        Stops(() => Bench.Ask(Peers.Configure(stranger)));
+        var foreign = Driver.Configuration with { Cluster = new(new(5, 5, 5, new byte[8])) };
+        AssertFailsFast(() => Driver.Receive(Peers.Configure(foreign)));
     }
 
     [Fact]
     public void A_node_fails_to_start_if_its_applied_index_is_beyond_the_end_of_its_log()
     {
-        Stops(() => _ = new Bench(terms: [1], applied: 2));
+        AssertFailsFast(() => _ = new ReplicaDriver(terms: [1], applied: 2));
     }
 
     [Fact]
     public void A_node_fails_fast_when_its_monotonic_clock_goes_back()
     {
-        Bench.Tick();
-        Bench.Sleep(-1);
-        Stops(() => Bench.Tick());
+        Driver.Tick();
+        Driver.AdvanceClock(-1);
+        AssertFailsFast(() => Driver.Tick());
     }
 
     [Fact]
     public void A_node_fails_fast_when_storage_reports_a_save_that_was_never_requested()
     {
-        Stops(() => Bench.Step(new Saved(1)));
+        AssertFailsFast(() => Driver.Step(new Saved(1)));
     }
 
     [Fact]
     public void A_node_fails_fast_when_storage_reports_applying_an_uncommitted_entry()
     {
-        Stops(() => Bench.Apply(1));
+        AssertFailsFast(() => Driver.Apply(1));
     }
 
     [Fact]
@@ -90,5 +90,5 @@ public sealed class AlarmTests : BenchTest
         }
     }
 
-    private static void Stops(Action act) => Assert.Throws<InvariantBrokenException>(act);
+    private static void AssertFailsFast(Action act) => Assert.Throws<InvariantBrokenException>(act);
 }

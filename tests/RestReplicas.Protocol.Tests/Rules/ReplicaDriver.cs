@@ -1,12 +1,12 @@
 namespace RestReplicas.Protocol.Tests.Rules;
 
 /// <summary>
-/// One replica, n1, on a bench. A test feeds it inputs by hand and looks at the effects; n2, n3, Redis and the disk are
+/// Drives one replica, n1. A test gives it inputs by hand and looks at the effects; n2, n3, Redis and the disk are
 /// whatever the test says they answer. Time passes only when a test lets it.
 /// </summary>
-internal sealed partial class Bench
+internal sealed partial class ReplicaDriver
 {
-    public static readonly TimeSpan Silence = TimeSpan.FromMilliseconds(1000);
+    public static readonly TimeSpan ElectionSilence = TimeSpan.FromMilliseconds(1000);
     public static readonly ClusterId Cluster = new(new(9, 0, 0, new byte[8]));
     public static readonly NodeName Self = Peers.Name(1);
 
@@ -19,18 +19,18 @@ internal sealed partial class Bench
 
     /// <param name="terms">The term of every entry in the log; the first is the configuration. None: an empty disk.</param>
     /// <param name="applied">Default: everything but a configuration of its own.</param>
-    /// <param name="silentFor">How long ago this process started: voters that just started usurp nobody.</param>
+    /// <param name="uptime">How long ago this process started: voters that just started take over no lease.</param>
     /// <param name="configured">The configuration at index 1, if it is not simply n1, n2, … with their disks.</param>
-    public Bench(
+    public ReplicaDriver(
         long[]? terms = null,
         long? term = null,
         long applied = 0,
         int? votedFor = null,
         int voters = 3,
         bool saveFailed = false,
-        bool named = true,
+        bool isVoter = true,
         ulong seed = 1,
-        int silentFor = 0,
+        int uptime = 0,
         Func<ReplicaOptions, ReplicaOptions>? with = null,
         Func<ClusterConfiguration, ClusterConfiguration>? configured = null)
     {
@@ -39,7 +39,7 @@ internal sealed partial class Bench
         var names = Enumerable.Range(1, voters).Select(Peers.Name).ToList();
         Options = new() { Name = Self, Address = new("http://n1", "http://n1:9"), Voters = names };
         Options = with?.Invoke(Options) ?? Options;
-        Configuration = new(Cluster, [.. names.Select((n, i) => new Voter(n, named || i > 0 ? Peers.Disk(i + 1) : Peers.Disk(99)))]);
+        Configuration = new(Cluster, [.. names.Select((n, i) => new Voter(n, isVoter || i > 0 ? Peers.Disk(i + 1) : Peers.Disk(99)))]);
         Configuration = configured?.Invoke(Configuration) ?? Configuration;
         Now = new(TimeSpan.FromSeconds(100), 1_800_000_000_000);
         _replica = new(
@@ -60,7 +60,7 @@ internal sealed partial class Bench
                 SaveFailed = saveFailed,
             },
             Now);
-        Sleep(silentFor);
+        AdvanceClock(uptime);
     }
 
     public ReplicaOptions Options { get; }
@@ -86,18 +86,18 @@ internal sealed partial class Bench
     public List<Effect> Tick() => Step(Protocol.Tick.Now);
 
     /// <summary>The process does not run, or finds nothing to do: only its clocks go on.</summary>
-    public void Sleep(int milliseconds) =>
+    public void AdvanceClock(int milliseconds) =>
         Now = new(Now.Clock + TimeSpan.FromMilliseconds(milliseconds), Now.Wall + milliseconds);
 
     public void SetWall(long wall) => Now = Now with { Wall = wall };
 
     /// <summary>Time passes with a tick every 10 ms; returns all effects of those ticks.</summary>
-    public List<Effect> Pass(int milliseconds)
+    public List<Effect> TickFor(int milliseconds)
     {
         List<Effect> all = [];
         for (var passed = 0; passed < milliseconds; passed += 10)
         {
-            Sleep(10);
+            AdvanceClock(10);
             all.AddRange(Tick());
         }
 
@@ -105,13 +105,13 @@ internal sealed partial class Bench
     }
 
     /// <summary>How many milliseconds pass until a tick has such an effect; fails after ten seconds.</summary>
-    public int PassUntil<T>() => PassUntil(e => e is T);
+    public int TickUntil<T>() => TickUntil(e => e is T);
 
-    public int PassUntil(Func<Effect, bool> awaited)
+    public int TickUntil(Func<Effect, bool> awaited)
     {
         for (var passed = 0; passed <= 10_000; passed += 10)
         {
-            if (Pass(10).Any(awaited))
+            if (TickFor(10).Any(awaited))
             {
                 return passed + 10;
             }
@@ -121,19 +121,19 @@ internal sealed partial class Bench
     }
 
     /// <summary>A peer asks; the answer if it comes at once, else null.</summary>
-    public Response? Ask(Request request) => Reply(Step(new RequestReceived(++_correlation, request)), _correlation);
+    public Response? Receive(Request request) => Reply(Step(new RequestReceived(++_correlation, request)), _correlation);
 
     /// <summary>A peer asks, and the disk saves all that this causes; the answer that waited for the disk.</summary>
-    public Response? AskAndSave(Request request)
+    public Response? ReceiveAndSave(Request request)
     {
-        Ask(request);
+        Receive(request);
         return Reply(Save(), _correlation);
     }
 
     /// <summary>The answer to the last question, if it is among the last step's effects.</summary>
     public Response? Reply() => Reply(Effects, _correlation);
 
-    public long LastQuestion => _correlation;
+    public long LastCorrelation => _correlation;
 
     public static Response? Reply(IEnumerable<Effect> effects, long correlation) =>
         effects.OfType<Reply>().SingleOrDefault(r => r.Correlation == correlation)?.Response;
@@ -152,38 +152,38 @@ internal sealed partial class Bench
     public Send LastHeartbeat(int to) => _sent.FindLast(s => s.To == Peers.Name(to) && s is { IsBatch: false, Request: AppendRequest })
         ?? throw new InvalidOperationException($"no heartbeat was sent to n{to}");
 
-    public List<Effect> Answer(Send send, Response response) => Step(new ResponseReceived(send.To, send.Sequence, response));
+    public List<Effect> Respond(Send send, Response response) => Step(new ResponseReceived(send.To, send.Sequence, response));
 
     /// <summary>The lease is there for the taking: from hearing nobody to asking for pre-votes.</summary>
-    public void Stand()
+    public void StartCampaign()
     {
         if (Options.Lease is null)
         {
-            PassUntil(Peers.AsksForVote);
+            TickUntil(Peers.IsVoteRequest);
             return;
         }
 
         if (!Tick().OfType<LeaseCall.Acquire>().Any())
         {
-            PassUntil<LeaseCall.Acquire>();
+            TickUntil<LeaseCall.Acquire>();
         }
 
-        Step(Granted());
+        Step(GrantLease());
     }
 
     /// <summary>Redis says yes: to a renewal with the same token, else with the next one (t1, t2, …).</summary>
-    public LeaseAnswer.Granted Granted() => new(
+    public LeaseAnswer.Granted GrantLease() => new(
         _lastCall is LeaseCall.Renew renew ? renew.Token : $"t{++_tokens}",
         Now.Clock + TimeSpan.FromSeconds(5));
 
     /// <summary>A voter grants what it was asked last.</summary>
-    public List<Effect> Grant(int voter, long wall = 0) => Answer(LastSent(voter), Peers.Grant(voter, LastSent(voter), wall));
+    public List<Effect> Grant(int voter, long wall = 0) => Respond(LastSent(voter), Peers.Grant(voter, LastSent(voter), wall));
 
     /// <summary>n2 and n3 refuse what they were asked last.</summary>
     public void BothRefuse(VoteRefusal why, int silence = 0)
     {
-        Answer(LastSent(2), Peers.Refuse(2, LastSent(2), why, silence));
-        Answer(LastSent(3), Peers.Refuse(3, LastSent(3), why, silence));
+        Respond(LastSent(2), Peers.Refuse(2, LastSent(2), why, silence));
+        Respond(LastSent(3), Peers.Refuse(3, LastSent(3), why, silence));
     }
 
     /// <summary>Everybody else grants what was asked last.</summary>
@@ -193,14 +193,14 @@ internal sealed partial class Bench
         {
             var send = _sent.FindLast(s => s.To == voter.Name && s.Request is VoteRequest)!;
             var grant = Peers.Grant(Peers.Number(voter.Name), send, Now.Wall);
-            Answer(send, with?.Invoke(grant) ?? grant);
+            Respond(send, with?.Invoke(grant) ?? grant);
         }
     }
 
     /// <summary>Has all pre-votes and its own vote on disk, and asks for votes.</summary>
-    public void AskForVotes()
+    public void WinPreVote()
     {
-        Stand();
+        StartCampaign();
         AllGrant();
         Save();
     }
@@ -208,13 +208,13 @@ internal sealed partial class Bench
     /// <summary>Leads, and its first entry is neither saved nor sent on.</summary>
     public void Elect()
     {
-        AskForVotes();
+        WinPreVote();
         AllGrant();
         Assert.Equal(Role.Leader, View.Role);
     }
 
     /// <summary>Leads, and everybody has its noop, which is applied: it takes writes.</summary>
-    public void Serve()
+    public void ElectAndServe()
     {
         Elect();
         Commit();
@@ -226,39 +226,39 @@ internal sealed partial class Bench
     public void Commit()
     {
         Save();
-        AllMatch();
+        AckLastBatches();
     }
 
     /// <summary>Everybody else says that the last batch is on its disk.</summary>
-    public void AllMatch()
+    public void AckLastBatches()
     {
         foreach (var follower in Enumerable.Range(2, Configuration.Voters.Count - 1))
         {
-            Match(follower, LastBatch(follower));
+            Ack(follower, LastBatch(follower));
         }
     }
 
-    public List<Effect> Match(int follower, Send send) => Answer(send, Peers.Matched(follower, send, Now));
+    public List<Effect> Ack(int follower, Send send) => Respond(send, Peers.Matched(follower, send, Now));
 
     /// <summary>Time passes while everybody else answers each heartbeat at once.</summary>
-    public List<Effect> PassAsLeader(int milliseconds)
+    public List<Effect> TickAndAckFor(int milliseconds)
     {
         List<Effect> all = [];
         for (var passed = 0; passed < milliseconds; passed += 10)
         {
-            all.AddRange(Pass(10));
-            AllHear();
+            all.AddRange(TickFor(10));
+            AckHeartbeats();
         }
 
         return all;
     }
 
     /// <summary>Everybody else answers the heartbeats of the last step, if it had any.</summary>
-    public void AllHear()
+    public void AckHeartbeats()
     {
         foreach (var send in Effects.OfType<Send>().Where(s => s is { IsBatch: false, Request: AppendRequest }).ToList())
         {
-            Match(Peers.Number(send.To), send);
+            Ack(Peers.Number(send.To), send);
         }
     }
 
@@ -268,5 +268,5 @@ internal sealed partial class Bench
             .OfType<Proposed>().Single().First;
 
     /// <summary>A heartbeat of n2 in this replica's term.</summary>
-    public Response? Hear(string? token = null) => Ask(Peers.Heartbeat(2, View.Term.Value, token: token));
+    public Response? ReceiveHeartbeat(string? token = null) => Receive(Peers.Heartbeat(2, View.Term.Value, token: token));
 }
