@@ -1,15 +1,15 @@
 namespace RestReplicas.Protocol.Tests.Scenarios;
 
 /// <summary>
-/// The text of a story. Lines that begin with # and blank lines are the narrator's. A command is one line; what comes of
+/// The text of a scenario. Lines that begin with # and blank lines are comments. A command is one line; what comes of
 /// it stands under <c>----</c> up to the next blank line, and is absent if nothing does.
 /// </summary>
 internal static class Script
 {
-    /// <summary>The same story with what really comes of every command.</summary>
-    public static string Play(string text)
+    /// <summary>The same scenario with what really comes of every command.</summary>
+    public static string Execute(string text)
     {
-        var stage = new Stage();
+        var cluster = new ScenarioCluster();
         List<string> told = [];
         var (inOutput, afterOutput) = (false, false);
         foreach (var line in text.TrimEnd().Split('\n'))
@@ -33,7 +33,7 @@ internal static class Script
 
                 afterOutput = false;
                 told.Add(line);
-                if (!line.StartsWith('#') && stage.Play(line) is { Count: > 0 } output)
+                if (!line.StartsWith('#') && cluster.Execute(line) is { Count: > 0 } output)
                 {
                     told.Add("----");
                     told.AddRange(output);

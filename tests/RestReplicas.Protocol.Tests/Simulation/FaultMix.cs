@@ -6,7 +6,7 @@ namespace RestReplicas.Protocol.Tests.Simulation;
 /// </summary>
 internal sealed record FaultMix
 {
-    /// <summary>What a message usually takes, milliseconds: in some worlds long enough for a leader to die in the midst of its first batch.</summary>
+    /// <summary>What a message usually takes, milliseconds: in some runs long enough for a leader to die in the midst of its first batch.</summary>
     public double Delay { get; init; }
 
     /// <summary>Entries in a batch, at most.</summary>
@@ -30,7 +30,7 @@ internal sealed record FaultMix
 
     public double Cut { get; init; }
 
-    /// <summary>Per second, for the whole world: it falls into two.</summary>
+    /// <summary>Per second, for the whole cluster: it falls into two.</summary>
     public double Split { get; init; }
 
     public double SlowSave { get; init; }
@@ -64,13 +64,13 @@ internal sealed record FaultMix
 
     public double RedisLies { get; init; }
 
-    public static FaultMix Draw(Dice dice)
+    public static FaultMix Draw(SimRandom random)
     {
-        double Maybe(double most) => dice.Chance(0.6) ? dice.Between(0, most) : 0;
+        double Maybe(double most) => random.Chance(0.6) ? random.Between(0, most) : 0;
         return new()
         {
-            Delay = dice.Chance(0.3) ? 20 : 1,
-            Batch = dice.Pick([1, 3, 6]),
+            Delay = random.Chance(0.3) ? 20 : 1,
+            Batch = random.Pick([1, 3, 6]),
             Loss = Maybe(0.1),
             Duplication = Maybe(0.1),
             LongDelay = Maybe(0.05),
@@ -88,8 +88,8 @@ internal sealed record FaultMix
             Damage = Maybe(0.05),
             LowDisk = Maybe(0.1),
             FailedSnapshot = Maybe(0.3),
-            LogWindow = dice.Pick([0, 5, 30, 1_000_000]),
-            LogLimit = dice.Pick([10, 50, 1_000_000]),
+            LogWindow = random.Pick([0, 5, 30, 1_000_000]),
+            LogLimit = random.Pick([10, 50, 1_000_000]),
             RedisForgets = Maybe(0.3),
             RedisSilent = Maybe(0.2),
             RedisLies = Maybe(0.3),

@@ -1,31 +1,31 @@
 namespace RestReplicas.Protocol.Tests.Simulation;
 
 /// <summary>Everything that goes wrong outside the network and the saves: processes, clocks, links, disks, Redis.</summary>
-/// <param name="yieldDice">For the worlds beside which another cluster sometimes goes first, or whose clocks are all wrong; the others are as they would be without.</param>
-internal sealed class Faults(World world, FaultMix mix, Dice yieldDice)
+/// <param name="yieldRandom">For the runs beside which another cluster sometimes goes first, or whose clocks are all wrong; the others are as they would be without.</param>
+internal sealed class Faults(SimCluster cluster, FaultMix mix, SimRandom yieldRandom)
 {
     private const double Period = 0.1;
 
-    private static readonly TimeSpan Noticed = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan DetectionTime = TimeSpan.FromSeconds(3);
 
-    private readonly Dice _dice = world.Dice;
-    private readonly Dice _yieldDice = yieldDice;
-    private readonly bool _yields = yieldDice.Chance(0.1);
-    private readonly bool _allClocksJump = yieldDice.Chance(0.1);
+    private readonly SimRandom _random = cluster.Random;
+    private readonly SimRandom _yieldRandom = yieldRandom;
+    private readonly bool _yields = yieldRandom.Chance(0.1);
+    private readonly bool _allClocksJump = yieldRandom.Chance(0.1);
     private readonly Dictionary<SimNode, TimeSpan> _rightSince = [];
-    private TimeSpan _wipedAt = -Noticed;
+    private TimeSpan _wipedAt = -DetectionTime;
 
-    public void Begin() => world.Schedule.In(TimeSpan.FromSeconds(Period), () =>
+    public void Begin() => cluster.Schedule.In(TimeSpan.FromSeconds(Period), () =>
     {
-        if (!world.Calm)
+        if (!cluster.FaultsStopped)
         {
-            foreach (var node in world.Nodes)
+            foreach (var node in cluster.Nodes)
             {
                 Inject(node);
             }
 
             InjectIntoRedis();
-            if (_allClocksJump && _yieldDice.Chance(Period * 0.2))
+            if (_allClocksJump && _yieldRandom.Chance(Period * 0.2))
             {
                 JumpTogether();
             }
@@ -41,14 +41,14 @@ internal sealed class Faults(World world, FaultMix mix, Dice yieldDice)
 
     public void InjectIntoNewLeader(SimNode node)
     {
-        if (_dice.Chance(mix.NewLeader))
+        if (_random.Chance(mix.NewLeader))
         {
-            var way = _dice.Next(3);
-            world.Schedule.In(_dice.Delay(15), () =>
+            var way = _random.Next(3);
+            cluster.Schedule.In(_random.Delay(15), () =>
             {
-                if (node.Runs && !world.Calm)
+                if (node.IsRunning && !cluster.FaultsStopped)
                 {
-                    Action<SimNode> inject = way switch { 0 => Crash, 1 => CutSome, _ => n => n.Freeze(_dice.Delay(900)) };
+                    Action<SimNode> inject = way switch { 0 => Crash, 1 => CutSome, _ => n => n.Freeze(_random.Delay(900)) };
                     inject(node);
                 }
             });
@@ -57,27 +57,27 @@ internal sealed class Faults(World world, FaultMix mix, Dice yieldDice)
 
     private void Inject(SimNode node)
     {
-        if (node.Runs && Happens(mix.Crash))
+        if (node.IsRunning && Happens(mix.Crash))
         {
             Crash(node);
         }
 
-        if (node.Runs && Happens(mix.Freeze))
+        if (node.IsRunning && Happens(mix.Freeze))
         {
-            node.Freeze(_dice.Delay(900));
+            node.Freeze(_random.Delay(900));
         }
 
-        if (node.Runs && node.View.Serving && Happens(mix.Transfer))
+        if (node.IsRunning && node.View.Serving && Happens(mix.Transfer))
         {
-            node.WhenAwake(() => node.Step(new TransferLeadership(null)));
+            node.WhenUnfrozen(() => node.Step(new TransferLeadership(null)));
         }
 
-        if (node.Runs && node.View.Serving && Happens(mix.Members))
+        if (node.IsRunning && node.View.Serving && Happens(mix.Members))
         {
             ChangeVoters(node);
         }
 
-        world.Releases.Inject(node, Period);
+        cluster.Releases.Inject(node, Period);
         if (Happens(mix.Cut))
         {
             CutSome(node);
@@ -85,20 +85,21 @@ internal sealed class Faults(World world, FaultMix mix, Dice yieldDice)
 
         if (Happens(mix.Damage) && MayDamage())
         {
-            world.Observer.Looked("damages");
-            node.Damage(evident: _dice.Chance(0.5));
+            cluster.Observer.Count("damages");
+            node.Damage(evident: _random.Chance(0.5));
         }
 
         if (Happens(mix.LowDisk))
         {
             node.SetLow(true);
-            world.Schedule.In(_dice.Delay(1500), () => node.SetLow(node.IsLow && world.Calm)); // a calm world has decided that itself
+            // Once faults stop, Converge decides whether the disk is low.
+            cluster.Schedule.In(_random.Delay(1500), () => node.SetLow(node.IsLow && cluster.FaultsStopped));
         }
 
-        if (_yields && _yieldDice.Chance(Period * 0.2))
+        if (_yields && _yieldRandom.Chance(Period * 0.2))
         {
-            node.Yields(true);
-            world.Schedule.In(_yieldDice.Delay(1500), () => node.Yields(false));
+            node.SetYielding(true);
+            cluster.Schedule.In(_yieldRandom.Delay(1500), () => node.SetYielding(false));
         }
 
         if (Happens(mix.WallJump))
@@ -110,31 +111,31 @@ internal sealed class Faults(World world, FaultMix mix, Dice yieldDice)
     private void Crash(SimNode node)
     {
         node.Stop();
-        if (_dice.Chance(mix.Wipe * 10) && MayWipe(node))
+        if (_random.Chance(mix.Wipe * 10) && MayWipe(node))
         {
-            world.Observer.Looked("wiped disks");
-            node.Wipe(replacement: world.Observer.Founded && _dice.Chance(0.5));
-            _wipedAt = world.Schedule.Now;
+            cluster.Observer.Count("wiped disks");
+            node.Wipe(replacement: cluster.Observer.IsBootstrapped && _random.Chance(0.5));
+            _wipedAt = cluster.Schedule.Now;
         }
 
-        world.Releases.Restart(node, _dice.Delay(700));
+        cluster.Releases.Restart(node, _random.Delay(700));
     }
 
     /// <summary>
-    /// A majority of every configuration that anybody goes by keeps its disks: more is not promised. And who founded alone keeps
-    /// its own: its settings name nobody else, so without it, it would found another cluster, or wait for ever (PROTOCOL.md, Becoming leader).
+    /// A majority of every configuration that anybody goes by keeps its disks: more is not promised. And who bootstrapped alone keeps
+    /// its own: its settings name nobody else, so without it, it would bootstrap another cluster, or wait for ever (PROTOCOL.md, Becoming leader).
     /// </summary>
     private bool MayWipe(SimNode node)
     {
-        if (world.FoundingVoters == 1 && node == world.Nodes[0])
+        if (cluster.BootstrapVoters == 1 && node == cluster.Nodes[0])
         {
             return false;
         }
 
-        var left = world.Nodes.Where(n => n != node).Select(n => n.Disk.Id).ToHashSet();
-        return world.Schedule.Now - world.Observer.ConfiguredAt > Noticed
-            && !world.Nodes.Exists(n => n.Disk.Scarred)
-            && world.Nodes.SelectMany(n => n.Configurations()).All(c => c.Voters.Count(v => left.Contains(v.Disk)) >= c.Majority);
+        var left = cluster.Nodes.Where(n => n != node).Select(n => n.Disk.Id).ToHashSet();
+        return cluster.Schedule.Now - cluster.Observer.ConfiguredAt > DetectionTime
+            && !cluster.Nodes.Exists(n => n.Disk.IsCorrupt)
+            && cluster.Nodes.SelectMany(n => n.Configurations()).All(c => c.Voters.Count(v => left.Contains(v.Disk)) >= c.Majority);
     }
 
     /// <summary>
@@ -142,11 +143,11 @@ internal sealed class Faults(World world, FaultMix mix, Dice yieldDice)
     /// </summary>
     private bool MayDamage()
     {
-        var disks = world.Nodes.Select(n => n.Disk.Id).ToHashSet();
-        return world.FoundingVoters >= 3
-            && world.Nodes.TrueForAll(n => !n.Disk.Scarred)
-            && world.Schedule.Now - world.Observer.ConfiguredAt > Noticed
-            && world.Nodes.SelectMany(n => n.Configurations()).All(c => c.Voters.Count >= 3 && c.Voters.All(v => disks.Contains(v.Disk)));
+        var disks = cluster.Nodes.Select(n => n.Disk.Id).ToHashSet();
+        return cluster.BootstrapVoters >= 3
+            && cluster.Nodes.TrueForAll(n => !n.Disk.IsCorrupt)
+            && cluster.Schedule.Now - cluster.Observer.ConfiguredAt > DetectionTime
+            && cluster.Nodes.SelectMany(n => n.Configurations()).All(c => c.Voters.Count >= 3 && c.Voters.All(v => disks.Contains(v.Disk)));
     }
 
     /// <summary>
@@ -155,45 +156,45 @@ internal sealed class Faults(World world, FaultMix mix, Dice yieldDice)
     /// </summary>
     private void ChangeVoters(SimNode leader)
     {
-        if (world.Schedule.Now - _wipedAt < Noticed || world.Nodes.Exists(n => IsFarOff(n) || n.Disk.Scarred))
+        if (cluster.Schedule.Now - _wipedAt < DetectionTime || cluster.Nodes.Exists(n => HasClockError(n) || n.Disk.IsCorrupt))
         {
             return;
         }
 
-        var change = new ChangeVoters(_dice.Pick(world.Nodes).Name, _dice.Chance(0.6));
-        leader.WhenAwake(() => leader.Step(change));
+        var change = new ChangeVoters(_random.Pick(cluster.Nodes).Name, _random.Chance(0.6));
+        leader.WhenUnfrozen(() => leader.Step(change));
     }
 
     private void CutSome(SimNode node)
     {
-        var way = _dice.Next(3);
-        foreach (var other in world.Nodes.Where(n => n != node && _dice.Chance(0.7)))
+        var way = _random.Next(3);
+        foreach (var other in cluster.Nodes.Where(n => n != node && _random.Chance(0.7)))
         {
             if (way != 0)
             {
-                world.Network.Cut(node.Name, other.Name);
+                cluster.Network.Cut(node.Name, other.Name);
             }
 
             if (way != 1)
             {
-                world.Network.Cut(other.Name, node.Name);
+                cluster.Network.Cut(other.Name, node.Name);
             }
         }
 
-        world.Schedule.In(_dice.Delay(1500), world.Network.Heal);
+        cluster.Schedule.In(_random.Delay(1500), cluster.Network.Heal);
     }
 
     /// <summary>Two camps, for long enough that both may have a leader: one of the past, with followers that still hear it.</summary>
     private void Split()
     {
-        var here = world.Nodes.Where(_ => _dice.Chance(0.5)).ToList();
-        foreach (var (one, other) in here.SelectMany(one => world.Nodes.Except(here).Select(other => (one, other))))
+        var here = cluster.Nodes.Where(_ => _random.Chance(0.5)).ToList();
+        foreach (var (one, other) in here.SelectMany(one => cluster.Nodes.Except(here).Select(other => (one, other))))
         {
-            world.Network.Cut(one.Name, other.Name);
-            world.Network.Cut(other.Name, one.Name);
+            cluster.Network.Cut(one.Name, other.Name);
+            cluster.Network.Cut(other.Name, one.Name);
         }
 
-        world.Schedule.In(_dice.Delay(3000), world.Network.Heal);
+        cluster.Schedule.In(_random.Delay(3000), cluster.Network.Heal);
     }
 
     /// <summary>
@@ -202,42 +203,42 @@ internal sealed class Faults(World world, FaultMix mix, Dice yieldDice)
     /// </summary>
     private void Jump(SimNode node)
     {
-        if (IsFarOff(node))
+        if (HasClockError(node))
         {
-            _rightSince[node] = world.Schedule.Now;
+            _rightSince[node] = cluster.Schedule.Now;
         }
 
-        var mayBeFarOff = world.FoundingVoters >= 3
-            && world.Nodes.TrueForAll(n => (n == node || !(IsFarOff(n) || IsRemembered(n))) && n.Configurations().All(c => c.Voters.Count >= 2));
-        node.WallError = mayBeFarOff && _dice.Chance(0.7) ? (long)_dice.Between(-1e8, 2e8) : (long)_dice.Between(-500, 500);
+        var mayBeFarOff = cluster.BootstrapVoters >= 3
+            && cluster.Nodes.TrueForAll(n => (n == node || !(HasClockError(n) || HadClockError(n))) && n.Configurations().All(c => c.Voters.Count >= 2));
+        node.WallError = mayBeFarOff && _random.Chance(0.7) ? (long)_random.Between(-1e8, 2e8) : (long)_random.Between(-500, 500);
     }
 
     /// <summary>They have one source, which is wrong for a while: an hour of time is lost, and nothing else.</summary>
     private void JumpTogether()
     {
-        world.Observer.Looked("nights of wrong clocks");
-        world.Nodes.ForEach(node => node.WallError = 3_600_000);
-        world.Schedule.In(_yieldDice.Delay(1500), () => world.Nodes.ForEach(node => node.WallError = 0));
+        cluster.Observer.Count("jumps of all clocks");
+        cluster.Nodes.ForEach(node => node.WallError = 3_600_000);
+        cluster.Schedule.In(_yieldRandom.Delay(1500), () => cluster.Nodes.ForEach(node => node.WallError = 0));
     }
 
-    private static bool IsFarOff(SimNode node) => Math.Abs(node.WallError) >= 1000;
+    private static bool HasClockError(SimNode node) => Math.Abs(node.WallError) >= 1000;
 
-    private bool IsRemembered(SimNode node) =>
-        _rightSince.TryGetValue(node, out var since) && world.Schedule.Now - since < TimeSpan.FromSeconds(15);
+    private bool HadClockError(SimNode node) =>
+        _rightSince.TryGetValue(node, out var since) && cluster.Schedule.Now - since < TimeSpan.FromSeconds(15);
 
     private void InjectIntoRedis()
     {
         if (Happens(mix.RedisForgets))
         {
-            world.Redis.Forget();
+            cluster.Redis.Forget();
         }
 
-        if (Happens(mix.RedisSilent) && !world.Redis.Silent)
+        if (Happens(mix.RedisSilent) && !cluster.Redis.Silent)
         {
-            world.Redis.Silent = true;
-            world.Schedule.In(_dice.Delay(2500), () => world.Redis.Silent = false);
+            cluster.Redis.Silent = true;
+            cluster.Schedule.In(_random.Delay(2500), () => cluster.Redis.Silent = false);
         }
     }
 
-    private bool Happens(double perSecond) => _dice.Chance(perSecond * Period);
+    private bool Happens(double perSecond) => _random.Chance(perSecond * Period);
 }

@@ -3,43 +3,43 @@ using RestReplicas.Protocol.Tests.Simulation.Checks;
 namespace RestReplicas.Protocol.Tests.Simulation;
 
 /// <summary>
-/// Nodes of two releases, in some worlds: with each restart a node may be upgraded, or rolled back while its disk has nothing of the new
+/// Nodes of two releases, in some runs: with each restart a node may be upgraded, or rolled back while its disk has nothing of the new
 /// level. Sooner or later an operator raises the level.
 /// </summary>
-/// <param name="dice">Its own, so that the other worlds are as they would be without.</param>
-internal sealed class Releases(World world, Dice dice)
+/// <param name="random">Its own, so that the other runs are as they would be without.</param>
+internal sealed class Releases(SimCluster cluster, SimRandom random)
 {
     private static readonly TimeSpan QuorumTimeout = TimeSpan.FromMilliseconds(600);
 
-    private readonly bool _areMixed = dice.Chance(0.3);
-    private (TimeSpan At, ClusterConfiguration Configuration)? _risen;
+    private readonly bool _areMixed = random.Chance(0.3);
+    private (TimeSpan At, ClusterConfiguration Configuration)? _levelRaise;
 
-    /// <summary>A world is short, so all that levels wait for is, too.</summary>
+    /// <summary>A run is short, so all that levels wait for is, too.</summary>
     public ReplicaOptions Of(ReplicaOptions options, int reads) => _areMixed
         ? options with { MaxLevel = reads, QuorumTimeout = QuorumTimeout, LearnerTimeout = QuorumTimeout * 2.5 }
         : options with { MaxLevel = reads };
 
-    public int Draw() => _areMixed && dice.Chance(0.85) ? ClusterLevel.Newest : ClusterLevel.First;
+    public int Draw() => _areMixed && random.Chance(0.85) ? ClusterLevel.Newest : ClusterLevel.First;
 
     /// <summary>Learners may come when the level has risen, with either release.</summary>
     public TimeSpan Arrival(SimNode node)
     {
-        if (!_areMixed || world.Timing.Voters.Contains(node.Name))
+        if (!_areMixed || cluster.Timing.Voters.Contains(node.Name))
         {
             return TimeSpan.Zero;
         }
 
-        node.MaxLevel = dice.Pick([ClusterLevel.First, ClusterLevel.Newest]);
-        return dice.Milliseconds(0, 8000);
+        node.MaxLevel = random.Pick([ClusterLevel.First, ClusterLevel.Newest]);
+        return random.Milliseconds(0, 8000);
     }
 
     /// <summary>Starts a node again. To install an older release takes longer than a leader relies on what it heard.</summary>
     public void Restart(SimNode node, TimeSpan wait)
     {
         var reads = Draw();
-        world.Schedule.In(reads < node.MaxLevel ? wait + (QuorumTimeout * 1.1) : wait, () =>
+        cluster.Schedule.In(reads < node.MaxLevel ? wait + (QuorumTimeout * 1.1) : wait, () =>
         {
-            if (!node.Runs)
+            if (!node.IsRunning)
             {
                 node.MaxLevel = node.Disk.Log.Configurations.Exists(c => c.Configuration.Level > reads) ? ClusterLevel.Newest : reads;
                 node.Start();
@@ -49,32 +49,32 @@ internal sealed class Releases(World world, Dice dice)
 
     public void Inject(SimNode node, double period)
     {
-        if (!_areMixed || !node.Runs)
+        if (!_areMixed || !node.IsRunning)
         {
             return;
         }
 
-        if (node.View.Serving && dice.Chance(period * 0.7))
+        if (node.View.Serving && random.Chance(period * 0.7))
         {
-            node.WhenAwake(() => node.Step(new RaiseLevel()));
+            node.WhenUnfrozen(() => node.Step(new RaiseLevel()));
         }
-        else if (node.View.Serving && dice.Chance(period))
+        else if (node.View.Serving && random.Chance(period))
         {
-            node.WhenAwake(() => node.Step(new ChangeVoters(dice.Pick(world.Nodes).Name, Votes: true)));
+            node.WhenUnfrozen(() => node.Step(new ChangeVoters(random.Pick(cluster.Nodes).Name, Votes: true)));
         }
-        else if (dice.Chance(period * 0.3))
+        else if (random.Chance(period * 0.3))
         {
             node.Stop();
-            Restart(node, dice.Delay(300));
+            Restart(node, random.Delay(300));
         }
     }
 
     /// <summary>All get the new release, as operators are told to end an upgrade.</summary>
     public void End()
     {
-        foreach (var node in world.Nodes.Where(node => _areMixed && node.MaxLevel < ClusterLevel.Newest))
+        foreach (var node in cluster.Nodes.Where(node => _areMixed && node.MaxLevel < ClusterLevel.Newest))
         {
-            if (node.Runs)
+            if (node.IsRunning)
             {
                 node.Stop();
             }
@@ -88,26 +88,27 @@ internal sealed class Releases(World world, Dice dice)
     /// appended. Its operator was told not to do that, and upgrades it again.
     /// </summary>
     public bool MayStop(SimNode node) =>
-        node.MaxLevel < ClusterLevel.Newest && _risen is var (at, configuration) && node.StartedAt > at && configuration.Names(node.Name, node.Disk.Id);
+        node.MaxLevel < ClusterLevel.Newest && _levelRaise is var (at, configuration) && node.StartedAt > at && configuration.Names(node.Name, node.Disk.Id);
 
     /// <summary>Invariant 13: a leader gives nobody a vote who cannot read the log.</summary>
     public void Configured(ClusterConfiguration? before, ClusterConfiguration now)
     {
         if (now.Level > ClusterLevel.First)
         {
-            _risen = (_risen?.At ?? world.Schedule.Now, now);
+            _levelRaise = (_levelRaise?.At ?? cluster.Schedule.Now, now);
         }
 
-        world.Observer.Looked(now.Level > (before?.Level ?? now.Level) ? "levels raised" : "configurations");
+        cluster.Observer.Count(now.Level > (before?.Level ?? now.Level) ? "levels raised" : "configurations");
         foreach (var voter in now.Voters.Where(voter => before is null || before.Level < now.Level || !before.Names(voter.Name, voter.Disk)))
         {
-            var node = world.Nodes.Find(node => node.Disk.Id == voter.Disk);
-            if (node is { Runs: true } && node.MaxLevel < now.Level)
+            var node = cluster.Nodes.Find(node => node.Disk.Id == voter.Disk);
+            if (node is { IsRunning: true } && node.MaxLevel < now.Level)
             {
                 throw new ViolationException(13, $"{node} votes and reads levels up to {node.MaxLevel}, and the log is at {now.Level}");
             }
 
-            if (node is { Runs: false } && now.Level > ClusterLevel.First && world.Schedule.Now - node.StoppedAt > QuorumTimeout * 1.1)
+            if (node is { IsRunning: false } && now.Level > ClusterLevel.First
+                && cluster.Schedule.Now - node.StoppedAt > QuorumTimeout * 1.1)
             {
                 throw new ViolationException(13, $"{node} votes at level {now.Level}, and nobody knows what it will read when it is back");
             }

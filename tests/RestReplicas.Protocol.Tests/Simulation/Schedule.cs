@@ -18,8 +18,8 @@ internal sealed class Schedule
     }
 }
 
-/// <summary>The dice of one run. Every choice in a simulated world comes from here.</summary>
-internal sealed class Dice(ulong seed)
+/// <summary>The random numbers of one run. Every choice in a simulated cluster comes from here.</summary>
+internal sealed class SimRandom(ulong seed)
 {
     private readonly Random _random = new((int)(seed * 2654435761 % int.MaxValue));
 
@@ -27,7 +27,7 @@ internal sealed class Dice(ulong seed)
 
     public int Next(int below) => _random.Next(below);
 
-    public ulong Word() => (ulong)_random.NextInt64();
+    public ulong NextUInt64() => (ulong)_random.NextInt64();
 
     public Guid Id()
     {

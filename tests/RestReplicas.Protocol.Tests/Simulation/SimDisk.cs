@@ -28,21 +28,21 @@ internal sealed class SimDisk(DiskId id, bool replacement = false)
     /// <summary>Applied, perhaps not yet synced.</summary>
     public long Applied { get; set; }
 
-    public Queue<Save> Asked { get; } = new();
+    public Queue<Save> QueuedSaves { get; } = new();
 
     public bool Busy { get; set; }
 
     /// <summary>Injected damage of the state, until a snapshot replaces that.</summary>
-    public bool Scarred { get; set; }
+    public bool IsCorrupt { get; set; }
 
     /// <summary>The node knows, and has written that down.</summary>
-    public bool Marked { get; set; }
+    public bool IsMarkedDamaged { get; set; }
 
     public void Write(Save save, Checks.Observer observer)
     {
         if (save.Hard is { } hard)
         {
-            Promise(hard, observer);
+            WriteHardState(hard, observer);
         }
 
         Log.Write(save);
@@ -59,27 +59,27 @@ internal sealed class SimDisk(DiskId id, bool replacement = false)
     /// <summary>The snapshot in place of log and state; no save is under way. What follows it in the log may stay.</summary>
     public void Install(SimSnapshot snapshot, HardState hard, bool keepsLog, Checks.Observer observer)
     {
-        Promise(hard, observer);
+        WriteHardState(hard, observer);
         var after = keepsLog ? Log.EntriesAfter(snapshot.Info.At.Index) : [];
         Log = snapshot.Log.Copy();
         Log.Write(new(0, null, null, after));
         BaseState = snapshot.State.Copy();
         Applied = AppliedSynced = _trimmed = snapshot.Info.At.Index;
-        Scarred = Marked = false;
+        IsCorrupt = IsMarkedDamaged = false;
         observer.LogSaved(id, Log.PositionAt(Log.Last));
     }
 
     /// <summary>The process is gone. Some of what was under way may be there all the same, in order.</summary>
-    public void Crash(Dice dice, Checks.Observer observer)
+    public void Crash(SimRandom random, Checks.Observer observer)
     {
-        while (Asked.TryDequeue(out var save) && dice.Chance(0.5))
+        while (QueuedSaves.TryDequeue(out var save) && random.Chance(0.5))
         {
             Write(save, observer);
         }
 
-        Asked.Clear();
+        QueuedSaves.Clear();
         Busy = false;
-        Applied = AppliedSynced + (long)dice.Between(0, Applied - AppliedSynced + 0.99);
+        Applied = AppliedSynced + (long)random.Between(0, Applied - AppliedSynced + 0.99);
         Applied = Math.Min(Applied, Log.Last);
         AppliedSynced = Applied; // every start begins with a sync
         _trimmed = Math.Max(Log.Base, Math.Min(_trimmed, Applied));
@@ -91,22 +91,22 @@ internal sealed class SimDisk(DiskId id, bool replacement = false)
         Log.Trim(_trimmed);
     }
 
-    public StartState Boot(Dice dice, bool saveFailed) => new()
+    public StartState Boot(SimRandom random, bool saveFailed) => new()
     {
         Disk = id,
         Cluster = Log.Configurations is [var (_, first), ..] ? first.Cluster : null,
         Term = Term,
         VotedFor = VotedFor,
-        Log = Log.Shape(),
+        Log = Log.ToLogTerms(),
         Configurations = [.. Log.Configurations.Skip(Math.Max(0, Log.Configurations.FindLastIndex(c => c.Index <= Log.Base)))],
         Applied = new(Term.Zero, Applied), // the replica needs only the index
         LastTimestamp = Log.LastTimestamp,
-        Nonce = dice.Word(),
-        Seed = dice.Word(),
-        NewClusterId = new(dice.Id()),
+        Nonce = random.NextUInt64(),
+        Seed = random.NextUInt64(),
+        NewClusterId = new(random.Id()),
         SaveFailed = saveFailed,
         Replacement = replacement,
-        Damaged = Marked ? "found before this start" : null,
+        Damaged = IsMarkedDamaged ? "found before this start" : null,
         Digest = State().StateDigest.Digest,
     };
 
@@ -119,15 +119,15 @@ internal sealed class SimDisk(DiskId id, bool replacement = false)
             state.Apply(entry);
         }
 
-        if (Scarred)
+        if (IsCorrupt)
         {
-            state.Scar();
+            state.Corrupt();
         }
 
         return state;
     }
 
-    private void Promise(HardState hard, Checks.Observer observer)
+    private void WriteHardState(HardState hard, Checks.Observer observer)
     {
         observer.HardStateSaved(id, Term, VotedFor, hard);
         (Term, VotedFor) = (hard.Term, hard.VotedFor);

@@ -50,12 +50,12 @@ internal sealed class SimLog
 
     public List<Entry> Range(long after, int count) => _entries.GetRange((int)(after - Base), count);
 
-    public LogTerms Shape()
+    public LogTerms ToLogTerms()
     {
-        var shape = new LogTerms();
-        _positions.Skip(1).ToList().ForEach(shape.Append);
-        shape.Trim(Base);
-        return shape;
+        var terms = new LogTerms();
+        _positions.Skip(1).ToList().ForEach(terms.Append);
+        terms.Trim(Base);
+        return terms;
     }
 
     public SimLog Copy() => CopyThrough(Last, Base);

@@ -4,13 +4,13 @@ namespace RestReplicas.Protocol.Tests.Simulation;
 /// Loses, delays, reorders and duplicates requests and answers; links are cut one way or both. Every request ends in
 /// exactly one answer or failure at its sender, as over HTTP with a time limit.
 /// </summary>
-internal sealed class SimNetwork(Schedule schedule, Dice dice, FaultMix faults)
+internal sealed class SimNetwork(Schedule schedule, SimRandom random, FaultMix faults)
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMilliseconds(900);
 
     private readonly HashSet<(NodeName From, NodeName To)> _cuts = [];
 
-    public bool Calm { get; set; }
+    public bool FaultsStopped { get; set; }
 
     public void Cut(NodeName from, NodeName to) => _cuts.Add((from, to));
 
@@ -39,27 +39,27 @@ internal sealed class SimNetwork(Schedule schedule, Dice dice, FaultMix faults)
                 return;
             }
 
-            if (!to.Runs)
+            if (!to.IsRunning)
             {
                 schedule.In(Delay(), () => End(null));
                 return;
             }
 
-            to.WhenAwake(() => ask(response => Pass(to, from, () => End(response))));
+            to.WhenUnfrozen(() => ask(response => Pass(to, from, () => End(response))));
         }
 
         Pass(from, to, Deliver);
-        if (!Calm && dice.Chance(faults.Duplication))
+        if (!FaultsStopped && random.Chance(faults.Duplication))
         {
             Pass(from, to, Deliver);
         }
 
-        schedule.In(Limit * dice.Between(0.5, 1), () => End(null));
+        schedule.In(Limit * random.Between(0.5, 1), () => End(null));
     }
 
     private void Pass(SimNode from, SimNode to, Action deliver)
     {
-        if (!IsCut(from.Name, to.Name) && (Calm || !dice.Chance(faults.Loss)))
+        if (!IsCut(from.Name, to.Name) && (FaultsStopped || !random.Chance(faults.Loss)))
         {
             schedule.In(Delay(), () =>
             {
@@ -71,5 +71,6 @@ internal sealed class SimNetwork(Schedule schedule, Dice dice, FaultMix faults)
         }
     }
 
-    private TimeSpan Delay() => !Calm && dice.Chance(faults.LongDelay) ? dice.Delay(300) : dice.Delay(Calm ? 1 : faults.Delay);
+    private TimeSpan Delay() =>
+        !FaultsStopped && random.Chance(faults.LongDelay) ? random.Delay(300) : random.Delay(FaultsStopped ? 1 : faults.Delay);
 }

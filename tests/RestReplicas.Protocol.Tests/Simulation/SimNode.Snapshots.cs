@@ -13,11 +13,11 @@ internal sealed partial class SimNode
     /// <summary>Something was written that is not what was applied; evident: a row does not match its hash.</summary>
     public void Damage(bool evident)
     {
-        Disk.Scarred = true;
+        Disk.IsCorrupt = true;
         _evident = evident;
-        if (Runs)
+        if (IsRunning)
         {
-            _state.Scar();
+            _state.Corrupt();
             if (evident)
             {
                 NoticeDamage();
@@ -25,17 +25,17 @@ internal sealed partial class SimNode
         }
     }
 
-    private void NoticeDamage() => Later(world.Dice.Delay(500), () =>
+    private void NoticeDamage() => Later(cluster.Random.Delay(500), () =>
     {
-        if (Disk.Scarred)
+        if (Disk.IsCorrupt)
         {
             Step(new StateDamaged("a row does not match its hash"));
         }
     });
 
-    private void TakeSnapshot() => Later(world.Dice.Delay(50), () =>
+    private void TakeSnapshot() => Later(cluster.Random.Delay(50), () =>
     {
-        if (Disk.Scarred && _evident)
+        if (Disk.IsCorrupt && _evident)
         {
             // Every row is checked as it is copied.
             Step(new StateDamaged("a row does not match its hash"));
@@ -43,15 +43,15 @@ internal sealed partial class SimNode
             return;
         }
 
-        if (world.SnapshotFails())
+        if (cluster.SnapshotFails())
         {
             Step(new SnapshotNotTaken());
             return;
         }
 
-        world.Observer.Looked("snapshots taken");
+        cluster.Observer.Count("snapshots taken");
         var at = PositionAt(_state.Applied);
-        var info = new Snapshot(world.Dice.Id(), at, 1000, "", _state.StateDigest.Digest);
+        var info = new Snapshot(cluster.Random.Id(), at, 1000, "", _state.StateDigest.Digest);
         _snapshot = new(info, Disk.Log.CopyThrough(at.Index, at.Index), _state.Copy());
         Step(new SnapshotTaken(info));
     });
@@ -61,11 +61,11 @@ internal sealed partial class SimNode
     {
         _fetch = fetch;
         _fetchAgrees = _offerAgrees;
-        Later(world.Dice.Delay(100), () =>
+        Later(cluster.Random.Delay(100), () =>
         {
             if (_fetch == fetch)
             {
-                _fetched = world.FindSnapshot(fetch.From, this, fetch.Snapshot.Id);
+                _fetched = cluster.FindSnapshot(fetch.From, this, fetch.Snapshot.Id);
                 Step(_fetched is null ? new SnapshotNotFetched(fetch.Snapshot.Id) : new SnapshotFetched(fetch.Snapshot));
             }
         });
@@ -76,20 +76,20 @@ internal sealed partial class SimNode
     private void Install(InstallSnapshot install)
     {
         var fetched = _fetched!;
-        world.Observer.Installing(this, fetched, View, repairs: Disk.Marked, _fetchAgrees);
+        cluster.Observer.Installing(this, fetched, View, repairs: Disk.IsMarkedDamaged, _fetchAgrees);
         Stop();
-        if (!world.SnapshotFails())
+        if (!cluster.SnapshotFails())
         {
-            Disk.Install(fetched, install.Hard, install.KeepsLog, world.Observer);
+            Disk.Install(fetched, install.Hard, install.KeepsLog, cluster.Observer);
         }
 
         // Else the power went before the pointer to the new generation was written.
         StartSoon();
     }
 
-    private void StartSoon() => world.Schedule.In(world.Dice.Delay(50), () =>
+    private void StartSoon() => cluster.Schedule.In(cluster.Random.Delay(50), () =>
     {
-        if (!Runs)
+        if (!IsRunning)
         {
             Start();
         }

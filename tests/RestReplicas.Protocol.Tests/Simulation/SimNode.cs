@@ -1,27 +1,27 @@
 namespace RestReplicas.Protocol.Tests.Simulation;
 
 /// <summary>What a simulated client hears of its write. No answer at all (the process died) is the fourth.</summary>
-internal enum WriteEnd
+internal enum WriteOutcome
 {
     Applied,
     NotLeader,
     Lost,
 }
 
-/// <summary>A node: a process that comes and goes, a disk that stays, clocks of its own. Carries out a replica's effects.</summary>
-internal sealed partial class SimNode(World world, NodeName name, SimDisk disk, double clockRate)
+/// <summary>A node: a process that comes and goes, a disk that stays, clocks of its own. Executes a replica's effects.</summary>
+internal sealed partial class SimNode(SimCluster cluster, NodeName name, SimDisk disk, double clockRate)
 {
-    /// <summary>The wall clock's time when a world begins, in Unix milliseconds.</summary>
+    /// <summary>The wall clock's time when a run begins, in Unix milliseconds.</summary>
     public const long Epoch = 1_800_000_000_000;
 
     private SimLog _log = new();
-    private readonly Dictionary<long, (Position Position, Action<WriteEnd, Position> Done)> _writes = [];
+    private readonly Dictionary<long, (Position Position, Action<WriteOutcome, Position> Done)> _writes = [];
     private readonly Dictionary<long, Action<long>> _reads = [];
     private readonly List<(long Index, Action Act)> _whenApplied = [];
-    private readonly Dictionary<long, Action<Response>> _asked = [];
+    private readonly Dictionary<long, Action<Response>> _pendingRequests = [];
     private Replica? _replica;
     private SimState _state = new();
-    private Action<WriteEnd, Position>? _proposing;
+    private Action<WriteOutcome, Position>? _proposing;
     private TimeSpan _frozenUntil;
     private long _applyThrough;
     private bool _applying;
@@ -36,12 +36,12 @@ internal sealed partial class SimNode(World world, NodeName name, SimDisk disk, 
     /// <summary>The newest level that its release reads.</summary>
     public int MaxLevel { get; set; } = ClusterLevel.First;
 
-    public bool Runs => _replica is not null;
+    public bool IsRunning => _replica is not null;
 
     /// <summary>Changes with every start: nothing that a dead process waited for reaches the next one.</summary>
     public int Process { get; private set; }
 
-    public int MaxEntryBytes => world.Timing.MaxEntryBytes;
+    public int MaxEntryBytes => cluster.Timing.MaxEntryBytes;
 
     public long CommitSeen { get; set; }
 
@@ -60,22 +60,22 @@ internal sealed partial class SimNode(World world, NodeName name, SimDisk disk, 
     public ReplicaView View => _replica!.View;
 
     public ClockReading Now => new(
-        world.Schedule.Now * clockRate,
-        Epoch + WallError + (long)world.Schedule.Now.TotalMilliseconds);
+        cluster.Schedule.Now * clockRate,
+        Epoch + WallError + (long)cluster.Schedule.Now.TotalMilliseconds);
 
     public Position PositionAt(long index) => _log.PositionAt(index);
 
     public void Start(bool saveFailed = false)
     {
-        (Process, StartedAt) = (world.NextProcess(), world.Schedule.Now);
-        var boot = Disk.Boot(world.Dice, saveFailed);
+        (Process, StartedAt) = (cluster.NextProcess(), cluster.Schedule.Now);
+        var boot = Disk.Boot(cluster.Random, saveFailed);
         _log = Disk.Log.Copy();
         _state = Disk.State();
         CommitSeen = 0;
         _applyThrough = Disk.Applied;
-        _replica = new(world.OptionsOf(this), boot, Now);
+        _replica = new(cluster.OptionsOf(this), boot, Now);
         Tick(Process);
-        if (Disk.Scarred && !Disk.Marked && _evident)
+        if (Disk.IsCorrupt && !Disk.IsMarkedDamaged && _evident)
         {
             NoticeDamage();
         }
@@ -87,38 +87,40 @@ internal sealed partial class SimNode(World world, NodeName name, SimDisk disk, 
 
     public void Stop()
     {
-        StoppedAt = world.Schedule.Now;
+        StoppedAt = cluster.Schedule.Now;
         _replica = null;
         _frozenUntil = TimeSpan.Zero;
         _applying = false;
         _writes.Clear();
         _reads.Clear();
         _whenApplied.Clear();
-        _asked.Clear();
+        _pendingRequests.Clear();
         _snapshot = null;
         _fetched = null;
-        Process = world.NextProcess();
-        Disk.Crash(world.Dice, world.Observer);
-        world.EndConnections(this);
+        Process = cluster.NextProcess();
+        Disk.Crash(cluster.Random, cluster.Observer);
+        cluster.EndConnections(this);
     }
 
     /// <param name="replacement">The node found its file broken, set it aside and remembers that; else it finds nothing.</param>
-    public void Wipe(bool replacement) => Disk = new(new(world.Dice.Id()), replacement);
+    public void Wipe(bool replacement) => Disk = new(new(cluster.Random.Id()), replacement);
 
-    public void Freeze(TimeSpan time) => _frozenUntil = world.Schedule.Now + time;
+    public void Freeze(TimeSpan time) => _frozenUntil = cluster.Schedule.Now + time;
 
     public void Thaw() => _frozenUntil = TimeSpan.Zero;
 
     /// <summary>Now, or when a frozen process goes on; never in another process than this one.</summary>
-    public void WhenAwake(Action act)
+    public void WhenUnfrozen(Action act)
     {
         var process = Process;
-        if (_frozenUntil > world.Schedule.Now)
+        if (_frozenUntil > cluster.Schedule.Now)
         {
             // What piled up meanwhile is found in any order: a thawed leader may be asked before it looks at its clock.
-            world.Schedule.In(_frozenUntil - world.Schedule.Now + world.Dice.Milliseconds(0, 20), () => IfStill(process, act));
+            cluster.Schedule.In(
+                _frozenUntil - cluster.Schedule.Now + cluster.Random.Milliseconds(0, 20),
+                () => IfSameProcess(process, act));
         }
-        else if (Runs)
+        else if (IsRunning)
         {
             act();
         }
@@ -128,7 +130,7 @@ internal sealed partial class SimNode(World world, NodeName name, SimDisk disk, 
     public void SetLow(bool low)
     {
         IsLow = low;
-        WhenAwake(() => Step(new DiskSpace(IsLow)));
+        WhenUnfrozen(() => Step(new DiskSpace(IsLow)));
     }
 
     public bool IsLow { get; private set; }
@@ -140,19 +142,19 @@ internal sealed partial class SimNode(World world, NodeName name, SimDisk disk, 
         Step(new OutOfSpace(true));
     }
 
-    public void Yields(bool yields)
+    public void SetYielding(bool yields)
     {
-        world.Observer.Looked("yields");
-        WhenAwake(() => Step(new Yield(yields ? "another cluster goes first" : null)));
+        cluster.Observer.Count("yields");
+        WhenUnfrozen(() => Step(new Yield(yields ? "another cluster goes first" : null)));
     }
 
-    public void Write(SimCommand command, Action<WriteEnd, Position> done)
+    public void Write(SimCommand command, Action<WriteOutcome, Position> done)
     {
         var payload = (command with { Level = (byte)View.Level }).Encode();
         if (payload.Length > MaxEntryBytes)
         {
-            world.Observer.Looked("writes that are too large");
-            done(WriteEnd.NotLeader, default);
+            cluster.Observer.Count("writes that are too large");
+            done(WriteOutcome.NotLeader, default);
             return;
         }
 
@@ -174,7 +176,7 @@ internal sealed partial class SimNode(World world, NodeName name, SimDisk disk, 
             return;
         }
 
-        world.CountStep();
+        cluster.CountStep();
         if (input is RequestReceived { Request: AppendRequest { Offer: { MajorityAgrees: var majorityAgrees } } })
         {
             _offerAgrees = majorityAgrees;
@@ -193,10 +195,10 @@ internal sealed partial class SimNode(World world, NodeName name, SimDisk disk, 
         {
             foreach (var effect in _replica.Step(input, Now))
             {
-                Carry(effect);
+                Execute(effect);
             }
         }
-        catch (InvariantBrokenException) when (world.Releases.MayStop(this))
+        catch (InvariantBrokenException) when (cluster.Releases.MayStop(this))
         {
             Stop();
             MaxLevel = ClusterLevel.Newest;
@@ -209,11 +211,11 @@ internal sealed partial class SimNode(World world, NodeName name, SimDisk disk, 
         }
 
         var led = View.Role == Role.Leader && _ledTerm < View.Term;
-        world.Observer.Stepped(this, View);
+        cluster.Observer.Stepped(this, View);
         if (led)
         {
             _ledTerm = View.Term;
-            world.LeaderElected(this);
+            cluster.LeaderElected(this);
         }
     }
 
@@ -222,30 +224,31 @@ internal sealed partial class SimNode(World world, NodeName name, SimDisk disk, 
 
     /// <summary>Those that this node could go by: in force now, or after a conflict, or after a restart.</summary>
     public IEnumerable<ClusterConfiguration> Configurations() =>
-        (Runs ? From(_log, View.Commit) : []).Concat(From(Disk.Log, Disk.AppliedSynced));
+        (IsRunning ? From(_log, View.Commit) : []).Concat(From(Disk.Log, Disk.AppliedSynced));
 
     private static IEnumerable<ClusterConfiguration> From(SimLog log, long committed) =>
         log.Configurations.Skip(Math.Max(0, log.Configurations.FindLastIndex(c => c.Index <= committed))).Select(c => c.Configuration);
 
     public override string ToString() => name.Value;
 
-    private void Tick(int process) => world.Schedule.In(world.Dice.Milliseconds(10, 30) + TickDelay, () => IfStill(process, () =>
-    {
-        Step(new Tick(TickDelay));
-        Tick(process);
-    }));
+    private void Tick(int process) =>
+        cluster.Schedule.In(cluster.Random.Milliseconds(10, 30) + TickDelay, () => IfSameProcess(process, () =>
+        {
+            Step(new Tick(TickDelay));
+            Tick(process);
+        }));
 
-    private void IfStill(int process, Action act)
+    private void IfSameProcess(int process, Action act)
     {
         if (process == Process)
         {
-            WhenAwake(act);
+            WhenUnfrozen(act);
         }
     }
 
     private void Later(TimeSpan delay, Action act)
     {
         var process = Process;
-        world.Schedule.In(delay, () => IfStill(process, act));
+        cluster.Schedule.In(delay, () => IfSameProcess(process, act));
     }
 }

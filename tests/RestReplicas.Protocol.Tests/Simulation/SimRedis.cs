@@ -3,7 +3,7 @@ namespace RestReplicas.Protocol.Tests.Simulation;
 /// <summary>
 /// A Redis with one lease that may forget it, be silent, and lie: grant it twice, or name a holder that never was.
 /// </summary>
-internal sealed class SimRedis(Schedule schedule, Dice dice, FaultMix faults)
+internal sealed class SimRedis(Schedule schedule, SimRandom random, FaultMix faults)
 {
     private static readonly TimeSpan Ttl = TimeSpan.FromSeconds(5);
 
@@ -12,7 +12,7 @@ internal sealed class SimRedis(Schedule schedule, Dice dice, FaultMix faults)
 
     public bool Silent { get; set; }
 
-    public bool Calm { get; set; }
+    public bool FaultsStopped { get; set; }
 
     public event Action? Freed;
 
@@ -20,23 +20,23 @@ internal sealed class SimRedis(Schedule schedule, Dice dice, FaultMix faults)
 
     public void Forget() => _lease = null;
 
-    /// <summary>Carries a call out at the server, and says what it answers.</summary>
-    public LeaseAnswer? Carry(LeaseCall call, string caller, TimeSpan callersClock)
+    /// <summary>Executes a call at the server, and says what it answers.</summary>
+    public LeaseAnswer? Execute(LeaseCall call, string caller, TimeSpan callersClock)
     {
         if (Silent)
         {
             return call is LeaseCall.Release ? null : new LeaseAnswer.Unknown();
         }
 
-        var lies = !Calm && dice.Chance(faults.RedisLies);
+        var lies = !FaultsStopped && random.Chance(faults.RedisLies);
         switch (call)
         {
             case LeaseCall.Acquire when Holder is { } holder && !lies:
                 return new LeaseAnswer.HeldByOther(holder, _lease!.Value.Until - schedule.Now);
-            case LeaseCall.Acquire when lies && dice.Chance(0.3):
-                return new LeaseAnswer.HeldByOther($"nobody:{dice.Next(3)}", Ttl);
+            case LeaseCall.Acquire when lies && random.Chance(0.3):
+                return new LeaseAnswer.HeldByOther($"nobody:{random.Next(3)}", Ttl);
             case LeaseCall.Acquire:
-                return Grant($"{caller}:{++_tokens}", callersClock, keep: !lies || dice.Chance(0.5));
+                return Grant($"{caller}:{++_tokens}", callersClock, keep: !lies || random.Chance(0.5));
             case LeaseCall.Renew renew when Holder is null || Holder == renew.Token || lies:
                 return Grant(renew.Token, callersClock, keep: true);
             case LeaseCall.Replace replace when Holder is null || Holder == replace.Token || lies:

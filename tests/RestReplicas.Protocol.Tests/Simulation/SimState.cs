@@ -2,9 +2,9 @@ using System.Buffers.Binary;
 
 namespace RestReplicas.Protocol.Tests.Simulation;
 
-/// <summary>One write of the simulated clients: <paramref name="Value"/> is unique; <paramref name="Once"/> its idempotency key, or 0.</summary>
+/// <summary>One write of the simulated clients: <paramref name="Value"/> is unique; <paramref name="IdempotencyKey"/> its idempotency key, or 0.</summary>
 /// <param name="IfVersion">The index that must have written the key last; -1: no condition.</param>
-internal readonly record struct SimCommand(int Key, long Value, long Once, long IfVersion)
+internal readonly record struct SimCommand(int Key, long Value, long IdempotencyKey, long IfVersion)
 {
     /// <summary>The level that a node must read to apply it.</summary>
     public byte Level { get; init; }
@@ -19,7 +19,7 @@ internal readonly record struct SimCommand(int Key, long Value, long Once, long 
         var bytes = new byte[37 + Padding];
         BinaryPrimitives.WriteInt32LittleEndian(bytes, Key);
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(4), Value);
-        BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(12), Once);
+        BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(12), IdempotencyKey);
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(20), IfVersion);
         bytes[28] = Level;
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(29), MadeAt);
@@ -57,15 +57,15 @@ internal sealed class SimState
     public ulong Digest { get; private set; } = 14695981039346656037;
 
     /// <summary>Damage was done to it; whatever is applied later does not undo that.</summary>
-    public bool Scarred { get; private set; }
+    public bool IsCorrupt { get; private set; }
 
     public StateDigest StateDigest => new(Applied, new(1, Digest));
 
     public IReadOnlyDictionary<int, (long Value, long Version)> Registers => _registers;
 
-    public void Scar()
+    public void Corrupt()
     {
-        Scarred = true;
+        IsCorrupt = true;
         Digest ^= 0x5ca55ca5;
     }
 
@@ -77,7 +77,7 @@ internal sealed class SimState
         _forgotten = _forgotten,
         Applied = Applied,
         Digest = Digest,
-        Scarred = Scarred,
+        IsCorrupt = IsCorrupt,
     };
 
     /// <summary>True: the command took effect; false: refused, or replayed; null: no command.</summary>
@@ -85,12 +85,12 @@ internal sealed class SimState
     {
         Ensure.That(entry.Index == Applied + 1, "entries are applied in order");
         Applied = entry.Index;
-        var effect = entry.Kind == EntryKind.Command ? Judge(entry) : (bool?)null;
+        var effect = entry.Kind == EntryKind.Command ? ApplyCommand(entry) : (bool?)null;
         Digest = (Digest ^ entry.Checksum ^ (effect == true ? 1UL : 2UL)) * 1099511628211;
         return effect;
     }
 
-    private bool Judge(Entry entry)
+    private bool ApplyCommand(Entry entry)
     {
         var command = SimCommand.Decode(entry.Payload.Span);
         if (command.MadeAt != 0 && IsRepeated(command, entry.Timestamp))
@@ -98,14 +98,14 @@ internal sealed class SimState
             return false;
         }
 
-        if (command.Once != 0 && (command.MadeAt == 0 || command.MadeAt > entry.Timestamp + MaxAhead))
+        if (command.IdempotencyKey != 0 && (command.MadeAt == 0 || command.MadeAt > entry.Timestamp + MaxAhead))
         {
-            if (_records.TryGetValue(command.Once, out var record) && entry.Timestamp - record.At < Kept)
+            if (_records.TryGetValue(command.IdempotencyKey, out var record) && entry.Timestamp - record.At < Kept)
             {
                 return false;
             }
 
-            _records[command.Once] = (entry.Timestamp, entry.Index);
+            _records[command.IdempotencyKey] = (entry.Timestamp, entry.Index);
         }
 
         var version = _registers.TryGetValue(command.Key, out var register) ? register.Version : 0;
@@ -127,7 +127,7 @@ internal sealed class SimState
             _forgotten = Math.Max(_forgotten, madeAt);
         }
 
-        return _relayed.ContainsKey(command.Once) || _records.ContainsKey(command.Once) || command.MadeAt <= _forgotten
-            || (command.MadeAt <= now + MaxAhead && !_relayed.TryAdd(command.Once, (now, command.MadeAt)));
+        return _relayed.ContainsKey(command.IdempotencyKey) || _records.ContainsKey(command.IdempotencyKey) || command.MadeAt <= _forgotten
+            || (command.MadeAt <= now + MaxAhead && !_relayed.TryAdd(command.IdempotencyKey, (now, command.MadeAt)));
     }
 }

@@ -3,7 +3,7 @@ using RestReplicas.Protocol.Tests.Simulation.Checks;
 namespace RestReplicas.Protocol.Tests.Simulation;
 
 /// <summary>
-/// Two million steps over two hundred seeds, every check after every step. <c>SEED=7</c> replays one world,
+/// Two million steps over two hundred seeds, every check after every step. <c>SEED=7</c> replays one run,
 /// <c>STEPS=50000</c> makes each longer, <c>SEEDS=1000</c> soaks.
 /// </summary>
 public sealed class SimulationTests
@@ -17,26 +17,26 @@ public sealed class SimulationTests
         var seeds = Environment.GetEnvironmentVariable("SEED") is { Length: > 0 } one
             ? [ulong.Parse(one, CultureInfo.InvariantCulture)]
             : Enumerable.Range(1, (int)Seeds).Select(i => (ulong)i).ToArray();
-        var looks = new Dictionary<string, long>();
+        var counters = new Dictionary<string, long>();
         var steps = 0L;
-        foreach (var world in seeds.AsParallel().Select(seed => Run(seed, Steps)))
+        foreach (var cluster in seeds.AsParallel().Select(seed => Run(seed, Steps)))
         {
-            steps += world.Steps;
-            foreach (var (what, count) in world.Observer.Looks)
+            steps += cluster.Steps;
+            foreach (var (what, count) in cluster.Observer.Counters)
             {
-                looks[what] = looks.GetValueOrDefault(what) + count;
+                counters[what] = counters.GetValueOrDefault(what) + count;
             }
         }
 
         TestContext.Current.SendDiagnosticMessage(
-            $"{steps} steps over {seeds.Length} seeds; {string.Join(", ", looks.Select(l => $"{l.Value} {l.Key}"))}");
+            $"{steps} steps over {seeds.Length} seeds; {string.Join(", ", counters.Select(l => $"{l.Value} {l.Key}"))}");
         if (seeds.Length >= 100)
         {
             Assert.True(steps >= 1_000_000 || Steps * seeds.Length < 1_000_000, $"only {steps} steps were run");
             string[] all = ["hard states", "elections", "acknowledged writes", "linearizable reads", "bounded reads", "position reads", "trims", "snapshots installed"];
-            Assert.All(all, what => Assert.True(looks.GetValueOrDefault(what) > 100, $"hardly any {what} were checked"));
-            string[] rare = ["repairs", "wiped disks", "transfers", "changes of voters", "yields", "levels raised", "nights of wrong clocks", "writes that are too large", Observer.SickLeaders];
-            Assert.All(rare, what => Assert.True(looks.GetValueOrDefault(what) > 5, $"hardly any {what} were seen"));
+            Assert.All(all, what => Assert.True(counters.GetValueOrDefault(what) > 100, $"hardly any {what} were checked"));
+            string[] rare = ["repairs", "wiped disks", "transfers", "changes of voters", "yields", "levels raised", "jumps of all clocks", "writes that are too large", Observer.DegradedLeaders];
+            Assert.All(rare, what => Assert.True(counters.GetValueOrDefault(what) > 5, $"hardly any {what} were seen"));
         }
     }
 
@@ -47,15 +47,15 @@ public sealed class SimulationTests
         Assert.NotEqual(Run(42, 5_000).Trace, Run(43, 5_000).Trace);
     }
 
-    private static World Run(ulong seed, long steps)
+    private static SimCluster Run(ulong seed, long steps)
     {
         try
         {
-            var world = new World(seed);
-            world.Run(steps);
-            world.Converge();
-            world.Sicken();
-            return world;
+            var cluster = new SimCluster(seed);
+            cluster.Run(steps);
+            cluster.Converge();
+            cluster.DegradeMachines();
+            return cluster;
         }
         catch (Exception e)
         {

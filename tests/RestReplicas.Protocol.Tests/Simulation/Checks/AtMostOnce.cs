@@ -13,7 +13,7 @@ internal sealed class AtMostOnce
         }
 
         var command = SimCommand.Decode(entry.Payload.Span);
-        var once = command.Once;
+        var once = command.IdempotencyKey;
         if (once == 0 || _effects.TryAdd(once, (entry.Position, now)))
         {
             return;

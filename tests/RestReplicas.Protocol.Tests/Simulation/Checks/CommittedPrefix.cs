@@ -9,9 +9,9 @@ internal sealed class CommittedPrefix
     private readonly List<Position> _committed = [Position.Zero];
     private readonly Dictionary<long, ulong> _digests = [];
 
-    public bool IsFounded => _committed.Count > 1;
+    public bool IsBootstrapped => _committed.Count > 1;
 
-    public void Committed(SimNode node, ReplicaView view, CountedDisks disks)
+    public void Committed(SimNode node, ReplicaView view, DurableQuorums disks)
     {
         for (var index = Math.Min(node.CommitSeen, _committed.Count - 1) + 1; index <= view.Commit; index++)
         {
@@ -46,7 +46,7 @@ internal sealed class CommittedPrefix
             throw new ViolationException(3, $"{node} applies {entry.Position}, which is not committed");
         }
 
-        if (!state.Scarred && !_digests.TryAdd(entry.Index, state.Digest) && _digests[entry.Index] != state.Digest)
+        if (!state.IsCorrupt && !_digests.TryAdd(entry.Index, state.Digest) && _digests[entry.Index] != state.Digest)
         {
             throw new ViolationException(3, $"{node} has another state at {entry.Position} than others had");
         }

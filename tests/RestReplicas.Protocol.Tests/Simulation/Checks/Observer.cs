@@ -4,7 +4,7 @@ internal sealed class ViolationException(int invariant, string what)
     : Exception($"invariant {invariant} is violated: {what}");
 
 /// <summary>
-/// Sees everything that happens in a simulated world, and knows what no node knows: true time, all disks, all logs.
+/// Sees everything that happens in a simulated cluster, and knows what no node knows: true time, all disks, all logs.
 /// One check per invariant of PROTOCOL.md; each throws as soon as its invariant is violated.
 /// </summary>
 internal sealed class Observer(Schedule schedule)
@@ -12,26 +12,26 @@ internal sealed class Observer(Schedule schedule)
     private readonly OneLeaderPerTerm _leaders = new();
     private readonly LogMatching _matching = new();
     private readonly CommittedPrefix _prefix = new();
-    private readonly NothingGoesBack _order = new();
+    private readonly MonotonicState _order = new();
     private readonly RealTimeOrder _realTime = new();
-    private readonly StalenessPromise _staleness = new();
+    private readonly StalenessGuarantee _staleness = new();
     private readonly AtMostOnce _once = new();
-    private readonly CountedDisks _disks = new();
-    private readonly SoundSnapshots _snapshots = new();
-    private readonly SteadyTime _time = new();
+    private readonly DurableQuorums _disks = new();
+    private readonly SnapshotIntegrity _snapshots = new();
+    private readonly MonotonicTimestamps _time = new();
 
-    /// <summary>How often each check had something to check: a check that never looks finds nothing.</summary>
-    public Dictionary<string, long> Looks { get; } = [];
+    /// <summary>How often each check had something to check: a check that never runs finds nothing.</summary>
+    public Dictionary<string, long> Counters { get; } = [];
 
-    /// <summary>In <see cref="Looks"/>: leaders that handed over because of their machine.</summary>
-    public const string SickLeaders = "handovers from sick machines";
+    /// <summary>In <see cref="Counters"/>: leaders that handed over because of their machine.</summary>
+    public const string DegradedLeaders = "handovers from degraded machines";
 
-    public long Handovers => Looks.GetValueOrDefault(SickLeaders);
+    public long Handovers => Counters.GetValueOrDefault(DegradedLeaders);
 
     public void HardStateSaved(DiskId disk, Term oldTerm, DiskId? oldVote, HardState hard)
     {
-        Looked("hard states");
-        NothingGoesBack.OnDisk(disk, oldTerm, hard);
+        Count("hard states");
+        MonotonicState.OnDisk(disk, oldTerm, hard);
         _disks.Voted(disk, oldTerm, oldVote, hard);
     }
 
@@ -62,10 +62,10 @@ internal sealed class Observer(Schedule schedule)
         _prefix.Committed(node, view, _disks);
         if (view.Role == Role.Leader && _leaders.IsNew(node.Disk.Id, view.Term))
         {
-            Looked("elections");
+            Count("elections");
             if (node.WasOrdered)
             {
-                Looked("transfers");
+                Count("transfers");
             }
 
             _prefix.Elected(node, view);
@@ -83,19 +83,19 @@ internal sealed class Observer(Schedule schedule)
 
     public void Installing(SimNode node, SimSnapshot snapshot, ReplicaView view, bool repairs, bool majorityAgrees)
     {
-        Looked(repairs ? "repairs" : "snapshots installed");
-        Looked(majorityAgrees ? "snapshots with a majority" : "snapshots on a leader's word");
+        Count(repairs ? "repairs" : "snapshots installed");
+        Count(majorityAgrees ? "snapshots with a majority" : "snapshots on a leader's word");
         _snapshots.Installing(node, snapshot, view, repairs, majorityAgrees);
     }
 
     /// <summary>Something was committed: from now on a cluster must go on as it was configured.</summary>
-    public bool Founded => _prefix.IsFounded;
+    public bool IsBootstrapped => _prefix.IsBootstrapped;
 
     public long Invoked() => _realTime.Newest;
 
     public void WriteAcknowledged(Position position, long newestWhenInvoked)
     {
-        Looked("acknowledged writes");
+        Count("acknowledged writes");
         _prefix.Acknowledged(position);
         _realTime.Completed("write", position.Index, newestWhenInvoked, strictly: true);
         _staleness.Acknowledged(schedule.Now, position.Index);
@@ -103,7 +103,7 @@ internal sealed class Observer(Schedule schedule)
 
     public void LinearizableRead(long index, long newestWhenInvoked)
     {
-        Looked("linearizable reads");
+        Count("linearizable reads");
         _realTime.Completed("read", index, newestWhenInvoked, strictly: false);
     }
 
@@ -111,16 +111,16 @@ internal sealed class Observer(Schedule schedule)
     {
         if (staleness is { } bound)
         {
-            Looked("bounded reads");
+            Count("bounded reads");
             _staleness.Read(node, schedule.Now, applied, bound);
         }
     }
 
     public void PositionRead(SimNode node, Position asked)
     {
-        Looked("position reads");
+        Count("position reads");
         _prefix.ReadAt(node, asked);
     }
 
-    public void Looked(string what) => Looks[what] = Looks.GetValueOrDefault(what) + 1;
+    public void Count(string what) => Counters[what] = Counters.GetValueOrDefault(what) + 1;
 }

@@ -48,8 +48,8 @@ internal sealed record PlantedFault(string Name, string Find, string Replace, in
         new("time stands still where clocks are set back", "Milliseconds + (long)((clock - Clock).TotalMilliseconds * Pace)", "Milliseconds", 1),
         new("a vote counts under any disk", "configuration?.Names(voter, disk) ??", "configuration is not null ||", 100),
         new("an acknowledgement counts under any disk", "&& follower.Disk == voter.Disk && !follower.LostEntries", "&& !follower.LostEntries", 156),
-        new("a majority founds", "configuration?.Majority ?? voters.Count", "configuration?.Majority ?? (voters.Count / 2) + 1", 1),
-        new("nobody stands when Redis stays silent", "_now.Clock - since >= rules.GiveUpAfter", "_now.Clock - since >= TimeSpan.FromDays(1)", 275),
+        new("a majority bootstraps", "configuration?.Majority ?? voters.Count", "configuration?.Majority ?? (voters.Count / 2) + 1", 1),
+        new("nobody campaigns when Redis stays silent", "_now.Clock - since >= rules.GiveUpAfter", "_now.Clock - since >= TimeSpan.FromDays(1)", 275),
 
         new("a write that no message can carry is proposed", "if (payload.Length > MaxEntryBytes)", "if (false)", 1),
 

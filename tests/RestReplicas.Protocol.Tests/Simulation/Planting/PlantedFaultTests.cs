@@ -15,7 +15,7 @@ public sealed class PlantedFaultTests
 
     [Fact]
     public void The_code_pattern_of_every_planted_fault_matches_the_source_exactly_once() =>
-        Assert.All(PlantedFault.All, fault => Nursery.Plant(fault));
+        Assert.All(PlantedFault.All, fault => FaultCompiler.Plant(fault));
 
     /// <summary>Explicit, because it takes minutes: <c>tests/release</c> runs it.</summary>
     [Fact(Explicit = true)]
@@ -25,11 +25,11 @@ public sealed class PlantedFaultTests
         Parallel.ForEach(PlantedFault.All.Where(f => f.Name.Contains(Wanted, StringComparison.Ordinal)), new() { MaxDegreeOfParallelism = Environment.ProcessorCount }, fault =>
         {
             var clock = Stopwatch.StartNew();
-            var judge = Nursery.Grow(fault);
+            var findViolation = FaultCompiler.Compile(fault);
             for (var i = 0; i < Seeds; i++)
             {
                 var seed = fault.Seed + i;
-                if (judge((ulong)seed, Steps) is { } found)
+                if (findViolation((ulong)seed, Steps) is { } found)
                 {
                     TestContext.Current.SendDiagnosticMessage($"{fault}: seed {seed}, {clock.Elapsed.TotalSeconds:0.0} s: {found}");
                     return;

@@ -8,10 +8,10 @@ using Microsoft.CodeAnalysis.CSharp;
 namespace RestReplicas.Protocol.Tests.Simulation.Planting;
 
 /// <summary>
-/// Compiles the protocol and the simulated world into one assembly, with a fault in it: the product carries no switch for
+/// Compiles the protocol and the simulated cluster into one assembly, with a fault in it: the product carries no switch for
 /// faults, and what is tested is its very source.
 /// </summary>
-internal static class Nursery
+internal static class FaultCompiler
 {
     private const string ImplicitUsings = """
         global using System; global using System.Collections.Generic; global using System.IO; global using System.Linq;
@@ -40,8 +40,8 @@ internal static class Nursery
             .Select(path => (Path.GetFileName(path), CSharpSyntaxTree.ParseText(File.ReadAllText(path), path: path))),
     ];
 
-    /// <summary>Runs a world of that assembly; returns what was violated, or null.</summary>
-    public static Func<ulong, long, string?> Grow(PlantedFault fault)
+    /// <summary>Runs a simulation of that assembly; returns what was violated, or null.</summary>
+    public static Func<ulong, long, string?> Compile(PlantedFault fault)
     {
         var (index, text) = Plant(fault);
         var trees = Sources.Select((source, i) => i == index ? CSharpSyntaxTree.ParseText(text, path: source.Tree.FilePath) : source.Tree).ToList();
@@ -51,7 +51,7 @@ internal static class Nursery
         Assert.True(result.Success, string.Join('\n', result.Diagnostics.Where(d => d.Severity == DiagnosticSeverity.Error)));
         image.Position = 0;
         var assembly = new AssemblyLoadContext(fault.Name, isCollectible: true).LoadFromStream(image);
-        var run = assembly.GetType("RestReplicas.Protocol.Tests.Simulation.World")!.GetMethod("Judge", BindingFlags.Public | BindingFlags.Static)!;
+        var run = assembly.GetType("RestReplicas.Protocol.Tests.Simulation.SimCluster")!.GetMethod("FindViolation", BindingFlags.Public | BindingFlags.Static)!;
         return run.CreateDelegate<Func<ulong, long, string?>>();
     }
 

@@ -4,7 +4,7 @@ namespace RestReplicas.Protocol.Tests.Simulation.Checks;
 /// Invariant 12: no disk votes twice in a term, and nothing counts but what disks of the configuration have really
 /// saved: votes for an election, entries for a commit.
 /// </summary>
-internal sealed class CountedDisks
+internal sealed class DurableQuorums
 {
     private readonly Dictionary<(DiskId Disk, Term Term), DiskId> _votes = [];
     private readonly Dictionary<(DiskId Disk, Term Term), long> _saved = [];
@@ -33,7 +33,7 @@ internal sealed class CountedDisks
         _saved[key] = Math.Max(last.Index, _saved.GetValueOrDefault(key));
     }
 
-    /// <summary>Votes on the disks of the configuration in force; a founder's configuration names all of them.</summary>
+    /// <summary>Votes on the disks of the configuration in force; the bootstrap configuration names all of them.</summary>
     public void Elected(DiskId leader, ReplicaView view)
     {
         var configuration = view.Configuration!;

@@ -4,15 +4,15 @@ namespace RestReplicas.Protocol.Tests.Simulation.Checks;
 /// Invariant 8: injected damage never spreads, where a majority is there to notice it; and with 4: no snapshot takes a node
 /// back.
 /// </summary>
-internal sealed class SoundSnapshots
+internal sealed class SnapshotIntegrity
 {
     /// <summary>A leader's word was taken, for want of a majority, and it was wrong: from here on nobody knows better.</summary>
-    private bool _misled;
+    private bool _trustedCorruptSnapshot;
 
     public void Installing(SimNode node, SimSnapshot snapshot, ReplicaView view, bool repairs, bool majorityAgrees)
     {
-        _misled |= snapshot.State.Scarred && !majorityAgrees;
-        if (snapshot.State.Scarred && !_misled)
+        _trustedCorruptSnapshot |= snapshot.State.IsCorrupt && !majorityAgrees;
+        if (snapshot.State.IsCorrupt && !_trustedCorruptSnapshot)
         {
             throw new ViolationException(8, $"{node} installs a damaged state, of {snapshot.Info.At}");
         }

@@ -2,37 +2,38 @@ using RestReplicas.Protocol.Tests.Simulation.Checks;
 
 namespace RestReplicas.Protocol.Tests.Simulation;
 
-/// <summary>What the service's loop, its storage, its peers and its lease do with effects, here against a simulated world.</summary>
+/// <summary>What the service's loop, its storage, its peers and its lease do with effects, here against a simulated cluster.</summary>
 internal sealed partial class SimNode
 {
-    private void Carry(Effect effect)
+    private void Execute(Effect effect)
     {
         switch (effect)
         {
-            case Save save: Remember(save); break;
+            case Save save: QueueSave(save); break;
             case Send send: Exchange(send); break;
-            case Reply reply when _asked.Remove(reply.Correlation, out var answer): answer(reply.Response); break;
+            case Reply reply when _pendingRequests.Remove(reply.Correlation, out var answer): answer(reply.Response); break;
             case Apply apply: _applyThrough = apply.Through; ApplySome(); break;
-            case Proposed proposed: _writes[proposed.First.Index] = (proposed.First, _proposing!); world.Positions.Add(proposed.First); break;
-            case NotProposed: _proposing!(WriteEnd.NotLeader, default); break;
-            case ReadConfirmed read: WhenApplied(read.Index, Take(read.Id)); break;
-            case ReadFailed read: Take(read.Id)(-1); break;
+            case Proposed proposed: _writes[proposed.First.Index] = (proposed.First, _proposing!); cluster.Positions.Add(proposed.First); break;
+            case NotProposed: _proposing!(WriteOutcome.NotLeader, default); break;
+            case ReadConfirmed read: WhenApplied(read.Index, TakeRead(read.Id)); break;
+            case ReadFailed read: TakeRead(read.Id)(-1); break;
             case TransferRefused or ConfigurationRefused: break;
-            case HandsOver: world.Observer.Looked(Observer.SickLeaders); break;
-            case ConfigurationChanged: world.Observer.Looked("changes of voters"); break;
+            case HandsOver: cluster.Observer.Count(Observer.DegradedLeaders); break;
+            case ConfigurationChanged: cluster.Observer.Count("changes of voters"); break;
             case LeaseCall call: CallRedis(call); break;
-            case Trim trim: _log.Trim(trim.Through); Disk.Trim(trim.Through); world.Observer.Looked("trims"); break;
+            case Trim trim: _log.Trim(trim.Through); Disk.Trim(trim.Through); cluster.Observer.Count("trims"); break;
             case Protocol.TakeSnapshot: TakeSnapshot(); break;
             case FetchSnapshot fetch: Fetch(fetch); break;
             case InstallSnapshot install: Install(install); break;
-            case MarkDamaged: Disk.Marked = true; world.Observer.Looked("damages noticed"); break;
-            case QuarantineDisk: Stop(); Wipe(replacement: true); StartSoon(); world.Observer.Looked("disks set aside"); break;
-            case Probe probe: world.Probe(this, probe.Peer, () => Later(world.Dice.Delay(1), () => Step(new ConnectionRefused(probe.Peer)))); break;
+            case MarkDamaged: Disk.IsMarkedDamaged = true; cluster.Observer.Count("damages noticed"); break;
+            case QuarantineDisk: Stop(); Wipe(replacement: true); StartSoon(); cluster.Observer.Count("disks set aside"); break;
+            case Probe probe: cluster.Probe(this, probe.Peer, () => Later(cluster.Random.Delay(1), () => Step(new ConnectionRefused(probe.Peer)))); break;
             default: throw new InvalidOperationException($"unexpected effect {effect}");
         }
     }
 
-    private Action<long> Take(long id) => _reads.Remove(id, out var done) ? done : throw new InvalidOperationException("answered twice");
+    private Action<long> TakeRead(long id) =>
+        _reads.Remove(id, out var done) ? done : throw new InvalidOperationException("answered twice");
 
     private void WhenApplied(long index, Action<long> done)
     {
@@ -46,37 +47,37 @@ internal sealed partial class SimNode
         }
     }
 
-    private void Remember(Save save)
+    private void QueueSave(Save save)
     {
         _log.Write(save with { Entries = [] });
         foreach (var entry in save.Entries)
         {
-            world.Observer.Appended(this, entry, PositionAt(_log.Last));
+            cluster.Observer.Appended(this, entry, PositionAt(_log.Last));
             Releases.Saving(this, entry);
             _log.Write(new(0, null, null, [entry]));
             if (entry.Kind == EntryKind.Configuration && View.Role == Role.Leader)
             {
-                world.Releases.Configured(_log.Configurations.Count > 1 ? _log.Configurations[^2].Configuration : null, _log.Configurations[^1].Configuration);
+                cluster.Releases.Configured(_log.Configurations.Count > 1 ? _log.Configurations[^2].Configuration : null, _log.Configurations[^1].Configuration);
             }
         }
 
-        Disk.Asked.Enqueue(save);
+        Disk.QueuedSaves.Enqueue(save);
         SaveSome();
     }
 
     /// <summary>Group commit: everything asked for by now goes in one sync.</summary>
     private void SaveSome()
     {
-        if (Disk.Busy || Disk.Asked.Count == 0)
+        if (Disk.Busy || Disk.QueuedSaves.Count == 0)
         {
             return;
         }
 
         Disk.Busy = true;
-        var group = Disk.Asked.Count;
+        var group = Disk.QueuedSaves.Count;
         var applied = Disk.Applied;
-        var fails = world.SaveFails();
-        Later(world.SaveTime() + SyncDelay, () =>
+        var fails = cluster.SaveFails();
+        Later(cluster.SaveTime() + SyncDelay, () =>
         {
             if (fails)
             {
@@ -88,8 +89,8 @@ internal sealed partial class SimNode
             var ticket = 0L;
             for (var i = 0; i < group; i++)
             {
-                var save = Disk.Asked.Dequeue();
-                Disk.Write(save, world.Observer);
+                var save = Disk.QueuedSaves.Dequeue();
+                Disk.Write(save, cluster.Observer);
                 ticket = save.Ticket;
             }
 
@@ -108,15 +109,15 @@ internal sealed partial class SimNode
         }
 
         _applying = true;
-        Later(world.Dice.Delay(0.5), () =>
+        Later(cluster.Random.Delay(0.5), () =>
         {
             _applying = false;
-            var through = Math.Min(_applyThrough, _state.Applied + 1 + world.Dice.Next(8));
+            var through = Math.Min(_applyThrough, _state.Applied + 1 + cluster.Random.Next(8));
             List<StateDigest> digests = [];
             while (_state.Applied < through)
             {
                 ApplyNext();
-                if (_state.Applied == through || _state.Applied % world.DigestEvery == 0)
+                if (_state.Applied == through || _state.Applied % cluster.DigestEvery == 0)
                 {
                     digests.Add(_state.StateDigest);
                 }
@@ -124,9 +125,9 @@ internal sealed partial class SimNode
 
             Disk.Applied = _state.Applied;
             Step(new Applied(_state.Applied, digests));
-            if (Runs)
+            if (IsRunning)
             {
-                Step(world.BoundsAt(_state.Applied));
+                Step(cluster.BoundsAt(_state.Applied));
             }
 
             foreach (var (_, act) in _whenApplied.Where(w => w.Index <= _state.Applied).ToList())
@@ -144,10 +145,10 @@ internal sealed partial class SimNode
         // From the disk, not from memory: what is applied must be saved.
         var entry = Disk.Log[_state.Applied + 1];
         var effect = _state.Apply(entry);
-        world.Observer.Applied(this, entry, effect, _state);
+        cluster.Observer.Applied(this, entry, effect, _state);
         if (_writes.Remove(entry.Index, out var write))
         {
-            write.Done(write.Position == entry.Position ? WriteEnd.Applied : WriteEnd.Lost, write.Position);
+            write.Done(write.Position == entry.Position ? WriteOutcome.Applied : WriteOutcome.Lost, write.Position);
         }
     }
 
@@ -157,28 +158,28 @@ internal sealed partial class SimNode
             ? append with { Entries = Batch(append.Previous.Index, send.Through) }
             : send.Request;
         var process = Process;
-        world.Exchange(this, send.To, request, response => IfStill(process, () => Step(response is null
+        cluster.Exchange(this, send.To, request, response => IfSameProcess(process, () => Step(response is null
             ? new RequestFailed(send.To, send.Sequence)
             : new ResponseReceived(send.To, send.Sequence, response))));
     }
 
     private List<Entry> Batch(long after, long through) =>
-        _log.Range(after, Math.Min((int)(through - after), 1 + world.Dice.Next(world.MostInBatch)));
+        _log.Range(after, Math.Min((int)(through - after), 1 + cluster.Random.Next(cluster.MaxBatchEntries)));
 
-    public void BeAsked(Request request, Action<Response> answer)
+    public void ReceiveRequest(Request request, Action<Response> answer)
     {
-        _asked.Add(++_numbers, answer);
+        _pendingRequests.Add(++_numbers, answer);
         Step(new RequestReceived(_numbers, request));
     }
 
     private void CallRedis(LeaseCall call)
     {
         var started = Now.Clock;
-        Later(world.Dice.Delay(1), () =>
+        Later(cluster.Random.Delay(1), () =>
         {
-            if (world.Redis.Carry(call, name.Value, started) is { } answer)
+            if (cluster.Redis.Execute(call, name.Value, started) is { } answer)
             {
-                Later(answer is LeaseAnswer.Unknown ? world.Dice.Milliseconds(200, 400) : world.Dice.Delay(1), () => Step(answer));
+                Later(answer is LeaseAnswer.Unknown ? cluster.Random.Milliseconds(200, 400) : cluster.Random.Delay(1), () => Step(answer));
             }
         });
     }

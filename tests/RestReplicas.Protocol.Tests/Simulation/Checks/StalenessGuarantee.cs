@@ -4,7 +4,7 @@ namespace RestReplicas.Protocol.Tests.Simulation.Checks;
 /// Invariant 6: every write that was acknowledged at majority more than A before the request was sent is in an answer
 /// whose staleness is A. Judged by true time, which no node can see.
 /// </summary>
-internal sealed class StalenessPromise
+internal sealed class StalenessGuarantee
 {
     private readonly List<(TimeSpan At, long Newest)> _acknowledged = [];
 

@@ -1,7 +1,7 @@
 namespace RestReplicas.Protocol.Tests.Simulation.Checks;
 
 /// <summary>Invariant 14: along a log, time never goes back, and where it is ahead of the clocks, it goes on with them (2 % slower).</summary>
-internal sealed class SteadyTime
+internal sealed class MonotonicTimestamps
 {
     private readonly Dictionary<Position, long> _timestamps = [];
 

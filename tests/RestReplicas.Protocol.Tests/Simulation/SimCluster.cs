@@ -3,7 +3,7 @@ using RestReplicas.Protocol.Tests.Simulation.Checks;
 namespace RestReplicas.Protocol.Tests.Simulation;
 
 /// <summary>A whole cluster, its Redis, its clients and its bad luck, in one thread, from one seed.</summary>
-internal sealed class World
+internal sealed class SimCluster
 {
     private readonly List<NodeName> _names;
     private readonly SimClients _clients;
@@ -12,32 +12,32 @@ internal sealed class World
     private int _processes;
     private ulong _trace = 14695981039346656037;
 
-    public World(ulong seed)
+    public SimCluster(ulong seed)
     {
-        Dice = new(seed);
-        _mix = FaultMix.Draw(Dice);
+        Random = new(seed);
+        _mix = FaultMix.Draw(Random);
         Observer = new(Schedule);
-        Network = new(Schedule, Dice, _mix);
-        Redis = new(Schedule, Dice, _mix);
+        Network = new(Schedule, Random, _mix);
+        Redis = new(Schedule, Random, _mix);
         int[] sizes = [1, 2, 3, 3, 3, 3, 3, 5];
-        _names = [.. Enumerable.Range(1, Dice.Pick(sizes)).Select(i => new NodeName($"n{i}"))];
+        _names = [.. Enumerable.Range(1, Random.Pick(sizes)).Select(i => new NodeName($"n{i}"))];
         Timing = DrawTiming();
-        var learners = Enumerable.Range(1, Dice.Pick([0, 0, 1, 2])).Select(i => new NodeName($"l{i}"));
-        Nodes = [.. _names.Concat(learners).Select(n => new SimNode(this, n, new(new(Dice.Id())), Dice.Between(0.9996, 1.0004)))];
-        Redis.Freed += () => Nodes.ForEach(n => n.WhenAwake(() => n.Step(new LeaseFreed())));
+        var learners = Enumerable.Range(1, Random.Pick([0, 0, 1, 2])).Select(i => new NodeName($"l{i}"));
+        Nodes = [.. _names.Concat(learners).Select(n => new SimNode(this, n, new(new(Random.Id())), Random.Between(0.9996, 1.0004)))];
+        Redis.Freed += () => Nodes.ForEach(n => n.WhenUnfrozen(() => n.Step(new LeaseFreed())));
         _clients = new(this);
         _faults = new(this, _mix, new(seed + 1_000_003));
         Releases = new(this, new(seed + 2_000_003));
         foreach (var node in Nodes)
         {
             node.MaxLevel = Releases.Draw();
-            Schedule.In(Dice.Delay(200) + Releases.Arrival(node), () => node.Start());
+            Schedule.In(Random.Delay(200) + Releases.Arrival(node), () => node.Start());
         }
     }
 
     public Schedule Schedule { get; } = new();
 
-    public Dice Dice { get; }
+    public SimRandom Random { get; }
 
     public Observer Observer { get; }
 
@@ -56,20 +56,20 @@ internal sealed class World
 
     public long Steps { get; private set; }
 
-    public bool Calm { get; private set; }
+    public bool FaultsStopped { get; private set; }
 
     /// <summary>Equal for equal runs: depends on every step's time.</summary>
     public ulong Trace => _trace;
 
-    /// <summary>What was violated in the world of that seed; null: nothing. A bug of the simulated world itself does not count.</summary>
-    public static string? Judge(ulong seed, long steps)
+    /// <summary>What was violated in the run of that seed; null: nothing. A bug of the simulation itself does not count.</summary>
+    public static string? FindViolation(ulong seed, long steps)
     {
         try
         {
-            var world = new World(seed);
-            world.Run(steps);
-            world.Converge();
-            world.Sicken();
+            var cluster = new SimCluster(seed);
+            cluster.Run(steps);
+            cluster.Converge();
+            cluster.DegradeMachines();
             return null;
         }
         catch (Exception e) when (e is not NullReferenceException)
@@ -91,7 +91,7 @@ internal sealed class World
     /// <summary>A leader was elected: some runs are out to get it at once.</summary>
     public void LeaderElected(SimNode node)
     {
-        if (!Calm)
+        if (!FaultsStopped)
         {
             _faults.InjectIntoNewLeader(node);
         }
@@ -103,21 +103,21 @@ internal sealed class World
     /// </summary>
     public void Converge()
     {
-        Calm = Network.Calm = Redis.Calm = true;
-        Redis.Silent = Timing.Lease is { StepDownOnLoss: false } && Dice.Chance(0.25);
+        FaultsStopped = Network.FaultsStopped = Redis.FaultsStopped = true;
+        Redis.Silent = Timing.Lease is { StepDownOnLoss: false } && Random.Chance(0.25);
         Network.Heal();
         Releases.End();
         var deadline = Schedule.Now + TimeSpan.FromSeconds(60);
         foreach (var node in Nodes)
         {
             node.Thaw();
-            if (!node.Runs)
+            if (!node.IsRunning)
             {
                 node.Start();
             }
 
             node.SetLow(false);
-            node.Yields(false);
+            node.SetYielding(false);
         }
 
         var accepted = _clients.AcceptedWrites;
@@ -125,7 +125,7 @@ internal sealed class World
         {
             if (Schedule.Now > deadline && IsUndecided())
             {
-                Observer.Looked("undecided damages");
+                Observer.Count("undecided damages");
                 return;
             }
 
@@ -134,7 +134,7 @@ internal sealed class World
                 throw new ViolationException(11, $"no convergence: {string.Join("; ", Nodes.Select(Describe))}");
             }
 
-            _clients.Quiet = _clients.AcceptedWrites >= accepted + 3;
+            _clients.IsPaused = _clients.AcceptedWrites >= accepted + 3;
             Schedule.RunNext();
         }
     }
@@ -143,7 +143,7 @@ internal sealed class World
     /// Invariant 16: a cluster whose majority is well does not stay slow or full because of its leader; and where all machines are alike,
     /// leadership stays.
     /// </summary>
-    public void Sicken()
+    public void DegradeMachines()
     {
         var leader = Nodes.Find(node => node.View.Role == Role.Leader)!;
         var configuration = leader.View.Configuration!;
@@ -152,16 +152,16 @@ internal sealed class World
             return; // states differ, and nobody can say who is right; or no write is committed without this leader's disk
         }
 
-        var alike = Dice.Chance(0.3);
-        Action<SimNode> sicken = Dice.Next(4) switch
+        var alike = Random.Chance(0.3);
+        Action<SimNode> degrade = Random.Next(4) switch
         {
             0 => node => node.SyncDelay = TimeSpan.FromMilliseconds(alike ? 60 : 300),
             1 => node => node.TickDelay = TimeSpan.FromMilliseconds(60),
             2 => node => node.RunOutOfSpace(),
             _ => node => node.SetLow(true),
         };
-        (alike ? Nodes : [leader]).ForEach(sicken);
-        _clients.Quiet = false;
+        (alike ? Nodes : [leader]).ForEach(degrade);
+        _clients.IsPaused = false;
         var before = Observer.Handovers;
         var deadline = Schedule.Now + TimeSpan.FromSeconds(alike ? 5 : 30);
         while (Schedule.Now < deadline && (alike || leader.View.Role == Role.Leader))
@@ -171,7 +171,7 @@ internal sealed class World
 
         if (alike ? Observer.Handovers > before : leader.View.Role == Role.Leader)
         {
-            throw new ViolationException(16, $"{(alike ? "all machines are alike, but one hands over" : "the only sick machine leads")}: {string.Join("; ", Nodes.Select(Describe))}");
+            throw new ViolationException(16, $"{(alike ? "all machines are alike, but one hands over" : "the only degraded machine leads")}: {string.Join("; ", Nodes.Select(Describe))}");
         }
     }
 
@@ -189,18 +189,18 @@ internal sealed class World
         _trace = (_trace ^ (ulong)Schedule.Now.Ticks) * 1099511628211;
     }
 
-    public int FoundingVoters => _names.Count;
+    public int BootstrapVoters => _names.Count;
 
-    public int MostInBatch => Calm ? 64 : _mix.Batch;
+    public int MaxBatchEntries => FaultsStopped ? 64 : _mix.Batch;
 
-    public bool SaveFails() => !Calm && Dice.Chance(_mix.FailedSave);
+    public bool SaveFails() => !FaultsStopped && Random.Chance(_mix.FailedSave);
 
-    public TimeSpan SaveTime() => !Calm && Dice.Chance(_mix.SlowSave) ? Dice.Delay(800) : Dice.Delay(1);
+    public TimeSpan SaveTime() => !FaultsStopped && Random.Chance(_mix.SlowSave) ? Random.Delay(800) : Random.Delay(1);
 
     public void Exchange(SimNode from, NodeName to, Request request, Action<Response?> done)
     {
         var receiver = Nodes.Find(n => n.Name == to)!;
-        Network.Exchange(from, receiver, answer => receiver.BeAsked(request, answer), done);
+        Network.Exchange(from, receiver, answer => receiver.ReceiveRequest(request, answer), done);
     }
 
     public long DigestEvery => Timing.DigestEvery;
@@ -209,58 +209,60 @@ internal sealed class World
     public LogBounds BoundsAt(long applied) => new(
         Math.Max(0, applied - _mix.LogWindow), Math.Max(0, applied - _mix.LogLimit), Math.Max(0, applied - (4 * _mix.LogLimit)));
 
-    public bool SnapshotFails() => !Calm && Dice.Chance(_mix.FailedSnapshot);
+    public bool SnapshotFails() => !FaultsStopped && Random.Chance(_mix.FailedSnapshot);
 
     /// <summary>What a receiver gets of another node's snapshot, if nothing is in the way.</summary>
     public SimSnapshot? FindSnapshot(NodeName from, SimNode receiver, Guid id)
     {
         var sender = Nodes.Find(n => n.Name == from)!;
-        return sender.Runs && !Network.IsCut(from, receiver.Name) && !Network.IsCut(receiver.Name, from) ? sender.SnapshotOf(id) : null;
+        return sender.IsRunning && !Network.IsCut(from, receiver.Name) && !Network.IsCut(receiver.Name, from)
+            ? sender.SnapshotOf(id)
+            : null;
     }
 
     /// <summary>Whoever listened to this node learns that its connections have ended; or not, where a packet is lost.</summary>
     public void EndConnections(SimNode ended)
     {
-        foreach (var node in Nodes.Where(n => n != ended && !Network.IsCut(ended.Name, n.Name) && Dice.Chance(0.8)))
+        foreach (var node in Nodes.Where(n => n != ended && !Network.IsCut(ended.Name, n.Name) && Random.Chance(0.8)))
         {
-            Schedule.In(Dice.Delay(5), () => node.WhenAwake(() => node.Step(new ConnectionEnded(ended.Name))));
+            Schedule.In(Random.Delay(5), () => node.WhenUnfrozen(() => node.Step(new ConnectionEnded(ended.Name))));
         }
     }
 
     public void Probe(SimNode from, NodeName peer, Action refused)
     {
-        if (!Nodes.Find(n => n.Name == peer)!.Runs && !Network.IsCut(from.Name, peer) && !Network.IsCut(peer, from.Name))
+        if (!Nodes.Find(n => n.Name == peer)!.IsRunning && !Network.IsCut(from.Name, peer) && !Network.IsCut(peer, from.Name))
         {
             refused();
         }
     }
 
     /// <summary>
-    /// No safety hangs on a timeout, so half of the worlds have timeouts under which elections overlap: a leader that
+    /// No safety hangs on a timeout, so half of the runs have timeouts under which elections overlap: a leader that
     /// stays long after its voters have turned to another.
     /// </summary>
     private ReplicaOptions DrawTiming()
     {
-        var hasty = Dice.Chance(0.5);
+        var shortTimeouts = Random.Chance(0.5);
         var standard = new ReplicaOptions { Name = _names[0], Address = new("", ""), Voters = _names };
         return standard with
         {
-            ElectionSilence = hasty ? Dice.Milliseconds(250, 500) : standard.ElectionSilence,
-            QuorumTimeout = hasty ? Dice.Milliseconds(500, 5000) : standard.QuorumTimeout,
-            ReplaceAfter = Dice.Chance(0.8) ? Dice.Milliseconds(500, 5000) : null,
-            DigestEvery = Dice.Pick([4, 16, 1024]),
+            ElectionSilence = shortTimeouts ? Random.Milliseconds(250, 500) : standard.ElectionSilence,
+            QuorumTimeout = shortTimeouts ? Random.Milliseconds(500, 5000) : standard.QuorumTimeout,
+            ReplaceAfter = Random.Chance(0.8) ? Random.Milliseconds(500, 5000) : null,
+            DigestEvery = Random.Pick([4, 16, 1024]),
             StandBack = TimeSpan.FromMilliseconds(100),
             MaxEntryBytes = 1000,
-            SnapshotPin = Dice.Milliseconds(500, 20_000),
-            CampaignLimit = hasty ? Dice.Milliseconds(100, 1000) : standard.CampaignLimit,
-            Lease = Dice.Chance(0.85) ? new LeaseRules { StepDownOnLoss = Dice.Chance(0.15) } : null,
+            SnapshotPin = Random.Milliseconds(500, 20_000),
+            CampaignLimit = shortTimeouts ? Random.Milliseconds(100, 1000) : standard.CampaignLimit,
+            Lease = Random.Chance(0.85) ? new LeaseRules { StepDownOnLoss = Random.Chance(0.15) } : null,
         };
     }
 
     private bool IsSettled()
     {
-        var leaders = Nodes.Where(n => n.Runs && n.View.Role == Role.Leader).ToList();
-        return Nodes.TrueForAll(n => n.Runs)
+        var leaders = Nodes.Where(n => n.IsRunning && n.View.Role == Role.Leader).ToList();
+        return Nodes.TrueForAll(n => n.IsRunning)
             && leaders.Count == 1
             && leaders[0].View.Serving
             && Nodes.TrueForAll(n => n.View.Last == leaders[0].View.Last && n.Applied == leaders[0].View.Commit
@@ -272,13 +274,13 @@ internal sealed class World
     /// anything, and the leader says so (PROTOCOL.md, Damage).
     /// </summary>
     private bool IsUndecided() =>
-        Nodes.Exists(n => n.State.Scarred && !n.Disk.Marked)
-        && Nodes.Find(n => n.Runs && n.View is { Role: Role.Leader, Disputed: not null }) is { View.Configuration: { } configuration }
+        Nodes.Exists(n => n.State.IsCorrupt && !n.Disk.IsMarkedDamaged)
+        && Nodes.Find(n => n.IsRunning && n.View is { Role: Role.Leader, Disputed: not null }) is { View.Configuration: { } configuration }
         && Nodes.Where(n => configuration.Find(n.Name) is not null)
             .GroupBy(n => n.State.StateDigest).All(alike => alike.Count() < configuration.Majority);
 
-    private static string Describe(SimNode node) => node.Runs
-        ? $"{node} {node.View.Role} term {node.View.Term} last {node.View.Last} commit {node.View.Commit} applied {node.Applied} base {node.View.Base} {(node.Disk.Scarred ? "scarred " : "")}{node.View.Damaged} digest {node.State.Digest:x}"
+    private static string Describe(SimNode node) => node.IsRunning
+        ? $"{node} {node.View.Role} term {node.View.Term} last {node.View.Last} commit {node.View.Commit} applied {node.Applied} base {node.View.Base} {(node.Disk.IsCorrupt ? "corrupt " : "")}{node.View.Damaged} digest {node.State.Digest:x}"
             + $" lease {node.View.Lease} {node.View.Refusal}"
         : $"{node} is down";
 }

@@ -2,11 +2,11 @@ using RestReplicas.Protocol.Tests.Simulation;
 
 namespace RestReplicas.Protocol.Tests.Scenarios;
 
-/// <summary>One node of a story: a process that may be stopped or frozen, and a disk that stays.</summary>
-internal sealed class Actor(NodeName name, SimDisk disk)
+/// <summary>One node of a scenario: a process that may be stopped or frozen, and a disk that stays.</summary>
+internal sealed class ScenarioNode(NodeName name, SimDisk disk)
 {
-    private readonly Dictionary<long, Action<Response>> _asked = [];
-    private long _questions;
+    private readonly Dictionary<long, Action<Response>> _pendingRequests = [];
+    private long _correlation;
 
     public NodeName Name => name;
 
@@ -24,16 +24,16 @@ internal sealed class Actor(NodeName name, SimDisk disk)
     public bool Frozen { get; set; }
 
     /// <summary>Saves are asked for and do not end.</summary>
-    public bool DiskHolds { get; set; }
+    public bool IsDiskBlocked { get; set; }
 
     public long ApplyThrough { get; set; }
 
     public ReplicaView? Before { get; set; }
 
-    /// <summary>What was told of it during this command.</summary>
-    public HashSet<string> Told { get; } = [];
+    /// <summary>What was printed about it during this command.</summary>
+    public HashSet<string> Printed { get; } = [];
 
-    public bool Acts => Replica is not null && !Frozen;
+    public bool IsActive => Replica is not null && !Frozen;
 
     public void Start(Replica replica)
     {
@@ -50,27 +50,27 @@ internal sealed class Actor(NodeName name, SimDisk disk)
         Replica = null;
         Frozen = false;
         Process++;
-        _asked.Clear();
-        Disk.Asked.Clear();
+        _pendingRequests.Clear();
+        Disk.QueuedSaves.Clear();
     }
 
-    public long Question(Action<Response> answer)
+    public long RegisterRequest(Action<Response> answer)
     {
-        _asked.Add(++_questions, answer);
-        return _questions;
+        _pendingRequests.Add(++_correlation, answer);
+        return _correlation;
     }
 
     public void Answer(Reply reply)
     {
-        if (_asked.Remove(reply.Correlation, out var answer))
+        if (_pendingRequests.Remove(reply.Correlation, out var answer))
         {
             answer(reply.Response);
         }
     }
 
-    public void Remember(Save save)
+    public void QueueSave(Save save)
     {
         Log.Write(save);
-        Disk.Asked.Enqueue(save);
+        Disk.QueuedSaves.Enqueue(save);
     }
 }

@@ -1,7 +1,7 @@
 namespace RestReplicas.Protocol.Tests.Scenarios;
 
-/// <summary>What replicas do, in words. Null: routine (heartbeats, renewals), which a story leaves out.</summary>
-internal static class Wording
+/// <summary>What replicas do, in words. Null: routine (heartbeats, renewals), which a scenario leaves out.</summary>
+internal static class OutputFormatter
 {
     public static string? Of(Effect effect, Func<DiskId, string> disk) => effect switch
     {

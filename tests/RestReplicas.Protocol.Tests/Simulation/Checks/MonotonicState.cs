@@ -1,7 +1,7 @@
 namespace RestReplicas.Protocol.Tests.Simulation.Checks;
 
 /// <summary>Invariant 4: the term never goes back on a disk, nor commit and applied index within a process, nor below the base.</summary>
-internal sealed class NothingGoesBack
+internal sealed class MonotonicState
 {
     private readonly Dictionary<int, (Term Term, long Commit, long Applied)> _processes = [];
 
