@@ -10,7 +10,7 @@ public sealed class ArchivedLogTests(CephServer ceph) : RestoreTest(ceph)
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Every_moment_is_restored_and_after_a_restore_the_line_that_goes_on(bool isBucket)
+    public async Task Recover_restores_a_point_in_time_and_defaults_to_the_restored_cluster_afterwards(bool isBucket)
     {
         (string, string)[] settings = Settings(isBucket);
         DateTimeOffset before;
@@ -54,7 +54,7 @@ public sealed class ArchivedLogTests(CephServer ceph) : RestoreTest(ceph)
     [InlineData("unfinished", "The entries 3 to 3 are in no log file.")]
     [InlineData("cut", ".log.gpg cannot be read: Its end is missing.")]
     [InlineData("damaged", ".log.gpg cannot be read: It is damaged.")]
-    public async Task A_restore_ends_where_a_file_is_missing_or_damaged_names_it_and_exits_with_3(string fault, string reason)
+    public async Task A_restore_stops_at_a_missing_or_damaged_log_file_reports_it_and_exits_with_3(string fault, string reason)
     {
         var settings = Settings(isBucket: false);
         await using (var node = await WebNode.StartAlone(Folder, settings))
@@ -87,7 +87,7 @@ public sealed class ArchivedLogTests(CephServer ceph) : RestoreTest(ceph)
     [Theory]
     [InlineData(1 << 20, false)]
     [InlineData(1 << 17, true)]
-    public async Task Storage_that_is_away_gets_the_log_later_or_has_a_gap(int logBytes, bool hasGap)
+    public async Task The_log_is_archived_after_a_backup_location_outage_with_a_gap_only_if_it_was_trimmed(int logBytes, bool hasGap)
     {
         (string, string)[] settings = [.. Settings(isBucket: false), ("Storage:LogWindowBytes", "65536"), ("Storage:LogBytes", $"{logBytes}")];
         var (place, away) = (settings[0].Item2, Path.Combine(Folder, "away"));
@@ -121,7 +121,7 @@ public sealed class ArchivedLogTests(CephServer ceph) : RestoreTest(ceph)
     }
 
     [Fact, Trait("Speed", "Slow")]
-    public async Task A_bucket_that_refuses_breaks_off_or_is_slow_gets_the_log_later()
+    public async Task Log_archiving_catches_up_after_S3_errors_truncated_responses_and_slow_responses()
     {
         var (settings, fault) = (Settings(isBucket: true), "");
         var address = new Uri(settings.Single(setting => setting.Key == "Backups:S3Endpoint").Value);

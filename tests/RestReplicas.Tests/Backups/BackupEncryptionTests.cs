@@ -17,7 +17,7 @@ public sealed class BackupEncryptionTests : FolderTest
     [InlineData(Key, true)]
     [InlineData(Key + "\r\n", false)]
     [InlineData("\ufeff" + Key + "\n", false)]
-    public async Task Gpg_decrypts_it_with_the_same_file_of_the_key(string file, bool isSame)
+    public async Task Gpg_decrypts_a_backup_with_the_same_key_file_unless_the_file_has_CRLF_or_a_BOM(string file, bool isSame)
     {
         var (encrypted, key) = (Path.Combine(Folder, "backup.db.gpg"), Path.Combine(Folder, "key"));
         await File.WriteAllBytesAsync(encrypted, Encrypted(), Cancelled);
@@ -32,7 +32,7 @@ public sealed class BackupEncryptionTests : FolderTest
     }
 
     [Fact]
-    public void It_comes_back_whole_with_its_key_and_a_wrong_key_a_damaged_and_a_cut_file_are_told_apart()
+    public void Encryption_round_trips_and_a_wrong_key_damage_and_truncation_give_different_errors()
     {
         var encrypted = Encrypted();
         Assert.Equal(_content, Decrypted(encrypted, Key));
@@ -56,7 +56,7 @@ public sealed class BackupEncryptionTests : FolderTest
     [InlineData("--compress-algo=zlib")]
     [InlineData("--compress-algo=bzip2")]
     [InlineData("--armor")]
-    public void A_file_from_gpg_is_read_and_its_faults_are_told_apart(string option)
+    public void A_file_from_gpg_is_decrypted_and_a_wrong_key_damage_and_truncation_give_different_errors(string option)
     {
         var encrypted = FromGpg(_content, option);
         var damaged = encrypted.ToArray();
@@ -71,7 +71,7 @@ public sealed class BackupEncryptionTests : FolderTest
     }
 
     [Fact]
-    public void A_file_that_unpacks_to_too_much_is_refused()
+    public void A_file_with_an_excessive_compression_ratio_is_refused()
     {
         var encrypted = FromGpg(new byte[17 << 20], "--compress-algo=bzip2");
 
@@ -84,7 +84,7 @@ public sealed class BackupEncryptionTests : FolderTest
     [InlineData("c340061e0702", "AEAD")]
     [InlineData("c316040704", "Argon2")]
     [InlineData("84120301020304050607080100200102030405d24001", "public key")]
-    public void A_format_that_cannot_be_read_is_named(string head, string format)
+    public void An_unsupported_OpenPGP_format_is_refused_with_its_name_and_a_gpg_command(string head, string format)
     {
         byte[] file = [.. Convert.FromHexString(head), .. _content];
 
@@ -94,7 +94,7 @@ public sealed class BackupEncryptionTests : FolderTest
 
     /// <summary>Such a key yields the two bytes that are checked first, then arbitrary bytes, and a wrong checksum.</summary>
     [Fact]
-    public void A_wrong_key_that_passes_the_quick_check_is_still_a_wrong_key()
+    public void A_wrong_key_that_passes_the_OpenPGP_quick_check_is_still_reported_as_a_wrong_key()
     {
         for (var first = 0; first < 256; first++)
         {
@@ -105,7 +105,7 @@ public sealed class BackupEncryptionTests : FolderTest
     }
 
     [Fact]
-    public void Other_content_under_the_right_key_is_not_blamed_on_the_key() =>
+    public void Unexpected_OpenPGP_packets_under_the_right_key_are_not_reported_as_a_wrong_key() =>
         Assert.StartsWith("The key is right", Refusal(WithPackets([0x90, 13, 3, 0, 8, 1, .. new byte[9]]), Key), StringComparison.Ordinal);
 
     [Theory]
@@ -113,7 +113,7 @@ public sealed class BackupEncryptionTests : FolderTest
     [InlineData(30)]
     [InlineData(600)]
     [InlineData(100_000)]
-    public void A_storage_that_fails_is_blamed_neither_on_the_key_nor_on_the_file(int after)
+    public void A_read_error_during_decryption_propagates_as_the_original_IOException(int after)
     {
         using var source = new FailingAtEnd(Encrypted()[..after]);
 

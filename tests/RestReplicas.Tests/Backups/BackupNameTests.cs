@@ -11,7 +11,7 @@ public sealed class BackupNameTests
     [InlineData("shop-20261221T030005Z-7.48213.db", "shop")]
     [InlineData("shop-20261221T030005Z-7.48213.db.gpg", "shop")]
     [InlineData("a-20261221T030005Z-1.1.db-20261222T030005Z-7.48213.db", "a-20261221T030005Z-1.1.db")]
-    public void A_name_says_whose_backup_it_is_and_is_written_as_it_was_read(string text, string cluster)
+    public void A_backup_file_name_round_trips_and_gives_its_cluster_name(string text, string cluster)
     {
         var name = BackupName.Parse(text);
 
@@ -26,10 +26,10 @@ public sealed class BackupNameTests
     [InlineData("shop-20261321T030005Z-7.48213.db")]
     [InlineData("n2-7.48213.db")]
     [InlineData("notes.txt")]
-    public void Other_files_are_no_backups(string text) => Assert.Null(BackupName.Parse(text));
+    public void Malformed_and_unrelated_file_names_do_not_parse_as_backup_names(string text) => Assert.Null(BackupName.Parse(text));
 
     [Fact]
-    public void A_name_equals_the_one_that_is_listed_although_clocks_have_fractions_of_a_second()
+    public void A_backup_name_ignores_fractions_of_a_second_and_equals_its_parsed_file_name()
     {
         var begun = new DateTime(2026, 12, 21, 3, 0, 5, 789, DateTimeKind.Utc);
         var name = new BackupName("shop", begun, new(new(7), 48213), IsEncrypted: false);
@@ -46,7 +46,7 @@ public sealed class BackupNameTests
     [InlineData($"silent_{Id}_48213_20261221T030005000Z_2", typeof(SilentRecord))]
     [InlineData("alive_20261221T030006000Z", typeof(AliveRecord))]
     [InlineData("damaged_0123456789abcdef", typeof(DamagedRecord))]
-    public void A_record_is_read_from_its_name_and_a_changed_name_is_another_record_or_none(string fact, Type type)
+    public void Record_file_names_round_trip_and_a_mutated_name_round_trips_or_is_rejected(string fact, Type type)
     {
         var name = $"records/shop/{Id}/{fact}";
         var record = PlaceRecord.Parse(name);
@@ -63,6 +63,6 @@ public sealed class BackupNameTests
     }
 
     [Fact]
-    public void A_key_has_the_same_fingerprint_in_every_release() =>
+    public void The_fingerprint_of_a_backup_key_never_changes() =>
         Assert.Equal("7d393c6b", BackupKey.Of("correct horse battery staple").Fingerprint);
 }

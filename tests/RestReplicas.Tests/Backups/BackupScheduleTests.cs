@@ -11,7 +11,7 @@ public sealed class BackupScheduleTests : BackupTest
     private const int Kept = 3;
 
     [Fact, Trait("Speed", "Slow")]
-    public async Task Backups_go_on_through_a_failover_a_restart_and_a_snapshot_and_the_newest_is_restored()
+    public async Task Backups_continue_through_failover_restart_and_snapshot_install_and_the_newest_is_restored()
     {
         var backups = Directory.CreateDirectory(Path.Combine(Folder, "backups")).FullName;
         using var store = BackupStores.Open(backups, new());
@@ -68,7 +68,7 @@ public sealed class BackupScheduleTests : BackupTest
     }
 
     [Fact]
-    public async Task A_node_that_cannot_make_it_says_why_and_the_next_one_does()
+    public async Task A_node_that_cannot_make_a_backup_warns_with_the_reason_and_another_node_makes_it()
     {
         await using var cluster = await WebCluster.Start(
             3,
@@ -94,7 +94,7 @@ public sealed class BackupScheduleTests : BackupTest
     }
 
     [Fact]
-    public async Task A_place_that_does_not_answer_is_named_while_the_node_waits_for_it()
+    public async Task A_node_warns_about_an_unresponsive_backup_location_while_it_waits()
     {
         var secret = Write("secret", "secret");
         using var silent = new S3Answers(_ => null) { Stops = true };
@@ -104,7 +104,7 @@ public sealed class BackupScheduleTests : BackupTest
     }
 
     [Fact]
-    public async Task Backups_without_records_are_opened_and_only_those_of_this_cluster_are_removed()
+    public async Task Retention_inspects_backups_without_records_and_removes_only_those_of_its_own_cluster()
     {
         string[] others = ["notes.txt", "other-20200101T000000Z-1.1.db", "restreplicas-eu-20200101T000000Z-1.1.db", "restreplicas.db"];
         Array.ForEach(others, name => Write(name, name));
@@ -137,7 +137,7 @@ public sealed class BackupScheduleTests : BackupTest
     }
 
     [Fact]
-    public async Task The_check_reads_the_backup_back_and_notices_that_the_log_is_destroyed()
+    public async Task The_periodic_restore_check_reports_its_time_and_warns_about_corrupt_log_files()
     {
         var place = Directory.CreateDirectory(Path.Combine(Folder, "backups")).FullName;
         (string, string)[] settings =
@@ -162,7 +162,7 @@ public sealed class BackupScheduleTests : BackupTest
     }
 
     [Fact]
-    public async Task A_node_with_a_damaged_state_makes_no_copy()
+    public async Task A_node_with_a_damaged_state_makes_no_backup()
     {
         await using var node = await WebNode.StartAlone(Folder);
         node.Node.ReportDamage("for a reason");
@@ -174,7 +174,7 @@ public sealed class BackupScheduleTests : BackupTest
     [InlineData("n1", 0)]
     [InlineData("n3", 1)]
     [InlineData("n4", 2)] // has no vote yet
-    public void Followers_come_in_the_order_of_their_names(string name, int turn)
+    public void Followers_take_backup_turns_in_name_order_and_learners_come_after_them(string name, int turn)
     {
         var view = Views.Following(1, 1) with { Leader = new("n2") };
         Assert.Equal(turn, BackupNode.TurnOf(new(default, new(name), Views.Disk, null!, view, default, null, Draining: false, [])));
@@ -183,7 +183,7 @@ public sealed class BackupScheduleTests : BackupTest
     [Theory]
     [InlineData("absent")]
     [InlineData("short")]
-    public async Task A_node_does_not_start_without_its_key(string file)
+    public async Task A_node_does_not_start_if_its_backup_key_file_is_missing_or_the_key_is_too_short(string file)
     {
         Write("short", "123456789012345\nand more");
         var refusal = await Assert.ThrowsAsync<StartupException>(() => WebNode.StartAlone(Folder, ("Backups:To", Folder), ("Backups:KeyFile", Path.Combine(Folder, file))));

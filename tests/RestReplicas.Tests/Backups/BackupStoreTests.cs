@@ -15,7 +15,7 @@ public sealed class BackupStoreTests(CephServer ceph) : BackupTest
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task What_is_added_is_listed_read_and_removed_and_other_clusters_and_files_are_not_seen(bool isBucket)
+    public async Task A_backup_store_adds_lists_reads_and_removes_backups_separately_for_each_cluster_name(bool isBucket)
     {
         using var store = Open(isBucket, "rules");
         var content = RandomNumberGenerator.GetBytes((2 * (int)Part) + 1);
@@ -49,7 +49,7 @@ public sealed class BackupStoreTests(CephServer ceph) : BackupTest
     }
 
     [Fact]
-    public async Task A_bucket_lists_more_log_files_than_one_of_its_pages_has()
+    public async Task Listing_a_bucket_returns_all_log_files_across_pages()
     {
         using var store = Open(isBucket: true, "pages");
         var names = Enumerable.Range(0, 1001).Select(i => $"log/shop/a/{i:D4}").ToList();
@@ -58,7 +58,7 @@ public sealed class BackupStoreTests(CephServer ceph) : BackupTest
     }
 
     [Fact, UnsupportedOSPlatform("windows")]
-    public async Task In_a_directory_only_its_owner_reads_a_backup_and_what_was_left_unfinished_is_removed()
+    public async Task A_directory_store_makes_backups_owner_only_and_removes_older_partial_files()
     {
         using var store = Open(isBucket: false, "");
         var file = Write("content", "content");
@@ -77,7 +77,7 @@ public sealed class BackupStoreTests(CephServer ceph) : BackupTest
     [InlineData("")]
     [InlineData("HTTP/1.1 200 OK\r\nContent-Type: application/xml\r\nContent-Length: 1000\r\n\r\n<ListBucketResult>")]
     [InlineData("HTTP/1.1 403 Forbidden\r\nContent-Type: application/xml\r\nTransfer-Encoding: chunked\r\n\r\n7\r\n<Error>\r\n")]
-    public async Task A_server_that_says_nothing_or_stops_in_the_middle_of_an_answer_is_not_waited_for(string answer)
+    public async Task S3_requests_time_out_if_the_server_is_silent_or_stalls_mid_response(string answer)
     {
         using var server = new S3Answers(request => request.Contains("?uploads HTTP", StringComparison.Ordinal)
             ? S3Answers.Response(200, "<InitiateMultipartUploadResult><UploadId>u1</UploadId></InitiateMultipartUploadResult>")
@@ -92,7 +92,7 @@ public sealed class BackupStoreTests(CephServer ceph) : BackupTest
     }
 
     [Fact]
-    public async Task A_server_that_stops_in_the_middle_of_a_backup_is_not_waited_for()
+    public async Task A_backup_download_times_out_if_the_S3_server_stalls_mid_body()
     {
         using var server = new TcpListener(IPAddress.Loopback, 0);
         server.Start();
@@ -107,7 +107,7 @@ public sealed class BackupStoreTests(CephServer ceph) : BackupTest
     }
 
     [Fact]
-    public async Task A_disk_without_room_refuses_a_backup_and_keeps_nothing_of_it()
+    public async Task Adding_a_backup_to_a_full_disk_fails_and_leaves_no_partial_file()
     {
         using var disk = SmallDisk.TryMount(megabytes: 8);
         Needs.Root(disk is not null, "mount a file system");
@@ -122,7 +122,7 @@ public sealed class BackupStoreTests(CephServer ceph) : BackupTest
     }
 
     [Fact]
-    public async Task An_upload_that_a_node_left_in_a_bucket_is_removed()
+    public async Task Abandoned_multipart_uploads_are_removed_unless_they_are_newer_or_of_another_cluster()
     {
         var options = ceph.Options("left");
         using var store = new S3Store(options.To!, options);
@@ -145,7 +145,7 @@ public sealed class BackupStoreTests(CephServer ceph) : BackupTest
     }
 
     [Fact]
-    public async Task What_a_server_refuses_is_told_with_its_reason()
+    public async Task An_S3_failure_is_reported_with_its_status_and_error_code()
     {
         using var store = new S3Store("s3://backups", ceph.Options("") with { S3SecretFile = Write("secret", "another") });
         Assert.Contains("403 SignatureDoesNotMatch", (await Assert.ThrowsAsync<IOException>(() => store.List("shop", Cancelled))).Message, StringComparison.Ordinal);
@@ -157,7 +157,7 @@ public sealed class BackupStoreTests(CephServer ceph) : BackupTest
 
     /// <summary>A bucket with Object Lock wants Content-MD5 with each part.</summary>
     [Fact]
-    public async Task Each_part_has_its_checksums_and_an_upload_that_is_refused_is_removed()
+    public async Task An_upload_part_carries_MD5_and_SHA256_checksums_and_a_refused_upload_is_aborted()
     {
         var requests = new ConcurrentQueue<string>();
         using var server = new S3Answers(request =>
@@ -186,7 +186,7 @@ public sealed class BackupStoreTests(CephServer ceph) : BackupTest
     }
 
     [Fact]
-    public async Task A_page_to_sign_in_is_no_answer()
+    public async Task An_HTML_sign_in_page_with_status_200_fails_the_S3_request()
     {
         using var server = new S3Answers(_ => S3Answers.Response(200, "<html><body>Sign in to the network</body></html>", "text/html"));
         using var store = new S3Store("s3://backups", ceph.Options("") with { S3Endpoint = server.Url });
@@ -209,7 +209,7 @@ public sealed class BackupStoreTests(CephServer ceph) : BackupTest
     [InlineData("HTTP/1.1 200 OK\r\nContent-Type: application/xml\r\n\r\n{0}")]
     [InlineData("HTTP/1.1 200 OK\r\n{0}\r\n\r\n")]
     [InlineData("{0}\r\n\r\n")]
-    public async Task No_credential_stands_in_the_log_or_in_the_cluster_page_whatever_a_server_answers(string answer)
+    public async Task S3_credentials_echoed_by_the_server_appear_neither_in_logs_nor_in_the_cluster_status(string answer)
     {
         const string Key = "AKIAIOSFODNN7EXAMPLE";
         var signature = "";
@@ -243,7 +243,7 @@ public sealed class BackupStoreTests(CephServer ceph) : BackupTest
     [InlineData("AuthorizationHeaderMalformed", "Backups:S3Region")]
     [InlineData("RequestTimeTooSkewed", "clock")]
     [InlineData("InvalidObjectState", "archive")]
-    public void A_refusal_says_what_to_do(string code, string next) =>
+    public void The_message_for_an_S3_error_code_says_what_to_fix(string code, string next) =>
         Assert.Matches($" 403 {code}.*{next}", S3Failure.Describe(new AmazonS3Exception("", Amazon.Runtime.ErrorType.Sender, code, "", HttpStatusCode.Forbidden), "key"));
 
     /// <summary>Nothing is sent. The last two are what AWS_USE_FIPS_ENDPOINT and AWS_USE_DUALSTACK_ENDPOINT set.</summary>
@@ -253,7 +253,8 @@ public sealed class BackupStoreTests(CephServer ceph) : BackupTest
     [InlineData(null, "us-east-1", true, true, false, "https://s3-fips.us-east-1.amazonaws.com/shop/")]
     [InlineData(null, "us-east-1", true, false, true, "https://s3.dualstack.us-east-1.amazonaws.com/shop/")]
     [InlineData("https://oss-cn-hangzhou.aliyuncs.com", "cn-hangzhou", false, false, false, "https://shop.oss-cn-hangzhou.aliyuncs.com/")]
-    public void The_address_is_that_of_the_region_and_of_the_settings(string? endpoint, string region, bool isPathStyle, bool isFips, bool isDualStack, string address)
+    public void The_S3_URL_follows_the_region_endpoint_path_style_FIPS_and_dual_stack_settings(
+        string? endpoint, string region, bool isPathStyle, bool isFips, bool isDualStack, string address)
     {
         var config = S3Client.Configure(new() { S3Endpoint = endpoint, S3Region = region, S3PathStyle = isPathStyle });
         if (endpoint is null)
@@ -270,7 +271,7 @@ public sealed class BackupStoreTests(CephServer ceph) : BackupTest
     [Theory]
     [InlineData("nodes")]
     [InlineData("writer")]
-    public async Task A_locked_bucket_takes_backups_and_what_cannot_be_removed_fails_none(string key)
+    public async Task Backups_to_an_Object_Lock_bucket_succeed_even_if_old_backups_cannot_be_deleted(string key)
     {
         var bucket = $"locked-{key}";
         using var owner = S3Client.Connect(ceph.Options("", bucket));

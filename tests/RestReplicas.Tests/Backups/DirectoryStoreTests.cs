@@ -11,7 +11,7 @@ public sealed class DirectoryStoreTests : BackupTest
     private DirectoryStore Store => new(Folder);
 
     [Fact]
-    public async Task A_folder_that_does_not_exist_is_empty_and_its_files_are_not_found()
+    public async Task A_missing_subfolder_lists_as_empty_and_opening_its_files_throws_FileNotFound()
     {
         Assert.Empty(await ListFolder());
         await Assert.ThrowsAsync<FileNotFoundException>(() => Store.Open("log/shop/a/1.log", Cancelled));
@@ -20,7 +20,7 @@ public sealed class DirectoryStoreTests : BackupTest
     }
 
     [Fact]
-    public async Task A_directory_that_is_missing_is_a_failure_of_the_storage_and_is_not_created()
+    public async Task A_missing_backup_directory_throws_DirectoryNotFound_and_is_not_created()
     {
         using var store = new DirectoryStore(Path.Combine(Folder, "unmounted"));
 
@@ -38,7 +38,7 @@ public sealed class DirectoryStoreTests : BackupTest
     [InlineData("log/shop", false)]
     [InlineData("log", true)]
     [InlineData("log/shop/a", true)]
-    public async Task A_file_or_a_broken_link_in_the_place_of_a_folder_is_reported(string name, bool isLink)
+    public async Task A_file_or_broken_symlink_where_a_folder_is_expected_fails_with_its_path(string name, bool isLink)
     {
         var path = Path.Combine(Folder, name);
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
@@ -65,7 +65,7 @@ public sealed class DirectoryStoreTests : BackupTest
     [InlineData("log")]
     [InlineData("log/shop")]
     [InlineData("log/shop/a")]
-    public async Task A_folder_of_another_user_is_reported_with_both_user_numbers(string name)
+    public async Task Denied_access_to_another_users_folder_is_reported_with_both_user_ids(string name)
     {
         Needs.Root(OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess, "give files away");
         await Store.AddSmall("log/shop/a/1.log", [1], Cancelled);
@@ -90,7 +90,7 @@ public sealed class DirectoryStoreTests : BackupTest
     }
 
     [Fact]
-    public async Task Every_name_can_be_the_start_of_a_list()
+    public async Task A_listing_can_start_after_any_name_and_returns_the_later_names_in_order()
     {
         string[] files = [".hidden", "a-b/1", "a.log", "a/1", "a/2", "a/b/1", "a0", "b/1"];
         var names = files.Select(file => LogFolder + file).ToList();
@@ -108,7 +108,7 @@ public sealed class DirectoryStoreTests : BackupTest
     }
 
     [Fact]
-    public void Files_before_the_start_of_a_list_take_no_memory()
+    public void A_listing_allocates_no_names_for_files_before_its_start_position()
     {
         Directory.CreateDirectory(Path.Combine(Folder, "log/shop/a"));
         for (var i = 0; i < 2000; i++)

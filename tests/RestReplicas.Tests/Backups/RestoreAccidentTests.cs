@@ -10,7 +10,7 @@ public sealed class RestoreAccidentTests(CephServer ceph) : RestoreTest(ceph)
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_cluster_that_is_created_again_has_its_own_backup_and_a_restore_asks_which_is_meant(bool isBucket)
+    public async Task A_recreated_cluster_gets_its_own_backups_and_a_restore_requires_a_cluster_id(bool isBucket)
     {
         var settings = Settings(isBucket);
         var ids = new List<string>();
@@ -28,7 +28,7 @@ public sealed class RestoreAccidentTests(CephServer ceph) : RestoreTest(ceph)
     }
 
     [Fact]
-    public async Task A_copy_beside_an_idle_original_removes_nothing_of_it_and_is_not_taken_for_it()
+    public async Task A_restored_copy_neither_deletes_the_backups_of_its_idle_original_nor_replaces_it()
     {
         (string Key, string Value)[] settings = [.. Settings(), ("Backups:Every", "00:00:01"), ("Backups:Keep", "1")];
         string real;
@@ -50,7 +50,7 @@ public sealed class RestoreAccidentTests(CephServer ceph) : RestoreTest(ceph)
     }
 
     [Fact]
-    public async Task A_drill_under_another_name_restores_the_log_and_changes_nothing_for_the_real_cluster()
+    public async Task A_restore_drill_under_another_cluster_name_does_not_affect_the_real_clusters_backups()
     {
         var settings = Settings();
         await using (var real = await WebNode.StartAlone(Folder, settings))
@@ -68,7 +68,7 @@ public sealed class RestoreAccidentTests(CephServer ceph) : RestoreTest(ceph)
     }
 
     [Fact]
-    public async Task A_second_attempt_with_a_later_time_gives_that_time_and_replaces_the_first()
+    public async Task A_second_restore_to_a_later_time_has_the_later_writes_and_supersedes_the_first_restore()
     {
         var settings = Settings();
         var times = new List<string>();
@@ -94,7 +94,7 @@ public sealed class RestoreAccidentTests(CephServer ceph) : RestoreTest(ceph)
     }
 
     [Fact]
-    public async Task A_changed_key_causes_a_backup_and_both_keys_restore_the_time_before_it()
+    public async Task A_key_change_triggers_a_backup_and_restoring_an_earlier_time_needs_the_old_key_too()
     {
         var settings = Settings();
         var old = Write("old", await File.ReadAllTextAsync(settings[1].Value, Cancelled));
@@ -117,7 +117,7 @@ public sealed class RestoreAccidentTests(CephServer ceph) : RestoreTest(ceph)
     }
 
     [Fact]
-    public async Task Lost_log_files_are_noticed_and_written_again()
+    public async Task Deleted_log_files_are_detected_and_archived_again()
     {
         (string Key, string Value)[] settings = Settings();
         await using (var node = await WebNode.StartAlone(Folder, settings))
@@ -141,7 +141,7 @@ public sealed class RestoreAccidentTests(CephServer ceph) : RestoreTest(ceph)
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Nodes_that_are_stopped_in_order_archive_the_last_writes(bool isBucket)
+    public async Task A_graceful_shutdown_archives_the_last_writes(bool isBucket)
     {
         (string Key, string Value)[] settings = [.. Settings(isBucket), ("Backups:LogEvery", "01:00:00")];
         await using (var node = await WebNode.StartAlone(Folder, settings))
@@ -156,7 +156,7 @@ public sealed class RestoreAccidentTests(CephServer ceph) : RestoreTest(ceph)
     }
 
     [Fact]
-    public async Task A_node_that_joins_a_restored_cluster_records_its_origin_in_a_place_of_its_own()
+    public async Task A_node_joining_a_restored_cluster_records_the_clusters_origin_in_its_own_backup_location()
     {
         var settings = Settings();
         await using (var node = await WebNode.StartAlone(Folder, settings))
@@ -188,7 +188,7 @@ public sealed class RestoreAccidentTests(CephServer ceph) : RestoreTest(ceph)
     }
 
     [Fact]
-    public async Task A_cluster_that_is_recovered_from_a_disk_replaces_its_parent()
+    public async Task A_cluster_recovered_from_a_data_directory_supersedes_its_parent_in_the_backup_location()
     {
         var settings = Settings();
         await using (var node = await WebNode.StartAlone(Folder, settings))

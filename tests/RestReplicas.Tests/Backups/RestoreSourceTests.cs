@@ -10,7 +10,7 @@ public sealed class RestoreSourceTests(CephServer ceph) : RestoreTest(ceph)
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_named_backup_is_restored_alone_and_with_any_later_time_its_log_is_added(bool isBucket)
+    public async Task A_named_backup_is_restored_without_the_log_unless_a_later_time_is_given(bool isBucket)
     {
         var settings = Settings(isBucket);
         var backup = await FirstBackupThenWrite(settings, "a");
@@ -22,7 +22,7 @@ public sealed class RestoreSourceTests(CephServer ceph) : RestoreTest(ceph)
     }
 
     [Fact]
-    public async Task What_cannot_be_used_is_refused_with_what_to_do_and_nothing_is_left()
+    public async Task A_restore_with_an_unusable_source_key_time_or_cluster_id_fails_with_advice_and_leaves_no_data()
     {
         var settings = Settings();
         Assert.Matches("'restreplicas'.* --Cluster:Name .* --of NAME", await Refusal(settings));
@@ -46,14 +46,14 @@ public sealed class RestoreSourceTests(CephServer ceph) : RestoreTest(ceph)
     [InlineData("20261222T182630Z")]
     [InlineData("20261222T182630000Z")]
     [InlineData("2026-12-22T19:26:30+01:00")]
-    public void A_time_can_be_copied_from_a_message_or_the_name_of_a_file(string at)
+    public void The_at_option_accepts_the_time_formats_of_messages_and_file_names(string at)
     {
         var arguments = RecoverArguments.Read(Arguments(Settings(), "--at", at), Invocation.Direct);
         Assert.Equal(new DateTimeOffset(2026, 12, 22, 18, 26, 30, TimeSpan.Zero), arguments.At);
     }
 
     [Fact]
-    public async Task A_log_that_cannot_be_listed_is_no_empty_log()
+    public async Task A_restore_fails_if_the_log_folder_cannot_be_listed()
     {
         var settings = Settings();
         await FirstBackupThenWrite(settings, "a");
@@ -65,7 +65,7 @@ public sealed class RestoreSourceTests(CephServer ceph) : RestoreTest(ceph)
     }
 
     [Fact]
-    public async Task Without_its_log_a_backup_is_restored_and_called_incomplete()
+    public async Task A_backup_whose_archived_log_is_missing_is_restored_and_reported_as_incomplete()
     {
         var settings = Settings();
         await FirstBackupThenWrite(settings, "a");
@@ -85,7 +85,7 @@ public sealed class RestoreSourceTests(CephServer ceph) : RestoreTest(ceph)
     [Theory]
     [InlineData(0)]
     [InlineData(8192)]
-    public async Task If_the_newest_backup_is_damaged_the_one_before_and_its_log_restore_everything(int damagedFrom)
+    public async Task A_restore_falls_back_to_an_older_backup_and_the_log_if_newer_backups_are_damaged(int damagedFrom)
     {
         (string Key, string Value)[] settings = [Settings()[0], ("Backups:LogEvery", "00:00:00.2"), ("Backups:Every", "00:00:01")];
         await using (var node = await WebNode.StartAlone(Folder, settings))

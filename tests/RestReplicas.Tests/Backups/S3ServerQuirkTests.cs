@@ -37,7 +37,7 @@ public sealed class S3ServerQuirkTests : BackupTest
     public static TheoryData<Quirk> Quirks => [.. Enum.GetValues<Quirk>()];
 
     [Theory, MemberData(nameof(Quirks))]
-    public async Task Lists_are_complete_and_have_each_name_once_in_order(Quirk quirk)
+    public async Task Listings_are_complete_sorted_and_free_of_duplicates_despite_S3_server_quirks(Quirk quirk)
     {
         string[] keys = [.. Backups.Select(name => $"{name}"), LogFolder, $"{LogFolder}a/", .. Logs, "log/shop-eu/a/1"];
         using var server = new S3Answers(request => ListObjects(quirk, keys, QueryOf(request)));
@@ -52,7 +52,7 @@ public sealed class S3ServerQuirkTests : BackupTest
     }
 
     [Fact]
-    public async Task A_token_that_stays_the_same_is_followed_while_it_brings_new_files()
+    public async Task A_repeated_continuation_token_is_followed_while_it_returns_new_files()
     {
         var pages = new Queue<string[]>([Logs[..1000], Logs[..1000], Logs[1000..2000], Logs[2000..]]);
         using var server = new S3Answers(_ => ObjectPage(pages.Dequeue(), isTruncated: pages.Count > 0, "same"));
@@ -64,7 +64,7 @@ public sealed class S3ServerQuirkTests : BackupTest
     [Theory]
     [InlineData("same", "pages do not end")]
     [InlineData("", "gives no token")]
-    public async Task A_list_that_cannot_be_completed_is_an_error_and_not_a_shorter_list(string token, string reason)
+    public async Task A_listing_that_cannot_be_completed_throws_instead_of_returning_a_partial_result(string token, string reason)
     {
         using var server = new S3Answers(_ => ObjectPage(Logs[..10], isTruncated: true, token));
         using var store = StoreOf(server);
@@ -76,7 +76,7 @@ public sealed class S3ServerQuirkTests : BackupTest
     }
 
     [Fact]
-    public async Task Empty_pages_with_new_tokens_are_not_followed_for_ever()
+    public async Task A_listing_fails_after_1000_empty_pages_with_new_continuation_tokens()
     {
         var requests = 0;
         await Assert.ThrowsAsync<IOException>(() => S3Listing.ReadAll<string, string>(
@@ -85,7 +85,7 @@ public sealed class S3ServerQuirkTests : BackupTest
     }
 
     [Fact]
-    public async Task Unfinished_uploads_are_removed_from_every_page_once()
+    public async Task Unfinished_uploads_on_all_listing_pages_are_aborted_once_each()
     {
         var aborted = new ConcurrentQueue<string>();
         using var server = new S3Answers(request =>
@@ -118,7 +118,8 @@ public sealed class S3ServerQuirkTests : BackupTest
     [InlineData(403, "InvalidObjectState", typeof(UnauthorizedAccessException))]
     [InlineData(404, "NoSuchBucket", typeof(IOException))]
     [InlineData(403, "RequestTimeTooSkewed", typeof(IOException))]
-    public async Task A_missing_file_a_refused_file_and_a_failing_storage_are_told_apart(int status, string code, Type expected)
+    public async Task A_missing_file_denied_access_and_other_S3_errors_throw_different_exception_types(
+        int status, string code, Type expected)
     {
         using var server = new S3Answers(_ => Error(status, code));
         using var store = StoreOf(server);

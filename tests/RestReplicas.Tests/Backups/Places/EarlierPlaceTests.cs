@@ -44,7 +44,8 @@ public sealed class EarlierPlaceTests : BackupTest
     [InlineData("1.0.1210-restored", null, "a b x y", 0)]
     [InlineData("1.0.1210-restored", "2025-03-05T18:00", "a b x", 0)]
     [InlineData("1.0.1210-created-again", "2025-03-03T06:00", "a b", 0)]
-    public async Task A_restore_gives_the_documents_that_the_earlier_release_gave(string place, string? at, string ids, int exitCode)
+    public async Task Backups_of_an_earlier_release_restore_to_the_same_documents_as_in_that_release(
+        string place, string? at, string ids, int exitCode)
     {
         await Extract(place);
         Assert.Equal(exitCode, await Recover(at is null ? [] : ["--at", at]));
@@ -53,7 +54,7 @@ public sealed class EarlierPlaceTests : BackupTest
 
     /// <summary>1.0.1210 took the log of the restored cluster, which did not exist yet, gave "a b", and exited with 0.</summary>
     [Fact]
-    public async Task A_time_that_a_restored_cluster_left_out_is_restored_from_its_parent()
+    public async Task A_point_in_time_before_a_restored_cluster_existed_is_restored_from_its_parent_cluster()
     {
         await Extract("1.0.1210-restored");
         Assert.Equal(0, await Recover("--at", "2025-03-05T06:00"));
@@ -64,7 +65,7 @@ public sealed class EarlierPlaceTests : BackupTest
     [Theory]
     [InlineData]
     [InlineData("--at", "2025-03-03T12:30")]
-    public async Task The_log_of_a_cluster_that_was_created_again_is_not_applied_to_the_backup_of_the_first(params string[] options)
+    public async Task The_log_of_a_recreated_cluster_is_not_applied_to_the_backup_of_the_original_cluster(params string[] options)
     {
         await Extract("1.0.1210-created-again");
         var refusal = await Assert.ThrowsAsync<StartupException>(() => Recover(options));
@@ -79,7 +80,7 @@ public sealed class EarlierPlaceTests : BackupTest
     [InlineData("1.0.1070-restored", "a x y z")]
     [InlineData("1.0.1210", "a b c z")]
     [InlineData("1.0.1210-restored", "a b x y z")]
-    public async Task An_upgraded_node_records_and_keeps_the_backups_and_its_cluster_is_restored(string place, string ids)
+    public async Task An_upgraded_node_keeps_old_backups_adds_records_for_them_and_stays_restorable(string place, string ids)
     {
         await Extract(place);
         var files = Files();

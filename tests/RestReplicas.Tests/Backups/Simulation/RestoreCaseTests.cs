@@ -10,7 +10,7 @@ public sealed class RestoreCaseTests
     private SimPlace Place => _site.Place;
 
     [Fact]
-    public async Task A_cluster_that_is_created_again_is_taken_once_the_old_one_was_silent_during_two_backups()
+    public async Task A_recreated_cluster_is_restored_by_default_once_the_old_cluster_was_inactive_for_two_backups()
     {
         var old = await Written(_site.Create(), 20);
         old.Kill();
@@ -27,7 +27,7 @@ public sealed class RestoreCaseTests
     }
 
     [Fact]
-    public async Task An_empty_cluster_that_started_by_itself_after_a_disaster_is_never_taken_unasked()
+    public async Task An_empty_cluster_bootstrapped_after_a_disaster_is_never_restored_by_default()
     {
         var lost = await Written(_site.Create(), 20);
         lost.Kill();
@@ -41,7 +41,7 @@ public sealed class RestoreCaseTests
     }
 
     [Fact]
-    public async Task A_copy_that_runs_for_a_month_and_its_original_keep_their_own_backups()
+    public async Task A_restored_copy_and_its_original_each_keep_their_own_backups_for_a_month()
     {
         var real = await Written(_site.Create(), 1);
         var copy = _site.Start(await _site.Recover());
@@ -58,7 +58,7 @@ public sealed class RestoreCaseTests
     }
 
     [Fact]
-    public async Task An_idle_original_shows_that_a_drill_has_not_replaced_it()
+    public async Task An_idle_original_cluster_is_restored_by_default_days_after_a_restore_drill_ended()
     {
         var real = await Written(_site.Create(), 1);
         var drill = await Written(_site.Start(await _site.Recover()), 1);
@@ -70,7 +70,7 @@ public sealed class RestoreCaseTests
     }
 
     [Fact]
-    public async Task Old_disks_that_yield_to_the_restored_cluster_record_nothing()
+    public async Task Restarted_old_nodes_that_yield_to_the_restored_cluster_do_not_make_a_restore_ambiguous()
     {
         var old = await Written(_site.Create(), 1);
         old.Kill();
@@ -83,7 +83,7 @@ public sealed class RestoreCaseTests
     }
 
     [Fact]
-    public async Task A_time_is_restored_from_the_cluster_that_was_alive_then()
+    public async Task A_point_in_time_is_restored_from_the_cluster_that_was_running_then()
     {
         var first = await Written(_site.Create(), 1);
         var early = Place.Now;
@@ -103,7 +103,7 @@ public sealed class RestoreCaseTests
     }
 
     [Fact]
-    public async Task A_restored_cluster_without_a_backup_continues_its_parents_up_to_where_they_parted()
+    public async Task A_restored_cluster_without_a_backup_is_restored_from_its_parents_backup_and_both_logs()
     {
         var parent = await Written(_site.Create(), 0);
         parent.Write(2);
@@ -120,7 +120,7 @@ public sealed class RestoreCaseTests
     }
 
     [Fact]
-    public async Task A_log_that_is_dated_in_the_future_does_not_win_over_the_cluster_that_followed()
+    public async Task A_log_with_future_timestamps_does_not_make_a_restore_prefer_the_older_cluster()
     {
         var old = _site.Create();
         old.Ahead = TimeSpan.FromDays(400);
@@ -134,7 +134,7 @@ public sealed class RestoreCaseTests
     }
 
     [Fact]
-    public async Task While_the_log_is_ahead_of_the_clock_a_time_has_two_readings_and_each_can_be_restored()
+    public async Task A_time_made_ambiguous_by_clock_skew_is_refused_with_a_restore_command_for_each_meaning()
     {
         var cluster = await Written(_site.Create(), 1);
         cluster.Ahead = TimeSpan.FromDays(1);
@@ -154,7 +154,7 @@ public sealed class RestoreCaseTests
     }
 
     [Fact]
-    public async Task A_record_that_names_the_wrong_cluster_does_not_put_a_log_on_a_foreign_backup()
+    public async Task A_restore_refuses_a_backup_whose_content_belongs_to_another_cluster_than_its_record_says()
     {
         var old = await Written(_site.Create(), 0);
         old.Kill();
@@ -167,7 +167,7 @@ public sealed class RestoreCaseTests
     }
 
     [Fact]
-    public async Task An_earlier_releases_restored_cluster_replaces_its_parent_and_its_log_continues_the_parents_backup()
+    public async Task A_cluster_restored_by_an_earlier_release_supersedes_its_parent_and_can_use_its_backup()
     {
         var parent = await Written(_site.Create(isEarlierRelease: true), 0);
         await Written(parent, 2);
@@ -184,7 +184,7 @@ public sealed class RestoreCaseTests
     }
 
     [Fact]
-    public async Task A_time_whose_files_an_upgraded_cluster_has_removed_is_not_restored_from_its_parent()
+    public async Task A_time_past_an_upgraded_clusters_retention_is_not_restored_from_its_parent_cluster()
     {
         _site.Options = _site.Options with { Keep = 3 };
         var parent = await Written(_site.Create(isEarlierRelease: true), 1);
@@ -206,7 +206,7 @@ public sealed class RestoreCaseTests
     }
 
     [Fact]
-    public async Task Backups_that_an_upgraded_node_cannot_open_keep_their_log()
+    public async Task Retention_keeps_the_log_of_backups_that_an_upgraded_node_cannot_decrypt()
     {
         var cluster = await Written(_site.Create(key: _site.NewKey(), isEarlierRelease: true), 0);
         await Written(cluster, 2);
@@ -221,7 +221,7 @@ public sealed class RestoreCaseTests
     }
 
     [Fact]
-    public async Task An_earlier_releases_log_is_not_put_on_the_backup_of_the_cluster_before_it()
+    public async Task A_log_from_an_earlier_release_is_not_applied_to_the_previous_clusters_backup()
     {
         var old = await Written(_site.Create(isEarlierRelease: true), 20);
         old.Kill();
@@ -235,7 +235,7 @@ public sealed class RestoreCaseTests
     }
 
     [Fact]
-    public async Task Of_an_earlier_releases_backups_only_those_are_opened_that_are_needed()
+    public async Task A_restore_opens_only_the_needed_backups_of_an_earlier_release()
     {
         var cluster = await Written(_site.Create(isEarlierRelease: true), 0);
         await _site.PassDays(5);
@@ -248,7 +248,7 @@ public sealed class RestoreCaseTests
     }
 
     [Fact]
-    public async Task Nodes_with_different_keys_promise_only_what_their_own_key_restores()
+    public async Task A_node_with_a_different_backup_key_warns_and_reports_as_restorable_only_what_its_key_restores()
     {
         var cluster = await Written(_site.Create(nodes: 3, _site.NewKey()), 1);
         cluster.Keys[1] = _site.NewKey();

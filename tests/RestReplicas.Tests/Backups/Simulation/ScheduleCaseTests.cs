@@ -15,7 +15,7 @@ public sealed class ScheduleCaseTests
     [InlineData(0, 0)]
     [InlineData(1, 30)]
     [InlineData(2, 60)]
-    public async Task Followers_that_are_behind_leave_the_backup_to_the_next_node_and_the_leader_comes_last(int behind, int minutes)
+    public async Task Lagging_followers_leave_the_backup_to_the_next_node_and_the_leader_comes_last(int behind, int minutes)
     {
         var cluster = _site.Create(nodes: 3);
         cluster.Nodes.Skip(1).Take(behind).ToList().ForEach(node => node.Staleness = TimeSpan.FromMinutes(1));
@@ -27,7 +27,7 @@ public sealed class ScheduleCaseTests
     }
 
     [Fact]
-    public async Task A_week_leaves_one_backup_of_each_of_the_last_days_and_the_log_from_the_oldest_on()
+    public async Task Retention_keeps_the_newest_daily_backups_and_the_log_since_the_oldest_of_them()
     {
         var cluster = _site.Create();
         await WriteForDays(cluster, 5);
@@ -43,7 +43,7 @@ public sealed class ScheduleCaseTests
     }
 
     [Fact]
-    public async Task The_record_of_the_logs_key_stays_when_a_backup_is_ahead_of_all_log_files()
+    public async Task The_record_of_the_logs_encryption_key_is_kept_when_retention_removes_all_log_files()
     {
         var node = _site.Create().Nodes[0];
         await node.Archiver.Poll(isLast: false, Cancelled);
@@ -55,7 +55,7 @@ public sealed class ScheduleCaseTests
     }
 
     [Fact]
-    public async Task A_write_during_a_poll_is_not_reported_as_restorable_before_it_is_archived()
+    public async Task A_write_during_an_archiver_poll_is_restorable_once_it_is_reported_as_restorable()
     {
         var cluster = _site.Create();
         await _site.Settle();
@@ -69,7 +69,7 @@ public sealed class ScheduleCaseTests
     }
 
     [Fact]
-    public async Task A_new_backup_stays_although_a_wrong_clock_makes_it_the_oldest()
+    public async Task Retention_keeps_a_new_backup_even_if_a_wrong_clock_dates_it_as_the_oldest()
     {
         var cluster = _site.Create();
         await _site.PassDays(4);
@@ -81,7 +81,7 @@ public sealed class ScheduleCaseTests
     }
 
     [Fact]
-    public async Task After_clocks_are_set_back_days_that_seem_to_have_a_backup_get_one()
+    public async Task Daily_backups_continue_after_clocks_are_set_back_to_days_that_have_a_backup()
     {
         var cluster = _site.Create();
         cluster.Options = cluster.Options with { Keep = 14 };
@@ -94,7 +94,7 @@ public sealed class ScheduleCaseTests
     }
 
     [Fact]
-    public async Task A_lower_Keep_makes_room_in_a_full_place()
+    public async Task Lowering_Keep_frees_space_in_a_full_backup_location()
     {
         var cluster = _site.Create();
         await WriteForDays(cluster, 4);
@@ -112,7 +112,7 @@ public sealed class ScheduleCaseTests
     }
 
     [Fact]
-    public async Task If_the_parents_backups_fill_the_place_the_warning_has_the_command_that_makes_room()
+    public async Task A_backup_location_filled_by_the_parent_cluster_causes_a_warning_with_a_cleanup_command()
     {
         var parent = _site.Create();
         await WriteForDays(parent, 4);
@@ -129,7 +129,7 @@ public sealed class ScheduleCaseTests
     }
 
     [Fact]
-    public async Task A_restore_is_tried_each_week_and_while_that_fails_no_backup_is_removed()
+    public async Task The_restore_check_runs_weekly_and_no_backup_is_removed_while_it_fails()
     {
         var cluster = _site.Create();
         var node = cluster.Nodes[0];
@@ -151,7 +151,7 @@ public sealed class ScheduleCaseTests
     }
 
     [Fact]
-    public async Task Damaged_backups_are_not_reported_and_displace_no_good_ones()
+    public async Task Damaged_backups_neither_count_as_the_newest_backup_nor_displace_good_backups()
     {
         var cluster = _site.Create();
         await WriteForDays(cluster, 3);
@@ -170,7 +170,7 @@ public sealed class ScheduleCaseTests
     [Theory]
     [InlineData(false, "are in no log file")]
     [InlineData(true, "It is damaged")]
-    public async Task The_check_fails_if_the_log_is_destroyed(bool isDamaged, string reason)
+    public async Task The_restore_check_fails_if_log_files_are_missing_or_damaged(bool isDamaged, string reason)
     {
         var cluster = _site.Create();
         await WriteForDays(cluster, 2);
@@ -194,7 +194,8 @@ public sealed class ScheduleCaseTests
     [Theory]
     [InlineData(false, "has written them again")]
     [InlineData(true, "A backup within an hour")]
-    public async Task Lost_log_files_are_noticed_within_an_hour_and_replaced_by_the_log_or_a_backup(bool isTrimmed, string warning)
+    public async Task Lost_log_files_are_detected_within_an_hour_and_archived_again_or_covered_by_a_new_backup(
+        bool isTrimmed, string warning)
     {
         var cluster = _site.Create();
         await _site.Settle();
@@ -214,7 +215,7 @@ public sealed class ScheduleCaseTests
     }
 
     [Fact]
-    public async Task A_silent_cluster_keeps_its_newest_backup_and_a_warning_has_the_command_that_removes_it()
+    public async Task Retention_keeps_only_the_newest_backup_of_an_inactive_cluster_and_warns_how_to_remove_it()
     {
         var parent = _site.Create();
         await WriteForDays(parent, 4);
@@ -234,7 +235,7 @@ public sealed class ScheduleCaseTests
     }
 
     [Fact]
-    public async Task A_follower_promises_only_the_time_up_to_which_it_has_heard_from_the_leader()
+    public async Task A_follower_reports_the_log_as_restorable_only_up_to_its_last_contact_with_the_leader()
     {
         var cluster = _site.Create(nodes: 3);
         await _site.Settle();
@@ -247,7 +248,7 @@ public sealed class ScheduleCaseTests
     }
 
     [Fact]
-    public async Task A_leader_warns_if_the_log_under_its_id_has_entries_that_it_never_had()
+    public async Task A_leader_warns_if_the_archived_log_of_its_cluster_id_has_entries_it_never_had()
     {
         var cluster = _site.Create();
         await _site.Settle();
@@ -267,7 +268,7 @@ public sealed class ScheduleCaseTests
     [InlineData(1, false)]
     [InlineData(3, false)]
     [InlineData(3, true)]
-    public async Task Nodes_send_at_most_a_fifth_more_requests_than_those_of_the_release_before(int nodes, bool isBusy)
+    public async Task Nodes_send_at_most_20_percent_more_backup_location_requests_than_the_previous_release(int nodes, bool isBusy)
     {
         const int Minutes = 180;
         var cluster = _site.Create(nodes);
