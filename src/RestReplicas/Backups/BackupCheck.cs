@@ -4,10 +4,10 @@ using RestReplicas.Storage;
 namespace RestReplicas.Backups;
 
 /// <summary>Reads the newest backup back, and the log since the backup before it, as a restore does (<c>Backups:CheckEvery</c>).</summary>
-/// <param name="catalog">All files of the place.</param>
+/// <param name="catalog">All files of the location.</param>
 /// <param name="archived">The index up to which the node knew the log to be archived, before the files were listed.</param>
 internal sealed class BackupCheck(
-    BackupOptions options, IBackupNode node, KnownPlace place, IBackupStore store, Catalog catalog, long archived)
+    BackupOptions options, IBackupNode node, LocationCache location, IBackupStore store, Catalog catalog, long archived)
 {
     private const string Topic = "restore";
 
@@ -67,7 +67,7 @@ internal sealed class BackupCheck(
             return;
         }
 
-        var decision = RestorePlanner.Plan(catalog, new(options.To!, catalog.Now) { Line = own.Id, Backup = from });
+        var decision = RestorePlanner.Plan(catalog, new(options.To!, catalog.Now) { ClusterId = own.Id, Backup = from });
         var plan = decision as RestorePlan ?? throw new InvalidDataException(((RestoreRefusal)decision).Reason);
         var reader = node.OpenReader(store, key);
         foreach (var file in plan.Log.Select(part => part.File).Where(file => !own.HasOtherKey(file, key.Fingerprint)))
@@ -101,7 +101,7 @@ internal sealed class BackupCheck(
         e.InnerException is StartupException || (e.InnerException is SqliteException cause && DamageEvidence.Evidence(cause) is null);
 
     /// <summary>Reads a file. If it is damaged, a record keeps all nodes from counting on it.</summary>
-    private async Task RecordDamage(ArchivedCluster own, PlaceFile file, Func<Task> read, CancellationToken stop)
+    private async Task RecordDamage(ArchivedCluster own, LocationFile file, Func<Task> read, CancellationToken stop)
     {
         try
         {
@@ -109,7 +109,7 @@ internal sealed class BackupCheck(
         }
         catch (InvalidDataException e) when (!IsThisNodesFault(e))
         {
-            await place.Note(new DamagedRecord(place.Name, own.Id, DamagedRecord.HashOf(file)), stop);
+            await location.Enqueue(new DamagedRecord(location.Name, own.Id, DamagedRecord.HashOf(file)), stop);
             throw;
         }
     }

@@ -7,7 +7,7 @@ namespace RestReplicas.Backups;
 /// backup. If a check is due, that comes first. While the newest backup cannot be read back, older ones may be the only good ones, and
 /// stay.
 /// </summary>
-internal sealed class BackupCleaner(BackupOptions options, IBackupNode node, KnownPlace place)
+internal sealed class BackupCleaner(BackupOptions options, IBackupNode node, LocationCache location)
 {
     private const string Topic = "old backups";
 
@@ -27,7 +27,7 @@ internal sealed class BackupCleaner(BackupOptions options, IBackupNode node, Kno
     /// <returns>Whether a file was removed.</returns>
     public async Task<bool> Clean(IBackupStore store, ClusterId id, BackupKey key, CancellationToken stop)
     {
-        var catalog = place.Backups;
+        var catalog = location.Backups;
         if (!_isRequested || catalog.Find(id) is not { } own)
         {
             return false;
@@ -55,9 +55,9 @@ internal sealed class BackupCleaner(BackupOptions options, IBackupNode node, Kno
 
     private async Task<bool> CheckAndRemove(IBackupStore store, ClusterId id, BackupKey key, CancellationToken stop)
     {
-        var archived = place.Archived;
-        var catalog = await place.ListAll(store, stop);
-        var check = new BackupCheck(options, node, place, store, catalog, archived);
+        var archived = location.Archived;
+        var catalog = await location.ListAll(store, stop);
+        var check = new BackupCheck(options, node, location, store, catalog, archived);
         if (catalog.Find(id) is not { } own || !await check.CanRestore(own, _made, key, stop))
         {
             return false;
@@ -69,8 +69,8 @@ internal sealed class BackupCleaner(BackupOptions options, IBackupNode node, Kno
             await store.Remove(file, stop);
         }
 
-        await store.RemoveUnfinished(place.Name, catalog.Now - MaxDuration, stop);
-        await place.Survey(store, stop);
+        await store.RemoveUnfinished(location.Name, catalog.Now - MaxDuration, stop);
+        await location.Refresh(store, stop);
         node.Warn(Topic, null);
         return old.Count > 0;
     }

@@ -3,7 +3,7 @@ using RestReplicas.Backups.Planning;
 namespace RestReplicas.Backups;
 
 /// <summary>Opens the backups that have no record, because an earlier release made them, and writes their records.</summary>
-internal sealed class BackupIdentifier(BackupOptions options, IBackupNode node, KnownPlace place, TimeProvider time)
+internal sealed class BackupIdentifier(BackupOptions options, IBackupNode node, LocationCache location, TimeProvider time)
 {
     private const string Topic = "unknown backups";
 
@@ -15,7 +15,7 @@ internal sealed class BackupIdentifier(BackupOptions options, IBackupNode node, 
     public async Task Identify(IBackupStore store, BackupKey key, Func<BackupName, bool> isWanted, CancellationToken stop)
     {
         var tried = new HashSet<BackupName>();
-        while (place.Backups.Unidentified.FirstOrDefault(name => isWanted(name) && IsWorthTrying(name, key) && tried.Add(name)) is { } name)
+        while (location.Backups.Unidentified.FirstOrDefault(IsNext) is { } name)
         {
             try
             {
@@ -25,9 +25,9 @@ internal sealed class BackupIdentifier(BackupOptions options, IBackupNode node, 
 
                 // The backup stays unknown only if its name has two records.
                 _failures[name] = new("Two clusters gave a backup this name.", key, time.GetTimestamp(), IsFinal: true);
-                await place.Note(record, stop);
-                await place.WriteNoted(store, stop);
-                await place.Survey(store, stop); // other nodes may have opened the next ones meanwhile
+                await location.Enqueue(record, stop);
+                await location.Flush(store, stop);
+                await location.Refresh(store, stop); // other nodes may have opened the next ones meanwhile
             }
             catch (Exception e) when (!stop.IsCancellationRequested)
             {
@@ -35,13 +35,15 @@ internal sealed class BackupIdentifier(BackupOptions options, IBackupNode node, 
             }
         }
 
-        var unknown = place.Backups.Unidentified;
+        var unknown = location.Backups.Unidentified;
         foreach (var name in _failures.Keys.Except(unknown).ToList())
         {
             _failures.Remove(name);
         }
 
         Warn([.. unknown.Where(_failures.ContainsKey)]);
+
+        bool IsNext(BackupName name) => isWanted(name) && IsWorthTrying(name, key) && tried.Add(name);
     }
 
     private bool IsWorthTrying(BackupName name, BackupKey key) =>

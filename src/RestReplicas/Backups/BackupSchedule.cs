@@ -7,7 +7,7 @@ namespace RestReplicas.Backups;
 /// due, so nodes need not remember or coordinate their backups. Followers take turns, and the leader comes last.
 /// </summary>
 internal sealed partial class BackupSchedule(
-    BackupOptions options, IBackupNode node, KnownPlace place, TimeProvider time, ILogger<BackupSchedule> log)
+    BackupOptions options, IBackupNode node, LocationCache location, TimeProvider time, ILogger<BackupSchedule> log)
 {
     public const string Topic = "backup";
 
@@ -20,29 +20,29 @@ internal sealed partial class BackupSchedule(
     /// <summary>The longest delay between the turns of two nodes after the key has changed.</summary>
     private static readonly TimeSpan QuickTurn = TimeSpan.FromMinutes(1);
 
-    private readonly OtherClusters _others = new(options, node, place);
-    private readonly BackupIdentifier _identifier = new(options, node, place, time);
-    private readonly BackupCleaner _cleaner = new(options, node, place);
-    private long? _surveyedAt;
+    private readonly OtherClusters _others = new(options, node, location);
+    private readonly BackupIdentifier _identifier = new(options, node, location, time);
+    private readonly BackupCleaner _cleaner = new(options, node, location);
+    private long? _refreshedAt;
     private HashSet<BackupName> _knownBackups = [];
     private long? _newBackupAt;
     private long? _dueSince;
     private long? _failedAt;
     private long _failures;
-    private bool _isPlaceAway;
+    private bool _isLocationUnreachable;
 
     /// <summary>How often this node failed to make a backup, or to list the existing ones.</summary>
     public long Failures => Interlocked.Read(ref _failures);
 
     private DateTime Now => time.GetUtcNow().UtcDateTime;
 
-    private TimeSpan SurveyEvery => Shorter(options.Every / 10, TimeSpan.FromMinutes(2));
+    private TimeSpan RefreshEvery => Shorter(options.Every / 10, TimeSpan.FromMinutes(2));
 
-    /// <summary>Lists the place if that is due, and does what the files there call for. It is cheap to call this often.</summary>
+    /// <summary>Lists the location if that is due, and does what the files there call for. It is cheap to call this often.</summary>
     public async Task Poll(CancellationToken stop)
     {
-        var isSurveyDue = HasPassed(_surveyedAt, SurveyEvery);
-        if (node.State is not { } state || (_isPlaceAway && !isSurveyDue))
+        var isRefreshDue = HasPassed(_refreshedAt, RefreshEvery);
+        if (node.State is not { } state || (_isLocationUnreachable && !isRefreshDue))
         {
             return;
         }
@@ -50,18 +50,18 @@ internal sealed partial class BackupSchedule(
         try
         {
             var key = node.ReadKey();
-            if (IsTurn(state, key) || isSurveyDue)
+            if (IsTurn(state, key) || isRefreshDue)
             {
-                _surveyedAt = time.GetTimestamp();
-                await Visit(key, stop);
+                _refreshedAt = time.GetTimestamp();
+                await RunCycle(key, stop);
             }
 
-            _isPlaceAway = false;
+            _isLocationUnreachable = false;
         }
         catch (Exception e) when (!stop.IsCancellationRequested) // no failure of a backup may stop the node
         {
-            _surveyedAt = time.GetTimestamp();
-            _isPlaceAway = true;
+            _refreshedAt = time.GetTimestamp();
+            _isLocationUnreachable = true;
             Fail(e);
         }
     }
@@ -70,10 +70,10 @@ internal sealed partial class BackupSchedule(
 
     private bool HasPassed(long? since, TimeSpan duration) => since is not { } start || time.GetElapsedTime(start) >= duration;
 
-    private async Task Visit(BackupKey key, CancellationToken stop)
+    private async Task RunCycle(BackupKey key, CancellationToken stop)
     {
         using var store = node.OpenStore();
-        await place.Survey(store, stop);
+        await location.Refresh(store, stop);
         await _identifier.Identify(store, key, name => name.Period(options.Every) == PeriodNow, stop);
         if (node.State is not { } state)
         {
@@ -94,10 +94,10 @@ internal sealed partial class BackupSchedule(
         await _identifier.Identify(store, key, _ => true, stop);
         if (await _cleaner.Clean(store, state.Id, key, stop))
         {
-            _failedAt = null; // the place may have been full
+            _failedAt = null; // the location may have been full
         }
 
-        await _others.WriteNoted(store, stop);
+        await _others.Flush(store, stop);
         Report(state);
     }
 
@@ -125,7 +125,7 @@ internal sealed partial class BackupSchedule(
     /// <summary>Returns the time between the turns of two nodes if a backup is due, and null otherwise.</summary>
     private TimeSpan? DelayOfDueBackup(ClusterId id, BackupKey key)
     {
-        var catalog = place.Backups;
+        var catalog = location.Backups;
         if (catalog.Find(id) is not { Backups.Count: > 0 } own)
         {
             return options.Turn;
@@ -133,7 +133,7 @@ internal sealed partial class BackupSchedule(
 
         // After a change of the key, one key alone restores only from a backup that the log follows in that key.
         var backups = own.Backups.Where(backup => backup.Record.Key == key.Fingerprint).ToList();
-        var hasGap = place.GapAt > backups.Find(backup => catalog.CanRead(backup.Name))?.Index;
+        var hasGap = location.GapAt > backups.Find(backup => catalog.CanRead(backup.Name))?.Index;
         if (backups is not [var newest, ..] || (hasGap && own.ChangedToKeyAfter(newest.Index + 1, key.Fingerprint)))
         {
             return Shorter(options.Turn, QuickTurn);
@@ -151,7 +151,8 @@ internal sealed partial class BackupSchedule(
     private async Task TryBackup(IBackupStore store, BackupNodeState state, BackupKey key, CancellationToken stop)
     {
         var begun = Now;
-        var isFirstOfPeriod = place.Backups.Find(state.Id)?.Backups.Any(backup => backup.Name.Period(options.Every) == PeriodNow) != true;
+        var earlier = location.Backups.Find(state.Id)?.Backups ?? [];
+        var isFirstOfPeriod = earlier.All(backup => backup.Name.Period(options.Every) != PeriodNow);
         try
         {
             var made = await Make(store, begun, key, stop);
@@ -172,7 +173,7 @@ internal sealed partial class BackupSchedule(
 
         if (isFirstOfPeriod)
         {
-            await _others.RecordSilence(store, state.Id, stop);
+            await _others.RecordInactivity(store, state.Id, stop);
         }
     }
 
@@ -181,20 +182,20 @@ internal sealed partial class BackupSchedule(
     {
         using var copy = await node.CopyState(key, stop);
         var content = copy.Content;
-        var name = new BackupName(place.Name, begun, content.Position, key.Secret is not null);
-        while (place.Backups.Listing.Backups.Any(backup => backup.Name == name))
+        var name = new BackupName(location.Name, begun, content.Position, key.Secret is not null);
+        while (location.Backups.Listing.Backups.Any(backup => backup.Name == name))
         {
             name = new(name.Cluster, name.At.AddSeconds(1), name.Position, name.IsEncrypted); // another key, or another new cluster
         }
 
         var record = new BackupRecord(name, content.Id, content.LastWrite, key.Fingerprint, content.HasDocuments);
-        await place.Add(store, record, stop);
+        await location.Add(store, record, stop);
         try
         {
-            await place.Add(store, name, copy.File, stop);
+            await location.Add(store, name, copy.File, stop);
             return name;
         }
-        catch (PlaceFullException)
+        catch (LocationFullException)
         {
             await store.Remove(record, stop); // otherwise each attempt would leave one
             throw;
@@ -204,13 +205,13 @@ internal sealed partial class BackupSchedule(
     private void Fail(Exception e)
     {
         Interlocked.Increment(ref _failures);
-        var advice = e is PlaceFullException && node.State is { } state ? _others.AdviceForRoom(state.Id) : "";
+        var advice = e is LocationFullException && node.State is { } state ? _others.AdviceForSpace(state.Id) : "";
         node.Warn(Topic, $"This node cannot make backups in {options.To}: {e.Message}{advice}");
     }
 
     private void Report(BackupNodeState state)
     {
-        var catalog = place.Backups;
+        var catalog = location.Backups;
         var backups = catalog.Find(state.Id)?.Backups ?? [];
         var names = backups.Select(backup => backup.Name).ToHashSet();
         if (!names.IsSubsetOf(_knownBackups))
@@ -223,6 +224,6 @@ internal sealed partial class BackupSchedule(
         _others.Warn(state.Id);
     }
 
-    [LoggerMessage(LogLevel.Information, "Made the backup {Name} in {Place}, in {Duration}")]
-    private static partial void LogMade(ILogger log, BackupName name, string place, TimeSpan duration);
+    [LoggerMessage(LogLevel.Information, "Made the backup {Name} in {Location}, in {Duration}")]
+    private static partial void LogMade(ILogger log, BackupName name, string location, TimeSpan duration);
 }

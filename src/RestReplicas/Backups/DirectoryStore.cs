@@ -49,7 +49,7 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
         () =>
         {
             var backups = Names(cluster, Unfinished).Where(name => name.At < before).Select(name => name + Unfinished);
-            var small = _tree.Files(LogFile.FolderOf(cluster), after: "").Concat(_tree.Files(PlaceRecord.FolderOf(cluster), after: ""));
+            var small = _tree.Files(LogFile.FolderOf(cluster), after: "").Concat(_tree.Files(CatalogRecord.FolderOf(cluster), after: ""));
             return Delete(backups.Concat(small.Where(name => IsUnfinished(name) && WrittenAt(name) < before)));
         },
         cancellation);
@@ -145,7 +145,7 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
             {
                 return DirectoryFailure.Explain(PathOf(folder), "written", () => WriteOnce(name, content));
             }
-            catch (IOException e) when (e is not PlaceFullException && attempt < MaxAttempts)
+            catch (IOException e) when (e is not LocationFullException && attempt < MaxAttempts)
             {
                 // A folder that vanishes causes a different error in each step.
             }
@@ -174,7 +174,7 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
         var free = DirectoryFailure.Explain(directory, "read", () => new DriveInfo(Path.GetFullPath(directory)).AvailableFreeSpace);
         if (source.Length > free)
         {
-            throw new PlaceFullException(
+            throw new LocationFullException(
                 $"'{directory}' has no room: a backup takes {source.Length} bytes, and {free} are free. "
                 + "Free some, or lower Backups:Keep and restart a node.");
         }

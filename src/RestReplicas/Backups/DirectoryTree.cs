@@ -16,7 +16,7 @@ internal sealed class DirectoryTree(string directory)
 
     public string PathOf(string name) => Path.TrimEndingDirectorySeparator(Path.Combine(directory, name));
 
-    /// <exception cref="IOException">The directory itself is missing, or something else is in the place of a folder.</exception>
+    /// <exception cref="IOException">The directory itself is missing, or something else is in the location of a folder.</exception>
     public bool HasFolder(string folder)
     {
         if (folder.Length > 0)

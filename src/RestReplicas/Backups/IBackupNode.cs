@@ -5,7 +5,7 @@ namespace RestReplicas.Backups;
 /// <summary>What the schedule and the archiver need of a node. A simulation runs them on nodes of its own.</summary>
 internal interface IBackupNode
 {
-    /// <summary>Null while the node belongs to no cluster, or yields to a related one. It then writes nothing to the place.</summary>
+    /// <summary>Null while the node belongs to no cluster, or yields to a related one. It then writes nothing to the location.</summary>
     BackupNodeState? State { get; }
 
     /// <summary>When this node last read a backup back and found that it can be restored; null if it never did with this disk.</summary>

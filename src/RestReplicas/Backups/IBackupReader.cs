@@ -3,8 +3,8 @@ using RestReplicas.Backups.Planning;
 namespace RestReplicas.Backups;
 
 /// <summary>
-/// Opens the files of a place with the keys at hand. Its methods throw <see cref="InvalidDataException"/> for a file that is damaged or has
-/// another key, and the exceptions of <see cref="IBackupStore"/>.
+/// Opens the files of a location with the keys at hand. Its methods throw <see cref="InvalidDataException"/> for a file that is damaged or
+/// has another key, and the exceptions of <see cref="IBackupStore"/>.
 /// </summary>
 internal interface IBackupReader
 {

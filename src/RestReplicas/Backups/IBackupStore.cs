@@ -12,11 +12,11 @@ internal interface IBackupStore : IDisposable
     /// <summary>Lists the cluster's backups, and no other files.</summary>
     Task<IReadOnlyList<StoredBackup>> List(string cluster, CancellationToken cancellation);
 
-    /// <exception cref="PlaceFullException">The storage has no room.</exception>
+    /// <exception cref="LocationFullException">The storage has no room.</exception>
     Task Add(BackupName name, string file, CancellationToken cancellation);
 
     /// <summary>Stores a small file, whose name can begin with folders.</summary>
-    /// <exception cref="PlaceFullException">The storage has no room.</exception>
+    /// <exception cref="LocationFullException">The storage has no room.</exception>
     Task AddSmall(string name, byte[] content, CancellationToken cancellation);
 
     /// <summary>Lists the files in a folder and its subfolders, in ordinal order, beginning after the given name.</summary>
@@ -42,12 +42,12 @@ internal interface IBackupStore : IDisposable
 
 internal static class BackupStores
 {
-    /// <param name="place">A directory or an <c>s3://</c> URL, as in <see cref="BackupOptions.To"/>.</param>
+    /// <param name="location">A directory or an <c>s3://</c> URL, as in <see cref="BackupOptions.To"/>.</param>
     /// <exception cref="StartupException">A setting is missing, or the file of a secret cannot be used.</exception>
-    public static IBackupStore Open(string place, BackupOptions options) =>
-        place.StartsWith(BackupOptions.S3Scheme, StringComparison.Ordinal) ? OpenS3(place, options) : new DirectoryStore(place);
+    public static IBackupStore Open(string location, BackupOptions options) =>
+        location.StartsWith(BackupOptions.S3Scheme, StringComparison.Ordinal) ? OpenS3(location, options) : new DirectoryStore(location);
 
     /// <summary>A separate method, so that the libraries for S3 are loaded only if they are used.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private static S3Store OpenS3(string place, BackupOptions options) => new(place, options);
+    private static S3Store OpenS3(string location, BackupOptions options) => new(location, options);
 }

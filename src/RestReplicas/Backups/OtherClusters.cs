@@ -3,10 +3,10 @@ using RestReplicas.Backups.Planning;
 namespace RestReplicas.Backups;
 
 /// <summary>
-/// Deals with other clusters that have this cluster's name and place: its parent, a copy, or an earlier trial. Writes the records from
+/// Deals with other clusters that have this cluster's name and location: its parent, a copy, or an earlier trial. Writes the records from
 /// which <see cref="Succession"/> decides, and warns if a restore would have to ask.
 /// </summary>
-internal sealed class OtherClusters(BackupOptions options, IBackupNode node, KnownPlace place)
+internal sealed class OtherClusters(BackupOptions options, IBackupNode node, LocationCache location)
 {
     private const string Topic = "other clusters", RecordsTopic = "backup records";
 
@@ -14,11 +14,12 @@ internal sealed class OtherClusters(BackupOptions options, IBackupNode node, Kno
     public Task RecordOwnState(IBackupStore store, BackupNodeState state, CancellationToken stop) => Try(
         async () =>
         {
-            await place.AddOrigin(store, state, stop);
-            var catalog = place.Backups;
-            if (state.HasLeader && catalog.Find(state.Id) is { } own && Succession.ProofOfLife(catalog, own, place.Name) is { } proof)
+            await location.AddOrigin(store, state, stop);
+            var catalog = location.Backups;
+            var own = state.HasLeader ? catalog.Find(state.Id) : null;
+            if (own is not null && Succession.DueHeartbeat(catalog, own, location.Name) is { } heartbeat)
             {
-                await place.Add(store, proof, stop);
+                await location.Add(store, heartbeat, stop);
             }
         },
         stop);
@@ -26,35 +27,35 @@ internal sealed class OtherClusters(BackupOptions options, IBackupNode node, Kno
     /// <summary>
     /// Records for each other cluster during how many backups it has written nothing. Called after the backup of a period.
     /// </summary>
-    public Task RecordSilence(IBackupStore store, ClusterId id, CancellationToken stop) => Try(
+    public Task RecordInactivity(IBackupStore store, ClusterId id, CancellationToken stop) => Try(
         async () =>
         {
-            var catalog = await place.ListAll(store, stop);
+            var catalog = await location.ListAll(store, stop);
             var own = catalog.Find(id)!;
             foreach (var other in catalog.Clusters.Where(other => other != own))
             {
-                var backups = Succession.SilenceAfterBackup(own, other, catalog.Now);
-                if (backups <= Retention.MaxSilence(options))
+                var backups = Succession.InactivityAfterBackup(own, other, catalog.Now);
+                if (backups <= Retention.MaxInactivity(options))
                 {
-                    await place.Note(new SilentRecord(place.Name, id, other.Id, other.Progress, backups), stop);
+                    await location.Enqueue(new InactivityRecord(location.Name, id, other.Id, other.Progress, backups), stop);
                 }
             }
         },
         stop);
 
-    public Task WriteNoted(IBackupStore store, CancellationToken stop) =>
-        place.HasNoted ? Try(() => place.WriteNoted(store, stop), stop) : Task.CompletedTask;
+    public Task Flush(IBackupStore store, CancellationToken stop) =>
+        location.HasQueued ? Try(() => location.Flush(store, stop), stop) : Task.CompletedTask;
 
     public void Warn(ClusterId id)
     {
-        var catalog = place.Backups;
+        var catalog = location.Backups;
         node.Warn(Topic, catalog.Find(id) is { } own ? Warning(catalog, own) : null);
     }
 
     /// <summary>After a restore, the parent's backups take room that <c>Backups:Keep</c> does not free.</summary>
-    public string AdviceForRoom(ClusterId id)
+    public string AdviceForSpace(ClusterId id)
     {
-        var catalog = place.Backups;
+        var catalog = location.Backups;
         var others = catalog.Clusters.Where(other => other.Id != id).ToList();
         var ended = catalog.Find(id) is { } own ? Succession.Predecessors(catalog, own) : [];
         List<BackupName> older = [.. ended.SelectMany(other => other.Backups.Skip(1)).Select(backup => backup.Name)];
@@ -76,23 +77,23 @@ internal sealed class OtherClusters(BackupOptions options, IBackupNode node, Kno
             // No command that removes its files: this cluster may be the copy.
             var advice = own.IsRestored || own.IsKnownToHaveDocuments
                 ? "If one of them is a copy, give it another Backups:To. If the other one has ended, this warning ends within "
-                    + $"{Succession.SilentBackups + 1} periods."
+                    + $"{Succession.InactiveBackups + 1} periods."
                 : "This cluster began empty: if its nodes have lost their disks, stop them, empty their data directories, and restore the "
                     + $"other one with 'recover --from {options.To} --line {rival.Id}'.";
             return $"{options.To} also has files of the cluster {rival.Id}, with the same Cluster:Name, so a restore of this cluster needs "
                 + $"--line {own.Id}. {advice}";
         }
 
-        return others.Find(other => Succession.Silence(own, other) >= Retention.MaxSilence(options)) is { } silent
-            ? $"The cluster {silent.Id} has written nothing to {options.To} during {Retention.MaxSilence(options)} backups of "
+        return others.Find(other => Succession.Inactivity(own, other) >= Retention.MaxInactivity(options)) is { } inactive
+            ? $"The cluster {inactive.Id} has written nothing to {options.To} during {Retention.MaxInactivity(options)} backups of "
                 + "this one. Its newest backup and the log after it are kept, because it may be alive. If you do not need them: "
-                + Removal(silent)
+                + Removal(inactive)
             : null;
     }
 
     private string Removal(ArchivedCluster cluster) => RemovalCommand.For(
         options,
-        [LogFile.FolderOf(place.Name, cluster.Id), $"{PlaceRecord.FolderOf(place.Name)}{cluster.Id}/"],
+        [LogFile.FolderOf(location.Name, cluster.Id), $"{CatalogRecord.FolderOf(location.Name)}{cluster.Id}/"],
         [.. cluster.Backups.Select(backup => backup.Name)]);
 
     /// <summary>A record that cannot be written must not prevent a backup, or the removal that makes room.</summary>
@@ -105,7 +106,7 @@ internal sealed class OtherClusters(BackupOptions options, IBackupNode node, Kno
         }
         catch (Exception e) when (!stop.IsCancellationRequested)
         {
-            node.Warn(RecordsTopic, $"This node cannot write to {PlaceRecord.FolderOf(place.Name)} in {options.To}: {e.Message}");
+            node.Warn(RecordsTopic, $"This node cannot write to {CatalogRecord.FolderOf(location.Name)} in {options.To}: {e.Message}");
         }
     }
 }

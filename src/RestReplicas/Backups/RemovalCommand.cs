@@ -8,7 +8,7 @@ internal static class RemovalCommand
     /// <summary>Keeps a warning short. After the command has run, the warning names the next backups.</summary>
     private const int MaxBackups = 16;
 
-    /// <param name="folders">Folders of the place, each with a trailing slash. They are named only with the last backups.</param>
+    /// <param name="folders">Folders of the location, each with a trailing slash. They are named only with the last backups.</param>
     public static string For(BackupOptions options, IReadOnlyList<string> folders, IReadOnlyList<BackupName> backups)
     {
         var files = backups.TakeLast(MaxBackups).Select(name => name.ToString());

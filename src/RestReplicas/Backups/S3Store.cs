@@ -22,9 +22,9 @@ internal sealed class S3Store : IBackupStore
     private readonly string _prefix;
     private readonly AmazonS3Client _client;
 
-    public S3Store(string place, BackupOptions options)
+    public S3Store(string location, BackupOptions options)
     {
-        var parts = place[BackupOptions.S3Scheme.Length..].Split('/', 2);
+        var parts = location[BackupOptions.S3Scheme.Length..].Split('/', 2);
         var folder = parts.Length > 1 ? parts[1].Trim('/') : "";
         _server = options.S3Endpoint ?? $"Amazon S3 in {options.S3Region}";
         _accessKey = options.S3AccessKey ?? "";
@@ -276,7 +276,7 @@ internal sealed class S3Store : IBackupStore
         catch (Exception e) when (e is not OperationCanceledException or { InnerException: TimeoutException })
         {
             var message = $"{_server} {S3Failure.Describe(e, _accessKey)}"; // without e, which may quote the server's response
-            throw S3Failure.IsFull(e) ? new PlaceFullException(message) : new IOException(message);
+            throw S3Failure.IsFull(e) ? new LocationFullException(message) : new IOException(message);
         }
         catch (OperationCanceledException e) when (!cancellation.IsCancellationRequested)
         {

@@ -8,7 +8,7 @@ namespace RestReplicas.Backups;
 /// </summary>
 public sealed class ScheduledBackups : BackgroundService
 {
-    /// <summary>How often the schedule looks at the key and the clock. It lists the place less often.</summary>
+    /// <summary>How often the schedule looks at the key and the clock. It lists the location less often.</summary>
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
 
     /// <summary>The time after which a node warns that writing the log takes too long.</summary>
@@ -16,7 +16,7 @@ public sealed class ScheduledBackups : BackgroundService
 
     private readonly BackupOptions _options;
     private readonly Node _node;
-    private readonly KnownPlace _place;
+    private readonly LocationCache _location;
     private readonly BackupSchedule _schedule;
     private readonly LogArchiver _archiver;
 
@@ -30,9 +30,9 @@ public sealed class ScheduledBackups : BackgroundService
         _options = options;
         _node = node;
         var own = new BackupNode(options, node, creator, directory);
-        _place = new(options, cluster, TimeProvider.System);
-        _schedule = new(options, own, _place, TimeProvider.System, logs.CreateLogger<BackupSchedule>());
-        _archiver = new(options, own, _place, TimeProvider.System);
+        _location = new(options, cluster, TimeProvider.System);
+        _schedule = new(options, own, _location, TimeProvider.System, logs.CreateLogger<BackupSchedule>());
+        _archiver = new(options, own, _location, TimeProvider.System);
         if (options.To is not null)
         {
             own.OpenStore().Dispose();
@@ -71,7 +71,7 @@ public sealed class ScheduledBackups : BackgroundService
     public override void Dispose()
     {
         base.Dispose();
-        _place.Dispose();
+        _location.Dispose();
     }
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)

@@ -42,8 +42,8 @@ internal sealed record RecoverArguments(string Data, string? From, NodeName Name
     /// <summary>The time whose state is restored; null for the newest.</summary>
     public DateTimeOffset? At { get; init; }
 
-    /// <summary>The cluster id that is restored; null for the one that has taken the place of all others.</summary>
-    public ClusterId? Line { get; init; }
+    /// <summary>The cluster id that is restored; null for the one that has replaced all others.</summary>
+    public ClusterId? ClusterId { get; init; }
 
     /// <summary>The name of the cluster that made the backups; null if it is that of the new cluster.</summary>
     public string? Of { get; init; }
@@ -138,7 +138,7 @@ internal sealed record RecoverArguments(string Data, string? From, NodeName Name
         return new(data, own.GetValueOrDefault("--from"), new NodeName(name), own.ContainsKey("--force"), cluster, backups)
         {
             At = at,
-            Line = own.TryGetValue("--line", out var line) ? ReadId(line) : null,
+            ClusterId = own.TryGetValue("--line", out var line) ? ReadId(line) : null,
             Of = of,
         };
     }

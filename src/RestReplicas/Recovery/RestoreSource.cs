@@ -14,12 +14,12 @@ internal sealed record Restored(RecoveryResult Data, string? Missing)
     public int ExitCode => Missing is null ? 0 : Incomplete;
 }
 
-/// <summary>Creates the new cluster's data from what <c>--from</c> names: a place, one backup, or else the node's own disk.</summary>
+/// <summary>Creates the new cluster's data from what <c>--from</c> names: a location, one backup, or else the node's own disk.</summary>
 /// <param name="clusterName">The name of the new cluster, if it is restored from a backup.</param>
 /// <param name="approve">Called with the voters in force. It can throw to cancel the recovery.</param>
 internal sealed class RestoreSource(RecoverArguments arguments, string clusterName, Action<IReadOnlyList<Voter>> approve)
 {
-    /// <summary>How long a recovery that does not need the place waits for its listing.</summary>
+    /// <summary>How long a recovery that does not need the location waits for its listing.</summary>
     private static readonly TimeSpan LookLimit = TimeSpan.FromSeconds(30);
 
     private readonly DateTime _now = Times.Truncate(DateTime.UtcNow, TimeSpan.TicksPerMillisecond);
@@ -42,16 +42,16 @@ internal sealed class RestoreSource(RecoverArguments arguments, string clusterNa
             var named = BackupName.Parse(name);
             if (named is null && (isBucket || Directory.Exists(from)))
             {
-                return await FromPlace(from.Length > 1 ? from.TrimEnd('/') : from, named: null);
+                return await FromLocation(from.Length > 1 ? from.TrimEnd('/') : from, named: null);
             }
 
-            if (arguments is { At: null, Line: null })
+            if (arguments is { At: null, ClusterId: null })
             {
                 return await FromBackup(folder, name, named?.IsEncrypted ?? false);
             }
 
             return named is not null
-                ? await FromPlace(folder, named)
+                ? await FromLocation(folder, named)
                 : throw Refusal("--at and --line need the directory or bucket of scheduled backups, or one of the backups there.");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
@@ -76,7 +76,7 @@ internal sealed class RestoreSource(RecoverArguments arguments, string clusterNa
 
     private async Task<Restored> FromOneFile(string? file)
     {
-        var seen = await LookAtOwnPlace();
+        var seen = await ListOwnLocation();
         var data = await Recover(file, log: null, () => seen);
         if (data.From is { } parent && seen?.Find(parent) is { } archived && archived.Last.Index > data.Last.Index)
         {
@@ -88,13 +88,13 @@ internal sealed class RestoreSource(RecoverArguments arguments, string clusterNa
         return new(data, Missing: null);
     }
 
-    private async Task<Restored> FromPlace(string place, BackupName? named)
+    private async Task<Restored> FromLocation(string location, BackupName? named)
     {
         var cluster = named?.Cluster ?? arguments.Of ?? arguments.Cluster.Name;
-        using var store = BackupStores.Open(place, arguments.Backups);
+        using var store = BackupStores.Open(location, arguments.Backups);
         using var unpacker = new BackupUnpacker(store, arguments);
         var listing = store.ListAll(cluster, CancellationToken.None);
-        await ProgressLine.Show($"Listing {place}", listing);
+        await ProgressLine.Show($"Listing {location}", listing);
         if (await listing is { Backups.Count: 0, Logs: var logs })
         {
             var advice = logs.Count > 0
@@ -103,8 +103,8 @@ internal sealed class RestoreSource(RecoverArguments arguments, string clusterNa
             throw Refusal($"It has no backup of the cluster '{cluster}'. {advice}");
         }
 
-        var request = new RestoreRequest(place, _now) { At = arguments.At?.UtcDateTime, Line = arguments.Line, Backup = named };
-        var restore = new PlaceRestore(await listing, request, unpacker);
+        var request = new RestoreRequest(location, _now) { At = arguments.At?.UtcDateTime, ClusterId = arguments.ClusterId, Backup = named };
+        var restore = new RestoreRun(await listing, request, unpacker);
         while (true)
         {
             var decision = await restore.Decide(CancellationToken.None);
@@ -133,7 +133,7 @@ internal sealed class RestoreSource(RecoverArguments arguments, string clusterNa
     };
 
     /// <summary>Names the files that were passed over, and the clusters that were not chosen.</summary>
-    private static void DescribeRest(PlaceRestore restore, RestorePlan plan)
+    private static void DescribeRest(RestoreRun restore, RestorePlan plan)
     {
         const int MaxLines = 5;
         var catalog = restore.Catalog;
@@ -157,7 +157,7 @@ internal sealed class RestoreSource(RecoverArguments arguments, string clusterNa
         }
     }
 
-    private IEnumerable<IReadOnlyList<Entry>> ReadLog(PlaceRestore restore)
+    private IEnumerable<IReadOnlyList<Entry>> ReadLog(RestoreRun restore)
     {
         _hasReadLog = true;
         foreach (var entries in restore.ReadLog(CancellationToken.None).ToBlockingEnumerable())
@@ -166,7 +166,7 @@ internal sealed class RestoreSource(RecoverArguments arguments, string clusterNa
         }
     }
 
-    /// <param name="seen">Returns what was seen of the place in which the new cluster follows others.</param>
+    /// <param name="seen">Returns what was seen of the location in which the new cluster follows others.</param>
     private async Task<RecoveryResult> Recover(string? file, IEnumerable<IReadOnlyList<Entry>>? log, Func<Catalog?> seen)
     {
         var recovering = Task.Run(
@@ -179,9 +179,9 @@ internal sealed class RestoreSource(RecoverArguments arguments, string clusterNa
     }
 
     /// <summary>Lists <c>Backups:To</c>, so that a later restore knows which files there are older than the new cluster.</summary>
-    private async Task<Catalog?> LookAtOwnPlace()
+    private async Task<Catalog?> ListOwnLocation()
     {
-        if (arguments.Backups.To is not { } place || clusterName != arguments.Cluster.Name)
+        if (arguments.Backups.To is not { } location || clusterName != arguments.Cluster.Name)
         {
             return null;
         }
@@ -189,14 +189,14 @@ internal sealed class RestoreSource(RecoverArguments arguments, string clusterNa
         try
         {
             using var limit = new CancellationTokenSource(LookLimit);
-            using var store = BackupStores.Open(place, arguments.Backups);
+            using var store = BackupStores.Open(location, arguments.Backups);
             var listing = store.ListAll(clusterName, limit.Token);
-            await ProgressLine.Show($"Listing {place}", listing);
+            await ProgressLine.Show($"Listing {location}", listing);
             return new(await listing, _now);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or OperationCanceledException or StartupException)
         {
-            Console.WriteLine($"{place} cannot be listed, so it is unknown whether it has later writes: {e.Message}");
+            Console.WriteLine($"{location} cannot be listed, so it is unknown whether it has later writes: {e.Message}");
             return null;
         }
     }

@@ -90,13 +90,13 @@ public sealed class ArchivedLogTests(CephServer ceph) : RestoreTest(ceph)
     public async Task The_log_is_archived_after_a_backup_location_outage_with_a_gap_only_if_it_was_trimmed(int logBytes, bool hasGap)
     {
         (string, string)[] settings = [.. Settings(isBucket: false), ("Storage:LogWindowBytes", "65536"), ("Storage:LogBytes", $"{logBytes}")];
-        var (place, away) = (settings[0].Item2, Path.Combine(Folder, "away"));
+        var (location, away) = (settings[0].Item2, Path.Combine(Folder, "away"));
         await using (var node = await WebNode.StartAlone(Folder, settings))
         {
             await Eventually.Holds(() => node.Node.Backup?.At is not null);
             await IsLogged(node);
             var archived = node.Status.Applied.Index;
-            Directory.Move(place, away);
+            Directory.Move(location, away);
             for (var i = 0; i < 8; i++)
             {
                 await node.Write($"{i}", $"\"{new string('x', 60_000)}\"");
@@ -108,7 +108,7 @@ public sealed class ArchivedLogTests(CephServer ceph) : RestoreTest(ceph)
 
             // Not by the status, which has the earlier warning until the node publishes the next one.
             await Eventually.Holds(() => node.Node.Warnings.Messages.Any(warning => warning.Names("cannot write the log")));
-            Directory.Move(away, place);
+            Directory.Move(away, location);
             await (hasGap ? Warns(node, "cannot be restored") : IsLogged(node));
             await Eventually.Holds(() => !node.Status.Warnings.Any(warning => warning.Names("cannot write the log")));
             Assert.Equal(hasGap, node.Status.Warnings.Any(warning => warning.Contains("cannot be restored", StringComparison.Ordinal)));

@@ -132,7 +132,7 @@ public sealed class BackupEncryptionTests : FolderTest
         return File.ReadAllBytes(encrypted);
     }
 
-    /// <summary>Encrypts bytes in the place of the packet that has the content.</summary>
+    /// <summary>Encrypts bytes in the location of the packet that has the content.</summary>
     private static byte[] WithPackets(byte[] packets)
     {
         var message = new PgpEncryptedDataGenerator(SymmetricKeyAlgorithmTag.Aes256, withIntegrityPacket: true, new SecureRandom());

@@ -36,20 +36,20 @@ public sealed class BackupNameTests
         Assert.Equal(name, BackupName.Parse("shop-20261221T030005Z-7.48213.db"));
     }
 
-    /// <summary>These names are a file format: places hold them for years.</summary>
+    /// <summary>These names are a file format: locations hold them for years.</summary>
     [Theory]
     [InlineData("backup_20261221T030005000Z_7.48213_20261221T030004123Z_5f3a09c1_documents_made", typeof(BackupRecord))]
     [InlineData("backup_20261221T030005000Z_1.1_20261221T030004123Z_plain_empty_found", typeof(BackupRecord))]
     [InlineData("log_102_5f3a09c1", typeof(LogRecord))]
     [InlineData($"origin_{Id}_7.48213_20261221T030004123Z", typeof(OriginRecord))]
     [InlineData($"replaces_{Id}_48213_20261221T030005000Z", typeof(ReplacesRecord))]
-    [InlineData($"silent_{Id}_48213_20261221T030005000Z_2", typeof(SilentRecord))]
-    [InlineData("alive_20261221T030006000Z", typeof(AliveRecord))]
+    [InlineData($"silent_{Id}_48213_20261221T030005000Z_2", typeof(InactivityRecord))]
+    [InlineData("alive_20261221T030006000Z", typeof(HeartbeatRecord))]
     [InlineData("damaged_0123456789abcdef", typeof(DamagedRecord))]
     public void Record_file_names_round_trip_and_a_mutated_name_round_trips_or_is_rejected(string fact, Type type)
     {
         var name = $"records/shop/{Id}/{fact}";
-        var record = PlaceRecord.Parse(name);
+        var record = CatalogRecord.Parse(name);
         Assert.IsType(type, record);
         Assert.Equal(name, record!.ToString());
 
@@ -58,7 +58,7 @@ public sealed class BackupNameTests
         {
             var at = random.Next(name.Length);
             var changed = name.Remove(at, random.Next(2)).Insert(at, random.GetString("_/.09TZa -", random.Next(3)));
-            Assert.Equal(changed, PlaceRecord.Parse(changed)?.ToString() ?? changed);
+            Assert.Equal(changed, CatalogRecord.Parse(changed)?.ToString() ?? changed);
         }
     }
 

@@ -139,10 +139,10 @@ public sealed class BackupScheduleTests : BackupTest
     [Fact]
     public async Task The_periodic_restore_check_reports_its_time_and_warns_about_corrupt_log_files()
     {
-        var place = Directory.CreateDirectory(Path.Combine(Folder, "backups")).FullName;
+        var location = Directory.CreateDirectory(Path.Combine(Folder, "backups")).FullName;
         (string, string)[] settings =
         [
-            ("Backups:To", place), ("Backups:KeyFile", WriteKey()), ("Backups:Every", "00:00:01"), ("Backups:CheckEvery", "00:00:01"),
+            ("Backups:To", location), ("Backups:KeyFile", WriteKey()), ("Backups:Every", "00:00:01"), ("Backups:CheckEvery", "00:00:01"),
             ("Backups:LogEvery", "00:00:00.1"),
         ];
         await using var node = await WebNode.StartAlone(Folder, settings);
@@ -152,7 +152,7 @@ public sealed class BackupScheduleTests : BackupTest
         await Eventually.Holds(async () =>
         {
             await node.Write("a");
-            foreach (var file in Directory.EnumerateFiles(place, "*.log.gpg", SearchOption.AllDirectories))
+            foreach (var file in Directory.EnumerateFiles(location, "*.log.gpg", SearchOption.AllDirectories))
             {
                 await File.WriteAllTextAsync(file, "destroyed", Cancelled);
             }

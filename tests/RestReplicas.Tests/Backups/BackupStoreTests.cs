@@ -115,7 +115,7 @@ public sealed class BackupStoreTests(CephServer ceph) : BackupTest
         var file = Path.Combine(Folder, "content");
         await File.WriteAllBytesAsync(file, new byte[9 << 20], Cancelled);
 
-        var error = await Assert.ThrowsAsync<PlaceFullException>(() => store.Add(Name("shop", 1), file, Cancelled));
+        var error = await Assert.ThrowsAsync<LocationFullException>(() => store.Add(Name("shop", 1), file, Cancelled));
 
         Assert.Contains("no room", error.Message, StringComparison.Ordinal);
         Assert.Empty(Directory.GetFiles(disk.Path));

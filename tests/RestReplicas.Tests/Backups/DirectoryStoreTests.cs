@@ -179,7 +179,7 @@ public sealed class DirectoryStoreTests : BackupTest
         Needs.Root(disk is not null, "mount a file system");
         using var store = new DirectoryStore(disk.Path);
 
-        await Assert.ThrowsAsync<PlaceFullException>(() => store.AddSmall("log/shop/a/1.log", new byte[2 << 20], Cancelled));
+        await Assert.ThrowsAsync<LocationFullException>(() => store.AddSmall("log/shop/a/1.log", new byte[2 << 20], Cancelled));
 
         Assert.Empty(Directory.GetFiles(disk.Path, "*", SearchOption.AllDirectories));
     }

@@ -3,7 +3,7 @@ using RestReplicas.Recovery;
 
 namespace RestReplicas.Tests.Backups;
 
-/// <summary>A test in which real nodes write to a place, and <c>recover</c> reads it. The first of its settings is the place.</summary>
+/// <summary>A test in which real nodes write to a location, and <c>recover</c> reads it. Its first setting is the location.</summary>
 public abstract class RestoreTest(CephServer ceph) : BackupTest
 {
     private int _restores;
@@ -75,7 +75,7 @@ public abstract class RestoreTest(CephServer ceph) : BackupTest
         return refusal.Message;
     }
 
-    /// <summary>Recovers all that is asked for, and starts the new cluster with the same place.</summary>
+    /// <summary>Recovers all that is asked for, and starts the new cluster with the same location.</summary>
     private protected async Task<WebNode> Restore((string Key, string Value)[] settings, params string[] options)
     {
         Assert.Null((await Recover(settings, options)).Missing);

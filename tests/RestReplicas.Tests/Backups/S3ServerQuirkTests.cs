@@ -141,8 +141,8 @@ public sealed class S3ServerQuirkTests : BackupTest
             : Error(status, code));
         using var store = StoreOf(server);
 
-        await Assert.ThrowsAsync<PlaceFullException>(() => store.AddSmall(Logs[0], [1], Cancelled));
-        await Assert.ThrowsAsync<PlaceFullException>(() => store.Add(Backups[0], Write("content", "content"), Cancelled));
+        await Assert.ThrowsAsync<LocationFullException>(() => store.AddSmall(Logs[0], [1], Cancelled));
+        await Assert.ThrowsAsync<LocationFullException>(() => store.Add(Backups[0], Write("content", "content"), Cancelled));
     }
 
     private S3Store StoreOf(S3Answers server) =>

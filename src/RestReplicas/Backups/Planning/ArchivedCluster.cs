@@ -1,6 +1,6 @@
 namespace RestReplicas.Backups.Planning;
 
-/// <summary>The files of one cluster id in a place, and what they say about the cluster.</summary>
+/// <summary>The files of one cluster id in a location, and what they say about the cluster.</summary>
 internal sealed class ArchivedCluster
 {
     /// <summary><c>recover</c> skips at least so many terms, and no cluster has so many elections.</summary>
@@ -8,7 +8,7 @@ internal sealed class ArchivedCluster
 
     private readonly LogRecord[] _keys;
 
-    public ArchivedCluster(ClusterId id, IEnumerable<KnownBackup> backups, IEnumerable<LogFile> logs, IReadOnlyList<PlaceRecord> records)
+    public ArchivedCluster(ClusterId id, IEnumerable<KnownBackup> backups, IEnumerable<LogFile> logs, IReadOnlyList<CatalogRecord> records)
     {
         Id = id;
         Backups = [.. backups.OrderByDescending(backup => backup.Index).ThenByDescending(backup => backup.Made)];
@@ -20,7 +20,7 @@ internal sealed class ArchivedCluster
         var all = records.OfType<BackupRecord>().Concat(Backups.Select(backup => backup.Record)).ToList();
         Last = all.Select(record => record.Name.Position).Concat(Logs.Select(file => file.Last)).DefaultIfEmpty().Max();
         LastWrite = Times.Latest(all.Select(record => record.LastWrite).Concat(Logs.Select(file => file.At)));
-        var stamps = all.Select(record => record.Name.At).Concat(records.OfType<AliveRecord>().Select(alive => alive.Stamp));
+        var stamps = all.Select(record => record.Name.At).Concat(records.OfType<HeartbeatRecord>().Select(alive => alive.Stamp));
         Progress = new(Last.Index, Times.Latest(stamps));
     }
 
@@ -32,10 +32,11 @@ internal sealed class ArchivedCluster
     /// <summary>The log files, in the order of their first entries.</summary>
     public IReadOnlyList<LogFile> Logs { get; }
 
-    public IReadOnlyList<PlaceRecord> Records { get; }
+    public IReadOnlyList<CatalogRecord> Records { get; }
 
     /// <summary>What it saw of other clusters, by their ids.</summary>
-    public ILookup<ClusterId, SightingRecord> Sightings => field ??= Records.OfType<SightingRecord>().ToLookup(sighting => sighting.Other);
+    public ILookup<ClusterId, ObservationRecord> Observations =>
+        field ??= Records.OfType<ObservationRecord>().ToLookup(observation => observation.Other);
 
     /// <summary>Null if the cluster was not restored, or was restored by an earlier release.</summary>
     public OriginRecord? Origin { get; }

@@ -6,7 +6,7 @@ namespace RestReplicas.Backups.Planning;
 /// </summary>
 /// <param name="Cluster"><c>Cluster:Name</c>.</param>
 /// <param name="Position">The position up to which it contains the cluster's writes.</param>
-internal sealed partial record BackupName(string Cluster, DateTime At, Position Position, bool IsEncrypted) : PlaceFile
+internal sealed partial record BackupName(string Cluster, DateTime At, Position Position, bool IsEncrypted) : LocationFile
 {
     private const string TimeFormat = "yyyyMMdd'T'HHmmss'Z'";
 

@@ -46,17 +46,17 @@ internal sealed class Catalog
 
     public ArchivedCluster? Find(ClusterId id) => _clusters.GetValueOrDefault(id);
 
-    public Catalog WithUnreadable(IEnumerable<KeyValuePair<PlaceFile, string>> files)
+    public Catalog WithUnreadable(IEnumerable<KeyValuePair<LocationFile, string>> files)
     {
         var changed = (Catalog)MemberwiseClone();
         changed.Listing = Listing with { Unreadable = Listing.Unreadable.SetItems(files) };
         return changed;
     }
 
-    public bool CanRead(PlaceFile file) => Listing.Unreadable.IsEmpty || !Listing.Unreadable.ContainsKey(file);
+    public bool CanRead(LocationFile file) => Listing.Unreadable.IsEmpty || !Listing.Unreadable.ContainsKey(file);
 
-    public IEnumerable<SightingRecord> SightingsOf(ClusterId id) =>
-        Listing.Records.OfType<SightingRecord>().Where(seen => seen.Other == id);
+    public IEnumerable<ObservationRecord> ObservationsOf(ClusterId id) =>
+        Listing.Records.OfType<ObservationRecord>().Where(seen => seen.Other == id);
 
     private BackupRecord? Identify(BackupName name, IReadOnlyList<BackupRecord> claims)
     {

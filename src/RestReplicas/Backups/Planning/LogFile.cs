@@ -7,7 +7,8 @@ namespace RestReplicas.Backups.Planning;
 /// <param name="Cluster"><c>Cluster:Name</c>.</param>
 /// <param name="First">The index of the first entry.</param>
 /// <param name="At">When the last entry was written, in UTC.</param>
-internal sealed partial record LogFile(string Cluster, ClusterId Id, long First, Position Last, DateTime At, bool IsEncrypted) : PlaceFile
+internal sealed partial record LogFile(string Cluster, ClusterId Id, long First, Position Last, DateTime At, bool IsEncrypted)
+    : LocationFile
 {
     /// <summary>The folder with the log files of all cluster ids that have this cluster name.</summary>
     public static string FolderOf(string cluster) => $"log/{cluster}/";

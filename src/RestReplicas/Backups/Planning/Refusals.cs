@@ -3,7 +3,7 @@ namespace RestReplicas.Backups.Planning;
 /// <summary>The words with which <see cref="RestorePlanner"/> refuses.</summary>
 internal static class Refusals
 {
-    public static string CannotRead(Catalog catalog, PlaceFile file) => $"{file} cannot be read: {catalog.Listing.Unreadable[file]}";
+    public static string CannotRead(Catalog catalog, LocationFile file) => $"{file} cannot be read: {catalog.Listing.Unreadable[file]}";
 
     public static RestoreRefusal NoCluster(Catalog catalog, RestoreRequest request)
     {
@@ -14,7 +14,7 @@ internal static class Refusals
 
         return catalog.Clusters.Count == 0
             ? new("It has no backup.")
-            : new($"It has no files of the cluster {request.Line}. --line takes one of these:{Table(catalog.Clusters)}");
+            : new($"It has no files of the cluster {request.ClusterId}. --line takes one of these:{Table(catalog.Clusters)}");
     }
 
     public static RestoreRefusal SeveralClusters(IReadOnlyList<ArchivedCluster> clusters, RestoreRequest request)
@@ -42,7 +42,7 @@ internal static class Refusals
             + $"  This clock's, after they went wrong (approximate; look at it with 'open' first): {Options(request.Until + ahead)}\n");
 
         string Options(DateTime at) => RestorePath.Plan(catalog, cluster, request with { At = at }) is RestorePlan plan
-            ? $"--from {request.Place}/{plan.Backup.Name} --line {cluster.Id} --at {Times.Argument(at)}"
+            ? $"--from {request.Location}/{plan.Backup.Name} --line {cluster.Id} --at {Times.Argument(at)}"
             : "there is no backup before that time";
     }
 
@@ -78,7 +78,7 @@ internal static class Refusals
             { LastWrite: var last } when last > request.Until =>
                 new($"{name} has writes until {Times.Text(last)}: no earlier time can be restored from it."),
             { Id: var id } =>
-                new($"{name} belongs to the cluster {id}, and there is no log of the cluster {request.Line} that continues it."),
+                new($"{name} belongs to the cluster {id}, and there is no log of the cluster {request.ClusterId} that continues it."),
         };
     }
 

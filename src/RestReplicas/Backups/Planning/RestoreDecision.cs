@@ -1,15 +1,15 @@
 namespace RestReplicas.Backups.Planning;
 
 /// <summary>What is to be restored.</summary>
-/// <param name="Place">The directory or bucket, for advice.</param>
+/// <param name="Location">The directory or bucket, for advice.</param>
 /// <param name="Now">The time by this machine's clock.</param>
-internal sealed record RestoreRequest(string Place, DateTime Now)
+internal sealed record RestoreRequest(string Location, DateTime Now)
 {
     /// <summary>The time whose state is restored (<c>--at</c>); null for the newest state.</summary>
     public DateTime? At { get; init; }
 
-    /// <summary>The cluster to restore (<c>--line</c>); null for the one that has taken the place of all others.</summary>
-    public ClusterId? Line { get; init; }
+    /// <summary>The cluster to restore (<c>--line</c>); null for the one that has replaced all others.</summary>
+    public ClusterId? ClusterId { get; init; }
 
     /// <summary>The backup to begin with; null for the newest one that fits.</summary>
     public BackupName? Backup { get; init; }
@@ -21,7 +21,7 @@ internal sealed record RestoreRequest(string Place, DateTime Now)
 internal abstract record RestoreDecision;
 
 /// <summary>Nothing can be decided until this file was opened, and the listing has the result.</summary>
-internal sealed record OpenFirst(PlaceFile File) : RestoreDecision;
+internal sealed record OpenFirst(LocationFile File) : RestoreDecision;
 
 /// <param name="Reason">Why nothing is restored, and what to do, in sentences.</param>
 internal sealed record RestoreRefusal(string Reason) : RestoreDecision;

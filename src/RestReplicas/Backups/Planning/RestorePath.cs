@@ -8,11 +8,11 @@ internal static class RestorePath
 {
     public static RestoreDecision Plan(Catalog catalog, ArchivedCluster cluster, RestoreRequest request)
     {
-        var line = Line(catalog, cluster);
-        var backups = line.SelectMany(part => part.Cluster.Backups.Where(backup => backup.Index <= part.Through.Index)).ToList();
+        var timeline = Timeline(catalog, cluster);
+        var backups = timeline.SelectMany(part => part.Cluster.Backups.Where(backup => backup.Index <= part.Through.Index)).ToList();
         if (backups.Where(Fits).MaxBy(backup => backup.Index) is { } newest)
         {
-            return Continue(catalog, line, newest, request);
+            return Continue(catalog, timeline, newest, request);
         }
 
         // An earlier release recorded no parent, but began a restored cluster's log with the parent's entries. A backup is the parent's if
@@ -32,7 +32,7 @@ internal static class RestorePath
 
             if (entries.Any(entry => entry.Position == backup.Name.Position && Times.Of(entry.Timestamp) == backup.Record.LastWrite))
             {
-                return Continue(catalog, line, backup, request);
+                return Continue(catalog, timeline, backup, request);
             }
         }
 
@@ -44,25 +44,25 @@ internal static class RestorePath
 
     /// <summary>Plans the log again, for the same cluster and backup, after a file has turned out to be unreadable.</summary>
     public static RestorePlan Continue(Catalog catalog, RestorePlan plan, RestoreRequest request) =>
-        Continue(catalog, Line(catalog, catalog.Find(plan.Cluster)!), plan.Backup, request);
+        Continue(catalog, Timeline(catalog, catalog.Find(plan.Cluster)!), plan.Backup, request);
 
     /// <summary>The cluster and its ancestors, each with the last of its positions that the cluster has.</summary>
-    private static List<LinePart> Line(Catalog catalog, ArchivedCluster cluster)
+    private static List<TimelineSegment> Timeline(Catalog catalog, ArchivedCluster cluster)
     {
-        List<LinePart> line = [new(cluster, new(default, long.MaxValue))];
-        while (line[^1].Cluster.Origin is { } origin
+        List<TimelineSegment> timeline = [new(cluster, new(default, long.MaxValue))];
+        while (timeline[^1].Cluster.Origin is { } origin
             && catalog.Find(origin.Parent) is { } parent
-            && !line.Exists(part => part.Cluster == parent))
+            && !timeline.Exists(part => part.Cluster == parent))
         {
-            line.Add(new(parent, Earlier(origin.Shared, line[^1].Through)));
+            timeline.Add(new(parent, Earlier(origin.Shared, timeline[^1].Through)));
         }
 
-        return line;
+        return timeline;
     }
 
-    private static RestorePlan Continue(Catalog catalog, List<LinePart> line, KnownBackup backup, RestoreRequest request)
+    private static RestorePlan Continue(Catalog catalog, List<TimelineSegment> timeline, KnownBackup backup, RestoreRequest request)
     {
-        var parts = line
+        var parts = timeline
             .SelectMany(part => part.Cluster.Logs.Select(file => new LogPart(file, Earlier(file.Last, part.Through))))
             .Where(part => part.Through.Index > backup.Index && part.File.First <= part.Through.Index)
             .OrderBy(part => part.File.First)
@@ -86,8 +86,8 @@ internal static class RestorePath
             }
         }
 
-        var plan = new RestorePlan(line[0].Cluster.Id, backup, log, reached, reachedAt, Missing: null);
-        return reachedAt > request.Until ? plan : plan with { Missing = FindMissing(catalog, line[0].Cluster, plan, parts, request) };
+        var plan = new RestorePlan(timeline[0].Cluster.Id, backup, log, reached, reachedAt, Missing: null);
+        return reachedAt > request.Until ? plan : plan with { Missing = FindMissing(catalog, timeline[0].Cluster, plan, parts, request) };
     }
 
     /// <summary>Looks for evidence that the cluster wrote more, in the time that was asked for, than the plan restores.</summary>
@@ -118,14 +118,14 @@ internal static class RestorePath
     }
 
     private static long LastKnownIndex(Catalog catalog, ArchivedCluster cluster) =>
-        catalog.SightingsOf(cluster.Id).Select(sighting => sighting.Seen.Index)
+        catalog.ObservationsOf(cluster.Id).Select(observation => observation.Seen.Index)
             .Concat(cluster.Records.OfType<LogRecord>().Select(record => record.First))
             .Append(cluster.Last.Index)
             .Max();
 
     private static string WhyNoFile(Catalog catalog, ArchivedCluster cluster, List<LogPart> parts, long next, long last)
     {
-        var unreadable = parts.Where(part => part.File.Covers(next) && part.Through.Index >= next).Select(part => (PlaceFile)part.File)
+        var unreadable = parts.Where(part => part.File.Covers(next) && part.Through.Index >= next).Select(part => (LocationFile)part.File)
             .Concat(cluster.Backups.Where(backup => backup.Index >= next).Select(backup => backup.Name))
             .FirstOrDefault(file => !catalog.CanRead(file));
         if (unreadable is not null)
@@ -146,5 +146,5 @@ internal static class RestorePath
 
     private static Position Earlier(Position one, Position other) => one.Index <= other.Index ? one : other;
 
-    private readonly record struct LinePart(ArchivedCluster Cluster, Position Through);
+    private readonly record struct TimelineSegment(ArchivedCluster Cluster, Position Through);
 }

@@ -1,7 +1,7 @@
 namespace RestReplicas.Backups.Planning;
 
 /// <summary>
-/// Decides what a restore takes from a place ("Restore" in docs/backups.md). It does no IO. <c>recover</c> and <c>open</c> ask it, and
+/// Decides what a restore takes from a location ("Restore" in docs/backups.md). It does no IO. <c>recover</c> and <c>open</c> ask it, and
 /// so do the nodes, for what they check, remove and report. So a node cannot promise what a restore would not deliver.
 /// </summary>
 internal static class RestorePlanner
@@ -28,14 +28,14 @@ internal static class RestorePlanner
 
     /// <summary>
     /// Whether a backup without a record has an earlier state of one that was opened. Then it is opened only if it is needed, so that a
-    /// restore from an earlier release's place does not download every backup.
+    /// restore from an earlier release's location does not download every backup.
     /// </summary>
     private static bool PrecedesOpenedBackup(Catalog catalog, BackupName name) => catalog.Listing.OpenedBackups.Any(
         opened => catalog.CanRead(opened.Key) && name.At <= opened.Key.At && opened.Value.Terms.Contains(name.Position));
 
     private static RestoreDecision Decide(Catalog catalog, RestoreRequest request)
     {
-        var candidates = catalog.Clusters.Where(cluster => (request.Line ?? cluster.Id) == cluster.Id).ToList();
+        var candidates = catalog.Clusters.Where(cluster => (request.ClusterId ?? cluster.Id) == cluster.Id).ToList();
         if (request.Backup is { } named)
         {
             var plans = candidates.ToDictionary(cluster => cluster, cluster => RestorePath.Plan(catalog, cluster, request));
@@ -101,7 +101,7 @@ internal static class RestorePlanner
     private static bool IsInTheFuture(RestoreRequest request, List<ArchivedCluster> clusters) =>
         request.Backup is null && request.At > request.Now && clusters.TrueForAll(cluster => request.At > cluster.LastWrite);
 
-    /// <summary>Whether the cluster has taken the place of all others, and none of them was still writing at the time.</summary>
+    /// <summary>Whether the cluster has replaced all others, and none of them was still writing at the time.</summary>
     private static bool IsTheOne(Catalog catalog, ArchivedCluster cluster, List<ArchivedCluster> candidates, DateTime? at)
     {
         if (candidates.Count == 1)

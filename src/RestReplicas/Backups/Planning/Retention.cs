@@ -1,19 +1,20 @@
 namespace RestReplicas.Backups.Planning;
 
-/// <summary>Decides which files a cluster removes from its place. It does no IO.</summary>
-/// <param name="catalog">All files of the place. Only those that are damaged count as unreadable.</param>
+/// <summary>Decides which files a cluster removes from its location. It does no IO.</summary>
+/// <param name="catalog">All files of the location. Only those that are damaged count as unreadable.</param>
 internal sealed class Retention(Catalog catalog, ArchivedCluster own, BackupOptions options)
 {
     /// <summary>
-    /// The least number of its own backups during which another cluster must be silent before a cluster removes its files.
+    /// The least number of its own backups during which another cluster must be inactive before a cluster removes its files.
     /// </summary>
-    private const int MinSilence = 14;
+    private const int MinInactivity = 14;
 
     /// <summary>Whether the storage itself is expected to remove old files. Nodes may then have no permission to.</summary>
     public static bool IsLeftToStorage(BackupOptions options) => options.Keep == BackupOptions.MaxKeep;
 
-    /// <summary>After how many of a cluster's backups the files of a silent cluster are old.</summary>
-    public static int MaxSilence(BackupOptions options) => IsLeftToStorage(options) ? MinSilence : Math.Max(MinSilence, options.Keep);
+    /// <summary>After how many of a cluster's backups the files of an inactive cluster are old.</summary>
+    public static int MaxInactivity(BackupOptions options) =>
+        IsLeftToStorage(options) ? MinInactivity : Math.Max(MinInactivity, options.Keep);
 
     /// <summary>
     /// The cluster's backups beyond <c>Backups:Keep</c>, which counts periods. Damaged backups do not count, and are old.
@@ -30,17 +31,17 @@ internal sealed class Retention(Catalog catalog, ArchivedCluster own, BackupOpti
     }
 
     /// <summary>The files to remove, in an order in which an interruption leaves every remaining backup with its log and records.</summary>
-    public IReadOnlyList<PlaceFile> OldFiles(BackupName? made)
+    public IReadOnlyList<LocationFile> OldFiles(BackupName? made)
     {
         var needed = catalog.Clusters.SelectMany(FilesOfNewestState).ToHashSet();
-        List<PlaceFile> old = [.. Before(own, OldBackups(made), needed)];
+        List<LocationFile> old = [.. Before(own, OldBackups(made), needed)];
         if (IsLeftToStorage(options))
         {
             return [.. old.OfType<BackupName>()];
         }
 
-        // A silent cluster may be alive, so it keeps what restores its newest state.
-        foreach (var other in catalog.Clusters.Where(other => Succession.Silence(own, other) >= MaxSilence(options)))
+        // An inactive cluster may be alive, so it keeps what restores its newest state.
+        foreach (var other in catalog.Clusters.Where(other => Succession.Inactivity(own, other) >= MaxInactivity(options)))
         {
             var older = other.Backups.SkipWhile(backup => !needed.Contains(backup.Name));
             old.AddRange(Before(other, older, needed));
@@ -53,7 +54,7 @@ internal sealed class Retention(Catalog catalog, ArchivedCluster own, BackupOpti
     /// <summary>
     /// Old backups, and the log files before the oldest backup that stays. One that no node could open may be the cluster's.
     /// </summary>
-    private IEnumerable<PlaceFile> Before(ArchivedCluster cluster, IEnumerable<KnownBackup> old, HashSet<PlaceFile> needed)
+    private IEnumerable<LocationFile> Before(ArchivedCluster cluster, IEnumerable<KnownBackup> old, HashSet<LocationFile> needed)
     {
         var backups = old.Where(backup => !needed.Contains(backup.Name)).ToList();
         var unknown = catalog.Unidentified.Where(name => cluster.MayHave(name.Position));
@@ -64,21 +65,21 @@ internal sealed class Retention(Catalog catalog, ArchivedCluster own, BackupOpti
     }
 
     /// <summary>A restored cluster that has no backup yet needs its parent's files.</summary>
-    private IEnumerable<PlaceFile> FilesOfNewestState(ArchivedCluster cluster) =>
-        RestorePlanner.Plan(catalog, new(options.To!, catalog.Now) { Line = cluster.Id }) is RestorePlan plan
+    private IEnumerable<LocationFile> FilesOfNewestState(ArchivedCluster cluster) =>
+        RestorePlanner.Plan(catalog, new(options.To!, catalog.Now) { ClusterId = cluster.Id }) is RestorePlan plan
             ? [plan.Backup.Name, .. plan.Log.Select(part => part.File)]
             : [];
 
-    private bool IsOutdated(PlaceRecord record, HashSet<PlaceFile> removed) => record switch
+    private bool IsOutdated(CatalogRecord record, HashSet<LocationFile> removed) => record switch
     {
         BackupRecord backup when removed.Contains(backup.Name) => true,
         _ when record.Id != own.Id => false,
         BackupRecord backup => IsOfBackupThatIsGone(backup),
         LogRecord log => IsBeforeAllLogFiles(log, own.Logs.FirstOrDefault(file => !removed.Contains(file))),
-        AliveRecord alive => alive.Stamp < own.Progress.Stamp,
-        SilentRecord silent => catalog.Find(silent.Other) is not { } other
-            || other.Progress.IsBeyond(silent.Seen)
-            || silent.Backups < Succession.Silence(own, other),
+        HeartbeatRecord alive => alive.Stamp < own.Progress.Stamp,
+        InactivityRecord inactive => catalog.Find(inactive.Other) is not { } other
+            || other.Progress.IsBeyond(inactive.Seen)
+            || inactive.Backups < Succession.Inactivity(own, other),
         DamagedRecord damaged =>
             !catalog.Listing.Unreadable.Keys.Any(file => !removed.Contains(file) && DamagedRecord.HashOf(file) == damaged.Hash),
         _ => false,

@@ -8,12 +8,12 @@ namespace RestReplicas.Tests.Backups.Simulation;
 /// </summary>
 internal static class EarlierRelease
 {
-    public static void Poll(SimCluster cluster, SimPlace place)
+    public static void Poll(SimCluster cluster, SimLocation location)
     {
         try
         {
-            WriteBackup(cluster, place);
-            WriteLog(cluster, place);
+            WriteBackup(cluster, location);
+            WriteLog(cluster, location);
         }
         catch (IOException)
         {
@@ -21,29 +21,29 @@ internal static class EarlierRelease
         }
     }
 
-    private static void WriteBackup(SimCluster cluster, SimPlace place)
+    private static void WriteBackup(SimCluster cluster, SimLocation location)
     {
         var key = cluster.Keys[0];
         var last = cluster.History[^1];
         var name = new BackupName(SimNode.Name, cluster.Clock, last.Position, key.Secret is not null);
         var every = cluster.Options.Every;
-        var isRestoredAndWithout = last.Term.Value > ArchivedCluster.TermJump && place.Backups.All(file => file.Writer != cluster);
-        if (isRestoredAndWithout || place.Backups.All(file => ((BackupName)file.Name).Period(every) != name.Period(every)))
+        var isRestoredAndWithout = last.Term.Value > ArchivedCluster.TermJump && location.Backups.All(file => file.Writer != cluster);
+        if (isRestoredAndWithout || location.Backups.All(file => ((BackupName)file.Name).Period(every) != name.Period(every)))
         {
-            place.Put(cluster, name, new(cluster, cluster.History, key));
+            location.Put(cluster, name, new(cluster, cluster.History, key));
         }
     }
 
-    private static void WriteLog(SimCluster cluster, SimPlace place)
+    private static void WriteLog(SimCluster cluster, SimLocation location)
     {
-        var written = place.Logs.Where(file => file.Writer == cluster).Select(file => ((LogFile)file.Name).Last.Index);
+        var written = location.Logs.Where(file => file.Writer == cluster).Select(file => ((LogFile)file.Name).Last.Index);
         var entries = cluster.History[(int)written.Append(cluster.Trimmed).Max()..];
         if (entries is [var first, ..])
         {
             var key = cluster.Keys[0];
             var at = Times.Of(entries[^1].Timestamp);
             var name = new LogFile(SimNode.Name, cluster.Id, first.Index, entries[^1].Position, at, key.Secret is not null);
-            place.Put(cluster, name, new(cluster, entries, key));
+            location.Put(cluster, name, new(cluster, entries, key));
         }
     }
 }

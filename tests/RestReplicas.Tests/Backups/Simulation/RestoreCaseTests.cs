@@ -7,7 +7,7 @@ public sealed class RestoreCaseTests
 {
     private readonly SimSite _site = new(seed: 1);
 
-    private SimPlace Place => _site.Place;
+    private SimLocation Location => _site.Location;
 
     [Fact]
     public async Task A_recreated_cluster_is_restored_by_default_once_the_old_cluster_was_inactive_for_two_backups()
@@ -35,7 +35,7 @@ public sealed class RestoreCaseTests
         await _site.PassDays(30);
 
         var warning = Assert.Single(empty.Nodes[0].Warnings).Value;
-        Assert.EndsWith($"'recover --from place --line {lost.Id}'.", warning, StringComparison.Ordinal);
+        Assert.EndsWith($"'recover --from location --line {lost.Id}'.", warning, StringComparison.Ordinal);
         await Refuses("no documents");
         await Gives(lost, 20, line: lost);
     }
@@ -52,7 +52,7 @@ public sealed class RestoreCaseTests
             await _site.PassDays(1);
         }
 
-        Assert.All([real, copy], cluster => Assert.Equal(14, Place.Backups.Count(file => file.Writer == cluster)));
+        Assert.All([real, copy], cluster => Assert.Equal(14, Location.Backups.Count(file => file.Writer == cluster)));
         await Refuses($"{real.Id}", $"{copy.Id}");
         await Gives(real, 31, line: real);
     }
@@ -86,13 +86,13 @@ public sealed class RestoreCaseTests
     public async Task A_point_in_time_is_restored_from_the_cluster_that_was_running_then()
     {
         var first = await Written(_site.Create(), 1);
-        var early = Place.Now;
+        var early = Location.Now;
         await Written(first, 1);
-        var later = Place.Now;
+        var later = Location.Now;
         await Written(first, 1);
         first.Kill();
         var attempt = await Written(_site.Start(await _site.Recover(early)), 10);
-        var during = Place.Now;
+        var during = Location.Now;
         attempt.Kill();
         await _site.Settle();
 
@@ -107,14 +107,14 @@ public sealed class RestoreCaseTests
     {
         var parent = await Written(_site.Create(), 0);
         parent.Write(2);
-        var at = Place.Now;
+        var at = Location.Now;
         await Written(parent, 5);
         parent.Kill();
         var child = _site.Start(await _site.Recover(at));
         child.Nodes[0].Staleness = null; // it makes no backup
         await Written(child, 10);
 
-        Assert.DoesNotContain(Place.Backups, file => file.Writer == child);
+        Assert.DoesNotContain(Location.Backups, file => file.Writer == child);
         Assert.Empty(child.Nodes[0].Warnings);
         await Gives(child, 12);
     }
@@ -140,11 +140,11 @@ public sealed class RestoreCaseTests
         cluster.Ahead = TimeSpan.FromDays(1);
         await Written(cluster, 1);
         await _site.Pass(TimeSpan.FromHours(1));
-        var at = Place.Now.AddMinutes(-30);
+        var at = Location.Now.AddMinutes(-30);
         await Written(cluster, 1);
 
         var refusal = await _site.Recover(at);
-        var readings = Regex.Matches(refusal.Message!, @"--from place/(\S+) --line \S+ --at (\S+)");
+        var readings = Regex.Matches(refusal.Message!, @"--from location/(\S+) --line \S+ --at (\S+)");
         Assert.Equal(2, readings.Count);
         foreach (var (reading, documents) in readings.Zip([1, 2]))
         {
@@ -160,8 +160,8 @@ public sealed class RestoreCaseTests
         old.Kill();
         var created = await Written(_site.Create(), 0);
         await Written(created, 3);
-        var backup = Place.Backups.Single(file => file.Writer == created);
-        Place.Files[backup.Name] = backup with { Content = Place.Backups.Single(file => file.Writer == old).Content };
+        var backup = Location.Backups.Single(file => file.Writer == created);
+        Location.Files[backup.Name] = backup with { Content = Location.Backups.Single(file => file.Writer == old).Content };
 
         Assert.Contains("no backup of the cluster", (await _site.Recover(line: created)).Message, StringComparison.Ordinal);
     }
@@ -171,7 +171,7 @@ public sealed class RestoreCaseTests
     {
         var parent = await Written(_site.Create(isEarlierRelease: true), 0);
         await Written(parent, 2);
-        var at = Place.Now;
+        var at = Location.Now;
         await Written(parent, 1);
         parent.Kill();
         await _site.Settle();
@@ -179,7 +179,7 @@ public sealed class RestoreCaseTests
         await Gives(child, 12);
         await Gives(parent, 2, at);
 
-        Place.Files.Remove(Place.Backups.Single(file => file.Writer == child).Name);
+        Location.Files.Remove(Location.Backups.Single(file => file.Writer == child).Name);
         await Gives(child, 12);
     }
 
@@ -190,7 +190,7 @@ public sealed class RestoreCaseTests
         var parent = await Written(_site.Create(isEarlierRelease: true), 1);
         parent.Kill();
         var child = await Written(_site.Start(await _site.Recover(), isEarlierRelease: true), 1);
-        var at = Place.Now;
+        var at = Location.Now;
         for (var day = 0; day < 4; day++)
         {
             await Written(child, 1);
@@ -210,7 +210,7 @@ public sealed class RestoreCaseTests
     {
         var cluster = await Written(_site.Create(key: _site.NewKey(), isEarlierRelease: true), 0);
         await Written(cluster, 2);
-        var at = Place.Now;
+        var at = Location.Now;
         await Written(cluster, 1);
         cluster.IsEarlierRelease = false;
         cluster.Keys[0] = _site.NewKey();
@@ -239,7 +239,7 @@ public sealed class RestoreCaseTests
     {
         var cluster = await Written(_site.Create(isEarlierRelease: true), 0);
         await _site.PassDays(5);
-        var at = Place.Now;
+        var at = Location.Now;
         await _site.PassDays(5);
         await Written(cluster, 1);
 

@@ -5,11 +5,11 @@ namespace RestReplicas.Tests.Backups.Simulation;
 /// <summary>When backups are made, checked and removed, over simulated days.</summary>
 public sealed class ScheduleCaseTests
 {
-    private readonly SimSite _site = new(seed: 1) { Options = new() { To = "place", Keep = 3 } };
+    private readonly SimSite _site = new(seed: 1) { Options = new() { To = "location", Keep = 3 } };
 
-    private SimPlace Place => _site.Place;
+    private SimLocation Location => _site.Location;
 
-    private List<int> BackupDays => [.. Place.Backups.Select(file => file.Stored.Day).Order()];
+    private List<int> BackupDays => [.. Location.Backups.Select(file => file.Stored.Day).Order()];
 
     [Theory]
     [InlineData(0, 0)]
@@ -20,10 +20,10 @@ public sealed class ScheduleCaseTests
         var cluster = _site.Create(nodes: 3);
         cluster.Nodes.Skip(1).Take(behind).ToList().ForEach(node => node.Staleness = TimeSpan.FromMinutes(1));
         await _site.Settle(rounds: 1);
-        var due = Place.Now;
+        var due = Location.Now;
         await _site.Settle(rounds: 35);
 
-        Assert.InRange((Assert.Single(Place.Backups).Stored - due).TotalMinutes, minutes, minutes + 2.1);
+        Assert.InRange((Assert.Single(Location.Backups).Stored - due).TotalMinutes, minutes, minutes + 2.1);
     }
 
     [Fact]
@@ -37,9 +37,9 @@ public sealed class ScheduleCaseTests
         await WriteForDays(cluster, 1);
 
         Assert.Equal([10, 11, 12], BackupDays);
-        var oldest = Place.Backups.Min(file => file.Content!.Entries.Count);
-        Assert.True(Place.Logs.Select(file => (LogFile)file.Name).MinBy(file => file.First)!.Covers(oldest));
-        Assert.Equal(3 + 1, Place.Files.Values.Count(file => file.Name is PlaceRecord)); // one for each backup, and one for the log
+        var oldest = Location.Backups.Min(file => file.Content!.Entries.Count);
+        Assert.True(Location.Logs.Select(file => (LogFile)file.Name).MinBy(file => file.First)!.Covers(oldest));
+        Assert.Equal(3 + 1, Location.Files.Values.Count(file => file.Name is CatalogRecord)); // one for each backup, and one for the log
     }
 
     [Fact]
@@ -50,8 +50,8 @@ public sealed class ScheduleCaseTests
         _site.Clusters[0].Write();
         await node.Schedule.Poll(Cancelled);
 
-        Assert.Empty(Place.Logs);
-        Assert.Contains(Place.Files.Values, file => file.Name is LogRecord);
+        Assert.Empty(Location.Logs);
+        Assert.Contains(Location.Files.Values, file => file.Name is LogRecord);
     }
 
     [Fact]
@@ -77,7 +77,7 @@ public sealed class ScheduleCaseTests
         await _site.Settle(rounds: 10);
 
         Assert.Equal(4 + 1, cluster.BackupTimes.Count);
-        Assert.Contains(Place.Backups, file => file.Stored == cluster.BackupTimes[^1]);
+        Assert.Contains(Location.Backups, file => file.Stored == cluster.BackupTimes[^1]);
     }
 
     [Fact]
@@ -90,7 +90,7 @@ public sealed class ScheduleCaseTests
         cluster.Ahead = TimeSpan.FromDays(-6);
         await WriteForDays(cluster, 3);
 
-        Assert.True(cluster.BackupTimes[^1] > Place.Now.AddDays(-2));
+        Assert.True(cluster.BackupTimes[^1] > Location.Now.AddDays(-2));
     }
 
     [Fact]
@@ -98,7 +98,7 @@ public sealed class ScheduleCaseTests
     {
         var cluster = _site.Create();
         await WriteForDays(cluster, 4);
-        Place.Capacity = 3;
+        Location.Capacity = 3;
         await WriteForDays(cluster, 1);
         Assert.Contains("lower Backups:Keep", cluster.Nodes[0].Warnings["backup"], StringComparison.Ordinal);
 
@@ -106,7 +106,7 @@ public sealed class ScheduleCaseTests
         cluster.Start();
         await _site.Settle(rounds: 3);
 
-        Assert.Equal([Place.Now.Day], BackupDays);
+        Assert.Equal([Location.Now.Day], BackupDays);
         Assert.Equal(cluster.Count, cluster.Nodes[0].Promised);
         Assert.Empty(cluster.Nodes[0].Warnings);
     }
@@ -117,14 +117,14 @@ public sealed class ScheduleCaseTests
         var parent = _site.Create();
         await WriteForDays(parent, 4);
         await parent.Stop();
-        Place.Capacity = 5;
+        Location.Capacity = 5;
         var child = _site.Start(await _site.Recover());
         await WriteForDays(child, 2);
 
         var named = child.Nodes[0].Warnings["backup"].Split("rm -rf ")[1].Split(' ');
-        Assert.Equal(2, named.Count(Place.Files.Remove));
+        Assert.Equal(2, named.Count(Location.Files.Remove));
         await _site.Pass(TimeSpan.FromHours(1));
-        Assert.Equal(Place.Now.Day, child.BackupTimes[^1].Day);
+        Assert.Equal(Location.Now.Day, child.BackupTimes[^1].Day);
         Assert.Equal(4, (await _site.Recover(line: parent)).Documents);
     }
 
@@ -145,7 +145,7 @@ public sealed class ScheduleCaseTests
 
         node.HasRoomForCheck = true;
         await WriteForDays(cluster, 1);
-        Assert.Equal(Place.Now.Day, node.LastCheck?.Day);
+        Assert.Equal(Location.Now.Day, node.LastCheck?.Day);
         Assert.Equal(3, BackupDays.Count);
         Assert.Empty(node.Warnings);
     }
@@ -156,13 +156,13 @@ public sealed class ScheduleCaseTests
         var cluster = _site.Create();
         await WriteForDays(cluster, 3);
         var good = cluster.Nodes[0].Newest!.Name;
-        cluster.Nodes[0].LastCheck = Place.Now.AddYears(1); // by a clock that was wrong
-        Place.DamagesBackups = true;
+        cluster.Nodes[0].LastCheck = Location.Now.AddYears(1); // by a clock that was wrong
+        Location.DamagesBackups = true;
         await WriteForDays(cluster, 4);
         cluster.Start();
         await _site.Settle();
 
-        Assert.Equal(3, Place.Backups.Count(file => !file.IsDamaged));
+        Assert.Equal(3, Location.Backups.Count(file => !file.IsDamaged));
         Assert.Equal(good, cluster.Nodes[0].Newest!.Name);
         Assert.Equal((0, 7), ((await _site.Recover()).ExitCode, (await _site.Recover()).Documents));
     }
@@ -177,12 +177,12 @@ public sealed class ScheduleCaseTests
         cluster.Write(5);
         await _site.Settle();
         cluster.Nodes[0].LastCheck = null;
-        foreach (var file in Place.Logs.ToList())
+        foreach (var file in Location.Logs.ToList())
         {
             file.IsDamaged = true;
             if (!isDamaged)
             {
-                Place.Files.Remove(file.Name);
+                Location.Files.Remove(file.Name);
             }
         }
 
@@ -202,9 +202,9 @@ public sealed class ScheduleCaseTests
         cluster.Write(50);
         await _site.Settle();
         cluster.Trimmed = isTrimmed ? 45 : 0;
-        Place.Files.Remove(Place.Logs.Single(file => ((LogFile)file.Name).Covers(25)).Name);
+        Location.Files.Remove(Location.Logs.Single(file => ((LogFile)file.Name).Covers(25)).Name);
 
-        Place.Now += TimeSpan.FromMinutes(45);
+        Location.Now += TimeSpan.FromMinutes(45);
         await _site.Settle();
         Assert.Contains(warning, Assert.Single(cluster.Nodes[0].Warnings).Value, StringComparison.Ordinal);
         Assert.Equal(isTrimmed ? 0 : cluster.Count, cluster.Nodes[0].Promised);
@@ -224,11 +224,11 @@ public sealed class ScheduleCaseTests
         var child = _site.Start(await _site.Recover());
         await _site.Settle();
         await _site.PassDays(13);
-        Assert.Equal(3, Place.Backups.Count(file => file.Writer == parent));
+        Assert.Equal(3, Location.Backups.Count(file => file.Writer == parent));
         Assert.Empty(child.Nodes[0].Warnings);
 
         await _site.PassDays(1);
-        var newest = Assert.Single(Place.Backups, file => file.Writer == parent);
+        var newest = Assert.Single(Location.Backups, file => file.Writer == parent);
         Assert.Equal(5, (await _site.Recover(line: parent)).Documents);
         var command = $"rm -rf {newest.Name} log/restreplicas/{parent.Id}/ records/restreplicas/{parent.Id}/";
         Assert.EndsWith(command, Assert.Single(child.Nodes[0].Warnings).Value, StringComparison.Ordinal);
@@ -239,7 +239,7 @@ public sealed class ScheduleCaseTests
     {
         var cluster = _site.Create(nodes: 3);
         await _site.Settle();
-        var heard = Place.Now;
+        var heard = Location.Now;
         cluster.Write();
         cluster.Nodes[1].Staleness = TimeSpan.FromSeconds(121.01);
         await _site.Settle(rounds: 1);
@@ -252,7 +252,7 @@ public sealed class ScheduleCaseTests
     {
         var cluster = _site.Create();
         await _site.Settle();
-        Place.Put(cluster, new LogFile(SimNode.Name, cluster.Id, 2, new(new(1), 9), Place.Now, IsEncrypted: false), content: null);
+        Location.Put(cluster, new LogFile(SimNode.Name, cluster.Id, 2, new(new(1), 9), Location.Now, IsEncrypted: false), content: null);
         cluster.Start();
         await _site.Settle();
 
@@ -273,16 +273,16 @@ public sealed class ScheduleCaseTests
         const int Minutes = 180;
         var cluster = _site.Create(nodes);
         await _site.Settle();
-        var before = Place.Requests;
+        var before = Location.Requests;
         for (var tick = 0; tick < Minutes * 6; tick++)
         {
             cluster.Write(isBusy ? 1 : 0);
-            Place.Now += TimeSpan.FromSeconds(10);
+            Location.Now += TimeSpan.FromSeconds(10);
             await cluster.Poll();
         }
 
         var earlier = Minutes * (nodes + (nodes - 1) + (isBusy ? 6 : 0));
-        Assert.InRange(Place.Requests - before, earlier * 0.5, earlier * 1.2);
+        Assert.InRange(Location.Requests - before, earlier * 0.5, earlier * 1.2);
     }
 
     private async Task WriteForDays(SimCluster cluster, int days)

@@ -24,16 +24,16 @@ internal sealed class SimChecks
         _site = site;
         _accidents = accidents;
         _random = random;
-        site.Place.Removing = OthersKeepTheirNewestBackupAndLog;
+        site.Location.Removing = OthersKeepTheirNewestBackupAndLog;
     }
 
-    private SimPlace Place => _site.Place;
+    private SimLocation Location => _site.Location;
 
     public void Use(SimCluster cluster) => _used.Add(cluster);
 
     public void FilesWereDestroyed()
     {
-        _destroyedAt = Place.Now;
+        _destroyedAt = Location.Now;
         _safe.Clear();
     }
 
@@ -44,7 +44,7 @@ internal sealed class SimChecks
             HasABackupOrAWarning(cluster);
         }
 
-        if (Place.IsAway)
+        if (Location.IsUnreachable)
         {
             return;
         }
@@ -92,12 +92,12 @@ internal sealed class SimChecks
         var restore = await Recover();
         if (restore is { ExitCode: 0, Cluster: { } chosen } && chosen != used)
         {
-            var isPlaceSound = (_accidents & (Accidents.Outages | Accidents.LostFiles)) == 0;
-            var canAnswer = isPlaceSound && used is { Runs: true, IsEarlierRelease: false };
+            var isLocationReliable = (_accidents & (Accidents.Outages | Accidents.LostFiles)) == 0;
+            var canAnswer = isLocationReliable && used is { Runs: true, IsEarlierRelease: false };
             Assert.True(!canAnswer && CannotBeToldFrom(used, chosen), $"{chosen} is restored, and {used} is in use");
         }
 
-        if ((_accidents & (Accidents.Copies | Accidents.LostFiles)) == 0 && !IsUnrecordedWithWrongClocks && Place.Backups.Any())
+        if ((_accidents & (Accidents.Copies | Accidents.LostFiles)) == 0 && !IsUnrecordedWithWrongClocks && Location.Backups.Any())
         {
             Assert.True(restore.Cluster is not null, $"without copies, nothing is refused: {restore.Message}");
         }
@@ -109,16 +109,16 @@ internal sealed class SimChecks
     /// <summary>Whether the used cluster has left no sign of life since the other one began, or during two of that one's backups.</summary>
     private bool CannotBeToldFrom(SimCluster used, SimCluster other)
     {
-        var lastSign = Place.Files.Values.Where(file => file.Writer == used && file.Name is BackupName or LogFile or AliveRecord)
+        var lastSign = Location.Files.Values.Where(file => file.Writer == used && file.Name is BackupName or LogFile or HeartbeatRecord)
             .Max(file => (DateTime?)file.Stored);
-        var isSilent = lastSign is not { } last || last < other.Created || other.BackupTimes.Count(made => made > last) >= 2;
+        var isInactive = lastSign is not { } last || last < other.Created || other.BackupTimes.Count(made => made > last) >= 2;
         var lostItsSigns = _accidents.HasFlag(Accidents.LostFiles) && _destroyedAt > other.Created && other.Created > used.Created;
-        return isSilent || lostItsSigns || IsUnrecordedWithWrongClocks;
+        return isInactive || lostItsSigns || IsUnrecordedWithWrongClocks;
     }
 
     private async Task EarlierStateIsOfTheClusterUsedThen()
     {
-        var at = Place.Now - TimeSpan.FromSeconds(_random.Next(_random.Next(2) == 0 ? 3600 : 20 * 86400));
+        var at = Location.Now - TimeSpan.FromSeconds(_random.Next(_random.Next(2) == 0 ? 3600 : 20 * 86400));
         var restore = await Recover(at);
         var used = _used.LastOrDefault(cluster => cluster.Created < at);
         var isUncertain = (_accidents & (Accidents.WrongClocks | Accidents.LostFiles | Accidents.Outages)) != 0 || _destroyedAt > at;
@@ -146,9 +146,9 @@ internal sealed class SimChecks
             $"{cluster} is restored until {restore.History.Count}, and was until {safe}: {restore.Message}");
 
         // Lost files are noticed within an hour, and damaged ones only by a check.
-        var hasDamage = Place.Files.Values.Any(file => file.IsDamaged && file.Content is not null);
+        var hasDamage = Location.Files.Values.Any(file => file.IsDamaged && file.Content is not null);
         _safe[cluster] = hasDamage ? 0 : restore.History.Count;
-        foreach (var node in cluster.Nodes.Where(node => !hasDamage && node.Promised > 0 && Place.Now > _destroyedAt + Hour))
+        foreach (var node in cluster.Nodes.Where(node => !hasDamage && node.Promised > 0 && Location.Now > _destroyedAt + Hour))
         {
             var withKey = _accidents.HasFlag(Accidents.ChangedKeys) ? await Recover(line: cluster, keys: [node.ReadKey()]) : restore;
             Assert.True(
@@ -165,13 +165,14 @@ internal sealed class SimChecks
 
     private void HasABackupOrAWarning(SimCluster cluster)
     {
-        var newest = Place.Backups.Where(file => file.Writer == cluster).MaxBy(file => file.Stored);
+        var newest = Location.Backups.Where(file => file.Writer == cluster).MaxBy(file => file.Stored);
         var periods = _accidents.HasFlag(Accidents.WrongClocks) ? 2 : 1;
-        var isRecent = newest?.Stored > Place.Now - (cluster.Options.Every * periods) - Hour
+        var isRecent = newest?.Stored > Location.Now - (cluster.Options.Every * periods) - Hour
             || newest?.Content!.Entries.Count == cluster.Count;
 
         // A node that has just started cannot tell that clocks were set back.
-        var hasJustStarted = _accidents.HasFlag(Accidents.WrongClocks) && cluster.Started > Place.Now - (cluster.Options.Every * periods);
+        var hasJustStarted = _accidents.HasFlag(Accidents.WrongClocks)
+            && cluster.Started > Location.Now - (cluster.Options.Every * periods);
         var warns = cluster.Nodes.Exists(node => node.Warnings.ContainsKey(BackupSchedule.Topic));
         Assert.True(isRecent || hasJustStarted || warns, $"{cluster} has no backup of the last period, and no warning");
     }
@@ -183,11 +184,11 @@ internal sealed class SimChecks
             return;
         }
 
-        var backups = Place.Backups.Where(other => other.Writer == owner && other != file).ToList();
+        var backups = Location.Backups.Where(other => other.Writer == owner && other != file).ToList();
         Assert.True(
             backups.Exists(other => other.Content!.Entries.Count >= last.Index), $"{remover} removes {file.Name}, which {owner} needs");
         Assert.True(
             remover.BackupTimes.Count(made => made > owner.BackupTimes[^1]) >= 14 || _accidents.HasFlag(Accidents.WrongClocks),
-            $"{remover} removes {file.Name} although {owner} has not been silent");
+            $"{remover} removes {file.Name} although {owner} has not been inactive");
     }
 }

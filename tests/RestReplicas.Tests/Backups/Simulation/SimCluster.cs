@@ -10,18 +10,18 @@ internal sealed class SimCluster
 {
     private static readonly byte[] Document = [1];
 
-    private readonly SimPlace _place;
+    private readonly SimLocation _location;
     private Entry[] _entries;
     private Term _term;
 
     /// <param name="restored">The history that it continues; empty for a new cluster.</param>
-    public SimCluster(SimPlace place, Random random, IReadOnlyList<Entry> restored)
+    public SimCluster(SimLocation location, Random random, IReadOnlyList<Entry> restored)
     {
-        _place = place;
+        _location = location;
         _entries = [.. restored];
         Count = restored.Count;
         Id = new(new Guid(random.GetItems<byte>([.. Enumerable.Range(0, 256).Select(value => (byte)value)], 16)));
-        Created = place.Now;
+        Created = location.Now;
         Acknowledged.AddRange(restored.Select(_ => DateTime.MinValue));
         _term = restored.Count == 0 ? default : new(restored[^1].Term.Value + ArchivedCluster.TermJump + random.Next());
         Trimmed = Math.Max(0, Count - 5);
@@ -48,7 +48,7 @@ internal sealed class SimCluster
     /// <summary>The last index that the nodes' logs do not have.</summary>
     public long Trimmed { get; set; }
 
-    public BackupOptions Options { get; set; } = new() { To = "place" };
+    public BackupOptions Options { get; set; } = new() { To = "location" };
 
     /// <summary>By how much the clocks of its machines are ahead.</summary>
     public TimeSpan Ahead { get; set; }
@@ -68,7 +68,7 @@ internal sealed class SimCluster
 
     public bool Runs => Nodes.Count > 0;
 
-    public DateTime Clock => _place.Now + Ahead;
+    public DateTime Clock => _location.Now + Ahead;
 
     public static BackupContent Describe(SimContent backup)
     {
@@ -80,9 +80,9 @@ internal sealed class SimCluster
 
     public void Start()
     {
-        Started = _place.Now;
+        Started = _location.Now;
         Nodes.Clear();
-        Nodes.AddRange(Keys.Select((_, number) => new SimNode(this, number, _place)));
+        Nodes.AddRange(Keys.Select((_, number) => new SimNode(this, number, _location)));
         Elect(Leader);
     }
 
@@ -97,7 +97,7 @@ internal sealed class SimCluster
     {
         for (var i = 0; i < documents; i++)
         {
-            _place.Now += TimeSpan.FromMilliseconds(10);
+            _location.Now += TimeSpan.FromMilliseconds(10);
             Append(Document);
         }
     }
@@ -119,7 +119,7 @@ internal sealed class SimCluster
     {
         if (Runs && IsEarlierRelease)
         {
-            EarlierRelease.Poll(this, _place);
+            EarlierRelease.Poll(this, _location);
             return;
         }
 
@@ -141,7 +141,7 @@ internal sealed class SimCluster
 
         var timestamp = Math.Max(new DateTimeOffset(Clock).ToUnixTimeMilliseconds(), Count == 0 ? 0 : _entries[Count - 1].Timestamp + 1);
         _entries[Count] = new(new(_term, Count + 1), EntryKind.Command, timestamp, payload, Checksum: 0);
-        Acknowledged.Add(_place.Now);
+        Acknowledged.Add(_location.Now);
         Count++;
     }
 }

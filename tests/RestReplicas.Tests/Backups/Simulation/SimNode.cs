@@ -14,14 +14,14 @@ internal sealed class SimNode : TimeProvider, IBackupNode
 
     private readonly SimCluster _cluster;
     private readonly int _number;
-    private readonly SimPlace _place;
+    private readonly SimLocation _location;
 
-    public SimNode(SimCluster cluster, int number, SimPlace place)
+    public SimNode(SimCluster cluster, int number, SimLocation location)
     {
         _cluster = cluster;
         _number = number;
-        _place = place;
-        var known = new KnownPlace(cluster.Options, new(), this);
+        _location = location;
+        var known = new LocationCache(cluster.Options, new(), this);
         Schedule = new(cluster.Options, this, known, this, NullLogger<BackupSchedule>.Instance);
         Archiver = new(cluster.Options, this, known, this);
     }
@@ -72,19 +72,19 @@ internal sealed class SimNode : TimeProvider, IBackupNode
         return _cluster.Clock;
     }
 
-    public override long GetTimestamp() => _place.Now.Ticks;
+    public override long GetTimestamp() => _location.Now.Ticks;
 
-    public IBackupStore OpenStore() => _place.Open(_cluster);
+    public IBackupStore OpenStore() => _location.Open(_cluster);
 
     public BackupKey ReadKey() => _cluster.Keys[_number];
 
     public IBackupReader OpenReader(IBackupStore store, BackupKey key) =>
-        HasRoomForCheck ? _place.Reader([key]) : new ReaderWithoutRoom();
+        HasRoomForCheck ? _location.Reader([key]) : new ReaderWithoutRoom();
 
     public Task<PreparedBackup> CopyState(BackupKey key, CancellationToken cancellation)
     {
         var content = new SimContent(_cluster, _cluster.History, key);
-        return Task.FromResult(new PreparedBackup($"{_place.Prepare(content)}", SimCluster.Describe(content), Delete: () => { }));
+        return Task.FromResult(new PreparedBackup($"{_location.Prepare(content)}", SimCluster.Describe(content), Delete: () => { }));
     }
 
     public Task<PreparedLog?> CopyLog(long first, long last, BackupKey key, CancellationToken cancellation)
@@ -96,7 +96,7 @@ internal sealed class SimNode : TimeProvider, IBackupNode
         }
 
         var entries = _cluster.History.Slice((int)first - 1, (int)Math.Min(last - first + 1, FileEntries));
-        var content = BitConverter.GetBytes(_place.Prepare(new(_cluster, entries, key)));
+        var content = BitConverter.GetBytes(_location.Prepare(new(_cluster, entries, key)));
         return Task.FromResult<PreparedLog?>(new(first, entries[^1].Position, Times.Of(entries[^1].Timestamp), content));
     }
 

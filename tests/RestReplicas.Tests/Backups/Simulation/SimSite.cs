@@ -11,15 +11,15 @@ internal sealed record SimRestore(int ExitCode, SimCluster? Cluster, IReadOnlyLi
     public int Documents => History.Count(entry => !entry.Payload.IsEmpty);
 }
 
-/// <summary>One place, the clusters that use it, and what an operator can do with them.</summary>
+/// <summary>One location, the clusters that use it, and what an operator can do with them.</summary>
 internal sealed class SimSite(int seed, bool isUnsorted = false)
 {
-    /// <summary>A little more than nodes take to list the place again.</summary>
+    /// <summary>A little more than nodes take to list the location again.</summary>
     private static readonly TimeSpan Round = TimeSpan.FromSeconds(121);
 
     private readonly Random _random = new(seed);
 
-    public SimPlace Place { get; } = new(new(seed)) { IsUnsorted = isUnsorted };
+    public SimLocation Location { get; } = new(new(seed)) { IsUnsorted = isUnsorted };
 
     public List<SimCluster> Clusters { get; } = [];
 
@@ -27,7 +27,7 @@ internal sealed class SimSite(int seed, bool isUnsorted = false)
     public List<BackupKey> Keys { get; } = [];
 
     /// <summary>The settings of new clusters.</summary>
-    public BackupOptions Options { get; set; } = new() { To = "place" };
+    public BackupOptions Options { get; set; } = new() { To = "location" };
 
     public BackupKey NewKey()
     {
@@ -48,7 +48,7 @@ internal sealed class SimSite(int seed, bool isUnsorted = false)
             nodes,
             parent.Keys[0],
             isEarlierRelease,
-            id => Succession.OriginOf(new(SimNode.Name, id, parent.Id, shared, Place.Now), restore.Seen));
+            id => Succession.OriginOf(new(SimNode.Name, id, parent.Id, shared, Location.Now), restore.Seen));
     }
 
     /// <summary>Gives all running nodes the time to notice what others have written, and to answer it.</summary>
@@ -56,7 +56,7 @@ internal sealed class SimSite(int seed, bool isUnsorted = false)
     {
         for (var round = 0; round < rounds; round++)
         {
-            Place.Now += Round;
+            Location.Now += Round;
             foreach (var cluster in Clusters)
             {
                 await cluster.Poll();
@@ -66,7 +66,7 @@ internal sealed class SimSite(int seed, bool isUnsorted = false)
 
     public async Task Pass(TimeSpan time)
     {
-        Place.Now += time;
+        Location.Now += time;
         await Settle();
     }
 
@@ -83,16 +83,16 @@ internal sealed class SimSite(int seed, bool isUnsorted = false)
         DateTime? at = null, SimCluster? line = null, IReadOnlyCollection<BackupKey>? keys = null, BackupName? from = null)
     {
         keys ??= Keys;
-        using var store = Place.Open(user: null);
-        var request = new RestoreRequest("place", Place.Now) { At = at, Line = line?.Id, Backup = from };
-        var restore = new PlaceRestore(await store.ListAll(SimNode.Name, CancellationToken.None), request, Place.Reader(keys));
+        using var store = Location.Open(user: null);
+        var request = new RestoreRequest("location", Location.Now) { At = at, ClusterId = line?.Id, Backup = from };
+        var restore = new RestoreRun(await store.ListAll(SimNode.Name, CancellationToken.None), request, Location.Reader(keys));
         var decision = await restore.Decide(CancellationToken.None);
         if (decision is not RestorePlan plan)
         {
             return new(1, null, [], ((RestoreRefusal)decision).Reason, restore.Catalog);
         }
 
-        List<Entry> history = [.. Place.Read(plan.Backup.Name, keys).Entries];
+        List<Entry> history = [.. Location.Read(plan.Backup.Name, keys).Entries];
         await foreach (var entries in restore.ReadLog(CancellationToken.None))
         {
             history.AddRange(entries);
@@ -105,7 +105,7 @@ internal sealed class SimSite(int seed, bool isUnsorted = false)
     private SimCluster Start(
         IReadOnlyList<Entry> history, int nodes, BackupKey? key, bool isEarlierRelease, Func<ClusterId, string?> origin)
     {
-        var cluster = new SimCluster(Place, _random, history)
+        var cluster = new SimCluster(Location, _random, history)
         {
             Options = Options,
             IsEarlierRelease = isEarlierRelease,
@@ -113,7 +113,7 @@ internal sealed class SimSite(int seed, bool isUnsorted = false)
         };
         cluster.Origin = isEarlierRelease ? null : origin(cluster.Id);
         Clusters.Add(cluster);
-        Place.Now += TimeSpan.FromSeconds(1);
+        Location.Now += TimeSpan.FromSeconds(1);
         cluster.Start();
         return cluster;
     }

@@ -16,13 +16,13 @@ internal enum Accidents
     /// <summary>Files vanish or are damaged.</summary>
     LostFiles = 4,
 
-    /// <summary>The place is full, or does not answer.</summary>
+    /// <summary>The location is full, or does not answer.</summary>
     Outages = 8,
     ChangedKeys = 16,
     EarlierRelease = 32,
 }
 
-/// <summary>A random life of one place. <see cref="SimChecks"/> runs after every step.</summary>
+/// <summary>A random life of one location. <see cref="SimChecks"/> runs after every step.</summary>
 internal sealed class SimYears
 {
     private readonly Random _random;
@@ -37,7 +37,7 @@ internal sealed class SimYears
     {
         _random = new(seed);
         _accidents = (Accidents)(_random.Next(64) & (seed % 3 == 0 ? 63 : _random.Next(64) | _random.Next(64)));
-        _site = new(seed, isUnsorted: seed % 4 == 0) { Options = new() { To = "place", Keep = Pick([1, 2, 3, 14]) } };
+        _site = new(seed, isUnsorted: seed % 4 == 0) { Options = new() { To = "location", Keep = Pick([1, 2, 3, 14]) } };
         _used = _site.Create(Nodes(), _random.Next(2) == 0 ? _site.NewKey() : null, _accidents.HasFlag(Accidents.EarlierRelease));
         _checks = new(_site, _accidents, _random);
         _checks.Use(_used);
@@ -62,12 +62,12 @@ internal sealed class SimYears
         ];
     }
 
-    private SimPlace Place => _site.Place;
+    private SimLocation Location => _site.Location;
 
     private List<SimCluster> Running => _site.Clusters.FindAll(cluster => cluster.Runs);
 
     public string Story => $"{_accidents}; Keep {_site.Options.Keep}\n{string.Join('\n', _story.TakeLast(40))}\n"
-        + string.Join('\n', Place.Files.Keys.Order(StringComparer.Ordinal).Take(150));
+        + string.Join('\n', Location.Files.Keys.Order(StringComparer.Ordinal).Take(150));
 
     public async Task Run(int weeks)
     {
@@ -75,7 +75,7 @@ internal sealed class SimYears
             .SelectMany(step => Enumerable.Repeat(step.Step, step.Weight))
             .ToArray();
         await _site.Settle();
-        for (var end = Place.Now.AddDays(7 * weeks); Place.Now < end;)
+        for (var end = Location.Now.AddDays(7 * weeks); Location.Now < end;)
         {
             await Pick(steps)();
             await _site.Settle();
@@ -89,7 +89,7 @@ internal sealed class SimYears
 
     private Task Tell(string what)
     {
-        _story.Add($"{Place.Now:MM-dd HH:mm:ss} {what}");
+        _story.Add($"{Location.Now:MM-dd HH:mm:ss} {what}");
         return Task.CompletedTask;
     }
 
@@ -153,13 +153,13 @@ internal sealed class SimYears
     private async Task RestoreEarlierState()
     {
         await _used.Stop();
-        await Replace(Place.Now - TimeSpan.FromMinutes(_random.Next(Pick([20, 3000]))));
+        await Replace(Location.Now - TimeSpan.FromMinutes(_random.Next(Pick([20, 3000]))));
     }
 
     private async Task Replace(DateTime? at)
     {
-        Place.IsAway = false;
-        Place.Now += TimeSpan.FromMinutes(1);
+        Location.IsUnreachable = false;
+        Location.Now += TimeSpan.FromMinutes(1);
         var restore = await _site.Recover(at);
         if (restore.Cluster is null || (at is null && restore.Cluster != _used))
         {
@@ -180,7 +180,7 @@ internal sealed class SimYears
 
     private async Task Copy()
     {
-        if (!Place.IsAway && Running.Count < 3 && await _site.Recover(line: _used) is { Cluster: not null } restore)
+        if (!Location.IsUnreachable && Running.Count < 3 && await _site.Recover(line: _used) is { Cluster: not null } restore)
         {
             var copy = _site.Start(restore, isEarlierRelease: _used.IsEarlierRelease);
             await Tell($"{copy} is a copy of {_used} until {restore.History.Count}");
@@ -213,15 +213,15 @@ internal sealed class SimYears
 
     private Task DestroyFiles()
     {
-        var recent = Place.Files.Values.OrderByDescending(file => file.Stored).Take(8).ToList();
+        var recent = Location.Files.Values.OrderByDescending(file => file.Stored).Take(8).ToList();
         var isDamage = _random.Next(3) == 0;
-        var files = _random.Next(5) == 0 ? [.. Place.Logs] : recent.FindAll(_ => _random.Next(5) == 0);
+        var files = _random.Next(5) == 0 ? [.. Location.Logs] : recent.FindAll(_ => _random.Next(5) == 0);
         foreach (var file in files)
         {
             file.IsDamaged = true;
             if (!isDamage)
             {
-                Place.Files.Remove(file.Name);
+                Location.Files.Remove(file.Name);
             }
         }
 
@@ -231,10 +231,10 @@ internal sealed class SimYears
 
     private Task Outage()
     {
-        var isOver = Place.IsAway || Place.Capacity < int.MaxValue;
-        Place.IsAway = !isOver && _random.Next(2) == 0;
-        Place.Capacity = isOver || Place.IsAway ? int.MaxValue : Place.Backups.Count() + _random.Next(2);
-        return Tell($"away: {Place.IsAway}; room for {Place.Capacity} backups");
+        var isOver = Location.IsUnreachable || Location.Capacity < int.MaxValue;
+        Location.IsUnreachable = !isOver && _random.Next(2) == 0;
+        Location.Capacity = isOver || Location.IsUnreachable ? int.MaxValue : Location.Backups.Count() + _random.Next(2);
+        return Tell($"away: {Location.IsUnreachable}; room for {Location.Capacity} backups");
     }
 
     /// <summary>One node after the other gets the key.</summary>
@@ -265,15 +265,15 @@ internal sealed class SimYears
         return Tell($"{_used} restarts with Keep {_used.Options.Keep}");
     }
 
-    /// <summary>Does what the warning about a silent cluster advises.</summary>
+    /// <summary>Does what the warning about an inactive cluster advises.</summary>
     private Task RemoveLeftovers()
     {
         var warning = _used.Nodes.FirstOrDefault()?.Warnings.Values
             .FirstOrDefault(text => text.Contains("written nothing", StringComparison.Ordinal));
         var paths = warning?.Split("rm -rf ")[1].Split(' ') ?? [];
-        foreach (var name in Place.Files.Keys.Where(name => paths.Any(path => name.StartsWith(path, StringComparison.Ordinal))).ToList())
+        foreach (var name in Location.Files.Keys.Where(name => paths.Any(path => name.StartsWith(path, StringComparison.Ordinal))).ToList())
         {
-            Place.Files.Remove(name);
+            Location.Files.Remove(name);
             _checks.FilesWereDestroyed();
         }
 

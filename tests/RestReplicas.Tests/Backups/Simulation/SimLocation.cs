@@ -9,13 +9,13 @@ internal sealed record SimContent(SimCluster Owner, ArraySegment<Entry> Entries,
 
 /// <param name="Writer">The cluster that wrote it.</param>
 /// <param name="Stored">The true time.</param>
-internal sealed record SimFile(SimCluster Writer, SimContent? Content, DateTime Stored, PlaceFile Name)
+internal sealed record SimFile(SimCluster Writer, SimContent? Content, DateTime Stored, LocationFile Name)
 {
     public bool IsDamaged { get; set; }
 }
 
 /// <summary>A directory or bucket in memory, with the faults of real ones. It also has the true time.</summary>
-internal sealed class SimPlace(Random random)
+internal sealed class SimLocation(Random random)
 {
     private readonly List<SimContent> _prepared = [];
 
@@ -23,11 +23,11 @@ internal sealed class SimPlace(Random random)
 
     public Dictionary<string, SimFile> Files { get; } = [];
 
-    public bool IsAway { get; set; }
+    public bool IsUnreachable { get; set; }
 
     public bool DamagesBackups { get; set; }
 
-    /// <summary>With so many backups the place is full, and takes no file.</summary>
+    /// <summary>With so many backups the location is full, and takes no file.</summary>
     public int Capacity { get; set; } = int.MaxValue;
 
     /// <summary>Whether keys are listed in any order, so that a list that begins after a key has any part of them.</summary>
@@ -43,19 +43,19 @@ internal sealed class SimPlace(Random random)
 
     public IEnumerable<SimFile> Logs => Files.Values.Where(file => file.Name is LogFile);
 
-    /// <summary>Returns a number that stands for the content on its way to the place.</summary>
+    /// <summary>Returns a number that stands for the content on its way to the location.</summary>
     public int Prepare(SimContent content)
     {
         _prepared.Add(content);
         return _prepared.Count - 1;
     }
 
-    public void Put(SimCluster writer, PlaceFile name, SimContent? content)
+    public void Put(SimCluster writer, LocationFile name, SimContent? content)
     {
         Request();
         if (Capacity < int.MaxValue && Backups.Count() >= Capacity)
         {
-            throw new PlaceFullException("It has no room. Free some, or lower Backups:Keep.");
+            throw new LocationFullException("It has no room. Free some, or lower Backups:Keep.");
         }
 
         Files[name] = new(writer, content, Now, name) { IsDamaged = DamagesBackups && name is BackupName };
@@ -70,7 +70,7 @@ internal sealed class SimPlace(Random random)
 
     public IBackupReader Reader(IReadOnlyCollection<BackupKey> keys) => new SimReader(this, keys);
 
-    public SimContent Read(PlaceFile name, IReadOnlyCollection<BackupKey> keys)
+    public SimContent Read(LocationFile name, IReadOnlyCollection<BackupKey> keys)
     {
         Request();
         return Files.GetValueOrDefault(name) switch
@@ -85,7 +85,7 @@ internal sealed class SimPlace(Random random)
     private void Request(int keys = 0)
     {
         Requests += 1 + (keys / 1000);
-        if (IsAway)
+        if (IsUnreachable)
         {
             throw new IOException("It does not answer.");
         }
@@ -106,27 +106,27 @@ internal sealed class SimPlace(Random random)
         return names;
     }
 
-    private sealed class SimReader(SimPlace place, IReadOnlyCollection<BackupKey> keys) : IBackupReader
+    private sealed class SimReader(SimLocation location, IReadOnlyCollection<BackupKey> keys) : IBackupReader
     {
         public Task<BackupContent> ReadBackup(BackupName name, CancellationToken cancellation) =>
-            Task.FromResult(SimCluster.Describe(place.Read(name, keys)));
+            Task.FromResult(SimCluster.Describe(location.Read(name, keys)));
 
         public Task<IReadOnlyList<Entry>> ReadLog(LogFile file, CancellationToken cancellation) =>
-            Task.FromResult<IReadOnlyList<Entry>>(place.Read(file, keys).Entries);
+            Task.FromResult<IReadOnlyList<Entry>>(location.Read(file, keys).Entries);
     }
 
-    private sealed class Store(SimPlace place, SimCluster? user) : IBackupStore
+    private sealed class Store(SimLocation location, SimCluster? user) : IBackupStore
     {
         public Task<IReadOnlyList<StoredBackup>> List(string cluster, CancellationToken cancellation)
         {
-            place.Request();
-            var backups = place.Backups.Select(file => new StoredBackup((BackupName)file.Name, file.Stored));
+            location.Request();
+            var backups = location.Backups.Select(file => new StoredBackup((BackupName)file.Name, file.Stored));
             return Task.FromResult<IReadOnlyList<StoredBackup>>([.. backups]);
         }
 
         public Task Add(BackupName name, string file, CancellationToken cancellation)
         {
-            place.Put(user!, name, place._prepared[int.Parse(file, CultureInfo.InvariantCulture)]);
+            location.Put(user!, name, location._prepared[int.Parse(file, CultureInfo.InvariantCulture)]);
             return Task.CompletedTask;
         }
 
@@ -134,11 +134,11 @@ internal sealed class SimPlace(Random random)
         {
             if (LogFile.Parse(name) is { } log)
             {
-                place.Put(user!, log, place._prepared[BitConverter.ToInt32(content)]);
+                location.Put(user!, log, location._prepared[BitConverter.ToInt32(content)]);
             }
             else
             {
-                place.Put(user!, PlaceRecord.Parse(name)!, content: null);
+                location.Put(user!, CatalogRecord.Parse(name)!, content: null);
             }
 
             return Task.CompletedTask;
@@ -147,7 +147,7 @@ internal sealed class SimPlace(Random random)
         public async IAsyncEnumerable<string> ListFolder(
             string folder, string after, [EnumeratorCancellation] CancellationToken cancellation)
         {
-            foreach (var name in await Task.FromResult(place.ListFolder(folder, after)))
+            foreach (var name in await Task.FromResult(location.ListFolder(folder, after)))
             {
                 yield return name;
             }
@@ -158,11 +158,11 @@ internal sealed class SimPlace(Random random)
 
         public Task Remove(string name, CancellationToken cancellation)
         {
-            place.Request();
-            if (place.Files.TryGetValue(name, out var file))
+            location.Request();
+            if (location.Files.TryGetValue(name, out var file))
             {
-                place.Removing(user!, file);
-                place.Files.Remove(name);
+                location.Removing(user!, file);
+                location.Files.Remove(name);
             }
 
             return Task.CompletedTask;
@@ -170,7 +170,7 @@ internal sealed class SimPlace(Random random)
 
         public Task RemoveUnfinished(string cluster, DateTime before, CancellationToken cancellation)
         {
-            place.Request();
+            location.Request();
             return Task.CompletedTask;
         }
 

@@ -1,12 +1,12 @@
 namespace RestReplicas.Backups.Planning;
 
-/// <summary>A file in the place of the backups (<c>Backups:To</c>). <see cref="object.ToString"/> returns its name there.</summary>
-internal abstract record PlaceFile
+/// <summary>A file in the location of the backups (<c>Backups:To</c>). <see cref="object.ToString"/> returns its name there.</summary>
+internal abstract record LocationFile
 {
     /// <summary>The format of times in the names of log files and records.</summary>
     private const string PreciseFormat = "yyyyMMdd'T'HHmmssfff'Z'";
 
-    public static implicit operator string(PlaceFile file) => file.ToString();
+    public static implicit operator string(LocationFile file) => file.ToString();
 
     protected static string Format(DateTime time, string format = PreciseFormat) => time.ToString(format, CultureInfo.InvariantCulture);
 

@@ -4,13 +4,13 @@ using RestReplicas.Backups.Planning;
 namespace RestReplicas.Backups;
 
 /// <summary>
-/// One restore from a place. It opens what <see cref="RestorePlanner"/> asks for, and asks again if a file cannot be read.
+/// One restore from a location. It opens what <see cref="RestorePlanner"/> asks for, and asks again if a file cannot be read.
 /// </summary>
-internal sealed class PlaceRestore(Listing listing, RestoreRequest request, IBackupReader reader)
+internal sealed class RestoreRun(Listing listing, RestoreRequest request, IBackupReader reader)
 {
     private RestorePlan _plan = null!;
 
-    /// <summary>All that is known of the place by now.</summary>
+    /// <summary>All that is known of the location by now.</summary>
     public Catalog Catalog => new(listing, request.Now);
 
     /// <summary>After <see cref="ReadLog"/>: what was asked for and was not restored; null if nothing is known to be missing.</summary>
@@ -43,7 +43,7 @@ internal sealed class PlaceRestore(Listing listing, RestoreRequest request, IBac
     }
 
     /// <summary>Leaves a file out of later decisions.</summary>
-    public void Reject(PlaceFile file, string reason) => listing = listing.WithUnreadable(file, reason);
+    public void Reject(LocationFile file, string reason) => listing = listing.WithUnreadable(file, reason);
 
     /// <summary>Reads the entries after the plan's backup, a file at a time, until the time that was asked for or the first gap.</summary>
     public async IAsyncEnumerable<IReadOnlyList<Entry>> ReadLog([EnumeratorCancellation] CancellationToken cancellation)
@@ -75,7 +75,7 @@ internal sealed class PlaceRestore(Listing listing, RestoreRequest request, IBac
         Missing = _plan.Missing;
     }
 
-    private async Task Open(PlaceFile file, CancellationToken cancellation)
+    private async Task Open(LocationFile file, CancellationToken cancellation)
     {
         if (file is LogFile log)
         {

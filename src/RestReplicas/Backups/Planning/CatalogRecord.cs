@@ -4,7 +4,7 @@ namespace RestReplicas.Backups.Planning;
 /// A fact about a cluster id, stored as the name of a small file: <c>records/restreplicas/{cluster id}/{kind}_{field}_{field}</c>. So one
 /// listing reads all records, without a key. A record is never changed: a newer fact is another file.
 /// </summary>
-internal abstract record PlaceRecord(string Cluster, ClusterId Id) : PlaceFile
+internal abstract record CatalogRecord(string Cluster, ClusterId Id) : LocationFile
 {
     /// <summary>The name of the file inside the folder of its cluster id.</summary>
     public string Fact => string.Join('_', Fields().Select(value => Convert.ToString(value, CultureInfo.InvariantCulture)));
@@ -12,13 +12,13 @@ internal abstract record PlaceRecord(string Cluster, ClusterId Id) : PlaceFile
     public static string FolderOf(string cluster) => $"records/{cluster}/";
 
     /// <summary>Returns null if the name is not that of a record that this release knows.</summary>
-    public static PlaceRecord? Parse(string name) =>
+    public static CatalogRecord? Parse(string name) =>
         name.Split('/') is ["records", var cluster, var folder, var fact] && ParseId(folder) is { } id
             && Parse(cluster, id, fact) is { } record && record.ToString() == name
             ? record
             : null;
 
-    public static PlaceRecord? Parse(string cluster, ClusterId id, string fact) => fact.Split('_') switch
+    public static CatalogRecord? Parse(string cluster, ClusterId id, string fact) => fact.Split('_') switch
     {
         ["backup", var begun, var through, var written, var key, var content, var source]
             when ParseTime(begun) is { } at && ParsePosition(through) is { } position && ParseTime(written) is { } lastWrite =>
@@ -34,8 +34,8 @@ internal abstract record PlaceRecord(string Cluster, ClusterId Id) : PlaceFile
             new ReplacesRecord(cluster, id, other, progress),
         ["silent", var seen, var index, var stamp, var count]
             when ParseId(seen) is { } other && ParseProgress(index, stamp) is { } progress && ParseNumber(count) is { } backups =>
-            new SilentRecord(cluster, id, other, progress, backups),
-        ["alive", var time] when ParseTime(time) is { } stamp => new AliveRecord(cluster, id, stamp),
+            new InactivityRecord(cluster, id, other, progress, backups),
+        ["alive", var time] when ParseTime(time) is { } stamp => new HeartbeatRecord(cluster, id, stamp),
         ["damaged", var hash] => new DamagedRecord(cluster, id, hash),
         _ => null,
     };
@@ -52,7 +52,7 @@ internal abstract record PlaceRecord(string Cluster, ClusterId Id) : PlaceFile
 /// <param name="LastWrite">The time of its last entry.</param>
 /// <param name="Key">The fingerprint of its key.</param>
 internal sealed record BackupRecord(BackupName Name, ClusterId Id, DateTime LastWrite, string Key, bool HasDocuments)
-    : PlaceRecord(Name.Cluster, Id)
+    : CatalogRecord(Name.Cluster, Id)
 {
     /// <summary>The fingerprint of files that are not encrypted.</summary>
     public const string NoKey = "plain";
@@ -69,7 +69,7 @@ internal sealed record BackupRecord(BackupName Name, ClusterId Id, DateTime Last
 }
 
 /// <summary>The cluster archives its log, and the files from this index on have the key with this fingerprint.</summary>
-internal sealed record LogRecord(string Cluster, ClusterId Id, long First, string Key) : PlaceRecord(Cluster, Id)
+internal sealed record LogRecord(string Cluster, ClusterId Id, long First, string Key) : CatalogRecord(Cluster, Id)
 {
     protected override object[] Fields() => ["log", First, Key];
 }
@@ -77,38 +77,39 @@ internal sealed record LogRecord(string Cluster, ClusterId Id, long First, strin
 /// <summary>The cluster was restored from its parent.</summary>
 /// <param name="Shared">The last position that both clusters have.</param>
 /// <param name="At">When <c>recover</c> ran.</param>
-internal sealed record OriginRecord(string Cluster, ClusterId Id, ClusterId Parent, Position Shared, DateTime At) : PlaceRecord(Cluster, Id)
+internal sealed record OriginRecord(string Cluster, ClusterId Id, ClusterId Parent, Position Shared, DateTime At)
+    : CatalogRecord(Cluster, Id)
 {
     protected override object[] Fields() => ["origin", Parent, Shared, Format(At)];
 }
 
 /// <summary>What the cluster saw of another one. The record has no effect once the other cluster has written more.</summary>
-internal abstract record SightingRecord(string Cluster, ClusterId Id, ClusterId Other, Progress Seen) : PlaceRecord(Cluster, Id);
+internal abstract record ObservationRecord(string Cluster, ClusterId Id, ClusterId Other, Progress Seen) : CatalogRecord(Cluster, Id);
 
 /// <summary>The <c>recover</c> that created the cluster saw the other one: its parent, or an earlier attempt.</summary>
 internal sealed record ReplacesRecord(string Cluster, ClusterId Id, ClusterId Other, Progress Seen)
-    : SightingRecord(Cluster, Id, Other, Seen)
+    : ObservationRecord(Cluster, Id, Other, Seen)
 {
     protected override object[] Fields() => ["replaces", Other, Seen.Index, Format(Seen.Stamp)];
 }
 
 /// <summary>The other cluster wrote nothing while this one made so many backups, in different periods.</summary>
-internal sealed record SilentRecord(string Cluster, ClusterId Id, ClusterId Other, Progress Seen, long Backups)
-    : SightingRecord(Cluster, Id, Other, Seen)
+internal sealed record InactivityRecord(string Cluster, ClusterId Id, ClusterId Other, Progress Seen, long Backups)
+    : ObservationRecord(Cluster, Id, Other, Seen)
 {
     protected override object[] Fields() => ["silent", Other, Seen.Index, Format(Seen.Stamp), Backups];
 }
 
 /// <summary>The cluster had a leader after another one had seen it. The stamp is greater than the one that was seen.</summary>
-internal sealed record AliveRecord(string Cluster, ClusterId Id, DateTime Stamp) : PlaceRecord(Cluster, Id)
+internal sealed record HeartbeatRecord(string Cluster, ClusterId Id, DateTime Stamp) : CatalogRecord(Cluster, Id)
 {
     protected override object[] Fields() => ["alive", Format(Stamp)];
 }
 
 /// <summary>A node could not restore one of the cluster's files when it checked it.</summary>
-internal sealed record DamagedRecord(string Cluster, ClusterId Id, string Hash) : PlaceRecord(Cluster, Id)
+internal sealed record DamagedRecord(string Cluster, ClusterId Id, string Hash) : CatalogRecord(Cluster, Id)
 {
-    public static string HashOf(PlaceFile file) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(file)), 0, 8);
+    public static string HashOf(LocationFile file) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(file)), 0, 8);
 
     protected override object[] Fields() => ["damaged", Hash];
 }

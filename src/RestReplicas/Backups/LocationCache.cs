@@ -3,17 +3,17 @@ using RestReplicas.Backups.Planning;
 namespace RestReplicas.Backups;
 
 /// <summary>
-/// What a node knows of its place, shared by its schedule and its archiver: all backups and records, and the log files of its own cluster
-/// since the newest backup.
+/// A node's listing of its location, shared by its schedule and its archiver: all backups and records, and the log files of its own
+/// cluster since the newest backup.
 /// </summary>
-internal sealed class KnownPlace(BackupOptions options, ClusterOptions cluster, TimeProvider time) : IDisposable
+internal sealed class LocationCache(BackupOptions options, ClusterOptions cluster, TimeProvider time) : IDisposable
 {
     private static readonly byte[] RecordContent = "Only the name of this file has a meaning.\n"u8.ToArray();
 
     /// <summary>Keeps a listing that was begun before a file was added from replacing what is known of that file.</summary>
     private readonly SemaphoreSlim _listingTurn = new(1);
     private Catalog _backups = new(Listing.Empty, DateTime.UnixEpoch);
-    private volatile PlaceRecord[] _unwritten = [];
+    private volatile CatalogRecord[] _unwritten = [];
     private long _archived;
     private long _gapAt;
 
@@ -34,7 +34,7 @@ internal sealed class KnownPlace(BackupOptions options, ClusterOptions cluster, 
         set => Volatile.Write(ref _gapAt, value);
     }
 
-    public bool HasNoted => _unwritten.Length > 0;
+    public bool HasQueued => _unwritten.Length > 0;
 
     private DateTime Now => time.GetUtcNow().UtcDateTime;
 
@@ -50,17 +50,17 @@ internal sealed class KnownPlace(BackupOptions options, ClusterOptions cluster, 
         var known = Backups;
         var backups = known.Clusters.SelectMany(other => other.Backups)
             .Where(backup => backup.Name.IsEncrypted && backup.Record.Key != key.Fingerprint)
-            .Select(backup => (PlaceFile)backup.Name);
+            .Select(backup => (LocationFile)backup.Name);
         var own = known.Find(id);
         var logs = Logs.Where(file => own?.HasOtherKey(file, key.Fingerprint) ?? false);
         var unreadable = Because("It has another key.", backups.Concat(logs))
             .Concat(Because("It is damaged.", Damaged(known.Listing, Logs)));
         var catalog = new Catalog(known.Listing with { Logs = Logs }, known.Now).WithUnreadable(unreadable);
-        return RestorePlanner.Plan(catalog, new(options.To!, known.Now) { Line = id }) as RestorePlan;
+        return RestorePlanner.Plan(catalog, new(options.To!, known.Now) { ClusterId = id }) as RestorePlan;
     }
 
     /// <summary>Lists the backups and the records again.</summary>
-    public async Task Survey(IBackupStore store, CancellationToken cancellation)
+    public async Task Refresh(IBackupStore store, CancellationToken cancellation)
     {
         await _listingTurn.WaitAsync(cancellation);
         try
@@ -78,16 +78,16 @@ internal sealed class KnownPlace(BackupOptions options, ClusterOptions cluster, 
         Intact(WithUnwritten(await store.ListAll(Name, cancellation)));
 
     /// <summary>
-    /// Counts on a record from now on, and leaves it to <see cref="WriteNoted"/>. A full place takes no record, and may need what the
+    /// Counts on a record from now on, and leaves it to <see cref="Flush"/>. A full location takes no record, and may need what the
     /// record says to make room.
     /// </summary>
-    public Task Note(PlaceRecord record, CancellationToken cancellation)
+    public Task Enqueue(CatalogRecord record, CancellationToken cancellation)
     {
         _unwritten = [.. _unwritten, record];
         return Change(WithUnwritten, cancellation);
     }
 
-    public async Task WriteNoted(IBackupStore store, CancellationToken cancellation)
+    public async Task Flush(IBackupStore store, CancellationToken cancellation)
     {
         while (_unwritten is [var record, .. var rest])
         {
@@ -97,8 +97,8 @@ internal sealed class KnownPlace(BackupOptions options, ClusterOptions cluster, 
         }
     }
 
-    /// <summary>Writes a record, unless the place is known to have it.</summary>
-    public async Task Add(IBackupStore store, PlaceRecord record, CancellationToken cancellation)
+    /// <summary>Writes a record, unless the location is known to have it.</summary>
+    public async Task Add(IBackupStore store, CatalogRecord record, CancellationToken cancellation)
     {
         if (!Backups.Listing.Records.Contains(record))
         {
@@ -107,11 +107,11 @@ internal sealed class KnownPlace(BackupOptions options, ClusterOptions cluster, 
         }
     }
 
-    /// <summary>Writes the records of a restored cluster's origin that the place lacks. They come before its other files.</summary>
+    /// <summary>Writes the records of a restored cluster's origin that the location lacks. They come before its other files.</summary>
     public async Task AddOrigin(IBackupStore store, BackupNodeState state, CancellationToken cancellation)
     {
         var facts = state.Origin?.Split(' ') ?? [];
-        foreach (var record in facts.Select(fact => PlaceRecord.Parse(Name, state.Id, fact)).OfType<PlaceRecord>())
+        foreach (var record in facts.Select(fact => CatalogRecord.Parse(Name, state.Id, fact)).OfType<CatalogRecord>())
         {
             await Add(store, record, cancellation);
         }
@@ -126,10 +126,10 @@ internal sealed class KnownPlace(BackupOptions options, ClusterOptions cluster, 
 
     public void Dispose() => _listingTurn.Dispose();
 
-    private static IEnumerable<KeyValuePair<PlaceFile, string>> Because(string reason, IEnumerable<PlaceFile> files) =>
+    private static IEnumerable<KeyValuePair<LocationFile, string>> Because(string reason, IEnumerable<LocationFile> files) =>
         files.Select(file => KeyValuePair.Create(file, reason));
 
-    private static IEnumerable<PlaceFile> Damaged(Listing listing, IEnumerable<PlaceFile> files)
+    private static IEnumerable<LocationFile> Damaged(Listing listing, IEnumerable<LocationFile> files)
     {
         var hashes = listing.Records.OfType<DamagedRecord>().Select(record => record.Hash).ToHashSet();
         return hashes.Count == 0 ? [] : files.Where(file => hashes.Contains(DamagedRecord.HashOf(file)));
@@ -141,7 +141,7 @@ internal sealed class KnownPlace(BackupOptions options, ClusterOptions cluster, 
     private Catalog Intact(Listing listing)
     {
         var catalog = new Catalog(listing, Now);
-        var files = listing.Backups.Select(backup => (PlaceFile)backup.Name).Concat(listing.Logs);
+        var files = listing.Backups.Select(backup => (LocationFile)backup.Name).Concat(listing.Logs);
         var unreadable = Because("No node has opened it.", catalog.Unidentified).Concat(Because("It is damaged.", Damaged(listing, files)));
         return catalog.WithUnreadable(unreadable);
     }

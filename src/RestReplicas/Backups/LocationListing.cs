@@ -2,8 +2,8 @@ using RestReplicas.Backups.Planning;
 
 namespace RestReplicas.Backups;
 
-/// <summary>Lists the files of a place. Files whose names this release does not know are left out.</summary>
-internal static class PlaceListing
+/// <summary>Lists the files of a location. Files whose names this release does not know are left out.</summary>
+internal static class LocationListing
 {
     /// <summary>Lists everything. The log can have a hundred thousand files.</summary>
     public static async Task<Listing> ListAll(this IBackupStore store, string cluster, CancellationToken cancellation)
@@ -17,8 +17,8 @@ internal static class PlaceListing
     public static async Task<Listing> ListBackupsAndRecords(this IBackupStore store, string cluster, CancellationToken cancellation)
     {
         var backups = await store.List(cluster, cancellation);
-        var folder = PlaceRecord.FolderOf(cluster);
-        var records = store.ListFolder(folder, folder, cancellation).Select(PlaceRecord.Parse).OfType<PlaceRecord>();
+        var folder = CatalogRecord.FolderOf(cluster);
+        var records = store.ListFolder(folder, folder, cancellation).Select(CatalogRecord.Parse).OfType<CatalogRecord>();
         return new(backups, await records.ToListAsync(cancellation), []);
     }
 

@@ -3,13 +3,14 @@ using System.IO.Compression;
 using RestReplicas.Backups.Planning;
 using RestReplicas.Recovery;
 
-namespace RestReplicas.Tests.Backups.Places;
+namespace RestReplicas.Tests.Backups.Locations;
 
-/// <summary>Places that released versions wrote, without records, are restored and continued.</summary>
+/// <summary>Locations that released versions wrote, without records, are restored and continued.</summary>
 /// <remarks>
-/// Each folder of places.tar.gz has a place (<c>backups</c>) and the data of the node that wrote to it last (<c>n1</c>). Equal backups are
-/// hard links. Single nodes of 1.0.1070 (6a089ff) and 1.0.1210 (a5aa2d1) wrote them with the key of <see cref="BackupTest.WriteKey"/>.
-/// libfaketime set their clocks to March 2025, so all files are in the past. Only 1.0.1210 archives its log.
+/// Each folder of locations.tar.gz has a location (<c>backups</c>) and the data of the node that wrote to it last (<c>n1</c>). Equal
+/// backups are hard links. Single nodes of 1.0.1070 (6a089ff) and 1.0.1210 (a5aa2d1) wrote them with the key of
+/// <see cref="BackupTest.WriteKey"/>. libfaketime set their clocks to March 2025, so all files are in the past. Only 1.0.1210 archives its
+/// log.
 /// <list type="bullet">
 /// <item>The plain ones: soon after midnight on the 3rd, 4th and 5th, the node made a backup, and then got the document a, b or c.</item>
 /// <item>
@@ -21,14 +22,14 @@ namespace RestReplicas.Tests.Backups.Places;
 /// </item>
 /// </list>
 /// </remarks>
-public sealed class EarlierPlaceTests : BackupTest
+public sealed class EarlierLocationTests : BackupTest
 {
     /// <summary>The first of the two clusters in created-again.</summary>
     private const string FirstCluster = "b907aad59ac24fb1957f40d55a2c8e09";
 
     private string Site => Path.Combine(Folder, "site");
 
-    private string Place => Path.Combine(Site, "backups");
+    private string Location => Path.Combine(Site, "backups");
 
     private string Restored => Path.Combine(Folder, "restored");
 
@@ -45,9 +46,9 @@ public sealed class EarlierPlaceTests : BackupTest
     [InlineData("1.0.1210-restored", "2025-03-05T18:00", "a b x", 0)]
     [InlineData("1.0.1210-created-again", "2025-03-03T06:00", "a b", 0)]
     public async Task Backups_of_an_earlier_release_restore_to_the_same_documents_as_in_that_release(
-        string place, string? at, string ids, int exitCode)
+        string location, string? at, string ids, int exitCode)
     {
-        await Extract(place);
+        await Extract(location);
         Assert.Equal(exitCode, await Recover(at is null ? [] : ["--at", at]));
         Assert.Equal(ids, await RestoredIds());
     }
@@ -80,12 +81,12 @@ public sealed class EarlierPlaceTests : BackupTest
     [InlineData("1.0.1070-restored", "a x y z")]
     [InlineData("1.0.1210", "a b c z")]
     [InlineData("1.0.1210-restored", "a b x y z")]
-    public async Task An_upgraded_node_keeps_old_backups_adds_records_for_them_and_stays_restorable(string place, string ids)
+    public async Task An_upgraded_node_keeps_old_backups_adds_records_for_them_and_stays_restorable(string location, string ids)
     {
-        await Extract(place);
+        await Extract(location);
         var files = Files();
         var backups = files.Select(BackupName.Parse).OfType<BackupName>().ToHashSet();
-        (string, string)[] settings = [("Backups:To", Place), ("Backups:KeyFile", WriteKey()), ("Backups:LogEvery", "00:00:00.2")];
+        (string, string)[] settings = [("Backups:To", Location), ("Backups:KeyFile", WriteKey()), ("Backups:LogEvery", "00:00:00.2")];
         await using (var node = await WebNode.StartAlone(Site, settings))
         {
             await node.Write("z");
@@ -105,25 +106,25 @@ public sealed class EarlierPlaceTests : BackupTest
 
     private List<string> Files() =>
     [
-        .. Directory.EnumerateFiles(Place, "*", SearchOption.AllDirectories)
-            .Select(file => Path.GetRelativePath(Place, file).Replace(Path.DirectorySeparatorChar, '/')),
+        .. Directory.EnumerateFiles(Location, "*", SearchOption.AllDirectories)
+            .Select(file => Path.GetRelativePath(Location, file).Replace(Path.DirectorySeparatorChar, '/')),
     ];
 
     private IEnumerable<BackupName> RecordedBackups() =>
-        Files().Select(name => PlaceRecord.Parse(name)).OfType<BackupRecord>().Select(record => record.Name);
+        Files().Select(name => CatalogRecord.Parse(name)).OfType<BackupRecord>().Select(record => record.Name);
 
-    private async Task Extract(string place)
+    private async Task Extract(string location)
     {
-        await using var packed = typeof(EarlierPlaceTests).Assembly.GetManifestResourceStream("places.tar.gz")!;
+        await using var packed = typeof(EarlierLocationTests).Assembly.GetManifestResourceStream("locations.tar.gz")!;
         await using var files = new GZipStream(packed, CompressionMode.Decompress);
         await TarFile.ExtractToDirectoryAsync(files, Folder, overwriteFiles: false, Cancelled);
-        Directory.Move(Path.Combine(Folder, place), Site);
+        Directory.Move(Path.Combine(Folder, location), Site);
     }
 
     private Task<int> Recover(params string[] options)
     {
         string[] target = ["--data", Path.Combine(Restored, "n1"), "--name", "n1", "--force"];
-        return RecoverCommand.Run(["--from", Place, $"--Backups:KeyFile={WriteKey()}", .. target, .. options]);
+        return RecoverCommand.Run(["--from", Location, $"--Backups:KeyFile={WriteKey()}", .. target, .. options]);
     }
 
     private async Task<string> RestoredIds()
