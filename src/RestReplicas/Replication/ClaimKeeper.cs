@@ -18,6 +18,20 @@ internal sealed partial class ClaimKeeper(Node node, DocumentReader reader, ILog
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        try
+        {
+            await Keep(stoppingToken);
+        }
+        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
+        {
+            // The host would stop the whole node if only this service was stopped.
+        }
+    }
+
+    private static bool CanPropose(NodeStatus status) => status is { Leads: true, Damage: null, View.Level: >= ClusterLevel.Rules };
+
+    private async Task Keep(CancellationToken stoppingToken)
+    {
         // The rules for which nothing was left to do.
         RuleSet? finished = null;
         while (!stoppingToken.IsCancellationRequested)
@@ -32,8 +46,6 @@ internal sealed partial class ClaimKeeper(Node node, DocumentReader reader, ILog
             }
         }
     }
-
-    private static bool CanPropose(NodeStatus status) => status is { Leads: true, Damage: null, View.Level: >= ClusterLevel.Rules };
 
     /// <summary>
     /// Returns a step for each index that is being checked, and one that removes claims. Null if the file cannot be read.
