@@ -77,6 +77,13 @@ public sealed partial class Replica
 
     private void OnChangeVoters(ChangeVoters change)
     {
+        if (change.Votes && Serving && IsVoterWithItsDisk(change.Name))
+        {
+            // Nothing is appended. The position is in this leader's term, and the node votes once that position is committed.
+            Emit(new ConfigurationChanged(PositionAt(Math.Max(_commit, _configurations.LastIndex))));
+            return;
+        }
+
         if (RefusalReason(change) is { } why)
         {
             Emit(new ConfigurationRefused(why));
@@ -127,6 +134,10 @@ public sealed partial class Replica
     /// <summary>Whether the follower can read this log, as far as this leader knows.</summary>
     private bool CanRead(Progress follower) => follower.MaxLevel >= (_configurations.InForce?.Level ?? ClusterLevel.First);
 
+    /// <summary>Whether the node is a voter, and is not known to have another disk than the one that votes.</summary>
+    private bool IsVoterWithItsDisk(NodeName name) =>
+        _configurations.InForce!.Find(name) is { } voter && (_followers.GetValueOrDefault(name)?.Disk ?? voter.Disk) == voter.Disk;
+
     /// <summary>Why a change of voters is impossible now; null if it is possible.</summary>
     private string? RefusalReason(ChangeVoters change)
     {
@@ -145,11 +156,9 @@ public sealed partial class Replica
                 : null;
         }
 
-        if (configuration.Find(change.Name) is { } voter)
+        if (configuration.Find(change.Name) is not null)
         {
-            return change.Name == _options.Name || voter.Disk == follower?.Disk ? $"{change.Name} is a voter already."
-                : follower?.Disk is null ? $"{change.Name} is a voter already, though it does not answer."
-                : $"{change.Name} votes with another disk; remove that voter first.";
+            return $"{change.Name} votes with another disk; remove that voter first.";
         }
 
         return follower is not null && !CanRead(follower) ? $"{change.Name} runs a release that reads levels up to {follower.MaxLevel}, and the cluster is at level {configuration.Level}. Upgrade it first."

@@ -106,7 +106,8 @@ public static class ClusterDocs
     public static readonly RouteDocs AddVoter = ChangeVoters(
         "addVoter",
         "Make a learner a voter",
-        "Start the node first, with the settings of the other nodes and a new name. It catches up as a learner.");
+        "Start the node first, with the settings of the other nodes and a new name. It catches up as a learner. "
+            + "For a node that votes already, nothing is changed, and the status is 200.");
 
     public static readonly RouteDocs RemoveVoter = ChangeVoters(
         "removeVoter",

@@ -85,13 +85,24 @@ public sealed class ChangingVotersTests : ReplicaTestBase
         AssertRefused(4, votes: true, "leadership");
     }
 
+    [Fact]
+    public void A_leader_refuses_to_remove_itself() => AssertRefused(1, votes: false, "leadership");
+
     [Theory]
-    [InlineData(1, false, "leadership")]
-    [InlineData(1, true, "voter already")]
-    [InlineData(2, true, "voter already")]
-    public void A_leader_refuses_to_remove_itself_or_to_add_an_existing_voter(int voter, bool votes, string why)
+    [InlineData(1)]
+    [InlineData(2)]
+    public void Adding_an_existing_voter_succeeds_at_the_commit_index_and_appends_nothing(int voter)
     {
-        AssertRefused(voter, votes, why);
+        var changed = Assert.IsType<ConfigurationChanged>(Assert.Single(Change(voter, votes: true)));
+        Assert.Equal(new Position(Driver.View.Term, Driver.View.Commit), changed.Position);
+    }
+
+    [Fact]
+    public void Adding_a_voter_again_before_its_entry_is_committed_names_that_entry()
+    {
+        Driver.Join(4);
+        var first = Assert.Single(Change(4, votes: true).OfType<ConfigurationChanged>());
+        Assert.Equal(first, Assert.Single(Change(4, votes: true)));
     }
 
     [Fact]
