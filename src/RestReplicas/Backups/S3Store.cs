@@ -100,27 +100,27 @@ internal sealed class S3Store : IBackupStore
         }
     }
 
-    public Task<Stream> Open(string name, CancellationToken cancellation) => Ask<Stream>(
+    public async Task<Stream> Open(string name, CancellationToken cancellation)
+    {
+        var failure = $"{_server} broke off while it sent {name}.";
+        var content = await Download(name, offset: 0, cancellation);
+        return new S3Download(content!, offset => Download(name, offset, cancellation), failure, AnswerTimeout);
+    }
+
+    /// <summary>A DELETE that is repeated, because its response was lost, gets 404 from Google's server. Amazon's answers 204.</summary>
+    public Task Remove(string name, CancellationToken cancellation) => Ask(
         async brief =>
         {
             try
             {
-                var response = await _client.GetObjectAsync(_bucket, KeyOf(name), brief);
-                return new S3Download(response.ResponseStream, $"{_server} broke off while it sent {name}.", AnswerTimeout);
+                return await _client.DeleteObjectAsync(_bucket, KeyOf(name), brief);
             }
             catch (Exception e) when (S3Failure.IsMissing(e))
             {
-                throw new FileNotFoundException($"{_server} has no file {name}.", name);
-            }
-            catch (Exception e) when (S3Failure.IsRefused(e))
-            {
-                throw new UnauthorizedAccessException($"{_server}, asked for {name}, {S3Failure.Describe(e, _accessKey)}");
+                return null;
             }
         },
         cancellation);
-
-    public Task Remove(string name, CancellationToken cancellation) =>
-        Ask(brief => _client.DeleteObjectAsync(_bucket, KeyOf(name), brief), cancellation);
 
     public async Task RemoveUnfinished(string cluster, DateTime before, CancellationToken cancellation)
     {
@@ -134,6 +134,33 @@ internal sealed class S3Store : IBackupStore
     }
 
     public void Dispose() => _client.Dispose();
+
+    /// <summary>Requests a file from an offset on. Returns null if the server ignores the offset.</summary>
+    private Task<Stream?> Download(string name, long offset, CancellationToken cancellation) => Ask(
+        async brief =>
+        {
+            try
+            {
+                var range = offset == 0 ? null : new ByteRange(string.Create(CultureInfo.InvariantCulture, $"bytes={offset}-"));
+                var response = await _client.GetObjectAsync(new() { BucketName = _bucket, Key = KeyOf(name), ByteRange = range }, brief);
+                if (offset > 0 && response.HttpStatusCode != HttpStatusCode.PartialContent)
+                {
+                    response.Dispose();
+                    return null;
+                }
+
+                return response.ResponseStream;
+            }
+            catch (Exception e) when (S3Failure.IsMissing(e))
+            {
+                throw new FileNotFoundException($"{_server} has no file {name}.", name);
+            }
+            catch (Exception e) when (S3Failure.IsRefused(e))
+            {
+                throw new UnauthorizedAccessException($"{_server}, asked for {name}, {S3Failure.Describe(e, _accessKey)}");
+            }
+        },
+        cancellation);
 
     /// <summary>Lists the objects whose keys have a prefix, in any order. Each page has a time limit of its own.</summary>
     private Task<IReadOnlyCollection<ListedObject>> ListObjects(string prefix, string? startAfter, CancellationToken cancellation) =>

@@ -36,6 +36,52 @@ public sealed class S3ServerQuirkTests : BackupTest
 
     public static TheoryData<Quirk> Quirks => [.. Enum.GetValues<Quirk>()];
 
+    [Fact]
+    public async Task A_download_that_breaks_off_is_continued_where_it_ended()
+    {
+        const string Content = "0123456789";
+        var offsets = new List<int>();
+        using var server = new S3Answers(request =>
+        {
+            var range = Regex.Match(request, "Range: bytes=([0-9]+)-");
+            var offset = range.Success ? int.Parse(range.Groups[1].Value, CultureInfo.InvariantCulture) : 0;
+            offsets.Add(offset);
+            var response = S3Answers.Response(range.Success ? 206 : 200, Content[offset..], "application/octet-stream");
+            return response[..^(Content.Length - offset - 2)]; // two bytes at a time
+        });
+        using var store = StoreOf(server);
+
+        using var reader = new StreamReader(await store.Open("file", Cancelled));
+
+        Assert.Equal(Content, await reader.ReadToEndAsync(Cancelled));
+        Assert.Equal([0, 2, 4, 6, 8], offsets);
+    }
+
+    [Fact]
+    public async Task A_download_that_breaks_off_fails_if_the_server_ignores_the_range()
+    {
+        using var server = new S3Answers(_ => S3Answers.Response(200, "0123456789", "application/octet-stream")[..^5]);
+        using var store = StoreOf(server);
+
+        using var reader = new StreamReader(await store.Open("file", Cancelled));
+
+        var failure = await Assert.ThrowsAsync<IOException>(() => reader.ReadToEndAsync(Cancelled));
+        Assert.EndsWith("broke off while it sent file.", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("NoSuchKey", true)]
+    [InlineData("NoSuchBucket", false)]
+    public async Task A_DELETE_that_gets_404_is_done_unless_the_bucket_is_missing(string code, bool isDone)
+    {
+        using var server = new S3Answers(_ => Error(404, code));
+        using var store = StoreOf(server);
+
+        var failure = await Record.ExceptionAsync(() => store.Remove("file", Cancelled));
+
+        Assert.Equal(isDone, failure is null);
+    }
+
     [Theory, MemberData(nameof(Quirks))]
     public async Task Listings_are_complete_sorted_and_free_of_duplicates_despite_S3_server_quirks(Quirk quirk)
     {
