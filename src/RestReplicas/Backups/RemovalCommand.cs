@@ -15,13 +15,12 @@ internal static class RemovalCommand
         folders = backups.Count <= MaxBackups ? folders : [];
         if (!options.To!.StartsWith(BackupOptions.S3Scheme, StringComparison.Ordinal))
         {
-            return $"cd {Quote(Path.GetFullPath(options.To))} && rm -rf {string.Join(' ', files.Concat(folders))}";
+            return $"cd {ShellWord.Quoted(Path.GetFullPath(options.To))} && rm -rf {string.Join(' ', files.Concat(folders))}";
         }
 
-        var patterns = files.Concat(folders.Select(folder => $"{folder}*")).Select(pattern => $"--include {Quote(pattern)}");
-        var endpoint = options.S3Endpoint is { } url ? $" --endpoint-url {Quote(url)}" : "";
-        return $"aws s3 rm {Quote($"{options.To.TrimEnd('/')}/")}{endpoint} --recursive --exclude '*' {string.Join(' ', patterns)}";
+        var patterns = files.Concat(folders.Select(folder => $"{folder}*")).Select(pattern => $"--include {ShellWord.Quoted(pattern)}");
+        var endpoint = options.S3Endpoint is { } url ? $" --endpoint-url {ShellWord.Quoted(url)}" : "";
+        var bucket = ShellWord.Quoted($"{options.To.TrimEnd('/')}/");
+        return $"aws s3 rm {bucket}{endpoint} --recursive --exclude '*' {string.Join(' ', patterns)}";
     }
-
-    private static string Quote(string text) => $"'{text.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 }

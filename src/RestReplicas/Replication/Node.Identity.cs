@@ -4,13 +4,14 @@ using RestReplicas.Storage.Disk;
 
 namespace RestReplicas.Replication;
 
-/// <summary>Checks other nodes: a related cluster may take precedence, or this disk may belong to another node.</summary>
+/// <summary>Checks other nodes: a related cluster may take precedence, this disk may be another's, or most disks may be lost.</summary>
 public sealed partial class Node
 {
     private const string ChecksFirst = "It first checks whether a related cluster has replaced this one.";
 
     private readonly RelatedClusters _related;
     private readonly DiskNameChecker _diskName;
+    private readonly MajorityCheck _majority;
     private Task _checkingRelated = Task.CompletedTask;
     private ClusterLineage? _lineage;
     private string? _yieldReason;
@@ -62,6 +63,7 @@ public sealed partial class Node
 
                 var nameProblem = await _diskName.FindProblem(Status.View.Configuration, Status.Disk, _stopping.Token);
                 Warnings.Set("name", nameProblem);
+                Warnings.Set("majority", await _majority.FindProblem(Status, Report, _stopping.Token));
                 await _related.LearnOrigin(Status, _stopping.Token);
                 Warnings.Set("lineage", _related.WriteProblem);
                 await _related.WaitForNextCheck(_stopping.Token);

@@ -31,6 +31,7 @@ public sealed partial class Node
             RecordPeerAddresses(view);
             CompareVoters(view);
             Warnings.Set("level", WarnOfLevels(view));
+            Warnings.Set("voters", WarnOfMissingVoters(view));
             Warnings.Set("clocks", WarnOfClocks(view.Ahead));
             Warnings.Set("storage", WarnOfStorage(view));
             Warnings.Set("network", view.IsNetworkSlow ? WarnOfNetwork() : null);
@@ -130,6 +131,24 @@ public sealed partial class Node
         }
 
         return null;
+    }
+
+    /// <summary>Warns of nodes that have lost their votes, as in a restore, and will not get them back without the operator.</summary>
+    private string? WarnOfMissingVoters(ReplicaView view)
+    {
+        if (view is not { Serving: true, Configuration.Replacing: [_, ..] replacing })
+        {
+            return null;
+        }
+
+        var isManual = _cluster.ReplaceDisks == DiskReplacement.Manual;
+        var missing = replacing.Intersect(_configuredVoters)
+            .Where(name => isManual || view.Followers.All(follower => follower.Name != name))
+            .ToList();
+        var votes = isManual ? "and give it its vote with PUT /cluster/voters/{name}" : "and it votes when it has caught up";
+        return missing.Count == 0 ? null
+            : $"Fewer copies protect the data, because these nodes do not vote yet: {string.Join(", ", missing)}. Start each with an "
+                + $"empty data directory, {votes}. DELETE /cluster/voters/{{name}} gives one up.";
     }
 
     /// <summary>The leader cannot tell whether its own network is slow or everybody's: followers do not talk to each other.</summary>

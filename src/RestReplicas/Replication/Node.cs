@@ -69,6 +69,7 @@ public sealed partial class Node : IHostedService, IDisposable
         Warnings = new NodeWarnings(_log);
         Warnings.Changed = PublishWarnings;
         _related = new RelatedClusters(directory, peers, _cluster, _name);
+        _majority = new MajorityCheck(peers, directory.Root);
         _diskName = new DiskNameChecker(peers, _cluster, node);
         _reads = new PendingReads(_options.Heartbeat, _options.ReadQueue);
         _peerRequests = new PendingPeerRequests(_options.PeerQueue);

@@ -109,7 +109,8 @@ public sealed record WriteAnswer(Position At, int Status) : IResult
                 return lost with { Position = position };
 
             case WriteResult.NotLeader:
-                return Problems.NoLeader("No leader was found in time, so nothing was written. Retry later.");
+                return Problems.NoLeader(
+                    "No leader was found in time, so nothing was written. Retry later. If this lasts, see the warnings in GET /cluster.");
 
             case WriteResult.Unknown(var position) { IsDiskFull: true }:
                 return Problems.OutcomeUnknown(position, "This node's disk became full, so it cannot save or apply the write.");

@@ -1,0 +1,70 @@
+using RestReplicas.Peers;
+using RestReplicas.Replication.Status;
+
+namespace RestReplicas.Replication.Identity;
+
+/// <summary>Finds out why a cluster has no leader, and names the node and the command with which the operator recovers it.</summary>
+/// <param name="root">This node's data directory.</param>
+internal sealed class MajorityCheck(PeerClient peers, string root)
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
+
+    /// <summary>An election takes less, so the other nodes are asked only after this time.</summary>
+    private static readonly TimeSpan AskAfter = TimeSpan.FromSeconds(5);
+
+    /// <summary>Nodes that start or restart one after the other do not answer for a while.</summary>
+    private static readonly TimeSpan AbsentAfter = TimeSpan.FromSeconds(30);
+
+    private readonly TimeSpan _startedAt = NodeClock.Elapsed;
+
+    public static string RecoverCommand(string data, string name) => $"restreplicas recover --data {data} --name {name}";
+
+    /// <summary>Returns the warning; null if there is a leader, or if a majority of the voters can elect one.</summary>
+    public async Task<string?> FindProblem(NodeStatus status, PeerStatus own, CancellationToken stopping)
+    {
+        var withoutLeader = NodeClock.Elapsed - (status.LeaderKnownAt ?? _startedAt);
+        if (status.View.LeaderHeard || status.Yields is not null || withoutLeader < AskAfter)
+        {
+            return null;
+        }
+
+        var inForce = status.View.Configuration?.Voters.Select(voter => voter.Name) ?? [];
+        var others = status.ConfiguredVoters.Union(inForce).Where(name => name != status.Name);
+        var replies = await Task.WhenAll(others.Select(name => peers.GetStatus(name, Timeout, stopping)));
+        return Describe(own, [.. replies.OfType<PeerStatus>()], ShellWord.Of(root), countsAbsent: withoutLeader >= AbsentAfter);
+    }
+
+    /// <param name="others">The replies of the other nodes.</param>
+    /// <param name="countsAbsent">Whether voters that do not answer count as lost.</param>
+    internal static string? Describe(PeerStatus own, IReadOnlyList<PeerStatus> others, string data, bool countsAbsent)
+    {
+        var nodes = others.Prepend(own).ToList();
+        var ofCluster = nodes.FindAll(node => node.Cluster is not null && node.Cluster == (own.Cluster ?? node.Cluster));
+        var newest = ofCluster.OrderBy(node => node.Name, StringComparer.Ordinal).MaxBy(LastPosition);
+        if (newest?.Voters is not { } voters || ofCluster.Exists(node => node.LeaderHeard))
+        {
+            return null;
+        }
+
+        var absent = voters.Where(voter => !nodes.Exists(node => node.Name == voter.Name)).ToList();
+        var lost = voters.Where(voter => nodes.Exists(node => node.Name == voter.Name && node.Disk != voter.Disk)).ToList();
+        var majority = (voters.Count / 2) + 1;
+        var command = RecoverCommand(newest == own ? data : "ITS_DATA_DIRECTORY", newest.Name);
+        var advice = $"stop all nodes, and run '{command}' on {newest.Name}, which has the newest data of the nodes that answer. "
+            + "Then move the other nodes' data directories aside, and start all.";
+        if (voters.Count - lost.Count < majority)
+        {
+            return $"No leader can be elected, because the disks of {Names(lost)} are lost. Unless you can put them back, {advice}";
+        }
+
+        return countsAbsent && voters.Count - lost.Count - absent.Count < majority
+            ? $"No leader can be elected, because no majority of the voters answers. Start {Names(absent)}, or repair the network. "
+                + $"Only if those disks are lost for good, {advice}"
+            : null;
+    }
+
+    private static Position LastPosition(PeerStatus node) => Position.TryParse(node.Last, out var last) ? last : Position.Zero;
+
+    private static string Names(IEnumerable<PeerStatus.VoterStatus> voters) =>
+        string.Join(" and ", voters.Select(voter => voter.Name).Order(StringComparer.Ordinal));
+}
