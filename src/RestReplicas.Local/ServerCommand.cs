@@ -11,6 +11,7 @@ internal static class ServerCommand
     public static IReadOnlyList<Command> All { get; } =
     [
         new(Serve, "Runs one node of a cluster, with settings from the command line, the environment and ./appsettings.json"),
+        new("backups", "Lists the scheduled backups, and the times that can be restored"),
         new("recover", "Creates a new cluster from a backup, or from one disk"),
         new("open", "Shows an earlier state from the backups, as a private replica on this machine"),
         new("key", "Creates API keys for clients: key create"),

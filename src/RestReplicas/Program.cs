@@ -35,6 +35,9 @@ public static class Program
                     return await RecoverCommand.Run(asked, invocation);
                 case ["open", .. var asked]:
                     return await OpenCommand.Run(asked, invocation, builder => Compose(builder));
+                case ["backups", .. var asked]:
+                    await BackupsCommand.Run(asked, invocation, Console.Out);
+                    return 0;
                 case ["key", .. var words]:
                     KeyCommand.Run(words, invocation, Console.Out, Console.Error);
                     return 0;

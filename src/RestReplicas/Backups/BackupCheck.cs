@@ -62,13 +62,13 @@ internal sealed class BackupCheck(
     /// <exception cref="InvalidDataException">A part of the log is missing or damaged.</exception>
     private async Task CheckLog(ArchivedCluster own, BackupName from, BackupKey key, CancellationToken stop)
     {
-        if (options.LogEvery == TimeSpan.Zero || BeganAfter(own, from))
+        if (options.LogEvery == TimeSpan.Zero || BeganAfter(own, from) || own.IsForked) // a fork has a warning of its own
         {
             return;
         }
 
-        var decision = RestorePlanner.Plan(catalog, new(options.To!, catalog.Now) { ClusterId = own.Id, Backup = from });
-        var plan = decision as RestorePlan ?? throw new InvalidDataException(((RestoreRefusal)decision).Reason);
+        var decision = ArchivePlanner.Plan(catalog, new(options.To!, catalog.Now) { ClusterId = own.Id, Backup = from });
+        var plan = decision as ArchivePlan ?? throw new InvalidDataException(((RestoreRefusal)decision).Reason);
         var reader = node.OpenReader(store, key);
         foreach (var file in plan.Log.Select(part => part.File).Where(file => !own.HasOtherKey(file, key.Fingerprint)))
         {
@@ -94,7 +94,8 @@ internal sealed class BackupCheck(
         own.Records.OfType<LogRecord>().Min(record => (long?)record.First) is { } first
         && first > backup.Position.Index + 1
         && own.Logs is [var oldest, ..]
-        && oldest.First == first;
+        && oldest.First >= first - 1
+        && oldest.First <= first;
 
     /// <summary>The copy on this node's disk could not be read, or has a format that this release does not know.</summary>
     private static bool IsThisNodesFault(InvalidDataException e) =>

@@ -11,8 +11,10 @@ internal sealed class BackupNode(BackupOptions options, Node node, BackupCreator
 {
     private const string KeyTopic = "backup key";
 
-    /// <summary>The maximum size of a log file's payloads, unless it has a single entry.</summary>
+    /// <summary>The maximum size of a log file's payloads, unless it has a single new entry.</summary>
     private const int FileBytes = 8 << 20;
+
+    private static readonly TimeSpan ConfirmLimit = TimeSpan.FromSeconds(1);
 
     /// <summary>The time of this file is that of the last successful check.</summary>
     private readonly string _checked = Path.Combine(directory.Root, "restored");
@@ -28,11 +30,20 @@ internal sealed class BackupNode(BackupOptions options, Node node, BackupCreator
                 return null;
             }
 
+            var lineage = node.Lineage;
+            var restoredAt = lineage?.RestoredAt ?? 0;
+            if (restoredAt > 0 && status.Applied.Index <= restoredAt)
+            {
+                return null;
+            }
+
             var staleness = status.Leads ? TimeSpan.Zero : view.Freshness?.Staleness(node.Now);
             var hasLeader = status.Leads || status.LeaderElsewhere is not null;
-            return new(id, status.Applied.Index, status.Leads, hasLeader, staleness, TurnOf(status), node.Origin);
+            return new(id, status.Applied.Index, status.Leads, hasLeader, staleness, TurnOf(status), lineage?.Origin, restoredAt);
         }
     }
+
+    public string RecoverCommand => node.RecoverCommand;
 
     public DateTime? LastCheck
     {
@@ -110,12 +121,17 @@ internal sealed class BackupNode(BackupOptions options, Node node, BackupCreator
                 return null;
             }
 
+            var before = entries[0].Index - 1;
+            entries = [.. ReadEntries(before, before), .. entries];
             var content = LogFormat.Encode(entries, key.Secret, cancellation);
             return new PreparedLog(entries[0].Index, end.Position, Times.Of(end.Timestamp), content);
         });
 
-    public bool HasApplied(Position position) =>
-        node.Store is not { } store || (position.Index <= node.Status.Applied.Index && store.PositionAt(position.Index) == position);
+    public KnownEntry? EntryAt(long index) => node.Store?.AppliedEntryAt(index) is var (position, timestamp)
+        ? new(position, timestamp is { } known ? Times.Of(known) : null)
+        : null;
+
+    public Task<long?> ConfirmCommitIndex(CancellationToken cancellation) => node.ConfirmRead(ConfirmLimit, cancellation);
 
     public void KeepLogAfter(long index) => node.KeepLogAfter(index);
 

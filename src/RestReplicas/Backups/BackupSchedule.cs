@@ -23,6 +23,7 @@ internal sealed partial class BackupSchedule(
     private readonly OtherClusters _others = new(options, node, location);
     private readonly BackupIdentifier _identifier = new(options, node, location, time);
     private readonly BackupCleaner _cleaner = new(options, node, location);
+    private readonly ForkDetector _forks = new(options, node, location);
     private long? _refreshedAt;
     private HashSet<BackupName> _knownBackups = [];
     private long? _newBackupAt;
@@ -82,6 +83,7 @@ internal sealed partial class BackupSchedule(
 
         Report(state);
         await _others.RecordOwnState(store, state, stop);
+        await _forks.Check(store, state, stop);
         if (IsTurn(state, key))
         {
             await TryBackup(store, state, key, stop);

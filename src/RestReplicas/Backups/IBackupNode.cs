@@ -5,11 +5,17 @@ namespace RestReplicas.Backups;
 /// <summary>What the schedule and the archiver need of a node. A simulation runs them on nodes of its own.</summary>
 internal interface IBackupNode
 {
-    /// <summary>Null while the node belongs to no cluster, or yields to a related one. It then writes nothing to the location.</summary>
+    /// <summary>
+    /// Null while the node belongs to no cluster, yields to a related one, or was restored and has not led yet. It then writes nothing to
+    /// the location.
+    /// </summary>
     BackupNodeState? State { get; }
 
     /// <summary>When this node last read a backup back and found that it can be restored; null if it never did with this disk.</summary>
     DateTime? LastCheck { get; set; }
+
+    /// <summary>The command that makes a new cluster of this node's disk.</summary>
+    string RecoverCommand { get; }
 
     IBackupStore OpenStore();
 
@@ -22,12 +28,16 @@ internal interface IBackupNode
     Task<PreparedBackup> CopyState(BackupKey key, CancellationToken cancellation);
 
     /// <summary>
-    /// Encodes the entries of a range that are not trimmed, or the first of them if they are many. Null if all are trimmed.
+    /// Encodes the entries of a range that are not trimmed, or the first of them if they are many. Null if all are trimmed. The result
+    /// begins with the entry before them, unless that is trimmed.
     /// </summary>
     Task<PreparedLog?> CopyLog(long first, long last, BackupKey key, CancellationToken cancellation);
 
-    /// <summary>Whether the node has applied the entry at this position. True if that cannot be said at the moment.</summary>
-    bool HasApplied(Position position);
+    /// <summary>Returns null if the node has not applied an entry at this index, or cannot say so at the moment.</summary>
+    KnownEntry? EntryAt(long index);
+
+    /// <summary>Asks a majority up to which index entries are committed, and applies them. Null if there is no quick reply.</summary>
+    Task<long?> ConfirmCommitIndex(CancellationToken cancellation);
 
     /// <summary>Keeps the log after this index, as far as <c>Storage:LogBytes</c> and the disk allow.</summary>
     void KeepLogAfter(long index);
@@ -43,8 +53,12 @@ internal interface IBackupNode
 /// <param name="Staleness">The node has applied all writes that were acknowledged so long ago. Null if that is unknown.</param>
 /// <param name="Turn">The number of nodes that come before this one when a backup is due.</param>
 /// <param name="Origin">The facts that <c>recover</c> stored for a restored cluster, with spaces between them.</param>
+/// <param name="RestoredAt">The index of the entry that <c>recover</c> has added to this disk; 0 if it has added none.</param>
 internal sealed record BackupNodeState(
-    ClusterId Id, long Applied, bool Leads, bool HasLeader, TimeSpan? Staleness, int Turn, string? Origin);
+    ClusterId Id, long Applied, bool Leads, bool HasLeader, TimeSpan? Staleness, int Turn, string? Origin, long RestoredAt);
+
+/// <param name="At">When the entry was written; null if it is trimmed.</param>
+internal sealed record KnownEntry(Position Position, DateTime? At);
 
 /// <summary>A backup on the node's disk, ready to be stored.</summary>
 internal sealed record PreparedBackup(string File, BackupContent Content, Action Delete) : IDisposable

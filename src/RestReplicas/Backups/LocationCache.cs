@@ -44,8 +44,22 @@ internal sealed class LocationCache(BackupOptions options, ClusterOptions cluste
     /// <summary>The log files of this node's cluster. Only the archiver sets them.</summary>
     public IReadOnlyList<LogFile> Logs { get; set; } = [];
 
-    /// <summary>What <c>recover --line</c> would restore of a cluster with one key; null if it would refuse.</summary>
-    public RestorePlan? Plan(ClusterId id, BackupKey key)
+    /// <summary>Whether this node has found two histories under its cluster's id. Only a new id ends that.</summary>
+    public bool IsForked
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
+    /// <summary>The known files of this node's cluster, with its log.</summary>
+    public ArchivedCluster OwnCluster(ClusterId id)
+    {
+        var known = Backups;
+        return new(id, known.Find(id)?.Backups ?? [], Logs, [.. known.Listing.Records.Where(record => record.Id == id)]);
+    }
+
+    /// <summary>What <c>recover --line</c> would restore of a cluster with one key; null if it would refuse, or mix histories.</summary>
+    public ArchivePlan? Plan(ClusterId id, BackupKey key)
     {
         var known = Backups;
         var backups = known.Clusters.SelectMany(other => other.Backups)
@@ -53,10 +67,11 @@ internal sealed class LocationCache(BackupOptions options, ClusterOptions cluste
             .Select(backup => (LocationFile)backup.Name);
         var own = known.Find(id);
         var logs = Logs.Where(file => own?.HasOtherKey(file, key.Fingerprint) ?? false);
-        var unreadable = Because("It has another key.", backups.Concat(logs))
-            .Concat(Because("It is damaged.", Damaged(known.Listing, Logs)));
-        var catalog = new Catalog(known.Listing with { Logs = Logs }, known.Now).WithUnreadable(unreadable);
-        return RestorePlanner.Plan(catalog, new(options.To!, known.Now) { ClusterId = id }) as RestorePlan;
+        var catalog = new Catalog(known.Listing with { Logs = Logs }, known.Now)
+            .WithUnreadable(backups.Concat(logs), "It has another key.")
+            .WithoutDamaged();
+        var plan = ArchivePlanner.Plan(catalog, new(options.To!, known.Now) { ClusterId = id }) as ArchivePlan;
+        return plan is null || IsForked || RestorePath.FindForked(catalog, plan) is not null ? null : plan;
     }
 
     /// <summary>Lists the backups and the records again.</summary>
@@ -108,12 +123,20 @@ internal sealed class LocationCache(BackupOptions options, ClusterOptions cluste
     }
 
     /// <summary>Writes the records of a restored cluster's origin that the location lacks. They come before its other files.</summary>
-    public async Task AddOrigin(IBackupStore store, BackupNodeState state, CancellationToken cancellation)
+    public async Task AddOrigin(IBackupStore store, IBackupNode node, BackupNodeState state, CancellationToken cancellation)
     {
-        var facts = state.Origin?.Split(' ') ?? [];
-        foreach (var record in facts.Select(fact => CatalogRecord.Parse(Name, state.Id, fact)).OfType<CatalogRecord>())
+        foreach (var record in CatalogRecord.ParseAll(Name, state.Id, state.Origin))
         {
-            await Add(store, record, cancellation);
+            if (record is not OriginRecord origin)
+            {
+                await Add(store, record, cancellation);
+            }
+            else if (!Backups.Listing.Records.Any(known => known is OriginRecord && known.Id == state.Id))
+            {
+                // The time of the cluster's first entry counts, because the clock of recover may have been wrong.
+                var firstEntry = state.RestoredAt > 0 ? node.EntryAt(state.RestoredAt + 1) : null;
+                await Add(store, origin with { At = firstEntry?.At ?? origin.At }, cancellation);
+            }
         }
     }
 
@@ -126,24 +149,13 @@ internal sealed class LocationCache(BackupOptions options, ClusterOptions cluste
 
     public void Dispose() => _listingTurn.Dispose();
 
-    private static IEnumerable<KeyValuePair<LocationFile, string>> Because(string reason, IEnumerable<LocationFile> files) =>
-        files.Select(file => KeyValuePair.Create(file, reason));
-
-    private static IEnumerable<LocationFile> Damaged(Listing listing, IEnumerable<LocationFile> files)
-    {
-        var hashes = listing.Records.OfType<DamagedRecord>().Select(record => record.Hash).ToHashSet();
-        return hashes.Count == 0 ? [] : files.Where(file => hashes.Contains(DamagedRecord.HashOf(file)));
-    }
-
     /// <summary>
     /// Sorts a listing by cluster. Files that a node has found damaged, and backups that none has opened, count as unreadable.
     /// </summary>
     private Catalog Intact(Listing listing)
     {
         var catalog = new Catalog(listing, Now);
-        var files = listing.Backups.Select(backup => (LocationFile)backup.Name).Concat(listing.Logs);
-        var unreadable = Because("No node has opened it.", catalog.Unidentified).Concat(Because("It is damaged.", Damaged(listing, files)));
-        return catalog.WithUnreadable(unreadable);
+        return catalog.WithUnreadable(catalog.Unidentified, "No node has opened it.").WithoutDamaged();
     }
 
     private Listing WithUnwritten(Listing listing) =>

@@ -11,12 +11,13 @@ internal sealed class LogArchiver(BackupOptions options, IBackupNode node, Locat
 {
     public const string Topic = "log";
 
-    private const string GapTopic = "log gap";
-
     /// <summary>The number of <see cref="BackupOptions.LogEvery"/> periods after which a follower lists the files again.</summary>
     private const int FollowerPollEvery = 6;
 
     private static readonly TimeSpan AuditEvery = TimeSpan.FromMinutes(50);
+
+    private readonly ForkDetector _forks = new(options, node, location);
+    private readonly RestorableReporter _reporter = new(options, node, location, time);
 
     /// <summary>The node knows all files that have this index, or a later one.</summary>
     private long _knownFrom;
@@ -24,11 +25,6 @@ internal sealed class LogArchiver(BackupOptions options, IBackupNode node, Locat
     private long? _polledAt;
     private bool _hasLed;
     private BackupKey _key = BackupKey.None;
-    private AppliedAsOf _lastPolled;
-    private AppliedAsOf _restorable;
-
-    /// <summary>The first index of a log file that has disappeared after the newest backup; 0 if none has.</summary>
-    private long _lostAt;
 
     /// <param name="isLast">Whether the node stops. It then writes all that it has applied, also if it does not lead.</param>
     public async Task Poll(bool isLast, CancellationToken cancellation)
@@ -39,7 +35,6 @@ internal sealed class LogArchiver(BackupOptions options, IBackupNode node, Locat
             return;
         }
 
-        var polled = new AppliedAsOf(now - state.Staleness, state.Applied);
         _polledAt = time.GetTimestamp();
         try
         {
@@ -47,8 +42,11 @@ internal sealed class LogArchiver(BackupOptions options, IBackupNode node, Locat
             using var store = node.OpenStore();
             await List(store, state, cancellation);
             _hasLed = state.Leads;
-            await Write(store, state, _key, state.Leads || isLast ? state.Applied : _lastPolled.Applied, cancellation);
-            Report(state, _key, polled);
+            var isOwnHistory = await _forks.Check(store, state, cancellation);
+            await Write(store, state, _key, state.Leads || isLast ? state.Applied : _reporter.LastPolled.Applied, cancellation);
+            _reporter.LostAt = _reporter.LostAt > FirstNeeded(state.Id) ? _reporter.LostAt : 0;
+            _reporter.Report(state.Id, _key, new(isOwnHistory ? now - state.Staleness : null, state.Applied));
+            ForgetOldFiles(state.Id);
             node.Warn(Topic, null);
         }
         catch (Exception e) when (!cancellation.IsCancellationRequested) // no failure here may stop the node
@@ -57,10 +55,10 @@ internal sealed class LogArchiver(BackupOptions options, IBackupNode node, Locat
                 ? "The node stops, so its last writes are only on the nodes' disks."
                 : "It tries again, and keeps the log until then, up to Storage:LogBytes.";
             node.Warn(Topic, $"This node cannot write the log to {options.To}: {e.Message} {next}");
-            WithdrawIfUnreached(state);
+            _reporter.WithdrawIfUnreached(state.Id, _key);
         }
 
-        node.KeepLogAfter(location.Archived);
+        node.KeepLogAfter(Math.Max(0, location.Archived - 1)); // the next file repeats the last archived entry
     }
 
     private bool HasPassed(long? since, TimeSpan duration) => since is not { } start || time.GetElapsedTime(start) >= duration;
@@ -80,7 +78,7 @@ internal sealed class LogArchiver(BackupOptions options, IBackupNode node, Locat
         if (_auditedAt is null || (state.Leads && !_hasLed))
         {
             await location.Refresh(store, cancellation); // the leader before may have had another key
-            await location.AddOrigin(store, state, cancellation);
+            await location.AddOrigin(store, node, state, cancellation);
         }
 
         if (HasPassed(_auditedAt, AuditEvery) || FirstNeeded(state.Id) < _knownFrom)
@@ -124,7 +122,7 @@ internal sealed class LogArchiver(BackupOptions options, IBackupNode node, Locat
         var written = known.Concat(location.Logs).Select(file => file.Last.Index)
             .Concat(records.OfType<LogRecord>().Select(record => record.First));
         var missing = needed == long.MaxValue ? long.MaxValue : FirstMissing(needed + 1).Index;
-        _lostAt = written.Any(index => index >= missing) ? missing : _lostAt;
+        _reporter.LostAt = written.Any(index => index >= missing) ? missing : _reporter.LostAt;
     }
 
     /// <summary>The first index from the given one on that no file has, and the file that comes after it, if any.</summary>
@@ -157,28 +155,40 @@ internal sealed class LogArchiver(BackupOptions options, IBackupNode node, Locat
                 return;
             }
 
-            var last = Math.Min(state.Applied, later?.First - 1 ?? long.MaxValue);
+            // A file that fills a gap also overlaps the file after it.
+            var last = Math.Min(state.Applied, later?.First ?? long.MaxValue);
             var copy = await node.CopyLog(first, last, key, cancellation);
-            var isStored = copy is not null && await Store(store, state, key, copy, fillsGap: later is not null, cancellation);
+            var isStored = copy is not null && await Store(store, state, key, copy, first, later, cancellation);
             from = (isStored ? copy!.Last.Index : last) + 1;
         }
     }
 
-    /// <returns>False if the file would fill a gap among files with another key. A backup closes that gap.</returns>
+    /// <param name="missing">The first index that no file has.</param>
+    /// <param name="later">The file after the gap that this one fills; null if there is none.</param>
+    /// <returns>False if the gap's entries are trimmed, or lie among files with another key. A backup closes that gap.</returns>
     private async Task<bool> Store(
-        IBackupStore store, BackupNodeState state, BackupKey key, PreparedLog copy, bool fillsGap, CancellationToken cancellation)
+        IBackupStore store,
+        BackupNodeState state,
+        BackupKey key,
+        PreparedLog copy,
+        long missing,
+        LogFile? later,
+        CancellationToken cancellation)
     {
+        var firstNew = Math.Max(missing, copy.First);
+        var fillsGap = later is not null;
+
         // A record names the key of all files after it, so none is written for a gap.
-        var recordedKey = location.Backups.Find(state.Id)?.KeyOfLog(copy.First);
-        if (fillsGap && (recordedKey ?? key.Fingerprint) != key.Fingerprint)
+        var recordedKey = location.Backups.Find(state.Id)?.KeyOfLog(firstNew);
+        if (fillsGap && (firstNew >= later!.First || (recordedKey ?? key.Fingerprint) != key.Fingerprint))
         {
             return false;
         }
 
         if (!fillsGap && recordedKey != key.Fingerprint)
         {
-            await location.AddOrigin(store, state, cancellation);
-            await location.Add(store, new LogRecord(location.Name, state.Id, copy.First, key.Fingerprint), cancellation);
+            await location.AddOrigin(store, node, state, cancellation);
+            await location.Add(store, new LogRecord(location.Name, state.Id, firstNew, key.Fingerprint), cancellation);
         }
 
         var file = new LogFile(location.Name, state.Id, copy.First, copy.Last, copy.At, key.Secret is not null);
@@ -187,56 +197,14 @@ internal sealed class LogArchiver(BackupOptions options, IBackupNode node, Locat
         return true;
     }
 
-    /// <summary>Asks the planner how far a restore would get.</summary>
-    private void Report(BackupNodeState state, BackupKey key, AppliedAsOf polled)
+    /// <summary>Forgets the files before the newest backup, which no restore of the newest state needs.</summary>
+    private void ForgetOldFiles(ClusterId id)
     {
-        var plan = location.Plan(state.Id, key);
-        var reached = plan?.Reached.Index ?? -1;
-        var isCloned = state.Leads && location.Logs.MaxBy(file => file.Last) is { } last && !node.HasApplied(last.Last);
-        AppliedAsOf[] candidates = isCloned ? [] : [polled, _lastPolled, _restorable];
-        _restorable = candidates.FirstOrDefault(one => one.AsOf is not null && one.Applied <= reached);
-        _lastPolled = polled;
-        node.ReportRestorable(_restorable.AsOf);
-
-        var needed = FirstNeeded(state.Id);
-        location.GapAt = plan?.Backup.Record.Id == state.Id && reached < location.Archived ? reached + 1 : 0;
-        _lostAt = _lostAt > needed ? _lostAt : 0;
-        node.Warn(GapTopic, isCloned ? ClonedWarning() : GapWarning());
+        var needed = FirstNeeded(id);
         if (needed != long.MaxValue)
         {
             _knownFrom = Math.Max(_knownFrom, Math.Min(needed, location.Archived));
             location.Logs = [.. location.Logs.Where(file => file.Last.Index >= _knownFrom)];
         }
     }
-
-    /// <summary>After a failure, files may be known to be lost that could not be written again, or the key may be new.</summary>
-    private void WithdrawIfUnreached(BackupNodeState state)
-    {
-        if (!(location.Plan(state.Id, _key)?.Reached.Index >= _restorable.Applied))
-        {
-            _restorable = default;
-            node.ReportRestorable(null);
-        }
-    }
-
-    private string? GapWarning()
-    {
-        if (location.GapAt > 0)
-        {
-            return $"The log in {options.To} cannot be restored with this node's key from entry {location.GapAt} on: files are missing or "
-                + "damaged, or have another key. A backup within an hour ends that. Check that nothing else removes files there, and that "
-                + "all nodes have the same Backups:KeyFile.";
-        }
-
-        return _lostAt == 0 ? null
-            : $"Log files have disappeared from {options.To}, from entry {_lostAt} on. This node has written them again. Check that "
-                + "nothing else removes files there, such as a job that deletes *.log. This warning ends with the next backup.";
-    }
-
-    private string ClonedWarning() =>
-        $"The log in {options.To} has entries under this cluster's id that this node does not have, so a restore could mix two histories. "
-        + "Was its data directory copied, or put back from a copy? Then stop it, and give it an id of its own with 'recover --data'.";
-
-    /// <summary>The node had applied all writes that were acknowledged until a time, and they end at or before this index.</summary>
-    private readonly record struct AppliedAsOf(DateTime? AsOf, long Applied);
 }

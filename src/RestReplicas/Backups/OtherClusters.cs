@@ -14,7 +14,7 @@ internal sealed class OtherClusters(BackupOptions options, IBackupNode node, Loc
     public Task RecordOwnState(IBackupStore store, BackupNodeState state, CancellationToken stop) => Try(
         async () =>
         {
-            await location.AddOrigin(store, state, stop);
+            await location.AddOrigin(store, node, state, stop);
             var catalog = location.Backups;
             var own = state.HasLeader ? catalog.Find(state.Id) : null;
             if (own is not null && Succession.DueHeartbeat(catalog, own, location.Name) is { } heartbeat)
@@ -78,8 +78,8 @@ internal sealed class OtherClusters(BackupOptions options, IBackupNode node, Loc
             var advice = own.IsRestored || own.IsKnownToHaveDocuments
                 ? "If one of them is a copy, give it another Backups:To. If the other one has ended, this warning ends within "
                     + $"{Succession.InactiveBackups + 1} periods."
-                : "This cluster began empty: if its nodes have lost their disks, stop them, empty their data directories, and restore the "
-                    + $"other one with 'recover --from {options.To} --line {rival.Id}'.";
+                : "This cluster began empty: if its nodes have lost their disks, stop them, move their data directories aside, and "
+                    + $"restore the other one with 'recover --from {options.To} --line {rival.Id}'.";
             return $"{options.To} also has files of the cluster {rival.Id}, with the same Cluster:Name, so a restore of this cluster needs "
                 + $"--line {own.Id}. {advice}";
         }

@@ -4,17 +4,28 @@ using RestReplicas.Backups.Planning;
 namespace RestReplicas.Backups;
 
 /// <summary>
-/// One restore from a location. It opens what <see cref="RestorePlanner"/> asks for, and asks again if a file cannot be read.
+/// One restore, from any source. It opens the files that <see cref="RestorePlanner"/> asks for, and asks again if one cannot be used.
 /// </summary>
-internal sealed class RestoreRun(Listing listing, RestoreRequest request, IBackupReader reader)
+/// <param name="reader">Opens the files of a <see cref="LocationSource"/>; null for other sources.</param>
+internal sealed class RestoreRun(RestoreSource source, RestoreRequest request, IBackupReader? reader)
 {
-    private RestorePlan _plan = null!;
+    /// <summary>The log files that are read concurrently. A day can have 8,640, and each request to a bucket takes a round trip.</summary>
+    private const int FilesAhead = 8;
 
-    /// <summary>All that is known of the location by now.</summary>
-    public Catalog Catalog => new(listing, request.Now);
+    /// <summary>The plan so far. After <see cref="ReadLog"/>, it describes what was restored.</summary>
+    public RestorePlan Plan { get; private set; } = null!;
 
-    /// <summary>After <see cref="ReadLog"/>: what was asked for and was not restored; null if nothing is known to be missing.</summary>
-    public string? Missing { get; private set; }
+    /// <summary>The database that the plan begins with.</summary>
+    public BackupContent Content => RestorePlanner.ContentOf(source, Plan)!;
+
+    /// <summary>All files that the restore has seen, also in the compared location.</summary>
+    public Catalog Seen => new(Listing.Union(source.Compared?.Listing ?? Listing.Empty), request.Now);
+
+    private Listing Listing
+    {
+        get => (source as LocationSource)?.Listing ?? Listing.Empty;
+        set => source = (LocationSource)source with { Listing = value };
+    }
 
     /// <summary>
     /// Returns a plan or a refusal. The plan's backup is the one that the reader has opened last, so its cluster id is that of its content.
@@ -24,93 +35,155 @@ internal sealed class RestoreRun(Listing listing, RestoreRequest request, IBacku
         BackupName? opened = null;
         while (true)
         {
-            var decision = RestorePlanner.Plan(listing, request);
+            var decision = RestorePlanner.Plan(source, request);
             var file = decision switch
             {
                 OpenFirst open => open.File,
-                RestorePlan plan when plan.Backup.Name != opened => plan.Backup.Name,
+                ArchivePlan plan when plan.Backup.Name != opened => plan.Backup.Name,
                 _ => null,
             };
             if (file is null)
             {
-                _plan = decision as RestorePlan ?? _plan;
+                Plan = decision as RestorePlan ?? Plan;
                 return decision;
             }
 
-            await Open(file, cancellation);
+            await (file is LogFile log ? OpenLog(log, cancellation) : OpenBackup((BackupName)file, cancellation));
             opened = file as BackupName ?? opened;
         }
     }
 
-    /// <summary>Leaves a file out of later decisions.</summary>
-    public void Reject(LocationFile file, string reason) => listing = listing.WithUnreadable(file, reason);
-
-    /// <summary>Reads the entries after the plan's backup, a file at a time, until the time that was asked for or the first gap.</summary>
+    /// <summary>Reads the entries after the plan's backup, a file at a time, until the target or the first gap.</summary>
+    /// <exception cref="InvalidDataException">The target is a position, and the log has another entry at its index.</exception>
     public async IAsyncEnumerable<IReadOnlyList<Entry>> ReadLog([EnumeratorCancellation] CancellationToken cancellation)
     {
-        var index = _plan.Backup.Index;
-        var parts = new Queue<LogPart>(_plan.Log);
+        if (Plan is not ArchivePlan plan)
+        {
+            yield break;
+        }
+
+        var last = plan.Backup.Last;
+        var parts = new Queue<LogPart>(plan.Log);
+        var reading = new Dictionary<LogFile, Task<IReadOnlyList<Entry>>>();
+        var isForked = IsForked(plan);
         while (parts.TryDequeue(out var part))
         {
-            if (await TryReadLog(part.File, cancellation) is not { } all)
+            foreach (var ahead in parts.Prepend(part).Take(FilesAhead).Where(ahead => !reading.ContainsKey(ahead.File)))
             {
-                // Another file may have the same entries.
-                var rest = RestorePath.Continue(Catalog, _plan, request);
-                parts = new(rest.Log.Where(later => later.Through.Index > index));
-                _plan = rest;
+                reading[ahead.File] = reader!.ReadLog(ahead.File, cancellation);
+            }
+
+            reading.Remove(part.File, out var read);
+            if (await TryRead(part.File, read!) is not { } all || !TryJoin(last, part.File, all, isForked))
+            {
+                // Another file may have the entries.
+                var rest = RestorePath.Continue(new(Listing, request.Now), plan, request);
+                parts = new(rest.Log.Where(later => later.Through.Index > last.Index));
+                plan = rest;
+                reading.Clear();
                 continue;
             }
 
-            var entries = all.Where(entry => index < entry.Index && entry.Index <= part.Through.Index).ToList();
-            var wanted = entries.FindAll(entry => Times.Of(entry.Timestamp) <= request.Until);
+            var entries = all.Where(entry => last.Index < entry.Index && entry.Index <= part.Through.Index).ToList();
+            var wanted = entries.FindAll(entry => request.Target.Includes(EntryStamp.Of(entry)));
             yield return wanted;
+            last = wanted.Count > 0 ? EntryStamp.Of(wanted[^1]) : last;
             if (wanted.Count < entries.Count)
             {
+                CheckTarget(entries[wanted.Count]);
+                Finish(plan, last, missing: null, hasReachedTarget: true);
                 yield break;
             }
-
-            index = part.Through.Index;
         }
 
-        Missing = _plan.Missing;
+        Finish(plan, last, RestorePath.Continue(new(Listing, request.Now), plan, request).Missing, hasReachedTarget: false);
     }
 
-    private async Task Open(LocationFile file, CancellationToken cancellation)
+    private void Finish(ArchivePlan plan, EntryStamp last, string? missing, bool hasReachedTarget)
     {
-        if (file is LogFile log)
-        {
-            if (await TryReadLog(log, cancellation) is { } entries)
-            {
-                Entry[] headers = [.. entries.Select(entry => entry with { Payload = default })];
-                listing = listing with { OpenedLogs = listing.OpenedLogs.SetItem(log, headers) };
-            }
+        var done = new ArchivePlan(plan.Cluster, plan.Backup, plan.Log, last) { Missing = missing, HasReachedTarget = hasReachedTarget };
+        Plan = RestorePlanner.Review(source, done, request);
+    }
 
+    private bool IsForked(ArchivePlan plan) => RestorePath.FindForked(new(Listing, request.Now), plan) is not null;
+
+    private void CheckTarget(Entry firstExcluded)
+    {
+        if (request.Target.Position is { } position && position != firstExcluded.Position)
+        {
+            throw new InvalidDataException($"The log has no entry {position}: the entry with that index is {firstExcluded.Position}.");
+        }
+    }
+
+    /// <summary>Returns whether a file continues the history that ends with an entry. If not, the file is left out from now on.</summary>
+    private bool TryJoin(EntryStamp last, LogFile file, IReadOnlyList<Entry> entries, bool isForked)
+    {
+        if (Continues(last, entries, isForked))
+        {
+            return true;
+        }
+
+        var fork = new ForkRecord(file.Cluster, file.Id, file.LastEntry);
+        var marked = Listing with { Records = [.. Listing.Records, fork] };
+        Listing = marked.WithUnreadable(file, $"It does not continue the entry {last}.");
+        return false;
+    }
+
+    /// <summary>
+    /// A file repeats the entry before its first new one. Files of earlier releases do not, so they only have to be plausible, unless the
+    /// cluster is known to have two histories.
+    /// </summary>
+    private static bool Continues(EntryStamp last, IReadOnlyList<Entry> entries, bool isForked)
+    {
+        var first = entries[0];
+        if (first.Index <= last.Index)
+        {
+            return EntryStamp.Of(entries[(int)(last.Index - first.Index)]) == last;
+        }
+
+        var lacksFirstOfTerm = first.Term != last.Position.Term && first.Kind == EntryKind.Command;
+        return !isForked && !lacksFirstOfTerm && last.CanPrecede(EntryStamp.Of(first));
+    }
+
+    private async Task OpenLog(LogFile file, CancellationToken cancellation)
+    {
+        if (await TryRead(file, reader!.ReadLog(file, cancellation)) is { } entries)
+        {
+            Listing = Listing with { OpenedLogs = Listing.OpenedLogs.SetItem(file, [.. entries.Select(EntryStamp.Of)]) };
+        }
+    }
+
+    private async Task OpenBackup(BackupName name, CancellationToken cancellation)
+    {
+        if (await TryRead(name, reader!.ReadBackup(name, cancellation)) is not { } content)
+        {
             return;
         }
 
-        var name = (BackupName)file;
-        try
+        if (content.Position != name.Position)
         {
-            var content = await reader.ReadBackup(name, cancellation);
-            listing = content.Position == name.Position
-                ? listing with { OpenedBackups = listing.OpenedBackups.SetItem(name, content) }
-                : listing.WithUnreadable(name, $"It ends at {content.Position}, and not where its name says.");
+            Listing = Listing.WithUnreadable(name, $"It ends at {content.Position}, and not where its name says.");
+            return;
         }
-        catch (Exception e) when (BackupErrors.IsAboutTheFile(e))
+
+        Listing = Listing with { OpenedBackups = Listing.OpenedBackups.SetItem(name, content) };
+        if (content.Damage is { } damage)
         {
-            Reject(name, e.Message);
+            Listing = Listing.WithUnreadable(name, $"{damage} {Refusals.ForceAdvice}");
         }
     }
 
-    private async Task<IReadOnlyList<Entry>?> TryReadLog(LogFile file, CancellationToken cancellation)
+    /// <summary>Returns null, and leaves the file out from now on, if it is missing, damaged or has another key.</summary>
+    private async Task<T?> TryRead<T>(LocationFile file, Task<T> reading)
+        where T : class
     {
         try
         {
-            return await reader.ReadLog(file, cancellation);
+            return await reading;
         }
         catch (Exception e) when (BackupErrors.IsAboutTheFile(e))
         {
-            Reject(file, e.Message);
+            Listing = Listing.WithUnreadable(file, e.Message);
             return null;
         }
     }

@@ -1,6 +1,5 @@
 using RestReplicas.Backups;
 using RestReplicas.Backups.Planning;
-using RestReplicas.Storage;
 using RestReplicas.Storage.Disk;
 
 namespace RestReplicas.Recovery;
@@ -9,26 +8,35 @@ namespace RestReplicas.Recovery;
 /// Opens backups and log files for <c>recover</c>, and tries each of its keys. A backup that is encrypted or in a bucket is unpacked to the
 /// disk of the new data, one at a time.
 /// </summary>
-internal sealed class BackupUnpacker(IBackupStore store, RecoverArguments arguments) : IBackupReader, IDisposable
+/// <param name="createScratch">Creates the folder for that backup. The caller removes it.</param>
+internal sealed class BackupUnpacker(IBackupStore store, RecoverArguments arguments, Func<string> createScratch) : IBackupReader
 {
-    /// <summary>The key that fitted last comes first.</summary>
-    private List<string>? _keys;
-    private string? _scratch;
+    /// <summary>The key that fitted last comes first. Several log files are read concurrently.</summary>
+    private volatile List<string>? _keys;
 
     /// <summary>The backup that was opened last, as a file that can be recovered.</summary>
     public string File { get; private set; } = "";
 
-    public async Task<BackupContent> ReadBackup(BackupName name, CancellationToken cancellation)
+    /// <summary>Reads a database, and checks all its documents. Returns null if it belongs to no cluster.</summary>
+    public static Task<BackupContent?> Inspect(string file, bool isDisk) => ProgressLine.Show(
+        "Checking the data",
+        Task.Run(() => BackupContents.TryRead(file) is { } content
+            ? content with { Damage = BackupContents.FindDamage(file, checksPages: !isDisk) }
+            : null));
+
+    public Task<BackupContent> ReadBackup(BackupName name, CancellationToken cancellation) =>
+        ReadBackup(name, name.IsEncrypted, cancellation);
+
+    public async Task<BackupContent> ReadBackup(string name, bool isEncrypted, CancellationToken cancellation)
     {
-        await Unpack(name, name.IsEncrypted, cancellation);
-        return BackupContents.Read(File);
+        await Unpack(name, isEncrypted, cancellation);
+        return await Inspect(File, isDisk: false) ?? throw new InvalidDataException("It belongs to no cluster.");
     }
 
-    public Task<IReadOnlyList<Entry>> ReadLog(LogFile file, CancellationToken cancellation) =>
-        WithEachKey(
-            file, file.IsEncrypted, (source, key) => Task.FromResult(LogFormat.Decode(file, source, key, cancellation)), cancellation);
+    public Task<IReadOnlyList<Entry>> ReadLog(LogFile file, CancellationToken cancellation) => WithEachKey(
+        file, file.IsEncrypted, (source, key) => Task.Run(() => LogFormat.Decode(file, source, key, cancellation)), cancellation);
 
-    public async Task Unpack(string name, bool isEncrypted, CancellationToken cancellation)
+    private async Task Unpack(string name, bool isEncrypted, CancellationToken cancellation)
     {
         if (store is DirectoryStore directory && !isEncrypted)
         {
@@ -37,25 +45,21 @@ internal sealed class BackupUnpacker(IBackupStore store, RecoverArguments argume
             return;
         }
 
-        _scratch ??= DataDirectory.CreateScratch(arguments.Data);
-        File = Path.Combine(_scratch, "backup.db");
+        var scratch = createScratch();
+        File = Path.Combine(scratch, "backup.db");
         await WithEachKey(name, isEncrypted, Decrypt, cancellation);
 
         async Task<bool> Decrypt(Stream source, string? key)
         {
-            Array.ForEach(Directory.GetFiles(_scratch), System.IO.File.Delete);
+            Array.ForEach(Directory.GetFiles(scratch), System.IO.File.Delete);
             await using var target = PrivateFile.Create(File);
-            var reading = Task.Run(() => BackupEncryption.Decrypt(source, key, target, cancellation), cancellation);
-            await ProgressLine.Show($"Reading {name}", reading, () => target.Position);
-            return true;
-        }
-    }
+            return await ProgressLine.Show($"Reading {name}", Task.Run(Copy, cancellation), () => target.Position);
 
-    public void Dispose()
-    {
-        if (_scratch is not null && Directory.Exists(_scratch))
-        {
-            Directory.Delete(_scratch, recursive: true);
+            bool Copy()
+            {
+                BackupEncryption.Decrypt(source, key, target, cancellation);
+                return true;
+            }
         }
     }
 
@@ -67,14 +71,14 @@ internal sealed class BackupUnpacker(IBackupStore store, RecoverArguments argume
             return await read(source, null);
         }
 
-        _keys ??= [.. arguments.ReadKeys()];
-        foreach (var key in _keys)
+        var keys = _keys ??= [.. arguments.ReadKeys()];
+        foreach (var key in keys)
         {
             try
             {
                 await using var source = await store.Open(name, cancellation);
                 var result = await read(source, key);
-                _keys = [.. _keys.OrderByDescending(other => other == key)];
+                _keys = [.. keys.OrderByDescending(other => other == key)];
                 return result;
             }
             catch (InvalidDataException e) when (BackupEncryption.IsWrongKey(e))
@@ -83,7 +87,7 @@ internal sealed class BackupUnpacker(IBackupStore store, RecoverArguments argume
             }
         }
 
-        throw new InvalidDataException(_keys.Count == 0
+        throw new InvalidDataException(keys.Count == 0
             ? "It is encrypted: name its key file with --Backups:KeyFile=FILE."
             : "It was encrypted with another key. Give --Backups:KeyFile=FILE once for each key that the cluster has had.");
     }

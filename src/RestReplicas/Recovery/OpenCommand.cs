@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Connections;
 using RestReplicas.Api.Hosting;
 using RestReplicas.Configuration.Loading;
 using RestReplicas.Replication;
+using RestReplicas.Storage;
 
 namespace RestReplicas.Recovery;
 
@@ -15,14 +16,14 @@ internal static class OpenCommand
     private const string Name = "opened";
 
     private const string Help = """
-        open: shows the state at a time, from a backup and the log after it, as a read-only replica on 127.0.0.1 until Ctrl-C.
+        open: shows the state before a time, from a backup and the log after it, as a read-only replica on 127.0.0.1 until Ctrl-C.
 
         No cluster is contacted or changed. Every user of this machine can read the replica. Its data is in the folder for temporary
         files (TMPDIR), not encrypted, until the command ends or its terminal is closed. After kill -9, the next 'open' removes the data.
 
           dotnet RestReplicas.dll open --from /mnt/backups --at 2026-12-22T18:26 --Backups:KeyFile=backup.key
 
-        --from, --at, --line, --of, the settings and the exit codes are those of 'recover', whose --help explains them.
+        --from, --at, --line, --of, --dry-run, the settings and the exit codes are those of 'recover', whose --help explains them.
         """;
 
     /// <summary>Throws <see cref="Configuration.StartupException"/> with a sentence for the operator if it refuses.</summary>
@@ -40,9 +41,26 @@ internal static class OpenCommand
         using var temporary = new TemporaryData();
         temporary.RemoveAbandoned();
         var arguments = RecoverArguments.Read([.. args, "--data", temporary.Data, "--name", Name], invocation);
-        var restored = await new RestoreSource(arguments, Name, _ => { }).Restore();
-        var state = restored.Data;
-        if (restored.Missing is { } missing)
+        if (arguments.From is null)
+        {
+            throw new StartupException("--from is required: a backup, or the directory or bucket with the backups.");
+        }
+
+        var restorer = new Restorer(arguments) { IsForReading = true };
+        if (arguments.IsDryRun)
+        {
+            var (planned, _) = await restorer.DryRun(disk: null, temporary.CreateData);
+            RecoverCommand.PrintPlan(planned);
+            return planned.ExitCode;
+        }
+
+        var (state, plan) = await Restore(restorer, temporary.Data);
+        foreach (var note in plan.Notes)
+        {
+            Console.WriteLine(note);
+        }
+
+        if (plan.Missing is { } missing)
         {
             await Console.Error.WriteLineAsync($"The state is incomplete: it ends at {state.Last}. {missing}");
         }
@@ -61,7 +79,14 @@ internal static class OpenCommand
             CultureInfo.InvariantCulture,
             $"{url} shows the state after {state.Last}, of {time:yyyy-MM-dd HH:mm:ss} UTC. Ctrl-C ends and removes it."));
         await app.WaitForShutdownAsync();
-        return restored.ExitCode;
+        return plan.ExitCode;
+    }
+
+    private static async Task<Restored> Restore(Restorer restorer, string data)
+    {
+        using var directory = DataDirectory.Recovery.IntoEmpty(data);
+        directory.Begin();
+        return await restorer.Restore(directory, new(Name, new(Name)));
     }
 
     /// <summary>Another program can take a free port before the replica binds it. The replica then tries other ports.</summary>

@@ -9,7 +9,7 @@ internal static class ProgressLine
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(0.5);
 
     /// <param name="bytes">Returns the number of bytes processed so far; null if that is unknown.</param>
-    public static async Task Show(string what, Task running, Func<long>? bytes = null)
+    public static async Task<T> Show<T>(string what, Task<T> running, Func<long>? bytes = null)
     {
         var watch = Stopwatch.StartNew();
         while (!Console.IsErrorRedirected && await Task.WhenAny(running, Task.Delay(Interval)) != running)
@@ -27,6 +27,6 @@ internal static class ProgressLine
             await Console.Error.WriteAsync(Clear);
         }
 
-        await running;
+        return await running;
     }
 }

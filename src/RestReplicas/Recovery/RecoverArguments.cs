@@ -1,4 +1,5 @@
 using RestReplicas.Backups;
+using RestReplicas.Backups.Planning;
 using RestReplicas.Configuration.Loading;
 
 namespace RestReplicas.Recovery;
@@ -6,41 +7,45 @@ namespace RestReplicas.Recovery;
 /// <summary>The arguments of <c>recover</c>: its own options, and the settings of the node.</summary>
 /// <param name="Data">The directory to recover, or to restore the backup to.</param>
 /// <param name="From">A backup, or a directory or bucket with backups; null to use the data in <paramref name="Data"/>.</param>
-/// <param name="Force">Recover even if another voter may be running.</param>
-internal sealed record RecoverArguments(string Data, string? From, NodeName Name, bool Force, ClusterOptions Cluster, BackupOptions Backups)
+internal sealed record RecoverArguments(string Data, string? From, NodeName Name, ClusterOptions Cluster, BackupOptions Backups)
 {
     public const string Help = """
         recover: creates a new cluster from one disk, when no majority of the disks is left, or from a backup.
 
-        The node becomes the only voter. Writes that only the other disks had are lost. Stop all nodes first; afterwards start this one, then
-        the others with empty data directories: they catch up as learners, and PUT /cluster/voters/{name} makes them voters again.
+        Stop all nodes first. This node becomes the only voter. Then move the other nodes' data directories aside, and start all nodes:
+        the others get their votes back when they have caught up.
 
           --data DIR    the stopped node's data directory, or an empty one for --from; default: Node:DataDirectory
           --from FILE   a backup to restore instead of the directory's data; for a directory or s3://bucket/prefix, its newest backup
                         and the log after it
-          --at TIME     with --from: the state at that time, 2026-12-22T18:26 (UTC) or 2026-12-22T18:26:30+01:00
-          --line ID     with --from: the cluster id to restore, if several have their backups there; 'recover' lists them if it must ask
-          --of NAME     with --from: the Cluster:Name of the backups, to restore them under another name, as for a drill
+          --at TIME     with --from: the state before a time, 2026-12-22T18:26 (UTC) or 2026-12-22T18:26:30+01:00, or before a
+                        position, 7.48213, as with .at
+          --line ID     the cluster id to restore, if the backups do not show that it is the one in use; 'backups' lists the ids
+          --of NAME     with --from: the Cluster:Name of the backups, to restore a copy under another name, as for a drill
           --name NAME   the node's name; default: Node:Name
-          --force       recover even if another voter responds, or its address is unknown
+          --dry-run     reads and checks everything, prints the plan, and changes nothing
+          --force       recover even if another voter responds or its address is unknown, or if only damaged data is left
           --help        shows this help
 
         Settings are read as a node reads them (appsettings.json, environment, --Section:Key=value): Cluster:Name and Cluster:Voters,
-        the S3 settings of section Backups for s3://, and Backups:KeyFile. Give --Backups:KeyFile=FILE once for each further key.
+        Backups:To, the S3 settings for s3://, and Backups:KeyFile. Give --Backups:KeyFile=FILE once for each further key.
 
         The exit code is 0 if all was restored that was asked for, 3 if the data was restored and is incomplete, and 1 if nothing was.
 
           dotnet RestReplicas.dll recover --data /var/lib/restreplicas --name n1
           dotnet RestReplicas.dll recover --from backup.db --data /var/lib/restreplicas --name n1
           dotnet RestReplicas.dll recover --from /mnt/backups --data /var/lib/restreplicas --name n1 --Backups:KeyFile=backup.key
-          dotnet RestReplicas.dll recover --from /mnt/backups --at 2026-12-22T18:26 --data /var/lib/restreplicas --name n1
-          dotnet RestReplicas.dll recover --from /mnt/backups --of restreplicas --Cluster:Name=drill --data drill --name n1 --force
+          dotnet RestReplicas.dll recover --from /mnt/backups --at 2026-12-22T18:26 --data /var/lib/restreplicas --name n1 --dry-run
+          dotnet RestReplicas.dll recover --from /mnt/backups --of restreplicas --Cluster:Name=drill --data drill --name n1
         """;
 
-    private const string KeyFileSetting = "Backups:KeyFile";
+    /// <summary>Recover even if another voter may be running, or if only damaged data is left.</summary>
+    public bool Force { get; init; }
 
-    /// <summary>The time whose state is restored; null for the newest.</summary>
-    public DateTimeOffset? At { get; init; }
+    public bool IsDryRun { get; init; }
+
+    /// <summary>The time or position before which the restore ends, as it was typed; null for the newest state.</summary>
+    public string? At { get; init; }
 
     /// <summary>The cluster id that is restored; null for the one that has replaced all others.</summary>
     public ClusterId? ClusterId { get; init; }
@@ -51,61 +56,25 @@ internal sealed record RecoverArguments(string Data, string? From, NodeName Name
     /// <summary>The key files on the command line. <see cref="Backups"/> has that of the settings file or the environment.</summary>
     public IReadOnlyList<string> KeyFiles { get; init; } = [];
 
+    /// <summary>The command without the options that choose a source, for advice.</summary>
+    public string Command { get; init; } = "recover";
+
+    /// <summary>The scheduled backup that <see cref="From"/> names; null if it names none.</summary>
+    public BackupName? NamedBackup => From is null ? null : BackupName.Parse(Path.GetFileName(From));
+
+    /// <summary>The <c>Cluster:Name</c> of the backups.</summary>
+    public string SourceName => NamedBackup?.Cluster ?? Of ?? Cluster.Name;
+
+    /// <summary>Whether the new cluster has another name. It then runs beside the original, and has none of its nodes.</summary>
+    public bool IsCopy => SourceName != Cluster.Name;
+
     /// <summary>Throws <see cref="StartupException"/> at the first error.</summary>
     public static RecoverArguments Read(IReadOnlyList<string> arguments, Invocation invocation)
     {
-        var own = new Dictionary<string, string>();
-        var overrides = new List<string>();
-        var keyFiles = new List<string>();
-        for (var i = 0; i < arguments.Count; i++)
-        {
-            switch (arguments[i].Split('=', 2))
-            {
-                case ["--force"]:
-                    own["--force"] = "";
-                    break;
-                case [var option, var value] when TakesValue(option):
-                    own[option] = value;
-                    break;
-                case [var option] when TakesValue(option):
-                    i++;
-                    if (i == arguments.Count)
-                    {
-                        throw new StartupException($"{option} needs a value. recover --help shows the options.");
-                    }
-
-                    own[option] = arguments[i];
-                    break;
-                case [var setting, var file] when setting.Equals($"--{KeyFileSetting}", StringComparison.OrdinalIgnoreCase):
-                    keyFiles.Add(file);
-                    break;
-                case [['-', '-', .. var setting], _] when setting.Contains(':', StringComparison.Ordinal):
-                    overrides.Add(arguments[i]);
-                    break;
-                default:
-                    throw new StartupException($"'{arguments[i]}' is not an option of recover. recover --help shows them.");
-            }
-        }
-
-        var configuration = new ConfigurationBuilder().AddJsonFile(Path.Combine(AppContext.BaseDirectory, "appsettings.json"));
-        invocation.AddSettings(configuration);
-        var settings = SettingsReader.WithoutLineEnds(configuration.AddEnvironmentVariables().AddCommandLine([.. overrides]).Build());
-        return With(own, settings) with { KeyFiles = keyFiles };
-    }
-
-    /// <summary>The keys at hand. If the command line names key files, the configured one need not exist on this machine.</summary>
-    public IEnumerable<string> ReadKeys()
-    {
-        var files = KeyFiles.Count == 0 || File.Exists(Backups.KeyFile) ? KeyFiles.Append(Backups.KeyFile) : KeyFiles;
-        return files.Where(file => !string.IsNullOrEmpty(file)).Select(file => SecretFile.Read(file!)).Distinct();
-    }
-
-    private static bool TakesValue(string option) => option is "--data" or "--from" or "--name" or "--at" or "--line" or "--of";
-
-    private static RecoverArguments With(Dictionary<string, string> own, IConfiguration settings)
-    {
-        var data = own.GetValueOrDefault("--data") ?? settings["Node:DataDirectory"];
-        var name = own.GetValueOrDefault("--name") ?? settings["Node:Name"];
+        string[] options = ["--data", "--from", "--name", "--at", "--line", "--of"];
+        var given = new CommandArguments("recover", arguments, options, ["--force", "--dry-run"], invocation);
+        var data = given["--data"] ?? given.Settings["Node:DataDirectory"];
+        var name = given["--name"] ?? given.Settings["Node:Name"];
         if (string.IsNullOrEmpty(data) || string.IsNullOrEmpty(name))
         {
             throw new StartupException("--data and --name are required: the node's data directory, and its name.");
@@ -116,49 +85,55 @@ internal sealed record RecoverArguments(string Data, string? From, NodeName Name
             throw new StartupException($"'{name}' is not a node's name: a letter or digit, then letters, digits, '_', '-' or '.'.");
         }
 
-        var at = own.TryGetValue("--at", out var time) ? ReadTime(time) : (DateTimeOffset?)null;
-        if (!own.ContainsKey("--from") && own.Keys.Any(option => option is "--at" or "--line" or "--of"))
+        if (given["--at"] is { } at)
         {
-            throw new StartupException("--at, --line and --of need --from: the directory or bucket with the backups.");
+            _ = ReadTarget(at, isTerm: _ => true);
         }
 
-        if (own.TryGetValue("--of", out var of) && !NodeName.IsValid(of))
+        if (given["--from"] == "" || (given["--from"] is null && (given["--at"] ?? given["--of"]) is not null))
         {
-            throw new StartupException($"'{of}' is not a cluster's name. --of takes what the names of the backups begin with.");
+            throw new StartupException("--from needs a backup, or the directory or bucket with the backups. --at and --of need --from.");
         }
 
-        var reader = new SettingsReader(settings);
-        var backups = (BackupOptions)reader.Section(typeof(BackupOptions), nameof(Settings.Backups));
-        if (reader.Errors is [var first, ..])
+        return new(data, given["--from"], new NodeName(name), given.ReadCluster(), given.ReadBackups())
         {
-            throw new StartupException(first);
-        }
-
-        var cluster = settings.GetSection(nameof(Settings.Cluster)).Get<ClusterOptions>() ?? new();
-        return new(data, own.GetValueOrDefault("--from"), new NodeName(name), own.ContainsKey("--force"), cluster, backups)
-        {
-            At = at,
-            ClusterId = own.TryGetValue("--line", out var line) ? ReadId(line) : null,
-            Of = of,
+            Force = given["--force"] is not null,
+            IsDryRun = given["--dry-run"] is not null,
+            At = given["--at"],
+            ClusterId = given["--line"] is { } id ? ReadId(id) : null,
+            Of = given.ReadOf(),
+            KeyFiles = given.KeyFiles,
+            Command = string.Join(' ', [invocation.Program, "recover", .. given.Without("--from", "--line", "--at", "--dry-run")]),
         };
     }
 
-    /// <summary>Also reads times as the names of backups and log files have them.</summary>
-    private static DateTimeOffset ReadTime(string text)
+    /// <summary>Reads what <c>.at</c> takes, and also times as the names of backups and log files have them.</summary>
+    /// <param name="isTerm">Whether a cluster has had a term. It decides whether <c>1766400000.25</c> is a position or Unix time.</param>
+    public static RestoreTarget ReadTarget(string text, Func<Term, bool> isTerm)
     {
         string[] formats = ["yyyyMMdd'T'HHmmss'Z'", "yyyyMMdd'T'HHmmssfff'Z'"];
         if (DateTimeOffset.TryParseExact(text, formats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time))
         {
-            return time;
+            return RestoreTarget.Before(time.UtcDateTime);
         }
 
-        return TimePeriod.Parse(text) is { } period
-            ? DateTimeOffset.FromUnixTimeMilliseconds(period.From)
-            : throw new StartupException($"'{text}' is not a time: 2026-12-22T18:26 (UTC), or 2026-12-22T18:26:30+01:00.");
+        return PastBound.Parse(text, isTerm) switch
+        {
+            { Position: { } position } => RestoreTarget.Before(position),
+            { Time: var milliseconds } => RestoreTarget.Before(Times.Of(milliseconds)),
+            null => throw new StartupException(
+                $"'{text}' is not a time or a position: 2026-12-22T18:26 (UTC), 2026-12-22T18:26:30+01:00, or 7.48213."),
+        };
+    }
+
+    /// <summary>The keys at hand. If the command line names key files, the configured one need not exist on this machine.</summary>
+    public IEnumerable<string> ReadKeys()
+    {
+        var files = KeyFiles.Count == 0 || File.Exists(Backups.KeyFile) ? KeyFiles.Append(Backups.KeyFile) : KeyFiles;
+        return files.Where(file => !string.IsNullOrEmpty(file)).Select(file => SecretFile.Read(file!)).Distinct();
     }
 
     private static ClusterId ReadId(string text) => Guid.TryParse(text, out var id)
         ? new(id)
-        : throw new StartupException(
-            $"'{text}' is not a cluster id, which has 32 hexadecimal digits. Without --line, recover lists the ids.");
+        : throw new StartupException($"'{text}' is not a cluster id, which has 32 hexadecimal digits. 'backups' lists the ids.");
 }

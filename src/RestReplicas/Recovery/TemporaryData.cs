@@ -3,8 +3,8 @@ using RestReplicas.Storage.Disk;
 namespace RestReplicas.Recovery;
 
 /// <summary>
-/// The data directory of one <c>open</c>, in the folder for temporary files. It holds documents that are not encrypted, so it is
-/// removed however the process ends. If the process is killed, the kernel releases a lock, and the next <c>open</c> removes the
+/// The data directory of one <c>open</c> or dry run, in the folder for temporary files. It holds documents that are not encrypted, so it
+/// is removed however the process ends. If the process is killed, the kernel releases a lock, and the next such command removes the
 /// directory.
 /// </summary>
 internal sealed class TemporaryData : IDisposable
@@ -16,11 +16,8 @@ internal sealed class TemporaryData : IDisposable
     /// <summary>The removal is repeated if another thread has added a file meanwhile.</summary>
     private const int RemovalAttempts = 10;
 
-    private static readonly PosixSignal[] EndingSignals =
-        [PosixSignal.SIGINT, PosixSignal.SIGTERM, PosixSignal.SIGHUP, PosixSignal.SIGQUIT];
-
     private readonly Lock _lock = new();
-    private readonly List<PosixSignalRegistration> _signals;
+    private readonly EndingSignals _signals;
     private readonly string _root = "";
     private readonly FileStream? _lockFile;
     private volatile Action? _stop;
@@ -30,7 +27,7 @@ internal sealed class TemporaryData : IDisposable
     {
         lock (_lock) // a signal waits until there is something to remove
         {
-            _signals = [.. EndingSignals.Select(signal => PosixSignalRegistration.Create(signal, OnSignal))];
+            _signals = new(OnSignal);
             AppDomain.CurrentDomain.ProcessExit += OnExit;
             AppDomain.CurrentDomain.UnhandledException += OnExit;
             try
@@ -48,6 +45,12 @@ internal sealed class TemporaryData : IDisposable
     }
 
     public string Data => Path.Combine(_root, DataName);
+
+    public string CreateData()
+    {
+        DataFolders.Create(Data);
+        return Data;
+    }
 
     /// <summary>
     /// From now on, a signal calls <paramref name="stop"/> instead of ending the process. The caller then disposes this object.
@@ -72,7 +75,7 @@ internal sealed class TemporaryData : IDisposable
     public void Dispose()
     {
         RemoveOwn();
-        _signals.ForEach(signal => signal.Dispose());
+        _signals.Dispose();
         AppDomain.CurrentDomain.ProcessExit -= OnExit;
         AppDomain.CurrentDomain.UnhandledException -= OnExit;
     }

@@ -1,4 +1,6 @@
+using RestReplicas.Replication.Identity;
 using RestReplicas.Storage;
+using RestReplicas.Storage.Disk;
 
 namespace RestReplicas.Replication;
 
@@ -10,10 +12,11 @@ public sealed partial class Node
     /// <summary>The time up to which all writes can be restored, as far as this node knows; null if unknown.</summary>
     internal DateTime? RestorableUntil { get; set; }
 
-    /// <summary>
-    /// The facts that <c>recover</c> stored when it created this cluster; null if there are none, or they are not known here.
-    /// </summary>
-    internal string? Origin => _related.LineageOf(Status.View.Configuration?.Cluster)?.Origin;
+    /// <summary>The origin of a restored cluster; null if the cluster was not restored, or that is not known here.</summary>
+    internal ClusterLineage? Lineage => _related.LineageOf(Status.View.Configuration?.Cluster);
+
+    /// <summary>The command that makes a new cluster of this node's disk.</summary>
+    internal string RecoverCommand => MajorityCheck.RecoverCommand(ShellWord.Of(_directory.Root), _name.Value);
 
     /// <summary>Keeps the log after this index, as far as <c>Storage:LogBytes</c> and the disk allow.</summary>
     internal void KeepLogAfter(long index)

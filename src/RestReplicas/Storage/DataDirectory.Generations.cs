@@ -16,6 +16,9 @@ public sealed partial class DataDirectory
     /// </summary>
     private const string DamagedMark = "damaged";
 
+    /// <summary>The folder of a new generation until it is marked as unfinished.</summary>
+    private const string Nameless = "making";
+
     private const string DatabaseName = "replica.db";
 
     /// <summary>The file that names the current generation.</summary>
@@ -83,7 +86,7 @@ public sealed partial class DataDirectory
     private static string CreateGeneration(string path, string name, Action<string> fill)
     {
         var created = Path.Combine(path, name);
-        var nameless = Path.Combine(path, "making");
+        var nameless = Path.Combine(path, Nameless);
         if (Directory.Exists(created))
         {
             Directory.Delete(created, recursive: true);
@@ -153,7 +156,7 @@ public sealed partial class DataDirectory
         try
         {
             File.Delete(Path.Combine(Generation, Unfinished));
-            foreach (var other in Directory.EnumerateDirectories(Root, "gen-*").Append(Path.Combine(Root, "making")))
+            foreach (var other in Directory.EnumerateDirectories(Root, "gen-*").Append(Path.Combine(Root, Nameless)))
             {
                 if (Path.GetFileName(other) != Path.GetFileName(Generation) && Directory.Exists(other))
                 {

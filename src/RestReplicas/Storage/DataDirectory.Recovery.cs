@@ -3,134 +3,243 @@ using RestReplicas.Storage.Snapshots;
 
 namespace RestReplicas.Storage;
 
-// Recovers one disk or a backup as a new cluster. The result is a new generation, so nothing changes until it becomes
-// current.
+// Recovers one disk or a backup as a new cluster. The result is a new generation, so nothing changes until it becomes current.
 public sealed partial class DataDirectory
 {
-    /// <summary>
-    /// Creates a directory into which a backup is unpacked before it is recovered. A later start empties it.
-    /// </summary>
-    /// <exception cref="StartupException">The data directory contains data, or cannot be used.</exception>
-    internal static string CreateScratch(string path)
+    /// <summary>The file that exists from the start of a recovery until it has ended. It stays after an interruption.</summary>
+    private const string RecoveringMark = "recovering";
+
+    /// <exception cref="StartupException">The directory has data. The remains of an interrupted recovery do not count.</exception>
+    internal static void RefuseData(string path)
     {
-        path = Path.GetFullPath(path);
-        try
+        var isInterrupted = File.Exists(Path.Combine(path, RecoveringMark));
+        var generations = Directory.Exists(path) && !isInterrupted ? Directory.GetDirectories(path, "gen-*") : [];
+        if (File.Exists(Path.Combine(path, Current)) || generations.Any(generation => !File.Exists(Path.Combine(generation, Unfinished))))
         {
-            CreateRoot(path);
-            RefuseData(path);
-            var scratch = Path.Combine(path, SnapshotsName);
+            throw new StartupException(
+                $"'{path}' already contains data: a backup can only be recovered into an empty directory. Move it aside first. "
+                + "Nothing was changed.");
+        }
+    }
+
+    private static void RefuseUnfinishedRecovery(string path)
+    {
+        var mark = Path.Combine(path, RecoveringMark);
+        if (File.Exists(mark))
+        {
+            throw new StartupException(
+                $"A restore into '{path}' was interrupted, so this node does not start. Run the same 'recover' again. To start without "
+                + $"that restore, delete '{mark}'.");
+        }
+    }
+
+    /// <summary>A data directory that is locked for a recovery. Its methods throw <see cref="StartupException"/> to refuse.</summary>
+    internal sealed class Recovery : IDisposable
+    {
+        /// <summary>A removal is repeated if the recovery's thread has added a file meanwhile.</summary>
+        private const int RemovalAttempts = 10;
+
+        private readonly Lock _ending = new();
+        private readonly FileStream _lockFile;
+        private readonly string? _current;
+        private State _state;
+
+        private Recovery(string root, FileStream lockFile, string? current)
+        {
+            Root = root;
+            _lockFile = lockFile;
+            _current = current;
+        }
+
+        private enum State
+        {
+            Locked,
+            Begun,
+
+            /// <summary>Begun after an interrupted recovery, whose mark must stay until one succeeds.</summary>
+            BegunAgain,
+            Interrupted,
+            Finished,
+        }
+
+        public string Root { get; }
+
+        /// <summary>The database that the directory has; null if it has none.</summary>
+        public string? Database => _current is null ? null : Path.Combine(Root, _current, DatabaseName);
+
+        /// <summary>Why the node has marked its state as damaged; null if it has not.</summary>
+        public string? Damage => _current is not null && File.Exists(DamageFile) ? File.ReadAllText(DamageFile) : null;
+
+        private string DamageFile => Path.Combine(Root, _current!, DamagedMark);
+
+        private string Mark => Path.Combine(Root, RecoveringMark);
+
+        private string Generation => _current is null ? "gen-1" : Next(_current);
+
+        /// <summary>Locks the directory of a stopped node, to recover its own data.</summary>
+        public static Recovery OfDisk(string path) =>
+            Directory.Exists(path) ? Open(path, ReadCurrent) : throw new StartupException($"There is no '{Path.GetFullPath(path)}'.");
+
+        /// <summary>Creates or locks a directory without data, to recover a backup.</summary>
+        public static Recovery IntoEmpty(string path) => Open(path, root =>
+        {
+            RefuseData(root);
+            return null;
+        });
+
+        /// <summary>Removes what an interrupted recovery has left. From now on, no node starts here until a recovery has ended.</summary>
+        public void Begin() => Explain(Root, () =>
+        {
+            lock (_ending)
+            {
+                _state = File.Exists(Mark) ? State.BegunAgain : State.Begun;
+                DurableFiles.Replace(Mark, "'recover' has not finished here.\n"u8);
+                RemoveUnfinishedData();
+            }
+
+            return true;
+        });
+
+        /// <summary>Creates the folder into which a backup is unpacked.</summary>
+        public string CreateScratch()
+        {
+            var scratch = Path.Combine(Root, SnapshotsName);
             DataFolders.Create(scratch);
             return scratch;
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            throw new StartupException($"The data directory '{path}' cannot be used: {e.Message}", e);
-        }
-    }
 
-    /// <param name="from">A backup, which needs an empty directory; null to recover the data in the directory.</param>
-    /// <param name="approve">Called with the voters in force. It can throw to cancel the recovery.</param>
-    /// <param name="log">The archived log after the backup; null for none.</param>
-    /// <param name="origin">Returns the <see cref="ClusterLineage.Origin"/> of the new cluster.</param>
-    internal static RecoveryResult Recover(
-        string path,
-        string? from,
-        string clusterName,
-        NodeName name,
-        Action<IReadOnlyList<Voter>> approve,
-        bool force,
-        IEnumerable<IReadOnlyList<Entry>>? log = null,
-        Func<RecoveryResult, string>? origin = null)
-    {
-        SqliteConnections.CheckLibrary();
-        path = Path.GetFullPath(path);
-        try
+        /// <summary>Creates a generation with the recovered database, and makes it current.</summary>
+        /// <param name="source">A backup, or <see cref="Database"/>.</param>
+        /// <param name="log">The archived log after the backup.</param>
+        /// <param name="origin">Returns the <see cref="ClusterLineage.Origin"/> of the new cluster.</param>
+        public RecoveryResult Run(string source, RecoveryOptions options, IEnumerable<Entry> log, Func<RecoveryResult, string?> origin)
         {
-            var sourceExists = from is null ? Directory.Exists(path) : File.Exists(from);
-            if (!sourceExists)
+            RecoveryResult recovered = null!;
+            var pointer = CreateGeneration(Root, Generation, created =>
             {
-                throw new StartupException($"There is no '{from ?? path}'.");
+                recovered = ClusterRecovery.Recover(source, Path.Combine(created, DatabaseName), options, log);
+                DurableFiles.SyncParentOf(Root);
+            });
+            lock (_ending)
+            {
+                if (_state == State.Interrupted)
+                {
+                    throw new IOException("It was interrupted.");
+                }
+
+                WriteLineage(recovered, origin);
+                DataDirectoryOwner.GiveAll(Root);
+
+                // The mark itself becomes the pointer, so that one rename ends the recovery.
+                DurableFiles.Commit(pointer, Mark);
+                _state = State.Interrupted; // a failed rename may have happened, so nothing is removed after it
+                DurableFiles.Commit(Mark, Path.Combine(Root, Current));
+                _state = State.Finished;
+                RemoveFolder(SnapshotsName);
             }
 
-            CreateRoot(path);
-            using var lockFile = LockDirectory(path);
-            DataDirectoryOwner.GiveAll(path); // called here too, because a refused recovery leaves the new lock file
-            if (from is not null)
+            return recovered;
+        }
+
+        /// <summary>Removes the unfinished data, which is not encrypted, because the process is about to end. The mark stays.</summary>
+        /// <returns>False if the recovery has finished.</returns>
+        public bool Interrupt()
+        {
+            lock (_ending)
             {
-                RefuseData(path);
-                return RecoverInto(
-                    path, "gen-1", origin, database => ClusterRecovery.Recover(from, database, clusterName, name, approve, force, log));
+                if (_state is State.Begun or State.BegunAgain)
+                {
+                    _state = State.Interrupted;
+                    RemoveUnfinishedData();
+                }
+
+                return _state != State.Finished;
+            }
+        }
+
+        /// <summary>After a refusal, leaves the directory as it was.</summary>
+        public void Dispose()
+        {
+            lock (_ending)
+            {
+                using var unlock = _lockFile;
+                if (_state is State.Begun or State.BegunAgain)
+                {
+                    RemoveUnfinishedData();
+                }
+
+                if (_state == State.Begun)
+                {
+                    File.Delete(Mark);
+                }
+            }
+        }
+
+        private static Recovery Open(string path, Func<string, string?> readCurrent)
+        {
+            SqliteConnections.CheckLibrary();
+            var root = Path.GetFullPath(path);
+            return Explain(root, () =>
+            {
+                CreateRoot(root);
+                var lockFile = LockDirectory(root);
+                try
+                {
+                    DataDirectoryOwner.GiveAll(root); // a refused recovery leaves the new lock file
+                    return new Recovery(root, lockFile, readCurrent(root));
+                }
+                catch
+                {
+                    lockFile.Dispose();
+                    throw;
+                }
+            });
+        }
+
+        private static T Explain<T>(string root, Func<T> work)
+        {
+            try
+            {
+                return work();
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            {
+                throw new StartupException($"The data directory '{root}' cannot be used: {e.Message} Nothing was changed.", e);
+            }
+        }
+
+        /// <summary>Written before the generation becomes current. Until then no disk belongs to the new cluster.</summary>
+        private void WriteLineage(RecoveryResult recovered, Func<RecoveryResult, string?> origin)
+        {
+            if (recovered.From is not { } from)
+            {
+                return;
             }
 
-            var current = GenerationToRecover(path, force);
-            var source = Path.Combine(path, current, DatabaseName);
-            return RecoverInto(
-                path,
-                Next(current),
-                origin,
-                database => ClusterRecovery.Recover(source, database, clusterName, name, approve, force, log: null));
-        }
-        catch (SqliteException e) when (e.SqliteErrorCode == SQLitePCL.raw.SQLITE_FULL)
-        {
-            throw new StartupException($"The disk of '{path}' has no room for the recovered data. Free some. Nothing was changed.", e);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or SqliteException or InvalidDataException)
-        {
-            throw new StartupException($"'{from ?? path}' cannot be recovered: {e.Message} Nothing was changed.", e);
-        }
-    }
-
-    /// <summary>Returns the name of the current generation. Throws if there is none, or if it is damaged and not forced.</summary>
-    private static string GenerationToRecover(string path, bool force)
-    {
-        var current = ReadCurrent(path) ?? throw new StartupException($"'{path}' contains no data. Use --from FILE to recover a backup.");
-        var mark = Path.Combine(path, current, DamagedMark);
-        if (!force && File.Exists(mark))
-        {
-            throw new StartupException(
-                $"The state in '{path}' is damaged: {File.ReadAllText(mark)} Recover the data of another node, or a backup. "
-                + "Nothing was changed. (--force recovers the damaged state.)");
-        }
-
-        return current;
-    }
-
-    /// <summary>Creates a generation with the recovered database, and makes it current.</summary>
-    /// <param name="fill">Creates the database at the path that it is given.</param>
-    private static RecoveryResult RecoverInto(
-        string path, string generation, Func<RecoveryResult, string>? origin, Func<string, RecoveryResult> fill)
-    {
-        RecoveryResult recovered = null!;
-        var pointer = CreateGeneration(path, generation, created =>
-        {
-            recovered = fill(Path.Combine(created, DatabaseName));
-            DurableFiles.SyncParentOf(path);
-        });
-        if (recovered.From is { } from)
-        {
-            // Written before the generation becomes current. Until then no disk belongs to the new cluster, and the file
-            // is ignored.
-            var earlier = ClusterLineage.Read(path) is { } known && known.Cluster == from ? known.RestoredFrom : [];
+            var earlier = ClusterLineage.Read(Root) is { } known && known.Cluster == from ? known.RestoredFrom : [];
             var lineage = new ClusterLineage(recovered.Cluster)
             {
                 RestoredFrom = [from, .. earlier],
                 RestoredAt = recovered.Last.Index + 1,
-                Origin = origin?.Invoke(recovered),
+                Origin = origin(recovered),
             };
-            lineage.Write(path);
+            lineage.Write(Root);
         }
 
-        DataDirectoryOwner.GiveAll(path);
-        DurableFiles.Commit(pointer, Path.Combine(path, Current));
-        return recovered;
-    }
-
-    private static void RefuseData(string path)
-    {
-        if (File.Exists(Path.Combine(path, Current)) || Directory.EnumerateDirectories(path, "gen-*").Any())
+        private void RemoveUnfinishedData()
         {
-            throw new StartupException(
-                $"'{path}' already contains data: a backup can only be recovered into an empty directory. Nothing was changed.");
+            RemoveFolder(Generation);
+            RemoveFolder(Nameless);
+            RemoveFolder(SnapshotsName);
+        }
+
+        private void RemoveFolder(string name)
+        {
+            var folder = Path.Combine(Root, name);
+            for (var attempt = 0; attempt < RemovalAttempts && Directory.Exists(folder); attempt++)
+            {
+                DeleteUnfinished(folder);
+            }
         }
     }
 }

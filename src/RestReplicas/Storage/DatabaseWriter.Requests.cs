@@ -41,6 +41,22 @@ public sealed partial class DatabaseWriter
     });
 
     /// <summary>
+    /// The position of the applied entry at an index, and its timestamp unless it is trimmed or damaged. Null if it is not applied. Can be
+    /// called from any thread.
+    /// </summary>
+    public (Position Position, long? Timestamp)? AppliedEntryAt(long index) => _readers.Use<(Position, long?)?>(reader =>
+    {
+        var (term, baseTimestamp) = reader.Connection.QuerySingle<(long?, long?)>(
+            """
+            SELECT
+                (SELECT term FROM terms WHERE first <= @index AND @index <= (SELECT idx FROM applied) ORDER BY first DESC LIMIT 1),
+                (SELECT timestamp FROM base WHERE idx = @index)
+            """,
+            new { index });
+        return term is { } known ? (new(new(known), index), baseTimestamp ?? reader.Entries.ReadIntact(index)?.Timestamp) : null;
+    });
+
+    /// <summary>
     /// The first index that the log has, including entries that are kept only for the archive. Can be called from any thread.
     /// </summary>
     public long FirstEntry() => _readers.Use(reader => reader.Connection.QuerySingle<long>("SELECT idx + 1 FROM base"));

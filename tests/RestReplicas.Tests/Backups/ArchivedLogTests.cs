@@ -61,25 +61,30 @@ public sealed class ArchivedLogTests(CephServer ceph) : RestoreTest(ceph)
         {
             await Eventually.Holds(() => node.Node.Backup?.At is not null);
             await IsLogged(node);
-            foreach (var id in (string[])["a", "b", "c"])
+            foreach (var id in (string[])["a", "b", "c", "d"])
             {
                 await node.Write(id);
                 await IsLogged(node);
             }
         }
 
-        var file = Directory.GetFiles(Path.Combine(settings[0].Value, "log"), "*3-*", SearchOption.AllDirectories).Single(name => Path.GetFileName(name).StartsWith("0000000000000000003-", StringComparison.Ordinal));
-        var content = await File.ReadAllBytesAsync(file, Cancelled);
-        content[^30]++;
-        File.Delete(file);
-        if (fault != "missing")
+        // The entry 3 is the last of one file, and the first of the next.
+        foreach (var pattern in (string[])["*2-1.3-*", "*3-1.4-*"])
         {
-            await File.WriteAllBytesAsync(fault == "unfinished" ? $"{file}.1.part" : file, fault == "damaged" ? content : content[..^10], Cancelled);
+            var file = Directory.GetFiles(Path.Combine(settings[0].Value, "log"), pattern, SearchOption.AllDirectories).Single();
+            var content = await File.ReadAllBytesAsync(file, Cancelled);
+            content[^30]++;
+            File.Delete(file);
+            if (fault != "missing")
+            {
+                var name = fault == "unfinished" ? $"{file}.1.part" : file;
+                await File.WriteAllBytesAsync(name, fault == "damaged" ? content : content[..^10], Cancelled);
+            }
         }
 
         var restored = await Recover(settings);
         Assert.Equal(2, restored.Data.Last.Index);
-        Assert.Contains(reason, restored.Missing, StringComparison.Ordinal);
+        Assert.Contains(reason, restored.Plan.Missing, StringComparison.Ordinal);
         Assert.Equal(3, await RecoverCommand.Run(Arguments(settings)));
     }
 
@@ -116,7 +121,7 @@ public sealed class ArchivedLogTests(CephServer ceph) : RestoreTest(ceph)
 
         var restored = await Recover(settings);
         await using var started = await WebNode.StartAlone(LastFolder);
-        Assert.Equal(hasGap ? 3 : 0, restored.ExitCode);
+        Assert.Equal(hasGap ? 3 : 0, restored.Plan.ExitCode);
         Assert.Equal(!hasGap, started.Body("7") is not null);
     }
 

@@ -113,7 +113,7 @@ public sealed class RestoreAccidentTests(CephServer ceph) : RestoreTest(ceph)
         Assert.Equal("after before with without", await RestoredIds(settings));
         Assert.Contains("once for each key", await Refusal(settings, "--at", before), StringComparison.Ordinal);
         Assert.Equal("before", await RestoredIds(settings, "--at", before, $"--Backups:KeyFile={old}"));
-        Assert.Contains("another key", (await Recover(settings[..1], $"--Backups:KeyFile={old}")).Missing, StringComparison.Ordinal);
+        Assert.Contains("another key", (await Recover(settings[..1], $"--Backups:KeyFile={old}")).Plan.Missing, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -123,19 +123,19 @@ public sealed class RestoreAccidentTests(CephServer ceph) : RestoreTest(ceph)
         await using (var node = await WebNode.StartAlone(Folder, settings))
         {
             await IsLogged(node);
-            await Write(node, "one");
+            await Write(node, "one", "repeated"); // the next file repeats the last entry
             Array.ForEach(Directory.GetFiles(settings[0].Value, "*.log.gpg", SearchOption.AllDirectories), File.Delete);
             await Write(node, "two");
         }
 
-        Assert.Contains("are in no log file", (await Recover(settings)).Missing, StringComparison.Ordinal);
+        Assert.Contains("are in no log file", (await Recover(settings)).Plan.Missing, StringComparison.Ordinal);
         await using (var node = await WebNode.StartAlone(Folder, settings))
         {
             await Warns(node, "disappeared");
             await IsLogged(node);
         }
 
-        Assert.Equal("one two", await RestoredIds(settings));
+        Assert.Equal("one repeated two", await RestoredIds(settings));
     }
 
     [Theory]
@@ -181,7 +181,7 @@ public sealed class RestoreAccidentTests(CephServer ceph) : RestoreTest(ceph)
             await leader.Write("new");
             await IsLogged(learner);
             await Eventually.Holds(() => Directory.EnumerateFiles(second[0].Value, "replaces_*", SearchOption.AllDirectories).Any());
-            Assert.Equal(leader.Node.Origin, learner.Node.Origin);
+            Assert.Equal(leader.Node.Lineage?.Origin, learner.Node.Lineage?.Origin);
         }
 
         Assert.Equal("new old", await RestoredIds(second));

@@ -1,4 +1,3 @@
-using RestReplicas.Configuration.Loading;
 using RestReplicas.Recovery;
 
 namespace RestReplicas.Tests.Backups;
@@ -43,13 +42,14 @@ public sealed class RestoreSourceTests(CephServer ceph) : RestoreTest(ceph)
 
     [Theory]
     [InlineData("2026-12-22 18:26:30 UTC")]
+    [InlineData("1797963990.0001")]
     [InlineData("20261222T182630Z")]
     [InlineData("20261222T182630000Z")]
     [InlineData("2026-12-22T19:26:30+01:00")]
     public void The_at_option_accepts_the_time_formats_of_messages_and_file_names(string at)
     {
-        var arguments = RecoverArguments.Read(Arguments(Settings(), "--at", at), Invocation.Direct);
-        Assert.Equal(new DateTimeOffset(2026, 12, 22, 18, 26, 30, TimeSpan.Zero), arguments.At);
+        var target = RecoverArguments.ReadTarget(at, isTerm: _ => false);
+        Assert.Equal(new DateTime(2026, 12, 22, 18, 26, 30, DateTimeKind.Utc), target.Time);
     }
 
     [Fact]
@@ -72,14 +72,14 @@ public sealed class RestoreSourceTests(CephServer ceph) : RestoreTest(ceph)
         var at = $"{DateTime.UtcNow:O}";
 
         Directory.Delete(Path.Combine(settings[0].Value, "log"), recursive: true);
-        Assert.Contains("all its files are gone", (await Recover(settings)).Missing, StringComparison.Ordinal);
+        Assert.Contains("all its files are gone", (await Recover(settings)).Plan.Missing, StringComparison.Ordinal);
 
         // A copy of the backups alone has no sign of a log.
         Directory.Delete(Path.Combine(settings[0].Value, "records"), recursive: true);
         var backup = Directory.GetFiles(settings[0].Value).Single();
         File.Move(backup, Regex.Replace(backup, "[0-9]{8}T[0-9]{6}Z", "20200101T000000Z"));
         Assert.Equal(0, await RecoverCommand.Run(Arguments(settings)));
-        Assert.Contains("no log after the backup", (await Recover(settings, "--at", at)).Missing, StringComparison.Ordinal);
+        Assert.Contains("no log after the backup", (await Recover(settings, "--at", at)).Plan.Missing, StringComparison.Ordinal);
     }
 
     [Theory]

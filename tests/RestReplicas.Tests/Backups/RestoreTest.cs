@@ -56,14 +56,14 @@ public abstract class RestoreTest(CephServer ceph) : BackupTest
     protected string[] Arguments((string Key, string Value)[] settings, params string[] options)
     {
         _restores++;
-        string[] own = ["--from", settings[0].Value, "--data", Path.Combine(LastFolder, "n1"), "--name", "n1", "--force"];
+        string[] own = ["--from", settings[0].Value, "--data", Path.Combine(LastFolder, "n1"), "--name", "n1"];
         return [.. own, .. settings.Select(setting => $"--{setting.Key}={setting.Value}"), .. options];
     }
 
     private protected Task<Restored> Recover((string Key, string Value)[] settings, params string[] options)
     {
         var arguments = RecoverArguments.Read(Arguments(settings, options), Invocation.Direct);
-        return new RestoreSource(arguments, arguments.Cluster.Name, _ => { }).Restore();
+        return RecoverCommand.Restore(arguments, Invocation.Direct);
     }
 
     protected async Task<string> Refusal((string Key, string Value)[] settings, params string[] options)
@@ -78,14 +78,14 @@ public abstract class RestoreTest(CephServer ceph) : BackupTest
     /// <summary>Recovers all that is asked for, and starts the new cluster with the same location.</summary>
     private protected async Task<WebNode> Restore((string Key, string Value)[] settings, params string[] options)
     {
-        Assert.Null((await Recover(settings, options)).Missing);
+        Assert.Null((await Recover(settings, options)).Plan.Missing);
         return await WebNode.StartAlone(LastFolder, settings);
     }
 
     /// <summary>Recovers all that is asked for, and starts the new cluster without backups.</summary>
     private protected async Task<WebNode> Look((string Key, string Value)[] settings, params string[] options)
     {
-        Assert.Null((await Recover(settings, options)).Missing);
+        Assert.Null((await Recover(settings, options)).Plan.Missing);
         return await WebNode.StartAlone(LastFolder);
     }
 

@@ -8,25 +8,29 @@ internal sealed class ArchivedCluster
 
     private readonly LogRecord[] _keys;
 
+    /// <summary>The last entries of the files that the cluster has, or had.</summary>
+    private readonly EntryStamp[] _ends;
+
     public ArchivedCluster(ClusterId id, IEnumerable<KnownBackup> backups, IEnumerable<LogFile> logs, IReadOnlyList<CatalogRecord> records)
     {
         Id = id;
-        Backups = [.. backups.OrderByDescending(backup => backup.Index).ThenByDescending(backup => backup.Made)];
+        Backups = [.. backups.OrderByDescending(backup => (backup.Last.At, backup.Index)).ThenByDescending(backup => backup.Made)];
         Logs = [.. logs.OrderBy(file => file.First).ThenBy(file => file.Last.Index)];
         Records = records;
-        Origin = records.OfType<OriginRecord>().FirstOrDefault();
+        Origin = records.OfType<OriginRecord>().MinBy(origin => origin.At);
         _keys = [.. records.OfType<LogRecord>().OrderBy(record => record.First)];
 
         var all = records.OfType<BackupRecord>().Concat(Backups.Select(backup => backup.Record)).ToList();
-        Last = all.Select(record => record.Name.Position).Concat(Logs.Select(file => file.Last)).DefaultIfEmpty().Max();
-        LastWrite = Times.Latest(all.Select(record => record.LastWrite).Concat(Logs.Select(file => file.At)));
+        _ends = [.. all.Select(record => record.Last), .. Logs.Select(file => file.LastEntry)];
+        Last = _ends.Select(end => end.Position).DefaultIfEmpty().Max();
+        LastWrite = Times.Latest(_ends.Select(end => end.At));
         var stamps = all.Select(record => record.Name.At).Concat(records.OfType<HeartbeatRecord>().Select(alive => alive.Stamp));
         Progress = new(Last.Index, Times.Latest(stamps));
     }
 
     public ClusterId Id { get; }
 
-    /// <summary>The backups, the newest first. Within one cluster id, positions say which is newer.</summary>
+    /// <summary>The backups, the newest first. Their last entries say which is newer, not the clocks that named them.</summary>
     public IReadOnlyList<KnownBackup> Backups { get; }
 
     /// <summary>The log files, in the order of their first entries.</summary>
@@ -49,6 +53,21 @@ internal sealed class ArchivedCluster
 
     public Progress Progress { get; }
 
+    /// <summary>The latest entry that the location knows of; null if there is none. Of two histories, it is in the later one.</summary>
+    public EntryStamp? Newest => _ends.Concat(Records.OfType<ForkRecord>().Select(fork => fork.Entry))
+        .Select(end => (EntryStamp?)end)
+        .MaxBy(end => (end!.Value.At, end.Value.Index));
+
+    /// <summary>Whether the files belong to two histories: a node has recorded that, or no log can have all their last entries.</summary>
+    public bool IsForked
+    {
+        get
+        {
+            var ends = _ends.OrderBy(end => end.Index).ToList();
+            return Records.OfType<ForkRecord>().Any() || ends.Zip(ends.Skip(1)).Any(pair => !pair.First.CanPrecede(pair.Second));
+        }
+    }
+
     public bool IsRestored => Origin is not null || Last.Term.Value >= TermJump;
 
     /// <summary>Whether an earlier release wrote files of this cluster, and recorded nothing about them.</summary>
@@ -70,18 +89,39 @@ internal sealed class ArchivedCluster
     public DateTime LastFile => Times.Latest(Backups.Select(backup => backup.Name.At).Append(LastWrite));
 
     /// <summary>When the cluster was created; null if that is unknown, because its oldest files may have been removed.</summary>
-    public DateTime? Created => Origin?.At ?? (Logs is [{ First: 1 }, ..] && !IsRestored ? FirstFile : null);
+    public DateTime? Created
+    {
+        get
+        {
+            if (Origin is not { } origin)
+            {
+                return Logs is [{ First: 1 }, ..] && !IsRestored ? FirstFile : null;
+            }
+
+            return FirstOwnWrite < origin.At ? FirstOwnWrite : origin.At;
+        }
+    }
+
+    /// <summary>Whether the clock of <c>recover</c> was ahead. The cluster can then be older than <see cref="Created"/>.</summary>
+    public bool HasWrongOriginTime => FirstOwnWrite + Times.Tolerance < Origin?.At;
 
     /// <summary>Also a guess for a cluster that only an earlier release has run: the time of its oldest file.</summary>
     public DateTime? ProbablyCreated => Created ?? (Records.All(record => record is BackupRecord { IsFound: true }) ? FirstFile : null);
 
+    /// <summary>The time of the first known entry that a restored cluster does not share with its parent.</summary>
+    private DateTime? FirstOwnWrite =>
+        _ends.Where(end => end.Position.Term.Value - Origin?.Shared.Term.Value >= TermJump).Min(end => (DateTime?)end.At);
+
+    /// <summary>Whether a term can be one of the cluster's own, also one that its files do not have yet.</summary>
+    public bool MayHave(Term term) => Math.Abs(Last.Term.Value - term.Value) < TermJump;
+
     /// <summary>Whether a position can be one of the cluster's own, and not of a cluster before or after a restore.</summary>
     public bool MayHave(Position position) => position <= Last && Last.Term.Value - position.Term.Value < TermJump;
 
-    /// <summary>The fingerprint of the key of a log file that begins with this index; null if no record says it.</summary>
-    public string? KeyOfLog(long first)
+    /// <summary>The fingerprint of the key with which the entry at this index was archived; null if no record says it.</summary>
+    public string? KeyOfLog(long index)
     {
-        var latest = Array.FindLastIndex(_keys, record => record.First <= first);
+        var latest = Array.FindLastIndex(_keys, record => record.First <= index);
         if (latest < 0)
         {
             return null;
@@ -96,6 +136,9 @@ internal sealed class ArchivedCluster
         _keys is [.., var latest] && latest.First > index && KeyOfLog(latest.First) == key;
 
     /// <summary>Whether a log file is known to need another key than the one with this fingerprint.</summary>
-    public bool HasOtherKey(LogFile file, string key) =>
-        file.IsEncrypted && (key == BackupRecord.NoKey || (KeyOfLog(file.First) ?? key) != key);
+    public bool HasOtherKey(LogFile file, string key)
+    {
+        var firstNew = Math.Min(file.First + 1, file.Last.Index); // the first entry may repeat a file with another key
+        return file.IsEncrypted && (key == BackupRecord.NoKey || (KeyOfLog(firstNew) ?? key) != key);
+    }
 }

@@ -46,12 +46,15 @@ internal sealed class Catalog
 
     public ArchivedCluster? Find(ClusterId id) => _clusters.GetValueOrDefault(id);
 
-    public Catalog WithUnreadable(IEnumerable<KeyValuePair<LocationFile, string>> files)
+    public Catalog WithUnreadable(IEnumerable<LocationFile> files, string reason)
     {
         var changed = (Catalog)MemberwiseClone();
-        changed.Listing = Listing with { Unreadable = Listing.Unreadable.SetItems(files) };
+        changed.Listing = files.Aggregate(Listing, (listing, file) => listing.WithUnreadable(file, reason));
         return changed;
     }
+
+    /// <summary>Leaves out the files that a node's check has found damaged.</summary>
+    public Catalog WithoutDamaged() => WithUnreadable(Listing.RecordedAsDamaged(), "It is damaged.");
 
     public bool CanRead(LocationFile file) => Listing.Unreadable.IsEmpty || !Listing.Unreadable.ContainsKey(file);
 
@@ -78,4 +81,6 @@ internal sealed record KnownBackup(BackupRecord Record, DateTime? Made)
     public BackupName Name => Record.Name;
 
     public long Index => Name.Position.Index;
+
+    public EntryStamp Last => Record.Last;
 }

@@ -18,7 +18,11 @@ internal abstract record CatalogRecord(string Cluster, ClusterId Id) : LocationF
             ? record
             : null;
 
-    public static CatalogRecord? Parse(string cluster, ClusterId id, string fact) => fact.Split('_') switch
+    /// <param name="facts">The <see cref="Fact"/>s with spaces between them, as <c>recover</c> stores them.</param>
+    public static List<CatalogRecord> ParseAll(string cluster, ClusterId id, string? facts) =>
+        [.. (facts?.Split(' ') ?? []).Select(fact => Parse(cluster, id, fact)).OfType<CatalogRecord>()];
+
+    private static CatalogRecord? Parse(string cluster, ClusterId id, string fact) => fact.Split('_') switch
     {
         ["backup", var begun, var through, var written, var key, var content, var source]
             when ParseTime(begun) is { } at && ParsePosition(through) is { } position && ParseTime(written) is { } lastWrite =>
@@ -36,6 +40,8 @@ internal abstract record CatalogRecord(string Cluster, ClusterId Id) : LocationF
             when ParseId(seen) is { } other && ParseProgress(index, stamp) is { } progress && ParseNumber(count) is { } backups =>
             new InactivityRecord(cluster, id, other, progress, backups),
         ["alive", var time] when ParseTime(time) is { } stamp => new HeartbeatRecord(cluster, id, stamp),
+        ["fork", var own, var time] when ParsePosition(own) is { } position && ParseTime(time) is { } at =>
+            new ForkRecord(cluster, id, new(position, at)),
         ["damaged", var hash] => new DamagedRecord(cluster, id, hash),
         _ => null,
     };
@@ -60,6 +66,8 @@ internal sealed record BackupRecord(BackupName Name, ClusterId Id, DateTime Last
     /// <summary>Whether the backup had no record, because an earlier release made it, and was opened to find its cluster id.</summary>
     public bool IsFound { get; init; }
 
+    public EntryStamp Last => new(Name.Position, LastWrite);
+
     protected override object[] Fields()
     {
         var content = HasDocuments ? "documents" : "empty";
@@ -68,7 +76,7 @@ internal sealed record BackupRecord(BackupName Name, ClusterId Id, DateTime Last
     }
 }
 
-/// <summary>The cluster archives its log, and the files from this index on have the key with this fingerprint.</summary>
+/// <summary>The cluster archives its log, and its entries from this index on have the key with this fingerprint.</summary>
 internal sealed record LogRecord(string Cluster, ClusterId Id, long First, string Key) : CatalogRecord(Cluster, Id)
 {
     protected override object[] Fields() => ["log", First, Key];
@@ -76,7 +84,7 @@ internal sealed record LogRecord(string Cluster, ClusterId Id, long First, strin
 
 /// <summary>The cluster was restored from its parent.</summary>
 /// <param name="Shared">The last position that both clusters have.</param>
-/// <param name="At">When <c>recover</c> ran.</param>
+/// <param name="At">The time of its first own entry. If the node did not know that, the time by the clock of <c>recover</c>.</param>
 internal sealed record OriginRecord(string Cluster, ClusterId Id, ClusterId Parent, Position Shared, DateTime At)
     : CatalogRecord(Cluster, Id)
 {
@@ -104,6 +112,13 @@ internal sealed record InactivityRecord(string Cluster, ClusterId Id, ClusterId 
 internal sealed record HeartbeatRecord(string Cluster, ClusterId Id, DateTime Stamp) : CatalogRecord(Cluster, Id)
 {
     protected override object[] Fields() => ["alive", Format(Stamp)];
+}
+
+/// <summary>The cluster's files belong to two histories.</summary>
+/// <param name="Entry">The last entry of the node that found the other history.</param>
+internal sealed record ForkRecord(string Cluster, ClusterId Id, EntryStamp Entry) : CatalogRecord(Cluster, Id)
+{
+    protected override object[] Fields() => ["fork", Entry.Position, Format(Entry.At)];
 }
 
 /// <summary>A node could not restore one of the cluster's files when it checked it.</summary>

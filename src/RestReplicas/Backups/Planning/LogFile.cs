@@ -2,7 +2,8 @@ namespace RestReplicas.Backups.Planning;
 
 /// <summary>
 /// The name of a file with committed log entries: <c>log/restreplicas/{cluster id}/0000000000000000102-7.252-20261222T182610123Z.log</c>,
-/// with <c>.gpg</c> after it if it is encrypted. Files of one cluster id can overlap, and never disagree.
+/// with <c>.gpg</c> after it if it is encrypted. A file begins with the last entry of the file before it, so that a restore can see whether
+/// both belong to one history. Earlier releases began with the entry after that one.
 /// </summary>
 /// <param name="Cluster"><c>Cluster:Name</c>.</param>
 /// <param name="First">The index of the first entry.</param>
@@ -10,6 +11,8 @@ namespace RestReplicas.Backups.Planning;
 internal sealed partial record LogFile(string Cluster, ClusterId Id, long First, Position Last, DateTime At, bool IsEncrypted)
     : LocationFile
 {
+    public EntryStamp LastEntry => new(Last, At);
+
     /// <summary>The folder with the log files of all cluster ids that have this cluster name.</summary>
     public static string FolderOf(string cluster) => $"log/{cluster}/";
 

@@ -1,23 +1,6 @@
 namespace RestReplicas.Backups.Planning;
 
-/// <summary>What is to be restored.</summary>
-/// <param name="Location">The directory or bucket, for advice.</param>
-/// <param name="Now">The time by this machine's clock.</param>
-internal sealed record RestoreRequest(string Location, DateTime Now)
-{
-    /// <summary>The time whose state is restored (<c>--at</c>); null for the newest state.</summary>
-    public DateTime? At { get; init; }
-
-    /// <summary>The cluster to restore (<c>--line</c>); null for the one that has replaced all others.</summary>
-    public ClusterId? ClusterId { get; init; }
-
-    /// <summary>The backup to begin with; null for the newest one that fits.</summary>
-    public BackupName? Backup { get; init; }
-
-    public DateTime Until => At ?? DateTime.MaxValue;
-}
-
-/// <summary>The answer of <see cref="RestorePlanner"/>.</summary>
+/// <summary>The result of <see cref="RestorePlanner"/>.</summary>
 internal abstract record RestoreDecision;
 
 /// <summary>Nothing can be decided until this file was opened, and the listing has the result.</summary>
@@ -26,14 +9,34 @@ internal sealed record OpenFirst(LocationFile File) : RestoreDecision;
 /// <param name="Reason">Why nothing is restored, and what to do, in sentences.</param>
 internal sealed record RestoreRefusal(string Reason) : RestoreDecision;
 
-/// <summary>A backup, and the log files that continue it without a gap.</summary>
-/// <param name="Cluster">The cluster that is restored. The backup and the first files can be its ancestors'.</param>
-/// <param name="Reached">The last position in the files. With <c>--at</c>, the restore can end before it, in the last file.</param>
-/// <param name="ReachedAt">The time of that position.</param>
-/// <param name="Missing">What was asked for and is not in these files, in sentences; null if nothing is known to be missing.</param>
-internal sealed record RestorePlan(
-    ClusterId Cluster, KnownBackup Backup, IReadOnlyList<LogPart> Log, Position Reached, DateTime ReachedAt, string? Missing)
-        : RestoreDecision;
+/// <param name="Cluster">The cluster that is restored.</param>
+/// <param name="Reached">The last entry of the source. With <c>--at</c>, the restore can end before it, in the last log file.</param>
+internal record RestorePlan(ClusterId Cluster, EntryStamp Reached) : RestoreDecision
+{
+    /// <summary>What was asked for and is not restored, in sentences; null if the plan is complete.</summary>
+    public string? Missing { get; init; }
+
+    /// <summary>Facts that the operator should know, and that do not make the plan incomplete.</summary>
+    public IReadOnlyList<string> Notes { get; init; } = [];
+
+    /// <summary>Whether the plan takes documents that do not match their hashes.</summary>
+    public bool IsDamaged { get; init; }
+
+    public int ExitCode => Missing is null ? 0 : 3;
+
+    public RestorePlan WithMissing(string? sentences) =>
+        sentences is null ? this : this with { Missing = Missing is null ? sentences : $"{Missing} {sentences}" };
+
+    public RestorePlan WithNotes(params IEnumerable<string?> notes) => this with { Notes = [.. Notes, .. notes.OfType<string>()] };
+}
+
+/// <summary>A backup, and the log files that continue it without a gap. The backup and the first files can be an ancestor's.</summary>
+internal sealed record ArchivePlan(ClusterId Cluster, KnownBackup Backup, IReadOnlyList<LogPart> Log, EntryStamp Reached)
+    : RestorePlan(Cluster, Reached)
+{
+    /// <summary>Whether the log goes on to the target of <c>--at</c>, so that no earlier write can be missing.</summary>
+    public bool HasReachedTarget { get; init; }
+}
 
 /// <summary>The entries of a file up to a position. A parent's file can go on after the position at which its child was restored.</summary>
 internal readonly record struct LogPart(LogFile File, Position Through);

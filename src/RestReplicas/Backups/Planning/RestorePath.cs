@@ -10,7 +10,7 @@ internal static class RestorePath
     {
         var timeline = Timeline(catalog, cluster);
         var backups = timeline.SelectMany(part => part.Cluster.Backups.Where(backup => backup.Index <= part.Through.Index)).ToList();
-        if (backups.Where(Fits).MaxBy(backup => backup.Index) is { } newest)
+        if (backups.Where(Fits).MaxBy(backup => (backup.Last.At, backup.Index)) is { } newest)
         {
             return Continue(catalog, timeline, newest, request);
         }
@@ -30,7 +30,7 @@ internal static class RestorePath
                 return new OpenFirst(file);
             }
 
-            if (entries.Any(entry => entry.Position == backup.Name.Position && Times.Of(entry.Timestamp) == backup.Record.LastWrite))
+            if (entries.Contains(backup.Last))
             {
                 return Continue(catalog, timeline, backup, request);
             }
@@ -39,12 +39,18 @@ internal static class RestorePath
         return Refusals.NoBackup(catalog, cluster, backups, request);
 
         bool Fits(KnownBackup backup) =>
-            catalog.CanRead(backup.Name) && backup.Record.LastWrite <= request.Until && (request.Backup ?? backup.Name) == backup.Name;
+            catalog.CanRead(backup.Name) && request.Target.Includes(backup.Last) && (request.Backup ?? backup.Name) == backup.Name;
     }
 
     /// <summary>Plans the log again, for the same cluster and backup, after a file has turned out to be unreadable.</summary>
-    public static RestorePlan Continue(Catalog catalog, RestorePlan plan, RestoreRequest request) =>
+    public static ArchivePlan Continue(Catalog catalog, ArchivePlan plan, RestoreRequest request) =>
         Continue(catalog, Timeline(catalog, catalog.Find(plan.Cluster)!), plan.Backup, request);
+
+    /// <summary>Returns a cluster with two histories whose files the plan takes, or that it restores; null if there is none.</summary>
+    public static ArchivedCluster? FindForked(Catalog catalog, ArchivePlan plan) => plan.Log.Select(part => part.File.Id)
+        .Union([plan.Backup.Record.Id, plan.Cluster])
+        .Select(catalog.Find)
+        .FirstOrDefault(cluster => cluster is { IsForked: true });
 
     /// <summary>The cluster and its ancestors, each with the last of its positions that the cluster has.</summary>
     private static List<TimelineSegment> Timeline(Catalog catalog, ArchivedCluster cluster)
@@ -60,7 +66,7 @@ internal static class RestorePath
         return timeline;
     }
 
-    private static RestorePlan Continue(Catalog catalog, List<TimelineSegment> timeline, KnownBackup backup, RestoreRequest request)
+    private static ArchivePlan Continue(Catalog catalog, List<TimelineSegment> timeline, KnownBackup backup, RestoreRequest request)
     {
         var parts = timeline
             .SelectMany(part => part.Cluster.Logs.Select(file => new LogPart(file, Earlier(file.Last, part.Through))))
@@ -69,11 +75,10 @@ internal static class RestorePath
             .ThenByDescending(part => part.Through.Index)
             .ToList();
         var log = new List<LogPart>();
-        var reached = backup.Name.Position;
-        var reachedAt = backup.Record.LastWrite;
+        var reached = backup.Last;
         foreach (var part in parts.Where(part => catalog.CanRead(part.File)))
         {
-            if (reachedAt > request.Until || part.File.First > reached.Index + 1)
+            if (!request.Target.Includes(reached) || part.File.First > reached.Index + 1)
             {
                 break;
             }
@@ -81,18 +86,28 @@ internal static class RestorePath
             if (part.Through.Index > reached.Index)
             {
                 log.Add(part);
-                reached = part.Through;
-                reachedAt = part.Through == part.File.Last ? part.File.At : reachedAt;
+                reached = part.Through == part.File.Last ? part.File.LastEntry : reached with { Position = part.Through };
             }
         }
 
-        var plan = new RestorePlan(timeline[0].Cluster.Id, backup, log, reached, reachedAt, Missing: null);
-        return reachedAt > request.Until ? plan : plan with { Missing = FindMissing(catalog, timeline[0].Cluster, plan, parts, request) };
+        var cluster = timeline[0].Cluster;
+        var plan = new ArchivePlan(cluster.Id, backup, log, reached) { HasReachedTarget = !request.Target.Includes(reached) };
+        if (plan.HasReachedTarget)
+        {
+            return plan;
+        }
+
+        var missing = FindMissing(catalog, cluster, plan, parts, request);
+        return (ArchivePlan)plan.WithMissing(DescribeFork(catalog, plan)).WithMissing(missing);
     }
 
-    /// <summary>Looks for evidence that the cluster wrote more, in the time that was asked for, than the plan restores.</summary>
+    private static string? DescribeFork(Catalog catalog, ArchivePlan plan) => FindForked(catalog, plan) is { } forked
+        ? $"{Refusals.TwoHistories(forked.Id)} So this state may have writes that were undone, and lack later ones."
+        : null;
+
+    /// <summary>Looks for evidence that the cluster wrote more, before the target, than the plan restores.</summary>
     private static string? FindMissing(
-        Catalog catalog, ArchivedCluster cluster, RestorePlan plan, List<LogPart> parts, RestoreRequest request)
+        Catalog catalog, ArchivedCluster cluster, ArchivePlan plan, List<LogPart> parts, RestoreRequest request)
     {
         var next = plan.Reached.Index + 1;
         var last = LastKnownIndex(catalog, cluster);
@@ -111,9 +126,14 @@ internal static class RestorePath
             return $"The cluster wrote a log to {LogFile.FolderOf(plan.Backup.Name.Cluster, cluster.Id)}, and all its files are gone.";
         }
 
+        if (request.Target.Position is { } position)
+        {
+            return $"The entry {position} is in no log file, so what was written until then is unknown.";
+        }
+
         var hasLog = plan.Log.Count > 0 || cluster.Logs.Any(file => file.Last.Index >= plan.Backup.Index);
-        return !hasLog && request.At >= plan.Backup.Name.At.AddSeconds(1)
-            ? $"There is no log after the backup, so what was written from then until {Times.Text(request.Until)} is unknown."
+        return !hasLog && request.Target.Time >= plan.Backup.Name.At.AddSeconds(1)
+            ? $"There is no log after the backup, so what was written from then until {request.Target} is unknown."
             : null;
     }
 
@@ -137,12 +157,12 @@ internal static class RestorePath
         return string.Create(CultureInfo.InvariantCulture, $"The entries {next} to {end} are in no log file.");
     }
 
-    private static string LastWriteSentence(ArchivedCluster cluster, RestorePlan plan) =>
+    private static string LastWriteSentence(ArchivedCluster cluster, ArchivePlan plan) =>
         cluster.Last.Index > plan.Reached.Index ? $" The cluster went on until {cluster.Last}, of {Times.Text(cluster.LastWrite)}." : "";
 
-    private static bool MayBeNewer(BackupName name, RestorePlan plan, RestoreRequest request) =>
-        name.At >= plan.Backup.Name.At && name.At <= request.Until
-        && (name.Position > plan.Reached || (name.Position < plan.Reached && name.At > plan.ReachedAt));
+    private static bool MayBeNewer(BackupName name, ArchivePlan plan, RestoreRequest request) =>
+        name.At >= plan.Backup.Name.At && !(name.At > request.Target.Time)
+        && (name.Position > plan.Reached.Position || (name.Position < plan.Reached.Position && name.At > plan.Reached.At));
 
     private static Position Earlier(Position one, Position other) => one.Index <= other.Index ? one : other;
 

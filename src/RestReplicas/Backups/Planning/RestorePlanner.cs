@@ -1,115 +1,136 @@
 namespace RestReplicas.Backups.Planning;
 
 /// <summary>
-/// Decides what a restore takes from a location ("Restore" in docs/backups.md). It does no IO. <c>recover</c> and <c>open</c> ask it, and
-/// so do the nodes, for what they check, remove and report. So a node cannot promise what a restore would not deliver.
+/// Turns every source of a restore into a plan or a refusal ("Restore" in docs/backups.md). It does no IO. A plan is complete (exit code
+/// 0), or names what it lacks (3). After a refusal (1), nothing is changed.
 /// </summary>
+/// <remarks>
+/// <code>
+/// source    example                                                  result
+/// --------  -------------------------------------------------------  ------------------------------------------------------------
+/// location  backups at 10 and 20, log files to 25                    backup 20 and the log: complete
+///           --at the time of entry 15                                backup 10 and the log to 14: complete
+///           backup 20 is damaged                                     backup 10 and the log: complete
+///           the log file with 23 is gone, or has another history     backup 20 and the log to 22: incomplete
+///           the cluster has two histories                            incomplete, unless the log of one reaches --at
+///           B was restored from A, and A has written nothing since   B; with --at before B's first write, A
+///           A and B both have written since then                     refused, until --line names one
+/// file      backup 10, while the location has writes to 25           backup 10: complete, and the later writes are mentioned
+/// disk      its log has all that the location has                    complete
+///           its log ends at 22, and the location's at 25             incomplete
+///           it belongs to A, and B has or may have replaced A        refused, until --line names A
+///           it belongs to no cluster                                 refused
+/// any       all data is damaged                                      refused; with --force, incomplete
+///           Backups:To is not the source, and cannot be listed       as without that location, which is mentioned
+/// </code>
+/// <see cref="ArchivePlanner"/> chooses the cluster of a location, <see cref="RestorePath"/> its files, and <see cref="Succession"/> says
+/// which cluster has replaced which. <c>RestoreCaseTests</c> and <c>RestoreSourceCaseTests</c> run these examples.
+/// </remarks>
 internal static class RestorePlanner
 {
-    public static RestoreDecision Plan(Listing listing, RestoreRequest request) => Plan(new Catalog(listing, request.Now), request);
+    /// <summary>The most files, and the most clusters, that the notes of a plan name.</summary>
+    private const int MaxNamed = 5;
 
-    public static RestoreDecision Plan(Catalog catalog, RestoreRequest request)
+    public static RestoreDecision Plan(RestoreSource source, RestoreRequest request)
     {
-        var unopened = catalog.Unidentified.Where(name => catalog.CanRead(name) && (request.Backup ?? name) == name).ToList();
-        if (unopened.Find(name => catalog.Clusters.Count != 1 || !PrecedesOpenedBackup(catalog, name)) is { } unknown)
+        var decision = source switch
         {
-            return new OpenFirst(unknown);
-        }
-
-        var decision = Decide(catalog, request);
-        var better = decision switch
-        {
-            RestorePlan plan => unopened.Find(name => name.At <= request.Until && name.Position > plan.Backup.Name.Position),
-            RestoreRefusal => unopened.Find(name => name.At <= request.Until),
-            _ => null,
+            LocationSource location => PlanLocation(location, request),
+            FileSource file => new RestorePlan(file.Content.Id, file.Content.Last),
+            DiskSource disk => PlanDisk(disk, request),
+            _ => throw new InvariantBrokenException("a restore has a known source"),
         };
-        return better is null ? decision : new OpenFirst(better);
+        if (decision is not RestorePlan plan)
+        {
+            return decision;
+        }
+
+        if (ContentOf(source, plan)?.Damage is { } damage && !request.AcceptsDamage)
+        {
+            return Refusals.Damaged(damage);
+        }
+
+        return (RestoreDecision?)LocationComparison.RefuseReplaced(source, plan, request) ?? Review(source, plan, request);
     }
 
-    /// <summary>
-    /// Whether a backup without a record has an earlier state of one that was opened. Then it is opened only if it is needed, so that a
-    /// restore from an earlier release's location does not download every backup.
-    /// </summary>
-    private static bool PrecedesOpenedBackup(Catalog catalog, BackupName name) => catalog.Listing.OpenedBackups.Any(
-        opened => catalog.CanRead(opened.Key) && name.At <= opened.Key.At && opened.Value.Terms.Contains(name.Position));
-
-    private static RestoreDecision Decide(Catalog catalog, RestoreRequest request)
+    /// <summary>Adds to a plan what its source alone does not show: damage, later writes elsewhere, and the notes.</summary>
+    public static RestorePlan Review(RestoreSource source, RestorePlan plan, RestoreRequest request)
     {
-        var candidates = catalog.Clusters.Where(cluster => (request.ClusterId ?? cluster.Id) == cluster.Id).ToList();
-        if (request.Backup is { } named)
+        if (ContentOf(source, plan)?.Damage is { } damage)
         {
-            var plans = candidates.ToDictionary(cluster => cluster, cluster => RestorePath.Plan(catalog, cluster, request));
-            if (plans.Values.OfType<OpenFirst>().FirstOrDefault() is { } open)
-            {
-                return open;
-            }
-
-            candidates.RemoveAll(cluster => plans[cluster] is not RestorePlan);
-            if (candidates.Count == 0)
-            {
-                return Refusals.UnusableBackup(catalog, named, request);
-            }
+            plan = (plan with { IsDamaged = true }).WithMissing($"The data is damaged, and is taken as it is: {damage}");
         }
 
-        if (candidates.Count == 0)
+        if (source is LocationSource location)
         {
-            return Refusals.NoCluster(catalog, request);
+            plan = plan.WithNotes(DescribeRest(new(location.Listing, request.Now), plan));
         }
 
-        if (IsInTheFuture(request, candidates))
-        {
-            return Refusals.FutureTime(request, candidates);
-        }
-
-        var existing = candidates.FindAll(cluster => !(cluster.ProbablyCreated > request.At)) is { Count: > 0 } then ? then : candidates;
-        if (existing.FindAll(cluster => IsTheOne(catalog, cluster, existing, request.At)) is not [var chosen])
-        {
-            return Refusals.SeveralClusters(existing, request);
-        }
-
-        if (chosen.LastFile < request.At && candidates.Except(existing).Any(later => MayBeOlderThanItsFiles(catalog, later)))
-        {
-            return Refusals.SeveralClusters(candidates, request);
-        }
-
-        if (IsInTheFuture(request, [chosen]))
-        {
-            return Refusals.FutureTime(request, [chosen]);
-        }
-
-        var isLogAhead = request is { At: not null, Backup: null } && chosen.LastWrite > request.Now + Times.Tolerance;
-        if (isLogAhead)
-        {
-            return Refusals.LogAhead(catalog, chosen, request);
-        }
-
-        // A cluster whose creation is unknown may not have existed at that time. Its parent may then have had other writes.
-        var decision = RestorePath.Plan(catalog, chosen, request);
-        var mayNotHaveExisted = existing.Count > 1 && chosen.Origin is null && chosen.FirstFile > request.At;
-        return mayNotHaveExisted && decision is RestorePlan plan && plan.Backup.Record.Id != chosen.Id
-            ? Refusals.SeveralClusters(existing, request)
-            : decision;
+        return LocationComparison.AddLaterWrites(source, plan, request);
     }
 
-    /// <summary>
-    /// An earlier release removes the files of all clusters by age. A later one, which writes records, leaves older ones of others.
-    /// </summary>
-    private static bool MayBeOlderThanItsFiles(Catalog catalog, ArchivedCluster cluster) =>
-        cluster.Created is null && catalog.Listing.Records.Count > 0;
-
-    /// <summary>A named backup allows any time: scripts give one far in the future, to add the whole log to that backup.</summary>
-    private static bool IsInTheFuture(RestoreRequest request, List<ArchivedCluster> clusters) =>
-        request.Backup is null && request.At > request.Now && clusters.TrueForAll(cluster => request.At > cluster.LastWrite);
-
-    /// <summary>Whether the cluster has replaced all others, and none of them was still writing at the time.</summary>
-    private static bool IsTheOne(Catalog catalog, ArchivedCluster cluster, List<ArchivedCluster> candidates, DateTime? at)
+    /// <summary>The database that the plan begins with; null while its backup was not opened.</summary>
+    public static BackupContent? ContentOf(RestoreSource source, RestorePlan plan) => (source, plan) switch
     {
-        if (candidates.Count == 1)
+        (FileSource file, _) => file.Content,
+        (DiskSource disk, _) => disk.Content,
+        (LocationSource location, ArchivePlan archive) => location.Listing.OpenedBackups.GetValueOrDefault(archive.Backup.Name),
+        _ => null,
+    };
+
+    private static RestoreDecision PlanLocation(LocationSource location, RestoreRequest request)
+    {
+        var listing = location.Listing;
+        var decision = ArchivePlanner.Plan(new(listing, request.Now), request);
+        if (decision is not RestoreRefusal || !request.AcceptsDamage)
         {
-            return true;
+            return decision;
         }
 
-        var predecessors = Succession.Predecessors(catalog, cluster);
-        return candidates.TrueForAll(other => other == cluster || (predecessors.Contains(other) && !(other.LastWrite >= at)));
+        var damaged = listing.OpenedBackups.Where(opened => opened.Value.Damage is not null).Select(opened => opened.Key);
+        return ArchivePlanner.Plan(new(listing with { Unreadable = listing.Unreadable.RemoveRange(damaged) }, request.Now), request);
+    }
+
+    private static RestoreDecision PlanDisk(DiskSource disk, RestoreRequest request)
+    {
+        if (disk.Content is not { } content)
+        {
+            return Refusals.DiskWithoutCluster(disk, request);
+        }
+
+        if (request.ClusterId is { } id && id != content.Id)
+        {
+            return Refusals.DiskOfOtherCluster(content.Id, id);
+        }
+
+        return new RestorePlan(content.Id, content.Last);
+    }
+
+    /// <summary>Names the files that were passed over, and the clusters that were not chosen.</summary>
+    private static IEnumerable<string> DescribeRest(Catalog catalog, RestorePlan plan)
+    {
+        var taken = (plan as ArchivePlan)?.Backup.Name;
+        var reasons = catalog.Listing.Unreadable.Keys.Where(file => file != taken).Select(file => Refusals.CannotRead(catalog, file))
+            .Where(reason => plan.Missing?.Contains(reason, StringComparison.Ordinal) != true);
+        foreach (var reason in reasons.Order(StringComparer.Ordinal).TakeLast(MaxNamed))
+        {
+            yield return reason;
+        }
+
+        var cluster = catalog.Find(plan.Cluster)!;
+        if (plan.Missing is null && cluster.Logs.Count == 0)
+        {
+            yield return "There is no log of that cluster, so what was written after the backup is not restored.";
+        }
+
+        if (plan.Missing is null && cluster.IsForked)
+        {
+            yield return $"{Refusals.TwoHistories(cluster.Id)} This state belongs to one of them.";
+        }
+
+        foreach (var other in catalog.Clusters.Where(other => other != cluster).OrderBy(other => other.LastWrite).TakeLast(MaxNamed))
+        {
+            yield return $"There is also the cluster {other.Id}, until {Times.Text(other.LastWrite)}. To use that one: --line {other.Id}";
+        }
     }
 }

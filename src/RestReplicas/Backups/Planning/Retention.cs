@@ -66,7 +66,7 @@ internal sealed class Retention(Catalog catalog, ArchivedCluster own, BackupOpti
 
     /// <summary>A restored cluster that has no backup yet needs its parent's files.</summary>
     private IEnumerable<LocationFile> FilesOfNewestState(ArchivedCluster cluster) =>
-        RestorePlanner.Plan(catalog, new(options.To!, catalog.Now) { ClusterId = cluster.Id }) is RestorePlan plan
+        ArchivePlanner.Plan(catalog, new(options.To!, catalog.Now) { ClusterId = cluster.Id }) is ArchivePlan plan
             ? [plan.Backup.Name, .. plan.Log.Select(part => part.File)]
             : [];
 

@@ -19,6 +19,7 @@ public sealed record Invocation(string Program, string Start, string? SettingsFi
         Runs one node of a cluster until it gets SIGTERM or Ctrl-C.
 
           {Start} --Section:Key=value ...
+          {Program} backups --help
           {Program} recover --help
           {Program} open --help
           {Program} key create --help

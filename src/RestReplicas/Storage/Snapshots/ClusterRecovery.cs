@@ -7,7 +7,7 @@ namespace RestReplicas.Storage.Snapshots;
 /// <summary>Describes the recovered data, so that the operator can see what may be missing.</summary>
 /// <param name="Term">The first term of the new cluster.</param>
 /// <param name="Last">The last position of the recovered log.</param>
-/// <param name="Voters">The voters of the configuration in force.</param>
+/// <param name="Expected">The other nodes, which get their votes when they have caught up.</param>
 /// <param name="From">The original cluster; null if the data has no configuration.</param>
 /// <param name="Expired">The number of documents that have expired since the last entry.</param>
 internal sealed record RecoveryResult(
@@ -16,9 +16,23 @@ internal sealed record RecoveryResult(
     Position Last,
     Position Applied,
     long LastTimestamp,
-    IReadOnlyList<Voter> Voters,
+    IReadOnlyList<NodeName> Expected,
     ClusterId? From,
     long Expired);
+
+/// <param name="ClusterName">Used if the source is a backup, which has no cluster name.</param>
+/// <param name="Node">The node that becomes the only voter.</param>
+internal sealed record RecoveryOptions(string ClusterName, NodeName Node)
+{
+    /// <summary>Called with the voters in force. It can throw to cancel the recovery.</summary>
+    public Action<IReadOnlyList<Voter>> Approve { get; init; } = _ => { };
+
+    /// <summary>Whether the other voters are listed as being replaced, so that they vote again with their new disks.</summary>
+    public bool ExpectsOtherVoters { get; init; }
+
+    /// <summary>Whether documents that do not match their hashes are taken as they are.</summary>
+    public bool AcceptsDamage { get; init; }
+}
 
 /// <summary>Creates a database for a new cluster from the data of another one (PROTOCOL.md, Restored clusters).</summary>
 internal static class ClusterRecovery
@@ -31,18 +45,8 @@ internal static class ClusterRecovery
 
     /// <param name="source">A backup, or the database of a stopped node.</param>
     /// <param name="database">The file to create. It is synced when this returns.</param>
-    /// <param name="clusterName">Used if the source is a backup, which has no cluster name.</param>
-    /// <param name="approve">Called with the voters in force. It can throw to cancel the recovery.</param>
-    /// <param name="force">Recover even if the state is damaged.</param>
-    /// <param name="log">The archived log after the backup; null for none.</param>
-    public static RecoveryResult Recover(
-        string source,
-        string database,
-        string clusterName,
-        NodeName name,
-        Action<IReadOnlyList<Voter>> approve,
-        bool force,
-        IEnumerable<IReadOnlyList<Entry>>? log)
+    /// <param name="log">The archived log after the backup.</param>
+    public static RecoveryResult Recover(string source, string database, RecoveryOptions options, IEnumerable<Entry> log)
     {
         using (var connection = SqliteConnections.OpenReader(source))
         {
@@ -54,22 +58,22 @@ internal static class ClusterRecovery
         SnapshotInstaller.Finish(database, connection =>
         {
             SnapshotFile.CheckPages(connection);
-            CheckState(connection, source, force);
+            CheckState(connection, options.AcceptsDamage);
             connection.Execute(
                 """
                 INSERT INTO node (only, cluster_name, disk, term, starts, replacement) VALUES (1, @clusterName, zeroblob(0), 0, 0, 0)
                 ON CONFLICT DO NOTHING
                 """,
-                new { clusterName });
-            LogReplay.Run(connection, log?.SelectMany(part => part) ?? []);
+                new { clusterName = options.ClusterName });
+            LogReplay.Run(connection, log);
             var stored = StoreLoader.ReadLog(connection);
-            var voters = stored.Configuration?.Voters ?? [];
-            approve(voters);
+            options.Approve(stored.Configuration?.Voters ?? []);
+            var expected = options.ExpectsOtherVoters ? OtherVoters(stored.Configuration, options.Node) : [];
             using var transaction = connection.BeginTransaction();
-            var (cluster, term) = CreateCluster(connection, name, stored);
+            var (cluster, term) = CreateCluster(connection, options.Node, expected, stored);
             var from = stored.Configuration?.Cluster;
             var expired = CountExpired(connection, stored.LastTimestamp);
-            recovered = new RecoveryResult(cluster, term, stored.Log.Last, stored.Applied, stored.LastTimestamp, voters, from, expired);
+            recovered = new RecoveryResult(cluster, term, stored.Log.Last, stored.Applied, stored.LastTimestamp, expected, from, expired);
             transaction.Commit();
         });
         Compact(database);
@@ -112,20 +116,19 @@ internal static class ClusterRecovery
         return connection.QuerySingle<long>("SELECT count(*) FROM removals WHERE at > @since AND at <= @now", new { since, now });
     }
 
-    private static void CheckState(SqliteConnection connection, string source, bool force)
+    private static List<NodeName> OtherVoters(ClusterConfiguration? configuration, NodeName self)
+    {
+        var names = configuration?.Voters.Select(voter => voter.Name).Union(configuration.Replacing) ?? [];
+        return [.. names.Where(name => name != self).OrderBy(name => name.Value, StringComparer.Ordinal)];
+    }
+
+    private static void CheckState(SqliteConnection connection, bool acceptsDamage)
     {
         try
         {
             SnapshotFile.CheckRows(connection);
         }
-        catch (DamagedStateException e) when (!force)
-        {
-            throw new StartupException(
-                $"'{source}' is damaged: {e.Message} Recover from another node's directory or from a backup. "
-                + "Nothing was changed. (--force recovers the damaged state.)",
-                e);
-        }
-        catch (DamagedStateException)
+        catch (DamagedStateException) when (acceptsDamage)
         {
             HashRebuilder.Rebuild(connection);
         }
@@ -135,7 +138,8 @@ internal static class ClusterRecovery
     /// Gives the log to a new cluster. All configurations get the new cluster id, because a disk accepts only the log of one cluster. Then
     /// a configuration is appended, in a new term, with this disk as the only voter, so it is committed as soon as it is saved.
     /// </summary>
-    private static (ClusterId Cluster, Term Term) CreateCluster(SqliteConnection connection, NodeName name, StoredLog stored)
+    private static (ClusterId Cluster, Term Term) CreateCluster(
+        SqliteConnection connection, NodeName name, IReadOnlyList<NodeName> expected, StoredLog stored)
     {
         var cluster = new ClusterId(Guid.NewGuid());
         var disk = new DiskId(Guid.NewGuid());
@@ -151,7 +155,7 @@ internal static class ClusterRecovery
         });
         ReplaceClusterId(connection, cluster);
         var level = Math.Max(Schema.LevelOf(connection), stored.Configuration?.Level ?? ClusterLevel.First);
-        var configuration = new ClusterConfiguration(cluster, [new Voter(name, disk)]) { Level = level };
+        var configuration = new ClusterConfiguration(cluster, [new Voter(name, disk)], expected) { Level = level };
         var position = new Position(term, stored.Log.LastIndex + 1);
         var entry = Entry.Create(position, EntryKind.Configuration, stored.LastTimestamp, configuration.Encode());
         new LogTable(connection).Append(entry);

@@ -37,7 +37,7 @@ internal static class EarlierRelease
     private static void WriteLog(SimCluster cluster, SimLocation location)
     {
         var written = location.Logs.Where(file => file.Writer == cluster).Select(file => ((LogFile)file.Name).Last.Index);
-        var entries = cluster.History[(int)written.Append(cluster.Trimmed).Max()..];
+        var entries = cluster.History[(int)Math.Min(written.Append(cluster.Trimmed).Max(), cluster.Count)..];
         if (entries is [var first, ..])
         {
             var key = cluster.Keys[0];

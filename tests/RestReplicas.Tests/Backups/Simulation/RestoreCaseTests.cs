@@ -107,7 +107,7 @@ public sealed class RestoreCaseTests
     {
         var parent = await Written(_site.Create(), 0);
         parent.Write(2);
-        var at = Location.Now;
+        var at = Location.Now.AddMilliseconds(1);
         await Written(parent, 5);
         parent.Kill();
         var child = _site.Start(await _site.Recover(at));
@@ -255,6 +255,7 @@ public sealed class RestoreCaseTests
         await _site.Settle();
         await Written(cluster, 1);
         Assert.Equal([cluster.Count, cluster.Count - 1], cluster.Nodes.Take(2).Select(node => node.Promised));
+        await _site.Pass(TimeSpan.FromMinutes(15));
         Assert.Contains("the same Backups:KeyFile", Assert.Single(cluster.Nodes[1].Warnings).Value, StringComparison.Ordinal);
 
         Array.Fill(cluster.Keys, cluster.Keys[1]);

@@ -6,6 +6,9 @@ namespace RestReplicas.Tests.Backups.Simulation;
 /// <summary>The invariants of backups. They use the true histories and times, and nothing that the planner has concluded.</summary>
 internal sealed class SimChecks
 {
+    /// <summary>The accidents that leave a cluster's own files as they are.</summary>
+    private const Accidents Harmless = Accidents.Copies | Accidents.WrongClocks | Accidents.WrongClockOfRecover;
+
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
 
     private readonly SimSite _site;
@@ -17,6 +20,7 @@ internal sealed class SimChecks
 
     /// <summary>For each cluster, the most entries that were promised or restorable since files were last destroyed.</summary>
     private readonly Dictionary<SimCluster, int> _safe = [];
+    private readonly HashSet<SimCluster> _forked = [];
     private DateTime _destroyedAt = DateTime.MinValue;
 
     public SimChecks(SimSite site, Accidents accidents, Random random)
@@ -24,8 +28,11 @@ internal sealed class SimChecks
         _site = site;
         _accidents = accidents;
         _random = random;
+        Restores = new(site, accidents);
         site.Location.Removing = OthersKeepTheirNewestBackupAndLog;
     }
+
+    public SimRestoreChecks Restores { get; }
 
     private SimLocation Location => _site.Location;
 
@@ -37,11 +44,22 @@ internal sealed class SimChecks
         _safe.Clear();
     }
 
+    public void DisksWerePutBack(SimCluster cluster, SimDisk snapshot)
+    {
+        if (Location.Files.Values.Any(file => file.Content?.Owner == cluster && file.Content.Entries[^1].Index > snapshot.History.Count))
+        {
+            _forked.Add(cluster);
+        }
+
+        _safe.Remove(cluster);
+    }
+
     public async Task CheckAll()
     {
         foreach (var cluster in _site.Clusters.Where(cluster => cluster.Runs && !cluster.IsEarlierRelease))
         {
             HasABackupOrAWarning(cluster);
+            WarnsOfItsOtherHistory(cluster);
         }
 
         if (Location.IsUnreachable)
@@ -51,7 +69,7 @@ internal sealed class SimChecks
 
         await NewestStateIsOfTheUsedCluster();
         await EarlierStateIsOfTheClusterUsedThen();
-        foreach (var cluster in _site.Clusters.Where(cluster => cluster.Runs || cluster == _used[^1]))
+        foreach (var cluster in _site.Clusters.Where(cluster => (cluster.Runs || cluster == _used[^1]) && !HasTwoHistories(cluster)))
         {
             await NothingThatWasSafeIsLost(cluster);
         }
@@ -59,7 +77,7 @@ internal sealed class SimChecks
 
     public async Task CheckCleanStop(SimCluster cluster)
     {
-        if (!cluster.IsEarlierRelease && (_accidents & (Accidents.LostFiles | Accidents.Outages | Accidents.EarlierRelease)) == 0)
+        if (!HasTwoHistories(cluster) && (_accidents & (Accidents.LostFiles | Accidents.Outages | Accidents.EarlierRelease)) == 0)
         {
             Assert.True((await Recover(line: cluster)).History.Count == cluster.Count, "a clean stop archives the last writes");
         }
@@ -67,23 +85,37 @@ internal sealed class SimChecks
 
     public async Task CheckNewKey(SimCluster cluster)
     {
-        if (cluster is { Runs: true, IsEarlierRelease: false } && (_accidents & (Accidents.LostFiles | Accidents.Outages)) == 0)
+        var isReliable = !HasTwoHistories(cluster) && (_accidents & (Accidents.LostFiles | Accidents.Outages)) == 0;
+        if (cluster is { Runs: true, IsEarlierRelease: false } && isReliable)
         {
             var restore = await Recover(line: cluster, keys: [cluster.Keys[0]]);
             Assert.True(restore.History.Count == cluster.Count, $"minutes after a change, the new key restores all: {restore.Message}");
         }
     }
 
-    /// <summary>Every restore gives a prefix of the history of the cluster that it names, or refuses.</summary>
-    private async Task<SimRestore> Recover(DateTime? at = null, SimCluster? line = null, IReadOnlyCollection<BackupKey>? keys = null)
+    /// <summary>Recovers a disk. It must be refused if its cluster is known to be replaced.</summary>
+    public Task<SimRestore> RecoverDisk(SimDisk disk, SimCluster? line = null)
     {
-        var restore = await _site.Recover(at, line, keys);
-        var history = restore.Cluster?.History ?? [];
-        Assert.True(
-            history.Take(restore.History.Count).SequenceEqual(restore.History, ReferenceEqualityComparer.Instance),
-            $"the restore is a prefix of the history of {restore.Cluster}");
-        Assert.True(restore.History is not [.., var last] || !(Times.Of(last.Timestamp) > at), "nothing after --at is restored");
-        return restore;
+        var used = _used[^1];
+        var isExcused = (_accidents & (Accidents.LostFiles | Accidents.Outages)) != 0 || CannotBeToldFrom(used, disk.Cluster);
+        return Restores.FromDisk(disk, disk.Cluster == used || isExcused, line);
+    }
+
+    private Task<SimRestore> Recover(DateTime? at = null, SimCluster? line = null, IReadOnlyCollection<BackupKey>? keys = null) =>
+        Restores.FromLocation(at is { } time ? RestoreTarget.Before(time) : RestoreTarget.Newest, line, keys);
+
+    /// <summary>Whether the location has had entries of the cluster that were undone.</summary>
+    private bool HasTwoHistories(SimCluster cluster) => _forked.Contains(cluster);
+
+    private void WarnsOfItsOtherHistory(SimCluster cluster)
+    {
+        var warning = cluster.Nodes.Count(node => node.Warnings.ContainsKey(ForkDetector.Topic));
+        Assert.True(warning == 0 || cluster.Undone.Count > 0, $"{cluster} has one history, and warns of another");
+        if (HasTwoHistories(cluster) && (_accidents & (Accidents.Outages | Accidents.LostFiles | Accidents.EarlierRelease)) == 0)
+        {
+            Assert.True(warning == cluster.Nodes.Count, $"all nodes of {cluster} warn of its other history");
+            Assert.True(cluster.Nodes.TrueForAll(node => node.RestorableUntil is null), $"no node of {cluster} promises a restore");
+        }
     }
 
     private async Task NewestStateIsOfTheUsedCluster()
@@ -97,7 +129,9 @@ internal sealed class SimChecks
             Assert.True(!canAnswer && CannotBeToldFrom(used, chosen), $"{chosen} is restored, and {used} is in use");
         }
 
-        if ((_accidents & (Accidents.Copies | Accidents.LostFiles)) == 0 && !IsUnrecordedWithWrongClocks && Location.Backups.Any())
+        // During an outage, a cluster can be restored from another one that has never reached the location.
+        var hasBackup = Location.Backups.Any(file => file.Writer == used || !_accidents.HasFlag(Accidents.Outages));
+        if ((_accidents & (Accidents.Copies | Accidents.LostFiles)) == 0 && !IsUnrecordedWithWrongClocks && hasBackup)
         {
             Assert.True(restore.Cluster is not null, $"without copies, nothing is refused: {restore.Message}");
         }
@@ -122,13 +156,13 @@ internal sealed class SimChecks
         var restore = await Recover(at);
         var used = _used.LastOrDefault(cluster => cluster.Created < at);
         var isUncertain = (_accidents & (Accidents.WrongClocks | Accidents.LostFiles | Accidents.Outages)) != 0 || _destroyedAt > at;
-        if (restore is not { ExitCode: 0, Cluster: { } chosen } || used is null || isUncertain)
+        if (restore is not { ExitCode: 0, Cluster: { } chosen } || used is null || isUncertain || at <= used.RolledBack)
         {
             return;
         }
 
         // A cluster is known from its first file on. The writes of its last seconds are lost with it.
-        var expected = used.Acknowledged.FindLastIndex(time => time <= at) + 1;
+        var expected = used.Acknowledged.FindLastIndex(time => time < at) + 1;
         var isRight = chosen == used && restore.History.Count >= Math.Min(expected, used.Count - 1);
         var isJustBegun = at < used.Created.AddMinutes(3);
         Assert.True(
@@ -156,7 +190,7 @@ internal sealed class SimChecks
                 $"a node of {cluster} promises {node.Promised} entries, and {withKey.History.Count} are restored: {withKey.Message}");
         }
 
-        if (cluster is { Runs: true, IsEarlierRelease: false } && (_accidents & ~Accidents.Copies & ~Accidents.WrongClocks) == 0)
+        if (cluster is { Runs: true, IsEarlierRelease: false } && (_accidents & ~Harmless) == 0)
         {
             Assert.True(
                 cluster.Nodes.TrueForAll(node => node.Promised == cluster.Count), $"the nodes of {cluster} report all as restorable");

@@ -20,6 +20,7 @@ internal sealed class SimCluster
         _location = location;
         _entries = [.. restored];
         Count = restored.Count;
+        RestoredAt = restored.Count;
         Id = new(new Guid(random.GetItems<byte>([.. Enumerable.Range(0, 256).Select(value => (byte)value)], 16)));
         Created = location.Now;
         Acknowledged.AddRange(restored.Select(_ => DateTime.MinValue));
@@ -41,6 +42,15 @@ internal sealed class SimCluster
     public int Count { get; private set; }
 
     public ArraySegment<Entry> History => new(_entries, 0, Count);
+
+    /// <summary>The number of entries that it shares with its parent.</summary>
+    public int RestoredAt { get; }
+
+    /// <summary>The histories that ended when its disks were put back.</summary>
+    public List<ArraySegment<Entry>> Undone { get; } = [];
+
+    /// <summary>The true time at which its disks were last put back.</summary>
+    public DateTime? RolledBack { get; private set; }
 
     /// <summary>The true time of each entry.</summary>
     public List<DateTime> Acknowledged { get; } = [];
@@ -73,7 +83,7 @@ internal sealed class SimCluster
     public static BackupContent Describe(SimContent backup)
     {
         var entries = backup.Entries;
-        var runs = entries.Where(entry => entry.Payload.IsEmpty).Select(entry => (entry.Index, entry.Term));
+        var runs = entries.DistinctBy(entry => entry.Term).Select(entry => (entry.Index, entry.Term));
         var hasDocuments = entries.Any(entry => !entry.Payload.IsEmpty);
         return new(backup.Owner.Id, new(runs, entries.Count), Times.Of(entries[^1].Timestamp), hasDocuments);
     }
@@ -100,6 +110,23 @@ internal sealed class SimCluster
             _location.Now += TimeSpan.FromMilliseconds(10);
             Append(Document);
         }
+    }
+
+    public SimDisk CopyDisk() => new(this, History, _location.Now);
+
+    /// <summary>Puts all machines back to a snapshot, and starts them.</summary>
+    /// <param name="keepsTerm">Whether the cluster goes on in the snapshot's term, so that both histories have the same positions.</param>
+    public void RollBack(SimDisk snapshot, bool keepsTerm)
+    {
+        Undone.Add(History);
+        _location.Now += TimeSpan.FromMinutes(1);
+        RolledBack = _location.Now;
+        _entries = [.. snapshot.History];
+        Count = _entries.Length;
+        Acknowledged.RemoveRange(Count, Acknowledged.Count - Count);
+        Trimmed = Math.Min(Trimmed, Math.Max(0, Count - 5));
+        _term = keepsTerm ? new(History[^1].Term.Value - 1) : History[^1].Term;
+        Start();
     }
 
     /// <summary>Stops the nodes as SIGTERM does.</summary>
@@ -139,8 +166,11 @@ internal sealed class SimCluster
             Array.Resize(ref _entries, Math.Max(16, Count * 2)); // files keep the old array, whose entries never change
         }
 
-        var timestamp = Math.Max(new DateTimeOffset(Clock).ToUnixTimeMilliseconds(), Count == 0 ? 0 : _entries[Count - 1].Timestamp + 1);
-        _entries[Count] = new(new(_term, Count + 1), EntryKind.Command, timestamp, payload, Checksum: 0);
+        // While the clocks are behind, time passes from the last entry on, and differently in each history.
+        var earliest = Count == 0 ? 0 : _entries[Count - 1].Timestamp + 1 + Undone.Count;
+        var timestamp = Math.Max(new DateTimeOffset(Clock).ToUnixTimeMilliseconds(), earliest);
+        var kind = payload.Length == 0 ? EntryKind.Noop : EntryKind.Command;
+        _entries[Count] = new(new(_term, Count + 1), kind, timestamp, payload, Checksum: 0);
         Acknowledged.Add(_location.Now);
         Count++;
     }

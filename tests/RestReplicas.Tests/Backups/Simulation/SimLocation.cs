@@ -12,6 +12,10 @@ internal sealed record SimContent(SimCluster Owner, ArraySegment<Entry> Entries,
 internal sealed record SimFile(SimCluster Writer, SimContent? Content, DateTime Stored, LocationFile Name)
 {
     public bool IsDamaged { get; set; }
+
+    /// <summary>A backup as <c>recover</c> reads it once it is decrypted.</summary>
+    public BackupContent Inspect() =>
+        SimCluster.Describe(Content!) with { Damage = IsDamaged ? "A document does not match its hash." : null };
 }
 
 /// <summary>A directory or bucket in memory, with the faults of real ones. It also has the true time.</summary>
@@ -35,6 +39,9 @@ internal sealed class SimLocation(Random random)
 
     /// <summary>The requests that S3 would have got, with a thousand keys in a page.</summary>
     public long Requests { get; private set; }
+
+    /// <summary>The request at which a restore is interrupted; null for none.</summary>
+    public long? InterruptsAt { get; set; }
 
     /// <summary>Called before a cluster removes a file.</summary>
     public Action<SimCluster, SimFile> Removing { get; set; } = (_, _) => { };
@@ -68,23 +75,29 @@ internal sealed class SimLocation(Random random)
     /// <param name="user">The cluster that uses the store; null for <c>recover</c>, which only reads.</param>
     public IBackupStore Open(SimCluster? user) => new Store(this, user);
 
-    public IBackupReader Reader(IReadOnlyCollection<BackupKey> keys) => new SimReader(this, keys);
+    /// <param name="isForRecover">Whether a damaged backup without encryption can be read, with its damage.</param>
+    public IBackupReader Reader(IReadOnlyCollection<BackupKey> keys, bool isForRecover = false) => new SimReader(this, keys, isForRecover);
 
-    public SimContent Read(LocationFile name, IReadOnlyCollection<BackupKey> keys)
+    private SimFile Read(LocationFile name, IReadOnlyCollection<BackupKey> keys, bool readsDamage)
     {
         Request();
         return Files.GetValueOrDefault(name) switch
         {
             null => throw new FileNotFoundException("It does not exist."),
             { Content.Key: { Secret: not null } key } when !keys.Contains(key) => throw new InvalidDataException("It has another key."),
-            { IsDamaged: true } => throw new InvalidDataException("It is damaged."),
-            var file => file.Content!,
+            { IsDamaged: true } when !readsDamage => throw new InvalidDataException("It is damaged."),
+            var file => file,
         };
     }
 
     private void Request(int keys = 0)
     {
         Requests += 1 + (keys / 1000);
+        if (Requests >= InterruptsAt)
+        {
+            throw new OperationCanceledException();
+        }
+
         if (IsUnreachable)
         {
             throw new IOException("It does not answer.");
@@ -106,13 +119,13 @@ internal sealed class SimLocation(Random random)
         return names;
     }
 
-    private sealed class SimReader(SimLocation location, IReadOnlyCollection<BackupKey> keys) : IBackupReader
+    private sealed class SimReader(SimLocation location, IReadOnlyCollection<BackupKey> keys, bool isForRecover) : IBackupReader
     {
-        public Task<BackupContent> ReadBackup(BackupName name, CancellationToken cancellation) =>
-            Task.FromResult(SimCluster.Describe(location.Read(name, keys)));
+        public async Task<BackupContent> ReadBackup(BackupName name, CancellationToken cancellation) =>
+            await Task.FromResult(location.Read(name, keys, readsDamage: isForRecover && !name.IsEncrypted).Inspect());
 
-        public Task<IReadOnlyList<Entry>> ReadLog(LogFile file, CancellationToken cancellation) =>
-            Task.FromResult<IReadOnlyList<Entry>>(location.Read(file, keys).Entries);
+        public async Task<IReadOnlyList<Entry>> ReadLog(LogFile file, CancellationToken cancellation) =>
+            await Task.FromResult(location.Read(file, keys, readsDamage: false).Content!.Entries);
     }
 
     private sealed class Store(SimLocation location, SimCluster? user) : IBackupStore

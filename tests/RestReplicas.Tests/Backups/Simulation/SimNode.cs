@@ -9,7 +9,7 @@ internal sealed class SimNode : TimeProvider, IBackupNode
 {
     public const string Name = "restreplicas";
 
-    /// <summary>The most entries in a log file.</summary>
+    /// <summary>The most new entries in a log file.</summary>
     private const int FileEntries = 20;
 
     private readonly SimCluster _cluster;
@@ -49,6 +49,8 @@ internal sealed class SimNode : TimeProvider, IBackupNode
 
     public DateTime? LastCheck { get; set; }
 
+    public string RecoverCommand => "recover --data disk";
+
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
     public BackupNodeState? State
@@ -58,7 +60,8 @@ internal sealed class SimNode : TimeProvider, IBackupNode
             var leads = _number == _cluster.Leader;
             var followersBefore = _number > _cluster.Leader ? _number - 1 : _number;
             var turn = leads ? _cluster.Keys.Length - 1 : followersBefore;
-            return Yields ? null : new(_cluster.Id, _cluster.Count, leads, HasLeader: true, Staleness, turn, _cluster.Origin);
+            return Yields ? null
+                : new(_cluster.Id, _cluster.Count, leads, HasLeader: true, Staleness, turn, _cluster.Origin, _cluster.RestoredAt);
         }
     }
 
@@ -95,13 +98,25 @@ internal sealed class SimNode : TimeProvider, IBackupNode
             return Task.FromResult<PreparedLog?>(null);
         }
 
-        var entries = _cluster.History.Slice((int)first - 1, (int)Math.Min(last - first + 1, FileEntries));
+        last = Math.Min(last, first + FileEntries - 1);
+        first = Math.Max(first - 1, _cluster.Trimmed + 1);
+        var entries = _cluster.History[((int)first - 1)..(int)last];
         var content = BitConverter.GetBytes(_location.Prepare(new(_cluster, entries, key)));
         return Task.FromResult<PreparedLog?>(new(first, entries[^1].Position, Times.Of(entries[^1].Timestamp), content));
     }
 
-    public bool HasApplied(Position position) =>
-        position.Index <= _cluster.Count && _cluster.History[(int)position.Index - 1].Position == position;
+    public KnownEntry? EntryAt(long index)
+    {
+        if (index > _cluster.Count)
+        {
+            return null;
+        }
+
+        var entry = EntryStamp.Of(_cluster.History[(int)index - 1]);
+        return new(entry.Position, index >= _cluster.Trimmed ? entry.At : null);
+    }
+
+    public Task<long?> ConfirmCommitIndex(CancellationToken cancellation) => Task.FromResult<long?>(_cluster.Count);
 
     public void KeepLogAfter(long index) => KeepsLogAfter = index;
 

@@ -3,14 +3,6 @@ using RestReplicas.Backups.Planning;
 
 namespace RestReplicas.Tests.Backups.Simulation;
 
-/// <summary>What <c>recover</c> would leave.</summary>
-/// <param name="Cluster">The cluster that was chosen; null after a refusal.</param>
-/// <param name="Message">The refusal, or what is missing.</param>
-internal sealed record SimRestore(int ExitCode, SimCluster? Cluster, IReadOnlyList<Entry> History, string? Message, Catalog Seen)
-{
-    public int Documents => History.Count(entry => !entry.Payload.IsEmpty);
-}
-
 /// <summary>One location, the clusters that use it, and what an operator can do with them.</summary>
 internal sealed class SimSite(int seed, bool isUnsorted = false)
 {
@@ -25,6 +17,8 @@ internal sealed class SimSite(int seed, bool isUnsorted = false)
 
     /// <summary>All keys that were ever used.</summary>
     public List<BackupKey> Keys { get; } = [];
+
+    public SimOperator Operator => field ??= new(Location, Clusters, Keys);
 
     /// <summary>The settings of new clusters.</summary>
     public BackupOptions Options { get; set; } = new() { To = "location" };
@@ -48,7 +42,7 @@ internal sealed class SimSite(int seed, bool isUnsorted = false)
             nodes,
             parent.Keys[0],
             isEarlierRelease,
-            id => Succession.OriginOf(new(SimNode.Name, id, parent.Id, shared, Location.Now), restore.Seen));
+            id => Succession.OriginOf(new(SimNode.Name, id, parent.Id, shared, Operator.Clock), restore.Seen));
     }
 
     /// <summary>Gives all running nodes the time to notice what others have written, and to answer it.</summary>
@@ -79,28 +73,9 @@ internal sealed class SimSite(int seed, bool isUnsorted = false)
     }
 
     /// <param name="keys">Null for all that were ever used.</param>
-    public async Task<SimRestore> Recover(
-        DateTime? at = null, SimCluster? line = null, IReadOnlyCollection<BackupKey>? keys = null, BackupName? from = null)
-    {
-        keys ??= Keys;
-        using var store = Location.Open(user: null);
-        var request = new RestoreRequest("location", Location.Now) { At = at, ClusterId = line?.Id, Backup = from };
-        var restore = new RestoreRun(await store.ListAll(SimNode.Name, CancellationToken.None), request, Location.Reader(keys));
-        var decision = await restore.Decide(CancellationToken.None);
-        if (decision is not RestorePlan plan)
-        {
-            return new(1, null, [], ((RestoreRefusal)decision).Reason, restore.Catalog);
-        }
-
-        List<Entry> history = [.. Location.Read(plan.Backup.Name, keys).Entries];
-        await foreach (var entries in restore.ReadLog(CancellationToken.None))
-        {
-            history.AddRange(entries);
-        }
-
-        var cluster = Clusters.Single(one => one.Id == plan.Cluster);
-        return new(restore.Missing is null ? 0 : 3, cluster, history, restore.Missing, restore.Catalog);
-    }
+    public Task<SimRestore> Recover(
+        DateTime? at = null, SimCluster? line = null, IReadOnlyCollection<BackupKey>? keys = null, BackupName? from = null) =>
+        Operator.FromLocation(at is { } time ? RestoreTarget.Before(time) : RestoreTarget.Newest, line, keys, from);
 
     private SimCluster Start(
         IReadOnlyList<Entry> history, int nodes, BackupKey? key, bool isEarlierRelease, Func<ClusterId, string?> origin)

@@ -3,27 +3,8 @@ using RestReplicas.Backups.Planning;
 
 namespace RestReplicas.Tests.Backups.Simulation;
 
-/// <summary>The kinds of accident that one world has. Each excuses some outcomes, so most worlds have only a few.</summary>
-[Flags]
-internal enum Accidents
-{
-    None = 0,
-
-    /// <summary>Restored copies run beside their original, and clusters are created again under their old name.</summary>
-    Copies = 1,
-    WrongClocks = 2,
-
-    /// <summary>Files vanish or are damaged.</summary>
-    LostFiles = 4,
-
-    /// <summary>The location is full, or does not answer.</summary>
-    Outages = 8,
-    ChangedKeys = 16,
-    EarlierRelease = 32,
-}
-
 /// <summary>A random life of one location. <see cref="SimChecks"/> runs after every step.</summary>
-internal sealed class SimYears
+internal sealed partial class SimYears
 {
     private readonly Random _random;
     private readonly Accidents _accidents;
@@ -36,7 +17,7 @@ internal sealed class SimYears
     public SimYears(int seed)
     {
         _random = new(seed);
-        _accidents = (Accidents)(_random.Next(64) & (seed % 3 == 0 ? 63 : _random.Next(64) | _random.Next(64)));
+        _accidents = (Accidents)(_random.Next(256) & (seed % 3 == 0 ? 255 : _random.Next(256) | _random.Next(256)));
         _site = new(seed, isUnsorted: seed % 4 == 0) { Options = new() { To = "location", Keep = Pick([1, 2, 3, 14]) } };
         _used = _site.Create(Nodes(), _random.Next(2) == 0 ? _site.NewKey() : null, _accidents.HasFlag(Accidents.EarlierRelease));
         _checks = new(_site, _accidents, _random);
@@ -49,6 +30,14 @@ internal sealed class SimYears
             (4, Accidents.None, FailOver),
             (3, Accidents.None, LoseAndRestore),
             (3, Accidents.None, RestoreEarlierState),
+            (4, Accidents.None, KeepDisk),
+            (4, Accidents.None, TryOldDisk),
+            (2, Accidents.None, LoseMajority),
+            (2, Accidents.None, RestoreFile),
+            (2, Accidents.None, TryPosition),
+            (1, Accidents.None, InterruptRecover),
+            (6, Accidents.RolledBackDisks, RollBack),
+            (2, Accidents.RolledBackDisks, FollowForkWarning),
             (1, Accidents.None, ChangeKeep),
             (2, Accidents.None, RemoveLeftovers),
             (3, Accidents.Copies, Copy),
@@ -136,46 +125,6 @@ internal sealed class SimYears
     {
         Running.ForEach(cluster => cluster.Elect(_random.Next(cluster.Nodes.Count)));
         return Tell("leaders change");
-    }
-
-    private Task LoseAndRestore()
-    {
-        if (_used.Runs)
-        {
-            _used.Write(_random.Next(2));
-        }
-
-        _used.Kill();
-        return Replace(at: null);
-    }
-
-    /// <summary>Also a second attempt, with a time that the first one left out.</summary>
-    private async Task RestoreEarlierState()
-    {
-        await _used.Stop();
-        await Replace(Location.Now - TimeSpan.FromMinutes(_random.Next(Pick([20, 3000]))));
-    }
-
-    private async Task Replace(DateTime? at)
-    {
-        Location.IsUnreachable = false;
-        Location.Now += TimeSpan.FromMinutes(1);
-        var restore = await _site.Recover(at);
-        if (restore.Cluster is null || (at is null && restore.Cluster != _used))
-        {
-            restore = await _site.Recover(line: _used);
-        }
-
-        if (restore.Cluster is null)
-        {
-            await Tell($"{_used} cannot be restored, and is started again");
-            _used.Start();
-            return;
-        }
-
-        _used = _site.Start(restore, Nodes(), _used.IsEarlierRelease);
-        _checks.Use(_used);
-        await Tell($"{_used} replaces the cluster: {restore.Cluster} until {restore.History.Count} (--at {at:MM-dd HH:mm:ss})");
     }
 
     private async Task Copy()

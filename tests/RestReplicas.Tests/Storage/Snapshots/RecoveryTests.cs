@@ -1,3 +1,4 @@
+using RestReplicas.Recovery;
 using RestReplicas.Storage;
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Snapshots;
@@ -156,7 +157,7 @@ public sealed class RecoveryTests : StoreTest, IAsyncLifetime
     }
 
     private string Refusal() => Assert.Throws<StartupException>(
-        () => DataDirectory.Recover(World.Path, null, "test", new("n1"), _ => { }, force: false)).Message;
+        () => RecoverCommand.Run(["--data", World.Path, "--name", "n1"]).GetAwaiter().GetResult()).Message;
 
     /// <summary>Two voters, four entries of terms 1 and 3, of which three are applied.</summary>
     private static async Task Found(StoreWorld world)

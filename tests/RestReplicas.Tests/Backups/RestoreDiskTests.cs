@@ -1,0 +1,176 @@
+using RestReplicas.Backups.Planning;
+using RestReplicas.Configuration.Loading;
+using RestReplicas.Recovery;
+using RestReplicas.Storage.Disk;
+
+namespace RestReplicas.Tests.Backups;
+
+/// <summary><c>recover --data</c> on the disks of real nodes, beside their backup location.</summary>
+public sealed class RestoreDiskTests() : RestoreTest(ceph: null!)
+{
+    private string Disk => Path.Combine(Folder, "n1");
+
+    [Fact]
+    public async Task After_a_disk_was_put_back_the_node_warns_and_restores_exit_with_3_until_the_command_in_the_warning_has_run()
+    {
+        var settings = Settings();
+        await Run(Folder, settings, "base");
+        var snapshot = Copy(Disk, "snapshot");
+        await Run(Folder, settings, "undone");
+        Directory.Delete(Disk, recursive: true);
+        Directory.Move(snapshot, Disk);
+        foreach (var id in (string[])["real1", "real2", "real3"])
+        {
+            await using var node = await WebNode.StartAlone(Folder, settings);
+            await node.Write(id);
+            await Warns(node, "put back", $"'restreplicas recover --data {Disk} --name n1'");
+            Assert.Null(node.Node.Report.Backup?.RestorableUntil);
+            await node.Shutdown();
+        }
+
+        Assert.Contains("two histories", (await Recover(settings)).Plan.Missing, StringComparison.Ordinal);
+
+        Assert.Equal(0, (await RecoverDisk(Disk, settings)).Plan.ExitCode);
+        await using (var node = await WebNode.StartAlone(Folder, settings))
+        {
+            await IsLogged(node);
+            Assert.Empty(WarningsOf(node));
+        }
+
+        Assert.Equal("base real1 real2 real3", await RestoredIds(settings));
+    }
+
+    [Fact]
+    public async Task A_disk_whose_node_restarted_empty_is_refused_and_stays_as_it_is()
+    {
+        await (await WebNode.Start("n1", Folder, WebNode.Voters(3))).DisposeAsync();
+
+        var refusal = await Assert.ThrowsAsync<StartupException>(() => RecoverDisk(Disk, Settings(), "--force"));
+
+        Assert.True(refusal.Message.Names("no data of a cluster", "whose disk is left", "Nothing was changed."), refusal.Message);
+        Assert.Equal("gen-1\n", await File.ReadAllTextAsync(Path.Combine(Disk, "current"), Cancelled));
+        await (await WebNode.Start("n1", Folder, WebNode.Voters(3))).DisposeAsync();
+    }
+
+    [Fact]
+    public async Task A_disk_of_a_replaced_cluster_is_refused_with_the_command_for_the_successor_and_line_overrides_that()
+    {
+        var settings = Settings();
+        var old = await Run(Folder, settings, "old");
+        await Recover(settings);
+        var successor = await Run(LastFolder, settings, "new");
+
+        var refusal = await Assert.ThrowsAsync<StartupException>(() => RecoverDisk(Disk, settings));
+
+        Assert.Contains($"add --line {old}.", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains($"--from {settings[0].Value} --line {successor}\n", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(0, (await RecoverDisk(Disk, settings, "--line", old)).Plan.ExitCode);
+        await using var node = await WebNode.StartAlone(Folder);
+        Assert.Equal("old", await Ids(node));
+    }
+
+    [Fact]
+    public async Task A_disk_that_has_yielded_to_a_restored_cluster_is_refused_without_a_backup_location()
+    {
+        var id = new ClusterId(Guid.Parse(await Run(Folder, Settings(), "old")));
+        var successor = new ClusterId(Guid.NewGuid());
+        new ClusterLineage(id) { ReplacedBy = successor }.Write(Disk);
+
+        var refusal = await Assert.ThrowsAsync<StartupException>(() => RecoverDisk(Disk, settings: []));
+
+        Assert.True(refusal.Message.Names($"{successor} has replaced it", $"add --line {id}."), refusal.Message);
+    }
+
+    [Fact]
+    public async Task A_disk_that_is_behind_the_archive_exits_with_3_and_the_printed_command_restores_the_later_writes()
+    {
+        var settings = Settings();
+        await Run(Folder, settings, "early");
+        var behind = Copy(Disk, "behind");
+        await Run(Folder, settings, "late");
+        Directory.Delete(Disk, recursive: true);
+        Directory.Move(behind, Disk);
+
+        var plan = (await RecoverDisk(Disk, settings)).Plan;
+
+        Assert.Equal(3, plan.ExitCode);
+        Directory.Move(Disk, behind);
+        var command = plan.Missing!.Split("dotnet RestReplicas.dll recover ")[1].Trim().Split(' ');
+        Assert.Equal(0, await RecoverCommand.Run(command));
+        await using var node = await WebNode.StartAlone(Folder);
+        Assert.Equal("early late", await Ids(node));
+    }
+
+    [Fact]
+    public async Task An_unreachable_location_is_named_and_does_not_block_the_recovery_of_a_disk()
+    {
+        var settings = Settings();
+        await Run(Folder, settings, "kept");
+        Directory.Delete(settings[0].Value, recursive: true);
+
+        var plan = (await RecoverDisk(Disk, settings)).Plan;
+
+        Assert.Equal(0, plan.ExitCode);
+        Assert.StartsWith($"{settings[0].Value} cannot be listed", Assert.Single(plan.Notes), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_disk_that_its_node_marked_as_damaged_needs_force_and_then_exits_with_3()
+    {
+        await using (var node = await WebNode.StartAlone(Folder))
+        {
+            node.Data.MarkDamaged("A majority has another state.");
+        }
+
+        var refusal = await Assert.ThrowsAsync<StartupException>(() => RecoverDisk(Disk, settings: []));
+        var forced = await RecoverDisk(Disk, settings: [], "--force");
+
+        Assert.True(refusal.Message.Names("A majority has another state.", "--force"), refusal.Message);
+        Assert.Equal(3, forced.Plan.ExitCode);
+        Assert.Equal("The data is damaged, and is taken as it is: A majority has another state.", forced.Plan.Missing);
+    }
+
+    [Fact]
+    public async Task The_origin_of_a_restored_cluster_has_the_time_of_its_first_entry_although_the_clock_of_recover_was_ahead()
+    {
+        var settings = Settings();
+        await Run(Folder, settings, "old");
+        await Recover(settings);
+        var data = Path.Combine(LastFolder, "n1");
+        var lineage = ClusterLineage.Read(data)!;
+        var records = CatalogRecord.ParseAll("restreplicas", lineage.Cluster, lineage.Origin)
+            .Select(record => record is OriginRecord origin ? origin with { At = origin.At.AddHours(2) } : record);
+        (lineage with { Origin = string.Join(' ', records.Select(record => record.Fact)) }).Write(data);
+        var started = await Pause();
+
+        await Run(LastFolder, settings, "new");
+
+        var file = Directory.GetFiles(settings[0].Value, "origin_*", SearchOption.AllDirectories).Single();
+        var recorded = (OriginRecord)CatalogRecord.Parse(Path.GetRelativePath(settings[0].Value, file))!;
+        Assert.InRange(recorded.At, started.UtcDateTime, DateTime.UtcNow);
+        Assert.Equal("new old", await RestoredIds(settings, "--at", $"{await Pause():O}"));
+    }
+
+    private static Task<Restored> RecoverDisk(string data, (string Key, string Value)[] settings, params string[] options)
+    {
+        string[] all = ["--data", data, "--name", "n1", .. settings.Select(setting => $"--{setting.Key}={setting.Value}"), .. options];
+        return RecoverCommand.Restore(RecoverArguments.Read(all, Invocation.Direct), Invocation.Direct);
+    }
+
+    /// <summary>Runs a node until one more document is archived.</summary>
+    /// <returns>The cluster id.</returns>
+    private static async Task<string> Run(string folder, (string Key, string Value)[] settings, string id)
+    {
+        await using var node = await WebNode.StartAlone(folder, settings);
+        await IsLogged(node);
+        await Write(node, id);
+        return IdOf(node);
+    }
+
+    private string Copy(string directory, string name)
+    {
+        var copy = Path.Combine(Folder, name);
+        Assert.Equal(0, Utility.Run("cp", "--archive", directory, copy).ExitCode);
+        return copy;
+    }
+}

@@ -1,0 +1,317 @@
+using RestReplicas.Backups;
+using RestReplicas.Backups.Planning;
+
+namespace RestReplicas.Tests.Backups.Simulation;
+
+/// <summary>The plans for disks, single files, damage, two histories and wrong clocks, with the exact result for each case.</summary>
+public sealed class RestoreSourceCaseTests
+{
+    private readonly SimSite _site = new(seed: 1);
+
+    private SimLocation Location => _site.Location;
+
+    private SimOperator Operator => _site.Operator;
+
+    [Fact]
+    public async Task A_disk_that_has_all_archived_writes_is_complete()
+    {
+        var cluster = await Written(_site.Create(), 5);
+        cluster.Write(2);
+
+        AssertResult(0, 7, await Operator.FromDisk(cluster.CopyDisk()));
+    }
+
+    [Fact]
+    public async Task A_disk_that_is_behind_the_archive_is_incomplete_and_the_message_has_the_command_for_the_later_writes()
+    {
+        var cluster = await Written(_site.Create(), 5);
+        var disk = cluster.CopyDisk();
+        await Written(cluster, 1);
+
+        AssertResult(3, 5, await Operator.FromDisk(disk), $"recover --from location --line {cluster.Id}\n");
+    }
+
+    [Fact]
+    public async Task A_disk_that_is_behind_a_backup_of_an_earlier_release_is_incomplete()
+    {
+        var cluster = await Written(_site.Create(isEarlierRelease: true), 5);
+        var disk = cluster.CopyDisk();
+        cluster.Write();
+        await _site.PassDays(1);
+        Location.Logs.ToList().ForEach(file => Location.Files.Remove(file.Name));
+
+        AssertResult(3, 5, await Operator.FromDisk(disk), "has the later backup");
+    }
+
+    [Fact]
+    public async Task A_disk_of_a_replaced_cluster_is_refused_until_line_names_its_cluster()
+    {
+        var old = await Written(_site.Create(), 5);
+        old.Kill();
+        var successor = await Written(_site.Start(await _site.Recover()), 40);
+
+        AssertResult(1, 0, await Operator.FromDisk(old.CopyDisk()), $"--from location --line {successor.Id}\n", $"add --line {old.Id}");
+        AssertResult(0, 5, await Operator.FromDisk(old.CopyDisk(), line: old));
+        AssertResult(1, 0, await Operator.FromDisk(old.CopyDisk(), line: successor), $"belongs to the cluster {old.Id}");
+        AssertResult(0, 45, await Operator.FromDisk(successor.CopyDisk()));
+    }
+
+    [Fact]
+    public async Task A_disk_of_a_replaced_cluster_is_refused_after_the_files_of_its_cluster_were_removed()
+    {
+        var old = await Written(_site.Create(), 5);
+        old.Kill();
+        var successor = await Written(_site.Start(await _site.Recover()), 40);
+        Location.Files.Values.Where(file => file.Writer == old).ToList().ForEach(file => Location.Files.Remove(file.Name));
+
+        AssertResult(1, 0, await Operator.FromDisk(old.CopyDisk()), $"--line {successor.Id}\n");
+    }
+
+    [Fact]
+    public async Task A_disk_of_a_restored_cluster_that_never_reached_the_location_is_complete()
+    {
+        var old = await Written(_site.Create(), 5);
+        old.Kill();
+        var successor = _site.Start(await _site.Recover());
+        successor.Write(3);
+
+        AssertResult(0, 8, await Operator.FromDisk(successor.CopyDisk()));
+    }
+
+    [Fact]
+    public async Task A_disk_of_an_empty_cluster_that_began_after_a_disaster_is_refused_and_does_not_block_the_real_disk()
+    {
+        var lost = await Written(_site.Create(), 20);
+        lost.Kill();
+        var empty = await Written(_site.Create(), 0);
+
+        AssertResult(1, 0, await Operator.FromDisk(empty.CopyDisk()), $"{lost.Id}");
+        AssertResult(0, 20, await Operator.FromDisk(lost.CopyDisk()));
+    }
+
+    [Fact]
+    public async Task A_disk_without_a_cluster_is_refused()
+    {
+        await Written(_site.Create(), 20);
+
+        AssertResult(1, 0, await Operator.FromDisk(disk: null), "the machine whose disk is left", "recover --from location\n");
+    }
+
+    [Fact]
+    public async Task An_unreachable_location_is_named_and_blocks_neither_a_disk_nor_a_file()
+    {
+        var cluster = await Written(_site.Create(), 5);
+        var file = Location.Backups.Single();
+        Location.IsUnreachable = true;
+
+        foreach (var restore in (SimRestore[])[await Operator.FromDisk(cluster.CopyDisk()), await Operator.FromFile(file)])
+        {
+            AssertResult(0, 5, restore);
+            Assert.StartsWith("location cannot be listed", Assert.Single(restore.Notes), StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
+    public async Task A_single_backup_is_complete_and_later_writes_are_mentioned()
+    {
+        var cluster = await Written(_site.Create(), 5);
+        await Written(cluster, 3);
+
+        var restore = await Operator.FromFile(Location.Backups.Single());
+
+        AssertResult(0, 5, restore);
+        Assert.StartsWith($"location has later writes of the cluster {cluster.Id}", Assert.Single(restore.Notes), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Force_prefers_an_intact_backup_and_takes_a_damaged_one_only_if_none_is_left()
+    {
+        var cluster = await Written(_site.Create(), 1);
+        cluster.Write();
+        await _site.PassDays(1);
+        var backups = Location.Backups.OrderBy(file => file.Stored).ToList();
+        backups[1].IsDamaged = true;
+        Operator.Force = true;
+
+        var intact = await _site.Recover();
+        AssertResult(0, 2, intact);
+        Assert.False(intact.HasWrongDocuments);
+
+        backups[0].IsDamaged = true;
+        AssertResult(3, 2, await _site.Recover(), "The data is damaged", "does not match its hash");
+
+        Operator.Force = false;
+        AssertResult(1, 0, await _site.Recover(), "does not match its hash", "--force");
+    }
+
+    [Fact]
+    public async Task The_time_or_position_of_an_entry_restores_the_state_before_it()
+    {
+        var cluster = await Written(_site.Create(), 0);
+        await Written(cluster, 5);
+        var fourth = EntryStamp.Of(cluster.History[4]);
+
+        AssertResult(0, 3, await _site.Recover(fourth.At));
+        AssertResult(0, 4, await _site.Recover(fourth.At.AddMilliseconds(1)));
+        AssertResult(0, 3, await Operator.FromLocation(RestoreTarget.Before(fourth.Position)));
+    }
+
+    [Fact]
+    public async Task A_position_chooses_its_cluster_and_one_that_is_not_in_the_log_is_not_called_complete()
+    {
+        var parent = await Written(_site.Create(), 0);
+        await Written(parent, 5);
+        parent.Kill();
+        var child = await Written(_site.Start(await _site.Recover()), 0);
+        await Written(child, 5);
+
+        AssertResult(0, 2, await Before(parent.History[3].Position));
+        AssertResult(0, 9, await Before(child.History[^1].Position));
+        AssertResult(1, 0, await Before(new(new(2), 4)), "the entry with that index is 1.4");
+        AssertResult(3, 5, await Before(new(new(1), 99)), "The entry 1.99 is in no log file");
+
+        Task<SimRestore> Before(Position position) => Operator.FromLocation(RestoreTarget.Before(position));
+    }
+
+    [Theory]
+    [InlineData(3)]
+    [InlineData(10)]
+    [InlineData(30)]
+    public async Task After_disks_were_put_back_nodes_warn_and_restores_are_incomplete_until_the_cluster_has_a_new_id(int writes)
+    {
+        var cluster = await RolledBack(nodes: 3, writes);
+        await _site.PassDays(20);
+        cluster.Start();
+        await _site.Settle();
+
+        Assert.All(cluster.Nodes, node => Assert.Contains("recover --data", node.Warnings[ForkDetector.Topic], StringComparison.Ordinal));
+        Assert.All(cluster.Nodes, node => Assert.Null(node.RestorableUntil));
+        AssertResult(3, 1 + writes, await _site.Recover(), "two histories");
+
+        await cluster.Stop();
+        var recovered = await Operator.FromDisk(cluster.CopyDisk());
+        AssertResult(0, 1 + writes, recovered);
+        var renewed = await Written(_site.Start(recovered), 1);
+        Assert.Empty(renewed.Nodes[0].Warnings);
+        AssertResult(0, 2 + writes, await _site.Recover());
+    }
+
+    [Fact]
+    public async Task Log_files_of_two_histories_are_not_joined_even_without_the_record_of_the_nodes()
+    {
+        await RolledBack(nodes: 1, writes: 30);
+        Assert.True(Location.Files.Remove(Location.Files.Values.Single(file => file.Name is ForkRecord).Name));
+
+        AssertResult(3, 11, await _site.Recover(), "two histories", "It does not continue the entry");
+    }
+
+    [Fact]
+    public async Task A_time_before_disks_were_put_back_is_complete()
+    {
+        var cluster = await RolledBack(nodes: 1, writes: 30);
+
+        AssertResult(0, 4, await _site.Recover(EntryStamp.Of(cluster.Undone.Single()[5]).At));
+    }
+
+    [Fact]
+    public async Task Each_log_file_begins_with_the_last_entry_of_the_file_before_it_also_after_a_gap_was_filled()
+    {
+        var cluster = await Written(_site.Create(), 0);
+        await Written(cluster, 50);
+        Location.Files.Remove(Location.Logs.Single(file => ((LogFile)file.Name).Covers(30)).Name);
+        await _site.Pass(TimeSpan.FromHours(1));
+
+        var files = Location.Logs.Select(file => (LogFile)file.Name).OrderBy(file => file.Last).ToList();
+        Assert.Equal([(1L, 1L), (1L, 21L), (21L, 41L), (41L, 51L)], files.Select(file => (file.First, file.Last.Index)));
+    }
+
+    [Fact]
+    public async Task Eight_log_files_are_requested_before_the_first_is_applied()
+    {
+        await Written(await Written(_site.Create(), 0), 400);
+        using var store = Location.Open(user: null);
+        var source = new LocationSource(await store.ListAll(SimNode.Name, Cancelled));
+        var run = new RestoreRun(source, new("location", Location.Now), Location.Reader([]));
+        await run.Decide(Cancelled);
+        var before = Location.Requests;
+
+        await run.ReadLog(Cancelled).FirstAsync(Cancelled);
+
+        Assert.Equal(8, Location.Requests - before);
+    }
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(-2)]
+    public async Task A_wrong_clock_during_recover_does_not_change_which_cluster_a_time_restores(int hours)
+    {
+        var parent = await Written(_site.Create(), 0);
+        await Written(parent, 3);
+        var early = Location.Now;
+        await Written(parent, 1);
+        parent.Kill();
+        var restore = await _site.Recover(early);
+        Operator.Ahead = TimeSpan.FromHours(hours);
+        var child = await Written(_site.Start(restore), 20);
+        Operator.Ahead = TimeSpan.Zero;
+
+        AssertResult(0, 23, await _site.Recover(Location.Now));
+        AssertResult(0, 4, await _site.Recover(child.Created));
+    }
+
+    [Fact]
+    public async Task A_wrong_time_that_an_earlier_release_recorded_for_a_restore_is_overruled_or_asked_about()
+    {
+        var parent = await Written(_site.Create(), 3);
+        parent.Kill();
+        await _site.Settle();
+        var child = await Written(_site.Start(await _site.Recover()), 20);
+        var origin = Location.Files.Values.Select(file => file.Name).OfType<OriginRecord>().Single();
+        Location.Files.Remove(origin);
+        Location.Put(child, origin with { At = origin.At.AddHours(2) }, content: null);
+
+        AssertResult(0, 23, await _site.Recover(Location.Now));
+        AssertResult(1, 0, await _site.Recover(child.Created.AddSeconds(1.1)), "--line ID");
+    }
+
+    [Fact]
+    public async Task Changing_the_key_on_one_node_after_the_other_causes_no_warning()
+    {
+        var cluster = await Written(_site.Create(nodes: 3, _site.NewKey()), 1);
+        var key = _site.NewKey();
+        for (var tick = 0; tick < 180; tick++)
+        {
+            cluster.Keys[Math.Max(0, 2 - (tick / 12))] = key; // every two minutes, and the leader last
+            cluster.Write();
+            Location.Now += TimeSpan.FromSeconds(10);
+            await cluster.Poll();
+            Assert.All(cluster.Nodes, node => Assert.Empty(node.Warnings));
+        }
+
+        AssertResult(0, 181, await _site.Recover(keys: [key]));
+    }
+
+    private static void AssertResult(int exitCode, int documents, SimRestore restore, params string[] facts)
+    {
+        Assert.True(restore.ExitCode == exitCode, $"exit code {restore.ExitCode}: {restore.Message}");
+        Assert.Equal(documents, restore.Documents);
+        Assert.All(facts, fact => Assert.Contains(fact, restore.Message, StringComparison.Ordinal));
+    }
+
+    /// <summary>One document, ten that are undone, and then others with the same positions.</summary>
+    private async Task<SimCluster> RolledBack(int nodes, int writes)
+    {
+        var cluster = await Written(_site.Create(nodes), 1);
+        var snapshot = cluster.CopyDisk();
+        await Written(cluster, 10);
+        cluster.RollBack(snapshot, keepsTerm: true);
+        return await Written(cluster, writes);
+    }
+
+    private async Task<SimCluster> Written(SimCluster cluster, int documents)
+    {
+        cluster.Write(documents);
+        await _site.Settle();
+        return cluster;
+    }
+}

@@ -1,0 +1,80 @@
+using RestReplicas.Peers;
+using RestReplicas.Recovery;
+using RestReplicas.Replication.Identity;
+using RestReplicas.Replication.Pending;
+
+namespace RestReplicas.Tests.Replication.Identity;
+
+/// <summary>The warnings of a cluster that has lost its majority, and the way back to three voters.</summary>
+public sealed class MajorityCheckTests
+{
+    [Fact]
+    public async Task After_two_disks_are_lost_all_nodes_name_the_command_and_the_others_vote_again_without_a_request()
+    {
+        await using var cluster = await WebCluster.Start(3, WebCluster.Patient);
+        await (await cluster.Leader()).Write("kept", "1", Acks.All);
+        await Task.WhenAll(cluster.Voters.Keys.Select(cluster.Kill));
+        Empty("n1", "n2");
+        foreach (var name in cluster.Voters.Keys)
+        {
+            await cluster.Start(name);
+        }
+
+        var data = Path.Combine(cluster.Folder, "n3");
+        await Warns(cluster["n3"], "the disks of n1 and n2 are lost", $"'restreplicas recover --data {data} --name n3' on n3");
+        await Warns(cluster["n1"], "the disks of n1 and n2 are lost", "--name n3' on n3");
+
+        await Task.WhenAll(cluster.Voters.Keys.Select(cluster.Kill));
+        var voters = cluster.Voters.Select(voter => $"--Cluster:Voters:{voter.Key}={voter.Value}");
+        Assert.Equal(0, await RecoverCommand.Run(["--data", data, "--name", "n3", .. voters]));
+        Empty("n1", "n2");
+        var recovered = await cluster.Start("n3", WebNode.KeepsLeading);
+        await Warns(recovered, "do not vote yet: n1, n2");
+        await cluster.Start("n1");
+        await cluster.Start("n2");
+
+        await recovered.Until(status => status.View.Configuration is { Voters.Count: 3, Replacing: [] });
+        await Eventually.Holds(() => cluster.Nodes.All(node => node.Body("kept") == "1"));
+        await Eventually.Holds(() => cluster.Nodes.All(node => node.Status.WarningsExceptSlowness().Count == 0));
+        var again = (await (await cluster.Leader()).Send("PUT", "/cluster/voters/n2")).Is(200);
+        Assert.Equal("""["n1","n2","n3"]""", again.Json.GetProperty("voters").GetRawText());
+
+        void Empty(params string[] names) =>
+            Array.ForEach(names, name => Directory.Delete(Path.Combine(cluster.Folder, name), recursive: true));
+    }
+
+    [Fact]
+    public void Voters_that_do_not_answer_are_named_only_after_a_while_and_starting_them_comes_before_recovering()
+    {
+        var own = Node("n3", "c", "2.7");
+
+        Assert.Null(MajorityCheck.Describe(own, [], "/data", countsAbsent: false));
+        var warning = MajorityCheck.Describe(own, [], "/data", countsAbsent: true)!;
+        Assert.True(warning.Names("Start n1 and n2", "Only if", "'restreplicas recover --data /data --name n3' on n3"), warning);
+    }
+
+    [Fact]
+    public void No_warning_is_given_while_a_majority_has_its_disks_or_no_cluster_exists()
+    {
+        var empty = new PeerStatus("n1") { Disk = "new" };
+
+        Assert.Null(MajorityCheck.Describe(Node("n3", "c", "2.7"), [empty, Node("n2", "b", "2.6")], "/data", countsAbsent: true));
+        Assert.Null(MajorityCheck.Describe(empty, [], "/data", countsAbsent: true));
+    }
+
+    [Fact]
+    public void The_warning_names_the_node_with_the_newest_log()
+    {
+        PeerStatus[] others = [Node("n1", "learner", "2.9"), Node("n2", "new", "1.12")];
+
+        var warning = MajorityCheck.Describe(Node("n3", "c", "2.7"), others, "/data", countsAbsent: false);
+
+        Assert.Contains("--name n1' on n1", warning, StringComparison.Ordinal);
+    }
+
+    private static PeerStatus Node(string name, string disk, string last) =>
+        new(name) { Disk = disk, Last = last, Cluster = "shop", Voters = [new("n1", "a"), new("n2", "b"), new("n3", "c")] };
+
+    private static Task Warns(WebNode node, params string[] facts) =>
+        Eventually.Holds(() => node.Status.Warnings.Any(warning => warning.Names(facts)), () => string.Join('\n', node.Status.Warnings));
+}
