@@ -28,7 +28,7 @@ decrypts() { gpg --batch --pinentry-mode loopback --no-symkey-cache --passphrase
 restores() {
     local data
     data=$(mktemp -d)
-    restreplicas recover --from $place --data "$data" --name n1 --force "${@:2}"
+    restreplicas recover --from $place --data "$data" --name n1 "${@:2}"
     (cd "$data" && exec restreplicas serve --Node:Name=n1 --Node:DataDirectory=. --Node:PublicUrl=$restored \
         --Node:PeerUrl=http://127.0.0.1:9281 --Cluster:Voters:n1=http://127.0.0.1:9281) &
     until_true 60 curl -sfo /dev/null $restored/health/leader
@@ -52,9 +52,12 @@ mapfile -t made < <(backups)
 decrypts backup-old.key "${made[0]}"
 decrypts backup.key "${made[-1]}"
 
+step "docs/backups.md: the list has both backups"
+[[ $(page docs/backups.md 'Listing backups' | grep -c '^  backup ') == "${#made[@]}" ]]
+
 step "docs/backups.md: the new key alone restores the newest state, and an earlier time takes both"
 restores 'edda egil'
-if restreplicas recover --from $place --at "$earlier" --data ~/refused --name n1 --force; then
+if restreplicas recover --from $place --at "$earlier" --data ~/refused --name n1; then
     echo "The new key alone has restored a time before the change." && exit 1
 fi
 restores edda --at "$earlier" --Backups:KeyFile=backup-old.key

@@ -3,6 +3,8 @@ namespace RestReplicas.Cluster.Tests.Operations;
 /// <summary>The worst day: nothing is left but the place of the backups, the settings and the key.</summary>
 public sealed class RestoreDrillTests(CephServer ceph) : ClusterTest, IClassFixture<CephServer>
 {
+    private const string AllVote = "\"voters\":3";
+
     /// <summary>What a disaster may cost.</summary>
     private static readonly TimeSpan Loss = TimeSpan.FromSeconds(20);
 
@@ -44,8 +46,7 @@ public sealed class RestoreDrillTests(CephServer ceph) : ClusterTest, IClassFixt
             Directory.Delete(node.Settings["Node__DataDirectory"]!, recursive: true);
         }
 
-        var (before, after) = Commands(cluster, folder);
-        await Type(before, settings);
+        await Type(Commands(cluster, folder), settings);
         foreach (var node in cluster.Nodes)
         {
             node.Start();
@@ -53,11 +54,8 @@ public sealed class RestoreDrillTests(CephServer ceph) : ClusterTest, IClassFixt
         }
 
         await clients;
-        foreach (var command in after)
-        {
-            await Eventually.Holds(async () => (await Type([command], settings)).Contains("\"voters\"", StringComparison.Ordinal), () => command);
-        }
-
+        await Eventually.Holds(async () =>
+            (await cluster.Nodes[0].Http.GetStringAsync("/cluster", Cancelled)).Contains(AllVote, StringComparison.Ordinal));
         await cluster.AllReady();
         var kept = _written.Where(document => document.At < end - Loss).ToList();
         Assert.True(kept.Max(document => document.At) > moment, "there were writes after the first load");
@@ -115,8 +113,8 @@ public sealed class RestoreDrillTests(CephServer ceph) : ClusterTest, IClassFixt
         return page.RootElement.GetProperty("nodes").EnumerateArray().First(node => node.GetProperty("role").GetString() == "leader").GetProperty("digest").GetProperty("sum").GetString();
     }
 
-    /// <summary>What stands in the manual, for this machine: before the nodes are started, and after.</summary>
-    private static (IReadOnlyList<string> Before, IReadOnlyList<string> After) Commands(TestCluster cluster, string folder)
+    /// <summary>What stands in the manual, for this machine: before the nodes are started.</summary>
+    private static List<string> Commands(TestCluster cluster, string folder)
     {
         var node = cluster.Nodes[0];
         File.WriteAllText(
@@ -128,19 +126,17 @@ public sealed class RestoreDrillTests(CephServer ceph) : ClusterTest, IClassFixt
             .Replace("restreplicas recover", $"{Programs.DotNet} {Programs.Local} recover", StringComparison.Ordinal)
             .Replace("s3://bucket/prefix", node.Settings["Backups__To"], StringComparison.Ordinal)
             .Replace("/var/lib/restreplicas", node.Settings["Node__DataDirectory"], StringComparison.Ordinal)
-            .Replace("http://n1:8081", node.Url, StringComparison.Ordinal)
             .Split('\n').ToList();
         var start = block.FindIndex(line => line.StartsWith("systemctl start", StringComparison.Ordinal));
-        Assert.Equal((2, 5), (start, block.Count));
-        return (block[..start], block[(start + 1)..]);
+        Assert.Equal((2, 3), (start, block.Count));
+        return block[..start];
     }
 
-    private static async Task<string> Type(IEnumerable<string> commands, IReadOnlyDictionary<string, string> settings)
+    private static async Task Type(IEnumerable<string> commands, IReadOnlyDictionary<string, string> settings)
     {
         await using var shell = new ChildProcess("/bin/bash", ["-e", "-c", string.Join('\n', commands)], settings.ToDictionary(s => s.Key, s => (string?)s.Value));
         var code = await shell.WaitForExit();
         var output = string.Join('\n', shell.Output);
         Assert.True(code == 0, output);
-        return output;
     }
 }
