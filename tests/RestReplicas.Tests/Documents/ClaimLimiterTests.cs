@@ -6,12 +6,10 @@ using static RestReplicas.Tests.Storage.Rules.RuleCommands;
 
 namespace RestReplicas.Tests.Documents;
 
-public sealed class ClaimLimiterTests : StoreTest, IAsyncLifetime
+public sealed class ClaimLimiterTests : StoreTest
 {
     private static readonly Change[] FullBatch = [.. Enumerable.Range(0, 10).Select(i => PutOf($"d{i}", "[1]"))];
     private static readonly Change[] LongArray = [PutOf("a", $"[{string.Join(',', Enumerable.Range(0, 500))}]")];
-
-    public async ValueTask InitializeAsync() => await World.Raise(ClusterLevel.Rules);
 
     [Fact]
     public async Task Writes_with_many_values_take_turns_and_others_pass_them()

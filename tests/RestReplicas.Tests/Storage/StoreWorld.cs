@@ -1,14 +1,19 @@
+using System.Runtime.CompilerServices;
 using Dapper;
 using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.Logging.Abstractions;
 using RestReplicas.Storage;
+using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Lists;
 using RestReplicas.Storage.Snapshots;
 using RestReplicas.Storage.State;
 
 namespace RestReplicas.Tests.Storage;
 
-/// <summary>A data directory of its own, and the store on it; what the store reports is kept in order.</summary>
+/// <summary>
+/// A data directory of its own, and the store on it; what the store reports is kept in order. The file has the format of the newest level,
+/// unless a test names another one.
+/// </summary>
 internal sealed class StoreWorld : IDisposable
 {
     private readonly Lock _gate = new();
@@ -34,7 +39,17 @@ internal sealed class StoreWorld : IDisposable
     /// False: nothing checks the state in the background. On a busy machine, that may come at any time: it finds what a test damages before the one
     /// who should, and while it reads, the WAL cannot begin anew.
     /// </param>
-    public StoreWorld(StorageOptions? options = null, TimeProvider? time = null, int digestEvery = 1024, string? root = null, bool isChecked = true)
+    /// <param name="level">
+    /// The level of a new directory (<see cref="CreateDisk"/>); an existing one keeps its own. A disk that has not joined a cluster yet has
+    /// <see cref="ClusterLevel.First"/>.
+    /// </param>
+    public StoreWorld(
+        StorageOptions? options = null,
+        TimeProvider? time = null,
+        int digestEvery = 1024,
+        string? root = null,
+        bool isChecked = true,
+        int level = ClusterLevel.Newest)
     {
         _isChecked = isChecked;
         _root = root ?? Leftovers.CreateFolder().FullName;
@@ -42,6 +57,11 @@ internal sealed class StoreWorld : IDisposable
         _options = options ?? new StorageOptions();
         // However slow the machine is, what was asked for together is one transaction.
         _time = time ?? new StoppedClock();
+        if (!Directory.Exists(Path))
+        {
+            CreateDisk(Path, level);
+        }
+
         Open();
     }
 
@@ -81,10 +101,30 @@ internal sealed class StoreWorld : IDisposable
 
     public Exception? Failure => Locked(() => _failure);
 
-    /// <summary>A world whose cluster has that level.</summary>
+    /// <summary>The level whose format the file has.</summary>
+    public int Level
+    {
+        get
+        {
+            using var connection = SqliteConnections.OpenReader(Data.Database);
+            return Schema.LevelOf(connection);
+        }
+    }
+
+    /// <summary>Creates a data directory with the format of a level. Its log is empty, so a test's entries begin at index 1.</summary>
+    public static void CreateDisk(string path, int level = ClusterLevel.Newest)
+    {
+        using var directory = DataDirectory.Open(path, "test");
+        using var connection = SqliteConnections.OpenWriter(directory.Database, create: false);
+        using var transaction = connection.BeginTransaction();
+        Schema.Raise(connection, level);
+        transaction.Commit();
+    }
+
+    /// <summary>A world that has reached a level as a new cluster does: by the configuration at index 1.</summary>
     public static async Task<StoreWorld> AtLevel(int level, StorageOptions? options = null)
     {
-        var world = new StoreWorld(options);
+        var world = new StoreWorld(options, level: ClusterLevel.First);
         await world.Raise(level);
         world.Reopen();
         return world;
@@ -92,6 +132,7 @@ internal sealed class StoreWorld : IDisposable
 
     public async Task Raise(int level)
     {
+        Assert.True(level >= Level, "A level never falls. Pass the older level to the constructor.");
         var configuration = new ClusterConfiguration(_cluster, [new(new("n1"), State.Disk)]) { Level = level };
         await Save(Entry.Create(new(new(1), ++_last), EntryKind.Configuration, _last, configuration.Encode()));
         await ApplyThrough(_last);
@@ -104,8 +145,12 @@ internal sealed class StoreWorld : IDisposable
 
     public static IdempotencyKey Key(string value, byte fingerprint = 1, string owner = "owner") => new(owner, value, () => new[] { fingerprint });
 
-    public static Entry Written(long term, long index, Command command, long? timestamp = null) =>
-        Entry.Create(new(new(term), index), EntryKind.Command, timestamp ?? index, CommandCodec.Encode(command));
+    /// <param name="level">The level of the leader's cluster, which decides whether the entry has a key or only its hash.</param>
+    public static Entry Written(long term, long index, Command command, long? timestamp = null, int level = ClusterLevel.Newest)
+    {
+        var payload = CommandCodec.Encode(command, hashesKey: level >= ClusterLevel.KeysInMemory);
+        return Entry.Create(new(new(term), index), EntryKind.Command, timestamp ?? index, payload);
+    }
 
     public static Entry Noop(long term, long index) => Entry.Create(new(new(term), index), EntryKind.Noop, index, default);
 
@@ -196,7 +241,7 @@ internal sealed class StoreWorld : IDisposable
     /// <summary>Saves and applies a command as the next entry; says what became of it.</summary>
     public async Task<Outcome> Run(Command command, long? timestamp = null)
     {
-        var entry = Written(1, ++_last, command, timestamp);
+        var entry = Next(command, timestamp);
         await Save(entry);
         await ApplyThrough(entry.Index);
         return Applied.Single(a => a.Position == entry.Position).Outcome!;
@@ -207,7 +252,7 @@ internal sealed class StoreWorld : IDisposable
     {
         if (commands.Count > 0)
         {
-            await Save([.. commands.Select(command => Written(1, ++_last, command))]);
+            await Save([.. commands.Select(command => Next(command, timestamp: null))]);
             await ApplyThrough(_last);
         }
     }
@@ -273,7 +318,15 @@ internal sealed class StoreWorld : IDisposable
     }
 
     /// <summary>A disk that lies: whatever the statement does, no hash or digest knows of it.</summary>
-    public void Tamper(string sql) => Assert.NotEqual(0, Execute(Data.Database, sql));
+    public void Tamper(string sql)
+    {
+        WaitUntilHistoryIsTrimmed(); // the store fails if it needs the file's lock while this statement has it
+        Assert.NotEqual(0, Execute(Data.Database, sql));
+    }
+
+    /// <summary>Waits until the store begins no more transactions to trim the history, as it does after a start or a new moment.</summary>
+    public void WaitUntilHistoryIsTrimmed() =>
+        Assert.True(SpinWait.SpinUntil(() => WriterOf(Store) is not { IsAlive: true } || !TrimsHistory(Store), Eventually.Limit));
 
     public static int Execute(string file, string sql)
     {
@@ -304,6 +357,20 @@ internal sealed class StoreWorld : IDisposable
     {
         Close();
         Leftovers.Delete(_root);
+    }
+
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_writer")]
+    private static extern ref Thread? WriterOf(DatabaseWriter store);
+
+    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_TrimsHistory")]
+    private static extern bool TrimsHistory(DatabaseWriter store);
+
+    /// <summary>The next entry, as a leader on this store would write it.</summary>
+    private Entry Next(Command command, long? timestamp)
+    {
+        _last++;
+        var payload = CommandCodec.Encode(command, Store.HashesKeys);
+        return Entry.Create(new(new(1), _last), EntryKind.Command, timestamp ?? _last, payload);
     }
 
     private void Keep(Input input)

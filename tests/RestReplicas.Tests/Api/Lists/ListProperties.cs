@@ -88,10 +88,10 @@ public class ListProperties
         await world.RunAll([.. documents.Select(d => StoreWorld.Put(d.Id, d.Body))]);
         await Eventually.Holds(() => world.Reader.Indexes("things").Indexes.All(i => i.Progress is null));
 
-        Compare(world, documents, Filters, ClusterLevel.First);
+        Compare(world, documents, Filters, ClusterLevel.Newest);
         foreach (var paths in indexed.Where(paths => !paths.StartsWith('.')))
         {
-            CompareLists(world, documents, ListsOf(paths.Split(',')), ClusterLevel.First, tries: 150);
+            CompareLists(world, documents, ListsOf(paths.Split(',')), ClusterLevel.Newest, tries: 150);
         }
     }
 

@@ -45,6 +45,7 @@ public sealed class CheckpointStress : IDisposable
     public void Every_commit_is_there_after_a_restart_whatever_was_copied_beside_it(bool joins)
     {
         var options = new StorageOptions { CheckpointBytes = 1 << 16, MaxWalBytes = 64 << 20, Reserve = 0, JoinWalWrites = joins };
+        CreateDisk(Path.Combine(_folder, "data"));
         var (watch, restarts) = (Stopwatch.StartNew(), 0);
         do
         {

@@ -53,6 +53,7 @@ public sealed class ReleasedStorageTests : StoreTest
     [Fact]
     public void Keys_that_are_forgotten_make_room_for_others()
     {
+        World = new(level: ClusterLevel.HashedVotes);
         World.Store.Dispose();
         using var connection = SqliteConnections.OpenWriter(World.Data.Database, create: false);
         var table = new IdempotencyTable(connection, new RunningDigest(), most: 3);

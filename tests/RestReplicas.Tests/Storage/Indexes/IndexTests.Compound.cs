@@ -95,10 +95,12 @@ public sealed partial class IndexTests
         Assert.Equal(new ListCost(found, "i"), page.Cost);
     }
 
-    [Fact]
-    public async Task A_search_in_several_paths_uses_the_index_of_each_and_reads_what_their_keys_do_not_tell()
+    [Theory]
+    [InlineData(ClusterLevel.Instants)]
+    [InlineData(ClusterLevel.Newest)]
+    public async Task A_search_in_several_paths_uses_the_index_of_each_and_reads_what_their_keys_do_not_tell(int level)
     {
-        await World.Raise(ClusterLevel.Instants);
+        World = new(level: level);
         Command[] special =
         [
             Put("array", """{"name":["x","a needle"]}"""),

@@ -11,6 +11,7 @@ public sealed class SavingTests : StoreTest
     [Fact]
     public void A_new_directory_is_an_empty_disk_with_an_id_that_it_keeps()
     {
+        World = new(level: ClusterLevel.First);
         Assert.Equal(new(Term.Zero, 7), World.Store.PositionAt(7)); // of a backup that was there before the disk
         var disk = World.State.Disk;
         Assert.NotEqual(default, disk);
@@ -24,7 +25,7 @@ public sealed class SavingTests : StoreTest
     public async Task What_was_saved_is_there_after_a_restart()
     {
         var cluster = new ClusterId(Guid.NewGuid());
-        var configuration = new ClusterConfiguration(cluster, [new(new("n1"), World.State.Disk)]);
+        var configuration = new ClusterConfiguration(cluster, [new(new("n1"), World.State.Disk)]) { Level = ClusterLevel.Newest };
         var bootstrap = Entry.Create(new(new(2), 1), EntryKind.Configuration, 5, configuration.Encode());
         World.Enqueue(new(new(2), World.State.Disk), null, bootstrap);
         await World.Saves(World.Enqueue(new(new(7), null), null, Noop(7, 2), Written(7, 3, Put("a"), 99)));
@@ -37,10 +38,12 @@ public sealed class SavingTests : StoreTest
         Assert.Equal((1, cluster, configuration.Voters[0]), (index, kept.Cluster, kept.Voters[0]));
     }
 
-    [Fact]
-    public async Task What_was_reported_saved_survives_without_a_clean_stop()
+    [Theory]
+    [InlineData(ClusterLevel.First)]
+    [InlineData(ClusterLevel.Newest)]
+    public async Task What_was_reported_saved_survives_without_a_clean_stop(int level)
     {
-        World = new(new() { Reserve = 0 });
+        World = new(new() { Reserve = 0 }, level: level);
         await World.Saves(World.Enqueue(new(new(3), _someDisk), null, Noop(3, 1), Written(3, 2, Put("a", """{"n":1}"""))));
         await World.ApplyThrough(2);
         await World.Save(Written(3, 3, Put("b")));
@@ -107,15 +110,20 @@ public sealed class SavingTests : StoreTest
         Assert.Equal((Term.Zero, 0), (World.State.Term, World.State.Log.LastIndex));
     }
 
-    [Fact]
-    public async Task A_conflicting_suffix_is_replaced_and_its_commands_are_kept_for_people()
+    [Theory]
+    [InlineData(ClusterLevel.HashedVotes, "k")]
+    [InlineData(ClusterLevel.Newest, null)] // the entry has only the key's hash
+    public async Task A_conflicting_suffix_is_replaced_and_its_commands_are_kept_for_people(int level, string? key)
     {
-        await World.Save(Noop(1, 1), Written(1, 2, Put("kept")), Noop(2, 3), Written(2, 4, Put("lost", "{\n\"n\": 1.0}", key: Key("k"))), Written(3, 5, Delete("gone")));
+        World = new(level: level);
+        var lost = Written(2, 4, Put("lost", "{\n\"n\": 1.0}", key: Key("k")), level: level);
+        await World.Save(Noop(1, 1), Written(1, 2, Put("kept")), Noop(2, 3), lost, Written(3, 5, Delete("gone")));
         await World.Saves(World.Enqueue(new(new(4), null), removeFrom: 3, Noop(4, 3)));
         var lines = await File.ReadAllLinesAsync(Path.Combine(World.Data.RolledBack, "2.4.jsonl"), TestContext.Current.CancellationToken);
         Assert.Equal(2, lines.Length);
         using var first = JsonDocument.Parse(lines[0]);
-        Assert.Equal(("2.4", "k"), (first.RootElement.GetProperty("position").GetString(), first.RootElement.GetProperty("idempotencyKey").GetString()));
+        Assert.Equal("2.4", first.RootElement.GetProperty("position").GetString());
+        Assert.Equal(key, first.RootElement.TryGetProperty("idempotencyKey", out var shown) ? shown.GetString() : null);
         Assert.Equal("{\n\"n\": 1.0}", first.RootElement.GetProperty("changes")[0].GetProperty("body").GetString());
         using var second = JsonDocument.Parse(lines[1]);
         Assert.Equal("delete", second.RootElement.GetProperty("changes")[0].GetProperty("change").GetString());
@@ -149,6 +157,7 @@ public sealed class SavingTests : StoreTest
         World.Enqueue(null, null, Noop(1, 2000));
         var saved = World.Saved.Count;
         Assert.Equal(entries - 1, saved);
+        Assert.NotEqual(0, saved);
         World.Reopen();
         Assert.Equal(saved, World.State.Log.LastIndex);
         Assert.Equal(saved, World.Saved.Count);

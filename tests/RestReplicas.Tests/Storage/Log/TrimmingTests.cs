@@ -7,9 +7,12 @@ public sealed class TrimmingTests : StoreTest
 {
     private static readonly string _body = new('x', 1000);
 
-    [Fact]
-    public async Task Entries_and_outcomes_go_and_terms_stay()
+    [Theory]
+    [InlineData(ClusterLevel.First)]
+    [InlineData(ClusterLevel.Newest)]
+    public async Task Entries_and_outcomes_go_and_terms_stay(int level)
     {
+        World = new(level: level);
         await World.SaveAndApply(Noop(1, 1), Written(1, 2, Put("a"), 70), Noop(3, 3), Written(3, 4, Put("b"), 80), Written(3, 5, Put("c"), 90));
         await World.Trim(3);
 
@@ -55,7 +58,10 @@ public sealed class TrimmingTests : StoreTest
             new(new(1), index),
             EntryKind.Configuration,
             index,
-            new ClusterConfiguration(cluster, [.. voters.Select(name => new Voter(new(name), new(Guid.NewGuid())))]).Encode());
+            new ClusterConfiguration(cluster, [.. voters.Select(name => new Voter(new(name), new(Guid.NewGuid())))])
+            {
+                Level = ClusterLevel.Newest,
+            }.Encode());
         await World.SaveAndApply(Configured(1, "n1"), Configured(2, "n1", "n2"), Noop(1, 3), Configured(4, "n1", "n2", "n3"), Noop(1, 5));
         await World.Trim(3);
         Assert.Equal([(2L, 2), (4, 3)], Voters(World.Reload()));
@@ -86,6 +92,7 @@ public sealed class TrimmingTests : StoreTest
         var time = new SlowTime();
         World = new(time: time);
         await World.SaveAndApply([.. Enumerable.Range(1, 200).Select(index => Noop(1, index))]);
+        World.WaitUntilHistoryIsTrimmed(); // that reads the clock, too
 
         // The clock is read when a transaction begins, and after each 64 entries in it; each time 10 ms have passed.
         var savedBeforeNext = new List<bool>();

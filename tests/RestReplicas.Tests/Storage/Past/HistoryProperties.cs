@@ -67,10 +67,12 @@ public sealed class HistoryProperties
     }
 
     /// <summary>Versions are linked in steps of 1, 16 and 256.</summary>
-    [Fact]
-    public async Task Each_of_many_versions_is_found_listed_and_forgotten()
+    [Theory]
+    [InlineData(ClusterLevel.History)]
+    [InlineData(ClusterLevel.Newest)]
+    public async Task Each_of_many_versions_is_found_listed_and_forgotten(int level)
     {
-        using var world = await StoreWorld.AtLevel(ClusterLevel.History);
+        using var world = await StoreWorld.AtLevel(level);
         var indexes = Enumerable.Range(2, 300).ToList();
         await world.Save([.. indexes.Select(i => StoreWorld.Written(1, i, StoreWorld.Put("a", $"{i}"), i * 10_000L))]);
         await world.ApplyThrough(indexes[^1]);
@@ -83,10 +85,12 @@ public sealed class HistoryProperties
         await Eventually.Holds(() => world.Query("SELECT count(*) FROM versions") is [0]);
     }
 
-    [Fact]
-    public async Task A_disk_that_gets_short_loses_history_before_any_write_is_refused()
+    [Theory]
+    [InlineData(ClusterLevel.History)]
+    [InlineData(ClusterLevel.Newest)]
+    public async Task A_disk_that_gets_short_loses_history_before_any_write_is_refused(int level)
     {
-        using var world = await StoreWorld.AtLevel(ClusterLevel.History, new() { MaxDatabaseBytes = 32 << 20, Reserve = 8 << 20 });
+        using var world = await StoreWorld.AtLevel(level, new() { MaxDatabaseBytes = 32 << 20, Reserve = 8 << 20 });
         var text = new string('x', 100_000);
         for (var i = 2; i < 400; i++)
         {
@@ -102,10 +106,12 @@ public sealed class HistoryProperties
         Assert.True(gone.First is null || world.Reader.Get("things", "d1", PastBound.Parse($"{gone.First.Before}")!, TestContext.Current.CancellationToken).Document is not null);
     }
 
-    [Fact]
-    public async Task A_short_disk_gets_back_the_space_of_versions_that_nobody_can_read_any_more()
+    [Theory]
+    [InlineData(ClusterLevel.History)]
+    [InlineData(ClusterLevel.Newest)]
+    public async Task A_short_disk_gets_back_the_space_of_versions_that_nobody_can_read_any_more(int level)
     {
-        using var world = await StoreWorld.AtLevel(ClusterLevel.History);
+        using var world = await StoreWorld.AtLevel(level);
         for (var i = 1; i <= 5; i++)
         {
             await world.Run(StoreWorld.Put("a", $"{i}"), i * 10_000L);
@@ -124,15 +130,16 @@ public sealed class HistoryProperties
         Assert.Equal((0, 0), (history.Bytes, connection.QuerySingle<long>("SELECT count(*) FROM versions")));
     }
 
-    [Fact]
-    public async Task A_damaged_version_is_dropped_and_the_documents_stay()
+    [Theory]
+    [InlineData(ClusterLevel.History)]
+    [InlineData(ClusterLevel.Newest)]
+    public async Task A_damaged_version_is_dropped_and_the_documents_stay(int level)
     {
-        using var world = await StoreWorld.AtLevel(ClusterLevel.History);
+        using var world = await StoreWorld.AtLevel(level);
         await world.Run(StoreWorld.Put("a", "1"), 10_000);
         await world.Run(StoreWorld.Put("a", "2"), 20_000);
         await world.Run(StoreWorld.Put("a", "3"), 30_000);
         await world.Run(StoreWorld.Put("a", "4"), 40_000);
-        await world.Saves(world.Enqueue(new(new(1), null), null)); // by then the store has trimmed, and needs the file's lock no more
         world.Tamper("UPDATE versions SET updated_at = 7 WHERE idx = 3");
         var moment = PastBound.Parse("1.4")!;
         Assert.Throws<HistoryGoneException>(() => world.Reader.Get("things", "a", moment, TestContext.Current.CancellationToken));

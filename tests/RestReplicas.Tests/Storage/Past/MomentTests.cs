@@ -16,7 +16,7 @@ public sealed class MomentTests
     public async Task An_entry_has_a_moment_if_it_is_marked_or_begins_an_interval_or_the_cluster_is_quiet(int seed)
     {
         var random = new Random(seed);
-        using var world = await StoreWorld.AtLevel(ClusterLevel.ExactUndo, new() { History = new() { Keep = TimeSpan.FromDays(3650) } });
+        using var world = await StoreWorld.AtLevel(ClusterLevel.Newest, new() { History = new() { Keep = TimeSpan.FromDays(3650) } });
         var ofClients = new List<long>();
         List<long> expected = [1];
         var index = 1L;
@@ -57,7 +57,7 @@ public sealed class MomentTests
     [Fact]
     public async Task Only_the_newest_brief_moments_are_kept_and_those_of_selections_stay()
     {
-        using var world = await StoreWorld.AtLevel(ClusterLevel.ExactUndo, new() { History = new() { BriefMoments = 5 } });
+        using var world = await StoreWorld.AtLevel(ClusterLevel.Newest, new() { History = new() { BriefMoments = 5 } });
         for (var index = 2; index <= 22; index++)
         {
             await world.Run(StoreWorld.Put("a") with { Kind = index == 4 ? CommandKind.Selection : CommandKind.Batch }, index);
@@ -109,7 +109,7 @@ public sealed class MomentTests
     public async Task A_deletion_is_spared_behind_large_versions_that_its_batch_has_replaced()
     {
         var options = new HistoryOptions { LeastDefaultBytes = 5000 };
-        using var world = await StoreWorld.AtLevel(ClusterLevel.ExactUndo, new() { History = options with { Bytes = 1 << 30 } });
+        using var world = await StoreWorld.AtLevel(ClusterLevel.Newest, new() { History = options with { Bytes = 1 << 30 } });
         var body = Encoding.UTF8.GetBytes(new string('1', 1 << 20));
         var puts = Enumerable.Range(0, 6).Select(i => new Change.Put("things", $"d{i}", null, body)).ToList();
         await world.Run(new(null, puts), 1);
@@ -128,7 +128,7 @@ public sealed class MomentTests
     [InlineData("forgotten")]
     public async Task Large_versions_are_removed_a_few_at_a_time_and_each_step_saves_the_size(string reason)
     {
-        using var world = await StoreWorld.AtLevel(ClusterLevel.ExactUndo);
+        using var world = await StoreWorld.AtLevel(ClusterLevel.Newest);
         var body = Encoding.UTF8.GetBytes(new string('1', 1 << 20));
         for (var hour = 1; hour <= 11; hour++)
         {

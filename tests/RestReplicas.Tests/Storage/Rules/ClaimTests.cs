@@ -5,13 +5,11 @@ using static RestReplicas.Tests.Storage.StoreWorld;
 namespace RestReplicas.Tests.Storage.Rules;
 
 /// <summary>The state machine applies rules. No leader removes hidden rows here, or proposes steps.</summary>
-public sealed class ClaimTests : StoreTest, IAsyncLifetime
+public sealed class ClaimTests : StoreTest
 {
     private const long Later = 1_000_000;
 
     private RuleRow Rule => World.Reader.Rules["things"].Find("one")!.Row;
-
-    public async ValueTask InitializeAsync() => await World.Raise(ClusterLevel.Rules);
 
     [Theory]
     [InlineData("expired")]
@@ -148,6 +146,7 @@ public sealed class ClaimTests : StoreTest, IAsyncLifetime
     [Fact]
     public async Task The_digest_of_rules_and_claims_never_changes()
     {
+        World = await AtLevel(ClusterLevel.Newest);
         await World.RunAll(PutN("a", 1), Unique(), PutN("b", "\"x\""), Schema());
 
         Assert.Equal("6338c0dcd86fc41f2e1167971cd5e64e", World.Digests[^1].Digest.Sum.ToString("x32", null));

@@ -20,7 +20,6 @@ public sealed class ConflictTests : StoreTest
     public async Task A_document_is_left_out_only_for_a_value_that_the_named_holder_has_after_the_step(
         string stored, string changed, string conflicts)
     {
-        await World.Raise(ClusterLevel.Rules);
         await World.RunAll([Unique("n[]"), .. Parse(stored).Select(put => Of(put))]);
         var indexes = World.Reader.Rules["things"].Enforced;
         var claimants = Parse(changed).Select(put => Claimant.Of(put.Collection, put.Id, put.Body.Span, indexes.AsSpan()));

@@ -14,7 +14,7 @@ public sealed class RuleDamageTests : StoreTest, IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         World = new(isChecked: false);
-        await World.Raise(ClusterLevel.Rules);
+        await World.Raise(ClusterLevel.Newest);
         await World.RunAll(Unique(), PutN("a", 1), PutN("b", 2), Of(new RuleChange.PutSchema("others", null, "{}"u8.ToArray())));
     }
 
@@ -105,8 +105,8 @@ public sealed class RuleDamageTests : StoreTest, IAsyncLifetime
     [Fact]
     public async Task A_pass_of_the_state_check_covers_the_tables_of_a_level_that_is_reached_meanwhile()
     {
-        using var world = new StoreWorld(isChecked: false);
-        await world.Raise(4);
+        using var world = new StoreWorld(isChecked: false, level: ClusterLevel.First);
+        await world.Raise(ClusterLevel.History);
         await world.Run(Fill(20, i => i));
         world.Store.Dispose();
         using var writer = SqliteConnections.OpenWriter(world.Data.Database, create: false);

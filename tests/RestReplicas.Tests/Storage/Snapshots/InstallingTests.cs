@@ -11,7 +11,12 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
     private readonly StoreWorld _source;
     private readonly StoreWorld _target;
 
-    public InstallingTests() => (_source, _target) = (Own(new StoreWorld()), Own(new StoreWorld()));
+    /// <summary>The target is an empty disk, which has the first format until it applies a configuration or installs a snapshot.</summary>
+    public InstallingTests()
+    {
+        _source = Own(new StoreWorld());
+        _target = Own(new StoreWorld(level: ClusterLevel.First));
+    }
 
     public async ValueTask InitializeAsync() => await Fill(_source);
 
@@ -38,11 +43,29 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
         Assert.Equal("C", _target.Body("c"));
     }
 
+    [Theory]
+    [InlineData(ClusterLevel.First, ClusterLevel.First)]
+    [InlineData(ClusterLevel.First, ClusterLevel.History)]
+    [InlineData(ClusterLevel.HashedVotes, ClusterLevel.KeysInMemory)]
+    [InlineData(ClusterLevel.History, ClusterLevel.Newest)]
+    public async Task A_disk_gets_the_level_of_the_snapshot_and_keeps_its_term_and_vote(int ofDisk, int ofSnapshot)
+    {
+        using var source = await AtLevel(ofSnapshot);
+        using var target = new StoreWorld(level: ofDisk);
+        await source.Run(Put("a", "A", key: Key("k")));
+
+        target.Install(await source.SendSnapshot(target), _hard);
+
+        Assert.Equal((ofSnapshot, _hard.Term, _hard.VotedFor), (target.Level, target.State.Term, target.State.VotedFor));
+        Assert.IsType<Outcome.Replayed>(await target.Run(Put("a", "B", key: Key("k"))));
+        Assert.Equal("A", target.Body("a"));
+    }
+
     [Fact]
     public async Task A_repair_keeps_the_log_that_follows()
     {
         await Fill(_target);
-        Execute(_target.Data.Database, "UPDATE documents SET body = x'00'");
+        _target.Tamper("UPDATE documents SET body = x'00'");
         var (tail, last) = (Written(4, 8, Put("late", "L"), 99), Written(5, 9, Put("later"), 100));
         await _target.Save(Noop(4, 7), tail, last);
         Assert.Equal(0, _target.Install(await _source.SendSnapshot(_target), _hard, keepsLog: true));
@@ -132,7 +155,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
     [InlineData("DELETE FROM documents WHERE id = 'a'")]
     [InlineData("UPDATE base SET term = 9")]
     [InlineData("UPDATE terms SET term = 9 WHERE first = 1")]
-    [InlineData("INSERT INTO node VALUES (1, 'test', x'00', NULL, 9, NULL, 0, 0)")]
+    [InlineData("INSERT INTO node VALUES (1, 'test', x'00', NULL, 9, NULL, 0, 0, NULL)")]
     [InlineData("PRAGMA application_id = 1")]
     [InlineData("PRAGMA user_version = 999")]
     [InlineData("PRAGMA user_version = 1")]
@@ -239,7 +262,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
     public async Task What_cannot_be_rebuilt_is_a_damaged_disk_and_left_as_it_is()
     {
         await _source.Save(Written(4, 7, Put("late")));
-        Execute(_source.Data.Database, "UPDATE log SET payload = x'00' WHERE idx = 7");
+        _source.Tamper("UPDATE log SET payload = x'00' WHERE idx = 7");
         _source.Store.Dispose();
         Assert.Contains("damaged", Assert.Throws<StartupException>(_source.Data.Rebuild).Message, StringComparison.Ordinal);
         Assert.EndsWith("gen-1", _source.Data.Generation, StringComparison.Ordinal);
@@ -268,8 +291,11 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
         Assert.Equal(6, _source.State.Log.LastIndex);
     }
 
-    private static Entry Configured() => Entry.Create(
-        new(new(1), 1), EntryKind.Configuration, 1, new ClusterConfiguration(_cluster, [new(new("n1"), new(Guid.Empty))]).Encode());
+    private static Entry Configured()
+    {
+        var configuration = new ClusterConfiguration(_cluster, [new(new("n1"), new(Guid.Empty))]) { Level = ClusterLevel.Newest };
+        return Entry.Create(new(new(1), 1), EntryKind.Configuration, 1, configuration.Encode());
+    }
 
     /// <summary>A log of six entries in terms 1 and 3, applied, and trimmed through the second.</summary>
     private static async Task Fill(StoreWorld world)

@@ -70,6 +70,8 @@ public sealed class RecoveryTests : StoreTest, IAsyncLifetime
     [InlineData(true)]
     public async Task A_recovered_cluster_has_the_level_of_the_last_entries(bool isArchived)
     {
+        World = new(level: ClusterLevel.First);
+        await Found(World);
         var raised = new ClusterConfiguration(_old, [new(new("n1"), World.State.Disk)]) { Level = ClusterLevel.Newest };
         await World.Save(Entry.Create(new(new(3), 5), EntryKind.Configuration, 5, raised.Encode()));
         var (log, file, root) = (World.Store.ReadEntries(4, 5, 1 << 20), World.Data.Database, $"{World.Path}-restored");
@@ -122,17 +124,22 @@ public sealed class RecoveryTests : StoreTest, IAsyncLifetime
         Assert.Equal(before, World.State.Disk);
     }
 
-    [Fact]
-    public async Task A_damaged_state_is_recovered_only_by_force_and_then_taken_as_it_is()
+    [Theory]
+    [InlineData(ClusterLevel.First, "idempotency", "outcome")]
+    [InlineData(ClusterLevel.Newest, "client_keys", "keys")]
+    public async Task A_damaged_state_is_recovered_only_by_force_and_then_taken_as_it_is(int level, string table, string column)
     {
+        World = new(level: level);
+        await Found(World);
+        await World.Trim(2); // saves the keys that are in memory
         World.Close();
         World.Tamper("UPDATE documents SET body = CAST('7' AS BLOB) WHERE id = 'a'");
-        World.Tamper("UPDATE idempotency SET outcome = x'00'");
+        World.Tamper($"UPDATE {table} SET {column} = x'00'");
         Assert.Contains("things/a", Refusal(), StringComparison.Ordinal);
         DataDirectory.Recover(World.Path, null, "test", new("n1"), _ => { }, force: true);
         World.Open();
         await World.ApplyThrough(5);
-        Assert.Equal(("7", "2", 0), (World.Body("a"), World.Body("b"), World.Query("SELECT idx FROM idempotency").Count));
+        Assert.Equal(("7", "2", 0), (World.Body("a"), World.Body("b"), World.Query($"SELECT 1 FROM {table}").Count));
         using var connection = SqliteConnections.OpenReader(World.Data.Database);
         SnapshotFile.CheckRows(connection);
     }
@@ -161,10 +168,13 @@ public sealed class RecoveryTests : StoreTest, IAsyncLifetime
     /// <summary>Two voters, four entries of terms 1 and 3, of which three are applied.</summary>
     private static async Task Found(StoreWorld world)
     {
-        var configuration = new ClusterConfiguration(_old, [new(new("n1"), world.State.Disk), new(new("n2"), new(Guid.NewGuid()))]);
+        var configuration = new ClusterConfiguration(_old, [new(new("n1"), world.State.Disk), new(new("n2"), new(Guid.NewGuid()))])
+        {
+            Level = world.Level,
+        };
         await world.Save(
             Entry.Create(new(new(1), 1), EntryKind.Configuration, 1, configuration.Encode()),
-            Written(1, 2, Put("a", "1", key: Key("k"))),
+            Written(1, 2, Put("a", "1", key: Key("k")), level: world.Level),
             Noop(3, 3),
             Written(3, 4, Put("b", "2")));
         await world.ApplyThrough(3);

@@ -6,9 +6,12 @@ namespace RestReplicas.Tests.Storage.Snapshots;
 
 public sealed class SnapshotTests : StoreTest
 {
-    [Fact]
-    public async Task A_snapshot_is_what_is_applied_with_its_log_and_nothing_of_the_disk()
+    [Theory]
+    [InlineData(ClusterLevel.First)]
+    [InlineData(ClusterLevel.Newest)]
+    public async Task A_snapshot_is_what_is_applied_with_its_log_and_nothing_of_the_disk(int level)
     {
+        World = new(level: level);
         await World.Saves(World.Enqueue(new(new(2), World.State.Disk), null, Noop(1, 1), Written(1, 2, Put("a")), Noop(2, 3)));
         await World.Save(Written(2, 4, Put("b")), Noop(3, 5), Written(3, 6, Put("c")));
         await World.ApplyThrough(4);
@@ -90,7 +93,7 @@ public sealed class SnapshotTests : StoreTest
         Assert.Null(await Take(files));
         Assert.True(looks > 1);
         World.Data.FreeBytes = free;
-        Execute(World.Data.Database, "UPDATE log SET payload = x'00' WHERE idx = 2");
+        World.Tamper("UPDATE log SET payload = x'00' WHERE idx = 2");
         Assert.Null(await Take(files));
 
         Assert.Equal([kept], Directory.EnumerateFiles(World.Data.Snapshots));

@@ -10,6 +10,9 @@ public sealed class ApplyingTests : StoreTest
 {
     private const long Day = 24 * 3_600_000;
 
+    /// <summary>The last level that records idempotency keys in the table <c>idempotency</c>.</summary>
+    private const int KeysInTable = ClusterLevel.HashedVotes;
+
     [Fact]
     public async Task A_row_that_another_document_got_is_not_taken_for_the_first_ones()
     {
@@ -37,7 +40,10 @@ public sealed class ApplyingTests : StoreTest
     [Fact]
     public async Task Only_commands_have_outcomes_and_all_entries_move_the_position()
     {
-        var configuration = new ClusterConfiguration(new(Guid.NewGuid()), [new(new("n1"), World.State.Disk)]);
+        var configuration = new ClusterConfiguration(new(Guid.NewGuid()), [new(new("n1"), World.State.Disk)])
+        {
+            Level = ClusterLevel.Newest,
+        };
         await World.SaveAndApply(
             Entry.Create(new(new(1), 1), EntryKind.Configuration, 1, configuration.Encode()), Noop(2, 2), Written(2, 3, Put("a")));
         Assert.Equal([true, true, false], World.Applied.Select(a => a.Outcome is null));
@@ -78,25 +84,31 @@ public sealed class ApplyingTests : StoreTest
         Assert.Equal(0, World.Reload().Applied.Index);
     }
 
-    [Fact]
-    public async Task What_was_computed_from_another_state_is_no_outcome_and_leaves_no_record()
+    [Theory]
+    [InlineData(ClusterLevel.HashedVotes)]
+    [InlineData(ClusterLevel.Newest)]
+    public async Task What_was_computed_from_another_state_is_no_outcome_and_leaves_no_record(int level)
     {
+        World = new(level: level);
         await World.Run(Put("a", "1"));
         await World.Run(Put("a", "2"));
         var (first, second) = (new Position(new(1), 1), new Position(new(1), 2));
         Assert.Equal(new Outcome.Stale(0), await World.Run(Put("a", "3", new Condition.Unchanged(first), Key("k"))));
         Assert.Equal(new Outcome.Stale(0), await World.Run(Put("a", "3", new Condition.Unchanged(null), Key("k"))));
         Assert.Equal(new Outcome.Stale(0), await World.Run(Put("b", "3", new Condition.Unchanged(first), Key("k"))));
-        Assert.Empty(Keys());
+        Assert.False(IsRecorded("k"));
         Assert.IsType<Outcome.Done>(await World.Run(Put("a", "3", new Condition.Unchanged(second), Key("k"))));
         Assert.IsType<Outcome.Replayed>(await World.Run(Put("a", "3", new Condition.Unchanged(second), Key("k"))));
         Assert.IsType<Outcome.Done>(await World.Run(Put("b", "3", new Condition.Unchanged(null))));
         Assert.Equal("3", World.Body("a"));
     }
 
-    [Fact]
-    public async Task A_refusal_that_the_leader_computed_is_the_outcome_where_it_is_still_true()
+    [Theory]
+    [InlineData(ClusterLevel.HashedVotes)]
+    [InlineData(ClusterLevel.Newest)]
+    public async Task A_refusal_that_the_leader_computed_is_the_outcome_where_it_is_still_true(int level)
     {
+        World = new(level: level);
         await World.Run(Put("a", "1"));
         var version = new Position(new(1), 1);
         var fault = new PatchError(PatchErrorKind.TestFailed, 3, "/a");
@@ -105,17 +117,21 @@ public sealed class ApplyingTests : StoreTest
         Assert.Equal(new Outcome.PreconditionFailed(0, null), await World.Run(Refused("b", null, new Refusal.PreconditionFailed())));
         Assert.Equal(new Outcome.NotFound(0), await World.Run(Refused("b", null, new Refusal.NotFound(), Key("k3"))));
         Assert.Equal(new Outcome.Stale(0), await World.Run(Refused("a", null, new Refusal.NotFound(), Key("k4"))));
-        Assert.Equal([2L, 3L, 5L], Keys());
+        Assert.Equal([true, true, true, false], Enumerable.Range(1, 4).Select(i => IsRecorded($"k{i}")));
         Assert.Equal(new Outcome.Replayed(new(new(1), 5), new Outcome.NotFound(0)), await World.Run(Refused("b", null, new Refusal.NotFound(), Key("k3"))));
 
         static Command Refused(string id, Position? seen, Refusal refusal, IdempotencyKey? key = null) =>
             new(key, [new Change.Check("things", id, new Condition.Unchanged(seen), refusal)]);
     }
 
-    [Fact]
-    public async Task Both_copies_of_a_request_in_flight_at_once_take_effect_once()
+    [Theory]
+    [InlineData(ClusterLevel.HashedVotes)]
+    [InlineData(ClusterLevel.Newest)]
+    public async Task Both_copies_of_a_request_in_flight_at_once_take_effect_once(int level)
     {
-        await World.SaveAndApply(Written(1, 1, Put("a", "1", key: Key("k"))), Written(1, 2, Put("b", "2", key: Key("k"))));
+        World = new(level: level);
+        await World.SaveAndApply(
+            Written(1, 1, Put("a", "1", key: Key("k")), level: level), Written(1, 2, Put("b", "2", key: Key("k")), level: level));
         Assert.IsType<Outcome.Replayed>(World.Applied[1].Outcome);
         Assert.Null(World.Body("b"));
     }
@@ -123,22 +139,30 @@ public sealed class ApplyingTests : StoreTest
     [Fact]
     public async Task An_expired_key_is_free_even_where_it_is_not_forgotten_yet()
     {
-        await World.Save([.. Enumerable.Range(1, 6).Select(i => Written(1, i, Put("a", key: Key($"k{i}")), timestamp: i))]);
-        await World.SaveAndApply(Written(1, 7, Put("b", key: Key("k6", fingerprint: 2)), timestamp: Day + 1000));
+        World = new(level: KeysInTable);
+        await World.Save([.. Enumerable.Range(1, 6).Select(i => Written(1, i, Put("a", key: Key($"k{i}")), timestamp: i, KeysInTable))]);
+        await World.SaveAndApply(Written(1, 7, Put("b", key: Key("k6", fingerprint: 2)), timestamp: Day + 1000, KeysInTable));
         Assert.IsType<Outcome.Done>(World.Applied[6].Outcome);
         Assert.Equal([3L, 4L, 5L, 7L], Keys());
     }
 
-    [Fact]
-    public async Task Expired_keys_are_forgotten_a_few_at_a_time()
+    /// <summary>The table is still emptied after an upgrade.</summary>
+    [Theory]
+    [InlineData(KeysInTable)]
+    [InlineData(ClusterLevel.Newest)]
+    public async Task Expired_keys_are_forgotten_a_few_at_a_time(int level)
     {
-        await World.SaveAndApply([.. Enumerable.Range(1, 14).Select(i => i <= 10 ? Written(1, i, Put($"d{i}", key: Key($"k{i}")), timestamp: i) : Written(1, i, Put("e"), Day + 1000))]);
+        World = new(level: KeysInTable);
+        await World.RunAll([.. Enumerable.Range(1, 10).Select(i => Put($"d{i}", key: Key($"k{i}")))]);
+        await World.Raise(level);
+        await World.SaveAndApply([.. Enumerable.Range(12, 4).Select(i => Written(1, i, Put("e"), Day + 1000))]);
         Assert.Equal([9L, 10L], Keys());
     }
 
     [Fact]
     public void Beyond_a_number_of_keys_the_oldest_is_forgotten_before_its_time()
     {
+        World = new(level: KeysInTable);
         World.Store.Dispose();
         var digest = new RunningDigest();
         for (var index = 1; index <= 8; index++)
@@ -161,6 +185,10 @@ public sealed class ApplyingTests : StoreTest
         last.Forget(now: Day + 3_600_000);
         Assert.Equal(UInt128.Zero, digest.Sum);
     }
+
+    private bool IsRecorded(string key) => World.Level <= KeysInTable
+        ? World.Query($"SELECT idx FROM idempotency WHERE key = '{key}'").Count > 0
+        : World.Store.Knows(Key(key));
 
     private List<long> Keys() => World.Query("SELECT idx FROM idempotency ORDER BY idx");
 

@@ -2,6 +2,7 @@ using RestReplicas.Storage;
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Hashes;
 using RestReplicas.Storage.State;
+using static RestReplicas.Tests.Storage.Rules.RuleCommands;
 using static RestReplicas.Tests.Storage.StoreWorld;
 
 namespace RestReplicas.Tests.Storage.State;
@@ -70,26 +71,48 @@ public sealed class DamageTests : StoreTest
         Assert.Equal((new Term(3), 5L, 2L), (World.State.Term, World.State.Log.LastIndex, World.State.Applied.Index));
     }
 
-    [Fact]
-    public async Task A_damaged_idempotency_record_replays_nothing()
+    /// <summary>The request is neither answered from the record nor applied a second time.</summary>
+    [Theory]
+    [InlineData(ClusterLevel.HashedVotes, ClusterLevel.HashedVotes, "k", "UPDATE idempotency SET fingerprint = x'07'")]
+    [InlineData(ClusterLevel.HashedVotes, ClusterLevel.Newest, "k", "UPDATE idempotency SET term = 7")]
+    [InlineData(ClusterLevel.Newest, ClusterLevel.Newest, "k", "UPDATE client_keys SET keys = x''")]
+    [InlineData(ClusterLevel.Newest, ClusterLevel.Newest, "k", "UPDATE client_keys SET hash = zeroblob(16)")]
+    [InlineData(ClusterLevel.Newest, ClusterLevel.Newest, "k", "DELETE FROM client_keys")]
+    [InlineData(ClusterLevel.Newest, ClusterLevel.Newest, "relay:1-k", "UPDATE relay_keys SET hash = zeroblob(16)")]
+    public async Task A_damaged_idempotency_record_replays_nothing(int recordedAt, int repeatedAt, string key, string damage)
     {
-        World = new(isChecked: false);
-        await World.Run(Put("a", key: Key("k")));
-        World.Tamper("UPDATE idempotency SET fingerprint = x'07'");
-        await World.Save(Written(1, 2, Put("a", key: Key("k"))));
-        World.Store.Apply(2);
-        await Eventually.Holds(() => World.Damage.Count == 1);
+        World = new(isChecked: false, level: recordedAt);
+        await World.Run(Put("a", "1", key: Key(key)));
+        await World.Raise(repeatedAt);
+        await World.Trim(2); // saves the keys that are in memory
+        var repeated = Put("a", "2", key: Key(key));
+        Assert.IsType<Outcome.Replayed>(await World.Run(repeated));
+        World.Tamper(damage);
+
+        await World.Save(Written(1, 4, repeated, level: recordedAt));
+        World.Store.Apply(4);
+
+        await Eventually.Holds(() => World.Damage.Count > 0 || World.Applied.Count > 3 || World.Failure is not null);
+        Assert.Equal([1, 2, 3], World.Applied.Select(applied => applied.Position.Index));
+        Assert.Contains("idempotency record", Assert.Single(World.Damage), StringComparison.Ordinal);
+        Assert.Null(World.Failure);
+        Assert.Equal((3L, "1"), (World.Reload().Applied.Index, World.Body("a")));
     }
 
     [Theory]
-    [InlineData("UPDATE documents SET body = x'7b207d' WHERE id = 'd70'", "things/d70")]
-    [InlineData("UPDATE idempotency SET outcome = x'00' WHERE key = 'k9'", "index 9")]
-    [InlineData("DELETE FROM documents WHERE id = 'd50'", "digest")]
-    [InlineData("DELETE FROM idempotency WHERE key = 'k50'", "digest")]
-    [InlineData("UPDATE applied SET digest = x'00000000000000000000000000000001'", "digest")]
-    public async Task Rows_that_nobody_reads_are_checked_in_the_background(string damage, string told)
+    [InlineData(ClusterLevel.First, "UPDATE documents SET body = x'7b207d' WHERE id = 'd70'", "things/d70")]
+    [InlineData(ClusterLevel.First, "UPDATE idempotency SET outcome = x'00' WHERE key = 'k9'", "index 9")]
+    [InlineData(ClusterLevel.First, "DELETE FROM idempotency WHERE key = 'k50'", "digest")]
+    [InlineData(ClusterLevel.Newest, "UPDATE documents SET body = x'7b207d' WHERE id = 'd70'", "things/d70")]
+    [InlineData(ClusterLevel.Newest, "UPDATE client_keys SET keys = x'00'", "index 100")]
+    [InlineData(ClusterLevel.Newest, "UPDATE relay_keys SET keys = x'00'", "index 100")]
+    [InlineData(ClusterLevel.Newest, "DELETE FROM documents WHERE id = 'd50'", "digest")]
+    [InlineData(ClusterLevel.Newest, "UPDATE applied SET digest = x'00000000000000000000000000000001'", "digest")]
+    public async Task Rows_that_nobody_reads_are_checked_in_the_background(int level, string damage, string told)
     {
-        await World.SaveAndApply([.. Enumerable.Range(1, 100).Select(i => Written(1, i, Put($"d{i}", key: Key($"k{i}"))))]);
+        World = new(level: level);
+        await World.RunAll([.. Enumerable.Range(1, 100).Select(i => Put($"d{i}", key: Key($"k{i}")))]);
+        await World.Trim(100); // saves the keys that are in memory
         World.Tamper(damage);
         World.Reopen();
         await Eventually.Holds(() => World.Damage.Count > 0); // by the store before, too, if it had not looked yet
@@ -111,9 +134,12 @@ public sealed class DamageTests : StoreTest
     }
 
     /// <summary>A pass takes many steps, and writes change rows behind it and before it; the last one finds a single bit.</summary>
-    [Fact]
-    public void Writes_beside_the_check_are_never_taken_for_damage()
+    [Theory]
+    [InlineData(ClusterLevel.First)]
+    [InlineData(ClusterLevel.Newest)]
+    public void Writes_beside_the_check_are_never_taken_for_damage(int level)
     {
+        World = new(level: level);
         World.Store.Dispose();
         using var connection = SqliteConnections.OpenWriter(World.Data.Database, create: false);
         using var reader = SqliteConnections.OpenReader(World.Data.Database);
@@ -129,7 +155,7 @@ public sealed class DamageTests : StoreTest
                 state.Begin();
                 for (var i = random.Next(5); i >= 0; i--)
                 {
-                    state.Apply(Written(1, state.LastIndex + 1, Draw(random), timestamp: state.LastIndex * 900_000));
+                    state.Apply(Written(1, state.LastIndex + 1, Draw(random, level), timestamp: state.LastIndex * 900_000, level));
                 }
 
                 var bytes = random.Next(8000);
@@ -151,16 +177,19 @@ public sealed class DamageTests : StoreTest
             }
         }
 
+        Assert.True(level < ClusterLevel.Rules || World.CountClaims() > 0, "there are claims");
         Assert.Throws<InvariantBrokenException>(() => state.Apply(Noop(1, state.LastIndex + 2)));
         using var last = new StateCheckPass(reader);
         World.Tamper("UPDATE applied SET digest = x'00000000000000000000000000000001'");
         Assert.Throws<DamagedStateException>(() => last.Advance(long.MaxValue, _ => []));
 
-        static Command Draw(Random random) => random.Next(20) switch
+        static Command Draw(Random random, int level) => random.Next(20) switch
         {
             0 => new(null, [new Change.PutIndex("things", $"i{random.Next(3)}", $"p{random.Next(9)}")]),
             1 => new(null, [new Change.DeleteIndex("things", $"i{random.Next(3)}")]),
+            2 when level >= ClusterLevel.Rules => Unique(),
             < 6 => Delete($"d{random.Next(99)}"),
+            < 10 => PutN($"d{random.Next(99)}", random.Next(1000)),
             _ => Put($"d{random.Next(99)}", $$"""{"p{{random.Next(9)}}":"{{new string('x', random.Next(900))}}"}""", key: random.Next(3) == 0 ? Key($"k{random.Next(50)}") : null),
         };
     }

@@ -11,10 +11,12 @@ public sealed class HiddenDocumentTests
 {
     private static readonly Change.DeleteAll Emptied = new("things", KeepsIndexes: false);
 
-    [Fact]
-    public async Task A_document_is_gone_for_reads_conditions_and_counts_once_an_entry_has_the_time()
+    [Theory]
+    [InlineData(ClusterLevel.Expiry)]
+    [InlineData(ClusterLevel.Newest)]
+    public async Task A_document_is_gone_for_reads_conditions_and_counts_once_an_entry_has_the_time(int level)
     {
-        using var world = await AtLevel(ClusterLevel.Expiry);
+        using var world = await AtLevel(level);
         await world.Run(Expiring("a", 100));
         await world.Run(Put("b"), timestamp: 99);
         Assert.Equal(("{}", 2), (world.Body("a"), Count(world)));
@@ -30,10 +32,12 @@ public sealed class HiddenDocumentTests
         Assert.Equal([], world.Query("SELECT at FROM removals"));
     }
 
-    [Fact]
-    public async Task Only_what_is_still_the_same_and_gone_is_removed()
+    [Theory]
+    [InlineData(ClusterLevel.Expiry)]
+    [InlineData(ClusterLevel.Newest)]
+    public async Task Only_what_is_still_the_same_and_gone_is_removed(int level)
     {
-        using var world = await AtLevel(ClusterLevel.Expiry);
+        using var world = await AtLevel(level);
         await world.Run(Expiring("a", 100));
         await world.Run(Expiring("b", 100));
         await world.Run(Expiring("c", 300));
@@ -52,11 +56,13 @@ public sealed class HiddenDocumentTests
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Large_documents_are_removed_a_few_at_a_time(bool isEmptied)
+    [InlineData(ClusterLevel.Expiry, false)]
+    [InlineData(ClusterLevel.Expiry, true)]
+    [InlineData(ClusterLevel.Newest, false)]
+    [InlineData(ClusterLevel.Newest, true)]
+    public async Task Large_documents_are_removed_a_few_at_a_time(int level, bool isEmptied)
     {
-        using var world = await AtLevel(ClusterLevel.Expiry);
+        using var world = await AtLevel(level);
         var body = Encoding.UTF8.GetBytes(new string('1', 1 << 20));
         for (var i = 0; i < 10; i++)
         {
@@ -75,10 +81,12 @@ public sealed class HiddenDocumentTests
         Assert.Equal([0], world.Query("SELECT count(*) FROM documents WHERE id <> 'other'"));
     }
 
-    [Fact]
-    public async Task What_is_gone_stays_gone_after_a_restart_or_a_forced_recovery_and_in_a_snapshot()
+    [Theory]
+    [InlineData(ClusterLevel.Expiry)]
+    [InlineData(ClusterLevel.Newest)]
+    public async Task What_is_gone_stays_gone_after_a_restart_or_a_forced_recovery_and_in_a_snapshot(int level)
     {
-        using var world = await AtLevel(ClusterLevel.Expiry);
+        using var world = await AtLevel(level);
         await world.Run(Expiring("a", 100));
         await world.Run(Expiring("b", 500));
         await world.Run(new(null, [new Change.Put("others", "x", null, "{}"u8.ToArray())]), timestamp: 50);
@@ -87,7 +95,7 @@ public sealed class HiddenDocumentTests
         world.Reopen();
         Check(world);
 
-        using var other = new StoreWorld();
+        using var other = new StoreWorld(level: ClusterLevel.First);
         var snapshot = await world.SendSnapshot(other);
         other.Install(snapshot, new(new(1), null));
         Check(other);

@@ -214,7 +214,7 @@ public sealed class IdempotencyKeysTests : FolderTest
             _keys.Reload(_log.LastIndex);
             if (isNew)
             {
-                Schema.Raise(_connection, ClusterLevel.KeysInMemory);
+                Schema.Raise(_connection, ClusterLevel.Newest);
                 _keys.Begin(0);
             }
         }
