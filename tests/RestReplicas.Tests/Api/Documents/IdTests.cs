@@ -52,7 +52,15 @@ public class IdTests(WebNodeFixture fixture) : FolderTest, IClassFixture<WebNode
     public async Task A_document_as_deep_as_the_settings_allow_is_stored_by_post()
     {
         await using var node = await WebNode.StartAlone(Folder, ("Documents:MaxDepth", "200"));
-        (await node.Post("/v1/deep", $$"""{"a":{{new string('[', 150)}}{{new string(']', 150)}}}""")).Is(201);
+
+        var stored = (await node.Post("/v1/deep", Nested(levels: 200))).Is(201);
+
+        Assert.Equal(Nested(levels: 200), (await node.Get(stored["Location"]!)).Is(200).Text);
+        Assert.Contains("PUT /v1/deep/njala ", stored.Member("hint"), StringComparison.Ordinal);
+        (await node.Post("/v1/deep", Nested(levels: 201))).Is(400).Names("more than 200 levels");
+
+        // The object is the first level. Its id comes last, so the search for it passes all levels.
+        static string Nested(int levels) => $$"""{"a":{{new string('[', levels - 1)}}{{new string(']', levels - 1)}},"id":"njala"}""";
     }
 
     [Fact]

@@ -171,10 +171,18 @@ public sealed partial class PastLimitTests
     {
         await using var cluster = await WebCluster.Start(1);
         var node = await cluster.Leader();
-        (await node.Put("/v1/rooms/a", "{}")).Is(201);
+        (await node.Put("/v1/rooms/a", """{"n":1}""")).Is(201);
         await cluster.Pass(TimeSpan.FromSeconds(20));
+        (await node.Put("/v1/rooms/a", """{"n":2}""")).Is(200);
+        var changedAt = node.Reader.Get("rooms", "a").Document!.UpdatedAt;
+        await cluster.Pass(TimeSpan.FromSeconds(20));
+        (await node.Put("/v1/rooms/a", """{"n":3}""")).Is(200);
 
-        (await node.Get($"/v1/rooms/a?.at={(node.Reader.Time / 1000) - 1}.123456")).Is(200);
+        Assert.Equal("""{"n":1}""", await ReadBefore(changedAt));
+        Assert.Equal("""{"n":2}""", await ReadBefore(changedAt + 1));
+
+        async Task<string> ReadBefore(long milliseconds) =>
+            (await node.Get($"/v1/rooms/a?.at={milliseconds / 1000}.{milliseconds % 1000:D3}456")).Is(200).Text;
     }
 
     /// <summary>Patches three rooms, and returns the position before that.</summary>

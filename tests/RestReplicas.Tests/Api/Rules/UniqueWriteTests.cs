@@ -49,16 +49,27 @@ public sealed class UniqueWriteTests(RuleNode fixture) : IClassFixture<RuleNode>
     }
 
     [Theory]
-    [InlineData("{}")]
-    [InlineData("""{"n":null}""")]
-    [InlineData("""{"n":{"a":1}}""")]
-    [InlineData("""{"n":[1]}""")]
-    public async Task Only_texts_numbers_and_booleans_are_values(string document)
+    [InlineData("""{"n":"1"}""", true)]
+    [InlineData("""{"n":2}""", true)]
+    [InlineData("""{"n":true}""", true)]
+    [InlineData("""{"n":false}""", true)]
+    [InlineData("{}", false)]
+    [InlineData("""{"n":null}""", false)]
+    [InlineData("""{"n":{"a":1}}""", false)]
+    [InlineData("""{"n":[1]}""", false)]
+    public async Task Only_texts_numbers_and_booleans_are_values(string document, bool hasValue)
     {
         (await Node.Define(_c)).Is(201);
         (await Node.PutN(_c, "one", 1)).Is(201);
         (await Node.Put($"/v1/{_c}/a", document)).Is(201);
-        (await Node.Put($"/v1/{_c}/b", document)).Is(201);
+
+        var second = await Node.Put($"/v1/{_c}/b", document);
+
+        second.Is(hasValue ? 409 : 201);
+        if (hasValue)
+        {
+            second.IsHeldBy("a");
+        }
     }
 
     [Theory]
