@@ -13,7 +13,11 @@ public sealed partial class DatabaseWriter
     /// <summary>Entries removed by one statement. Removing many costs little more than removing one.</summary>
     private const int TrimBatch = 64;
 
+    /// <summary>The pages that rows of idempotency keys may need in addition to the size of the keys.</summary>
+    private const int KeyRowPages = 16;
+
     private long _trimThrough;
+    private bool _trimFoundNoSpace;
     private long _trimAgainAt;
     private long _keepAfter = long.MaxValue;
 
@@ -55,20 +59,7 @@ public sealed partial class DatabaseWriter
         var started = _time.GetTimestamp();
         try
         {
-            RunTransaction(syncs: false, () =>
-            {
-                if (!IsDamaged)
-                {
-                    _stateMachine.Keys.SaveThrough(through, _stateMachine.LastIndex);
-                }
-
-                do
-                {
-                    _log.TrimThrough(Math.Min(_log.Base + TrimBatch, through));
-                }
-                while (_log.Base < through && _time.GetElapsedTime(started) < TrimLimit);
-                _stateMachine.Erasures.TrimThrough(_log.Base);
-            });
+            RunTransaction(syncs: false, () => TrimAndSaveKeys(through, started));
         }
         catch (DamagedStateException e) when (IsRolledBack)
         {
@@ -79,10 +70,36 @@ public sealed partial class DatabaseWriter
         catch (SqliteException e) when (DiskErrors.IsFull(e) && IsRolledBack)
         {
             Reload();
+            _trimFoundNoSpace = true;
             _trimAgainAt = Environment.TickCount64 + SpaceRetryMilliseconds;
             return;
         }
 
+        _trimFoundNoSpace = false;
         _logSizes.Trim(_log.Base);
+    }
+
+    /// <summary>
+    /// Saves the idempotency keys after the entries are removed, because a full database has no other pages for them. If the last trim
+    /// found no space, this one exceeds its time limit until it has freed enough.
+    /// </summary>
+    private void TrimAndSaveKeys(long through, long started)
+    {
+        var savesKeys = !IsDamaged;
+        var keyBytes = savesKeys ? _stateMachine.Keys.PrepareTrim(through) : 0;
+        do
+        {
+            _log.TrimThrough(Math.Min(_log.Base + TrimBatch, through));
+        }
+        while (_log.Base < through && (_time.GetElapsedTime(started) < TrimLimit || LacksSpaceForKeys()));
+
+        _stateMachine.Erasures.TrimThrough(_log.Base);
+        if (savesKeys)
+        {
+            _stateMachine.Keys.SaveThrough(through, _stateMachine.LastIndex);
+        }
+
+        bool LacksSpaceForKeys() =>
+            _trimFoundNoSpace && keyBytes > 0 && DatabaseSize.Of(_connection).Unused < keyBytes + (KeyRowPages * _pageSize);
     }
 }

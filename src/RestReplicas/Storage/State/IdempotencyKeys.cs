@@ -149,7 +149,20 @@ internal sealed class IdempotencyKeys(
         }
     }
 
-    /// <summary>Saves the keys of entries that are going to be trimmed.</summary>
+    /// <summary>
+    /// Reads the keys that are only in the log, so that the entries up to an index can be removed. Returns the bytes of the keys that
+    /// <see cref="SaveThrough"/> will save.
+    /// </summary>
+    public long PrepareTrim(long index)
+    {
+        lock (_lock)
+        {
+            Load();
+            return index > _clients?.SavedThrough ? _clients.UnsavedBytes + _relays!.UnsavedBytes : 0;
+        }
+    }
+
+    /// <summary>Saves the keys of entries that are trimmed in this transaction.</summary>
     /// <param name="last">The last applied entry.</param>
     public void SaveThrough(long index, long last)
     {

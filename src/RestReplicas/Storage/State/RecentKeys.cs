@@ -47,6 +47,9 @@ internal sealed class RecentKeys
     /// <summary>The number of keys that are not saved yet.</summary>
     public int Unsaved { get; private set; }
 
+    /// <summary>The size of the keys that are not saved yet.</summary>
+    public long UnsavedBytes => _new.Written.Length;
+
     /// <summary>Forgets old keys. Returns the latest time at which a relay made one of the forgotten keys; 0 if there is none.</summary>
     public long ForgottenThrough(long now)
     {

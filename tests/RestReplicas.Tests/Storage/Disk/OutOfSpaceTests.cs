@@ -47,6 +47,31 @@ public sealed class OutOfSpaceTests
         Assert.Equal(new Position(new(2), 3), world.Reload().Log.Last);
     }
 
+    /// <summary>At the newest level, a trim also saves the keys. They need more space than one short transaction frees.</summary>
+    [Theory]
+    [InlineData(ClusterLevel.HashedVotes)]
+    [InlineData(ClusterLevel.Newest)]
+    public async Task Trimming_frees_space_in_a_full_database_whose_entries_have_idempotency_keys(int level)
+    {
+        const int Keys = 2000;
+        using var world = new StoreWorld(new() { MaxDatabaseBytes = 1 << 20, Reserve = 0 }, new SlowTime(), level: level);
+        world.SavesWait = true;
+        await world.SaveAndApply([.. Enumerable.Range(1, Keys).Select(i => Written(1, i, Put("a", key: Key($"k{i}")), level: level))]);
+        long ticket = 0;
+        for (var index = Keys + 1; !world.IsOutOfSpace; index++)
+        {
+            ticket = world.Enqueue(null, null, Written(1, index, Put("b", new string('x', 20_000))));
+            await Eventually.Holds(() => world.Saved.Contains(ticket) || world.IsOutOfSpace);
+        }
+
+        await world.Trim(Keys);
+
+        await world.Saves(ticket);
+        world.Close();
+        using var restarted = new StoreWorld(root: world.Crash()); // without the limit
+        Assert.IsType<Outcome.Replayed>(await restarted.Run(Put("a", key: Key("k1"))));
+    }
+
     [Fact]
     public async Task The_store_fails_if_a_save_that_must_not_wait_is_behind_one_that_waits()
     {
