@@ -174,7 +174,12 @@ internal sealed class IdempotencyKeys(
         if (index > _clients?.SavedThrough)
         {
             _clients.Save(last);
-            _relays!.Save(last);
+
+            // A forced recovery deletes the damaged rows of each table, so the relays' keys may be saved further than the clients'.
+            if (last > _relays!.SavedThrough)
+            {
+                _relays.Save(last);
+            }
         }
     }
 
@@ -256,6 +261,9 @@ internal sealed class IdempotencyKeys(
     {
         var belongsToRelays = key.IsRelays && key.MadeAt <= entry.Timestamp + MaxAhead;
         var keys = belongsToRelays ? _relays! : _clients!;
-        keys.Add(key, entry.Position, entry.Timestamp, outcome);
+        if (entry.Index > keys.SavedThrough)
+        {
+            keys.Add(key, entry.Position, entry.Timestamp, outcome);
+        }
     }
 }

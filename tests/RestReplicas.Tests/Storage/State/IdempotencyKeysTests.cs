@@ -119,6 +119,29 @@ public sealed class IdempotencyKeysTests : FolderTest
         }
     }
 
+    [Fact]
+    public async Task The_log_is_trimmed_after_a_forced_recovery_has_deleted_only_the_keys_of_clients()
+    {
+        using var world = await AtLevel(ClusterLevel.Newest);
+        await world.RunAll(Put("a", key: Key("k")), Put("b", key: Key("relay:1-k")));
+        await world.Trim(2);
+        world.Close();
+        world.Tamper("UPDATE client_keys SET keys = x'00'");
+        using (var forced = SqliteConnections.OpenWriter(world.Data.Database, create: false))
+        {
+            HashRebuilder.Rebuild(forced);
+        }
+
+        world.Open();
+        world.Store.Trim(3);
+
+        await Eventually.Holds(() => world.Failure is not null || world.Store.FirstEntry() == 4);
+        Assert.Null(world.Failure);
+        Assert.IsType<Outcome.Replayed>(await world.Run(Put("b", key: Key("relay:1-k"))));
+        await world.Trim(4);
+        Assert.Equal([0], world.Query("SELECT length(keys) FROM relay_keys WHERE last = 4")); // the key is not saved twice
+    }
+
     /// <summary>The first key is made while clocks are an hour ahead, the second by a balancer whose clock is right again.</summary>
     [Fact]
     public void What_only_seems_forgotten_after_clocks_were_ahead_is_done_once_as_a_clients()
