@@ -5,7 +5,7 @@ import globals from 'globals';
 
 const CLIENT = 'src/RestReplicas.JavaScript/**/*.js';
 const ON_NODE = ['src/RestReplicas.JavaScript/**/node.js', 'tests/RestReplicas.Benchmarks/Mongo/*.mjs'];
-const TESTS = 'tests/RestReplicas.Clients.Tests/javascript/*.mjs';
+const TESTS = 'tests/RestReplicas.Clients.Tests/javascript/**/*.mjs';
 const DASHBOARD = 'src/RestReplicas/wwwroot/dashboard/**/*.js';
 
 /** TypeScript skips a file of the dashboard that does not ask to be checked. */
@@ -20,7 +20,6 @@ const typeChecked = {
 };
 
 export default [
-  { ignores: ['tests/RestReplicas.Clients.Tests/javascript/{checks,programs,scripted}.mjs'] }, // older than these rules
   {
     ignores: [ // older than these rules
       'src/RestReplicas/wwwroot/dashboard/{start,cluster/*}.js',

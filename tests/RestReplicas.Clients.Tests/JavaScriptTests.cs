@@ -2,22 +2,10 @@ using RestReplicas.Client;
 
 namespace RestReplicas.Clients.Tests;
 
-/// <summary>The client for JavaScript, in Node.js and in a browser that has it from a node.</summary>
+/// <summary>Whole programs that use the client for JavaScript.</summary>
 [Collection(OutsideClients.Name)]
-public sealed class JavaScriptTests(ServedCluster served) : BrowserTest
+public sealed class JavaScriptTests(ServedCluster served) : ClusterTest
 {
-    [Theory]
-    [InlineData("scripted.mjs", "all")]
-    [InlineData("programs.mjs", "use")]
-    [InlineData("programs.mjs", "list")]
-    [InlineData("programs.mjs", "recover")]
-    public async Task It_does_what_it_promises(string module, string name)
-    {
-        var nodes = string.Join(',', served.Urls);
-        await JavaScript.InNode(module, name, nodes, $"node-{name}");
-        await JavaScript.InPage(Page, Site.As("127.0.0.1"), served.Cluster.Nodes[0].Url, module, name, nodes, $"browser-{name}");
-    }
-
     [Fact, Trait("Speed", "Slow")]
     public async Task Two_hundred_receptionists_sell_no_night_twice_though_the_leader_is_killed()
     {
@@ -41,12 +29,13 @@ public sealed class JavaScriptTests(ServedCluster served) : BrowserTest
         var folder = Directory.CreateDirectory(Path.Combine(served.Folder, "types")).FullName;
         var modules = Directory.CreateDirectory(Path.Combine(folder, "node_modules")).FullName;
         Directory.CreateSymbolicLink(Path.Combine(modules, "restreplicas"), Path.Combine(Programs.Repository, "src", "RestReplicas.JavaScript"));
-        foreach (var file in Directory.EnumerateFiles(Path.Combine(Programs.Repository, "tests", "RestReplicas.Clients.Tests", "javascript")))
+        Directory.CreateDirectory(Path.Combine(folder, "support"));
+        foreach (var file in (string[])["programs.mjs", "leading.mjs", "support/checks.mjs"])
         {
-            File.Copy(file, Path.Combine(folder, Path.GetFileName(file)));
+            File.Copy(Path.Combine(JavaScript.Folder, file), Path.Combine(folder, file));
         }
 
         Assert.Equal((0, ""), await NodeTool.Run(
-            "tsc", folder, "--noEmit", "--checkJs", "--allowJs", "--strict", "--module", "nodenext", "--target", "es2024", "--lib", "es2024,dom,dom.asynciterable", "scripted.mjs", "programs.mjs"));
+            "tsc", folder, "--noEmit", "--checkJs", "--allowJs", "--strict", "--module", "nodenext", "--target", "es2024", "--lib", "es2024,dom,dom.asynciterable", "leading.mjs", "programs.mjs"));
     }
 }

@@ -17,8 +17,8 @@ public sealed class ProxyHeadersTests : BrowserTest
         {
             await using var nginx = await NginxProcess.Start(cluster, setting);
             await UseStore(nginx.Url);
-            await JavaScript.InNode("programs.mjs", "use", nginx.Url, "node");
-            await JavaScript.InPage(Page, Site.As("127.0.0.1"), nginx.Url, "programs.mjs", "use", nginx.Url, "page");
+            var suite = new JavaScriptSuite("cluster/documents.test.mjs", nginx.Url);
+            await JavaScriptResults.AssertPassed(suite.OnFetch(), suite.InPage(await Browser.NewPage(), Site.As("127.0.0.1"), nginx.Url));
             Assert.Equal((0, "The bookshop is in order."), await NodeTool.Node(Folder, "bookshop.mjs", nginx.Url));
         }
     }

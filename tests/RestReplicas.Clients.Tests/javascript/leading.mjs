@@ -1,7 +1,7 @@
 // An instance of a service that leads by a lease, and the check of what such instances have written.
-import { same } from './checks.mjs';
+import { same } from './support/checks.mjs';
 
-/** @import { Client } from './stubs.mjs' */
+/** @typedef {typeof import('restreplicas')} Client */
 
 const PATIENCE = { timeout: 300_000 };
 

@@ -1,12 +1,19 @@
-// What programs do with the client for JavaScript, on real nodes. They know of no failure: any error ends them.
-import { refused, same } from './checks.mjs';
+// Programs that run while a C# test breaks the cluster. They expect no failure: any error ends them.
+import { refused, same } from './support/checks.mjs';
 
-/** @typedef {import('restreplicas')} Client */
+/** @import { ReplicaStore } from 'restreplicas' */
+/** @typedef {typeof import('restreplicas')} Client */
 
 const PATIENCE = { timeout: 300_000 };
 
-/** Raises its own counter and a shared one until there is the document 'enough', reads after each write, and sees each count in the feed: in order, once. */
-/** @param {Client} client @param {string} nodes @param {string} name @param {string} shared */
+/**
+ * Raises its own counter and a shared one until there is the document 'enough', reads after each write, and sees each
+ * count in the feed: in order, once.
+ * @param {Client} client
+ * @param {string} nodes
+ * @param {string} name
+ * @param {string} shared
+ */
 export async function raise(client, nodes, name, shared) {
   const store = new client.ReplicaStore(nodes, PATIENCE);
   const counters = store.collection('counters');
@@ -38,18 +45,22 @@ export async function raise(client, nodes, name, shared) {
   return own + others;
 }
 
-/** Receptionists sell the nights of the same rooms, all at once, until there is the document 'enough'. Returns how many bookings there are, and how many failed. */
-/** @param {Client} client @param {string} nodes @param {number} receptionists */
+/**
+ * Receptionists concurrently sell the nights of the same rooms, until there is the document 'enough'. Returns how many
+ * bookings there are, and how many failed.
+ * @param {Client} client
+ * @param {string} nodes
+ * @param {number} receptionists
+ */
 export async function sell(client, nodes, receptionists) {
   const store = new client.ReplicaStore(nodes, PATIENCE);
   const random = (/** @type {number} */ below) => Math.floor(Math.random() * below);
-  const nightsOf = (/** @type {number} */ room, /** @type {number} */ first) => [0, 1, 2].map(night => `${room}.${first + night}`);
   let [sold, taken, isEnough] = [0, 0, false];
   const waiting = (async () => {
-    for await (const _ of store.collection('enough').changes({ since: '0' })) {
-      isEnough = true;
-      return;
-    }
+    const feed = store.collection('enough').changes({ since: '0' });
+    await feed.next();
+    isEnough = true;
+    await feed.return();
   })();
   await Promise.all(Array.from({ length: receptionists }, async (_, receptionist) => {
     const own = new client.ReplicaStore(nodes, PATIENCE);
@@ -65,97 +76,52 @@ export async function sell(client, nodes, receptionists) {
     }
   }));
   await waiting;
+  await checkBookings(store, sold);
+  return [sold, taken];
+}
+
+/**
+ * @param {number} room
+ * @param {number} first
+ */
+function nightsOf(room, first) {
+  return [0, 1, 2].map(night => `${room}.${first + night}`);
+}
+
+/**
+ * Each booking has its three nights, and no night belongs to a booking that does not exist.
+ * @param {ReplicaStore} store
+ * @param {number} sold
+ */
+async function checkBookings(store, sold) {
+  const list = (/** @type {string} */ name) => store.collection(name).list({}, { consistency: 'linearizable' });
   const owners = new Map();
-  for await (const { id, value: { booking } } of store.collection('nights').list({}, { consistency: 'linearizable' })) {
+  for await (const { id, value: { booking } } of list('nights')) {
     owners.set(booking, [...owners.get(booking) ?? [], id]);
   }
 
   let count = 0;
-  for await (const { id, value: { room, first } } of store.collection('bookings').list({}, { consistency: 'linearizable' })) {
+  for await (const { id, value: { room, first } } of list('bookings')) {
     same(owners.get(id)?.sort(), nightsOf(room, first).sort(), id);
     count++;
   }
 
   same([count, owners.size], [sold, sold]);
-  return [sold, taken];
 }
 
-/** A long list, while documents come and go between those that stay. */
-/** @param {Client} client @param {string} nodes @param {string} name */
-export async function list(client, nodes, name) {
-  const store = new client.ReplicaStore(nodes, PATIENCE);
-  const documents = store.collection(name);
-  const ids = Array.from({ length: 1_000 }, (_, i) => String(i).padStart(4, '0'));
-  for (let i = 0; i < ids.length; i += 500) {
-    const batch = store.batch();
-    ids.slice(i, i + 500).forEach(id => batch.put(documents, id, { n: Number(id) % 7 }));
-    await batch.execute();
-  }
-
-  /** @type {string[]} */ const seen = [];
-  for await (const { id, value } of documents.list({ sort: 'n', limit: 50 })) {
-    seen.push(...ids.includes(id) ? [id] : []);
-    if (seen.length % 100 === 1) {
-      await documents.put(`new-${seen.length}`, { n: value.n });
-      await documents.delete(`new-${seen.length - 100}`);
-    }
-  }
-
-  same(seen.sort(), ids);
-}
-
-/** Through proxies that set headers for caches, compress and redirect. */
-/** @param {Client} client @param {string} nodes @param {string} name */
-export async function use(client, nodes, name) {
-  const documents = new client.ReplicaStore(nodes, PATIENCE).collection(name);
-  await documents.put('stays', '{"text":"é","long":12345678901234567890}');
-  await documents.put('ends', { text: 'é' }, { expires: '12h' });
-  const end = (await documents.get('ends'))?.expiresAt;
-  same(typeof end, 'string');
-  for (const [id, expiresAt] of [['stays', undefined], ['ends', end]]) {
-    const updated = await documents.update(String(id), document => ({ ...document, n: 1 }));
-    same(await documents.get(String(id)), { id, value: updated.value, version: updated.version, expiresAt });
-    same((await refused(documents.add(String(id), {}))).statusCode, 412);
-  }
-
-  const store = new client.ReplicaStore(nodes, PATIENCE);
-  same(await (await store.fetch(`/v1/${name}/stays?consistency=linearizable`)).text(), '{"text":"é","long":12345678901234567890,"n":1}');
-  same([await documents.delete('stays'), await documents.delete('stays'), await documents.get('stays')], [true, false, null]);
-  const one = await documents.put('one', { n: 0 });
-  await Promise.all(Array.from({ length: 50 }, () => documents.update('one', document => { document.n++; })));
-  same((await documents.get('one'))?.value, { n: 50 });
-  for await (const { id, position } of documents.changes({ since: one.version })) {
-    same([id, position !== one.version], ['one', true]);
-    break;
-  }
-}
-
-/** What was deleted by mistake is read as it was, and comes back. */
-/** @param {Client} client @param {string} nodes @param {string} name */
-export async function recover(client, nodes, name) {
-  const store = new client.ReplicaStore(nodes, PATIENCE);
-  const bookings = store.collection(name);
-  await store.batch().put(bookings, 'a', { n: 1 }).put(bookings, 'b', { n: 2 }).execute();
-  await new Promise(resolve => setTimeout(resolve, 1_100)); // what many documents were is known to the last second
-  const before = new Date();
-  await store.batch().delete(bookings, 'a').delete(bookings, 'b').execute();
-  same([await bookings.get('a'), (await bookings.get('a', { '.at': before }))?.value], [null, { n: 1 }]);
-  same(await bookings.restore(before, { n: 1 }), { restored: 1, changed: 0 });
-  same(await bookings.restore(before, 'n=1'), { restored: 0, changed: 0 });
-  const versions = [];
-  for await (const { value, until } of bookings.versions('a')) {
-    versions.push([value, until === null]);
-  }
-
-  same(versions, [[{ n: 1 }, true], [{ n: 1 }, false]]);
-}
-
-/** Two of three nodes are dead: what others have written can be read, and a write says that it did not happen, or may have. */
-/** @param {Client} client @param {string} nodes @param {string} id */
+/**
+ * Two of three nodes are dead: what others have written can be read, and a write says that it did not happen, or may
+ * have.
+ * @param {Client} client
+ * @param {string} nodes
+ * @param {string} id
+ */
 export async function survive(client, nodes, id) {
-  const [patient, brief] = [PATIENCE, { timeout: 3_000 }].map(options => new client.ReplicaStore(nodes, options).collection('counters'));
+  const patient = new client.ReplicaStore(nodes, PATIENCE).collection('counters');
+  const brief = new client.ReplicaStore(nodes, { timeout: 3_000 }).collection('counters');
   same(typeof (await patient.get(id, { consistency: 'local' }))?.value.count, 'number');
-  const error = await refused(brief.patch(id, {}));
-  same([error.name, ['notApplied', 'unknown'].includes(error.outcome), typeof error.idempotencyKey], ['ReplicaStoreError', true, 'string'], error.message);
-  return error.message;
+  const { name, outcome, idempotencyKey, message } = await refused(brief.patch(id, {}));
+  const isOutcomeValid = ['notApplied', 'unknown'].includes(outcome);
+  same([name, isOutcomeValid, typeof idempotencyKey], ['ReplicaStoreError', true, 'string'], message);
+  return message;
 }

@@ -1,0 +1,30 @@
+// Reads of earlier states, and restores, on real nodes.
+import { same, sleep, toArray } from '../support/checks.mjs';
+import { connect, newCollection } from '../support/cluster.mjs';
+import { test } from '../support/test.mjs';
+
+test('restore previews and undoes a patchWhere, and keeps later changes', async () => {
+  const store = connect();
+  const rooms = newCollection(store);
+  await store.batch().put(rooms, 'a', { price: 90 }).put(rooms, 'b', { price: 70 }).execute();
+  const { at = '', until } = await rooms.patchWhere({ 'price[gt]': 0 }, { price: 0 });
+  await rooms.patch('b', { price: 75 });
+  const { items } = await rooms.restore(at, {}, { until, preview: true });
+  same([items.map(({ id, value }) => [id, value.price]), (await rooms.get('a'))?.value.price], [[['a', 90]], 0]);
+  same((await rooms.restore(at, {}, { until, all: true })).restored, 1);
+  same((await toArray(rooms.list())).map(({ value }) => value.price), [90, 75]);
+});
+
+test('A deleted document is read at an earlier time, is restored once, and then has two versions', async () => {
+  const store = connect();
+  const bookings = newCollection(store);
+  await store.batch().put(bookings, 'a', { n: 1 }).put(bookings, 'b', { n: 2 }).execute();
+  await sleep(1_100); // the history of a whole collection has a resolution of one second
+  const before = new Date();
+  await store.batch().delete(bookings, 'a').delete(bookings, 'b').execute();
+  same([await bookings.get('a'), (await bookings.get('a', { '.at': before }))?.value], [null, { n: 1 }]);
+  same(await bookings.restore(before, { n: 1 }), { restored: 1, changed: 0 });
+  same(await bookings.restore(before, 'n=1'), { restored: 0, changed: 0 });
+  const versions = await toArray(bookings.versions('a'));
+  same(versions.map(({ value, until }) => [value, until === null]), [[{ n: 1 }, true], [{ n: 1 }, false]]);
+});

@@ -1,0 +1,56 @@
+// node:test with a time limit for every test. In a browser, an import map replaces node:test with page.mjs.
+import { test as register } from 'node:test';
+
+/** Most tests take milliseconds, and none more than a few seconds on an idle machine. */
+const LIMIT_SECONDS = 60;
+
+/** How long Node.js may keep running after the last test. */
+const EXIT_SECONDS = 20;
+
+/** @type {ReturnType<typeof setTimeout> | undefined} */
+let exitTimer;
+
+/**
+ * @param {string} name
+ * @param {() => Promise<unknown>} body
+ */
+export function test(name, body) {
+  register(name, async () => {
+    clearTimeout(exitTimer);
+    try {
+      await withinLimit(body);
+    } finally {
+      scheduleExit();
+    }
+  });
+}
+
+/**
+ * The option timeout of node:test does not keep the process running. With it, a test that waits for a promise that
+ * never settles would cancel all later tests.
+ * @param {() => Promise<unknown>} body
+ */
+async function withinLimit(body) {
+  let timer;
+  const limit = new Promise((_, reject) => {
+    const fail = () => reject(new Error(`The test has not ended within ${LIMIT_SECONDS} seconds.`));
+    timer = setTimeout(fail, LIMIT_SECONDS * 1_000);
+  });
+  try {
+    await Promise.race([body(), limit]);
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+/** A failed test may leave a lease that is renewed for ever, and Node.js 18 has no --test-force-exit. */
+function scheduleExit() {
+  if (!globalThis.process) {
+    return;
+  }
+
+  exitTimer = setTimeout(() => {
+    console.error(`A timer or a connection keeps Node.js running ${EXIT_SECONDS} seconds after the last test.`);
+    process.exit(1);
+  }, EXIT_SECONDS * 1_000).unref();
+}
