@@ -1,8 +1,8 @@
 // node:test with a time limit for every test. In a browser, an import map replaces node:test with page.mjs.
 import { test as register } from 'node:test';
 
-/** Most tests take milliseconds, and none more than a few seconds on an idle machine. */
-const LIMIT_SECONDS = 60;
+/** Generous, because a test on real nodes that takes a second on an idle machine can take twenty on a busy one. */
+const LIMIT_SECONDS = 120;
 
 /** How long Node.js may keep running after the last test. */
 const EXIT_SECONDS = 20;
