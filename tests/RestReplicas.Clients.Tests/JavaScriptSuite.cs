@@ -18,9 +18,9 @@ internal sealed class JavaScriptSuite(string file, string nodes)
         }
         """;
 
-    public Task<JavaScriptResults> OnFetch() => InNode("restreplicas.js", "Node.js, on fetch");
+    public Task<JavaScriptResults> OnFetch() => InNode("restreplicas.js", "Node.js");
 
-    public Task<JavaScriptResults> OnNodeHttp() => InNode("node.js", "Node.js, on node:http");
+    public Task<JavaScriptResults> OnNodeHttp() => InNode("node.js", "Node.js with CLIENT=node.js");
 
     /// <param name="site">The page's origin, which is not that of the nodes.</param>
     /// <param name="node">Serves the client.</param>

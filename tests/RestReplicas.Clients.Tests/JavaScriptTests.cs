@@ -36,6 +36,7 @@ public sealed class JavaScriptTests(ServedCluster served) : ClusterTest
         }
 
         Assert.Equal((0, ""), await NodeTool.Run(
-            "tsc", folder, "--noEmit", "--checkJs", "--allowJs", "--strict", "--module", "nodenext", "--target", "es2024", "--lib", "es2024,dom,dom.asynciterable", "leading.mjs", "programs.mjs"));
+            "tsc", folder, "--noEmit", "--checkJs", "--allowJs", "--strict", "--module", "nodenext", "--target", "es2024",
+            "--lib", "es2024,dom,dom.asynciterable", "leading.mjs", "programs.mjs"));
     }
 }

@@ -14,7 +14,9 @@ const PATIENCE = { timeout: 300_000, nodeTimeout: 300_000 };
 const HEADERS = { 'Content-Type': 'application/json', ETag: '"1.1"', 'Replica-Expires': 'never' };
 
 /** @type {Step} */
-const echo = (_, response, body) => response.writeHead(200, HEADERS).end(body.length > 0 ? body : '{"text":"é"}');
+function echo(_, response, body) {
+  response.writeHead(200, HEADERS).end(body.length > 0 ? body : '{"text":"é"}');
+}
 
 /**
  * Runs a test with a server of its own.
