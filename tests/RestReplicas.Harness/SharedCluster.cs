@@ -46,8 +46,8 @@ public abstract class SharedCluster : IAsyncLifetime
     }
 }
 
-/// <summary>Its links can be cut. Its leader stays, and followers wait until they have what is asked for.</summary>
-public sealed class ProxiedCluster() : SharedCluster(new() { HasProxies = true, Patient = true });
+/// <summary>For failovers by cut links. Followers wait until they have what is asked for.</summary>
+public sealed class ProxiedCluster() : SharedCluster(ClusterShape.PatientFailover with { HasProxies = true });
 
-/// <summary>Like <see cref="ProxiedCluster"/>, for tests that cut off only followers.</summary>
+/// <summary>Its links can be cut, and its leader stays. For tests that cut off only followers.</summary>
 public sealed class SteadyProxiedCluster() : SharedCluster(new() { HasProxies = true, Steady = true });

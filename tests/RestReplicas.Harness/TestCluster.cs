@@ -5,6 +5,9 @@ namespace RestReplicas.Harness;
 /// <summary>What a test wants to differ from three replicas and one Redis.</summary>
 internal sealed record ClusterShape
 {
+    /// <summary>The time limits of a <see cref="Patient"/> cluster, but a slow leader hands over, as it does by default.</summary>
+    public static ClusterShape PatientFailover => new() { Patient = true, Settings = { [TestCluster.KeepSlowLeader] = "false" } };
+
     public int Replicas { get; init; } = 3;
 
     /// <summary>Independent servers; none: elections without a lease.</summary>
@@ -24,7 +27,7 @@ internal sealed record ClusterShape
 
     /// <summary>
     /// A machine that is busy for seconds deposes no healthy leader, and ends no write and no read. For tests in which one leader is to stay;
-    /// those of failovers run with the timing that users get.
+    /// those of failovers run with the timing that users get, or with <see cref="PatientFailover"/>.
     /// </summary>
     public bool Patient { get; init; }
 
@@ -44,6 +47,8 @@ internal sealed record ClusterShape
 /// <summary>A cluster of real processes in a folder of its own, on free ports of 127.0.0.1.</summary>
 internal sealed class TestCluster
 {
+    public const string KeepSlowLeader = "Replication__KeepSlowLeader";
+
     /// <summary>The settings of a <see cref="ClusterShape.Patient"/> cluster.</summary>
     public static readonly IReadOnlyDictionary<string, string> Patience = new Dictionary<string, string>
     {
@@ -54,7 +59,7 @@ internal sealed class TestCluster
         ["Writes__TimeLimit"] = "00:00:50",
         ["Reads__TimeLimit"] = "00:00:50",
         ["Reads__CatchUp"] = "00:00:10",
-        ["RESTREPLICAS_TEST_KEEP_SLOW_LEADER"] = "1",
+        [KeepSlowLeader] = "true",
     };
 
     /// <summary>What a <see cref="ClusterShape.Steady"/> cluster has over <see cref="Patience"/>.</summary>

@@ -21,7 +21,7 @@ clone=$HOME/restreplicas
 
 # A busy machine is no reason for another leader, nor for a request to fail: a node holds it until there is a leader again.
 patience=(Replication__QuorumTimeout=00:00:03 Replication__ElectionSilence=00:00:04 Replication__CampaignLimit=00:00:03 Replication__SaveLimit=00:00:30)
-patience+=(Writes__TimeLimit=00:00:50 Reads__TimeLimit=00:00:50 RESTREPLICAS_TEST_KEEP_SLOW_LEADER=1)
+patience+=(Writes__TimeLimit=00:00:50 Reads__TimeLimit=00:00:50 Replication__KeepSlowLeader=true)
 export "${patience[@]}"
 
 # blocks: the shell blocks of all pages, as "PAGE#HEADING N".

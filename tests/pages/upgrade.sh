@@ -2,6 +2,7 @@
 # LIMIT 3600
 source tests/pages/lib.bash
 # docs/upgrades.md, from released versions, which are built from the history.
+unset Replication__KeepSlowLeader # earlier releases refuse a setting that they lack
 
 if [[ $(git rev-parse --is-shallow-repository) == true ]]; then
     step "skipped: this clone has no history to build released versions from"

@@ -23,6 +23,9 @@ public sealed record ReplicationOptions
     [Range(typeof(TimeSpan), "00:00:00.100", "00:01:00")]
     public TimeSpan SaveLimit { get; set; } = TimeSpan.FromSeconds(2);
 
+    /// <summary>Whether a leader stays although another voter is much quicker. It still hands over if its disk is nearly full.</summary>
+    public bool KeepSlowLeader { get; set; }
+
     [Range(typeof(TimeSpan), "00:00:01", "1.00:00:00")]
     public TimeSpan ReplaceAfter { get; set; } = TimeSpan.FromSeconds(30);
 
@@ -64,10 +67,4 @@ public sealed record ReplicationOptions
 
     [Range(0, 10)]
     public int BatchRetries { get; set; } = 2;
-
-    /// <summary>
-    /// For tests, whose nodes share one busy machine: a slow leader does not hand over. Earlier releases run beside this one in tests, so
-    /// it is a variable that they ignore, and no setting.
-    /// </summary>
-    internal bool KeepsSlowLeader { get; set; } = Environment.GetEnvironmentVariable("RESTREPLICAS_TEST_KEEP_SLOW_LEADER") == "1";
 }

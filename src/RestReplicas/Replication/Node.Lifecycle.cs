@@ -185,7 +185,7 @@ public sealed partial class Node
         DigestEvery = _options.DigestEvery,
         SnapshotPin = _options.SnapshotPin,
         StopsTime = StopsTime,
-        KeepsSlowLeader = _options.KeepsSlowLeader,
+        KeepsSlowLeader = _options.KeepSlowLeader,
         MaxLevel = _cluster.MaxLevel,
         ReplaceAfter = _cluster.ReplaceDisks == DiskReplacement.Automatic ? _options.ReplaceAfter : null,
         Lease = _leaseOptions.Rules,

@@ -16,7 +16,7 @@ public sealed partial class Node
     private const string SlowMachine =
         "This machine is slow: writes wait for its disk, or for a processor; the metric restreplicas_delay_seconds shows which. "
         + "Cloud volumes are slow when their burst credits are used up, and containers when they are over their limit. "
-        + "Leadership goes to another voter if one is much quicker.";
+        + "Leadership goes to another voter if one is much quicker, unless Replication:KeepSlowLeader is true.";
 
     private TimeSpan _campaignLoggedAt;
     private ClusterConfiguration? _compared;

@@ -52,7 +52,7 @@ public sealed class PartitionTests(ProxiedCluster shared) : ClusterTest, IClassF
     [Fact]
     public async Task A_follower_that_comes_and_goes_disturbs_nobody()
     {
-        var cluster = await shared.Whole();
+        var cluster = await StartCluster(new() { HasProxies = true, Patient = true });
         await using var load = await Workload.Start(cluster);
         await load.Progresses();
         var leader = await cluster.Leader();

@@ -5,7 +5,7 @@ namespace RestReplicas.Cluster.Tests.Faults;
 /// what is written does not depend on it.
 /// </summary>
 [MostlyWaiting]
-public sealed class RedisOutageTests(RedisOutageTests.PatientCluster shared) : ClusterTest, IClassFixture<RedisOutageTests.PatientCluster>
+public sealed class RedisOutageTests : ClusterTest
 {
     /// <summary>Longer than the lease lives, and than a node waits for it before it does without.</summary>
     private static readonly TimeSpan Outage = TimeSpan.FromSeconds(12);
@@ -16,7 +16,7 @@ public sealed class RedisOutageTests(RedisOutageTests.PatientCluster shared) : C
     [Fact, Trait("Speed", "Slow")]
     public async Task While_the_leader_is_healthy_no_write_fails_whatever_Redis_does()
     {
-        var cluster = await shared.Whole();
+        var cluster = await StartCluster(new() { Patient = true });
         var redis = cluster.Redis[0];
         var leader = await cluster.Leader();
         await using var load = await Workload.Start(cluster, clients: 0);
@@ -48,7 +48,7 @@ public sealed class RedisOutageTests(RedisOutageTests.PatientCluster shared) : C
     [Fact]
     public async Task When_Redis_and_the_leader_die_together_writes_go_on_without_a_lease()
     {
-        var cluster = await shared.Whole();
+        var cluster = await StartCluster(ClusterShape.PatientFailover);
         await using var load = await Workload.Start(cluster);
         await load.Progresses();
         var leader = await cluster.Leader();
@@ -78,6 +78,4 @@ public sealed class RedisOutageTests(RedisOutageTests.PatientCluster shared) : C
         await first.WaitUntilLive();
         await load.Settle();
     }
-
-    public sealed class PatientCluster() : SharedCluster(new() { Patient = true });
 }

@@ -37,7 +37,9 @@ public sealed class UpgradeTests : ClusterTest
     {
         await using var load = await Upgrade.Start(PrepareCluster(new() { RedisServers = 1, Steady = true }));
         var cluster = load.Cluster;
-        var isFoundedWithHistory = (await Ask(cluster.Nodes[0], "GET", "/cluster")).Text.Contains("\"level\":4", StringComparison.Ordinal);
+        var level = (await Ask(await cluster.Leader(), "GET", "/cluster")).Json.GetProperty("level").GetInt32();
+        Assert.SkipWhen(level == Protocol.ClusterLevel.Newest, "The earlier release has the newest level already.");
+        var isFoundedWithHistory = level >= Protocol.ClusterLevel.History;
         var beforeFounding = isFoundedWithHistory ? """{"collections":[]}""" : "only in backups";
         for (var upgraded = new HashSet<ReplicaProcess>(); upgraded.Count < cluster.Nodes.Count;)
         {
@@ -63,13 +65,20 @@ public sealed class UpgradeTests : ClusterTest
 
         var back = (await cluster.Followers())[0];
         await back.Process.Stop();
-        back.Program = Earlier;
+        Install(back, Earlier);
         back.Start();
         Assert.NotEqual(0, await back.Process.WaitForExit());
-        back.Program = Programs.Replica;
+        Install(back, Programs.Replica);
         back.Start();
         await back.WaitUntilLive();
         await load.End();
+    }
+
+    /// <summary>Chooses the program of the node's next start. Earlier releases refuse to start with a setting that they lack.</summary>
+    private static void Install(ReplicaProcess node, string program)
+    {
+        node.Program = program;
+        node.Settings[TestCluster.KeepSlowLeader] = program == Earlier ? null : "true";
     }
 
     private static Task<Reply> Raise(ReplicaProcess node) => Ask(node, "POST", "/cluster/level");
@@ -90,7 +99,7 @@ public sealed class UpgradeTests : ClusterTest
             Assert.True(File.Exists(Earlier), "RESTREPLICAS_EARLIER names no RestReplicas.dll of an earlier release");
             foreach (var node in cluster.Nodes)
             {
-                node.Program = Earlier;
+                Install(node, Earlier);
             }
 
             await cluster.Start();
@@ -103,7 +112,7 @@ public sealed class UpgradeTests : ClusterTest
         public async Task Replace(ReplicaProcess node, string program)
         {
             await node.Process.Stop();
-            node.Program = program;
+            Install(node, program);
             node.Start();
             await node.WaitUntilLive();
             await cluster.AllReady();

@@ -23,8 +23,9 @@ internal sealed class WebNode : IAsyncDisposable
     /// <summary>Keeps the cluster at level 4, where it is until its upgrade from an earlier release is ended. No setting can.</summary>
     public static readonly (string Key, string Value) StaysAtLevel4 = (nameof(StaysAtLevel4), "");
 
-    /// <summary>For every node that is not told otherwise: no write and no save fails because the machine is busy for seconds.</summary>
-    private static readonly string[] TimeLimits = ["--Writes:TimeLimit=00:00:50", "--Replication:SaveLimit=00:00:30"];
+    /// <summary>For every node that is not told otherwise: a machine that is busy for seconds fails no write and moves no leader.</summary>
+    private static readonly string[] Patience =
+        ["--Writes:TimeLimit=00:00:50", "--Replication:SaveLimit=00:00:30", "--Replication:KeepSlowLeader=true"];
 
     private readonly WebApplication _app;
     private readonly HttpClient _http;
@@ -70,13 +71,12 @@ internal sealed class WebNode : IAsyncDisposable
         [
             $"--Node:Name={name}", $"--Node:PublicUrl={url}", $"--Node:PeerUrl={voters.GetValueOrDefault(name) ?? $"http://127.0.0.1:{Ports.Free()}"}", $"--Node:DataDirectory={Path.Combine(directory, name)}",
             "--Logging:LogLevel:Default=None",
-            .. TimeLimits,
+            .. Patience,
             .. voters.Select(v => $"--Cluster:Voters:{v.Key}={v.Value}"),
             .. (voters.Count > 1 ? WebCluster.Patient : []).Select(s => $"--{s.Key}={s.Value}"),
             .. settings.Where(s => s != KeepsLeading && s != StaysAtLevel4).Select(s => $"--{s.Key}={s.Value}"),
         ];
         var app = Program.Build(args);
-        app.Services.GetRequiredService<ReplicationOptions>().KeepsSlowLeader = true;
         var isAlone = voters.Count == 1 && settings.All(setting => setting.Key != "Replication:QuorumTimeout");
         if (isAlone || settings.Contains(KeepsLeading))
         {
