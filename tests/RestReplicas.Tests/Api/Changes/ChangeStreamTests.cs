@@ -70,7 +70,9 @@ public sealed class ChangeStreamTests : FolderTest
 
         for (var comments = 0; comments < 3;)
         {
-            comments += await lines.ReadLineAsync(TestContext.Current.CancellationToken) == ":" ? 1 : 0;
+            var line = await lines.ReadLineAsync(Cancelled);
+            Assert.True(line is not null, $"The stream has ended after {comments} comments.");
+            comments += line == ":" ? 1 : 0;
         }
     }
 
