@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# For tests/run: installs what the tests need, and says why. What cannot be installed is added to `left_out`, and the run goes on.
+# For tests/run and tests/release: installs what the tests need, and says why. What cannot be installed is added to `left_out`, and the run goes on.
 
 left_out=()
 
@@ -31,14 +31,12 @@ apt_install() (
         printf '#!/bin/sh\nexit 101\n' | as_root tee $policy >/dev/null
         as_root chmod +x $policy
     fi
-    install=(as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends)
-    ! "${install[@]}" "$@" || exit 0
 
     # The package lists may be missing or old. A package that this distribution lacks must not keep the others out.
     as_root apt-get update -q || true
     known=()
     for package; do [[ $(apt-cache show "$package" 2>/dev/null) != *Version:* ]] || known+=("$package"); done
-    "${install[@]}" "${known[@]}"
+    as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends "${known[@]}"
 )
 
 # install_packages PATTERN: those of tests/packages whose lines match.
