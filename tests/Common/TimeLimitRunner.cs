@@ -1,0 +1,77 @@
+using System.Runtime.CompilerServices;
+using Xunit;
+using Xunit.v3;
+
+namespace RestReplicas.Tests.Common;
+
+/// <summary>
+/// Runs each test, with its constructor and its disposal, and fails it after a time limit. The test is then cancelled. If it does not end,
+/// it is abandoned, and the run goes on.
+/// </summary>
+/// <remarks>xUnit's own <c>Timeout</c> needs an attribute on each test, and does not wait for the test to end its processes.</remarks>
+/// <param name="cleanupLimit">The time that a cancelled test has to end.</param>
+internal sealed class TimeLimitRunner(Func<IXunitTest, TimeSpan> limitOf, TimeSpan cleanupLimit) : XunitTestRunner
+{
+    /// <summary>Four times the limit of a wait for a condition, whose failure says more.</summary>
+    public static readonly TimeSpan Usual = TimeSpan.FromMinutes(20);
+
+    public static readonly TimeSpan Slow = TimeSpan.FromMinutes(30);
+
+    /// <summary>The protocol's tests run at the lowest priority, so they may wait until all other projects have ended.</summary>
+    public static readonly TimeSpan LowPriority = TimeSpan.FromHours(1);
+
+    public static readonly TimeSpan Campaign = TimeSpan.FromDays(1);
+
+    /// <summary>The variables with which docs/development.md makes tests longer.</summary>
+    private static readonly string[] CampaignVariables = ["SEEDS", "STEPS", "WEEKS", "STRESS", "ROUNDS", "FAILOVERS", "DOCUMENTS"];
+
+    /// <summary>Replaces xUnit's runner, however the tests are started. It reads the variables before the quick run sets any.</summary>
+    [ModuleInitializer]
+    internal static void Install()
+    {
+        var isCampaign = CampaignVariables.Any(name => Environment.GetEnvironmentVariable(name) is { Length: > 0 });
+        Instance = new TimeLimitRunner(test => LimitOf(test, isCampaign), cleanupLimit: TimeSpan.FromMinutes(1));
+    }
+
+    internal static TimeSpan LimitOf(IXunitTest test, bool isCampaign)
+    {
+        if (isCampaign || Debugger.IsAttached)
+        {
+            return Campaign;
+        }
+
+        if (test.TestMethod.TestClass.Class.Assembly.GetName().Name == "RestReplicas.Protocol.Tests")
+        {
+            return LowPriority;
+        }
+
+        var isSlow = test.Traits.TryGetValue("Speed", out var speeds) && speeds.Contains("Slow");
+        return isSlow || test.Explicit ? Slow : Usual;
+    }
+
+    protected override async ValueTask<TimeSpan> RunTest(XunitTestRunnerContext ctxt)
+    {
+        var limit = limitOf(ctxt.Test);
+        var watch = Stopwatch.StartNew();
+
+        // A test that never awaits would keep the calling thread.
+        var running = Task.Run(() => base.RunTest(ctxt).AsTask());
+        if (await EndsWithin(running, limit))
+        {
+            return await running;
+        }
+
+        ctxt.Aggregator.Add(new TimeoutException($"{ctxt.Test.TestDisplayName} has not ended within its time limit of {limit}."));
+
+        // Cancellation may continue the test on the cancelling thread, which the test could keep, too.
+        _ = Task.Run(TestContext.Current.CancelCurrentTest);
+        await EndsWithin(running, cleanupLimit);
+        return watch.Elapsed;
+    }
+
+    private static async Task<bool> EndsWithin(Task task, TimeSpan limit)
+    {
+        await task.WaitAsync(limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return task.IsCompleted;
+    }
+}

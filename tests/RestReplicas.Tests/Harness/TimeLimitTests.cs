@@ -1,0 +1,111 @@
+using RestReplicas.Tests.Common;
+using Xunit.Sdk;
+using Xunit.v3;
+
+namespace RestReplicas.Tests.Harness;
+
+/// <summary>The time limit of all tests. These run the methods of <see cref="Endless"/> as tests, with a limit of a second.</summary>
+public sealed class TimeLimitTests
+{
+    [Fact]
+    public void All_tests_are_run_with_a_time_limit() => Assert.IsType<TimeLimitRunner>(XunitTestRunner.Instance);
+
+    [Theory]
+    [InlineData(nameof(Endless.NeverAwaits))]
+    [InlineData(nameof(Endless.IgnoresCancellation))]
+    public async Task A_test_that_does_not_end_fails_with_its_name(string method)
+    {
+        var release = new TaskCompletionSource();
+        try
+        {
+            var failure = await RunUntilFailed(TestOf(method, [release]), cleanupLimit: TimeSpan.Zero);
+
+            Assert.Contains($"{method} has not ended within its time limit of 00:00:01.", failure.Messages);
+        }
+        finally
+        {
+            release.SetResult();
+        }
+    }
+
+    [Fact]
+    public async Task A_test_is_cancelled_at_its_time_limit_and_may_clean_up()
+    {
+        var cancelled = new TaskCompletionSource();
+
+        await RunUntilFailed(TestOf(nameof(Endless.WaitsForCancellation), [cancelled]), cleanupLimit: Eventually.Limit);
+
+        Assert.True(cancelled.Task.IsCompleted);
+    }
+
+    [Fact]
+    public void Slow_tests_explicit_tests_and_campaigns_have_longer_limits()
+    {
+        const string Method = nameof(Endless.NeverAwaits);
+
+        Assert.Equal(TimeLimitRunner.Usual, TimeLimitRunner.LimitOf(TestOf(Method, []), isCampaign: false));
+        Assert.Equal(TimeLimitRunner.Slow, TimeLimitRunner.LimitOf(TestOf(Method, [], speed: "Slow"), isCampaign: false));
+        Assert.Equal(TimeLimitRunner.Slow, TimeLimitRunner.LimitOf(TestOf(Method, [], isExplicit: true), isCampaign: false));
+        Assert.Equal(TimeLimitRunner.Campaign, TimeLimitRunner.LimitOf(TestOf(Method, []), isCampaign: true));
+        Assert.True(TimeLimitRunner.Usual > Eventually.Limit);
+    }
+
+    private static XunitTest TestOf(string name, object[] arguments, string speed = "Quick", bool isExplicit = false)
+    {
+        var current = (IXunitTestCase)TestContext.Current.TestCase!;
+        var method = new XunitTestMethod(current.TestClass, typeof(Endless).GetMethod(name)!, arguments);
+        var traits = new Dictionary<string, IReadOnlyCollection<string>> { ["Speed"] = [speed] };
+        return new XunitTest(
+            current,
+            method,
+            isExplicit,
+            skipReason: null,
+            skipType: null,
+            skipUnless: null,
+            skipWhen: null,
+            testDisplayName: name,
+            uniqueID: name,
+            traits,
+            timeout: null,
+            arguments);
+    }
+
+    private static async Task<ITestFailed> RunUntilFailed(XunitTest test, TimeSpan cleanupLimit)
+    {
+        var runner = new TimeLimitRunner(_ => TimeSpan.FromSeconds(1), cleanupLimit);
+        using var bus = new RecordingBus();
+        using var run = new CancellationTokenSource();
+        await runner.Run(test, bus, [], ExplicitOption.Off, new ExceptionAggregator(), run, []);
+
+        Assert.False(run.IsCancellationRequested, "The other tests are cancelled, too.");
+        return Assert.Single(bus.Messages.OfType<ITestFailed>());
+    }
+
+    private static class Endless
+    {
+        public static void NeverAwaits(TaskCompletionSource release) => SpinWait.SpinUntil(() => release.Task.IsCompleted);
+
+        public static Task IgnoresCancellation(TaskCompletionSource release) => release.Task;
+
+        public static Task WaitsForCancellation(TaskCompletionSource cancelled)
+        {
+            Cancelled.Register(cancelled.SetResult);
+            return cancelled.Task;
+        }
+    }
+
+    private sealed class RecordingBus : IMessageBus
+    {
+        public ConcurrentQueue<IMessageSinkMessage> Messages { get; } = [];
+
+        public bool QueueMessage(IMessageSinkMessage message)
+        {
+            Messages.Enqueue(message);
+            return true;
+        }
+
+        public void Dispose()
+        {
+        }
+    }
+}
