@@ -1,5 +1,6 @@
 using RestReplicas.Clients.Tests;
 using RestReplicas.Clients.Tests.DotNet;
+using RestReplicas.Tests.Common;
 using Xunit.MicrosoftTestingPlatform;
 using Xunit.Runner.InProc.SystemConsole;
 
@@ -9,7 +10,7 @@ if (args is [LeaseHolder.Command, var nodes])
 }
 
 return DotNetTest.HasStarted(args)
-    ? await DotNetTest.Run(args, FileShare.Read, RunOnTestPlatform)
+    ? await DotNetTest.Run(QuickRun.Select(args), FileShare.Read, RunOnTestPlatform)
     : await ConsoleRunner.Run(args);
 
 static Task<int> RunOnTestPlatform(string[] arguments) =>

@@ -1,9 +1,10 @@
 using RestReplicas.CommandLine.Tests;
+using RestReplicas.Tests.Common;
 using Xunit.MicrosoftTestingPlatform;
 using Xunit.Runner.InProc.SystemConsole;
 
 return DotNetTest.HasStarted(args)
-    ? await DotNetTest.Run(args, FileShare.Read, RunOnTestPlatform)
+    ? await DotNetTest.Run(QuickRun.Select(args), FileShare.Read, RunOnTestPlatform)
     : await ConsoleRunner.Run(args);
 
 static Task<int> RunOnTestPlatform(string[] arguments) =>

@@ -1,4 +1,5 @@
 using RestReplicas.Protocol.Tests;
+using RestReplicas.Tests.Common;
 using Xunit.MicrosoftTestingPlatform;
 using Xunit.Runner.InProc.SystemConsole;
 
@@ -14,4 +15,4 @@ if (process.PriorityClass == ProcessPriorityClass.Normal)
     process.PriorityClass = ProcessPriorityClass.BelowNormal;
 }
 
-return await TestPlatformTestFramework.RunAsync(args, SelfRegisteredExtensions.AddSelfRegisteredExtensions);
+return await TestPlatformTestFramework.RunAsync(QuickRun.Select(args, ("SEEDS", "20")), SelfRegisteredExtensions.AddSelfRegisteredExtensions);

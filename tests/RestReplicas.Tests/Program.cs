@@ -1,4 +1,5 @@
 using RestReplicas.Tests;
+using RestReplicas.Tests.Common;
 using Xunit.MicrosoftTestingPlatform;
 using Xunit.Runner.InProc.SystemConsole;
 
@@ -7,7 +8,7 @@ const int Terminated = 128 + Posix.SigTerm;
 using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, _ => Environment.Exit(Terminated));
 
 return DotNetTest.HasStarted(args)
-    ? await DotNetTest.Run(args, FileShare.None, RunOnTestPlatform)
+    ? await DotNetTest.Run(QuickRun.Select(args, ("SEEDS", "2"), ("STEPS", "200")), FileShare.None, RunOnTestPlatform)
     : await ConsoleRunner.Run(args);
 
 static Task<int> RunOnTestPlatform(string[] arguments) =>

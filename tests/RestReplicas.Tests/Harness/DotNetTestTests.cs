@@ -1,3 +1,5 @@
+using RestReplicas.Tests.Common;
+
 namespace RestReplicas.Tests.Harness;
 
 /// <summary>What the test projects do for <c>dotnet test</c>.</summary>
@@ -14,6 +16,14 @@ public sealed class DotNetTestTests : FolderTest
 
         Assert.Equal(withSlow ? arguments : $"{arguments} --filter-not-trait Speed=Slow", selection);
     }
+
+    [Theory]
+    [InlineData("--server dotnettestcli", true)]
+    [InlineData("--server dotnettestcli --filter-class *Foo", false)]
+    [InlineData("--server dotnettestcli --filter-not-trait Speed=Slow", false)] // tests/run
+    [InlineData("--server --client-port 1", false)] // an editor
+    public void Only_dotnet_test_without_a_filter_is_the_quick_run(string arguments, bool isQuick) =>
+        Assert.Equal(isQuick, QuickRun.IsAskedFor(arguments.Split(' ')));
 
     [Fact]
     public void Only_the_folders_of_test_processes_that_have_ended_are_deleted()

@@ -1,0 +1,27 @@
+using Xunit;
+
+namespace RestReplicas.Tests.Common;
+
+/// <summary>Part of every test project, and of its quick run.</summary>
+public sealed class QuickRunTests
+{
+    /// <summary>A notice. <c>dotnet test</c> shows nothing that a project prints, but it shows the reason for a skip.</summary>
+    [Fact]
+    public void The_rest_of_this_project() =>
+        Assert.SkipWhen(QuickRun.IsOn, "`dotnet test` without a filter is the quick run. `tests/run` has the rest.");
+
+    [Fact]
+    public void The_quick_run_names_only_classes_that_exist()
+    {
+        var assembly = typeof(QuickRunTests).Assembly;
+        var project = $"{assembly.GetName().Name}.";
+        var classes = assembly.GetExportedTypes().Select(type => type.FullName!).ToList();
+        var patterns = QuickRun.Included.Concat(QuickRun.Excluded).Where(pattern => pattern.StartsWith(project, StringComparison.Ordinal));
+
+        Assert.NotEmpty(patterns);
+        Assert.All(patterns, pattern => Assert.Contains(classes, name => Matches(pattern, name)));
+    }
+
+    private static bool Matches(string pattern, string name) =>
+        pattern.EndsWith('*') ? name.StartsWith(pattern[..^1], StringComparison.Ordinal) : name == pattern;
+}
