@@ -1,48 +1,14 @@
 #!/usr/bin/env bash
 # LIMIT 3600
 source tests/pages/lib.bash
-# docs/upgrades.md, from released versions, which are built from the history.
-unset Replication__KeepSlowLeader # earlier releases refuse a setting that they lack
+source tests/pages/upgrade.bash
+# docs/upgrades.md, from the latest releases, which are built from the history. upgrade-oldest.sh has the others.
 
-if [[ $(git rev-parse --is-shallow-repository) == true ]]; then
-    step "skipped: this clone has no history to build released versions from"
-    exit
-fi
+for released in 6a089ff a5aa2d1 bbcd822e; do upgrade_from $released; done
 
-# program RELEASE: its RestReplicas.dll, for a commit or for "today".
-program() {
-    local tree=/tmp/$1
-    [[ $1 != today ]] || tree=$clone
-    echo "$tree/src/RestReplicas/bin/Release/net10.0/RestReplicas.dll"
-}
-
-build() {
-    git worktree add --quiet --detach "/tmp/$1" "$1"
-    (cd "/tmp/$1" && dotnet build src/RestReplicas --configuration Release --nologo --verbosity quiet)
-}
-
-tests=tests/RestReplicas.Cluster.Tests
-# upgrade_tests RELEASE METHOD: as in tests/run, nodes that live for seconds compile nothing twice.
-upgrade_tests() {
-    RESTREPLICAS_EARLIER=$(program "$1") DOTNET_TC_CallCounting=0 \
-        tests_pass command dotnet $tests/bin/Release/net10.0/RestReplicas.Cluster.Tests.dll -method "*UpgradeTests.$2" -explicit only
-}
-
-dotnet build $tests --configuration Release --nologo --verbosity quiet
-for released in 64a51db 22a29c6 ad9369c 6a089ff; do
-    step "from $released, node by node under load: there, back, and to the new level"
-    build $released
-    upgrade_tests $released '*'
-done
-
-step "The world begins with the files of $released, and ends the upgrade on its way"
-SEED=3 RESTREPLICAS_EARLIER=$(program "$released") \
+step "The world begins with the files of 6a089ff, and ends the upgrade on its way"
+SEED=3 RESTREPLICAS_EARLIER=$(program 6a089ff) \
     tests_pass dotnet run --configuration Release --project tests/RestReplicas.Tests -- -method '*WorldTests.One_node*'
-
-step "from a5aa2d1, node by node under load: there, back, and to the new level"
-build a5aa2d1
-upgrade_tests a5aa2d1 'Until_the_upgrade_is_ended*'
-upgrade_tests a5aa2d1 'An_upgrade_that_is_ended*'
 
 url=http://127.0.0.1:8081
 
@@ -90,8 +56,10 @@ restores() {
     stop "$node"
 }
 
-for released in 6a089ff a5aa2d1; do
-    step "$released goes on with backups in a place that has today's records, and both today's and a5aa2d1's recover give all documents"
+for released in 6a089ff a5aa2d1 bbcd822e; do
+    reader=$released
+    [[ $released != 6a089ff ]] || reader=a5aa2d1 # the first release that reads an archived log
+    step "$released goes on with backups in a place that has today's records, and both today's and $reader's recover give all documents"
     cd "$(mktemp -d)" && mkdir place
     (umask 077 && openssl rand -base64 32 >key)
     written=()
@@ -101,5 +69,5 @@ for released in 6a089ff a5aa2d1; do
     [[ -n $(find place/records -type f) ]]
     take_over $released b
     restores today
-    restores a5aa2d1
+    restores $reader
 done

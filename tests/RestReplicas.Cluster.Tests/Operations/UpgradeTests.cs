@@ -1,7 +1,7 @@
 namespace RestReplicas.Cluster.Tests.Operations;
 
 /// <summary>
-/// Nodes of an earlier release and of this one are one cluster, in any mixture, whoever leads. tests/pages/upgrade.sh builds earlier releases
+/// Nodes of an earlier release and of this one are one cluster, in any mixture, whoever leads. tests/pages/upgrade.bash builds earlier releases
 /// from the history, and runs these with the path of each RestReplicas.dll in RESTREPLICAS_EARLIER.
 /// </summary>
 [Collection(TimeLimits.Name)]
