@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# NOT IN CI
 source tests/pages/lib.bash
 # HAProxy and nginx from a clone, and as Debian's services. There is no systemd here: this runs what their units run.
 sudo() { "$@"; }

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# NOT IN CI
 source tests/pages/lib.bash
 # The generators of docs/clients.md, against the nodes of the one command, and a program that uses what they make for C#.
 

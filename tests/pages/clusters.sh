@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# NOT IN CI
 source tests/pages/lib.bash
 # LIMIT 1200
 # Several clusters on one machine (docs/clusters.md). Their services are in service.sh, their containers in compose.sh.

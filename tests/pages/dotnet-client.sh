@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# NOT IN CI
 # LIMIT 1200
 source tests/pages/lib.bash
 # The packages and the shop of docs/dotnet-client.md, in empty projects outside the clone.

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# NOT IN CI
 # LIMIT 1500
 source tests/pages/lib.bash
 installed

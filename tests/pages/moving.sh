@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# NOT IN CI
 # LIMIT 1800
 source tests/pages/lib.bash
 # compose/move-collection.sh, while programs write.

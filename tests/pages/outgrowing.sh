@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# NOT IN CI
 source tests/pages/lib.bash
 # Two clusters behind HAProxy, a collection that moves from one to the other, and all of it in PostgreSQL at the end.
 installed

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# NOT IN CI
 # LIMIT 1200
 source tests/pages/lib.bash
 # docs/development.md, Tests: the simulation is as good as the faults that it finds.

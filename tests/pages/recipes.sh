@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# NOT IN CI
 # LIMIT 1200
 source tests/pages/lib.bash
 # Every program of docs/recipes.md as it stands there, against the nodes of the one command.

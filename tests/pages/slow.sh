@@ -2,9 +2,9 @@
 # LIMIT 2700
 # ALONE
 source tests/pages/lib.bash
-# docs/development.md, Tests: those that tests/run leaves out.
+# docs/development.md, Tests: those that tests/run leaves out. slow-clients.sh has the other projects.
 
-step "The slow tests"
+step "The slow tests of clusters and of the service"
 # They set their own timing. With the network outside, from which packages come.
 unset "${patience[@]%=*}"
-nsenter --net=/proc/1/ns/net tests/run --slow
+nsenter --net=/proc/1/ns/net tests/run --slow Cluster.Tests RestReplicas.Tests

@@ -18,7 +18,7 @@ public sealed class TypedClientTests(ServedCluster cluster)
         Assert.Contains("The bookshop is in order.", said, StringComparison.Ordinal);
     }
 
-    [Fact(Explicit = true)] // tests/release: it compiles for half a minute
+    [Fact(Explicit = true)] // tests/release clients: it compiles for half a minute
     public async Task A_CSharp_program_compiles_with_clients_of_NSwag_and_Kiota_and_works_through_a_follower()
     {
         var folder = Copy("csharp");
