@@ -15,4 +15,5 @@ if (process.PriorityClass == ProcessPriorityClass.Normal)
     process.PriorityClass = ProcessPriorityClass.BelowNormal;
 }
 
-return await TestPlatformTestFramework.RunAsync(QuickRun.Select(args, ("SEEDS", "20")), SelfRegisteredExtensions.AddSelfRegisteredExtensions);
+var selection = QuickRun.Select(args, ("SEEDS", "20"));
+return await TestPlatformTestFramework.RunAsync(selection, SelfRegisteredExtensions.AddSelfRegisteredExtensions);
