@@ -37,7 +37,8 @@ public sealed class UpgradeTests : ClusterTest
     {
         await using var load = await Upgrade.Start(PrepareCluster(new() { RedisServers = 1, Steady = true }));
         var cluster = load.Cluster;
-        var level = (await Ask(await cluster.Leader(), "GET", "/cluster")).Json.GetProperty("level").GetInt32();
+        var status = (await Ask(await cluster.Leader(), "GET", "/cluster")).Json;
+        var level = status.TryGetProperty("level", out var field) ? field.GetInt32() : Protocol.ClusterLevel.First;
         Assert.SkipWhen(level == Protocol.ClusterLevel.Newest, "The earlier release has the newest level already.");
         var isFoundedWithHistory = level >= Protocol.ClusterLevel.History;
         var beforeFounding = isFoundedWithHistory ? """{"collections":[]}""" : "only in backups";
