@@ -1,4 +1,5 @@
 using RestReplicas.Protocol.Tests;
+using RestReplicas.Tests.Common;
 using Xunit.MicrosoftTestingPlatform;
 using Xunit.Runner.InProc.SystemConsole;
 
@@ -14,4 +15,5 @@ if (process.PriorityClass == ProcessPriorityClass.Normal)
     process.PriorityClass = ProcessPriorityClass.BelowNormal;
 }
 
-return await TestPlatformTestFramework.RunAsync(args, SelfRegisteredExtensions.AddSelfRegisteredExtensions);
+var selection = QuickRun.Select(args, ("SEEDS", "20"));
+return await TestPlatformTestFramework.RunAsync(selection, SelfRegisteredExtensions.AddSelfRegisteredExtensions);

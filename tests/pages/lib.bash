@@ -10,7 +10,7 @@
 #
 # and check what the page says, so that the script fails if it is not so. It starts in a fresh clone, may write wherever a page does, and
 # leaves nothing behind. The addresses and names of the pages (10.0.0.1, n1, n1.example.org) lead to this machine. `tests/release NAME`
-# runs it from what is committed.
+# runs it from what is committed. CI runs it too, unless it has the line "# NOT IN CI".
 #
 # Each shell block of each page has to be run by a script, or to stand in tests/pages/not-run, as "PAGE#HEADING N | reason". A script need
 # not be about a page. ScriptTests in RestReplicas.Tests checks in a second that the blocks exist, and that none is forgotten.
@@ -21,7 +21,7 @@ clone=$HOME/restreplicas
 
 # A busy machine is no reason for another leader, nor for a request to fail: a node holds it until there is a leader again.
 patience=(Replication__QuorumTimeout=00:00:03 Replication__ElectionSilence=00:00:04 Replication__CampaignLimit=00:00:03 Replication__SaveLimit=00:00:30)
-patience+=(Writes__TimeLimit=00:00:50 Reads__TimeLimit=00:00:50 RESTREPLICAS_TEST_KEEP_SLOW_LEADER=1)
+patience+=(Writes__TimeLimit=00:00:50 Reads__TimeLimit=00:00:50 Replication__KeepSlowLeader=true)
 export "${patience[@]}"
 
 # blocks: the shell blocks of all pages, as "PAGE#HEADING N".
