@@ -6,7 +6,7 @@ public sealed partial class CurlLineTests
     private static readonly string[] Kinds = [".md", ".http", ".sh", ".cs", ".js", ".html", ".cfg", ".template", ".yaml", ".yml"];
 
     [Fact]
-    public async Task Each_curl_line_of_the_project_that_repeats_writes_has_a_key()
+    public async Task Every_curl_command_in_the_project_that_retries_a_write_has_an_Idempotency_Key()
     {
         var wrong = new List<string>();
         foreach (var folder in (string[])["README.md", "docs", "compose", "http", "src"])
@@ -29,7 +29,8 @@ public sealed partial class CurlLineTests
     [InlineData("curl --retry 9 http://127.0.0.1:8081/v1/books", false)]
     [InlineData("curl http://127.0.0.1:8081/v1/books -d '{}'", false)]
     [InlineData("curl --retry 9 -X PUT http://127.0.0.1:8081/cluster/voters/n2", false)]
-    public void What_names_no_address_or_sends_something_may_write(string text, bool twice) => Assert.Equal(twice, Lines(text).Any(MayWriteTwice));
+    public void A_retrying_curl_command_without_a_key_is_flagged_if_it_sends_data_or_has_no_URL(string text, bool twice) =>
+        Assert.Equal(twice, Lines(text).Any(MayWriteTwice));
 
     private static bool IsText(string file) =>
         Kinds.Contains(Path.GetExtension(file)) && !file.Contains($"{Path.DirectorySeparatorChar}obj{Path.DirectorySeparatorChar}", StringComparison.Ordinal);

@@ -10,7 +10,8 @@ public sealed partial class HttpFileTests(ServedCluster cluster)
         [.. Directory.EnumerateFiles(Http, "*.http").Select(f => Path.GetFileName(f)!).Order(StringComparer.Ordinal)];
 
     [Fact]
-    public Task Every_request_is_answered_with_the_status_that_its_file_names() => Succeed(cluster, "none", [.. Directory.EnumerateFiles(Http, "*.http").Select(f => Path.GetFileName(f)!)]);
+    public Task Every_request_in_the_http_files_gets_its_expected_status_code() =>
+        Succeed(cluster, "none", [.. Directory.EnumerateFiles(Http, "*.http").Select(f => Path.GetFileName(f)!)]);
 
     internal static async Task Succeed(ServedCluster cluster, string key, params string[] files)
     {
@@ -39,7 +40,7 @@ public sealed partial class HttpFileTests(ServedCluster cluster)
     /// </summary>
     [Theory]
     [MemberData(nameof(Files))]
-    public async Task Every_request_is_one_that_all_editors_understand(string name)
+    public async Task The_http_files_use_only_syntax_that_all_supported_editors_understand(string name)
     {
         var text = await File.ReadAllTextAsync(Path.Combine(Http, name), Cancelled);
         var parts = text.Split("\n###");

@@ -7,7 +7,7 @@ public sealed class JavaScriptCallTests(ServedCluster served)
     private string Nodes => string.Join(',', served.Urls);
 
     [Fact]
-    public async Task The_hotel_of_the_recipes_prints_what_its_page_says_each_time()
+    public async Task The_hotel_recipe_prints_its_documented_output_on_repeated_runs()
     {
         var page = await File.ReadAllTextAsync(Path.Combine(Programs.Repository, "docs", "recipes.md"), Cancelled);
         var parts = page[page.IndexOf("## A hotel", StringComparison.Ordinal)..].Split("```");

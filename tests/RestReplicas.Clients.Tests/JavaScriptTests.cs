@@ -7,7 +7,7 @@ namespace RestReplicas.Clients.Tests;
 public sealed class JavaScriptTests(ServedCluster served) : ClusterTest
 {
     [Fact, Trait("Speed", "Slow")]
-    public async Task Two_hundred_receptionists_sell_no_night_twice_though_the_leader_is_killed()
+    public async Task Concurrent_JavaScript_clients_never_double_book_a_room_while_the_leader_is_killed()
     {
         var cluster = await StartCluster();
         var nodes = string.Join(',', cluster.Nodes.Select(node => node.Url));
@@ -24,7 +24,7 @@ public sealed class JavaScriptTests(ServedCluster served) : ClusterTest
     }
 
     [Fact]
-    public async Task Programs_that_use_it_compile_strictly_against_its_types()
+    public async Task JavaScript_test_programs_compile_strictly_against_the_type_declarations_of_the_client()
     {
         var folder = Directory.CreateDirectory(Path.Combine(served.Folder, "types")).FullName;
         var modules = Directory.CreateDirectory(Path.Combine(folder, "node_modules")).FullName;

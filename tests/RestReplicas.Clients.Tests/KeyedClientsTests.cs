@@ -31,7 +31,7 @@ public sealed class KeyedClientsTests(KeyedClientsTests.KeyedCluster keyed) : Br
     }
 
     [Fact]
-    public async Task A_front_end_of_another_port_reads_writes_and_follows_with_a_key()
+    public async Task A_page_on_another_localhost_port_can_read_write_and_follow_changes_with_a_key()
     {
         await Page.GotoAsync(Site.As("localhost"));
         foreach (var node in keyed.Cluster.Nodes)
@@ -45,7 +45,7 @@ public sealed class KeyedClientsTests(KeyedClientsTests.KeyedCluster keyed) : Br
     }
 
     [Fact]
-    public async Task A_page_of_a_stranger_learns_nothing()
+    public async Task Cross_origin_requests_without_a_key_are_refused()
     {
         var (leader, _) = await keyed.Roles();
         await Page.GotoAsync(Site.As(Browser.Stranger));

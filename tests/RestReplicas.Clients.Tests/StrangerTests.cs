@@ -8,7 +8,7 @@ public sealed class StrangerTests(StrangerTests.LocalCluster local) : BrowserTes
     private readonly IReadOnlyList<string> _nodes = local.Nodes;
 
     [Fact]
-    public async Task A_page_of_a_stranger_gets_and_changes_nothing()
+    public async Task A_page_from_a_foreign_origin_can_neither_read_nor_change_a_local_cluster()
     {
         var before = await State();
         await Open(Site.As(Browser.Stranger));
@@ -59,7 +59,7 @@ public sealed class StrangerTests(StrangerTests.LocalCluster local) : BrowserTes
 
     /// <summary>Its name first stood for a server of its own, and now stands for this machine: for the browser all is one origin.</summary>
     [Fact]
-    public async Task A_name_of_a_stranger_that_is_bound_anew_to_this_machine_opens_nothing()
+    public async Task DNS_rebinding_requests_are_refused_with_403_foreign_host()
     {
         var before = await State();
         var rebound = _nodes[0].Replace("127.0.0.1", Browser.Stranger, StringComparison.Ordinal);
@@ -76,7 +76,7 @@ public sealed class StrangerTests(StrangerTests.LocalCluster local) : BrowserTes
     [Theory]
     [InlineData("localhost")]
     [InlineData("127.0.0.1")]
-    public async Task A_developers_page_on_another_port_reads_and_writes_documents_at_every_node(string host)
+    public async Task A_page_on_another_localhost_port_can_read_and_write_documents_on_every_node(string host)
     {
         await Open(Site.As(host));
         foreach (var node in _nodes)

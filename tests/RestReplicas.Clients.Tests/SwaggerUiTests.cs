@@ -11,7 +11,7 @@ public sealed class SwaggerUiTests(ServedCluster cluster) : BrowserTest
 
     /// <summary>One page for all of it: to show every operation is most of the work.</summary>
     [Fact, Trait("Speed", "Slow")]
-    public async Task A_followers_page_shows_headers_of_the_leader_its_problems_and_what_it_says_to_operators()
+    public async Task Swagger_UI_on_a_follower_follows_redirects_and_shows_response_headers_and_problem_details()
     {
         var (leader, follower) = await cluster.Roles();
         await Open(follower.Url);

@@ -13,7 +13,7 @@ public sealed partial class TabsTests(ServedCluster cluster)
     private const int Patience = 200;
 
     [Fact]
-    public async Task Many_tabs_follow_the_changes_through_one_stream()
+    public async Task The_SharedWorker_example_lets_many_browser_tabs_share_one_change_stream()
     {
         var node = cluster.Urls[0].GetLeftPart(UriPartial.Authority);
         var examples = Example().Matches(await File.ReadAllTextAsync(Path.Combine(Programs.Repository, "docs", "changes.md"), Cancelled)).Select(m => m.Groups[1].Value).ToList();

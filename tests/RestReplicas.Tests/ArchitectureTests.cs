@@ -17,14 +17,14 @@ public sealed partial class ArchitectureTests
     private static readonly Lazy<List<(string From, string To)>> AllUses = new(() => [.. ReadUses()]);
 
     [Fact]
-    public void A_folder_uses_only_folders_to_its_right()
+    public void Dependencies_between_folders_follow_the_documented_layer_order()
     {
         var violations = CompiledUses().Concat(Usings()).Select(use => FindViolation(use.From, use.To)).OfType<string>().Distinct().Order().ToList();
         Assert.True(violations.Count == 0, $"{string.Join('\n', violations)}\n{Page} has the order.");
     }
 
     [Fact]
-    public void Documents_know_nothing_of_HTTP()
+    public void The_Documents_namespace_does_not_depend_on_HTTP_types()
     {
         var uses = AllUses.Value.Where(use => use.From.StartsWith("RestReplicas.Documents.", StringComparison.Ordinal)).ToList();
         Assert.NotEmpty(uses);
@@ -32,7 +32,7 @@ public sealed partial class ArchitectureTests
     }
 
     [Fact]
-    public void Only_the_writer_of_documents_makes_commands_for_clients()
+    public void Only_DocumentWriter_uses_Command_in_the_Api_and_Documents_namespaces()
     {
         var users = AllUses.Value.Where(use => use.To == typeof(Command).FullName).Select(use => use.From.Split('.'));
         var aboveReplication = users.Where(name => name[1] is "Api" or "Documents").Select(name => name[^1]).Distinct();
@@ -47,7 +47,7 @@ public sealed partial class ArchitectureTests
     [InlineData("RestReplicas.Storage.Disk.DurableFiles", "RestReplicas.Storage.DataDirectory", false)]
     [InlineData("RestReplicas.Api.Errors.Problem", "RestReplicas.Program", true)]
     [InlineData("RestReplicas.Api.Errors.Problem", "RestReplicas.New.Type", true)]
-    public void The_order_is_that_of_the_folders_in_which_two_names_part(string from, string to, bool isViolation) =>
+    public void The_layer_check_compares_the_first_folders_in_which_two_type_names_differ(string from, string to, bool isViolation) =>
         Assert.Equal(isViolation, FindViolation(from, to) is not null);
 
     private static IEnumerable<(string From, string To)> CompiledUses() =>

@@ -8,7 +8,7 @@ for released in 6a089ff a5aa2d1 bbcd822e; do upgrade_from $released; done
 
 step "The world begins with the files of 6a089ff, and ends the upgrade on its way"
 SEED=3 RESTREPLICAS_EARLIER=$(program 6a089ff) \
-    tests_pass dotnet run --configuration Release --project tests/RestReplicas.Tests -- -method '*WorldTests.One_node*'
+    tests_pass dotnet run --configuration Release --project tests/RestReplicas.Tests -- -method '*WorldTests.A_single_node_matches*'
 
 url=http://127.0.0.1:8081
 

@@ -8,7 +8,7 @@ namespace RestReplicas.Clients.Tests.Dashboard;
 public sealed class DashboardDataTests(ServedCluster served) : DashboardTest(served)
 {
     [Fact]
-    public async Task Blanks_in_a_list_of_values_do_not_count_except_in_quotes()
+    public async Task An_in_filter_ignores_spaces_around_values_and_keeps_quoted_values_whole()
     {
         foreach (var (id, kind) in ((string, string)[])[("1", "Garden"), ("2", "Sport"), ("3", "Toys, used"), ("4", "Food")])
         {
@@ -25,7 +25,7 @@ public sealed class DashboardDataTests(ServedCluster served) : DashboardTest(ser
     [InlineData("1.12.2026")]
     [InlineData("12/13/2026")]
     [InlineData("2026/12/1")]
-    public async Task A_day_is_found_however_it_is_typed(string day)
+    public async Task A_date_filter_accepts_common_date_formats_and_rejects_an_ambiguous_date(string day)
     {
         await Served.Put("/v1/arrivals/1", """{"arrival":"2026-11-30"}""");
         await Served.Put("/v1/arrivals/2", """{"arrival":"2026-12-24"}""");
@@ -40,7 +40,7 @@ public sealed class DashboardDataTests(ServedCluster served) : DashboardTest(ser
     }
 
     [Fact]
-    public async Task What_is_filtered_by_is_shown_and_the_other_members_can_be_chosen()
+    public async Task Columns_can_be_shown_or_hidden_and_a_filtered_field_gets_a_column()
     {
         await Served.Put("/v1/columns/1", """{"id":"1","a":1,"b":2,"c":3,"d":4,"e":5,"f":6,"g":7,"h":8,"price":{"net":8,"gross":9}}""");
         await Open("data/columns");
@@ -58,7 +58,7 @@ public sealed class DashboardDataTests(ServedCluster served) : DashboardTest(ser
 
     /// <summary>Behind a balancer, the change feed and the list may come from different nodes, of which one is behind.</summary>
     [Fact]
-    public async Task A_list_that_is_read_for_a_change_must_have_it()
+    public async Task A_list_that_is_reloaded_after_a_change_is_requested_with_minPosition()
     {
         await Open("data/told");
         await Expect(Page.GetByText("There are no documents in told.")).ToBeVisibleAsync();
@@ -75,7 +75,7 @@ public sealed class DashboardDataTests(ServedCluster served) : DashboardTest(ser
 
     /// <summary>The second list is read because changes were trimmed, and another one comes before the browser has it.</summary>
     [Fact]
-    public async Task What_changes_while_a_list_is_read_anew_is_shown()
+    public async Task A_document_written_while_the_list_is_reloading_is_shown()
     {
         await Served.Put("/v1/anew/1", "{}");
         var (lists, feeds) = (0, 0);
@@ -101,7 +101,7 @@ public sealed class DashboardDataTests(ServedCluster served) : DashboardTest(ser
     }
 
     [Fact]
-    public async Task What_is_typed_into_a_new_document_is_inside_its_braces()
+    public async Task The_editor_of_a_new_document_starts_with_the_cursor_between_the_braces()
     {
         await Open("new?collection=typed");
         var text = Json;
@@ -111,7 +111,7 @@ public sealed class DashboardDataTests(ServedCluster served) : DashboardTest(ser
     }
 
     [Fact]
-    public async Task The_newest_documents_are_one_click_away_and_a_part_of_a_text_is_found()
+    public async Task The_list_sorts_by_time_of_change_and_filters_by_substring()
     {
         foreach (var id in (string[])["b", "c", "a"])
         {
@@ -139,7 +139,7 @@ public sealed class DashboardDataTests(ServedCluster served) : DashboardTest(ser
     }
 
     [Fact]
-    public async Task A_second_filter_on_a_member_keeps_the_first()
+    public async Task A_second_filter_on_the_same_field_keeps_the_first_filter()
     {
         await Store("twice", Enumerable.Range(1, 4).Select(i => ($"{i}", $$"""{"n":{{i}},"min":{{i}}}""")));
         await Open("data/twice");
@@ -216,7 +216,7 @@ public sealed class DashboardDataTests(ServedCluster served) : DashboardTest(ser
     [Theory]
     [InlineData("price", "Price")]
     [InlineData("maker.homeTown", "Maker.home_town")]
-    public async Task A_filter_that_finds_nothing_names_the_member_that_is_spelt_in_another_way(string typed, string stored)
+    public async Task A_filter_without_matches_suggests_the_similarly_spelled_field(string typed, string stored)
     {
         await Served.Put("/v1/goods/1", """{"Price":30,"Maker":{"home_town":31}}""");
         await Served.Put("/v1/goods/2", """{"Price":10,"Maker":{"home_town":11}}""");
@@ -234,7 +234,7 @@ public sealed class DashboardDataTests(ServedCluster served) : DashboardTest(ser
     }
 
     [Fact]
-    public async Task A_slow_delete_is_seen_and_leaves_the_user_where_he_went()
+    public async Task A_slow_delete_shows_progress_and_does_not_redirect_a_user_who_has_left_the_page()
     {
         await Served.Put("/v1/slow/deleted", """{"n":1}""");
         await Open("data/slow/deleted");
@@ -250,7 +250,7 @@ public sealed class DashboardDataTests(ServedCluster served) : DashboardTest(ser
     }
 
     [Fact]
-    public async Task A_slow_save_leaves_the_user_where_he_went()
+    public async Task A_slow_save_does_not_redirect_a_user_who_has_left_the_page()
     {
         Page.Dialog += (_, question) => question.AcceptAsync();
         await Open("new?collection=slow");

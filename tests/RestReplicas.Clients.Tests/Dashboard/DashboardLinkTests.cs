@@ -16,7 +16,7 @@ public sealed partial class DashboardLinkTests(ServedCluster served) : BrowserTe
     ];
 
     [Fact]
-    public async Task A_link_leads_to_the_documents_that_it_names_or_nowhere()
+    public async Task A_crafted_link_requests_only_the_documents_that_it_names_or_shows_an_error()
     {
         var seed = int.TryParse(Environment.GetEnvironmentVariable("SEED"), out var given) ? given : 1;
         TestContext.Current.TestOutputHelper?.WriteLine($"SEED={seed}");
@@ -45,7 +45,7 @@ public sealed partial class DashboardLinkTests(ServedCluster served) : BrowserTe
     }
 
     [Fact]
-    public async Task A_button_asks_for_the_node_on_whose_card_it_is()
+    public async Task The_make_voter_button_escapes_the_node_name_in_its_request_URL()
     {
         const string Name = "../transfer?to=n1&x=/%2e%2e#";
         var (leader, _) = await served.Roles();

@@ -8,7 +8,7 @@ namespace RestReplicas.Clients.Tests.Dashboard;
 public sealed class DashboardLossTests(ServedCluster served) : DashboardTest(served)
 {
     [Fact]
-    public async Task Documents_that_did_not_fit_come_back_after_the_schema_was_removed()
+    public async Task Undo_restores_deleted_invalid_documents_after_the_schema_is_removed()
     {
         await Store("loosened", [("a", "{}"), ("b", """{"n":1}"""), ("c", """{"n":2}""")]);
         await Served.Put("/v1/loosened/_schema", """{"required":["n"]}""");
@@ -28,7 +28,7 @@ public sealed class DashboardLossTests(ServedCluster served) : DashboardTest(ser
     }
 
     [Fact]
-    public async Task A_partial_undo_accounts_for_every_document()
+    public async Task A_partial_undo_reports_restored_recreated_and_conflicting_documents()
     {
         await Define("partly", "r", """{"path":"room","unique":true}""");
         await Store("partly", [("a", """{"room":1}"""), ("b", """{"room":2}"""), ("c", """{"room":3}""")]);
@@ -52,7 +52,7 @@ public sealed class DashboardLossTests(ServedCluster served) : DashboardTest(ser
     }
 
     [Fact]
-    public async Task The_search_finds_a_text_in_a_column_that_begins_with_numbers()
+    public async Task The_search_finds_a_string_in_a_column_whose_first_rows_are_numbers()
     {
         var numbered = Enumerable.Range(10, 60).Select(i => ($"{i}", $$"""{"room":{{i}}}"""));
         await Store("suites", [.. numbered, ("99", """{"room":"Suite"}""")]);
@@ -64,7 +64,7 @@ public sealed class DashboardLossTests(ServedCluster served) : DashboardTest(ser
     }
 
     [Fact]
-    public async Task The_form_keeps_empty_values_tells_choices_apart_and_takes_no_input_while_it_saves()
+    public async Task The_form_keeps_empty_values_distinguishes_enum_types_and_is_read_only_while_saving()
     {
         await Served.Put(
             "/v1/erased/_schema",
@@ -101,7 +101,7 @@ public sealed class DashboardLossTests(ServedCluster served) : DashboardTest(ser
     }
 
     [Fact]
-    public async Task A_schema_keeps_its_digits_and_is_not_saved_over_that_of_somebody_else()
+    public async Task The_schema_editor_keeps_large_numbers_exact_and_detects_a_concurrent_change()
     {
         await Served.Put("/v1/contested/_schema", """{"properties":{"n":{"maximum":9007199254740993}}}""");
         await Open("data/contested/_schema");

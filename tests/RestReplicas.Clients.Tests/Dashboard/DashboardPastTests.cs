@@ -10,7 +10,7 @@ public sealed class DashboardPastTests(ServedCluster served) : DashboardTest(ser
     private const string August = "arrival[prefix]=2027-08";
 
     [Fact]
-    public async Task A_month_of_bookings_comes_back_and_what_was_booked_since_stays()
+    public async Task A_point_in_time_restore_brings_back_deleted_documents_and_keeps_later_writes()
     {
         var (leader, follower) = await Served.Roles();
         var bookings = Enumerable.Range(0, 400).Select(i => Put($"b{i:000}", i < 155 ? 8 : 7, "earlier"));
@@ -68,7 +68,7 @@ public sealed class DashboardPastTests(ServedCluster served) : DashboardTest(ser
     }
 
     [Fact]
-    public async Task A_document_shows_what_it_was_and_can_be_that_again_even_if_it_is_gone()
+    public async Task An_earlier_version_can_be_viewed_and_restored_even_after_the_document_is_deleted()
     {
         var (leader, _) = await Served.Roles();
         await Curl(leader, "POST", "_batch", """{"operations":[{"op":"put","collection":"rates","id":"1","document":{"price":90.00}},{"op":"put","collection":"rates","id":"2","document":{"price":80}}]}""");

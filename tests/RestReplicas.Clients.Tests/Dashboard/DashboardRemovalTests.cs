@@ -8,7 +8,7 @@ namespace RestReplicas.Clients.Tests.Dashboard;
 public sealed class DashboardRemovalTests(ServedCluster served) : DashboardTest(served)
 {
     [Fact]
-    public async Task The_button_says_what_it_deletes_and_is_gone_while_a_filter_is_only_typed()
+    public async Task The_delete_button_states_its_document_count_and_is_hidden_while_a_filter_is_being_entered()
     {
         string[] all = ["1", "2", "3", "4"];
         foreach (var id in all)
@@ -38,7 +38,7 @@ public sealed class DashboardRemovalTests(ServedCluster served) : DashboardTest(
     }
 
     [Fact]
-    public async Task What_took_several_requests_to_delete_is_all_put_back()
+    public async Task Undo_restores_all_documents_of_a_deletion_that_took_several_requests()
     {
         string[] all = ["1", "2", "3", "4"];
         await Task.WhenAll(all.Select(id => Served.Put($"/v1/parts/{id}?acks=all", """{"n":1}""")));
@@ -57,7 +57,7 @@ public sealed class DashboardRemovalTests(ServedCluster served) : DashboardTest(
     }
 
     [Fact]
-    public async Task A_document_that_was_deleted_by_mistake_is_put_back_as_it_was()
+    public async Task Undo_restores_a_deleted_document_byte_for_byte()
     {
         const string Document = "{ \"n\": 1.00 }";
         await Served.Put("/v1/mistakes/a", Document);
@@ -74,7 +74,7 @@ public sealed class DashboardRemovalTests(ServedCluster served) : DashboardTest(
     }
 
     [Fact]
-    public async Task No_selected_row_is_deleted_if_one_has_changed_during_the_question()
+    public async Task No_selected_row_is_deleted_if_any_of_them_changes_during_the_confirmation()
     {
         await Store("picked", [("a", "{}"), ("b", "{}")]);
         await Open("data/picked");
@@ -92,7 +92,7 @@ public sealed class DashboardRemovalTests(ServedCluster served) : DashboardTest(
     [Theory]
     [InlineData("expires 1s;")]
     [InlineData("expires -1;")]
-    public async Task Behind_a_proxy_that_sets_Expires_a_document_is_saved_and_stays_as_long_as_it_should(string settings)
+    public async Task Editing_behind_a_proxy_that_sets_Expires_keeps_the_expiry_of_the_document(string settings)
     {
         await using var proxy = await NginxProcess.Start(Served.Cluster, settings);
         foreach (var (id, end) in ((string, string)[])[("always", "never"), ("short", "2099-12-31T12:00:00.500Z")])

@@ -10,7 +10,7 @@ public sealed class DashboardRulesTests(ServedCluster served) : DashboardTest(se
     private const string Unique = """{"path":"room","unique":true}""";
 
     [Fact]
-    public async Task An_undo_names_the_documents_that_it_cannot_put_back()
+    public async Task Undo_lists_the_documents_that_a_unique_index_prevents_it_from_restoring()
     {
         await Define("resold", "room", Unique);
         await Served.Put("/v1/resold/a", """{"room":1}""");
@@ -36,7 +36,7 @@ public sealed class DashboardRulesTests(ServedCluster served) : DashboardTest(se
     }
 
     [Fact]
-    public async Task A_document_that_a_rule_refuses_stays_in_the_editor_with_the_reason()
+    public async Task A_document_that_violates_a_constraint_stays_in_the_editor_with_the_error()
     {
         await Define("ruled", "room", Unique);
         await Served.Put("/v1/ruled/_schema", """{"properties":{"room":{"type":"integer"},"guests":{"minimum":1}}}""");
@@ -61,7 +61,7 @@ public sealed class DashboardRulesTests(ServedCluster served) : DashboardTest(se
     }
 
     [Fact]
-    public async Task A_unique_index_names_the_documents_that_break_it_and_can_be_deleted_and_created_again()
+    public async Task A_failed_unique_index_links_to_the_duplicates_and_can_be_deleted_and_recreated()
     {
         await Store("mailed", [("a", """{"email":"x@y"}"""), ("b", """{"email":"X@Y"}""")]);
         await Open("data/mailed");

@@ -34,7 +34,7 @@ public sealed class DashboardSafetyTests(ServedCluster served) : DashboardTest(s
     }
 
     [Fact]
-    public async Task What_is_written_during_the_question_is_not_deleted()
+    public async Task A_document_written_during_the_delete_confirmation_is_not_deleted()
     {
         await Store("spared", [("a", """{"n":1}""")]);
         await Open("data/spared?n=1");
@@ -49,7 +49,7 @@ public sealed class DashboardSafetyTests(ServedCluster served) : DashboardTest(s
     }
 
     [Fact]
-    public async Task An_undo_does_not_bring_back_what_somebody_has_deleted_since()
+    public async Task Undo_does_not_restore_a_document_that_another_user_has_since_recreated_and_deleted()
     {
         await Store("undone", [("a", "{}"), ("b", "{}")]);
         await Open("data/undone");
@@ -66,7 +66,7 @@ public sealed class DashboardSafetyTests(ServedCluster served) : DashboardTest(s
     }
 
     [Fact]
-    public async Task The_deletion_of_a_document_that_does_not_fit_the_schema_is_undone()
+    public async Task Undo_restores_a_deleted_document_that_violates_the_schema()
     {
         await Store("unfit", [("a", """{"n":1}""")]);
         await Served.Put("/v1/unfit/_schema", """{"required":["name"]}""");
@@ -81,7 +81,7 @@ public sealed class DashboardSafetyTests(ServedCluster served) : DashboardTest(s
     }
 
     [Fact]
-    public async Task A_restore_asks_about_the_documents_that_are_missing_by_now()
+    public async Task The_restore_confirmation_recounts_the_missing_documents()
     {
         await Store("recounted", [("a", """{"n":1}"""), ("b", """{"n":2}""")]);
         var before = await TimeOf(() => Send("DELETE", "recounted?n=1"), "recounted/a");
@@ -95,7 +95,7 @@ public sealed class DashboardSafetyTests(ServedCluster served) : DashboardTest(s
     }
 
     [Fact]
-    public async Task An_earlier_version_does_not_bring_its_expiry_along()
+    public async Task Restoring_an_earlier_version_does_not_restore_its_expiry()
     {
         const string Expiring = """{"op":"put","collection":"lasting","id":"a","document":{"n":1},"expires":"2099-12-31T12:00:00Z"}""";
         const string Lasting = """{"op":"put","collection":"lasting","id":"a","document":{"n":2}}""";
@@ -111,7 +111,7 @@ public sealed class DashboardSafetyTests(ServedCluster served) : DashboardTest(s
     }
 
     [Fact]
-    public async Task Groups_stay_in_their_columns_whatever_their_names()
+    public async Task Aggregation_columns_keep_their_order_when_group_fields_have_unusual_names()
     {
         await Store("ordered", [("a", """{"a-b":"first","2024":"second","constructor":"third"}""")]);
 

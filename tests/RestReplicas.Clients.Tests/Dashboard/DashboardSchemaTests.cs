@@ -29,7 +29,7 @@ public sealed class DashboardSchemaTests(ServedCluster served) : DashboardTest(s
     ];
 
     [Fact]
-    public async Task A_proposed_schema_says_how_many_documents_would_not_fit_before_it_is_saved()
+    public async Task A_proposed_schema_shows_how_many_documents_would_violate_it_before_it_is_saved()
     {
         var usual = Enumerable.Range(10, 58).Select(i => ($"b{i}", $$"""{"day":"2027-08-01","room":{{i}},"paid":"{{i % 2}}"}"""));
         (string, string)[] odd = [("x1", """{"day":"1.8.2027","room":1,"paid":"0"}"""), ("x2", """{"day":"2027-08-01","paid":"0"}""")];
@@ -59,7 +59,7 @@ public sealed class DashboardSchemaTests(ServedCluster served) : DashboardTest(s
     }
 
     [Fact]
-    public async Task The_page_and_the_nodes_agree_on_which_documents_fit()
+    public async Task The_validator_of_the_dashboard_and_the_server_agree_on_which_documents_are_valid()
     {
         var documents = Values.Select((value, i) => (Id: $"{i:00}", Json: $$"""{"v":{{value}}}""")).ToList();
         await Store("agreed", documents);
@@ -86,7 +86,7 @@ public sealed class DashboardSchemaTests(ServedCluster served) : DashboardTest(s
     }
 
     [Fact]
-    public async Task The_form_and_the_JSON_beside_it_follow_each_other()
+    public async Task The_form_and_the_JSON_editor_stay_in_sync()
     {
         await Served.Put(
             "/v1/formed/_schema",
@@ -144,7 +144,7 @@ public sealed class DashboardSchemaTests(ServedCluster served) : DashboardTest(s
     }
 
     [Fact]
-    public async Task A_new_object_takes_the_empty_values_of_its_required_members()
+    public async Task A_new_nested_object_gets_empty_values_for_its_cleared_required_fields()
     {
         await Served.Put(
             "/v1/addressed/_schema",

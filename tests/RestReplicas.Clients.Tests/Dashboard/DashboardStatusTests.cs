@@ -8,7 +8,7 @@ namespace RestReplicas.Clients.Tests.Dashboard;
 public sealed class DashboardStatusTests(ServedCluster served) : BrowserTest
 {
     [Fact]
-    public async Task The_card_of_a_node_with_another_secret_says_so()
+    public async Task The_card_of_a_node_with_a_wrong_cluster_secret_names_that_setting()
     {
         var cluster = await StartCluster(new() { Patient = true, Settings = { ["Cluster__Secret"] = "the secret of this cluster" } });
         var leader = await cluster.Leader();
@@ -26,7 +26,7 @@ public sealed class DashboardStatusTests(ServedCluster served) : BrowserTest
     }
 
     [Fact]
-    public async Task While_a_document_cannot_be_saved_the_page_says_why()
+    public async Task A_save_that_waits_for_a_majority_shows_the_reason()
     {
         var cluster = await StartCluster(new() { Patient = true });
         var leader = await cluster.Leader();
@@ -41,7 +41,7 @@ public sealed class DashboardStatusTests(ServedCluster served) : BrowserTest
     }
 
     [Fact]
-    public async Task An_upgrade_can_be_ended_when_all_nodes_read_the_next_level()
+    public async Task The_end_upgrade_button_appears_only_when_the_next_level_is_available()
     {
         var (leader, _) = await served.Roles();
         await Page.GotoAsync(leader.Url);
@@ -57,7 +57,7 @@ public sealed class DashboardStatusTests(ServedCluster served) : BrowserTest
     }
 
     [Fact]
-    public async Task The_card_of_a_node_says_when_the_last_backup_was_made_if_it_makes_any()
+    public async Task A_node_card_shows_the_last_backup_time_only_if_the_node_makes_backups()
     {
         var (leader, _) = await served.Roles();
         await ChangeStatus(status =>
@@ -82,7 +82,7 @@ public sealed class DashboardStatusTests(ServedCluster served) : BrowserTest
     }
 
     [Fact]
-    public async Task The_other_clusters_are_named_on_every_page_and_linked_if_that_leads_to_the_web()
+    public async Task Neighbour_clusters_are_listed_on_every_page_and_only_HTTP_URLs_become_links()
     {
         var (leader, _) = await served.Roles();
         await ChangeStatus(status => status["neighbours"] = JsonNode.Parse(
@@ -109,7 +109,7 @@ public sealed class DashboardStatusTests(ServedCluster served) : BrowserTest
 
     /// <summary>A leader knows all voters, but no learner that was gone before it led. In a planned hand-over nobody leads for a moment.</summary>
     [Fact]
-    public async Task Only_a_node_that_was_heard_answers_again_and_a_hand_over_is_no_outage()
+    public async Task The_event_log_reports_no_false_node_recovery_and_no_outage_for_a_leadership_transfer()
     {
         const string History =
             """
@@ -143,7 +143,7 @@ public sealed class DashboardStatusTests(ServedCluster served) : BrowserTest
     }
 
     [Fact]
-    public async Task With_a_key_that_may_only_read_it_opens_on_the_documents()
+    public async Task The_dashboard_opens_on_the_data_page_for_a_read_only_key()
     {
         var (leader, _) = await served.Roles();
         await Page.RouteAsync(new Regex("^http://[^/]+/(v1|cluster)"), async route =>

@@ -10,7 +10,7 @@ public sealed class DashboardSumsTests(ServedCluster served) : DashboardTest(ser
     private ILocator Cells => Page.Locator(".sums td");
 
     [Fact]
-    public async Task Sums_begin_with_a_count_and_follow_the_filters_and_changes()
+    public async Task The_aggregation_page_starts_with_counts_and_follows_filters_and_live_changes()
     {
         string[] nights =
         [
@@ -42,7 +42,7 @@ public sealed class DashboardSumsTests(ServedCluster served) : DashboardTest(ser
     }
 
     [Fact]
-    public async Task Pages_are_added_up_and_a_second_group_divides_the_bars()
+    public async Task Aggregation_pages_are_merged_and_a_second_group_field_splits_the_bars()
     {
         const string First =
             """
@@ -74,7 +74,7 @@ public sealed class DashboardSumsTests(ServedCluster served) : DashboardTest(ser
     }
 
     [Fact]
-    public async Task A_change_that_comes_just_after_the_sums_were_read_is_added()
+    public async Task A_write_just_after_the_aggregation_was_read_updates_the_totals()
     {
         await Served.Put("/v1/late/1", "{}");
         TaskCompletionSource read = new(TaskCreationOptions.RunContinuationsAsynchronously);

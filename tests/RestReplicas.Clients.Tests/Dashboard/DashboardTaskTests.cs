@@ -8,7 +8,7 @@ namespace RestReplicas.Clients.Tests.Dashboard;
 public sealed class DashboardTaskTests(ServedCluster served) : DashboardTest(served)
 {
     [Fact]
-    public async Task A_guest_is_found_by_two_words()
+    public async Task A_search_for_two_words_finds_the_document_that_contains_both()
     {
         (string, string)[] named =
         [
@@ -35,7 +35,7 @@ public sealed class DashboardTaskTests(ServedCluster served) : DashboardTest(ser
     }
 
     [Fact]
-    public async Task A_booking_is_corrected_in_a_form_that_marks_what_the_schema_refuses()
+    public async Task The_edit_form_marks_schema_violations_and_saves_the_corrected_document()
     {
         await Served.Put(
             "/v1/corrected/_schema",
@@ -69,7 +69,7 @@ public sealed class DashboardTaskTests(ServedCluster served) : DashboardTest(ser
     }
 
     [Fact]
-    public async Task Ten_bookings_are_deleted_and_come_back()
+    public async Task Undo_restores_exactly_the_selected_documents_that_were_deleted()
     {
         var ids = Enumerable.Range(10, 12).Select(i => $"{i}").ToList();
         await Store("tens", ids.Select(id => (id, $$"""{ "n": {{id}}.0 }""")));
@@ -90,7 +90,7 @@ public sealed class DashboardTaskTests(ServedCluster served) : DashboardTest(ser
     }
 
     [Fact]
-    public async Task The_history_of_a_booking_says_who_changed_what()
+    public async Task The_history_of_a_document_shows_the_author_and_changed_fields_of_each_version()
     {
         // In batches, because single writes keep every version only while the cluster has few writes.
         await Store("watched", [("b1", """{"room":12,"status":"open"}""")], actor: "ann");
@@ -110,7 +110,7 @@ public sealed class DashboardTaskTests(ServedCluster served) : DashboardTest(ser
     }
 
     [Fact]
-    public async Task A_month_is_restored_but_for_the_booking_whose_room_was_sold_again()
+    public async Task A_filtered_restore_skips_the_document_that_conflicts_with_a_unique_index()
     {
         static string Booking(int room, string arrival) => $$"""{"room":{{room}},"arrival":"{{arrival}}"}""";
 

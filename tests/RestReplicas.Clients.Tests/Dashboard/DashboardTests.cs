@@ -8,7 +8,7 @@ namespace RestReplicas.Clients.Tests.Dashboard;
 public sealed class DashboardTests(ServedCluster served) : DashboardTest(served)
 {
     [Fact]
-    public async Task It_says_who_leads_and_a_click_hands_leadership_over()
+    public async Task The_dashboard_shows_the_leader_and_a_button_transfers_leadership()
     {
         var (leader, follower) = await Served.Roles();
         await Page.GotoAsync(follower.Url);
@@ -27,7 +27,7 @@ public sealed class DashboardTests(ServedCluster served) : DashboardTest(served)
     }
 
     [Fact]
-    public async Task It_outlives_the_node_that_served_it()
+    public async Task The_dashboard_keeps_working_after_the_node_that_served_it_is_killed()
     {
         var cluster = await StartCluster(new() { Patient = true });
         var leader = await cluster.Leader();
@@ -46,7 +46,7 @@ public sealed class DashboardTests(ServedCluster served) : DashboardTest(served)
     }
 
     [Fact]
-    public async Task Behind_a_balancer_it_says_at_which_addresses_its_buttons_are()
+    public async Task Behind_a_load_balancer_the_dashboard_hides_admin_buttons_and_links_to_the_nodes()
     {
         var cluster = await StartCluster(new() { Patient = true, Settings = { ["Writes__OnFollower"] = "Forward" } });
         await using var proxy = await HaproxyProcess.Start(cluster);
@@ -63,7 +63,7 @@ public sealed class DashboardTests(ServedCluster served) : DashboardTest(served)
     }
 
     [Fact]
-    public async Task What_a_node_says_is_text_whatever_is_in_it()
+    public async Task HTML_in_the_status_of_a_node_is_shown_as_plain_text()
     {
         const string Markup = "<img src=/ onerror=alert(1)>";
         var (leader, _) = await Served.Roles();
@@ -120,7 +120,7 @@ public sealed class DashboardTests(ServedCluster served) : DashboardTest(served)
     }
 
     [Fact]
-    public async Task It_shows_changes_as_they_happen_and_asks_for_a_key_where_one_is_needed()
+    public async Task The_dashboard_prompts_for_an_API_key_after_401_and_then_shows_live_changes()
     {
         var (leader, _) = await Served.Roles();
         await Served.Put("/v1/live/first", """{"n":1}""");

@@ -8,7 +8,7 @@ namespace RestReplicas.Clients.Tests.Dashboard;
 public sealed class DashboardTextTests(ServedCluster served) : DashboardTest(served)
 {
     [Fact]
-    public async Task What_changes_the_order_of_text_is_shown_as_an_escape_and_saved_as_it_was()
+    public async Task Bidirectional_control_characters_are_shown_escaped_and_saved_unchanged()
     {
         const string Document = "{ \"a\u202eb\": \"x\u2066y\u007f\",\t\"escaped\":\"\\u202Ez\\u00f8\", \"שלום\":\"עולם\" }";
         var (leader, _) = await Served.Roles();

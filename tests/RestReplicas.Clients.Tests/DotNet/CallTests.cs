@@ -11,7 +11,7 @@ public sealed class CallTests
     private static readonly DateTimeOffset Noon = new(2026, 12, 22, 12, 0, 0, TimeSpan.Zero);
 
     [Fact]
-    public async Task A_write_is_one_request_that_says_all()
+    public async Task Each_write_method_sends_one_request_with_the_expected_URL_headers_and_body()
     {
         var nodes = new ScriptedNodes(got => got.Method == "DELETE" ? Refusal(HttpStatusCode.NotFound, "not-found") : Written());
         var counters = nodes.Counters();
@@ -41,7 +41,7 @@ public sealed class CallTests
     }
 
     [Fact]
-    public async Task Sums_of_several_pages_add_up_by_group()
+    public async Task SummarizeAsync_merges_the_groups_of_several_pages()
     {
         const string Both = """{"by":{"n":2},"count":2,"sum":{"p":0.5},"min":{"p":MIN},"max":{"p":MIN},"skipped":{"p":1}}""";
         var nodes = new ScriptedNodes(got => Answer(HttpStatusCode.OK, got.Target.Contains("cursor", StringComparison.Ordinal)
@@ -55,7 +55,7 @@ public sealed class CallTests
     }
 
     [Fact]
-    public async Task A_batch_says_which_version_each_document_must_have()
+    public async Task A_batch_sends_the_precondition_of_each_operation()
     {
         var nodes = new ScriptedNodes(_ => Answer(HttpStatusCode.OK, """{"position":"1.5","results":[]}""", position: "1.9"));
         var store = nodes.Store();
@@ -78,7 +78,7 @@ public sealed class CallTests
     }
 
     [Fact]
-    public async Task An_update_is_made_again_if_somebody_else_was_faster()
+    public async Task UpdateAsync_reads_again_and_retries_after_412()
     {
         var count = 1;
         var nodes = new ScriptedNodes(got => got.Method == "GET" ? Answer(HttpStatusCode.OK, $$"""{"owner":"one","count":{{count}},"é":{{count}}}""", version: $"1.{count}")
@@ -103,7 +103,7 @@ public sealed class CallTests
     [Theory]
     [InlineData(true, "")]
     [InlineData(false, ",\"NAME\":\"one\"")] // to such a program, it is another member
-    public async Task An_update_keeps_what_the_type_does_not_know(bool ignoresCase, string other)
+    public async Task UpdateAsync_keeps_fields_that_the_document_type_does_not_declare(bool ignoresCase, string other)
     {
         var deep = new string('[', 100) + new string(']', 100);
         var stored = $$"""{"$type":"circle","NAME":"one","radius":3,"since":{{deep}},"old":1}""";
@@ -128,7 +128,7 @@ public sealed class CallTests
     }
 
     [Fact]
-    public async Task Raw_documents_stay_as_they_are_to_the_byte()
+    public async Task Raw_documents_are_written_back_byte_for_byte()
     {
         var text = $$"""{ "type": "not-found", "a": 1.0, "b": "\u00e9", "deep": {{new string('[', 100)}}{{new string(']', 100)}} }""";
         var nodes = new ScriptedNodes(got => got.Method == "GET" ? Answer(HttpStatusCode.OK, text) : Written());
@@ -153,7 +153,7 @@ public sealed class CallTests
     }
 
     [Fact]
-    public async Task Values_in_a_list_s_query_stay_values_on_all_pages()
+    public async Task Interpolated_list_query_values_are_escaped_and_sent_with_every_page()
     {
         var item = """{"id":"a","version":"1.7","updatedAt":"2026-12-22T12:00:00Z","expiresAt":"2026-12-22T12:00:00Z","document":{"owner":"one","count":1} }""";
         var nodes = new ScriptedNodes(got => Answer(HttpStatusCode.OK, $$"""{"items":[{{item}}],"next":{{(got.Number % 2 == 0 ? "null" : "\"x=1\"")}} }"""));
@@ -170,7 +170,7 @@ public sealed class CallTests
     }
 
     [Fact]
-    public async Task Changes_of_a_batch_come_again_unless_the_last_one_was_seen()
+    public async Task Only_the_last_change_of_a_batch_advances_the_resume_position()
     {
         static string Change(string id, string kind, string document) =>
             $$"""{"collection":"counters","id":"{{id}}","kind":"{{kind}}","version":"1.5","updatedAt":"2026-12-22T12:00:00Z"{{document}}}""";
@@ -194,7 +194,7 @@ public sealed class CallTests
     [InlineData("")]
     [InlineData("..")]
     [InlineData("_changes")]
-    public async Task No_id_leads_to_another_route(string id) =>
+    public async Task An_empty_or_reserved_id_throws_ArgumentException(string id) =>
         await Assert.ThrowsAnyAsync<ArgumentException>(() => new ScriptedNodes(_ => Written()).Counters().AddAsync(id, One, null, Cancelled));
 
     [JsonDerivedType(typeof(Circle), "circle")]

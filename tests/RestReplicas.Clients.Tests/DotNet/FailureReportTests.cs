@@ -8,7 +8,7 @@ namespace RestReplicas.Clients.Tests.DotNet;
 public sealed class FailureReportTests
 {
     [Fact]
-    public async Task No_leader_is_reported_although_the_last_attempt_met_a_dead_node()
+    public async Task The_exception_reports_no_leader_even_if_the_last_attempt_hit_a_dead_node()
     {
         using var stop = new CancellationTokenSource();
         var asked = new HashSet<string>();
@@ -40,7 +40,7 @@ public sealed class FailureReportTests
     }
 
     [Fact]
-    public async Task A_write_is_not_sent_again_when_its_time_is_over()
+    public async Task A_write_cancelled_during_its_retry_delay_is_not_resent_and_is_reported_as_not_applied()
     {
         using var stop = new CancellationTokenSource();
         using var nodes = new ScriptedNodes(_ =>

@@ -19,7 +19,8 @@ public sealed class HeaderTests
     [InlineData("ETag: \"1.1\"", 400, "GET/a GET?.id=%22a%22 PUT/a GET/a")]
     [InlineData("ETag: \"5f3a-61b\"; Replica-Expires: never", 200, "GET/a GET?.id=%22a%22 PUT/a?expires=2099-12-31T12:00:00.250Z GET/a GET?.id=%22a%22")] // a proxy's own
     [InlineData("ETag: \"1234\"; Replica-Expires: never", 200, "GET/a GET?.id=%22a%22 PUT/a?expires=2099-12-31T12:00:00.250Z GET/a GET?.id=%22a%22")]
-    public async Task An_update_keeps_the_time_that_the_nodes_say_and_a_list_says_what_headers_do_not(string headers, int list, string requests)
+    public async Task UpdateAsync_keeps_the_expiry_and_falls_back_to_a_list_request_if_headers_are_unusable(
+        string headers, int list, string requests)
     {
         var nodes = new ScriptedNodes(got => got.Method == "PUT" ? Answer(HttpStatusCode.OK, """{"id":"a","version":"1.8"}""", version: null)
             : got.Target.Contains(".id", StringComparison.Ordinal) ? Answer((HttpStatusCode)list, Listed)
@@ -32,7 +33,7 @@ public sealed class HeaderTests
     }
 
     [Fact]
-    public async Task A_proxy_s_page_is_no_answer_about_a_document()
+    public async Task An_HTML_page_from_a_proxy_is_not_mistaken_for_a_response_about_the_document()
     {
         var nodes = new ScriptedNodes(got => got.Method == "PUT" ? new(HttpStatusCode.OK) { Content = new StringContent("<html>", null, "text/html") }
             : got.Target.Contains('?', StringComparison.Ordinal) ? Answer(HttpStatusCode.OK, Listed)
@@ -52,7 +53,7 @@ public sealed class HeaderTests
     [Theory]
     [InlineData(true, "idempotency key")]
     [InlineData(false, "did not happen")]
-    public void A_refused_connection_settles_no_earlier_doubt(bool wasSent, string outcome)
+    public void A_refused_connection_does_not_resolve_the_unknown_outcome_of_an_earlier_attempt(bool wasSent, string outcome)
     {
         var failures = new Failures(Write);
         failures.Add(new("http://n1"), new OperationCanceledException(), wasSent, TimeSpan.FromSeconds(7));
@@ -70,7 +71,8 @@ public sealed class HeaderTests
     [InlineData(429, 1, 1000, "429")]
     [InlineData(429, 3600, 10_000, "429")]
     [InlineData(503, 1, 100, "503")]
-    public async Task A_node_is_left_alone_for_as_long_as_that_may_help(int status, int retryAfter, int milliseconds, string reason)
+    public async Task The_backoff_for_a_node_depends_on_the_status_code_and_a_capped_Retry_After(
+        int status, int retryAfter, int milliseconds, string reason)
     {
         using var silence = new CancellationTokenSource();
         using var response = new HttpResponseMessage((HttpStatusCode)status) { Headers = { Location = new("http://n9/v1/counters/a"), RetryAfter = new(TimeSpan.FromSeconds(retryAfter)) } };
@@ -85,7 +87,7 @@ public sealed class HeaderTests
     [InlineData(10, 8000)]
     [InlineData(1000, 60_000)]
     [InlineData(0, 1)]
-    public void A_node_has_most_of_the_time_for_its_answer(int seconds, int milliseconds)
+    public void The_timeout_parameter_is_four_fifths_of_the_time_limit_of_an_attempt_and_at_most_a_minute(int seconds, int milliseconds)
     {
         using var message = Write.CreateMessage(new("http://n1"), apiKey: null, minPosition: null, TimeSpan.FromSeconds(seconds));
 

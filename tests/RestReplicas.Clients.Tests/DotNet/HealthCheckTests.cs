@@ -24,7 +24,7 @@ public sealed class HealthCheckTests(KeyedNode node)
     }
 
     [Fact]
-    public async Task Without_a_majority_the_check_fails_in_its_own_time_with_the_status_that_the_program_chose()
+    public async Task Without_a_majority_the_health_check_times_out_with_the_configured_failure_status()
     {
         using var nodes = new ScriptedNodes(_ => Refusal(HttpStatusCode.ServiceUnavailable, "no-quorum"));
         var services = new ServiceCollection().AddLogging();

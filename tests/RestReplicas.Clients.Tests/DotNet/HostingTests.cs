@@ -20,7 +20,7 @@ public sealed class HostingTests
     [InlineData("""{"ConnectionStrings:RestReplicas":"Nodes=http://n9;Key=k","RestReplicas:Nodes":"http://n1"}""", "http://n1  30")]
     [InlineData("""{"ConnectionStrings:RestReplicas":"Server=own;Format=1","RestReplicas:Nodes":"http://n1"}""", "http://n1  30")]
     [InlineData("""{"ConnectionStrings:RestReplicas":"","RestReplicas":{"Nodes":"http://n1"}}""", "http://n1  30")]
-    public async Task Settings_come_from_the_section_and_if_it_has_no_nodes_from_the_connection_string(string json, string expected)
+    public async Task Settings_come_from_the_section_or_from_the_connection_string_if_the_section_has_no_nodes(string json, string expected)
     {
         var builder = Builder(json);
         builder.Services.AddRestReplicas(builder.Configuration);
@@ -45,7 +45,8 @@ public sealed class HostingTests
     [InlineData("""{"ConnectionStrings:shop":"http://n1/;Key=secret"}""", "ConnectionStrings:shop", "Endpoint=")]
     [InlineData("""{"ConnectionStrings:shop":"Endpoint=http://n1;Key='secret"}""", "ConnectionStrings:shop", "Endpoint=")]
     [InlineData("""{"ConnectionStrings:shop":"Endpoint=http://n1;Timeout=10"}""", "ConnectionStrings:shop: Timeout", "00:00:10")]
-    public async Task A_wrong_setting_stops_the_start_with_its_name_and_without_the_key(string json, string setting, string hint)
+    public async Task An_invalid_setting_fails_startup_with_its_name_and_without_revealing_the_API_key(
+        string json, string setting, string hint)
     {
         var builder = Builder(json);
         builder.Services.AddRestReplicas(builder.Configuration, "shop");
@@ -59,7 +60,7 @@ public sealed class HostingTests
     [Theory]
     [InlineData("shop")]
     [InlineData("RestReplicas")]
-    public async Task A_connection_string_that_the_program_names_overrides_the_section(string name)
+    public async Task An_explicitly_named_connection_string_overrides_the_configuration_section(string name)
     {
         var builder = Builder($$"""{"ConnectionStrings:{{name}}":"http://n9","RestReplicas:Nodes":"http://n1"}""");
         builder.Services.AddRestReplicas(builder.Configuration, name);
@@ -73,7 +74,7 @@ public sealed class HostingTests
     [InlineData("Nodes", "Nodes:0")]
     [InlineData("Nodes:0", "Nodes")]
     [InlineData("Nodes:1", "Nodes", "Nodes:0")]
-    public async Task Of_a_text_and_an_array_of_nodes_the_later_source_wins(params string[] settings)
+    public async Task The_later_configuration_source_wins_whether_Nodes_is_a_string_or_an_array(params string[] settings)
     {
         var builder = Builder("{}");
         foreach (var (number, setting) in settings.Index())
@@ -118,7 +119,7 @@ public sealed class HostingTests
     }
 
     [Fact]
-    public async Task A_store_that_a_test_has_replaced_needs_no_settings()
+    public async Task A_store_replaced_in_the_service_collection_needs_no_settings()
     {
         using var own = new ReplicaStore("http://127.0.0.1:1");
         var builder = Builder("{}");
@@ -152,7 +153,7 @@ public sealed class HostingTests
     }
 
     [Fact]
-    public async Task A_named_store_inherits_no_address()
+    public async Task A_named_store_does_not_inherit_the_nodes_of_the_default_store()
     {
         var builder = Builder("""{"RestReplicas":{"Nodes":"http://shop"}}""");
         builder.Services.AddRestReplicas(builder.Configuration);

@@ -22,7 +22,8 @@ public sealed class LeaseRenewalTests
     [InlineData(0, 15, 48)]
     [InlineData(20, 0, 28)]
     [InlineData(48, 0, 0)]
-    public void A_lease_is_renewed_after_a_quarter_and_lost_after_four_fifths(int minutesAgo, int untilRenewal, int untilLoss)
+    public void A_lease_is_renewed_after_a_quarter_of_its_lifetime_and_lost_after_four_fifths(
+        int minutesAgo, int untilRenewal, int untilLoss)
     {
         var term = new LeaseTerm(Stopwatch.GetTimestamp() - (minutesAgo * 60 * Stopwatch.Frequency), Hour);
 
@@ -30,7 +31,7 @@ public sealed class LeaseRenewalTests
     }
 
     [Fact]
-    public async Task The_lifetime_counts_from_before_the_first_attempt()
+    public async Task The_lease_lifetime_starts_before_the_first_acquisition_attempt()
     {
         var firstArrival = 0L;
         using var nodes = Nodes(got =>
@@ -96,7 +97,7 @@ public sealed class LeaseRenewalTests
     }
 
     [Fact]
-    public async Task A_refused_renewal_ends_the_lease_before_its_time()
+    public async Task A_renewal_refused_with_412_ends_the_lease_immediately()
     {
         using var nodes = Nodes(_ => Task.FromResult(Refusal(HttpStatusCode.PreconditionFailed, "precondition-failed")));
         using var store = nodes.Store();
@@ -109,7 +110,7 @@ public sealed class LeaseRenewalTests
     }
 
     [Fact]
-    public async Task A_lease_whose_answer_came_too_late_is_not_returned()
+    public async Task A_lease_granted_after_its_lifetime_has_passed_is_not_returned()
     {
         using var nodes = Nodes(async got =>
         {
@@ -127,7 +128,7 @@ public sealed class LeaseRenewalTests
     }
 
     [Fact]
-    public async Task Waiting_outlasts_an_outage()
+    public async Task AcquireLeaseAsync_keeps_retrying_through_server_errors()
     {
         using var nodes = Nodes(got => Task.FromResult(got.Number <= 4 ? Refusal(HttpStatusCode.InternalServerError, "error") : Applied()));
 
@@ -137,7 +138,7 @@ public sealed class LeaseRenewalTests
     }
 
     [Fact]
-    public async Task A_disposed_store_holds_no_lease()
+    public async Task Disposing_the_store_ends_its_leases_and_prevents_new_leases()
     {
         using var nodes = Nodes(_ => Task.FromResult(Applied()));
         var store = nodes.Store();

@@ -37,7 +37,7 @@ public sealed class LeaseTests(KeyedNode node) : IDisposable
     }
 
     [Fact]
-    public async Task A_lease_is_two_documents_that_name_its_holder()
+    public async Task A_lease_is_stored_as_a_fence_document_and_an_expiring_holder_document()
     {
         var documents = _store.Collection<JsonElement>("other-leases");
         var options = new LeaseOptions { Collection = documents.Name, Holder = "server 7" };
@@ -53,7 +53,7 @@ public sealed class LeaseTests(KeyedNode node) : IDisposable
     }
 
     [Fact]
-    public async Task A_refused_operation_keeps_its_number_and_does_not_end_the_lease()
+    public async Task A_failed_operation_in_a_fenced_batch_reports_its_own_index_and_does_not_end_the_lease()
     {
         await using var lease = await _store.AcquireLeaseAsync("numbers", Hour, Cancelled);
 
@@ -63,7 +63,7 @@ public sealed class LeaseTests(KeyedNode node) : IDisposable
     }
 
     [Fact]
-    public async Task A_batch_names_the_lease_that_is_over_and_ends_only_that_one()
+    public async Task A_batch_with_two_leases_reports_and_ends_only_the_expired_lease()
     {
         await using var kept = await _store.AcquireLeaseAsync("kept", Hour, Cancelled);
         await using var expired = await _store.AcquireLeaseAsync("expired", Hour, Cancelled);
@@ -88,7 +88,7 @@ public sealed class LeaseTests(KeyedNode node) : IDisposable
     }
 
     [Fact]
-    public async Task The_token_ends_the_waiting_but_not_a_lease()
+    public async Task Cancellation_stops_waiting_for_a_lease_but_does_not_end_an_acquired_lease()
     {
         using var stopping = new CancellationTokenSource();
         await using var lease = await _store.AcquireLeaseAsync("stopping", Hour, stopping.Token);
@@ -101,7 +101,7 @@ public sealed class LeaseTests(KeyedNode node) : IDisposable
     }
 
     [Fact]
-    public async Task A_name_or_a_lifetime_that_cannot_work_fails_without_waiting()
+    public async Task An_invalid_lease_name_or_lifetime_throws_immediately()
     {
         var longest = new string('a', 121);
         foreach (var name in (string[])["a b", "ä", longest + "a"])

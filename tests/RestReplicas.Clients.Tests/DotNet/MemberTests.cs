@@ -38,7 +38,7 @@ public sealed class MemberTests(KeyedNode node) : IDisposable
     }
 
     [Fact]
-    public async Task The_author_does_not_make_a_document_or_a_change_unequal()
+    public async Task Equality_of_documents_and_changes_ignores_the_author()
     {
         var counters = _store.Collection<Counter>("equality");
         var since = await _store.GetPositionAsync(Cancelled);
@@ -59,7 +59,7 @@ public sealed class MemberTests(KeyedNode node) : IDisposable
     [InlineData(""" "op":"put","document":{} """)]
     [InlineData(""" "op":"patch","patch":{} """)]
     [InlineData(""" "op":"delete" """)]
-    public async Task A_version_that_is_null_is_no_condition_only_as_generated_clients_write_it(string members)
+    public async Task A_null_ifMatch_in_a_batch_is_refused_unless_ifNoneMatch_is_null_too(string members)
     {
         var counters = _store.Collection<Counter>("null-versions");
         var stored = await counters.PutAsync("a", One, cancellationToken: Cancelled);
@@ -78,7 +78,7 @@ public sealed class MemberTests(KeyedNode node) : IDisposable
     }
 
     [Fact]
-    public async Task The_actor_of_the_options_is_the_default()
+    public async Task The_actor_in_the_options_is_used_unless_WithActor_overrides_it()
     {
         var options = new ReplicaStoreOptions { Nodes = $"{node.Urls[0]}", ApiKey = ApiKeys.Of("shop"), Actor = "job" };
         options.Timeout = Eventually.Limit;
@@ -94,7 +94,7 @@ public sealed class MemberTests(KeyedNode node) : IDisposable
     }
 
     [Fact]
-    public async Task A_batch_writes_with_a_version_and_a_lifetime()
+    public async Task A_batch_put_accepts_an_expected_version_and_a_time_to_live()
     {
         var counters = _store.Collection<Counter>("lifetimes");
         var stored = await counters.PutAsync("a", One, cancellationToken: Cancelled);
@@ -112,7 +112,7 @@ public sealed class MemberTests(KeyedNode node) : IDisposable
     }
 
     [Fact]
-    public async Task A_refusal_names_the_rule_and_the_documents()
+    public async Task A_constraint_violation_exception_names_the_index_the_documents_or_the_invalid_field()
     {
         var counters = _store.Collection<Counter>("refusals");
         await _store.CreateBatch().Put(counters, "a", One).Put(counters, "b", One).ExecuteAsync(cancellationToken: Cancelled);

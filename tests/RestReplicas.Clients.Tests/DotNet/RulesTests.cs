@@ -9,7 +9,7 @@ public sealed class RulesTests
     [Theory]
     [InlineData(HttpStatusCode.Conflict, "not-unique")]
     [InlineData(HttpStatusCode.UnprocessableEntity, "schema-violation")]
-    public async Task An_update_that_a_rule_refuses_is_not_repeated(HttpStatusCode status, string type)
+    public async Task UpdateAsync_does_not_retry_after_a_constraint_violation(HttpStatusCode status, string type)
     {
         using var nodes = new ScriptedNodes(got =>
             got.Method == "GET" ? Answer(HttpStatusCode.OK, """{"n":1}""", "1.1") : Refusal(status, type, position: "1.2"));

@@ -9,7 +9,7 @@ public sealed class SendingTests
     private static readonly Counter One = new("one", 1);
 
     [Fact]
-    public Task What_needs_the_leader_follows_a_redirect_and_the_next_write_goes_to_it_at_once() => Play(
+    public Task A_linearizable_read_follows_the_redirect_and_later_writes_go_directly_to_the_leader() => Play(
         [
             "linearizable: n1?consistency=linearizable → n9, n9?consistency=linearizable → 200 1.1",
             "get: n1?minPosition=1.1 → 200 1.1",
@@ -19,7 +19,7 @@ public sealed class SendingTests
         ]);
 
     [Fact]
-    public async Task What_was_just_written_is_read_from_the_leader()
+    public async Task A_read_just_after_a_write_is_sent_to_the_leader()
     {
         var nodes = new ScriptedNodes(got => got is { Node: "n1", Method: "PUT" } ? Redirect($"http://n9{got.Target}") : Written());
         var counters = nodes.Counters();
@@ -30,11 +30,11 @@ public sealed class SendingTests
     [Theory]
     [InlineData("servers.json")]
     [InlineData("swagger.json")] // where nodes of earlier releases list them
-    public Task When_the_only_node_that_was_named_dies_another_one_is_asked_until_that_dies_too(string lists) =>
+    public Task The_client_fails_over_to_discovered_nodes_when_its_only_configured_node_dies(string lists) =>
         Play(["put: n1 → 200", "put: n1 → reset, n2 → 200", "put: n2 → reset, n1 → 200"], lists);
 
     [Fact]
-    public async Task A_new_leader_tells_of_the_nodes_that_were_added_since()
+    public async Task The_client_refreshes_its_node_list_when_the_leader_changes()
     {
         var (leader, named) = ("n1", new List<string> { "http://n1" });
         var nodes = new ScriptedNodes(got => got.Node == leader ? Written() : leader == "n2" ? Redirect($"http://n2{got.Target}") : throw new HttpRequestException("reset")) { Named = named };
@@ -50,11 +50,11 @@ public sealed class SendingTests
     }
 
     [Fact]
-    public Task What_has_no_certain_answer_is_sent_again_with_the_same_key_until_it_has() =>
+    public Task A_write_with_an_uncertain_outcome_is_retried_with_the_same_idempotency_key() =>
         Play(["put: n1 → reset, n1 → 503, n1 → 504, n1 → 502, n1 → 200"]);
 
     [Fact]
-    public async Task What_nodes_fail_at_is_sent_three_times_and_one_activity()
+    public async Task A_request_answered_with_500_is_tried_three_times_and_traced_as_one_Activity()
     {
         var activities = new ConcurrentQueue<Activity>();
         using var listener = new ActivityListener
@@ -75,7 +75,7 @@ public sealed class SendingTests
     }
 
     [Fact]
-    public async Task A_silent_node_is_left_for_another_long_before_the_time_is_over()
+    public async Task The_client_tries_another_node_when_a_node_exceeds_NodeTimeout()
     {
         string? silent = null;
         var nodes = new ScriptedNodes(got => got.Node == (silent ??= got.Node) ? Silence() : Task.FromResult(Written()));
@@ -86,7 +86,7 @@ public sealed class SendingTests
     }
 
     [Fact]
-    public async Task A_node_that_may_only_be_slow_has_twice_the_time_for_the_next_attempt()
+    public async Task The_node_timeout_grows_on_retry_so_that_a_slow_node_can_respond()
     {
         var nodes = new ScriptedNodes(got => Task.Delay(100, Cancelled).ContinueWith(_ => Written(), TaskScheduler.Default));
         var counters = Counters(nodes.Store(nodeTimeout: TimeSpan.FromMilliseconds(20)));
@@ -95,7 +95,7 @@ public sealed class SendingTests
     }
 
     [Fact]
-    public async Task When_the_time_is_over_the_exception_says_whether_it_happened_and_a_node_had_the_pause_that_it_asked_for()
+    public async Task A_timed_out_write_reports_an_unknown_outcome_and_respects_Retry_After()
     {
         var nodes = new ScriptedNodes(got => got.Number == 1 ? Refusal(HttpStatusCode.GatewayTimeout, "outcome-unknown", "unknown")
             : new HttpResponseMessage(HttpStatusCode.TooManyRequests) { Content = new StringContent("""{"outcome":"none"}"""), Headers = { RetryAfter = new(TimeSpan.FromHours(1)) } });
@@ -109,7 +109,7 @@ public sealed class SendingTests
     }
 
     [Fact]
-    public async Task A_cancelled_write_is_cancelled_as_everywhere_and_says_whether_it_happened()
+    public async Task A_cancelled_write_throws_OperationCanceledException_with_its_outcome_in_the_inner_exception()
     {
         using var time = new CancellationTokenSource();
         var nodes = new ScriptedNodes(async got =>
@@ -130,7 +130,8 @@ public sealed class SendingTests
     [InlineData(HttpStatusCode.GatewayTimeout, "none", null, false)]
     [InlineData(HttpStatusCode.BadGateway, null, null, true)]
     [InlineData(HttpStatusCode.ServiceUnavailable, null, null, false)]
-    public async Task A_refusal_after_a_doubtful_attempt_settles_it_only_from_the_log(HttpStatusCode first, string? outcome, string? position, bool isInDoubt)
+    public async Task A_412_after_an_uncertain_attempt_leaves_the_outcome_unknown_unless_it_has_a_log_position(
+        HttpStatusCode first, string? outcome, string? position, bool isInDoubt)
     {
         var nodes = new ScriptedNodes(got => got.Number % 2 == 1 ? Refusal(first, "first", outcome) : Refusal(HttpStatusCode.PreconditionFailed, "precondition-failed", "none", position));
         var counters = Counters(nodes.Store());
@@ -144,7 +145,7 @@ public sealed class SendingTests
     }
 
     [Fact]
-    public Task A_read_shows_nothing_older_than_what_was_seen() => Play(
+    public Task A_read_older_than_the_last_seen_position_is_repeated_with_minPosition() => Play(
         [
             "get: n1 → 200 2.10",
             "get: n1 → 200 2.9, n1?minPosition=2.10 → 200", // the node was restarted, and is behind
@@ -154,7 +155,7 @@ public sealed class SendingTests
         ]);
 
     [Fact]
-    public Task Behind_a_balancer_each_cluster_has_positions_and_nodes_of_its_own() => Play(
+    public Task Behind_a_load_balancer_the_client_tracks_positions_and_nodes_per_cluster() => Play(
         [
             "get: n1 → 200 9.1", // before there was a second one
             "get: n1 → 200 2.9 two",
@@ -166,7 +167,7 @@ public sealed class SendingTests
         cluster: "one");
 
     [Fact]
-    public Task A_read_asks_for_less_or_more_by_a_parameter() =>
+    public Task Read_consistency_options_are_sent_as_maxStaleness_or_minPosition() =>
         Play(["1000: n1?maxStaleness=1000 → 200", "-1: n1?maxStaleness=0 → 200", "1.1: n1?minPosition=1.1 → 200"]);
 
     [Theory]
@@ -174,7 +175,7 @@ public sealed class SendingTests
     [InlineData("http://n1", "http://login/")] // a proxy's page
     [InlineData("http://n1", "ftp://n2/v1/counters/a")]
     [InlineData("http://n1", "http://n1/v1/counters/a")] // and so on for ever
-    public async Task Nobody_gets_the_key_who_is_no_node_or_asks_for_it_without_encryption(string node, string elsewhere)
+    public async Task The_API_key_is_not_sent_to_a_redirect_target_that_is_not_a_node_or_downgrades_to_HTTP(string node, string elsewhere)
     {
         var nodes = new ScriptedNodes(got => got.Number == 1 ? Written() : Redirect(elsewhere)) { Named = node.StartsWith("https", StringComparison.Ordinal) ? ["http://n3"] : [] };
         var counters = Counters(nodes.Store(node));
@@ -187,7 +188,7 @@ public sealed class SendingTests
     }
 
     [Fact]
-    public async Task The_position_is_not_older_than_what_was_seen()
+    public async Task GetPositionAsync_never_returns_a_position_older_than_the_last_seen_position()
     {
         var nodes = new ScriptedNodes(got => got.Method == "PUT" ? Written()
             : got.Target.Contains("since", StringComparison.Ordinal) ? Refusal(HttpStatusCode.Gone, "changes-gone")

@@ -15,24 +15,24 @@ public sealed class SettingsTests
     [InlineData("36:00:00", 129_600)] // 36 days to .NET
     [InlineData("1.12:00:00", 129_600)]
     [InlineData("-00:00:00.001", -0.001)] // no limit
-    public void A_duration_is_what_people_write(string text, double seconds)
+    public void Timeout_settings_are_parsed_as_durations_and_may_exceed_24_hours(string text, double seconds)
     {
         Assert.Equal((TimeSpan.FromSeconds(seconds), TimeSpan.FromSeconds(1)), Times("Timeout", text));
         Assert.Equal((TimeSpan.FromSeconds(30), TimeSpan.FromSeconds(seconds)), Times("NodeTimeout", text));
     }
 
     [Fact]
-    public void A_number_alone_is_refused_with_the_name_of_the_setting() =>
+    public void A_timeout_without_units_is_refused_with_the_name_of_the_setting() =>
         Assert.Contains("RestReplicas:Timeout", Assert.Throws<FormatException>(() => Times("Timeout", "10")).Message, StringComparison.Ordinal);
 
     [Theory]
     [InlineData(" , ")]
     [InlineData("n1:8081")]
-    public void Without_an_address_there_is_no_store(string nodes) =>
+    public void A_store_without_a_valid_node_URL_throws_ArgumentException(string nodes) =>
         Assert.Contains("http://n1:8081", Assert.Throws<ArgumentException>(() => new ReplicaStore(nodes)).Message, StringComparison.Ordinal);
 
     [Fact]
-    public async Task The_store_asks_the_nodes_itself_whatever_repeats_other_requests()
+    public async Task The_store_bypasses_the_default_resilience_handler_and_retries_by_itself()
     {
         var log = new Log();
         var nodes = new ScriptedNodes(got => got.Number == 1 ? Refusal(HttpStatusCode.ServiceUnavailable, "no-leader") : Written());

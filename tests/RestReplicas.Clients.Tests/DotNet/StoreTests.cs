@@ -34,7 +34,7 @@ public sealed class StoreTests(ServedCluster cluster) : IDisposable
     }
 
     [Fact]
-    public async Task A_list_leads_through_all_pages_and_the_changes_from_before_it_through_what_came_since()
+    public async Task ListAsync_SummarizeAsync_and_ChangesAsync_cover_all_documents_across_pages()
     {
         var counters = _store.Collection<Counter>("dotnet-lists");
         var position = await _store.GetPositionAsync(Cancelled);
@@ -51,7 +51,7 @@ public sealed class StoreTests(ServedCluster cluster) : IDisposable
     }
 
     [Fact]
-    public async Task Filters_compare_with_values_as_the_program_writes_them()
+    public async Task Interpolated_filter_values_match_the_serialized_dates_and_enums()
     {
         var visits = _store.Collection<Visit>("dotnet-filters");
         await visits.PutAsync("a", new(Noon, DayOfWeek.Friday, DayOfWeek.Friday, 1), cancellationToken: Cancelled);
@@ -67,7 +67,7 @@ public sealed class StoreTests(ServedCluster cluster) : IDisposable
     }
 
     [Fact]
-    public async Task A_document_of_another_shape_is_named_and_passed_over()
+    public async Task An_undeserializable_document_throws_UnreadableDocumentException_or_is_skipped_with_OnUnreadable()
     {
         var (visits, raw) = (_store.Collection<Visit>("dotnet-odd"), _store.Collection<JsonElement>("dotnet-odd"));
         await visits.PutAsync("a", new(Noon, default, default, 1), cancellationToken: Cancelled);
@@ -100,7 +100,7 @@ public sealed class StoreTests(ServedCluster cluster) : IDisposable
     }
 
     [Fact]
-    public async Task What_was_deleted_by_mistake_is_read_as_it_was_and_comes_back()
+    public async Task Deleted_documents_can_be_read_at_an_earlier_time_and_restored()
     {
         var counters = _store.Collection<Counter>("dotnet-past");
         await _store.CreateBatch().Put(counters, "a", new("one", 1)).Put(counters, "b", new("one", 2)).Put(counters, "c", new("two", 3)).ExecuteAsync(cancellationToken: Cancelled);
@@ -124,7 +124,7 @@ public sealed class StoreTests(ServedCluster cluster) : IDisposable
 
     /// <summary>Else each write would have all others begin again: 5,000 times for 100 of them.</summary>
     [Fact]
-    public async Task Many_updates_of_one_document_at_once_take_turns()
+    public async Task Concurrent_UpdateAsync_calls_on_one_document_are_serialized_and_lose_no_update()
     {
         var (counters, calls) = (_store.Collection<Counter>("dotnet-turns"), 0);
         await counters.PutAsync("one", new("one", 0), cancellationToken: Cancelled);

@@ -9,7 +9,7 @@ namespace RestReplicas.Clients.Tests.DotNet;
 public sealed class TestServerTests
 {
     [Fact]
-    public async Task Servers_that_start_together_share_no_documents_but_the_stores_of_one_do()
+    public async Task Concurrent_test_servers_are_isolated_and_stores_of_the_same_server_share_documents()
     {
         await Task.WhenAll(Enumerable.Range(0, 3).Select(async number =>
         {
@@ -23,7 +23,7 @@ public sealed class TestServerTests
     }
 
     [Fact]
-    public async Task Disposing_ends_open_requests_and_removes_the_folder_and_the_stores()
+    public async Task Disposing_the_test_server_ends_open_requests_deletes_its_data_and_disposes_its_stores()
     {
         await using var server = await ReplicaTestServer.StartAsync(Cancelled);
         var notes = server.CreateStore(Patient).Collection<Note>("notes");
@@ -42,7 +42,7 @@ public sealed class TestServerTests
     }
 
     [Fact]
-    public async Task Settings_apply_and_a_wrong_one_is_named()
+    public async Task The_test_server_applies_settings_and_suggests_a_fix_for_a_misspelled_setting()
     {
         await using var server = await ReplicaTestServer.StartAsync(Setting("Documents:MaxBytes", "1024"), Cancelled);
         var texts = server.CreateStore(Patient).Collection<Dictionary<string, string>>("texts");
@@ -57,7 +57,7 @@ public sealed class TestServerTests
     }
 
     [Fact]
-    public async Task The_server_has_its_own_assemblies_and_describes_its_API_with_their_comments()
+    public async Task The_test_server_has_its_own_AssemblyLoadContext_and_serves_OpenAPI_with_XML_comments()
     {
         await using var server = await ReplicaTestServer.StartAsync(Cancelled);
         using var http = new HttpClient { Timeout = Eventually.Limit };

@@ -7,7 +7,7 @@ public sealed class DescriptionTests(ServedCluster cluster)
     private static readonly string Rules = Path.Combine(Programs.Repository, "tests", "RestReplicas.Clients.Tests", "Generated");
 
     [Fact]
-    public async Task Redocly_finds_no_error_and_no_warning_in_them()
+    public async Task Redocly_finds_no_errors_or_warnings_in_the_OpenAPI_documents()
     {
         var (code, output) = await NodeTool.Run(
             "redocly", cluster.Folder, "lint", await cluster.Description(), await cluster.Description("generators.json"),
@@ -19,7 +19,7 @@ public sealed class DescriptionTests(ServedCluster cluster)
     }
 
     [Fact, Trait("Speed", "Slow")]
-    public async Task Spectral_finds_nothing_in_it_not_even_a_hint()
+    public async Task Spectral_finds_no_problems_or_hints_in_the_OpenAPI_document()
     {
         var (code, output) = await NodeTool.Run(
             "spectral", cluster.Folder, "lint", await cluster.Description(),

@@ -7,7 +7,7 @@ public sealed class TypedClientTests(ServedCluster cluster)
     private static readonly string Sources = Path.Combine(Programs.Repository, "tests", "RestReplicas.Clients.Tests", "Generated");
 
     [Fact, Trait("Speed", "Slow")]
-    public async Task A_TypeScript_program_compiles_strictly_against_the_document_and_works_through_a_follower()
+    public async Task A_TypeScript_client_generated_from_OpenAPI_compiles_strictly_and_works_through_a_follower()
     {
         var folder = Copy("typescript");
         Directory.CreateSymbolicLink(Path.Combine(folder, "node_modules"), NodeTool.Modules);

@@ -16,7 +16,7 @@ public sealed partial class BalancerTests(BalancedCluster balanced) : IClassFixt
 
     /// <summary>The long run is a command: see <see cref="BalancerCommand"/>.</summary>
     [Fact, Trait("Speed", "Slow")]
-    public async Task A_node_that_dies_or_freezes_is_a_slow_answer_and_no_stream_ends_for_good()
+    public async Task A_killed_or_frozen_node_behind_a_balancer_fails_no_request_and_loses_no_stream_event()
     {
         await using var real = new BalancedCluster(isPatient: false);
         await real.InitializeAsync();
@@ -46,7 +46,7 @@ public sealed partial class BalancerTests(BalancedCluster balanced) : IClassFixt
 
     /// <summary>HAProxy knows the nodes by name, and each twice: as one that may lead, and as one that holds writes.</summary>
     [Fact]
-    public async Task A_write_waits_while_nobody_leads()
+    public async Task A_write_through_a_balancer_waits_until_a_leader_is_elected()
     {
         var leader = await balanced.Cluster.Leader();
         var follower = balanced.Cluster.Nodes.First(node => node != leader);
@@ -65,7 +65,7 @@ public sealed partial class BalancerTests(BalancedCluster balanced) : IClassFixt
 
     /// <summary>They may have sent it to a node that did it before it died.</summary>
     [Fact]
-    public async Task Where_no_node_answers_clients_are_told_whether_a_write_happened()
+    public async Task Balancers_answer_a_write_with_504_and_outcome_unknown_when_all_nodes_are_down()
     {
         await Task.WhenAll(balanced.Cluster.Nodes.Select(node => node.Kill()));
         await Eventually.Lasts(UntilChecked);
@@ -80,7 +80,7 @@ public sealed partial class BalancerTests(BalancedCluster balanced) : IClassFixt
 
     /// <summary>As a container does that is replaced. HAProxy reads its file by the name that it had in earlier releases.</summary>
     [Fact]
-    public async Task A_node_that_gets_another_address_is_found_there()
+    public async Task HAProxy_finds_a_node_after_its_DNS_address_changes()
     {
         await using var names = await NameServer.Start(balanced.Hosts.Select(host => (host.Name, "127.0.0.99")));
         var starting = HaproxyProcess.Start(balanced.Cluster, "haproxy-once.cfg", names);
@@ -92,7 +92,7 @@ public sealed partial class BalancerTests(BalancedCluster balanced) : IClassFixt
 
     /// <summary>Larger than HAProxy's buffer, and than what nginx keeps in memory or takes by default.</summary>
     [Fact]
-    public async Task Large_bodies_arrive_whole()
+    public async Task Large_bodies_pass_through_the_balancers_intact()
     {
         var text = new string('x', 1_000_000);
         foreach (var url in All)
@@ -107,7 +107,7 @@ public sealed partial class BalancerTests(BalancedCluster balanced) : IClassFixt
 
     /// <summary>Both balancers ask another node after two seconds, if the client does not allow more.</summary>
     [Fact]
-    public async Task What_may_take_long_is_neither_cut_nor_repeated()
+    public async Task Balancers_do_not_cut_off_long_polls_or_writes_with_a_long_timeout()
     {
         var follower = (await balanced.Cluster.Followers())[0];
         follower.Process.Freeze();
@@ -134,7 +134,7 @@ public sealed partial class BalancerTests(BalancedCluster balanced) : IClassFixt
 
     /// <summary>acks=leader takes no Idempotency-Key.</summary>
     [Fact]
-    public async Task A_write_that_takes_no_key_gets_none()
+    public async Task Balancers_add_no_idempotency_key_to_acks_leader_writes_and_keep_the_key_of_a_client()
     {
         foreach (var url in All)
         {
@@ -146,7 +146,7 @@ public sealed partial class BalancerTests(BalancedCluster balanced) : IClassFixt
     }
 
     [Fact]
-    public async Task A_version_that_nginx_has_made_weak_is_still_the_version()
+    public async Task An_ETag_weakened_by_nginx_still_works_in_If_Match()
     {
         var url = balanced.Nginx.Url + "/v1/weak/x";
         await Send("PUT", url, """{"n":1}""");
@@ -160,7 +160,7 @@ public sealed partial class BalancerTests(BalancedCluster balanced) : IClassFixt
 
     /// <summary>Each of the requests meets another node: those that follow forward them.</summary>
     [Fact, Trait("Speed", "Slow")]
-    public async Task Under_a_path_of_a_site_links_lead_back_there()
+    public async Task Location_Link_and_dashboard_URLs_keep_the_path_prefix_of_a_proxy()
     {
         var url = new Uri(balanced.Nginx.PrefixedUrl);
         for (var i = 0; i < balanced.Cluster.Nodes.Count; i++)
@@ -182,7 +182,7 @@ public sealed partial class BalancerTests(BalancedCluster balanced) : IClassFixt
     }
 
     [Fact]
-    public async Task Under_a_path_of_a_site_swagger_ui_reads_and_writes()
+    public async Task Swagger_UI_reads_and_writes_under_the_path_prefix_of_a_proxy()
     {
         await using var browser = await Browser.Start();
         var page = await browser.NewPage();
@@ -227,7 +227,7 @@ public sealed partial class BalancerTests(BalancedCluster balanced) : IClassFixt
     [Theory]
     [InlineData("haproxy")]
     [InlineData("nginx")]
-    public async Task Of_what_operators_ask_only_how_the_cluster_is_can_be_had_through_them(string balancer)
+    public async Task Balancers_refuse_admin_and_metrics_routes_with_403_but_allow_the_cluster_status(string balancer)
     {
         var url = balancer == "haproxy" ? balanced.Haproxy.Url : balanced.Nginx.Url;
         (string Method, string Path)[] inside =

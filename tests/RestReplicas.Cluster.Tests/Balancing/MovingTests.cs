@@ -22,7 +22,7 @@ public sealed class MovingTests(RoutedClusters clusters) : IClassFixture<RoutedC
 
     /// <summary>With DOCUMENTS=1000000 in the environment, so many.</summary>
     [Fact(Explicit = true)]
-    public async Task A_collection_moves_while_programs_write_and_each_write_is_there_once()
+    public async Task Moving_a_collection_under_write_load_loses_and_duplicates_no_write()
     {
         const int Programs = 8;
         var first = await clusters.First.Leader();
@@ -75,7 +75,7 @@ public sealed class MovingTests(RoutedClusters clusters) : IClassFixture<RoutedC
 
     /// <summary>Ten documents expire a second, and a program writes batches for as long as they go to the old cluster.</summary>
     [Fact(Explicit = true)]
-    public async Task While_documents_expire_a_collection_moves_and_batches_are_held_for_seconds()
+    public async Task A_collection_with_expiring_documents_moves_and_batches_get_503_during_the_switch()
     {
         const string Sessions = "sessions";
         var now = DateTimeOffset.UtcNow;
@@ -118,7 +118,7 @@ public sealed class MovingTests(RoutedClusters clusters) : IClassFixture<RoutedC
 
     /// <summary>The change feed names its documents as deleted only later, as their rows are removed.</summary>
     [Fact(Explicit = true)]
-    public async Task A_collection_that_is_emptied_while_it_moves_is_empty_in_its_new_place()
+    public async Task A_collection_emptied_during_its_move_is_empty_in_the_target_cluster()
     {
         const string Emptied = "emptied";
         await Import(await clusters.First.Leader(), Emptied, Enumerable.Range(0, 20_000).Select(i => $$"""{"id":"e{{i}}","document":{} }"""));
@@ -133,7 +133,7 @@ public sealed class MovingTests(RoutedClusters clusters) : IClassFixture<RoutedC
 
     /// <summary>They are made each time that the script looks at what it has written to the copy.</summary>
     [Fact(Explicit = true)]
-    public async Task Writes_past_haproxy_are_told_and_none_is_kept_in_the_copy()
+    public async Task The_move_script_reports_writes_that_bypass_HAProxy_and_drops_stray_writes_to_the_copy()
     {
         var (first, second) = (await clusters.First.Leader(), clusters.Second.Nodes[0]);
         await Import(first, "past", ["""{"id":"a","document":{}}""", """{"id":"b","document":{}}"""]);
@@ -154,7 +154,7 @@ public sealed class MovingTests(RoutedClusters clusters) : IClassFixture<RoutedC
 
     /// <summary>While the copy is compared, all values move on in one circle, and a rule is deleted. No document fits the schema.</summary>
     [Fact(Explicit = true)]
-    public async Task Rules_move_with_a_collection_also_while_values_and_rules_change()
+    public async Task Constraints_move_with_a_collection_even_while_values_and_constraints_change()
     {
         const int Seats = 1500; // more than a batch has
         const string Seat = """{"index":{"name":"seat","paths":["seat"],"unique":true}}""";

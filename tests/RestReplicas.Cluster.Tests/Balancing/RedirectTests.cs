@@ -10,7 +10,7 @@ public sealed class RedirectTests : ClusterTest
 
     /// <summary>Followers go on naming the dead leader for a moment, and then none.</summary>
     [Fact]
-    public async Task Curl_writes_through_a_follower_though_the_leader_was_just_killed()
+    public async Task Curl_with_retries_writes_through_a_follower_just_after_the_leader_is_killed()
     {
         var page = await File.ReadAllTextAsync(Path.Combine(Programs.Repository, "docs", "retries.md"), Cancelled);
         var command = $"`curl {string.Join(' ', Options)} -H \"Idempotency-Key: $(openssl rand -hex 16)\"`";

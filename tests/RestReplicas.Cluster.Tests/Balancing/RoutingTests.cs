@@ -7,7 +7,7 @@ namespace RestReplicas.Cluster.Tests.Balancing;
 public sealed class RoutingTests(RoutedClusters clusters) : IClassFixture<RoutedClusters>
 {
     [Fact]
-    public async Task A_collection_is_asked_where_the_map_has_it_however_it_is_spelled()
+    public async Task HAProxy_routes_a_collection_to_its_mapped_cluster_however_the_path_is_encoded()
     {
         foreach (var (cluster, name) in new[] { (clusters.First, "first"), (clusters.Second, "second") })
         {
@@ -40,7 +40,7 @@ public sealed class RoutingTests(RoutedClusters clusters) : IClassFixture<Routed
     [InlineData("log-x", "restreplicas-2")]
     [InlineData("log-old", "restreplicas")]
     [InlineData("log-audit-x", "restreplicas")]
-    public async Task The_script_that_moves_collections_finds_them_where_HAProxy_does(string collection, string cluster)
+    public async Task The_move_script_and_HAProxy_map_a_collection_to_the_same_cluster(string collection, string cluster)
     {
         Needs.Programs("sed", "awk");
         var script = Path.Combine(Programs.Repository, "compose", "move-collection.sh");
@@ -50,7 +50,7 @@ public sealed class RoutingTests(RoutedClusters clusters) : IClassFixture<Routed
     }
 
     [Fact]
-    public async Task Each_cluster_has_an_address_of_its_own()
+    public async Task Each_cluster_is_reachable_through_HAProxy_under_its_own_path_prefix()
     {
         Assert.Equal(HttpStatusCode.OK, (await clusters.Send("POST", "/restreplicas-2/v1/_batch", """{"operations":[{"op":"put","collection":"log-own","id":"a","document":{}}]}""")).Status);
         Assert.Equal(HttpStatusCode.OK, (await clusters.Send("GET", "/v1/log-own/a")).Status);
@@ -66,7 +66,7 @@ public sealed class RoutingTests(RoutedClusters clusters) : IClassFixture<Routed
     [Theory]
     [InlineData("orders", "^orders .*restreplicas-2")]
     [InlineData("twice", "^restreplicas-2 .*twice")]
-    public async Task Nothing_is_moved_over_what_is_there(string collection, string reason)
+    public async Task The_move_script_refuses_if_the_target_cluster_already_has_the_collection(string collection, string reason)
     {
         (await clusters.First.Put($"/v1/{collection}/a", "{}")).Dispose();
         (await clusters.Second.Put($"/v1/{collection}/a", "{}")).Dispose();

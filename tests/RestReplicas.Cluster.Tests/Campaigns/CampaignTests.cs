@@ -8,7 +8,7 @@ public sealed class CampaignTests : ClusterTest
     private static readonly TimeSpan Length = TimeSpan.FromSeconds(14);
 
     [Fact, Trait("Speed", "Slow")]
-    public async Task Faults_of_many_kinds_at_once_break_no_promise()
+    public async Task Concurrent_random_faults_violate_no_consistency_guarantee()
     {
         var testbed = await Testbed.Lay(members: 3);
         var cluster = PrepareCluster(Campaign.Shape(testbed));
@@ -23,7 +23,7 @@ public sealed class CampaignTests : ClusterTest
     }
 
     [Fact]
-    public void A_plan_is_drawn_from_its_seed()
+    public void A_fault_plan_is_determined_by_its_seed()
     {
         string[] nodes = ["n1", "n2", "n3"];
         var kinds = Enum.GetValues<FaultKind>();

@@ -5,7 +5,7 @@ namespace RestReplicas.Cluster.Tests.Faults;
 public sealed class DeposedLeaderTests : ClusterTest
 {
     [Fact]
-    public async Task It_confirms_no_linearizable_read_of_its_follower()
+    public async Task A_follower_of_a_deposed_leader_answers_linearizable_reads_with_503()
     {
         var cluster = PrepareCluster(new()
         {

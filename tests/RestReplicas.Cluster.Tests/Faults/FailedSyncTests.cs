@@ -13,7 +13,7 @@ public sealed class FailedSyncTests : ClusterTest
     }
 
     [Fact]
-    public async Task A_follower_whose_commit_failed_to_sync_writes_its_file_anew_and_follows_again()
+    public async Task A_follower_whose_commit_sync_fails_rewrites_its_database_and_catches_up()
     {
         var node = (await _cluster.Followers())[0];
         DiskFaults.FailCommit(node);
@@ -22,7 +22,7 @@ public sealed class FailedSyncTests : ClusterTest
     }
 
     [Fact]
-    public async Task A_leader_whose_sync_failed_leads_no_more_and_no_acknowledged_write_is_lost()
+    public async Task A_leader_whose_sync_fails_rewrites_its_database_and_loses_no_acknowledged_write()
     {
         var node = await _cluster.Leader();
         DiskFaults.FailSyncs(node, once: true);
@@ -31,7 +31,7 @@ public sealed class FailedSyncTests : ClusterTest
     }
 
     [Fact]
-    public async Task A_disk_that_goes_on_failing_keeps_its_node_out_until_it_works_again()
+    public async Task A_follower_whose_syncs_keep_failing_reports_damage_and_recovers_when_the_disk_works_again()
     {
         var node = (await _cluster.Followers())[0];
         DiskFaults.FailSyncs(node, once: false);

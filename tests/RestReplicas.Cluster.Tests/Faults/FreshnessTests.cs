@@ -11,7 +11,7 @@ public sealed class FreshnessTests(SteadyProxiedCluster shared) : IClassFixture<
 
     /// <summary>One is an hour ahead, the other an hour behind.</summary>
     [Fact, Trait("Speed", "Slow")]
-    public async Task A_follower_that_is_cut_off_tells_how_stale_it_is_whatever_its_wall_clock_says()
+    public async Task An_isolated_follower_reports_its_true_staleness_even_with_a_skewed_wall_clock()
     {
         var cluster = await shared.Whole();
         var leader = await cluster.Leader();
@@ -26,7 +26,7 @@ public sealed class FreshnessTests(SteadyProxiedCluster shared) : IClassFixture<
     }
 
     [Fact]
-    public async Task What_was_just_written_is_seen_by_linearizable_and_minPosition_reads_of_a_slow_follower()
+    public async Task Linearizable_and_minPosition_reads_on_a_lagging_follower_see_the_latest_write()
     {
         var cluster = await shared.Whole();
         var leader = await cluster.Leader();

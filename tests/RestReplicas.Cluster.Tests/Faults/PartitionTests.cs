@@ -11,7 +11,7 @@ public sealed class PartitionTests(ProxiedCluster shared) : ClusterTest, IClassF
     private static readonly TimeSpan LongSilence = TimeSpan.FromSeconds(5);
 
     [Fact]
-    public async Task A_leader_cut_off_from_its_followers_acknowledges_nothing_and_the_others_go_on()
+    public async Task An_isolated_leader_acknowledges_no_write_and_the_majority_elects_a_new_leader()
     {
         var cluster = await shared.Whole();
         await using var load = await Workload.Start(cluster);
@@ -31,7 +31,7 @@ public sealed class PartitionTests(ProxiedCluster shared) : ClusterTest, IClassF
     }
 
     [Fact, Trait("Speed", "Slow")]
-    public async Task A_leader_that_hears_nobody_but_is_heard_gives_way()
+    public async Task A_leader_that_can_send_but_not_receive_is_replaced()
     {
         var cluster = await StartCluster(new() { HasProxies = true });
         await using var load = await Workload.Start(cluster);
@@ -50,7 +50,7 @@ public sealed class PartitionTests(ProxiedCluster shared) : ClusterTest, IClassF
     }
 
     [Fact]
-    public async Task A_follower_that_comes_and_goes_disturbs_nobody()
+    public async Task A_flapping_link_to_a_follower_changes_no_leader_and_fails_no_request_to_other_nodes()
     {
         var cluster = await StartCluster(new() { HasProxies = true, Patient = true });
         await using var load = await Workload.Start(cluster);

@@ -13,7 +13,7 @@ public sealed class RedisConnectionTests : ClusterTest
     [InlineData("[::1]:{1},ssl=true,sslHost=localhost,checkCertificateRevocation=false,user=replica,password=s3cret")]
     [InlineData("redis://replica:s3cret@127.0.0.1:{0}/0")]
     [InlineData("rediss://replica:%733cret@localhost:{1}/1")]
-    public async Task A_leader_holds_the_lease_of_a_server_that_is_reached_by(string setting)
+    public async Task The_leader_acquires_the_lease_with_each_form_of_Redis_connection_string(string setting)
     {
         var ports = Ports.Free(2);
         var (certificate, key) = Certificate(Folder);

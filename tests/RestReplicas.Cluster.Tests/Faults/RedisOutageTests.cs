@@ -14,7 +14,7 @@ public sealed class RedisOutageTests : ClusterTest
     private static readonly TimeSpan Freeze = TimeSpan.FromSeconds(7);
 
     [Fact, Trait("Speed", "Slow")]
-    public async Task While_the_leader_is_healthy_no_write_fails_whatever_Redis_does()
+    public async Task No_write_fails_under_a_healthy_leader_when_Redis_is_flushed_frozen_or_killed()
     {
         var cluster = await StartCluster(new() { Patient = true });
         var redis = cluster.Redis[0];

@@ -15,7 +15,7 @@ public sealed class ReturnTests(ReturnTests.ForgetfulCluster shared) : IClassFix
     private const int Clients = 8;
 
     [Fact, Trait("Speed", "Slow")]
-    public async Task A_follower_that_was_away_for_too_long_is_sent_a_snapshot()
+    public async Task A_follower_that_is_behind_the_trimmed_log_catches_up_from_a_snapshot()
     {
         var (cluster, load) = await PutUnderLoad();
         var away = (await cluster.Followers())[0];
@@ -37,7 +37,7 @@ public sealed class ReturnTests(ReturnTests.ForgetfulCluster shared) : IClassFix
     }
 
     [Fact, Trait("Speed", "Slow")]
-    public async Task A_damaged_follower_is_repaired_and_a_damaged_leader_hands_over_first()
+    public async Task A_corrupted_document_on_a_follower_or_leader_is_never_served_and_is_repaired()
     {
         var (cluster, load) = await PutUnderLoad();
         foreach (var role in (string[])["follower", "leader"])
@@ -67,7 +67,7 @@ public sealed class ReturnTests(ReturnTests.ForgetfulCluster shared) : IClassFix
     [Theory, Trait("Speed", "Slow")]
     [InlineData("wiped")]
     [InlineData("unreadable")]
-    public async Task A_voter_whose_disk_is_lost_comes_back_by_itself(string disk)
+    public async Task A_voter_with_a_wiped_or_unreadable_database_rejoins_automatically(string disk)
     {
         var (cluster, load) = await PutUnderLoad();
         var lost = (await cluster.Followers())[0];

@@ -9,7 +9,7 @@ public sealed class SickLeaderTests : ClusterTest
     [InlineData("disk", 300)]
     [InlineData("processor", 80)]
     [InlineData("room", 128)]
-    public async Task Another_voter_leads_soon_and_no_write_fails(string lacks, int amount)
+    public async Task A_leader_with_a_slow_disk_slow_CPU_or_little_disk_space_transfers_leadership_under_load(string lacks, int amount)
     {
         var cluster = PrepareCluster(new() { HasDiskFaults = true, Settings = { ["Writes__TimeLimit"] = "00:00:50" } });
         cluster.Nodes[0].Settings["Storage__MaxDatabaseBytes"] = lacks == "room" ? $"{amount << 20}" : null;

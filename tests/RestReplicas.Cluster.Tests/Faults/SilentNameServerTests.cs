@@ -14,7 +14,7 @@ public sealed class SilentNameServerTests : ClusterTest
     [InlineData("leader")]
     [InlineData("Redis")]
     [InlineData("nobody")] // and the silence is about the leader
-    public async Task Nobody_waits_for_a_name_when_it_is_not_answered_and_dead_is(string process)
+    public async Task A_hanging_DNS_lookup_for_one_host_fails_no_request_and_does_not_depose_the_leader(string process)
     {
         var cluster = PrepareCluster(new() { Patient = true, Settings = { ["Writes__OnFollower"] = "Forward" } });
         var names = await HostNameFaults.Prepare(cluster);

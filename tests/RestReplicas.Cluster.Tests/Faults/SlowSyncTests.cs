@@ -6,7 +6,7 @@ public sealed class SlowSyncTests : ClusterTest
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_write_is_not_acknowledged_on_the_word_of_a_follower_whose_sync_has_not_ended(bool joins)
+    public async Task A_write_is_not_acknowledged_until_the_follower_in_its_majority_has_synced(bool joins)
     {
         var cluster = await StartCluster(new() { HasDiskFaults = true, Patient = true, Settings = { ["Storage__JoinWalWrites"] = $"{joins}" } });
         var (leader, followers) = (await cluster.Leader(), await cluster.Followers());

@@ -7,7 +7,7 @@ public sealed class UnreadableDiskTests : ClusterTest
     [Theory, Trait("Speed", "Slow")]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_start_that_cannot_read_changes_nothing_and_the_next_one_has_everything(bool stopped)
+    public async Task Startup_with_disk_read_errors_exits_with_1_and_the_next_start_has_all_data(bool stopped)
     {
         var cluster = await StartCluster(new() { HasDiskFaults = true, Replicas = 1, RedisServers = 0 });
         var node = cluster.Nodes[0];
@@ -47,7 +47,7 @@ public sealed class UnreadableDiskTests : ClusterTest
     }
 
     [Fact]
-    public async Task A_running_node_that_cannot_read_serves_nothing_wrong_and_its_next_start_has_everything()
+    public async Task A_running_node_with_disk_read_errors_answers_503_and_has_all_data_after_a_restart()
     {
         var cluster = await StartCluster(new() { HasDiskFaults = true, Replicas = 1, RedisServers = 0, Settings = { ["Storage__CacheBytes"] = "0" } });
         var node = cluster.Nodes[0];

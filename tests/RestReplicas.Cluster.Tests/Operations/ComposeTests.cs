@@ -6,7 +6,7 @@ public sealed class ComposeTests : FolderTest
     public async Task Docker_compose_accepts_the_file(string name) => Assert.NotEmpty(await ComposeFile.Read(name));
 
     [Fact]
-    public async Task Git_for_Windows_writes_scripts_and_settings_as_containers_take_them()
+    public async Task A_clone_with_autocrlf_keeps_LF_line_endings()
     {
         await Shell.Do("git", $"clone --quiet --shared --config core.autocrlf=true {Programs.Repository} {Folder}/clone");
         var (_, files) = await Shell.Try("git", $"-C {Folder}/clone ls-files --eol");
@@ -15,7 +15,7 @@ public sealed class ComposeTests : FolderTest
     }
 
     [Fact]
-    public async Task Each_node_of_several_clusters_names_those_that_share_its_machine_and_haproxy_knows_all()
+    public async Task The_multi_cluster_compose_file_configures_neighbours_and_HAProxy_for_every_node()
     {
         var services = await ComposeFile.Read("compose.yaml", "compose.clusters.yaml");
         var nodes = services.Values.Where(service => service.ContainsKey("Node__Name")).ToList();

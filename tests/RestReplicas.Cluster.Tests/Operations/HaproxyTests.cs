@@ -7,7 +7,7 @@ namespace RestReplicas.Cluster.Tests.Operations;
 public sealed class HaproxyTests(HaproxyTests.ForwardingCluster shared) : IClassFixture<HaproxyTests.ForwardingCluster>
 {
     [Fact]
-    public async Task Writes_reach_the_leader_and_reads_spread_through_a_failover()
+    public async Task HAProxy_sends_writes_to_the_leader_and_spreads_reads_before_and_after_a_failover()
     {
         var cluster = await shared.Whole();
         await using var proxy = await HaproxyProcess.Start(cluster);
@@ -44,7 +44,7 @@ public sealed class HaproxyTests(HaproxyTests.ForwardingCluster shared) : IClass
     /// are compared, not what was written: a write whose connection HAProxy ended (502) may be done after later ones.
     /// </summary>
     [Fact]
-    public async Task A_browser_behind_it_reads_its_own_writes_and_never_goes_back_through_a_failover()
+    public async Task A_session_cookie_gives_read_your_writes_and_monotonic_reads_through_HAProxy_during_a_failover()
     {
         var cluster = await shared.Whole();
         await using var proxy = await HaproxyProcess.Start(cluster);

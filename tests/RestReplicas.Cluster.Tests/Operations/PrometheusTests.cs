@@ -11,7 +11,7 @@ public sealed class PrometheusTests : ClusterTest
     };
 
     [Fact]
-    public async Task It_sees_who_leads_answers_the_dashboard_and_raises_alerts_for_a_replica_that_is_gone_and_for_backups_that_are_not_made()
+    public async Task Prometheus_finds_the_leader_feeds_the_Grafana_panels_and_alerts_on_outages_and_overdue_backups()
     {
         var cluster = PrepareCluster(new() { Patient = true, Settings = ApiKeys.Settings("prometheus", "monitor") });
         foreach (var (key, value) in ApiKeys.Settings("shop", "read,write").Append(new("Documents__MaxBytes", "1024")))
@@ -94,7 +94,7 @@ public sealed class PrometheusTests : ClusterTest
     [InlineData(5)]
     [InlineData(60)]
     [InlineData(120)]
-    public async Task LogOverdue_is_raised_only_if_the_log_stops_however_seldom_replicas_are_scraped(int scrapeSeconds)
+    public async Task The_LogOverdue_alert_fires_only_when_log_backups_stop_at_any_scrape_interval(int scrapeSeconds)
     {
         const string Metric = "restreplicas_backup_restorable_timestamp_seconds";
         var scrapes = 1200 / scrapeSeconds;

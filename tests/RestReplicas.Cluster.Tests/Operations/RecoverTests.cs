@@ -4,7 +4,7 @@ namespace RestReplicas.Cluster.Tests.Operations;
 public sealed class RecoverTests : ClusterTest
 {
     [Fact, Trait("Speed", "Slow")]
-    public async Task One_disk_of_three_is_recovered_and_the_others_join_it()
+    public async Task Recover_makes_one_surviving_node_the_only_voter_and_the_wiped_nodes_can_rejoin()
     {
         var cluster = await StartCluster(new() { RedisServers = 0, Patient = true });
         var documents = await Write(cluster, 200);
@@ -43,7 +43,7 @@ public sealed class RecoverTests : ClusterTest
     }
 
     [Fact, Trait("Speed", "Slow")]
-    public async Task A_backup_taken_under_load_founds_a_cluster_elsewhere()
+    public async Task A_backup_taken_under_load_bootstraps_a_new_cluster()
     {
         var cluster = await StartCluster(new() { RedisServers = 0, Patient = true });
         var documents = await Write(cluster, 100);
@@ -81,7 +81,7 @@ public sealed class RecoverTests : ClusterTest
     [InlineData("'no name'", "--name", "no name")]
     [InlineData("--data", "--data")]
     [InlineData("Backups:KeyFile?", "--Backups:KeyFil=backup.key")]
-    public async Task A_mistake_is_one_sentence(string fact, params string[] arguments)
+    public async Task An_invalid_recover_argument_exits_with_a_one_line_error(string fact, params string[] arguments)
     {
         var node = PrepareCluster(new() { Replicas = 1, RedisServers = 0 }).Nodes[0];
         Assert.Contains(fact, Assert.Single((await Recover(node, code: 1, arguments)).Trim().Split('\n')), StringComparison.Ordinal);

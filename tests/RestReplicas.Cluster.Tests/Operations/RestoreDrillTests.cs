@@ -13,7 +13,7 @@ public sealed class RestoreDrillTests(CephServer ceph) : ClusterTest, IClassFixt
     [Theory, Trait("Speed", "Slow")]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task All_nodes_are_lost_under_load_and_the_commands_of_the_manual_bring_all_but_the_last_seconds_back(bool isBucket)
+    public async Task The_documented_restore_after_losing_all_nodes_recovers_all_but_the_last_seconds_of_writes(bool isBucket)
     {
         var folder = Leftovers.CreateFolder().FullName;
         var key = Path.Combine(folder, "backup.key");

@@ -9,7 +9,7 @@ public sealed class RollingRestartTests : ClusterTest
         [.. Enumerable.Range(1, int.Parse(Environment.GetEnvironmentVariable("ROUNDS") ?? "1", CultureInfo.InvariantCulture))];
 
     [Theory, MemberData(nameof(Seeds))]
-    public async Task A_rolling_restart_fails_not_one_request_of_clients_that_follow_redirects(int seed)
+    public async Task A_rolling_restart_fails_no_request_of_clients_that_follow_redirects(int seed)
     {
         var cluster = await StartCluster(ClusterShape.PatientFailover);
         await using var load = await Workload.Start(cluster, clients: 0, seed);
@@ -33,7 +33,7 @@ public sealed class RollingRestartTests : ClusterTest
     }
 
     [Fact]
-    public async Task A_node_that_is_asked_to_stop_while_it_starts_ends_without_a_complaint()
+    public async Task A_node_stopped_during_startup_exits_without_an_exception()
     {
         var cluster = PrepareCluster(new() { Replicas = 1, RedisServers = 0 });
         var node = cluster.Nodes[0];

@@ -8,7 +8,7 @@ public sealed class SecretsTests : ClusterTest
     private static readonly string Key = ApiKeys.Of("ops");
 
     [Fact, Trait("Speed", "Slow")]
-    public async Task No_log_and_no_file_has_a_key_or_the_secret_wherever_clients_put_them()
+    public async Task API_keys_and_the_cluster_secret_never_appear_in_logs_or_data_files()
     {
         var cluster = await StartCluster(new()
         {

@@ -7,7 +7,7 @@ public sealed class StopTests : ClusterTest
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
     [Fact, Trait("Speed", "Slow")]
-    public async Task Somebody_who_downloads_a_backup_slowly_holds_up_no_stop_and_leaves_nothing_behind()
+    public async Task A_slow_backup_download_does_not_block_shutdown_or_leave_temporary_files()
     {
         var cluster = await StartCluster(new() { Replicas = 1, RedisServers = 0 });
         var node = cluster.Nodes[0];
@@ -25,7 +25,7 @@ public sealed class StopTests : ClusterTest
     }
 
     [Fact]
-    public async Task A_disk_that_hangs_holds_up_no_stop()
+    public async Task A_hanging_disk_does_not_block_shutdown()
     {
         var cluster = await StartCluster(new() { HasDiskFaults = true, Replicas = 1, RedisServers = 0 });
         var node = cluster.Nodes[0];
@@ -43,7 +43,7 @@ public sealed class StopTests : ClusterTest
 
     /// <summary>Whoever makes a snapshot waits for the disk, and the end of the process for him.</summary>
     [Fact, Trait("Speed", "Slow")]
-    public async Task A_snapshot_that_waits_for_a_disk_that_hangs_holds_up_no_stop()
+    public async Task A_snapshot_stuck_on_a_hanging_disk_does_not_block_shutdown()
     {
         var cluster = await StartCluster(
             new() { HasDiskFaults = true, RedisServers = 0, Patient = true, Settings = { ["Storage__LogWindowBytes"] = "65536", ["Storage__LogBytes"] = "1048576" } });

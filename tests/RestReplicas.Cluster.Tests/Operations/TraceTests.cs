@@ -10,7 +10,7 @@ public sealed class TraceTests : ClusterTest
     private const string Untraced = "00-4bf92f3577b34da6a3ce929d0e0e4736-1111111111111111-00";
 
     [Fact]
-    public async Task A_write_through_a_follower_shows_its_eight_steps_and_the_leader_that_died_in_between()
+    public async Task The_trace_of_a_forwarded_write_has_spans_for_all_eight_steps_and_shows_a_failover()
     {
         await using var collector = new TraceCollector();
         var cluster = await StartCluster(new()
@@ -64,7 +64,7 @@ public sealed class TraceTests : ClusterTest
     }
 
     [Fact]
-    public async Task A_collector_is_sent_what_the_settings_allow_and_nothing_waits_for_one_that_is_gone()
+    public async Task Trace_export_respects_the_rate_limits_and_an_unreachable_collector_blocks_no_request()
     {
         const int OfClients = 100;
         const int OfOthers = 2;

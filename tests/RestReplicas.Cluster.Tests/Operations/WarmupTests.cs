@@ -4,7 +4,7 @@ namespace RestReplicas.Cluster.Tests.Operations;
 public sealed class WarmupTests : ClusterTest
 {
     [Fact]
-    public async Task A_warmup_comes_to_its_end_and_nothing_of_it_is_in_the_log()
+    public async Task The_warmup_completes_and_its_simulated_failover_does_not_appear_in_the_log_output()
     {
         var cluster = PrepareCluster(new() { Replicas = 1, Settings = { ["Node__Rehearse"] = "true" } });
         var node = cluster.Nodes[0];

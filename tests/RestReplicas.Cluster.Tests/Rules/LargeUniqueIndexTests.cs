@@ -14,7 +14,7 @@ public sealed class LargeUniqueIndexTests(ITestOutputHelper output) : ClusterTes
     private int _written;
 
     [Fact(Explicit = true)]
-    public async Task A_unique_index_is_checked_to_its_last_document_while_others_write_and_leaders_are_killed()
+    public async Task A_large_unique_index_checks_every_document_despite_concurrent_writes_and_failovers()
     {
         var cluster = await StartCluster();
         using var client = new RetryingClient(cluster);

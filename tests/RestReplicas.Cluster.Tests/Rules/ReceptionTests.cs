@@ -13,7 +13,7 @@ public sealed class ReceptionTests : ClusterTest
     private volatile bool _isClosed;
 
     [Fact, Trait("Speed", "Slow")]
-    public async Task No_night_is_sold_twice_and_a_restore_names_what_it_leaves_out_though_the_leader_is_killed()
+    public async Task A_unique_index_prevents_duplicates_and_a_restore_reports_its_conflicts_during_a_failover()
     {
         var cluster = await StartCluster(new() { Patient = true });
         using var client = new RetryingClient(cluster);

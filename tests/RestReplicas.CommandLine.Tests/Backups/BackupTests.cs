@@ -7,7 +7,7 @@ namespace RestReplicas.CommandLine.Tests.Backups;
 public sealed class BackupTests : FolderTest
 {
     [Fact]
-    public async Task A_damaged_response_leaves_the_earlier_backup_alone()
+    public async Task A_corrupt_download_does_not_overwrite_the_previous_backup_file()
     {
         var file = Path.Combine(Folder, "backup.db");
         await File.WriteAllTextAsync(file, "the earlier one", Cancelled);
@@ -18,7 +18,7 @@ public sealed class BackupTests : FolderTest
     }
 
     [Fact]
-    public async Task A_busy_node_is_asked_again_and_redirects_are_followed_but_not_from_https_to_http()
+    public async Task Backup_retries_after_429_and_follows_redirects_but_not_from_https_to_http()
     {
         var asked = new List<Uri>();
         var said = await Refused(Folder, request =>
@@ -34,7 +34,7 @@ public sealed class BackupTests : FolderTest
     [Theory]
     [InlineData("""{"detail":"Its own words."}""", "Its own words.")]
     [InlineData("<html>", "proxy")]
-    public async Task A_refusal_is_told_in_the_nodes_own_words(string body, string reason) => Assert.Matches(
+    public async Task A_refused_backup_reports_the_status_code_and_the_problem_detail(string body, string reason) => Assert.Matches(
         $"http://a.example/db/cluster/backup .*507.*{reason}.*No file was written",
         await Refused(Folder, _ => new(HttpStatusCode.InsufficientStorage) { Content = new StringContent(body) }));
 

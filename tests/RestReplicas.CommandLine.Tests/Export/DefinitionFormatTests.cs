@@ -20,7 +20,7 @@ public sealed class DefinitionFormatTests
     [InlineData("json")]
     [InlineData("csv")]
     [InlineData("xlsx")]
-    public void Every_format_carries_them(string format)
+    public void Indexes_and_schemas_round_trip_through_every_export_format(string format)
     {
         var file = Write(Enum.Parse<ExportFormat>(format, ignoreCase: true));
         var entries = Reading.Entries($"export.{format}", file, new() { Encoding = "utf-8" }); // U+FFFF makes the encoding doubtful
@@ -36,7 +36,7 @@ public sealed class DefinitionFormatTests
 
     /// <summary>Earlier releases make an index of a name and a path, and recognise an export by the members of its lines.</summary>
     [Fact]
-    public void Earlier_releases_recognise_the_file_and_find_no_path_in_what_they_do_not_know()
+    public void New_index_definitions_are_exported_without_the_path_field_that_earlier_releases_read()
     {
         var lines = Encoding.UTF8.GetString(Write(ExportFormat.Ndjson)).Split('\n').Take(Definitions.Length);
         Assert.All(lines, line =>
@@ -58,7 +58,7 @@ public sealed class DefinitionFormatTests
     [InlineData("""{"name":"a","deleted":false}""")]
     [InlineData("""{"name":"a"}""")]
     [InlineData("""{"path":"a"}""")]
-    public void A_definition_that_is_not_understood_completely_is_a_broken_line(string definition)
+    public void An_invalid_or_unknown_index_definition_is_reported_as_a_broken_line(string definition)
     {
         var entries = Reading.Entries("export.ndjson", Encoding.UTF8.GetBytes($"{{\"index\":{definition}}}\n"));
         Assert.IsType<InputEntry.Broken>(Assert.Single(entries));

@@ -13,7 +13,7 @@ public sealed class ExportFileTests(ServedCluster served) : FolderTest
     private const int TooManyForATable = 16_384;
 
     [Fact]
-    public async Task An_export_that_fails_leaves_the_earlier_file_alone()
+    public async Task A_failed_export_does_not_overwrite_the_previous_file()
     {
         await Put("wide", Enumerable.Range(0, TooManyForATable).ToDictionary(i => $"m{i}", i => i));
         var file = Path.Combine(Folder, "wide.csv");
@@ -28,7 +28,7 @@ public sealed class ExportFileTests(ServedCluster served) : FolderTest
     [InlineData("x.2", "{\"id\"")] // the second of several
     [InlineData("x.csv", "_id,n")]
     [InlineData("x.xlsx", "PK")]
-    public async Task A_file_has_the_format_that_its_ending_says(string name, string start)
+    public async Task The_export_format_follows_the_file_extension(string name, string start)
     {
         await Put("formats", new { n = 1 });
         var file = Path.Combine(Folder, name);
@@ -49,7 +49,7 @@ public sealed class ExportFileTests(ServedCluster served) : FolderTest
     [InlineData("TMPDIR=full $1 $2 export --from $5 --collection large >/dev/null || echo $?", "*full* TMPDIR *", "1")]
     [InlineData("echo {} | TMPDIR=full $1 $2 import - --dry-run || echo $?", "stdin: *No space left on device* TMPDIR *", "Nothing was written.", "1")]
     [InlineData("$1 $2 key create shop --scopes read 2>&1 >full/out | tail -n 1", "*standard output*No space left on device")]
-    public async Task What_cannot_be_written_is_one_sentence(string line, params string[] expected)
+    public async Task Output_to_stdout_and_pipes_works_and_a_write_error_prints_one_line(string line, params string[] expected)
     {
         Needs.Programs("sh", "cat", "ls", "tail");
         using var disk = SmallDisk.TryMount(megabytes: 1);
@@ -67,7 +67,7 @@ public sealed class ExportFileTests(ServedCluster served) : FolderTest
     }
 
     [Fact]
-    public async Task Links_are_followed_and_pipes_and_devices_written_into()
+    public async Task Export_follows_symbolic_links_and_writes_into_pipes_and_devices_without_replacing_them()
     {
         await Put("linked", new { n = 1 });
         Directory.CreateDirectory(Path.Combine(Folder, "releases/2"));
@@ -99,7 +99,7 @@ public sealed class ExportFileTests(ServedCluster served) : FolderTest
     }
 
     [Fact]
-    public void Runs_at_the_same_time_write_files_of_their_own_and_what_a_killed_one_left_is_removed()
+    public void Concurrent_exports_use_separate_temporary_files_and_stale_partial_files_are_removed()
     {
         var file = Path.Combine(Folder, "x.csv");
         using (var killed = new OutputFile(file))

@@ -30,7 +30,7 @@ public sealed class ExportRoundTripTests : FolderTest
     [InlineData("json")]
     [InlineData("csv")]
     [InlineData("xlsx")]
-    public void Any_documents_come_back_equal(string format)
+    public void Random_documents_round_trip_through_every_export_format(string format)
     {
         var seed = Seed;
         var random = new Random(seed);
@@ -51,7 +51,7 @@ public sealed class ExportRoundTripTests : FolderTest
     }
 
     [Fact]
-    public void What_was_deleted_comes_back_as_such_and_what_expires_with_its_time()
+    public void Deletions_and_expiry_times_round_trip_through_an_export_of_changes()
     {
         var time = new DateTimeOffset(2099, 12, 31, 12, 0, 0, 123, TimeSpan.Zero);
         using var output = new MemoryStream();
@@ -63,7 +63,7 @@ public sealed class ExportRoundTripTests : FolderTest
 
     /// <summary>As Python's openpyxl reads it, which is strict.</summary>
     [Fact]
-    public async Task A_workbook_has_numbers_as_numbers_and_text_as_it_is()
+    public async Task An_exported_workbook_has_typed_numbers_and_intact_strings_when_read_by_openpyxl()
     {
         Needs.Installed("/usr/lib/python3/dist-packages/openpyxl", "python3-openpyxl");
         const string Read = "import json, openpyxl, sys; print(json.dumps([[c.value for c in row] for row in openpyxl.load_workbook(sys.argv[1]).active.rows], ensure_ascii=False))";
@@ -83,7 +83,7 @@ public sealed class ExportRoundTripTests : FolderTest
     }
 
     [Fact]
-    public void What_Excel_cuts_off_is_told()
+    public void An_export_beyond_the_limits_of_Excel_warns_for_CSV_and_fails_for_XLSX()
     {
         var warnings = new List<string>();
         var document = Encoding.UTF8.GetBytes($$"""{"a":"{{new string('x', 32_768)}}","b":"{{new string('x', 32_767)}}"}""");
@@ -115,11 +115,11 @@ public sealed class ExportRoundTripTests : FolderTest
     [InlineData("A-17", false)]
     [InlineData("May", false)]
     [InlineData("room 12", false)]
-    public void Text_that_spreadsheets_turn_into_dates_is_protected(string text, bool isProtected) =>
+    public void Strings_that_spreadsheets_would_convert_to_dates_are_quoted(string text, bool isProtected) =>
         Assert.Equal(isProtected ? $"\"{text}\"" : text, ExportedCell.OfText(text));
 
     [Fact]
-    public void No_cell_is_a_formula_whatever_separates_cells()
+    public void No_exported_cell_can_be_read_as_a_formula_with_any_separator()
     {
         foreach (var text in Texts)
         {
@@ -130,14 +130,14 @@ public sealed class ExportRoundTripTests : FolderTest
     }
 
     [Fact]
-    public void What_a_spreadsheet_makes_of_an_export_is_read_back()
+    public void A_CSV_export_saved_again_by_a_spreadsheet_imports_correctly()
     {
         var saved = "_id;n;b;d;t;z\r\na;1234,5;TRUE;31.01.2024;\"\"\"007\"\"\";null\r\n";
         Assert.Equal(["""{"n":1234.5,"b":true,"d":"2024-01-31","t":"007","z":null}"""], Reading.Documents("x.csv", saved));
     }
 
     [Fact]
-    public void Damaged_files_give_entries_or_a_message()
+    public void Randomly_corrupted_files_yield_valid_documents_or_a_user_error()
     {
         var seed = Seed;
         var random = new Random(seed);

@@ -11,7 +11,7 @@ public sealed class PostgreSqlTests(PostgreSqlProcess database) : IClassFixture<
     private readonly List<string> _warnings = [];
 
     [Fact]
-    public async Task Any_documents_are_there_with_their_values()
+    public async Task Random_documents_load_into_PostgreSQL_with_their_values_intact()
     {
         var seed = int.TryParse(Environment.GetEnvironmentVariable("SEED"), out var given) ? given : 1;
         var random = new Random(seed);
@@ -25,7 +25,7 @@ public sealed class PostgreSqlTests(PostgreSqlProcess database) : IClassFixture<
     }
 
     [Fact]
-    public async Task What_jsonb_refuses_is_there_as_text_and_named()
+    public async Task Documents_that_jsonb_rejects_are_stored_as_strings_with_a_warning()
     {
         string[] refused = ["""{"a":"\u0000"}""", """{"\ud800":1}""", """{"a":["\udc00\ud800"]}""", """{"a":1e999999}""", """{"a":-1E-999999999999}""", """{"a":1e-2147483648}""", $$"""{"a":{{new string('9', 200_000)}}}"""];
         string[] taken = ["""{"a":"\\u0000 \ud83d\ude00\t"}""", """{"a":1e9999}""", "{\"a\"\t:1}", string.Concat(Enumerable.Repeat("{\"a\":", 1000)) + "1" + new string('}', 1000)];
@@ -37,7 +37,7 @@ public sealed class PostgreSqlTests(PostgreSqlProcess database) : IClassFixture<
     }
 
     [Fact]
-    public async Task Changes_replace_and_delete_what_is_there()
+    public async Task An_export_of_changes_replaces_and_deletes_existing_rows()
     {
         await Take([new("spare", "a", "{}"u8.ToArray()), new("stock", "a", "{}"u8.ToArray()), new("stock", "b", "{}"u8.ToArray()), new("stock", "c", "{}"u8.ToArray())]);
         await Take([new("spare", "a", null), new("stock", "a", null), new("stock", "b", """{"n":2}"""u8.ToArray(), Written, Written), new("stock", "d", "{}"u8.ToArray())], areChanges: true);
@@ -46,7 +46,7 @@ public sealed class PostgreSqlTests(PostgreSqlProcess database) : IClassFixture<
 
     /// <summary>As new collections have, one is called like a table of the script, and two differ only where PostgreSQL cuts names off.</summary>
     [Fact]
-    public async Task What_is_new_since_an_export_gets_its_table_and_indexes_whatever_it_is_called()
+    public async Task An_export_of_changes_creates_tables_and_indexes_for_new_collections_with_any_name()
     {
         var (one, other) = (new string('n', 63) + "1", new string('n', 63) + "2");
         await Take([new("old", "a", "{}"u8.ToArray()), new(one, "a", """{"n":1}"""u8.ToArray())], ("by-n", "n"));
@@ -61,7 +61,7 @@ public sealed class PostgreSqlTests(PostgreSqlProcess database) : IClassFixture<
     }
 
     [Fact]
-    public async Task An_index_is_on_the_same_member_and_one_that_cannot_be_made_undoes_nothing()
+    public async Task Indexes_are_created_on_the_same_fields_and_a_failing_index_does_not_abort_the_load()
     {
         var text = string.Concat(Enumerable.Range(0, 5000).Select(i => $"{i * 7919 % 10007}"));
         await Take(
@@ -74,7 +74,7 @@ public sealed class PostgreSqlTests(PostgreSqlProcess database) : IClassFixture<
     }
 
     [Fact]
-    public async Task An_index_keeps_all_its_paths_and_rules_are_named_as_omitted()
+    public async Task A_compound_index_keeps_all_paths_and_constraints_are_reported_as_not_carried_over()
     {
         Definition[] definitions =
         [

@@ -6,7 +6,7 @@ namespace RestReplicas.CommandLine.Tests.Import;
 public sealed class ColumnTests : FolderTest
 {
     [Fact]
-    public void Different_texts_have_different_ids()
+    public void Different_strings_are_escaped_to_different_ids()
     {
         // With the characters of which escapes consist.
         List<string> texts = [""];
@@ -27,18 +27,18 @@ public sealed class ColumnTests : FolderTest
     [InlineData("_x", "~5Fx")]
     [InlineData("..", "~2E.")]
     [InlineData(".a_.-(!*')", "~2Ea_.-~28~21~2A~27~29")]
-    public void The_ids_of_texts_stay_the_same(string text, string id) =>
+    public void The_escaping_of_strings_to_ids_is_stable(string text, string id) =>
         Assert.Equal(id, Assert.IsType<InputEntry.Document>(Assert.Single(Reading.Entries("x.ndjson", Encoding.UTF8.GetBytes($$"""{"id":"{{text}}"}"""), new() { Id = "id" }))).Id);
 
     [Fact]
-    public void Empty_rows_are_no_records_but_empty_documents_of_an_export_are()
+    public void Empty_rows_are_skipped_but_empty_documents_in_an_export_are_kept()
     {
         Assert.Equal(["""{"n":1}"""], Reading.Documents("x.csv", "id,n\n,1\n,\n"));
         Assert.Equal(["""{"n":1}""", "{}"], Reading.Documents("x.csv", "_id,n\na,1\nb,\n"));
     }
 
     [Fact]
-    public void A_column_without_name_or_values_is_left_out_also_if_the_file_grows_meanwhile()
+    public void An_unnamed_empty_column_is_omitted_even_if_the_file_grows_during_the_import()
     {
         var path = Path.Combine(Folder, "x.csv");
         File.WriteAllText(path, "a,,b\n1,,x\n");
@@ -53,14 +53,14 @@ public sealed class ColumnTests : FolderTest
     [InlineData("utf-16")]
     [InlineData("utf-16BE")]
     [InlineData("utf-32")]
-    public void Encodings_are_known_by_their_mark(string name)
+    public void Encodings_are_detected_by_their_byte_order_mark(string name)
     {
         var encoding = Encoding.GetEncoding(name);
         Assert.Equal(["""{"a":1,"b":"é😀"}"""], Reading.Documents("x.csv", [.. encoding.GetPreamble(), .. encoding.GetBytes("a,b\n1,é😀\n")]));
     }
 
     [Fact]
-    public void Lines_with_one_cell_are_records_only_if_the_user_says_so()
+    public void Lines_with_one_cell_are_records_only_with_AllowShortLines()
     {
         const string Text = "a,b\n1,x\n2\n";
         Assert.IsType<InputEntry.Broken>(Reading.Entries("x.csv", Encoding.UTF8.GetBytes(Text))[1]);
@@ -68,7 +68,7 @@ public sealed class ColumnTests : FolderTest
     }
 
     [Fact]
-    public void Three_numbered_lines_do_not_end_with_a_total() =>
+    public void A_last_row_with_id_3_is_not_mistaken_for_the_total_of_rows_1_and_2() =>
         Assert.Equal(["""{"id":1,"a":"x"}""", """{"id":2,"a":"y"}""", """{"id":3}"""], Reading.Documents("x.csv", "id,a\n1,x\n2,y\n3,\n"));
 
     [Fact]
@@ -84,7 +84,7 @@ public sealed class ColumnTests : FolderTest
     [InlineData("5 %|6 %", "5", "6")]
     [InlineData("5 %|6", "\"5 %\"", "\"6\"")]
     [InlineData("5 %|6 €", "\"5 %\"", "\"6 €\"")]
-    public void What_stands_beside_numbers_is_left_out_only_if_it_is_the_same_everywhere(string cells, params string[] values) => Assert.Equal(
+    public void A_unit_is_stripped_from_numbers_only_if_all_cells_have_the_same_unit(string cells, params string[] values) => Assert.Equal(
         values.Select(value => $$"""{"n":{{value}}}"""),
         Reading.Documents("x.csv", "n\n" + cells.Replace('|', '\n')));
 }

@@ -10,7 +10,8 @@ public sealed class DefinitionAnswersTests : FolderTest
     [Theory]
     [InlineData(409, """{"type":"refused","detail":"POST /cluster/level raises the cluster to level 5."}""", "level 5")]
     [InlineData(400, """{"type":"invalid-document","detail":"The body has a path."}""", "upgrade them")]
-    public async Task A_cluster_below_level_5_gets_the_rest_and_import_names_what_is_missing(int status, string refusal, string advice)
+    public async Task Import_below_cluster_level_5_creates_plain_indexes_and_reports_the_skipped_constraints(
+        int status, string refusal, string advice)
     {
         var hasPlain = false;
         await using var node = Node((method, path) =>
@@ -35,7 +36,7 @@ public sealed class DefinitionAnswersTests : FolderTest
     [Theory]
     [InlineData("ready", 0)]
     [InlineData("failed", 2)]
-    public async Task Import_waits_for_a_unique_index_that_is_checking(string end, int code)
+    public async Task Import_waits_until_the_check_of_a_unique_index_succeeds_or_fails(string end, int code)
     {
         var reads = 0;
         await using var node = Node((method, _) =>

@@ -19,7 +19,7 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
     private static ClusterConnection Connection => new(null, null);
 
     [Fact]
-    public async Task An_export_has_each_document_as_it_was_at_its_position()
+    public async Task An_export_under_concurrent_writes_is_consistent_as_of_its_position()
     {
         const int Documents = 4000, Writers = 4;
         var file = Path.Combine(Folder, "changing.ndjson");
@@ -63,7 +63,7 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
 
     /// <summary>Its documents are removed, and named by the feed, only step by step.</summary>
     [Fact]
-    public async Task An_export_has_nothing_of_a_collection_that_is_emptied_meanwhile()
+    public async Task An_export_omits_the_old_documents_of_a_collection_that_is_emptied_during_the_export()
     {
         const int Documents = 4000;
         var file = Path.Combine(Folder, "emptied.ndjson");
@@ -84,7 +84,7 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
     }
 
     [Fact]
-    public async Task What_changed_since_an_export_brings_a_copy_up_to_date()
+    public async Task Importing_an_export_of_changes_brings_a_copy_up_to_date()
     {
         await Put("changed", "1");
         await Put("deleted", "1");
@@ -118,7 +118,7 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
     }
 
     [Fact]
-    public async Task An_export_of_the_past_has_a_collection_that_is_gone()
+    public async Task A_point_in_time_export_includes_a_collection_that_was_deleted_later()
     {
         var (file, documents) = (Path.Combine(Folder, "then.ndjson"), new[] { """{"id":"a","document":{"n":1}}""", """{"id":"b","document":{"n":2}}""" });
         await File.WriteAllLinesAsync(file, documents, Cancelled);
@@ -133,7 +133,7 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
 
     [Fact]
     [UnsupportedOSPlatform("windows")]
-    public async Task Only_their_owner_reads_files_with_documents()
+    public async Task Export_backup_and_rejected_line_files_are_readable_only_by_their_owner()
     {
         (await Http.PutAsJsonAsync("/v1/secrets/a?timeout=60000", new { a = 1 }, Cancelled)).Dispose();
         var (exported, backup) = (Path.Combine(Folder, "all.ndjson"), Path.Combine(Folder, "backup.db"));
@@ -149,7 +149,7 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
     }
 
     [Fact]
-    public async Task A_compressed_file_that_breaks_off_is_refused()
+    public async Task A_truncated_gzip_file_is_refused()
     {
         var packed = Reading.Gzip(string.Concat(Enumerable.Range(0, 9999).Select(i => $$"""{"n":{{i}}}""" + "\n")));
         var file = Path.Combine(Folder, "broken.ndjson.gz");
@@ -171,7 +171,7 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
     }
 
     [Fact]
-    public async Task What_exists_is_kept_or_replaced_and_broken_lines_are_put_aside()
+    public async Task Import_replaces_documents_only_on_request_and_saves_broken_lines_to_a_rejected_file()
     {
         var file = Path.Combine(Folder, "stock.csv");
         await File.WriteAllTextAsync(file, "sku,n\na,1\nb,2\n", Cancelled);
@@ -194,7 +194,7 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
     }
 
     [Fact]
-    public async Task Killed_and_with_a_new_leader_it_goes_on_and_stores_each_record_once()
+    public async Task An_import_rerun_after_a_leader_change_and_a_kill_stores_each_record_once()
     {
         const int Records = 60_000;
         var file = Path.Combine(Folder, "log.ndjson");

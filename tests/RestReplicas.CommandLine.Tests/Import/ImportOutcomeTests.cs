@@ -35,7 +35,7 @@ public sealed class ImportOutcomeTests(ServedCluster served) : IDisposable
     [InlineData("broken")]
     [InlineData("different refused broken")]
     [InlineData("different refused broken replace")]
-    public async Task Each_record_has_the_effect_that_it_would_have_alone(string kinds)
+    public async Task A_batched_import_has_the_same_result_as_importing_its_records_one_by_one(string kinds)
     {
         var random = new Random(_seed);
         var (replaces, content) = (kinds.Contains("replace", StringComparison.Ordinal), new Dictionary<string, int>());
@@ -72,7 +72,7 @@ public sealed class ImportOutcomeTests(ServedCluster served) : IDisposable
     }
 
     [Fact]
-    public async Task Interrupted_anywhere_it_goes_on_and_equal_records_stay_several()
+    public async Task A_rerun_of_a_partial_import_stores_the_rest_and_keeps_duplicate_records()
     {
         var random = new Random(_seed);
         var lines = Enumerable.Range(0, Records).Select(_ => $$"""{"n":{{random.Next(Records / 4)}}}""").ToList();
@@ -87,7 +87,7 @@ public sealed class ImportOutcomeTests(ServedCluster served) : IDisposable
 
     /// <summary>As the output of the first import says: delete, import with --id, and correct with --replace.</summary>
     [Fact]
-    public async Task Records_that_were_imported_without_ids_are_not_stored_a_second_time()
+    public async Task Importing_with_ids_is_refused_if_the_records_were_already_imported_without_ids()
     {
         var file = await Write("bookings.csv", ["booking,price", "B-1,90", "B-2,120"]);
         Assert.Equal(0, await Import([file], new(), replaces: false));
@@ -105,7 +105,7 @@ public sealed class ImportOutcomeTests(ServedCluster served) : IDisposable
     }
 
     [Fact]
-    public async Task Nothing_is_written_while_one_of_several_files_has_a_question()
+    public async Task Nothing_is_imported_if_one_of_several_files_is_ambiguous()
     {
         string[] files = [await Write("clear.csv", ["id,town", "1,Bonn"]), await Write("ambiguous.csv", ["id,day", "2,01/02/2024"])];
         Assert.Contains("--dates", (await Assert.ThrowsAnyAsync<Exception>(() => Import(files, new(), replaces: false))).Message, StringComparison.Ordinal);
@@ -117,7 +117,7 @@ public sealed class ImportOutcomeTests(ServedCluster served) : IDisposable
     [InlineData(';')]
     [InlineData('\t')]
     [InlineData('|')]
-    public async Task A_line_that_was_put_aside_can_be_corrected_and_imported(char separator)
+    public async Task A_line_in_the_rejected_file_can_be_corrected_and_read_again(char separator)
     {
         string[] lines = ["name,town,street", "Anna,Bonn,Kai", "Otto", "Ida,Ulm,Ufer"];
         var kept = await Write(Path.Combine(Environment.CurrentDirectory, _name + ".rejected.csv"), ["an earlier one, which all may read"]);
@@ -132,7 +132,7 @@ public sealed class ImportOutcomeTests(ServedCluster served) : IDisposable
     }
 
     [Fact]
-    public async Task Of_an_export_only_the_collection_that_is_named_comes_back_with_its_ids_and_indexes()
+    public async Task Importing_an_export_restores_only_the_named_collection_with_its_ids_and_indexes()
     {
         var other = _name + "-other";
         var random = new Random(_seed);

@@ -16,7 +16,7 @@ public sealed class ImportRulesTests(ServedCluster served) : FolderTest
     private string Input => Path.Combine(Folder, "input.ndjson");
 
     [Fact]
-    public async Task An_export_comes_back_whole_also_with_documents_that_do_not_fit_its_schema()
+    public async Task An_export_round_trips_even_with_documents_that_violate_its_schema()
     {
         string[] lines =
         [
@@ -40,7 +40,7 @@ public sealed class ImportRulesTests(ServedCluster served) : FolderTest
 
     /// <summary>With IMPORT_LINES=100000 in the environment, so many.</summary>
     [Fact]
-    public async Task Refused_lines_are_put_aside_with_their_reasons_and_the_others_are_stored()
+    public async Task Lines_that_violate_constraints_are_saved_with_their_reasons_and_the_rest_is_imported()
     {
         var count = int.Parse(Environment.GetEnvironmentVariable("IMPORT_LINES") ?? "200", CultureInfo.InvariantCulture);
         await Import([Unique, NeedsN, Line("holder", -1)]);
@@ -67,7 +67,7 @@ public sealed class ImportRulesTests(ServedCluster served) : FolderTest
     }
 
     [Fact]
-    public async Task A_batch_with_too_many_values_is_split_and_only_a_document_with_too_many_is_refused()
+    public async Task A_batch_with_too_many_unique_values_is_split_and_only_an_oversized_document_is_refused()
     {
         const string Each = """{"index":{"name":"n","paths":["n[]"],"unique":true}}""";
         await Import([Each]);
@@ -82,7 +82,7 @@ public sealed class ImportRulesTests(ServedCluster served) : FolderTest
     }
 
     [Fact]
-    public async Task A_unique_index_that_fails_is_reported_and_the_other_definitions_are_made()
+    public async Task A_failed_unique_index_is_reported_and_the_other_definitions_are_still_created()
     {
         var said = await Import([Unique, NeedsN, Line("a", 1), Line("b", 1)], code: 2);
         Assert.Matches("unique index n .* has failed.* a and b", said);
@@ -95,7 +95,7 @@ public sealed class ImportRulesTests(ServedCluster served) : FolderTest
     }
 
     [Fact]
-    public async Task Another_schema_or_unique_index_is_replaced_only_on_request()
+    public async Task A_different_schema_or_unique_index_is_replaced_only_with_the_replace_option()
     {
         const string OtherUnique = """{"index":{"name":"n","paths":["m"],"unique":true}}""";
         const string Removal = """{"index":{"name":"n","deleted":true}}""";
@@ -111,7 +111,7 @@ public sealed class ImportRulesTests(ServedCluster served) : FolderTest
 
     /// <summary>The padding makes batches of a few documents, so that the values move between batches.</summary>
     [Fact]
-    public async Task Values_move_between_documents_in_circles_and_chains()
+    public async Task Import_with_replace_can_move_unique_values_between_documents_in_cycles_and_chains()
     {
         var padding = new string('x', 300_000);
         await Import([Unique, .. Enumerable.Range(10, 21).Select(i => Line($"d{i}", i))]);
@@ -127,7 +127,7 @@ public sealed class ImportRulesTests(ServedCluster served) : FolderTest
     }
 
     [Fact]
-    public async Task A_refused_line_keeps_its_value_and_never_replaces_a_later_line()
+    public async Task A_refused_line_leaves_its_document_unchanged_and_never_overwrites_a_later_line()
     {
         await Import([Unique, Line("a", 1), Line("b", 2), Line("c", 3), Line("d", 4), Line("e", 5)]);
 

@@ -11,7 +11,7 @@ public sealed class InputFileTests
     [InlineData("lines.ndjson.gz", """{"a":1}""")]
     [InlineData("table.csv.gz", "a\n1\n")]
     [InlineData("no-ending", """[{"a":1}]""")]
-    public void A_compressed_file_is_read_as_what_is_in_it(string name, string content) =>
+    public void A_gzip_file_is_decompressed_and_read_in_its_inner_format(string name, string content) =>
         Assert.Equal(["""{"a":1}"""], Reading.Documents(name, Reading.Gzip(content)));
 
     [Theory]
@@ -21,14 +21,14 @@ public sealed class InputFileTests
     [InlineData("28B52FFD0458", "zstd")]
     [InlineData("3C3F786D6C2076657273696F6E", "XML")]
     [InlineData("89504E470D0A1A0A0000000D01FF", "no text")]
-    public void What_is_no_text_is_told_with_what_to_do(string start, string expected)
+    public void An_unsupported_file_type_is_refused_with_a_specific_message(string start, string expected)
     {
         byte[] content = [.. Convert.FromHexString(start), .. Enumerable.Range(0, 500).Select(i => (byte)(i * 7))];
         Assert.Contains(expected, Assert.Throws<UserErrorException>(() => Reading.Documents("some.csv", content)).Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void A_workbook_with_a_password_says_so()
+    public void A_password_protected_workbook_is_refused_with_a_message_about_the_password()
     {
         byte[] content = [0xd0, 0xcf, 0x11, 0xe0, .. new byte[100_000], .. Encoding.Unicode.GetBytes("EncryptedPackage"), .. new byte[64]];
         Assert.Contains("password", Reading.Question("some.xlsx", content), StringComparison.Ordinal);
@@ -39,7 +39,7 @@ public sealed class InputFileTests
     [InlineData("<?xml version=\"1.0\"?>\n<a>1</a>\n")]
     [InlineData("<!doctype html>\n<p>a, b</p>\n")]
     [InlineData("\n<TABLE>\n<tr><td>a</td></tr>\n</TABLE>\n")]
-    public void Pages_and_xml_are_no_tables_in_any_encoding(string text)
+    public void HTML_and_XML_files_are_refused_as_tables_in_any_encoding(string text)
     {
         foreach (var encoding in (Encoding[])[new UTF8Encoding(false), Encoding.UTF8, Encoding.Unicode])
         {
@@ -48,7 +48,7 @@ public sealed class InputFileTests
     }
 
     [Fact]
-    public void A_table_without_separators_is_read_with_a_word()
+    public void A_table_without_separators_is_read_as_one_column_with_a_hint_about_the_separator_option()
     {
         Assert.Matches("one column.*--separator", Reading.Description("some.txt", "name   n\nlamp   3\n"));
         Assert.Contains("'|'", Reading.Description("some.txt", "name|n\nlamp|3\n"), StringComparison.Ordinal);
@@ -58,7 +58,7 @@ public sealed class InputFileTests
     [InlineData("windows-1252", "Müller")]
     [InlineData("windows-1250", "Müller, Öhm, Weiß")]
     [InlineData("windows-1252", "20 °C, 5 €, „Zoë“")]
-    public void Where_the_likely_code_pages_agree_nobody_is_asked(string encoding, string text) => Assert.Equal(
+    public void A_file_is_read_without_a_question_if_the_likely_code_pages_agree(string encoding, string text) => Assert.Equal(
         [$$"""{"a":"{{text}}","b":1}"""],
         Reading.Documents("some.csv", CodePagesEncodingProvider.Instance.GetEncoding(encoding)!.GetBytes($"a;b\n{text};1\n")));
 
@@ -70,7 +70,7 @@ public sealed class InputFileTests
     [InlineData("ibm850", West, "Peña")]
     [InlineData("macintosh", West, "Peña")]
     [InlineData("shift_jis", "名前;市\n山田太郎;東京\nタナカ;大阪\n", "名前")]
-    public void The_right_code_page_is_taken_or_proposed_first(string encoding, string text, string expected)
+    public void The_correct_code_page_is_detected_or_suggested_first(string encoding, string text, string expected)
     {
         var content = CodePagesEncodingProvider.Instance.GetEncoding(encoding)!.GetBytes(text);
         try

@@ -5,7 +5,7 @@ public sealed class InputNotesTests : FolderTest
     private const int Rows = 20;
 
     [Fact]
-    public async Task A_dry_run_says_what_is_left_out_finds_a_broken_last_line_and_leaves_no_copy()
+    public async Task A_dry_run_reports_omitted_values_and_broken_lines_and_leaves_no_temporary_file()
     {
         var text = "name,share,stock,day\n" + string.Concat(Enumerable.Range(0, Rows).Select(i => $"{(i == 5 ? "cafe\u0301" : $"item{(char)('a' + i)}")},{i} %,{(i == 3 ? "n/a" : i)},{(i == 4 ? "NULL" : "2024-01-31")}\n")) + "torn\n";
         await File.WriteAllBytesAsync(Path.Combine(Folder, "x.csv.gz"), Reading.Gzip(text), Cancelled);
@@ -33,7 +33,8 @@ public sealed class InputNotesTests : FolderTest
         """{"code":"12","when":"2024-01-02","price":1234,"n":"5","town,,,,":"Köln,,,,"}""", """{"code":"13","n":"6","town,,,,":"Ulm,,,,"}""", """{"code":"14"}""")]
     [InlineData("x.csv", "1.234,01/02/2024,a\n1.234,01/02/2024,a\n2.468,01/02/2024,\n", "--columns a,b,c --skip none --decimal point --dates day-first", """{"a":1.234,"b":"2024-02-01","c":"a"}""", """{"a":1.234,"b":"2024-02-01","c":"a"}""", """{"a":2.468,"b":"2024-02-01"}""")]
     [InlineData("x.json", """{"count":1,"items":[{"a":1}],"more":[{"b":2}]}""", "--records more", """{"b":2}""")]
-    public async Task Each_option_is_heeded(string name, string text, string options, params string[] documents)
+    public async Task Each_parsing_option_of_the_import_command_takes_effect(
+        string name, string text, string options, params string[] documents)
     {
         var file = Path.Combine(Folder, name);
         await File.WriteAllBytesAsync(file, CodePagesEncodingProvider.Instance.GetEncoding("ibm850")!.GetBytes(text), TestContext.Current.CancellationToken);
@@ -42,7 +43,7 @@ public sealed class InputNotesTests : FolderTest
     }
 
     [Fact]
-    public async Task Documents_that_have_expired_already_are_told()
+    public async Task A_dry_run_reports_documents_that_have_already_expired()
     {
         var file = Path.Combine(Folder, "x.ndjson");
         await File.WriteAllLinesAsync(file, Enumerable.Range(1, 3).Select(i => $$$"""{"id":"{{{i}}}","document":{},"expiresAt":"{{{i * 1000}}}-01-01T00:00:00Z"}"""), TestContext.Current.CancellationToken);

@@ -20,7 +20,7 @@ public sealed class JsonTests
 
     [Theory]
     [MemberData(nameof(Forms))]
-    public void Every_form_gives_the_same_documents(string name, string text)
+    public void Every_JSON_layout_and_encoding_yields_the_same_documents(string name, string text)
     {
         Assert.Equal(Documents, Reading.Documents(name, text));
         Assert.Equal(Documents, Reading.Documents(name, [.. Encoding.UTF8.Preamble, .. Encoding.UTF8.GetBytes(text)]));
@@ -36,7 +36,7 @@ public sealed class JsonTests
     }
 
     [Fact]
-    public void Which_member_has_the_records_is_asked()
+    public void JSON_with_several_arrays_requires_the_records_option()
     {
         var text = """{"count":1,"items":[{"a":1}],"more":[{"b":2}]}"""u8.ToArray();
         Assert.Contains("--records items", Reading.Question("x.json", text), StringComparison.Ordinal);
@@ -55,7 +55,7 @@ public sealed class JsonTests
     [InlineData("""{"name":"x","tags":[]}""", null, true)]
     [InlineData("""{"count":3,"note":null}""", null, true)]
     [InlineData("""{"address":{"home":{"a":1}},"email":null}""", null, true)]
-    public void An_empty_list_has_no_documents(string text, string? records = null, bool isDocument = false) =>
+    public void JSON_with_an_empty_record_list_yields_no_documents(string text, string? records = null, bool isDocument = false) =>
         Assert.Equal(isDocument ? [text] : [], Reading.Documents("x.json", text, new() { Records = records }));
 
     public static TheoryData<string, string, string> Exports => new()
@@ -68,7 +68,7 @@ public sealed class JsonTests
 
     [Theory]
     [MemberData(nameof(Exports))]
-    public void What_other_databases_export_gives_their_documents(string database, string name, string text)
+    public void MongoDB_CouchDB_Elasticsearch_and_Firebase_exports_yield_their_documents(string database, string name, string text)
     {
         Assert.NotEmpty(database);
         foreach (var options in new InputOptions[] { new(), new() { Id = "_id" } })
@@ -84,11 +84,11 @@ public sealed class JsonTests
     [InlineData("-62135596800000", "\"0001-01-01T00:00:00Z\"")]
     [InlineData("253402300799999", "\"9999-12-31T23:59:59.999Z\"")]
     [InlineData("253402300800000", """{"$date":253402300800000}""")]
-    public void Dates_of_all_years_are_read(string milliseconds, string json) =>
+    public void MongoDB_dates_from_year_1_to_9999_are_converted(string milliseconds, string json) =>
         Assert.Equal(["{\"a\":" + json + "}"], Reading.Documents("m.ndjson", """{"a":{"$date":{"$numberLong":"0"}}}""".Replace("0", milliseconds, StringComparison.Ordinal)));
 
     [Fact]
-    public void Records_by_their_ids_are_found_or_asked_for()
+    public void Records_keyed_by_id_are_selected_with_the_records_option()
     {
         var database = """{"people":{"-N1":{"a":1},"-N2":{"a":2}},"orders":{"7":{"b":1}}}"""u8.ToArray();
         Assert.Contains("--records people  has 2", Reading.Question("x.json", database), StringComparison.Ordinal);
@@ -104,7 +104,7 @@ public sealed class JsonTests
     [InlineData("x.ndjson", "{0}\n{1}\n")]
     [InlineData("x.json", "[{0},{1}]")]
     [InlineData("x.json", "{0} {1}")]
-    public void A_file_is_an_export_only_if_nothing_would_be_lost(string name, string format)
+    public void A_file_is_treated_as_an_export_only_if_no_field_would_be_lost(string name, string format)
     {
         string[] records = ["""{"id":"1","document":{"t":"a"}}""", """{"id":"2","document":{"t":"b"},"tags":["x"]}"""];
         Assert.Equal(records, Reading.Documents(name, string.Format(CultureInfo.InvariantCulture, format, records)));
@@ -133,7 +133,7 @@ public sealed class JsonTests
     [InlineData("room", """{"price":80,"room":"A-17"}""", """{"price":80,"room":"A-18"}""")]
     [InlineData(null, """{"name":"Room A","sea view":"yes","price":80}""", """{"name":"Room B","sea view":"no","price":90}""")]
     [InlineData(null, """{"price":80.5,"n":1}""", """{"price":90,"n":2}""")]
-    public void A_member_that_can_be_the_id_is_suggested(string? id, string first, string second)
+    public void A_field_with_unique_identifier_values_is_suggested_as_the_id(string? id, string first, string second)
     {
         var suggestion = new IdSuggestion();
         suggestion.Add(Encoding.UTF8.GetBytes(first));
@@ -144,7 +144,7 @@ public sealed class JsonTests
     }
 
     [Fact]
-    public void Words_that_are_different_in_many_records_can_be_ids()
+    public void A_field_of_words_that_are_unique_across_many_records_is_suggested_as_the_id()
     {
         var suggestion = new IdSuggestion();
         foreach (var word in from a in "abcdefghijk" from b in "abcdefghijk" select $"{a}{b}")
@@ -156,7 +156,7 @@ public sealed class JsonTests
     }
 
     [Fact]
-    public void A_broken_line_is_named_and_the_rest_goes_on()
+    public void A_broken_NDJSON_line_is_reported_and_the_other_lines_are_read()
     {
         var entries = Reading.Entries("x.ndjson", "{\"a\":1}\n{\"a\":\n[1]\n{\"a\":NaN}\n{\"a\":2}\n"u8.ToArray());
         Assert.Equal([2L, 3, 4], entries.OfType<InputEntry.Broken>().Select(b => b.Line));
@@ -164,11 +164,11 @@ public sealed class JsonTests
     }
 
     [Fact]
-    public void An_array_that_breaks_off_is_refused_with_the_line() =>
+    public void A_truncated_JSON_array_is_refused_with_the_line_number() =>
         Assert.Contains("line 3", Assert.Throws<UserErrorException>(() => Reading.Entries("x.json", "[\n{\"a\":1},\n{\"a\":"u8.ToArray())).Message, StringComparison.Ordinal);
 
     [Fact]
-    public void Equal_content_gives_equal_ids_and_equal_records_stay_several()
+    public void Equal_content_gets_the_same_id_and_duplicates_get_a_numeric_suffix()
     {
         var (first, second) = (new ContentIds(), new ContentIds());
         var id = first.Next("""{"a":1,"b":{"c":"é","d":[]}}"""u8.ToArray());
@@ -183,7 +183,7 @@ public sealed class JsonTests
     [InlineData("""{ "b" : "" , "a" : 1 , "b" : 2 }""", """{"a":1,"b":"","b":2}""")]
     [InlineData("{}", "{}")]
     [InlineData("""{"b":[{"d":1,"c":"\u0041"}],"a":"é"}""", """{"a":"é","b":[{"c":"A","d":1}]}""")]
-    public void An_id_is_the_hash_of_the_content_with_its_members_in_order(string document, string content) => Assert.Equal(
+    public void A_generated_id_is_the_hash_of_the_content_with_sorted_fields(string document, string content) => Assert.Equal(
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(content)))[..24],
         new ContentIds().Next(Encoding.UTF8.GetBytes(document)));
 }

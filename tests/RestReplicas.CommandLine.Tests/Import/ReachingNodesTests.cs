@@ -7,7 +7,7 @@ public sealed class ReachingNodesTests : FolderTest
 {
     /// <summary>A file from Windows has a line end that shells leave in variables.</summary>
     [Fact]
-    public async Task The_key_of_the_file_counts_before_that_of_the_environment_and_none_has_a_line_end()
+    public async Task The_key_file_overrides_the_environment_variable_and_line_endings_are_trimmed_from_keys()
     {
         var keys = new ConcurrentQueue<string?>();
         await using var node = new WebServer(async context =>

@@ -12,7 +12,7 @@ public sealed class SecureImportTests : ClusterTest
     private static readonly string Key = ApiKeys.Of("data");
 
     [Fact, Trait("Speed", "Slow")]
-    public async Task Files_come_out_as_they_went_in()
+    public async Task Files_round_trip_through_a_cluster_with_TLS_and_an_API_key()
     {
         using var authority = new TestAuthority(Folder);
         var cluster = await StartWithTls(authority);

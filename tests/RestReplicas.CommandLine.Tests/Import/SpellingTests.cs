@@ -36,12 +36,13 @@ public sealed class SpellingTests
     [InlineData("\u0661\u0662", "12")]
     [InlineData("1.5E7", "15000000")]
     [InlineData("1.6E-35", "1.6E-35")]
-    public void Numbers_are_read_as_people_write_them(string text, string json) => Assert.Equal(json, Read(text, ColumnKind.Number));
+    public void Numbers_are_parsed_in_regional_and_accounting_formats(string text, string json) =>
+        Assert.Equal(json, Read(text, ColumnKind.Number));
 
     [Theory]
     [InlineData("1.234", "1.234", "1234")]
     [InlineData("1,234", "1234", "1.234")]
-    public void The_decimal_sign_decides_what_one_separator_is(string text, string point, string comma) =>
+    public void The_decimal_separator_setting_resolves_an_ambiguous_point_or_comma(string text, string point, string comma) =>
         Assert.Equal((point, comma), (Read(text, NumberReader.Point), Read(text, NumberReader.Comma)));
 
     [Theory]
@@ -60,7 +61,7 @@ public sealed class SpellingTests
     [InlineData("1E01")]
     [InlineData("1)")]
     [InlineData("No. 5")]
-    public void What_is_no_number_stays_text(string text) => Assert.Null(Read(text, ColumnKind.Number));
+    public void Non_numeric_strings_are_not_parsed_as_numbers(string text) => Assert.Null(Read(text, ColumnKind.Number));
 
     [Theory]
     [InlineData("2024-01-31", "2024-01-31")]
@@ -87,7 +88,8 @@ public sealed class SpellingTests
     [InlineData("2024\u5e741\u670831\u65e5", "2024-01-31")]
     [InlineData("2024/1/31 \u4e0b\u5348 1:05", "2024-01-31T13:05:00")]
     [InlineData("2024. 01. 31.", "2024-01-31")]
-    public void Dates_are_read_as_people_write_them(string text, string iso) => Assert.Equal($"\"{iso}\"", Read(text, ColumnKind.Date));
+    public void Dates_in_regional_formats_are_converted_to_ISO_8601(string text, string iso) =>
+        Assert.Equal($"\"{iso}\"", Read(text, ColumnKind.Date));
 
     [Theory]
     [InlineData("2024-02-30")]
@@ -102,7 +104,7 @@ public sealed class SpellingTests
     [InlineData("1E05")]
     [InlineData("2024 01 31")]
     [InlineData("2024")]
-    public void What_is_no_date_stays_text(string text) => Assert.Null(Read(text, ColumnKind.Date));
+    public void Invalid_dates_are_not_parsed_as_dates(string text) => Assert.Null(Read(text, ColumnKind.Date));
 
     private static string? Read(string text, ColumnKind kind) => CellReader.Of(kind).Select(reader => Read(text, reader)).FirstOrDefault(json => json is not null);
 

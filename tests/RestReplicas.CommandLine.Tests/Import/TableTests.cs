@@ -36,7 +36,7 @@ public sealed class TableTests
 
     [Theory]
     [MemberData(nameof(Forms))]
-    public void Every_form_gives_the_same_documents(string form, string text)
+    public void Every_CSV_dialect_and_encoding_yields_the_same_documents(string form, string text)
     {
         Assert.NotEmpty(form);
         Assert.Equal(Documents, Reading.Documents("stock.csv", text));
@@ -61,7 +61,7 @@ public sealed class TableTests
     [InlineData("a,b,a\n1,2,3\n", "2 columns")]
     [InlineData("what,price\nlamp,3\ndesk,4\nTotal,7\n", "--skip 4")]
     [InlineData("what,price\n,EUR\nlamp,3\ndesk,4\n", "--skip 2")]
-    public void What_is_ambiguous_is_asked_and_names_the_option(string text, string expected) =>
+    public void An_ambiguous_table_is_refused_with_a_hint_on_how_to_resolve_it(string text, string expected) =>
         Assert.Contains(expected, Reading.Question("some.csv", Encoding.UTF8.GetBytes(text)), StringComparison.Ordinal);
 
     /// <summary>As numbers, they look like prices and counts, whatever the column is called.</summary>
@@ -73,7 +73,7 @@ public sealed class TableTests
     [InlineData("45292|4529", "45292", null)]
     [InlineData("45292.00|45293.50", "45292", null)]
     [InlineData("$45292|$45293", "45292", null)]
-    public void Days_that_are_written_as_numbers_are_numbers_and_the_user_is_told(string cells, string number, string? day)
+    public void Numbers_that_look_like_dates_stay_numbers_and_the_type_option_is_suggested(string cells, string number, string? day)
     {
         var text = "opened,n\n" + string.Concat(cells.Split('|').Select(cell => cell + ",a\n"));
 
@@ -83,7 +83,7 @@ public sealed class TableTests
     }
 
     [Fact]
-    public void Names_that_only_look_like_typed_ones_stay_and_the_user_is_told()
+    public void Column_names_with_lookalike_Unicode_characters_are_kept_and_reported()
     {
         const string Text = "Gro\u0308\u00dfe,Unit\u00a0price,n\u00e4chste\n1,2,cafe\u0301\n";
 
@@ -136,16 +136,16 @@ public sealed class TableTests
 
     [Theory]
     [MemberData(nameof(Columns))]
-    public void All_cells_decide_what_a_column_is(string cells, string[] values) => Assert.Equal(
+    public void The_type_of_a_column_is_inferred_from_all_its_cells(string cells, string[] values) => Assert.Equal(
         values.Select(value => value.Length > 0 ? $$"""{"x":{{value}},"n":"y"}""" : """{"n":"y"}"""),
         Reading.Documents("some.tsv", "x\tn\n" + string.Concat(cells.Split('|').Select(cell => cell + "\ty\n"))));
 
     [Fact]
-    public void Names_of_groups_may_stand_above_the_names_of_columns() =>
+    public void A_row_of_group_headings_above_the_column_names_is_skipped() =>
         Assert.Equal(["""{"w":3,"h":4,"net":5,"gross":6}"""], Reading.Documents("some.csv", "size,,price,\nw,h,net,gross\n3,4,5,6\n"));
 
     [Fact]
-    public void A_row_without_values_is_no_record() =>
+    public void A_row_without_values_is_skipped() =>
         Assert.Equal(["""{"a":1,"b":true}""", """{"a":2,"b":false}"""], Reading.Documents("some.csv", "a,b\n-,\n1,true\n2,false\n"));
 
     [Fact]
@@ -163,7 +163,7 @@ public sealed class TableTests
         Assert.Equal(["""{"a":"x","b":1,"c":"y"}""", """{"a":"z","b":2}"""], Reading.Documents("some.csv", "a,b,c\nx,1,y\nz,2\n"));
 
     [Fact]
-    public void Answers_decide()
+    public void Explicit_date_decimal_type_and_missing_options_override_detection()
     {
         var options = new InputOptions { Dates = DateReader.MonthFirst, Decimal = NumberReader.Comma, Types = new Dictionary<string, ColumnKind> { ["C"] = ColumnKind.Text }, Missing = new HashSet<string> { "-" } };
         Assert.Equal(["""{"a":"2024-01-02","b":1234,"c":"5"}"""], Reading.Documents("some.csv", "a,b,c,d\n01/02/2024,1.234,5,-\n", options));
@@ -177,7 +177,8 @@ public sealed class TableTests
     [InlineData("Rooms,2024,\nno,no,name\n101,Ja,x\n102,Nein,y\n", 0, 2)]
     [InlineData("101,Ja,\n102,Nein,y\n")]
     [InlineData("101,Ja,x\n102,Nein,y\n")]
-    public void Stated_names_and_kinds_are_all_that_it_takes(string text, long skip = 0, int header = 0) => Assert.Equal(
+    public void A_table_is_read_without_a_question_when_column_names_and_types_are_given(
+        string text, long skip = 0, int header = 0) => Assert.Equal(
         [$$"""{"no":101,"balcony":true{{(text.Contains('x', StringComparison.Ordinal) ? ",\"c\":\"x\"" : "")}}}""", """{"no":102,"balcony":false,"c":"y"}"""],
         Reading.Documents("some.csv", text, new() { Columns = ["no", "balcony", "c"], Types = new Dictionary<string, ColumnKind> { ["balcony"] = ColumnKind.Boolean }, Skip = skip == 0 ? null : new HashSet<long> { skip }, Header = header == 0 ? null : header }));
 
@@ -185,7 +186,7 @@ public sealed class TableTests
     [InlineData("yes|N|да", "true", "false", "true")]
     [InlineData("1|0|-1", "true", "false", "true")]
     [InlineData("t|f|x", "true", "false", "true")]
-    public void Answers_are_booleans_only_where_the_user_says_so(string cells, params string[] values)
+    public void Yes_and_no_values_become_booleans_only_with_an_explicit_column_type(string cells, params string[] values)
     {
         var text = "id,x\n" + string.Concat(cells.Split('|').Select(cell => $"a,{cell}\n"));
         Assert.DoesNotContain("true", string.Concat(Reading.Documents("some.csv", text)), StringComparison.Ordinal);
@@ -193,7 +194,7 @@ public sealed class TableTests
     }
 
     [Fact]
-    public void A_broken_line_is_named_and_the_rest_goes_on()
+    public void A_broken_CSV_line_is_reported_and_the_other_lines_are_read()
     {
         var entries = Reading.Entries("some.csv", [.. "a,b\n1,\"x\n2,y\n3,z,4\n5\n6,5\" disk\n7,"u8, 0xff, .. "\n8,é\n9,é\n"u8]);
         Assert.Equal([2L, 4, 5, 7], entries.OfType<InputEntry.Broken>().Select(b => b.Line));
@@ -202,7 +203,7 @@ public sealed class TableTests
     }
 
     [Fact]
-    public void Ids_come_from_a_column_and_take_any_text()
+    public void Ids_from_a_column_are_escaped_and_an_empty_id_is_a_broken_line()
     {
         var entries = Reading.Entries("some.csv", "SKU,n\nA/7,1\n_x,2\n,5\n"u8.ToArray(), new() { Id = "sku" });
         Assert.Equal(["A~2F7", "~5Fx"], entries.OfType<InputEntry.Document>().Select(d => d.Id));

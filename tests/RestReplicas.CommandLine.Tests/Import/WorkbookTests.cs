@@ -30,7 +30,7 @@ public sealed class WorkbookTests
     }
 
     [Fact]
-    public void Formulas_give_their_values_and_errors_give_none() => Assert.Equal(
+    public void Formula_cells_yield_their_cached_values_and_error_cells_are_omitted() => Assert.Equal(
         ["""{"name":"a","n":3}""", """{"name":"b"}""", """{"name":"c"}"""],
         Reading.Documents("some.xlsx", Sheet(Names + """
             <row r="3"><c r="A3" t="str"><f>"a"</f><v>a</v></c><c r="B3"><f>1+2</f><v>3</v></c></row>
@@ -46,7 +46,8 @@ public sealed class WorkbookTests
     [InlineData("<c><f>A1</f><v>0</v></c>", "<c><f>A1</f><v>7</v></c>", "1", "0 7")]
     [InlineData("<c><f>A1</f><v>0</v></c>", "<c><f>A1</f><v>0</v></c>", "0", "0 0")]
     [InlineData("<c><v>0</v></c>", "<c><v>0</v></c>", "1", "0 0")]
-    public void Formulas_that_no_program_has_calculated_have_no_values(string first, string second, string calculateOnLoad, string? values)
+    public void A_workbook_with_uncalculated_formulas_is_refused_unless_they_are_declared_missing(
+        string first, string second, string calculateOnLoad, string? values)
     {
         foreach (var id in new[] { "id", "_id" })
         {
@@ -69,18 +70,18 @@ public sealed class WorkbookTests
     [InlineData("a_x0009_ _x005F_x0009_ pos_x _x0001F642_", "a\\t _x0009_ pos_x _x0001F642_")]
     [InlineData("_xD83D__xDE42_", "🙂")]
     [InlineData("_x005F_xD83D__x005F_xDE42_", "🙂")]
-    public void Codes_stand_for_characters(string xml, string text) =>
+    public void XML_and_Excel_character_escapes_are_decoded(string xml, string text) =>
         Assert.Equal([$$"""{"name":"{{text}}","n":1}"""], Reading.Documents("some.xlsx", Sheet(Names + $"""<row><c t="inlineStr"><is><t>{xml}</t></is></c><c><v>1</v></c></row>""")));
 
     [Theory]
     [InlineData("0", "2024-01-31")]
     [InlineData("1", "2028-02-01")]
-    public void Days_are_counted_from_the_year_that_the_workbook_says(string date1904, string day) => Assert.Equal(
+    public void Dates_follow_the_1900_or_1904_date_system_of_the_workbook(string date1904, string day) => Assert.Equal(
         [$$"""{"name":"a","n":"{{day}}"}"""],
         Reading.Documents("some.xlsx", Sheet(Names + """<row r="2"><c r="A2" t="str"><v>a</v></c><c r="B2" s="1"><v>45322</v></c></row>""", date1904)));
 
     [Fact]
-    public void Titles_totals_and_line_numbers_are_as_in_a_table()
+    public void Title_rows_total_rows_and_line_numbers_are_handled_as_in_CSV()
     {
         var rows = """<row r="1"><c r="A1" t="str"><v>Stock of 2024</v></c></row>""" + Names.Replace("1\"", "3\"", StringComparison.Ordinal)
             + string.Concat(new[] { ("lamp", 3), ("desk", 4), ("sofa", 5), ("Total", 12) }.Select((r, i) => $"""<row r="{i + 4}"><c r="A{i + 4}" t="str"><v>{r.Item1}</v></c><c r="B{i + 4}"><v>{r.Item2}</v></c></row>"""));
@@ -91,7 +92,7 @@ public sealed class WorkbookTests
     }
 
     [Fact]
-    public void An_exported_workbook_has_ids_indexes_and_values_as_json()
+    public void An_exported_workbook_is_read_with_its_ids_indexes_and_JSON_values()
     {
         string[][] cells = [["_id", "a"], ["""_index {"name":"by-a","path":"a"}""", ""], ["x", "\"42\""], ["y", "[1,null]"], ["007", "2024-01-31"], ["", "8-10"]];
         var rows = cells.Select((row, i) => $"""<row r="{i + 1}">{string.Concat(row.Select((cell, c) => $"""<c r="{"AB"[c]}{i + 1}" t="str"><v>{cell}</v></c>"""))}</row>""");
@@ -103,7 +104,7 @@ public sealed class WorkbookTests
     }
 
     [Fact]
-    public void Of_several_sheets_the_user_names_one()
+    public void A_workbook_with_several_sheets_requires_the_sheet_option()
     {
         using var workbook = new MemoryStream();
         workbook.SaveAs(new Dictionary<string, object> { ["Old"] = new[] { new { a = 1 } }, ["New one"] = new[] { new { a = 2 } } });
@@ -123,7 +124,7 @@ public sealed class WorkbookTests
     [InlineData("@10115|@20095|@80331", "\"10115\"", "\"20095\"", "\"80331\"")]
     [InlineData("N17|A-17|B-17", "\"17\"", "\"A-17\"", "\"B-17\"")]
     [InlineData(" a |b  |'007", "\" a \"", "\"b  \"", "\"'007\"")]
-    public void Text_among_numbers_and_dates_is_understood_as_in_other_tables(string cells, params string[] values) => Assert.Equal(
+    public void Text_cells_among_numbers_and_dates_are_parsed_as_in_CSV(string cells, params string[] values) => Assert.Equal(
         values.Select(value => value.Length > 0 ? $$"""{"x":{{value}},"y":"z"}""" : """{"y":"z"}"""),
         Reading.Documents("some.xlsx", Column(cells)));
 
@@ -134,7 +135,7 @@ public sealed class WorkbookTests
     [InlineData("EUR|N3|N4", "--skip 2")]
     [InlineData("D45322|D45323|01/02/2024", "--dates day-first")]
     [InlineData("N3|N4|=", "spreadsheet")]
-    public void Text_that_may_be_a_number_or_not_is_asked_about(string cells, string expected) =>
+    public void An_ambiguous_text_cell_among_numbers_or_dates_is_refused_with_a_hint(string cells, string expected) =>
         Assert.Contains(expected, Reading.Question("some.xlsx", Column(cells)), StringComparison.Ordinal);
 
     [Theory]
@@ -153,7 +154,8 @@ public sealed class WorkbookTests
     [InlineData("[Red]0.00\" days\"", 2.5, null)]
     [InlineData("#,##0\\ \\h", 2.5, null)]
     [InlineData("0.00E+00", 2.5, null)]
-    public void A_number_is_what_its_format_shows(string format, double number, string? text) => Assert.Equal(
+    public void The_number_format_of_a_cell_decides_between_number_date_and_duration(
+        string format, double number, string? text) => Assert.Equal(
         [$$"""{"name":"a","n":{{(text is null ? number : $"\"{text}\"")}}}"""],
         Reading.Documents("some.xlsx", Sheet(Names + $"""<row r="2"><c r="A2" t="str"><v>a</v></c><c r="B2" s="3"><v>{number}</v></c></row>""", format: format)));
 
@@ -171,11 +173,11 @@ public sealed class WorkbookTests
     [InlineData("", "workbook.xml", "/Other%20place/table.xml")]
     [InlineData("", "xl\\workbook.xml", "worksheets\\sheet1.xml")]
     [InlineData("""<sheet name="Chart" sheetId="2" r:id="rId2"/>""", "xl/workbook.xml", "worksheets/sheet1.xml")]
-    public void Parts_are_found_where_programs_put_them(string chart, string workbook, string target) =>
+    public void Workbook_parts_are_found_at_nonstandard_paths_in_the_archive(string chart, string workbook, string target) =>
         Assert.Equal(["""{"name":"a","n":1}"""], Reading.Documents("some.xlsx", Sheet(Names + """<row><c t="inlineStr"><is><r><rPr><b/></rPr><t>a</t></r><rPh sb="0" eb="1"><t>b</t></rPh></is></c><c><v>1</v></c></row>""", sheets: chart, workbook: workbook, target: target)));
 
     [Fact]
-    public void Merged_cells_fill_their_rows_and_hidden_ones_are_told()
+    public void Merged_cells_fill_their_rows_and_hidden_rows_and_columns_are_reported()
     {
         const string Hidden = """<cols><col min="1" max="2" hidden="1"/></cols>""";
         var content = Sheet(
@@ -212,7 +214,7 @@ public sealed class WorkbookTests
     }
 
     [Fact]
-    public void What_is_no_workbook_or_too_large_is_refused_at_once()
+    public void An_invalid_or_oversized_workbook_is_refused()
     {
         Assert.Contains("no Excel workbook", Refused(Zip(("a.txt", "a"))), StringComparison.Ordinal);
         Assert.Contains("MiB unpacked", Refused(Sheet(new string(' ', 100_000_000))), StringComparison.Ordinal);

@@ -8,7 +8,7 @@ public sealed partial class CommandPageTests
         .ToDictionary(row => row.Groups["command"].Value.Trim(), row => row.Groups["codes"].Value.Split(", "));
 
     [Fact]
-    public async Task The_page_has_the_commands_of_the_help()
+    public async Task The_commands_page_lists_the_same_commands_as_the_help()
     {
         var help = await Cli.Output([.. Cli.Local, "--help"]);
         var list = help.Split("Commands:")[1].Split("Examples:")[0];
@@ -18,7 +18,7 @@ public sealed partial class CommandPageTests
     }
 
     [Fact]
-    public async Task Each_command_has_the_exit_codes_of_its_row()
+    public async Task Each_command_has_the_exit_codes_that_the_commands_page_lists()
     {
         foreach (var (command, documented) in Documented)
         {

@@ -6,7 +6,7 @@ public sealed class LocalTests : FolderTest
     private readonly int _port = Ports.FreeForLocal();
 
     [Fact]
-    public async Task It_starts_three_replicas_says_who_leads_follows_that_and_ends_with_Ctrl_C()
+    public async Task The_local_cluster_starts_three_replicas_reports_leader_changes_and_stops_on_Ctrl_C()
     {
         await using var local = Start();
         await local.WaitForLine("Ctrl-C");
@@ -39,7 +39,7 @@ public sealed class LocalTests : FolderTest
     }
 
     [Fact, Trait("Speed", "Slow")]
-    public async Task Killed_with_9_it_leaves_no_process_and_what_was_written_is_there_until_a_fresh_start()
+    public async Task SIGKILL_leaves_no_replica_process_and_data_persists_until_a_fresh_start()
     {
         var mine = Directory.CreateDirectory(Path.Combine(Folder, "n9")).FullName; // named like a replica's, but not one
         await using (var first = Start())
@@ -72,7 +72,7 @@ public sealed class LocalTests : FolderTest
     }
 
     [Fact, Trait("Speed", "Slow")]
-    public async Task A_lease_is_granted_to_one_of_many_its_leader_holds_one_and_so_does_the_next()
+    public async Task The_bundled_Garnet_grants_a_lease_to_one_contender_and_each_leader_holds_the_lease()
     {
         await using var local = Start();
         await local.WaitForLine("Ctrl-C");
@@ -90,7 +90,7 @@ public sealed class LocalTests : FolderTest
     }
 
     [Fact]
-    public async Task It_finds_its_leader_behind_a_proxy_and_stops_in_order_without_a_replica_that_has_ended()
+    public async Task The_local_cluster_ignores_http_proxy_and_stops_cleanly_after_its_replica_has_died()
     {
         using var silentProxy = new TcpListener(IPAddress.Loopback, 0);
         silentProxy.Start();
@@ -105,7 +105,7 @@ public sealed class LocalTests : FolderTest
     }
 
     [Fact]
-    public async Task A_taken_port_is_one_sentence()
+    public async Task A_port_in_use_exits_with_a_one_line_error()
     {
         using var taken = new TcpListener(IPAddress.Loopback, _port + 1001);
         taken.Start();
@@ -113,7 +113,7 @@ public sealed class LocalTests : FolderTest
     }
 
     [Fact]
-    public async Task A_data_folder_of_a_cluster_of_another_size_is_one_sentence()
+    public async Task A_data_folder_of_a_different_cluster_size_exits_with_a_one_line_error()
     {
         Directory.CreateDirectory(Path.Combine(Folder, "n1"));
         await File.WriteAllTextAsync(Path.Combine(Folder, "replicas"), "5", Cancelled);
@@ -121,7 +121,7 @@ public sealed class LocalTests : FolderTest
     }
 
     [Fact]
-    public async Task A_broken_setting_is_the_replicas_own_sentence()
+    public async Task An_invalid_setting_stops_the_local_cluster_with_the_error_of_the_replica()
     {
         await using var local = Start(["--redis", "none"], new() { ["Cluster__Secret"] = "short" });
         Assert.Equal(1, await local.WaitForExit());
@@ -141,7 +141,7 @@ public sealed class LocalTests : FolderTest
     [InlineData("verify", "'--nodes'")]
     [InlineData("verify --nodes n1:8081", "--nodes .*http://127.0.0.1:8081.*'n1:8081'")]
     [InlineData("verify --nodes http://n1 --seconds 0", "--seconds .*1 to 86400.*'0'")]
-    public async Task A_bad_option_is_one_sentence(string words, string facts) =>
+    public async Task An_invalid_option_exits_with_a_one_line_error(string words, string facts) =>
         Assert.Matches($"{facts}.* --help ", Assert.Single((await Cli.Output([.. Cli.Local, .. words.Split(' ')], code: 1)).Split('\n')));
 
     /// <returns>What the command says.</returns>

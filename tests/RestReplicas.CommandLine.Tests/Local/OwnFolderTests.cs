@@ -19,7 +19,7 @@ public sealed class OwnFolderTests : FolderTest
     }
 
     [Fact]
-    public void The_lease_is_in_the_Redis_that_is_named()
+    public void The_local_cluster_uses_the_Redis_address_that_is_given()
     {
         using var server = new TcpListener(IPAddress.Loopback, 0);
         server.Start();
@@ -28,7 +28,7 @@ public sealed class OwnFolderTests : FolderTest
     }
 
     [Fact]
-    public async Task It_takes_no_settings_from_the_folder_no_Redis_if_asked_and_stops_in_order()
+    public async Task The_local_cluster_ignores_appsettings_in_its_folder_runs_without_Redis_and_stops_cleanly()
     {
         await File.WriteAllTextAsync(Path.Combine(Folder, "appsettings.json"), """{"Documents":{"MaxBytes":"those of another program"}}""", TestContext.Current.CancellationToken);
         string[] command = ["--chdir", Folder, "Node__Rehearse=false", Programs.DotNet, Programs.Local, "--replicas", "1", "--redis", "none"];
@@ -41,7 +41,7 @@ public sealed class OwnFolderTests : FolderTest
     }
 
     [Fact]
-    public async Task The_command_that_starts_a_replica_again_has_its_folder_as_one_argument()
+    public async Task The_printed_restart_command_quotes_the_data_folder_as_one_shell_argument()
     {
         const string data = "/home/O'Brien/my $data";
         var line = StartCommand.LineFor(new Member("n2", "n2", 8082, 9082, $"{data}/n2"));

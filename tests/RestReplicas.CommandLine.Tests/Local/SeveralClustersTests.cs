@@ -7,7 +7,7 @@ public sealed class SeveralClustersTests : FolderTest
     private readonly int _port = 18_000 + Random.Shared.Next(90);
 
     [Fact, Trait("Speed", "Slow")]
-    public async Task Each_has_documents_of_its_own_and_names_the_others_and_a_lost_replica_starts_again()
+    public async Task Local_clusters_have_separate_data_list_each_other_as_neighbours_and_can_restart_a_replica()
     {
         await using var local = Start("--clusters", "2", "--replicas", "1");
         await local.WaitForLine("Ctrl-C");
@@ -35,7 +35,7 @@ public sealed class SeveralClustersTests : FolderTest
     }
 
     [Fact]
-    public async Task Ports_beyond_the_last_are_one_sentence() =>
+    public async Task A_port_range_beyond_65535_exits_with_a_one_line_error() =>
         Assert.Matches("^.*--port 64400 .*65602.*$", await Cli.Output([.. Cli.Local, "--clusters", "3", "--port", "64400", "--data", Folder], code: 1));
 
     private ChildProcess Start(params string[] options) => new(

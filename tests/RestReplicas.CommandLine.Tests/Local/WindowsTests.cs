@@ -31,6 +31,6 @@ public sealed class WindowsTests
     [InlineData(@"C:\My $data", @"'C:\My $data'")]
     [InlineData(@"C:\Users\O'Brien", @"'C:\Users\O''Brien'")]
     [InlineData(@"C:\Users\O’Brien", @"'C:\Users\O’’Brien'")]
-    public void A_folder_is_one_argument_in_PowerShell(string folder, string quoted) =>
+    public void A_folder_is_quoted_as_one_PowerShell_argument(string folder, string quoted) =>
         Assert.Equal(quoted, ShellSyntax.PowerShell.Quote(folder));
 }

@@ -11,7 +11,7 @@ public sealed class AnswersTests
     private static readonly Operation Read = Put with { Kind = OperationKind.Read, Value = null };
 
     [Fact]
-    public async Task Of_a_write_that_was_done_it_is_known_where_it_is_and_what_was_there()
+    public async Task A_successful_write_response_is_parsed_into_its_position_and_prior_existence()
     {
         Assert.Equal((OperationOutcome.Done, true, false, new Position(7, 9)), Told(await ResponseParser.OfWrite(Put, Answer(201, tag: "7.9"))));
         Assert.Equal((OperationOutcome.Done, true, true, new Position(7, 9)), Told(await ResponseParser.OfWrite(Put, Answer(200, tag: "7.9"))));
@@ -20,7 +20,7 @@ public sealed class AnswersTests
     }
 
     [Fact]
-    public async Task Of_a_write_that_was_not_done_it_is_known_how_certain_that_is()
+    public async Task An_unacknowledged_write_response_is_classified_as_Declined_Never_or_Unknown()
     {
         Assert.Equal((OperationOutcome.Declined, false, true, null), Told(await ResponseParser.OfWrite(Put, Answer(412, """{"outcome":"none","current":"7.8"}"""))));
         Assert.Equal((OperationOutcome.Declined, false, false, null), Told(await ResponseParser.OfWrite(Put, Answer(412, """{"outcome":"none"}"""))));
@@ -35,7 +35,7 @@ public sealed class AnswersTests
     }
 
     [Fact]
-    public async Task What_the_specification_does_not_have_is_wrong()
+    public async Task A_response_that_violates_the_API_specification_is_flagged()
     {
         Assert.NotNull((await ResponseParser.OfWrite(Put, Answer(503, """{"outcome":"committed"}"""))).Wrong);
         Assert.NotNull((await ResponseParser.OfWrite(Put, Answer(500, """{"outcome":"unknown"}"""))).Wrong);
@@ -44,7 +44,7 @@ public sealed class AnswersTests
     }
 
     [Fact]
-    public async Task A_read_has_a_state_a_version_and_a_bound_in_seconds()
+    public async Task A_read_response_is_parsed_into_value_position_version_and_staleness()
     {
         var read = await ResponseParser.OfRead(Read, Answer(200, """{"value":"a"}""", "7.9", "7.8", "0.042"));
         Assert.Equal(("a", new Position(7, 9), new Position(7, 8), TimeSpan.FromMilliseconds(42), null), (read.Value, read.At, read.Version, read.Staleness, read.Wrong));

@@ -8,7 +8,7 @@ public sealed class CommittedChangesTests
     private const int Seeds = 200;
 
     [Fact]
-    public void Right_histories_fit_what_was_committed()
+    public void Valid_histories_have_no_violations_against_the_committed_changes()
     {
         for (var seed = 0; seed < Seeds; seed++)
         {
@@ -20,11 +20,11 @@ public sealed class CommittedChangesTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_write_that_was_done_is_not_to_be_denied_whether_anybody_read_it_or_not(bool byItsCondition) => EachIsFound(
+    public void A_committed_put_reported_as_not_applied_is_a_violation(bool byItsCondition) => EachIsFound(
         (history, changes, write) => (Replace(history, write, write with { Outcome = byItsCondition ? OperationOutcome.Declined : OperationOutcome.Never, Acknowledged = false, At = null }), changes), "certainly did not");
 
     [Fact]
-    public void A_delete_that_was_done_is_not_to_be_denied()
+    public void A_committed_delete_reported_as_not_applied_is_a_violation()
     {
         var put = new Operation { Client = "c", Key = "k", Kind = OperationKind.Put, Value = "a", Sent = TimeSpan.Zero, Ended = TimeSpan.Zero, At = new(1, 1) };
         var delete = put with { Kind = OperationKind.Delete, Value = null, At = null, Outcome = OperationOutcome.Unknown };
@@ -34,23 +34,23 @@ public sealed class CommittedChangesTests
     }
 
     [Fact]
-    public void A_write_that_was_acknowledged_is_among_the_changes() => EachIsFound(
+    public void An_acknowledged_write_missing_from_the_change_feed_is_a_violation() => EachIsFound(
         (history, changes, write) => (history, changes.FindAll(c => c.At != write.At)), "is not among the changes");
 
     [Fact]
-    public void A_write_is_done_once() => EachIsFound(
+    public void A_write_committed_twice_is_a_violation() => EachIsFound(
         (history, changes, write) => (history, [.. changes, changes.Find(c => c.At == write.At)! with { At = new(1, 9_999) }]), "happened twice");
 
     [Fact]
-    public void A_write_is_where_its_client_was_told() => EachIsFound(
+    public void A_write_committed_at_another_position_than_reported_is_a_violation() => EachIsFound(
         (history, changes, write) => (Replace(history, write, write with { At = new(1, 9_999) }), changes), "another position");
 
     [Fact]
-    public void A_condition_held_when_the_write_was_done() => EachIsFound(
+    public void A_write_committed_despite_a_false_precondition_is_a_violation() => EachIsFound(
         (history, changes, write) => (Replace(history, write, write with { IfValue = "what was never there" }), changes), "its condition did not hold");
 
     [Fact]
-    public void A_read_sees_the_state_of_its_position()
+    public void A_read_that_differs_from_the_state_at_its_position_is_a_violation()
     {
         for (var seed = 0; seed < Seeds; seed++)
         {
@@ -64,7 +64,7 @@ public sealed class CommittedChangesTests
     }
 
     [Fact]
-    public void A_write_is_declined_only_where_its_condition_does_not_hold_and_told_what_is_there()
+    public void A_wrongly_declined_write_or_a_wrongly_reported_current_state_is_a_violation()
     {
         var put = new Operation { Client = "c", Key = "k", Kind = OperationKind.Put, Value = "a", Sent = TimeSpan.Zero, Ended = TimeSpan.Zero, At = new(1, 1) };
         var declined = put with { Value = "b", IfValue = "x", At = new(1, 2), Outcome = OperationOutcome.Declined, Existed = true, Current = new(1, 1) };
@@ -79,7 +79,7 @@ public sealed class CommittedChangesTests
     }
 
     [Fact]
-    public async Task The_feed_is_read_at_every_node_and_what_it_repeats_is_found()
+    public async Task The_feed_reader_alternates_between_nodes_and_reports_a_change_out_of_order()
     {
         using var feed = new HttpClient(new Feed("1.5", "1.7", "1.6"));
         var reader = new FeedReader([new("http://n1"), new("http://n2")], "c", feed);
@@ -91,7 +91,7 @@ public sealed class CommittedChangesTests
     }
 
     [Fact]
-    public async Task Changes_that_no_node_holds_any_more_are_no_fault()
+    public async Task A_trimmed_change_feed_is_incomplete_but_not_a_violation()
     {
         using var trimmed = new HttpClient(new Feed());
         var reader = new FeedReader([new("http://n1"), new("http://n2")], "c", trimmed);

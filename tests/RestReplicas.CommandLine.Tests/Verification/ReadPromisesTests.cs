@@ -8,7 +8,7 @@ public sealed class ReadPromisesTests
     private static readonly HashSet<Position> NoneLost = [];
 
     [Fact]
-    public void Right_histories_break_no_promise()
+    public void Valid_histories_violate_no_read_guarantee()
     {
         for (var seed = 0; seed < 200; seed++)
         {
@@ -17,7 +17,7 @@ public sealed class ReadPromisesTests
     }
 
     [Fact]
-    public void A_state_without_a_write_acknowledged_before_the_bound_is_staler_than_it_says()
+    public void A_read_that_is_staler_than_its_reported_staleness_is_a_violation()
     {
         var write = Put("a", 5, sent: 0, ended: 10);
         var read = Read(at: 4, sent: 30, ended: 31) with { Staleness = Moment(20.5) };
@@ -28,7 +28,7 @@ public sealed class ReadPromisesTests
     }
 
     [Fact]
-    public void A_bounded_read_is_within_its_bound()
+    public void A_read_whose_staleness_exceeds_maxStaleness_or_is_unknown_is_a_violation()
     {
         var read = Read(at: 4, sent: 30, ended: 31) with { MaxStaleness = Moment(50) };
         Assert.Empty(Broken(read with { Staleness = Moment(50) }));
@@ -37,7 +37,7 @@ public sealed class ReadPromisesTests
     }
 
     [Fact]
-    public void A_read_from_a_position_is_not_older_and_hides_no_loss()
+    public void A_minPosition_read_that_is_too_old_or_misreports_a_lost_write_is_a_violation()
     {
         var read = Read(at: 4, sent: 30, ended: 31) with { MinPosition = new(1, 4) };
         Assert.Empty(Broken(read));
@@ -49,7 +49,7 @@ public sealed class ReadPromisesTests
     }
 
     [Fact]
-    public void A_linearizable_read_lacks_nothing_that_was_acknowledged_or_seen_before_it_was_sent()
+    public void A_linearizable_read_that_misses_an_earlier_acknowledged_or_observed_write_is_a_violation()
     {
         var read = Read(at: 4, sent: 30, ended: 31) with { Level = ReadConsistency.Linearizable };
         Assert.Single(Broken(Put("a", 5, sent: 0, ended: 29), read));
@@ -58,7 +58,7 @@ public sealed class ReadPromisesTests
     }
 
     [Fact]
-    public void A_write_stands_behind_all_that_was_acknowledged_or_seen_before_it_was_sent()
+    public void A_write_ordered_before_an_earlier_acknowledged_or_observed_write_is_a_violation()
     {
         var write = Put("b", 4, sent: 30, ended: 31);
         Assert.Single(Broken(Put("a", 5, sent: 0, ended: 29), write));
@@ -68,11 +68,11 @@ public sealed class ReadPromisesTests
     }
 
     [Fact]
-    public void A_position_names_one_state() =>
+    public void Two_reads_at_the_same_index_with_different_terms_are_a_violation() =>
         Assert.Single(Broken(Read(at: 5, sent: 0, ended: 1), Read(at: 5, sent: 0, ended: 1) with { At = new(2, 5) }));
 
     [Fact]
-    public void A_right_history_with_one_state_taken_from_before_is_found_wrong()
+    public void One_stale_linearizable_read_injected_into_a_valid_history_is_detected()
     {
         var found = 0;
         for (var seed = 0; seed < 200; seed++)

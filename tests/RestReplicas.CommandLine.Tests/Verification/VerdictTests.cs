@@ -21,14 +21,14 @@ public sealed class VerdictTests
     private static readonly Operation Write = Read with { Kind = OperationKind.Put, Value = "a", Acknowledged = true };
 
     [Fact]
-    public void Enough_writes_and_reads_without_a_violation_are_well()
+    public void Verification_passes_with_enough_writes_and_reads_and_no_violation()
     {
         Assert.True(Judge([], [.. Many(Write), .. Many(Read)]).Passed);
         Assert.False(Judge(["a lie"], [.. Many(Write), .. Many(Read)]).Passed);
     }
 
     [Fact]
-    public void Too_little_is_not_well_whatever_it_is_that_is_missing()
+    public void Verification_fails_and_names_what_is_missing_when_too_little_was_observed()
     {
         Assert.Contains("only 9 acknowledged writes", Last(Judge([], [.. Many(Write).Skip(1), .. Many(Read)])), StringComparison.Ordinal);
         Assert.Contains("only 9 linearizable reads", Last(Judge([], [.. Many(Write), .. Many(Read).Skip(1)])), StringComparison.Ordinal);

@@ -10,7 +10,7 @@ public sealed partial class VerifyTests(ServedCluster served) : ClusterTest
     private List<string> Served => [.. served.Urls.Select(url => url.GetLeftPart(UriPartial.Authority))];
 
     [Fact]
-    public async Task A_healthy_cluster_is_verified_and_left_as_it_was()
+    public async Task Verify_passes_on_a_healthy_cluster_and_removes_its_test_collection()
     {
         var (code, output) = await Verify(Served, Enough);
         Assert.True(code == 0, output);
@@ -23,17 +23,18 @@ public sealed partial class VerifyTests(ServedCluster served) : ClusterTest
     }
 
     [Fact]
-    public async Task Acknowledged_writes_that_are_lost_are_found_by_key()
+    public async Task Verify_reports_lost_acknowledged_writes_with_their_document_ids()
     {
         var output = await Finds(Tampering.LoseWrites, "is not among the changes");
         Assert.Matches("n1 .*document end", output);
     }
 
     [Fact]
-    public async Task Stale_answers_are_found_by_key() => await Finds(Tampering.ServeStaleReads, "older than the position asked for", "staler than", "not current");
+    public async Task Verify_reports_stale_reads_with_their_document_ids() =>
+        await Finds(Tampering.ServeStaleReads, "older than the position asked for", "staler than", "not current");
 
     [Fact]
-    public async Task Writes_that_were_done_though_their_clients_were_told_the_opposite_are_found_by_key() =>
+    public async Task Verify_reports_applied_writes_that_were_answered_as_not_applied() =>
         await Finds(Tampering.DenyWrites, "certainly did not");
 
     [Fact, Trait("Speed", "Slow")]
@@ -49,17 +50,18 @@ public sealed partial class VerifyTests(ServedCluster served) : ClusterTest
     }
 
     [Fact]
-    public async Task Nobody_there_is_one_sentence() => await Refuses([$"http://127.0.0.1:{Ports.Free()}"], "Nobody listens");
+    public async Task Verify_prints_a_one_line_error_if_nothing_listens_at_the_URL() =>
+        await Refuses([$"http://127.0.0.1:{Ports.Free()}"], "Nobody listens");
 
     [Fact]
-    public async Task Another_program_there_is_one_sentence()
+    public async Task Verify_prints_a_one_line_error_if_the_URL_is_not_a_RestReplicas_node()
     {
         await using var other = new WebServer(context => context.Response.OutputStream.WriteAsync("<html/>"u8.ToArray()).AsTask());
         await Refuses([other.Url], "RestReplicas");
     }
 
     [Fact]
-    public async Task A_node_that_does_not_answer_is_one_sentence()
+    public async Task Verify_prints_a_one_line_error_if_a_node_does_not_respond()
     {
         using var silent = new TcpListener(IPAddress.Loopback, 0);
         silent.Start();
@@ -67,7 +69,7 @@ public sealed partial class VerifyTests(ServedCluster served) : ClusterTest
     }
 
     [Fact]
-    public async Task Nodes_of_different_clusters_and_nodes_named_twice_are_one_sentence()
+    public async Task Verify_prints_a_one_line_error_for_duplicate_nodes_or_nodes_of_different_clusters()
     {
         var one = Served[0];
         var other = (await StartCluster(new() { Replicas = 1, RedisServers = 0 })).Nodes[0].Url;

@@ -7,7 +7,7 @@ public sealed class CodecTests
 
     [Theory]
     [MemberData(nameof(Seeds))]
-    public void A_command_comes_back_as_it_was(int seed)
+    public void A_command_is_unchanged_after_encoding_and_decoding(int seed)
     {
         var command = DrawCommand(new(seed));
         var decoded = CommandCodec.Decode(CommandCodec.Encode(command));
@@ -18,7 +18,7 @@ public sealed class CodecTests
 
     [Theory]
     [MemberData(nameof(Seeds))]
-    public void An_outcome_comes_back_as_it_was(int seed)
+    public void An_outcome_is_unchanged_after_encoding_and_decoding(int seed)
     {
         var outcome = DrawOutcome(new(seed), replay: true);
         Assert.Equal(Describe(outcome), Describe(OutcomeCodec.Decode(OutcomeCodec.Encode(outcome))));
@@ -26,7 +26,7 @@ public sealed class CodecTests
 
     [Theory]
     [MemberData(nameof(Seeds))]
-    public void What_is_cut_short_or_longer_is_refused(int seed)
+    public void Decoding_refuses_truncated_input_and_trailing_bytes(int seed)
     {
         var random = new Random(seed);
         var command = CommandCodec.Encode(DrawCommand(random), hashesKey: seed % 2 == 0);
@@ -39,7 +39,7 @@ public sealed class CodecTests
 
     [Theory]
     [MemberData(nameof(Seeds))]
-    public void Damaged_bytes_are_refused_or_read_as_something_but_never_crash(int seed)
+    public void Decoding_corrupted_bytes_throws_nothing_but_InvariantBrokenException(int seed)
     {
         var random = new Random(seed);
         for (var round = 0; round < 500; round++)
@@ -72,18 +72,20 @@ public sealed class CodecTests
     [InlineData("01000101" + "01FF" + "016200")] // no UTF-8
     [InlineData("0100" + "8100" + "010161016200")] // a longer number than it needs
     [InlineData("01000100FFFFFFFFFFFFFFFF3F")] // more bytes than memory has
-    public void What_is_no_command_is_refused(string bytes) => Assert.Throws<InvariantBrokenException>(() => CommandCodec.Decode(Convert.FromHexString(bytes)));
+    public void Decoding_refuses_a_malformed_command(string bytes) =>
+        Assert.Throws<InvariantBrokenException>(() => CommandCodec.Decode(Convert.FromHexString(bytes)));
 
     [Theory]
     [InlineData("0203")] // another format
     [InlineData("017F")] // unknown
     [InlineData("0100010400")] // of a change, it is
     [InlineData("0104010104010103")] // a replay in a replay, which could go on for ever
-    public void What_is_no_outcome_is_refused(string bytes) => Assert.Throws<InvariantBrokenException>(() => OutcomeCodec.Decode(Convert.FromHexString(bytes)));
+    public void Decoding_refuses_a_malformed_outcome(string bytes) =>
+        Assert.Throws<InvariantBrokenException>(() => OutcomeCodec.Decode(Convert.FromHexString(bytes)));
 
     /// <summary>Later releases read it, and other nodes look the key up by its hash.</summary>
     [Fact]
-    public void What_is_written_to_the_log_never_changes()
+    public void The_log_encoding_of_a_put_with_an_idempotency_key_is_stable()
     {
         var command = new Command(new("owner", "key", () => "fingerprint"u8.ToArray()), [new Change.Put("things", "a", new Condition.AtVersion([new(new(1), 300)]), "{}"u8.ToArray(), new(5, IsRelative: true))]);
         Assert.Equal("01029FFC746B238EE4189EB564D98078C0CE66696E67657270720001050674"
@@ -91,7 +93,7 @@ public sealed class CodecTests
     }
 
     [Fact]
-    public void What_is_written_about_rules_never_changes()
+    public void The_encoding_of_constraint_changes_and_their_outcomes_is_stable()
     {
         Violation[] violations = [new("#", "x")];
         Change[] changes =
@@ -124,7 +126,7 @@ public sealed class CodecTests
     }
 
     [Fact]
-    public void A_command_that_no_node_could_judge_never_reaches_a_log()
+    public void Encoding_refuses_a_command_with_no_changes_or_with_incompatible_changes()
     {
         Assert.Throws<InvariantBrokenException>(() => CommandCodec.Encode(new(null, [])));
         Assert.Throws<InvariantBrokenException>(() => CommandCodec.Encode(new(null, [
@@ -134,7 +136,7 @@ public sealed class CodecTests
     }
 
     [Fact]
-    public void Bodies_are_not_copied_out_of_the_payload()
+    public void Decoding_does_not_copy_document_bodies_out_of_the_payload()
     {
         var payload = CommandCodec.Encode(new(null, [new Change.Put("a", "b", null, "body"u8.ToArray())]));
         var body = Assert.IsType<Change.Put>(CommandCodec.Decode(payload).Changes[0]).Body;

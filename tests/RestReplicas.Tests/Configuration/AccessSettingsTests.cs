@@ -18,7 +18,7 @@ public class AccessSettingsTests
     [InlineData("*example.com", false)]
     [InlineData("localhost/v1", false)]
     [InlineData("", false)]
-    public void A_host_is_a_name_or_an_address_without_port(string host, bool isOne) =>
+    public void An_allowed_host_must_be_a_name_or_an_IP_address_without_a_port(string host, bool isOne) =>
         Assert.Equal(isOne ? [] : ["Access:Hosts:0 must be"], Faults(new() { Hosts = [host] }));
 
     [Theory]
@@ -39,7 +39,7 @@ public class AccessSettingsTests
     [InlineData("null", false)]
     [InlineData("*", false)]
     [InlineData("", false)]
-    public void An_origin_is_a_scheme_a_host_and_a_port(string origin, bool isOne) =>
+    public void An_allowed_origin_must_have_only_a_scheme_a_host_and_an_optional_port(string origin, bool isOne) =>
         Assert.Equal(isOne ? [] : ["Access:Origins:0 must be"], Faults(new() { Origins = [origin] }));
 
     [Theory]
@@ -57,7 +57,7 @@ public class AccessSettingsTests
     [InlineData("http://localhost:*", "http://127.0.0.1:3000", false)]
     [InlineData("http://[::1]:*", "http://[::1]:3000", true)]
     [InlineData("http://localhost:*", "null", false)]
-    public void Origins_are_compared_part_by_part(string setting, string page, bool matches)
+    public void An_origin_matches_a_pattern_only_if_scheme_host_and_port_all_match(string setting, string page, bool matches)
     {
         var pattern = OriginPattern.Parse(setting);
         Assert.NotNull(pattern);
@@ -76,7 +76,7 @@ public class AccessSettingsTests
     [InlineData("haproxy", false)]
     [InlineData("10.0.0.5:8080", false)]
     [InlineData("", false)]
-    public void A_proxy_is_an_address_or_a_network(string proxy, bool isOne) =>
+    public void A_trusted_proxy_must_be_an_IP_address_or_a_CIDR_network(string proxy, bool isOne) =>
         Assert.Equal(isOne ? [] : ["Access:Proxies:0 must be"], Faults(new() { Proxies = [proxy] }));
 
     /// <summary>The first words of each: the key, and that it is wrong.</summary>

@@ -14,7 +14,7 @@ public class SettingsTests
     };
 
     [Fact]
-    public void A_valid_configuration_has_no_faults()
+    public void A_minimal_valid_configuration_is_read_without_errors()
     {
         var settings = Read();
 
@@ -28,7 +28,7 @@ public class SettingsTests
     [Theory]
     [InlineData("")]
     [InlineData("\r")]
-    public void Values_are_bound_to_their_kinds(string end)
+    public void Settings_are_bound_to_their_types_even_with_a_trailing_carriage_return(string end)
     {
         var settings = Read(
             ("Lease:Redis:0", "127.0.0.1:6379" + end), ("Lease:Redis:1", "127.0.0.1:6380" + end), ("Lease:OnLoss", "stepdown" + end),
@@ -47,10 +47,11 @@ public class SettingsTests
     [InlineData("12:00", 12)]
     [InlineData("7.00:00:00", 168)]
     [InlineData("1:12:00:00", 36)]
-    public void A_duration_is_what_people_write(string text, double hours) => Assert.Equal(TimeSpan.FromHours(hours), Read(("Backups:Every", text)).Backups.Every);
+    public void A_duration_may_have_24_or_more_hours_and_may_omit_the_seconds(string text, double hours) =>
+        Assert.Equal(TimeSpan.FromHours(hours), Read(("Backups:Every", text)).Backups.Every);
 
     [Fact]
-    public void The_rules_of_the_lease_are_read_from_settings() => Assert.Equal(
+    public void Lease_timing_and_OnLoss_are_read_from_the_settings() => Assert.Equal(
         new() { RenewEvery = TimeSpan.FromSeconds(2.5), GiveUpAfter = TimeSpan.FromSeconds(4), StepDownOnLoss = true },
         Read(("Lease:Redis:0", "127.0.0.1"), ("Lease:Ttl", "00:00:09"), ("Lease:RenewEvery", "00:00:02.5"), ("Lease:GiveUpAfter", "00:00:04"), ("Lease:OnLoss", "StepDown")).Lease.Rules);
 
@@ -141,7 +142,7 @@ public class SettingsTests
     [InlineData("Traces:PerSecond", "1001", "Traces:PerSecond .*0 .*1000")]
     [InlineData("Logging:LogLevel:Default", "Warning", null)]
     [InlineData("Unrelated:Thing", "x", null)]
-    public void A_fault_is_one_line_that_begins_with_its_key(string key, string value, string? fault)
+    public void An_invalid_setting_gives_one_error_line_that_starts_with_its_key(string key, string value, string? fault)
     {
         var lines = Faults((key, value));
 
@@ -153,14 +154,14 @@ public class SettingsTests
     [Theory]
     [InlineData("http://*:8081")]
     [InlineData("http://+:8081")]
-    public void A_star_stands_for_all_addresses_of_both_protocols(string text) =>
+    public void A_wildcard_listen_address_binds_IPv6_if_supported_and_IPv4_otherwise(string text) =>
         Assert.Equal(Socket.OSSupportsIPv6 ? "[::]" : "0.0.0.0", Assert.Single(ListenAddress.ParseAll(text)).Host);
 
     [Theory]
     [InlineData("127.0.0.1,ssl=true,sslProtocols=tls12", false)]
     [InlineData("127.0.0.1,ssl=true,sslProtocols=tls12,checkCertificateRevocation=true", true)]
     [InlineData("127.0.0.1,ssl=true,sslProtocols=tls12,checkCertificateRevocation=false", false)]
-    public void Revocation_of_a_Redis_certificate_is_checked_only_where_an_entry_says_so(string entry, bool isChecked) =>
+    public void Revocation_of_a_Redis_certificate_is_checked_only_if_the_connection_string_asks_for_it(string entry, bool isChecked) =>
         Assert.Equal(isChecked, RedisSettings.Read(entry, TimeSpan.FromSeconds(1)).CheckCertificateRevocation);
 
     [Theory]
@@ -170,7 +171,7 @@ public class SettingsTests
     [InlineData("rediss://redis.test/", "redis.test:6379 '' '' 0 True")]
     [InlineData("VALKEYS://10.0.0.9:1,user=lease,password=a@b,defaultDatabase=3", "10.0.0.9:1 'lease' 'a@b' 3 True")]
     [InlineData("10.0.0.9,password=redis://a:b@c,ssl=true", "10.0.0.9:6380 '' 'redis://a:b@c' 0 True")]
-    public void A_Redis_may_be_named_by_a_URL_as_other_programs_have_it(string entry, string meaning)
+    public void A_Redis_server_can_be_configured_with_a_redis_URL(string entry, string meaning)
     {
         Assert.Null(RedisSettings.FindError(entry));
         var read = RedisSettings.Read(entry, TimeSpan.FromSeconds(1));
@@ -179,7 +180,7 @@ public class SettingsTests
 
     /// <summary>As with an environment variable that is set from another one, which is not.</summary>
     [Fact]
-    public void No_empty_text_stands_for_the_default()
+    public void An_empty_string_is_refused_for_every_string_setting()
     {
         foreach (var section in typeof(Settings).GetProperties())
         {
@@ -197,14 +198,14 @@ public class SettingsTests
     [InlineData("Access:Proxies:0")]
     [InlineData("Lease:Redis:0")]
     [InlineData("Cluster:Voters:n1")]
-    public void No_member_of_a_list_is_empty(string key)
+    public void An_empty_element_of_a_list_setting_is_refused(string key)
     {
         Assert.StartsWith(key, Assert.Single(Faults((key, ""))), StringComparison.Ordinal);
         Assert.StartsWith(key, Assert.Single(Faults((key, null))), StringComparison.Ordinal);
     }
 
     [Fact]
-    public void All_faults_are_told_at_once()
+    public void All_configuration_errors_are_reported_together()
     {
         var lines = Faults(("Node:Name", ""), ("Replication:Heartbeat", "x"), ("Reads:CatchUp", "1.00:00:00"), ("Lease:Tll", "1"), ("Storage:PooledReaders", "0"));
 
@@ -214,7 +215,7 @@ public class SettingsTests
     }
 
     [Fact]
-    public void No_secret_is_in_a_fault()
+    public void Configuration_errors_contain_no_secrets()
     {
         var text = string.Join('\n', Faults(("Cluster:Secret", "hunter2"), ("Lease:Redis:0", "password=hunter2"), ("Lease:Redis", "password=hunter2")));
 
@@ -223,7 +224,7 @@ public class SettingsTests
     }
 
     [Fact]
-    public void The_file_shows_every_setting_with_its_default()
+    public void The_appsettings_file_lists_every_setting_with_its_default()
     {
         var file = new ConfigurationBuilder().AddJsonFile(Path.Combine(AppContext.BaseDirectory, "appsettings.json")).Build();
         var byCode = Read();

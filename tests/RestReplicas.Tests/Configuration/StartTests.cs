@@ -8,7 +8,7 @@ namespace RestReplicas.Tests.Configuration;
 public sealed class StartTests : FolderTest
 {
     [Fact]
-    public async Task A_node_without_settings_says_all_that_it_needs()
+    public async Task Starting_without_settings_lists_every_required_setting()
     {
         var errors = await Refusal();
 
@@ -17,7 +17,7 @@ public sealed class StartTests : FolderTest
     }
 
     [Fact]
-    public async Task Arguments_that_nobody_reads_are_named_together_with_all_other_faults()
+    public async Task Unknown_arguments_are_reported_together_with_other_configuration_errors()
     {
         string[] mistakes = ["--bogus", "x", "secret", "--Changes:Readers=none", "--quiet=1", "--Cluster:Secret"];
         var errors = await Refusal([.. Valid($"http://127.0.0.1:{Ports.Free()}"), .. mistakes]);
@@ -28,7 +28,7 @@ public sealed class StartTests : FolderTest
     }
 
     [Fact]
-    public async Task A_taken_port_is_one_sentence()
+    public async Task Starting_on_a_port_in_use_fails_with_a_one_line_error()
     {
         using var taken = new TcpListener(IPAddress.Loopback, 0);
         taken.Start();
@@ -42,7 +42,7 @@ public sealed class StartTests : FolderTest
     }
 
     [Fact]
-    public async Task An_address_of_another_machine_is_one_sentence()
+    public async Task Starting_on_an_address_of_another_machine_fails_with_a_one_line_error()
     {
         var errors = await Refusal(Valid("http://192.0.2.1:8081"));
 
@@ -50,7 +50,7 @@ public sealed class StartTests : FolderTest
     }
 
     [Fact]
-    public async Task A_directory_that_cannot_be_used_is_one_sentence()
+    public async Task Starting_with_an_unusable_data_directory_fails_with_a_one_line_error()
     {
         var file = Path.Combine(Folder, "a-file");
         await File.WriteAllTextAsync(file, "", Cancelled);
@@ -61,7 +61,7 @@ public sealed class StartTests : FolderTest
     }
 
     [Fact]
-    public async Task A_directory_of_another_cluster_is_one_sentence()
+    public async Task Starting_with_the_data_directory_of_another_cluster_fails_with_a_one_line_error()
     {
         await using (await WebNode.Start("n1", Folder, WebNode.Voters(1), ("Cluster:Name", "first")))
         {
@@ -73,7 +73,7 @@ public sealed class StartTests : FolderTest
     }
 
     [Fact]
-    public void A_system_that_is_too_old_for_the_SQLite_library_is_one_sentence()
+    public void A_glibc_too_old_for_SQLite_is_explained_in_a_one_line_error()
     {
         var missing = new DllNotFoundException("Unable to load shared library 'e_sqlite3' or one of its dependencies.\nlibc.so.6: version `GLIBC_2.34' not found");
 
@@ -85,7 +85,7 @@ public sealed class StartTests : FolderTest
 
     /// <summary>The kernel allows the processes of one user, in all containers, only so many watches.</summary>
     [Fact]
-    public async Task No_file_of_settings_is_watched()
+    public async Task Settings_files_are_not_watched_for_changes()
     {
         await using var node = await WebNode.Start("n1", Folder, WebNode.Voters(1));
         var files = ((IConfigurationRoot)node.Services.GetRequiredService<IConfiguration>()).Providers.OfType<JsonConfigurationProvider>().ToList();

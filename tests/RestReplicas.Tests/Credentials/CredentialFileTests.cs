@@ -20,7 +20,7 @@ public sealed class CredentialFileTests : FolderTest
     }
 
     [Fact]
-    public void A_certificate_is_shown_with_those_above_it_in_whichever_order_the_file_has_them()
+    public void The_certificate_chain_is_built_even_if_the_PEM_file_is_in_reverse_order()
     {
         var parts = File.ReadAllText(_authority.Certificate("n1")).Split("\n\n")[0].Split("-----BEGIN", StringSplitOptions.RemoveEmptyEntries).Select(p => "-----BEGIN" + p);
         File.WriteAllText(_authority.Certificate("n1"), string.Join('\n', parts.Reverse()));
@@ -32,7 +32,7 @@ public sealed class CredentialFileTests : FolderTest
     }
 
     [Fact]
-    public void A_key_may_stand_in_the_file_of_its_certificate()
+    public void The_private_key_may_be_in_the_certificate_file()
     {
         File.AppendAllText(_authority.Certificate("n1"), File.ReadAllText(_authority.Key("n1")));
 
@@ -46,7 +46,7 @@ public sealed class CredentialFileTests : FolderTest
     [InlineData("n1.key", "-----BEGIN ENCRYPTED PRIVATE KEY-----\nAAAA\n-----END ENCRYPTED PRIVATE KEY-----", "openssl pkey")]
     [InlineData("n1.pem", "", "no certificate")]
     [InlineData("n1.pem", null, "")]
-    public void A_file_that_cannot_be_used_is_named_at_the_start(string file, string? content, string fault)
+    public void An_unusable_certificate_or_key_file_is_named_in_the_startup_error(string file, string? content, string fault)
     {
         File.Delete(Path.Combine(Folder, file));
         if (content is not null)
@@ -58,7 +58,7 @@ public sealed class CredentialFileTests : FolderTest
     }
 
     [Fact]
-    public void A_new_pair_counts_when_both_files_are_whole_and_belong_together()
+    public void A_new_certificate_and_key_are_loaded_only_when_both_are_complete_and_match()
     {
         var credentials = Read();
         var oldKey = File.ReadAllText(_authority.Key("n1"));
@@ -91,7 +91,7 @@ public sealed class CredentialFileTests : FolderTest
     }
 
     [Fact]
-    public void A_certificate_for_peers_alone_is_replaced_and_its_end_announced_as_well()
+    public void A_separate_peer_certificate_is_monitored_for_expiry_and_reloaded_when_replaced()
     {
         _authority.Issue("peer");
         var credentials = new NodeCredentials(
@@ -114,7 +114,7 @@ public sealed class CredentialFileTests : FolderTest
     }
 
     [Fact]
-    public void A_secret_comes_from_its_file_without_the_end_of_the_line()
+    public void A_secret_file_is_read_without_its_newline_and_a_too_short_replacement_is_ignored()
     {
         var (file, previous) = (Path.Combine(Folder, "secret"), Path.Combine(Folder, "previous"));
         File.WriteAllText(file, "0123456789abcdef\n");
@@ -131,7 +131,7 @@ public sealed class CredentialFileTests : FolderTest
     }
 
     [Fact, UnsupportedOSPlatform("windows")]
-    public void A_secret_that_other_users_can_read_is_named_with_the_command_that_mends_it()
+    public void A_world_readable_secret_or_key_file_causes_a_warning_with_the_chmod_command()
     {
         var secret = Path.Combine(Folder, "secret");
         File.WriteAllText(secret, "0123456789abcdef\n");
@@ -145,7 +145,7 @@ public sealed class CredentialFileTests : FolderTest
     }
 
     [Fact, UnsupportedOSPlatform("windows")]
-    public void A_certificate_of_the_file_that_clients_do_not_get_is_named()
+    public void A_certificate_in_the_PEM_file_that_is_not_part_of_the_chain_causes_a_warning()
     {
         using var other = new TestAuthority(Folder, "other");
         other.Issue("n2");
@@ -161,7 +161,7 @@ public sealed class CredentialFileTests : FolderTest
 
     /// <summary>No node can be replaced before the others trust the authority that its certificate will come from.</summary>
     [Fact]
-    public async Task While_authorities_are_replaced_peers_accept_the_certificates_of_both()
+    public async Task Peers_with_certificates_from_two_CAs_connect_only_when_each_trusts_both_CAs()
     {
         using var next = new TestAuthority(Folder, "next");
         next.Issue("n2");
@@ -187,7 +187,7 @@ public sealed class CredentialFileTests : FolderTest
     }
 
     [Fact]
-    public void The_end_of_a_certificate_above_that_of_the_node_is_announced()
+    public void An_expiring_intermediate_certificate_causes_a_warning()
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         using var between = new CertificateRequest("CN=between", key, HashAlgorithmName.SHA256).CreateSelfSigned(DateTimeOffset.UtcNow.AddYears(-1), DateTimeOffset.UtcNow.AddDays(3));
@@ -204,7 +204,8 @@ public sealed class CredentialFileTests : FolderTest
     [InlineData(365, 13, true)]
     [InlineData(20, 5, false)] // of those that are replaced every few weeks
     [InlineData(20, 3, true)]
-    public void The_end_of_a_certificate_is_announced_two_weeks_before_and_not_before_a_fifth_of_its_time(int lifetime, int left, bool warns) =>
+    public void The_expiry_warning_starts_when_under_two_weeks_and_a_fifth_of_the_certificate_lifetime_remain(
+        int lifetime, int left, bool warns) =>
         Assert.Equal(warns, CredentialMonitor.WarningOf("clients", DateTime.UtcNow.AddDays(left), TimeSpan.FromDays(lifetime)) is not null);
 
     /// <summary>Whether the two accept each other's certificates.</summary>

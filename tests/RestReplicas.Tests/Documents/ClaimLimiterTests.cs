@@ -12,7 +12,7 @@ public sealed class ClaimLimiterTests : StoreTest
     private static readonly Change[] LongArray = [PutOf("a", $"[{string.Join(',', Enumerable.Range(0, 500))}]")];
 
     [Fact]
-    public async Task Writes_with_many_values_take_turns_and_others_pass_them()
+    public async Task Writes_with_many_unique_index_values_run_one_at_a_time_and_small_writes_do_not_wait()
     {
         await World.RunAll(Unique("n[]"));
         using var limiter = new ClaimLimiter(World.Reader);
@@ -31,7 +31,7 @@ public sealed class ClaimLimiterTests : StoreTest
     }
 
     [Fact]
-    public async Task Revoking_the_key_ends_the_wait_for_a_turn()
+    public async Task Revoking_the_API_key_cancels_a_write_that_waits_in_the_limiter()
     {
         await World.RunAll(Unique("n[]"));
         using var limiter = new ClaimLimiter(World.Reader);
@@ -47,7 +47,7 @@ public sealed class ClaimLimiterTests : StoreTest
     [Theory]
     [InlineData("n", 0, 0, 0)]
     [InlineData("n[]", 500, 1000, 10_000)]
-    public async Task Only_values_in_arrays_count(string path, int ofPut, int ofDelete, int ofBatch)
+    public async Task Only_values_of_unique_indexes_on_arrays_count_towards_the_limiter(string path, int ofPut, int ofDelete, int ofBatch)
     {
         await World.RunAll(Unique(path));
         var rules = World.Reader.Rules;

@@ -9,7 +9,7 @@ public class DocumentLockTests
     private static readonly DocumentName B = new("things", "b");
 
     [Fact]
-    public async Task Patches_of_one_document_take_turns_in_the_order_in_which_they_came()
+    public async Task A_document_lock_is_granted_in_arrival_order_and_does_not_block_other_documents()
     {
         var turns = new DocumentLocks();
         var first = await Take(turns, A);
@@ -26,7 +26,7 @@ public class DocumentLockTests
     }
 
     [Fact]
-    public async Task Who_gives_up_waiting_is_passed_over_and_takes_nothing_along()
+    public async Task A_waiter_that_times_out_or_is_cancelled_is_skipped_and_releases_its_other_locks()
     {
         var turns = new DocumentLocks();
         var first = await Take(turns, B);
@@ -43,7 +43,7 @@ public class DocumentLockTests
     }
 
     [Fact]
-    public async Task However_waiting_ends_no_document_is_kept()
+    public async Task No_document_stays_locked_after_a_wait_times_out_or_is_cancelled()
     {
         var turns = new DocumentLocks();
         var first = await Take(turns, B);
@@ -67,7 +67,7 @@ public class DocumentLockTests
 
     /// <summary>Some leave just as the turn is passed to them: it goes on to the next, or all after them would wait for ever.</summary>
     [Fact]
-    public async Task A_turn_that_comes_as_somebody_leaves_goes_on_to_the_next()
+    public async Task A_lock_granted_just_as_its_waiter_is_cancelled_passes_to_the_next_waiter()
     {
         var turns = new DocumentLocks();
         var crowd = Enumerable.Range(0, 4).Select(seed => Task.Run(() => ComeAndGo(turns, new Random(seed)), Cancelled));

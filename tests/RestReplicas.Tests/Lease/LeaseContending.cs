@@ -7,7 +7,7 @@ namespace RestReplicas.Tests.Lease;
 public sealed class LeaseContending
 {
     [Fact]
-    public async Task Calls_are_carried_out_in_order_and_one_at_a_time()
+    public async Task Lease_calls_run_one_at_a_time_in_the_order_they_were_queued()
     {
         await using var redis = await RedisProcess.StartNew();
         await using var node = new Contender("a", redis);
@@ -19,7 +19,7 @@ public sealed class LeaseContending
     }
 
     [Fact]
-    public async Task A_release_is_heard_by_the_others_and_answered_to_nobody()
+    public async Task Releasing_the_lease_notifies_other_nodes_and_gives_the_caller_no_response()
     {
         await using var redis = await RedisProcess.StartNew();
         await using var a = new Contender("a", redis);
@@ -33,7 +33,7 @@ public sealed class LeaseContending
     }
 
     [Fact]
-    public async Task Every_call_is_answered_even_when_Redis_is_frozen()
+    public async Task Every_lease_call_returns_Unknown_while_Redis_is_frozen()
     {
         await using var redis = await RedisProcess.StartNew();
         await using var node = new Contender("a", redis, callLimit: TimeSpan.FromMilliseconds(100), timeToLive: TimeSpan.FromSeconds(10));
@@ -48,7 +48,7 @@ public sealed class LeaseContending
     }
 
     [Fact]
-    public async Task Stopping_first_carries_out_what_waits_and_gives_back_what_was_granted_too_late()
+    public async Task Stopping_runs_queued_calls_and_releases_a_lease_granted_during_the_stop()
     {
         await using var redis = await RedisProcess.StartNew();
         var node = new Contender("a", redis);
@@ -60,7 +60,7 @@ public sealed class LeaseContending
     }
 
     [Fact]
-    public async Task A_lease_that_nobody_renews_ends()
+    public async Task A_lease_that_is_not_renewed_expires()
     {
         await using var redis = await RedisProcess.StartNew();
         await using var node = new Contender("a", redis, timeToLive: TimeSpan.FromMilliseconds(300));

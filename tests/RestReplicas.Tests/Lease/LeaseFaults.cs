@@ -10,7 +10,7 @@ public sealed class LeaseFaults
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(2);
 
     [Fact]
-    public async Task A_minority_is_given_back()
+    public async Task A_lease_acquired_on_only_a_minority_of_Redis_servers_is_released()
     {
         await using var world = await LeaseWorld.Start(3);
         var a = await world.Node("a");
@@ -24,7 +24,7 @@ public sealed class LeaseFaults
     }
 
     [Fact]
-    public async Task Of_two_tokens_on_equally_many_servers_the_elder_counts_as_the_holder()
+    public async Task Of_two_tokens_on_equally_many_servers_the_token_that_expires_first_is_the_holder()
     {
         await using var world = await LeaseWorld.Start(3);
         var a = await world.Node("a");
@@ -37,7 +37,7 @@ public sealed class LeaseFaults
 
     /// <summary>As that of a container that does not run when the node starts.</summary>
     [Fact]
-    public async Task A_server_whose_name_is_not_known_keeps_the_others_from_nothing()
+    public async Task An_unresolvable_Redis_host_does_not_prevent_a_lease_on_the_other_servers()
     {
         await using var world = await LeaseWorld.Start(2);
         var a = world.Unconnected("a", $"{new string('x', 64)}:6379"); // no resolver looks for a name as long as that
@@ -88,7 +88,7 @@ public sealed class LeaseFaults
     }
 
     [Theory, InlineData(1), InlineData(3)]
-    public async Task A_frozen_server_is_noticed_without_a_call(int servers)
+    public async Task A_frozen_Redis_server_is_detected_without_a_lease_call(int servers)
     {
         await using var world = await LeaseWorld.Start(servers, callLimit: Limit);
         var a = await world.Node("a");
@@ -97,7 +97,7 @@ public sealed class LeaseFaults
     }
 
     [Theory, InlineData(1, false), InlineData(3, false), InlineData(5, false), InlineData(1, true), InlineData(3, true)]
-    public async Task Without_a_majority_of_servers_the_answer_is_unknown(int servers, bool areFrozen)
+    public async Task Lease_calls_return_Unknown_without_a_majority_of_Redis_servers(int servers, bool areFrozen)
     {
         await using var world = await LeaseWorld.Start(servers, callLimit: TimeSpan.FromMilliseconds(100));
         var a = await world.Node("a");
@@ -110,7 +110,7 @@ public sealed class LeaseFaults
     }
 
     [Theory, InlineData(1), InlineData(3)]
-    public async Task A_grant_that_comes_too_late_is_taken_back(int servers)
+    public async Task A_lease_granted_after_its_TTL_has_elapsed_is_released(int servers)
     {
         await using var world = await LeaseWorld.Start(servers);
         var b = await world.Node("b");
@@ -125,7 +125,7 @@ public sealed class LeaseFaults
     }
 
     [Theory, InlineData(1, true), InlineData(3, true), InlineData(1, false), InlineData(3, false)]
-    public async Task Servers_that_were_frozen_for_long_or_restart_empty_serve_again(int servers, bool wereFrozen)
+    public async Task The_lease_works_again_after_frozen_Redis_servers_resume_or_restart_empty(int servers, bool wereFrozen)
     {
         await using var world = await LeaseWorld.Start(servers, callLimit: Limit);
         var (a, b) = await world.Pair();
@@ -148,7 +148,7 @@ public sealed class LeaseFaults
     }
 
     [Theory, InlineData(1), InlineData(3)]
-    public async Task A_node_that_stops_after_a_renewal_without_an_answer_releases_the_lease(int servers)
+    public async Task A_node_that_stops_after_an_unanswered_renewal_releases_the_lease(int servers)
     {
         await using var world = await LeaseWorld.Start(servers, callLimit: Limit);
         var a = await world.Node("a");
@@ -167,7 +167,7 @@ public sealed class LeaseFaults
     }
 
     [Theory, InlineData(1), InlineData(3)]
-    public async Task A_node_starts_without_Redis_and_finds_it_later(int servers)
+    public async Task A_node_started_while_Redis_is_down_acquires_the_lease_once_Redis_is_up(int servers)
     {
         await using var world = await LeaseWorld.Start(servers, callLimit: Limit);
         await Task.WhenAll(world.Servers.Select(s => s.Process.Kill()));
@@ -193,7 +193,7 @@ public sealed class LeaseFaults
     }
 
     [Fact]
-    public async Task A_subscription_that_breaks_is_made_again()
+    public async Task A_broken_Redis_subscription_is_restored()
     {
         await using var world = await LeaseWorld.Start(1, callLimit: Limit);
         var (a, _) = await world.Pair();
@@ -208,7 +208,7 @@ public sealed class LeaseFaults
     }
 
     [Fact]
-    public async Task A_password_is_used_and_never_logged()
+    public async Task The_Redis_password_is_used_and_never_logged()
     {
         const string Secret = "correct-horse";
         await using var server = await RedisProcess.StartNew("--requirepass", Secret);

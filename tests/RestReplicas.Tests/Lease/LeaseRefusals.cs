@@ -13,7 +13,7 @@ public sealed class LeaseRefusals
     private const string AllOfOurs = "resetkeys resetchannels ~restreplicas:lease* &restreplicas:lease-events +@all";
 
     [Fact]
-    public async Task A_server_without_memory_is_named_until_it_has_some_and_a_leader_keeps_its_lease_there()
+    public async Task Redis_out_of_memory_causes_a_warning_and_blocks_acquiring_but_not_renewing_the_lease()
     {
         await using var redis = await RedisProcess.StartNew();
         await using var node = new Warned(redis.Address);
@@ -30,7 +30,7 @@ public sealed class LeaseRefusals
     }
 
     [Fact]
-    public async Task A_replica_is_named_as_such()
+    public async Task A_read_only_Redis_replica_causes_a_warning_until_it_is_promoted()
     {
         await using var master = await RedisProcess.StartNew();
         await using var redis = await RedisProcess.StartNew("--replicaof", "127.0.0.1", $"{master.Port}");
@@ -41,7 +41,7 @@ public sealed class LeaseRefusals
     }
 
     [Fact]
-    public async Task A_server_that_cannot_save_is_named()
+    public async Task A_Redis_server_that_refuses_writes_after_a_failed_save_causes_a_warning()
     {
         var directory = Leftovers.CreateFolder();
         await using var redis = await RedisProcess.StartNew("--dir", directory.FullName, "--save", "3600 1");
@@ -57,7 +57,7 @@ public sealed class LeaseRefusals
     [Theory]
     [InlineData("~other:* &* +@all", "one of the keys")]
     [InlineData("~restreplicas:lease* +@all", "one of the channels")]
-    public async Task A_user_who_may_not_is_named_until_it_may(string allowed, string lacks)
+    public async Task Missing_Redis_ACL_permissions_cause_a_warning_until_they_are_granted(string allowed, string lacks)
     {
         await using var redis = await RedisProcess.StartNew();
         await redis.Ask($"ACL SETUSER replica on >secret resetchannels {allowed}");
@@ -69,7 +69,7 @@ public sealed class LeaseRefusals
     }
 
     [Theory, InlineData(""), InlineData(",password=wrong"), InlineData(",user=nobody,password=wrong")]
-    public async Task A_server_that_does_not_know_us_is_named(string credentials)
+    public async Task Missing_or_wrong_Redis_credentials_cause_a_warning(string credentials)
     {
         await using var redis = await RedisProcess.StartNew("--requirepass", "secret");
         await using var node = new Warned(Patient with { Redis = [redis.Address + credentials], CallLimit = Silence });
@@ -82,7 +82,7 @@ public sealed class LeaseRefusals
         "DENIED Redis is running in protected mode because protected mode is enabled and no password is set for the default user.",
         "DENIED Redis is running in protected mode", "'requirepass'")]
     [InlineData("ERR max number of clients reached", "ERR max number of clients reached", "Lease:Redis")]
-    public async Task A_server_that_closes_each_connection_with_a_sentence_is_named_with_it(string sentence, params string[] facts)
+    public async Task An_error_that_Redis_sends_before_closing_the_connection_appears_in_the_warning(string sentence, params string[] facts)
     {
         using var server = new TcpListener(IPAddress.Loopback, 0);
         server.Start();
@@ -101,7 +101,7 @@ public sealed class LeaseRefusals
     }
 
     [Fact]
-    public async Task A_server_that_still_loads_is_named_until_it_has_loaded()
+    public async Task A_Redis_server_that_is_loading_its_data_causes_a_warning_until_it_has_loaded()
     {
         var directory = Leftovers.CreateFolder();
         await using var redis = await RedisProcess.StartNew(
@@ -118,7 +118,7 @@ public sealed class LeaseRefusals
     }
 
     [Fact]
-    public async Task A_member_of_a_Redis_Cluster_that_names_one_out_of_reach_is_named()
+    public async Task A_Redis_Cluster_redirect_to_an_unreachable_node_causes_a_warning()
     {
         var (bus, ownersBus) = (Ports.Free(), Ports.Free());
         await using var redis = await RedisProcess.StartNew("--cluster-enabled", "yes", "--cluster-port", $"{bus}");
@@ -132,7 +132,7 @@ public sealed class LeaseRefusals
     }
 
     [Fact]
-    public async Task One_that_refuses_of_three_is_named_and_the_lease_is_granted()
+    public async Task One_failing_Redis_server_of_three_causes_a_warning_and_the_lease_is_still_granted()
     {
         await using var world = await LeaseWorld.Start(3);
         await world.Servers[1].Ask("CONFIG SET maxmemory 1");
@@ -142,7 +142,7 @@ public sealed class LeaseRefusals
     }
 
     [Fact]
-    public async Task A_holder_of_another_cluster_is_named_with_the_setting_that_keeps_them_apart()
+    public async Task A_lease_held_by_another_cluster_causes_a_warning_that_names_the_cluster_name_setting()
     {
         await using var redis = await RedisProcess.StartNew();
         await using var ours = new Warned(Patient with { Redis = [redis.Address], Ttl = TimeSpan.FromMilliseconds(200) }) { Topic = "lease-name" }; // this warning stays for five times as long

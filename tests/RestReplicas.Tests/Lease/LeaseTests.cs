@@ -21,7 +21,7 @@ public sealed class LeaseTests
     }
 
     [Theory, InlineData(1), InlineData(3)]
-    public async Task Of_many_that_contend_at_once_at_most_one_is_granted(int servers)
+    public async Task At_most_one_of_several_concurrent_contenders_is_granted_the_lease(int servers)
     {
         await using var world = await LeaseWorld.Start(servers);
         var nodes = new[] { await world.Node("a"), await world.Node("b"), await world.Node("c") };
@@ -36,7 +36,7 @@ public sealed class LeaseTests
     }
 
     [Theory, InlineData(1), InlineData(3)]
-    public async Task Validity_ends_before_any_server_forgets(int servers)
+    public async Task The_holder_treats_its_lease_as_expired_before_the_key_expires_in_Redis(int servers)
     {
         await using var world = await LeaseWorld.Start(servers);
         var a = await world.Node("a");
@@ -56,7 +56,7 @@ public sealed class LeaseTests
     }
 
     [Theory, InlineData(1), InlineData(3)]
-    public async Task An_expired_lease_is_granted_to_another_and_never_renewed_over_it(int servers)
+    public async Task An_expired_lease_goes_to_another_node_and_the_former_holder_cannot_renew_it(int servers)
     {
         await using var world = await LeaseWorld.Start(servers);
         var (a, b) = await world.Pair();
@@ -69,7 +69,7 @@ public sealed class LeaseTests
     }
 
     [Theory, InlineData(1), InlineData(3)]
-    public async Task A_released_lease_is_free_at_once_and_others_hear_of_it(int servers)
+    public async Task A_released_lease_is_free_immediately_and_other_nodes_are_notified(int servers)
     {
         await using var world = await LeaseWorld.Start(servers);
         var (a, b) = await world.Pair();
@@ -87,7 +87,7 @@ public sealed class LeaseTests
     }
 
     [Theory, InlineData(1), InlineData(3)]
-    public async Task Releasing_leaves_the_lease_of_another_alone(int servers)
+    public async Task Releasing_with_an_old_token_does_not_remove_the_lease_of_another_node(int servers)
     {
         await using var world = await LeaseWorld.Start(servers);
         var (a, b) = await world.Pair();
@@ -99,7 +99,7 @@ public sealed class LeaseTests
     }
 
     [Theory, InlineData(1), InlineData(3)]
-    public async Task The_lease_is_replaced_only_by_who_names_its_token(int servers)
+    public async Task Replacing_a_held_lease_requires_its_current_token(int servers)
     {
         await using var world = await LeaseWorld.Start(servers);
         var (a, b) = await world.Pair();
@@ -117,7 +117,7 @@ public sealed class LeaseTests
     }
 
     [Theory, InlineData(1), InlineData(3)]
-    public async Task A_key_that_never_expires_can_be_replaced_like_any_other(int servers)
+    public async Task A_lease_key_without_a_TTL_can_be_replaced(int servers)
     {
         await using var world = await LeaseWorld.Start(servers);
         await world.OnEach($"SET {LeaseWorld.Key} somebody");
@@ -129,7 +129,7 @@ public sealed class LeaseTests
 
     /// <summary>The connections live as long as the node, which may contend for the lease again and again.</summary>
     [Fact]
-    public async Task Connections_keep_nothing_of_a_lease_that_was_acquired()
+    public async Task Acquiring_and_releasing_the_lease_leaks_no_event_handler_on_the_Redis_connection()
     {
         await using var world = await LeaseWorld.Start(1);
         var a = await world.Node("a");

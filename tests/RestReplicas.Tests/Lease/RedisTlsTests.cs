@@ -13,7 +13,8 @@ public sealed class RedisTlsTests : FolderTest
     [InlineData("127.0.0.1", true)]
     [InlineData("127.0.0.1", false, "Lease:Authority", "CN=ca intermediate")]
     [InlineData("redis.example", true, "redis.example", "127.0.0.1")]
-    public async Task The_lease_is_granted_over_tls_or_the_reason_is_told(string host, bool trusted, params string[] reason)
+    public async Task The_lease_is_granted_over_TLS_and_a_rejected_certificate_causes_a_warning_with_the_reason(
+        string host, bool trusted, params string[] reason)
     {
         _authority.Issue("redis", host);
         var port = Ports.Free();

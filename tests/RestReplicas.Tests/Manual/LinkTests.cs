@@ -6,7 +6,7 @@ public sealed partial class LinkTests
         ["src/RestReplicas.Protocol/PROTOCOL.md", "src/RestReplicas.Protocol/GUARANTEES.md"];
 
     [Fact]
-    public void Every_link_into_the_repository_leads_to_a_file_and_its_anchor()
+    public void Every_relative_link_in_the_docs_points_to_an_existing_file_and_anchor()
     {
         var pages = ManualPage.All.Concat(Specification.Select(name => new ManualPage(name)));
         var links = pages.SelectMany(page => page.Links.Where(IsLocal).Select(link => (Page: page.Name, Link: link))).ToList();
@@ -23,7 +23,8 @@ public sealed partial class LinkTests
     [InlineData("api.md#glossary", false)]
     [InlineData("#batches", false)]
     [InlineData("no-such-page.md", false)]
-    public void A_link_starts_at_its_own_page(string link, bool leads) => Assert.Equal(leads, Leads("docs/concepts.md", link));
+    public void The_link_check_resolves_a_link_relative_to_its_page(string link, bool leads) =>
+        Assert.Equal(leads, Leads("docs/concepts.md", link));
 
     [Fact]
     public void The_README_links_to_every_page()
@@ -33,7 +34,7 @@ public sealed partial class LinkTests
     }
 
     [Fact]
-    public void Published_links_still_lead_somewhere()
+    public void Pages_and_anchors_of_published_links_still_exist()
     {
         var lines = File.ReadLines(ManualPage.InRepository("tests/RestReplicas.Tests/Manual/published-links.txt"));
         foreach (var words in lines.Where(line => !line.StartsWith('#')).Select(line => line.Split(' ')))
@@ -44,7 +45,7 @@ public sealed partial class LinkTests
     }
 
     [Fact]
-    public void Pages_that_messages_and_comments_name_exist()
+    public void Docs_pages_mentioned_in_source_and_configuration_files_exist()
     {
         var files = Directory.EnumerateFiles(ManualPage.InRepository("src"), "*.cs", SearchOption.AllDirectories)
             .Concat(Directory.EnumerateFiles(ManualPage.InRepository("compose"), "*"))

@@ -13,7 +13,7 @@ namespace RestReplicas.Tests.Manual;
 public sealed partial class ReferenceTests : FolderTest
 {
     [Fact]
-    public async Task The_headers_are_those_of_the_OpenAPI_document()
+    public async Task The_documented_headers_match_the_OpenAPI_document()
     {
         await using var node = await StartWithAllFeatures();
         var description = await Description.Of(node);
@@ -30,7 +30,7 @@ public sealed partial class ReferenceTests : FolderTest
     }
 
     [Fact]
-    public async Task The_metrics_are_those_that_a_node_has()
+    public async Task The_documented_metrics_match_the_metrics_of_a_node()
     {
         await using var node = await StartWithAllFeatures();
         node.Services.GetRequiredService<MetricsCollector>(); // creates the instruments
@@ -51,7 +51,7 @@ public sealed partial class ReferenceTests : FolderTest
     }
 
     [Fact]
-    public void The_alerts_are_those_of_the_rules_for_Prometheus()
+    public void The_documented_alerts_match_the_Prometheus_alert_rules()
     {
         var rules = File.ReadAllText(ManualPage.InRepository("compose/prometheus/alerts.yml"));
         var alerts = Alert().Matches(rules).Select(match => match.Groups["name"].Value);
@@ -60,7 +60,7 @@ public sealed partial class ReferenceTests : FolderTest
     }
 
     [Fact]
-    public void The_settings_and_their_defaults_are_those_of_the_code()
+    public void The_documented_settings_and_defaults_match_the_code()
     {
         // SettingsTests compares the defaults in this file with those in the code.
         var file = new ConfigurationBuilder().AddJsonFile(ManualPage.InRepository("appsettings.json")).Build();
@@ -80,7 +80,7 @@ public sealed partial class ReferenceTests : FolderTest
     }
 
     [Fact]
-    public async Task The_problem_types_are_those_of_the_code_and_of_HAProxy()
+    public async Task The_documented_problem_types_match_the_code_and_the_HAProxy_configuration()
     {
         await using var node = await StartWithAllFeatures();
         var described = node.Services.GetRequiredService<EndpointDataSource>().Endpoints
@@ -101,7 +101,7 @@ public sealed partial class ReferenceTests : FolderTest
     }
 
     [Fact]
-    public void Every_route_that_needs_a_key_stands_in_the_row_of_its_scope()
+    public void Every_route_that_needs_an_API_key_is_documented_under_its_scope()
     {
         var inCode = KeyTableTests.Table.Where(row => row.Scopes != "").Select(row => $"{TitleOf(row.Scopes)}: {row.Route}");
         var onPage = from row in new ManualPage("docs/access.md").Rows("Scopes")

@@ -13,14 +13,14 @@ public sealed class ScriptTests
     ];
 
     [Fact]
-    public void Every_block_that_a_script_or_an_excuse_names_exists()
+    public void Every_docs_code_block_referenced_by_a_test_script_or_the_skip_list_exists()
     {
         var lost = _references.Where(reference => !_blocks.Exists(reference.Names)).ToList();
         Assert.True(lost.Count == 0, $"No page has these blocks:\n{string.Join('\n', lost)}");
     }
 
     [Fact]
-    public void Every_shell_block_has_a_script_or_an_excuse()
+    public void Every_shell_block_in_the_docs_is_in_a_test_script_or_the_skip_list()
     {
         var commands = _blocks.Where(block => block.Language == "sh").ToList();
         var forgotten = commands.Where(block => !_references.Exists(reference => reference.Names(block))).ToList();
@@ -30,7 +30,7 @@ public sealed class ScriptTests
     }
 
     [Fact]
-    public void References_are_found_in_calls_and_through_functions()
+    public void Code_block_references_in_a_script_are_found_in_direct_calls_and_through_shell_functions()
     {
         const string Script = """
             # page docs/comment.md Comment

@@ -12,7 +12,7 @@ public sealed class FillingTests
     private const int Documents = 30;
 
     [Fact]
-    public async Task An_index_that_was_filled_while_documents_changed_has_each_of_them_once_and_no_other()
+    public async Task An_index_built_during_concurrent_writes_has_exactly_one_entry_per_document()
     {
         for (var seed = 1; seed <= 12; seed++)
         {

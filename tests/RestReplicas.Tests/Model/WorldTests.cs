@@ -10,15 +10,15 @@ public sealed class WorldTests
     private static readonly TimeSpan ShortenLimit = TimeSpan.FromSeconds(Setting("SHORTEN") ?? 120);
 
     [Fact]
-    public Task One_node_keeps_its_promises_however_long_it_goes_on() => Run(voters: 1, seeds: 1);
+    public Task A_single_node_matches_the_reference_model_under_random_requests() => Run(voters: 1, seeds: 1);
 
     /// <summary>They are asked in turn. Leaders are killed, and nodes return by snapshots.</summary>
     [Fact, Trait("Speed", "Slow")]
-    public Task Three_nodes_keep_them_too() => Run(voters: 3, seeds: 2);
+    public Task Three_nodes_match_the_reference_model_under_random_requests() => Run(voters: 3, seeds: 2);
 
     /// <summary>Without authors, exact undo and rules, as before an upgrade is ended.</summary>
     [Fact]
-    public Task A_node_at_level_4_keeps_them_too() => Run(voters: 1, seeds: 1, level: 4);
+    public Task A_node_at_cluster_level_4_matches_the_reference_model_under_random_requests() => Run(voters: 1, seeds: 1, level: 4);
 
     private static async Task Run(int voters, int seeds, int level = ClusterLevel.Newest)
     {

@@ -5,7 +5,7 @@ namespace RestReplicas.Tests.Naming;
 public sealed class HostNamesTests
 {
     [Fact]
-    public async Task A_silent_name_server_holds_one_thread_and_none_of_the_pool()
+    public async Task Concurrent_callers_share_one_slow_DNS_lookup_that_runs_outside_the_thread_pool()
     {
         using var mayAnswer = new ManualResetEventSlim();
         var lookupsOnPool = new ConcurrentQueue<bool>();
@@ -24,7 +24,7 @@ public sealed class HostNamesTests
     }
 
     [Fact]
-    public async Task An_answer_that_comes_too_late_for_one_caller_is_there_for_the_next()
+    public async Task A_slow_DNS_lookup_returns_the_cached_address_and_updates_it_for_later_callers()
     {
         using var mayAnswer = new SemaphoreSlim(1);
         using var answered = new SemaphoreSlim(0);

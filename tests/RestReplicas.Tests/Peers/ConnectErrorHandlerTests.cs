@@ -5,7 +5,7 @@ namespace RestReplicas.Tests.Peers;
 public sealed class ConnectErrorHandlerTests
 {
     [Fact]
-    public async Task A_connection_that_is_reset_at_once_is_one_that_could_not_be_made()
+    public async Task A_connection_reset_right_after_connecting_is_reported_as_ConnectionError()
     {
         var cancelled = TestContext.Current.CancellationToken;
         using var listener = new TcpListener(IPAddress.Loopback, 0);

@@ -31,7 +31,7 @@ public sealed class PeerClientLimitsTests : IDisposable
     }
 
     [Fact]
-    public void As_many_messages_leave_after_others_were_refused_answered_or_broke_off()
+    public void The_in_flight_message_limit_is_fully_available_again_after_responses_and_failures()
     {
         var most = 0;
         foreach (var answer in (Func<HttpResponseMessage>[])[Ok, () => throw new HttpRequestException("cut"), () => new(HttpStatusCode.ServiceUnavailable), Ok])
@@ -52,7 +52,7 @@ public sealed class PeerClientLimitsTests : IDisposable
     }
 
     [Fact]
-    public void Who_leads_no_longer_has_no_batch_under_way()
+    public void CancelBatches_fails_the_batch_that_is_in_flight()
     {
         _wire.Hold();
         _client.Send(new(Peer, 1, Messages.Requests["heartbeat"], Through: 9), append => append, _inputs.Add);
@@ -65,7 +65,7 @@ public sealed class PeerClientLimitsTests : IDisposable
     }
 
     [Fact]
-    public async Task Of_entries_only_the_one_that_was_asked_for_is_taken_whichever_peer_has_it()
+    public async Task FetchEntry_tries_each_peer_and_accepts_only_the_entry_at_the_requested_position()
     {
         var (entry, asked) = (Messages.Entry(8, "{}"u8.ToArray()), 0);
         _wire.Release(() => ++asked == 1 ? new(HttpStatusCode.NotFound)
@@ -77,7 +77,7 @@ public sealed class PeerClientLimitsTests : IDisposable
     }
 
     [Fact]
-    public void A_peer_is_silent_after_three_failures_in_a_row()
+    public void A_peer_is_reported_as_silent_after_three_consecutive_failures()
     {
         var link = new PeerLink(Peer, new ReplicationOptions(), TimeProvider.System);
         Assert.True(link.Notice(PeerState.Answers));
@@ -94,7 +94,7 @@ public sealed class PeerClientLimitsTests : IDisposable
 
     /// <summary>Who probes does so again only once this has ended.</summary>
     [Fact]
-    public async Task A_probe_of_an_address_that_is_none_ends_and_says_nothing()
+    public async Task Probing_an_invalid_host_name_completes_without_reporting_ConnectionRefused()
     {
         var host = string.Join('.', Enumerable.Repeat(new string('a', 60), 5)); // longer than any name may be, so that nobody is asked for it
         Assert.NotEqual(SocketError.ConnectionRefused, await PeerProbe.Connect(new($"http://{host}:1"), Limit));

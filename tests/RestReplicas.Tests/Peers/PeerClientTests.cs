@@ -22,7 +22,7 @@ public sealed class PeerClientTests : IDisposable
     }
 
     [Fact]
-    public void A_message_goes_to_its_route_with_the_secret_and_ends_in_the_answer()
+    public void A_request_is_sent_to_its_peer_route_with_the_cluster_secret_and_returns_the_response()
     {
         _wire.Answer = _ => Ok(Messages.Responses["matched"]);
 
@@ -34,7 +34,7 @@ public sealed class PeerClientTests : IDisposable
     }
 
     [Fact]
-    public void A_batch_that_fails_is_sent_again()
+    public void A_failed_batch_of_entries_is_retried()
     {
         _wire.Answer = attempt => attempt < 3 ? throw new HttpRequestException("cut") : Ok(Messages.Responses["matched"]);
 
@@ -46,7 +46,7 @@ public sealed class PeerClientTests : IDisposable
     [Theory]
     [InlineData(true, 3)]
     [InlineData(false, 1)]
-    public void A_batch_is_not_tried_for_ever_and_a_heartbeat_only_once(bool isBatch, int attempts)
+    public void A_failing_batch_is_tried_three_times_and_a_failing_heartbeat_once(bool isBatch, int attempts)
     {
         _wire.Answer = _ => throw new HttpRequestException("cut");
 
@@ -56,7 +56,7 @@ public sealed class PeerClientTests : IDisposable
     }
 
     [Fact]
-    public void A_peer_that_hangs_ends_a_heartbeat_and_a_batch_at_their_limits()
+    public void Heartbeats_and_batches_to_a_hanging_peer_time_out()
     {
         _client.Dispose();
         _client = Client(limit: TimeSpan.FromMilliseconds(100));
@@ -67,7 +67,7 @@ public sealed class PeerClientTests : IDisposable
     }
 
     [Fact]
-    public void Failing_batches_open_the_breaker_and_heartbeats_pass_it()
+    public void Failing_batches_open_the_circuit_breaker_and_heartbeats_bypass_it()
     {
         _wire.Answer = _ => throw new HttpRequestException("cut");
         SendBatch();
@@ -82,7 +82,7 @@ public sealed class PeerClientTests : IDisposable
     }
 
     [Fact]
-    public async Task A_heartbeat_that_gets_through_after_a_silence_closes_the_breaker()
+    public async Task A_successful_heartbeat_after_failures_closes_the_circuit_breaker()
     {
         _wire.Answer = _ => throw new HttpRequestException("cut");
         for (var i = 0; i < 4; i++)
@@ -98,7 +98,7 @@ public sealed class PeerClientTests : IDisposable
     }
 
     [Fact]
-    public void A_batch_of_a_log_that_is_no_more_is_not_sent()
+    public void A_batch_whose_entries_are_no_longer_in_the_log_fails_without_being_sent()
     {
         _client.Send(new(Peer, 1, Heartbeat, Through: 9), _ => null, _inputs.Add);
 
@@ -107,7 +107,7 @@ public sealed class PeerClientTests : IDisposable
     }
 
     [Fact]
-    public void A_new_batch_ends_the_one_before()
+    public void A_new_batch_cancels_the_previous_batch_to_the_same_peer()
     {
         _wire.Answer = attempt => attempt == 1 ? null : Ok(Messages.Responses["matched"]);
         _client.Send(new(Peer, 1, Heartbeat, Through: 9), append => append, _inputs.Add);
@@ -121,7 +121,7 @@ public sealed class PeerClientTests : IDisposable
     }
 
     [Fact]
-    public void An_answer_to_another_question_is_none()
+    public void A_response_of_the_wrong_type_fails_the_request()
     {
         _wire.Answer = _ => Ok(Messages.Responses["granted"]);
 
@@ -129,7 +129,7 @@ public sealed class PeerClientTests : IDisposable
     }
 
     [Fact]
-    public void A_peer_that_answers_garbage_is_told_of_once()
+    public void Malformed_responses_from_a_peer_fail_the_requests_and_are_reported_once()
     {
         _wire.Answer = _ => new(HttpStatusCode.OK) { Content = new StringContent("<html>hello</html>") };
 
@@ -140,7 +140,7 @@ public sealed class PeerClientTests : IDisposable
     }
 
     [Fact]
-    public void A_peer_that_refuses_the_secret_is_told_of_once()
+    public void A_peer_that_refuses_the_cluster_secret_is_reported_once_and_not_retried()
     {
         _wire.Answer = _ => new(HttpStatusCode.Unauthorized);
 
@@ -152,7 +152,7 @@ public sealed class PeerClientTests : IDisposable
     }
 
     [Fact]
-    public void A_peer_of_another_cluster_is_told_of_once_and_its_refusal_passed_on()
+    public void A_refusal_by_a_peer_of_another_cluster_is_delivered_and_reported_once()
     {
         _wire.Answer = _ => Ok(Messages.Responses["refused"]);
 
@@ -163,7 +163,7 @@ public sealed class PeerClientTests : IDisposable
     }
 
     [Fact]
-    public void Nobody_knows_where_a_stranger_is()
+    public void A_request_to_an_unknown_peer_fails()
     {
         _client.Send(new(new("n9"), 1, Heartbeat), append => append, _inputs.Add);
 
@@ -171,7 +171,7 @@ public sealed class PeerClientTests : IDisposable
     }
 
     [Fact]
-    public void A_peer_is_found_where_it_was_last_said_to_be()
+    public void Requests_go_to_the_most_recently_set_URL_of_a_peer()
     {
         _wire.Answer = _ => Ok(Messages.Responses["matched"]);
         _client.SetPeerUrl(Peer, "http://elsewhere:5");

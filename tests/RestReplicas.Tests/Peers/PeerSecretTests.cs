@@ -9,7 +9,7 @@ public sealed class PeerSecretTests
 
     /// <summary>As docs/tls.md replaces it: all nodes get both, one after the other, and then lose the old one.</summary>
     [Fact]
-    public void Amid_its_replacement_all_nodes_accept_each_other()
+    public void Nodes_accept_each_other_at_every_step_of_a_cluster_secret_rotation()
     {
         foreach (var together in ((string, string)[][])[[(Old, ""), (Old, Old), (New, Old)], [(New, Old), (New, "")]])
         {

@@ -44,7 +44,7 @@ public sealed class SnapshotTransferTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_snapshot_comes_whole_and_can_be_installed()
+    public async Task A_snapshot_is_downloaded_completely_and_can_be_installed()
     {
         Assert.Equal(new SnapshotFetched(_snapshot), await Fetch());
 
@@ -54,7 +54,7 @@ public sealed class SnapshotTransferTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_broken_connection_costs_no_byte_twice()
+    public async Task A_download_resumes_after_a_broken_connection_without_fetching_any_byte_twice()
     {
         _line.Cut = read => read >= 400_000;
 
@@ -66,7 +66,7 @@ public sealed class SnapshotTransferTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_line_that_brings_nothing_is_given_up_and_another_one_tried()
+    public async Task A_stalled_download_times_out_and_is_retried()
     {
         Stop();
         Start(TimeSpan.FromSeconds(2));
@@ -77,7 +77,7 @@ public sealed class SnapshotTransferTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_slow_line_may_take_as_long_as_it_needs_while_something_comes()
+    public async Task A_slow_download_does_not_time_out_while_bytes_keep_arriving()
     {
         var clock = new SteppedClock();
         Stop();
@@ -89,7 +89,7 @@ public sealed class SnapshotTransferTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task More_than_there_is_to_come_is_no_beginning_of_it()
+    public async Task A_download_succeeds_despite_a_leftover_file_larger_than_the_snapshot()
     {
         await File.WriteAllBytesAsync(_directory.IncomingFile(_snapshot.Id), new byte[_snapshot.Bytes + 1], Cancelled);
 
@@ -97,7 +97,7 @@ public sealed class SnapshotTransferTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_restart_goes_on_where_the_process_before_ended()
+    public async Task A_partial_download_resumes_after_a_restart()
     {
         _line.Hang = read => read >= 300_000;
         _ = Fetch();
@@ -114,7 +114,7 @@ public sealed class SnapshotTransferTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_is_not_what_was_offered_is_thrown_away()
+    public async Task A_download_with_wrong_content_digest_or_size_is_discarded()
     {
         var file = _directory.IncomingFile(_snapshot.Id);
         await File.WriteAllBytesAsync(file, new byte[1000], Cancelled);
@@ -129,7 +129,7 @@ public sealed class SnapshotTransferTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_snapshot_that_is_gone_is_asked_for_once()
+    public async Task The_download_of_a_snapshot_that_no_longer_exists_fails_without_retries()
     {
         await StoreWorld.Take(_node.Snapshots);
         Assert.Equal(new SnapshotNotFetched(_snapshot.Id), await Fetch());
@@ -137,7 +137,7 @@ public sealed class SnapshotTransferTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_peer_that_is_not_there_is_not_asked_for_ever()
+    public async Task A_download_that_keeps_failing_stops_after_a_limited_number_of_retries()
     {
         _line.Cut = _ => true;
         Assert.Equal(new SnapshotNotFetched(_snapshot.Id), await Fetch());
@@ -145,7 +145,7 @@ public sealed class SnapshotTransferTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task Without_room_nothing_is_fetched_and_what_came_of_others_makes_room_first()
+    public async Task A_download_deletes_older_partial_files_first_and_does_not_start_without_disk_space()
     {
         var other = _directory.IncomingFile(Guid.NewGuid());
         await File.WriteAllTextAsync(other, "?", Cancelled);
@@ -158,7 +158,7 @@ public sealed class SnapshotTransferTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_lack_of_room_is_logged_once()
+    public async Task A_lack_of_disk_space_for_a_snapshot_is_logged_once()
     {
         _directory.FreeBytes = () => 0;
         await Fetch();
@@ -168,7 +168,7 @@ public sealed class SnapshotTransferTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_newer_order_ends_the_one_under_way()
+    public async Task Fetching_a_newer_snapshot_cancels_the_download_in_progress()
     {
         _line.Hang = read => read >= 100_000;
         var first = Fetch();
@@ -182,7 +182,7 @@ public sealed class SnapshotTransferTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_part_can_be_asked_for_but_only_with_the_secret()
+    public async Task The_snapshot_endpoint_serves_range_requests_and_requires_the_cluster_secret()
     {
         using var http = new HttpClient { BaseAddress = new(_node.Status.Address.PeerUrl) };
         using var part = await Get(http, _snapshot.Id, Secret, new(10, 19));

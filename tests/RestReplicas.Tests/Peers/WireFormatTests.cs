@@ -11,7 +11,7 @@ public sealed class WireFormatTests
 
     [Theory]
     [MemberData(nameof(Requests))]
-    public void A_request_survives_the_wire(string name)
+    public void A_request_is_unchanged_after_encoding_and_decoding(string name)
     {
         var request = Messages.Requests[name];
 
@@ -23,7 +23,7 @@ public sealed class WireFormatTests
 
     [Theory]
     [MemberData(nameof(Responses))]
-    public void A_response_survives_the_wire(string name)
+    public void A_response_is_unchanged_after_encoding_and_decoding(string name)
     {
         var response = Messages.Responses[name];
 
@@ -31,7 +31,7 @@ public sealed class WireFormatTests
     }
 
     [Fact]
-    public void A_payload_travels_verbatim_and_is_not_copied_on_arrival()
+    public void An_entry_payload_is_decoded_byte_for_byte_without_being_copied()
     {
         var payload = Encoding.UTF8.GetBytes("""{"n": 1.0,  "ü":"\u0000"}""");
         var message = WireFormat.Encode(Messages.Append(Messages.Entry(8, payload)));
@@ -44,7 +44,7 @@ public sealed class WireFormatTests
 
     [Theory]
     [MemberData(nameof(Requests))]
-    public void No_bit_of_a_request_can_be_changed_unnoticed(string name)
+    public void A_request_with_any_single_bit_flipped_is_refused(string name)
     {
         var message = WireFormat.Encode(Messages.Requests[name]).ToArray();
         for (var i = 0; i < message.Length * 8; i++)
@@ -57,7 +57,7 @@ public sealed class WireFormatTests
 
     [Theory]
     [MemberData(nameof(Requests))]
-    public void A_request_that_is_cut_short_is_refused(string name)
+    public void A_truncated_request_is_refused(string name)
     {
         var message = WireFormat.Encode(Messages.Requests[name]);
         for (var length = 0; length < message.Length; length++)
@@ -67,7 +67,7 @@ public sealed class WireFormatTests
     }
 
     [Fact]
-    public void Garbage_with_a_good_checksum_is_refused_and_costs_no_memory()
+    public void Decoding_random_bytes_with_a_valid_checksum_neither_crashes_nor_allocates_excessively()
     {
         var random = new Random(7);
         var before = GC.GetAllocatedBytesForCurrentThread();
@@ -82,7 +82,7 @@ public sealed class WireFormatTests
     }
 
     [Fact]
-    public void A_message_of_another_version_is_refused_with_both_versions()
+    public void A_message_of_another_wire_format_version_is_refused_with_an_error_that_names_both_versions()
     {
         var message = WireFormat.Encode(Messages.Requests["heartbeat"]).ToArray();
         message[1] = 9;
@@ -102,7 +102,7 @@ public sealed class WireFormatTests
     }
 
     [Fact]
-    public void A_negative_index_is_refused()
+    public void A_request_with_a_negative_commit_index_is_refused()
     {
         var message = WireFormat.Encode((AppendRequest)Messages.Requests["heartbeat"] with { Commit = -1 });
 
@@ -113,7 +113,7 @@ public sealed class WireFormatTests
     [InlineData(9, 5)] // A gap after 7.
     [InlineData(8, 3)] // An older term than that of 7.
     [InlineData(8, 6)] // A newer term than the message's.
-    public void Entries_that_cannot_follow_what_is_before_them_are_refused(long index, long term)
+    public void An_append_request_with_an_index_gap_or_an_impossible_entry_term_is_refused(long index, long term)
     {
         var entry = Entry.Create(new(new(term), index), EntryKind.Command, 1, default);
 

@@ -124,7 +124,7 @@ public class FilterTests
     [InlineData(".updatedAt[gt]=1769902215249", true)]
     [InlineData(".updatedAt[gt]=1769902215250", false)]
     [InlineData(".updatedAt[in]=2024, 2026-01", true)]
-    public void A_filter_holds_or_does_not(string filter, bool holds)
+    public void Each_filter_operator_matches_exactly_the_expected_values(string filter, bool holds)
     {
         var at = filter.IndexOf('=', StringComparison.Ordinal);
 
@@ -145,7 +145,7 @@ public class FilterTests
     [InlineData("[a,b,]=1", "dots")]
     [InlineData("a[]b=1", "backslash")]
     [InlineData("[a,b,c,d,e,f,g,h,i,j,k,l,m,n,o,p,q]=1", "16 paths")]
-    public void A_filter_that_is_none_says_what_one_is(string filter, string said)
+    public void An_invalid_filter_is_refused_with_an_error_that_explains_the_syntax(string filter, string said)
     {
         var at = filter.IndexOf('=', StringComparison.Ordinal);
 
@@ -154,7 +154,7 @@ public class FilterTests
     }
 
     [Fact]
-    public void In_takes_a_hundred_values_and_no_more()
+    public void The_in_operator_accepts_at_most_100_values()
     {
         Assert.NotNull(Filter.Parse("a[in]", string.Join(',', Enumerable.Range(0, 100)), out _));
         Assert.Null(Filter.Parse("a[in]", string.Join(',', Enumerable.Range(0, 101)), out var fault));
@@ -178,7 +178,7 @@ public class FilterTests
     [InlineData("l.9,l.00", """{"l":[{},{},[{}]]}""")]
     [InlineData("l.9", """{"l":[]}""")]
     [InlineData("l", """{"l":[ {"p":1,"q":1}, {"p":2}, 5, [{"p":3}] ]}""")]
-    public void Fields_keep_members_byte_by_byte(string fields, string kept)
+    public void A_projection_keeps_the_selected_fields_byte_for_byte(string fields, string kept)
     {
         var document = """{ "a": 1.10 , "b" :{"c":-0, "d":"\u00e9"},"l":[ {"p":1,"q":1}, {"p":2}, 5, [{"p":3}] ],"\u00e9":true, "z":[ 1e400 ] }"""u8.ToArray();
 
@@ -186,7 +186,7 @@ public class FilterTests
     }
 
     [Fact]
-    public void A_cursor_belongs_to_its_question_and_is_worth_nothing_edited()
+    public void A_cursor_is_refused_if_it_was_edited_or_belongs_to_another_query()
     {
         var question = "orders sorted by total"u8.ToArray();
         var cursor = Cursor.After(new([[0x30, 1], [0]], "a~b"), question);

@@ -45,7 +45,7 @@ public sealed class FoldedTextTests
     [InlineData("علي كريمي", "علی کریمی")]
     [InlineData("שָׂרָה", "שרה")]
     [InlineData("𞤀𞤤𞤭", "𞤢𞤤𞤭")]
-    public void A_name_is_found_as_people_type_it(string stored, string typed) => Assert.True(Finds(stored, typed));
+    public void Search_ignores_case_accents_and_typographic_variants(string stored, string typed) => Assert.True(Finds(stored, typed));
 
     [Theory]
     [InlineData("カキ", "カギ")]
@@ -56,10 +56,11 @@ public sealed class FoldedTextTests
     [InlineData("Ida Falk", "\u00a8")]
     [InlineData("@[", "`{")]
     [InlineData("é@[", "`{")]
-    public void Differences_that_matter_stay(string stored, string typed) => Assert.False(Finds(stored, typed));
+    public void Search_distinguishes_characters_and_word_boundaries_that_change_the_meaning(string stored, string typed) =>
+        Assert.False(Finds(stored, typed));
 
     [Fact]
-    public void What_earlier_releases_treat_as_equal_is_equal()
+    public void Characters_that_earlier_releases_fold_to_the_same_string_still_fold_alike()
     {
         var ofGroups = Letters.Split(' ').SelectMany(group => group.Select(letter => (Text: $"{letter}", Same: group[..1])));
         var ofCases = Characters.Select(character => (Text: character, Same: character.ToLowerInvariant()))
@@ -70,7 +71,7 @@ public sealed class FoldedTextTests
     }
 
     [Fact]
-    public void Of_ASCII_only_the_capitals_change_in_texts_of_any_length()
+    public void Folding_an_ASCII_string_of_any_length_only_lowercases_it()
     {
         var ascii = string.Concat(Characters[..128]);
         for (var start = 0; start < ascii.Length; start++)
@@ -81,14 +82,14 @@ public sealed class FoldedTextTests
     }
 
     [Fact]
-    public void A_folded_text_stays_as_it_is()
+    public void String_folding_is_idempotent()
     {
         var folded = FoldedText.Of(string.Concat(Characters));
         Assert.Equal(folded, FoldedText.Of(folded));
     }
 
     [Fact]
-    public void No_character_grows_more_than_the_buffers_allow()
+    public void MaxGrowth_equals_the_largest_expansion_of_any_folded_character()
     {
         var growths = Characters.Select(character => Rune.GetRuneAt(character, 0))
             .Select(character => (FoldingTable.Find(character)?.Length ?? 0) / (double)character.Utf8SequenceLength);
@@ -96,7 +97,7 @@ public sealed class FoldedTextTests
     }
 
     [Fact]
-    public void A_text_may_be_cut_anywhere()
+    public void A_string_truncated_at_any_byte_folds_to_a_prefix_of_the_whole_folded_string()
     {
         var text = Encoding.UTF8.GetBytes(string.Concat(Enumerable.Repeat("\ufdfaÉ𞤀x", 60)));
         var whole = FoldedText.Of(text);
@@ -110,10 +111,10 @@ public sealed class FoldedTextTests
     }
 
     [Fact]
-    public void Invalid_bytes_are_replacement_characters() => Assert.Equal("a\ufffdb"u8, FoldedText.Of([(byte)'A', 0xFF, (byte)'B']));
+    public void Invalid_UTF8_folds_to_a_replacement_character() => Assert.Equal("a\ufffdb"u8, FoldedText.Of([(byte)'A', 0xFF, (byte)'B']));
 
     [Fact]
-    public void Contains_agrees_with_a_search_in_the_whole_folded_text()
+    public void Contains_agrees_with_a_plain_search_in_the_whole_folded_string()
     {
         string[] letters = ["a", "A", "a", "á", "b", "B", " ", "\u0301", "ß", "\ufdfa", "한"];
         var random = new Random(1);
@@ -130,7 +131,7 @@ public sealed class FoldedTextTests
     [Theory]
     [InlineData("ab")]
     [InlineData("\ufdfa")]
-    public void A_long_part_is_found_at_the_end_of_a_long_text_that_repeats_itself(string repeated)
+    public void A_long_substring_is_found_at_the_end_of_a_long_repetitive_string(string repeated)
     {
         var text = string.Concat(Enumerable.Repeat(repeated, 300_000)) + "Z";
         Assert.True(Finds(text, text[^4000..] + " "));

@@ -22,7 +22,7 @@ public sealed class TimePeriodTests
     [InlineData("2016-12-31T23:59:60Z", "2017-01-01T00:00:00.000Z")]
     [InlineData("9999-12-31T23:59:59.9999999Z", "9999-12-31T23:59:59.999Z")] // DateTimeOffset.MaxValue
     [InlineData("2026-12-22T17:27", "2026-12-22T17:27:00.000Z")]
-    public void All_parameters_read_a_time_in_the_same_way(string text, string expected)
+    public void History_filter_and_expiry_parameters_parse_the_same_timestamp_formats(string text, string expected)
     {
         Assert.Equal(expected, Rfc3339.Of(PastBound.Parse(text)!.Time));
         Assert.Equal(expected, Rfc3339.Of(ValueKey.TimeOf(Filter.Parse(".updatedAt", text, out _)!.Ranges[0].From)));
@@ -44,10 +44,10 @@ public sealed class TimePeriodTests
     [InlineData("0001-01-01T00:00+01:00")]
     [InlineData("2026-12-22T18:27Z\n")]
     [InlineData("٢٠٢٦")]
-    public void What_is_no_time_or_has_no_offset_for_its_zone_is_refused(string text) => Assert.Null(TimePeriod.Parse(text));
+    public void An_invalid_timestamp_or_a_zone_name_without_an_offset_is_refused(string text) => Assert.Null(TimePeriod.Parse(text));
 
     [Fact]
-    public void A_number_with_decimals_is_a_position_only_in_a_cluster_that_has_that_term()
+    public void A_Unix_time_with_decimals_is_read_as_a_log_position_only_if_the_cluster_has_that_term()
     {
         Assert.Equal(1_766_400_000_250, PastBound.Parse("1766400000.25", isTerm: _ => false)!.Time);
         Assert.Equal(25, PastBound.Parse("1766400000.25", isTerm: _ => true)!.Position!.Value.Index);
@@ -55,7 +55,7 @@ public sealed class TimePeriodTests
     }
 
     [Fact]
-    public void Times_are_read_as_the_runtime_prints_them_and_damaged_ones_throw_nothing()
+    public void Round_trip_formatted_timestamps_are_parsed_and_corrupted_timestamps_do_not_throw()
     {
         var random = new Random(1);
         for (var round = 0; round < 2000; round++)

@@ -18,7 +18,7 @@ public class ValueKeyTests
     ];
 
     [Fact]
-    public void The_order_of_keys_is_the_order_of_values()
+    public void Encoded_keys_sort_in_the_same_order_as_their_JSON_values()
     {
         var keys = Order.Select(line => line.Select(KeyOf).ToArray()).Prepend([ValueKey.Of("{}"u8, Path("v"))]).ToArray();
 
@@ -46,7 +46,7 @@ public class ValueKeyTests
     [InlineData("a.c", null)]
     [InlineData("A", null)]
     [InlineData("b.c.d", null)]
-    public void A_path_leads_to_a_value_or_nowhere(string path, string? value)
+    public void A_field_path_resolves_to_its_value_or_to_the_key_for_a_missing_value(string path, string? value)
     {
         var document = """{"a":1,"b":{"z":{"c":0},"c":2,"0":9},"d":[3,4,{"e":5}],"x.y":6,"x[0]":7,"\\":8}"""u8;
 
@@ -54,7 +54,7 @@ public class ValueKeyTests
     }
 
     [Fact]
-    public void Long_values_are_told_apart_by_filters_and_alike_to_sorting()
+    public void Long_values_with_a_common_prefix_have_different_full_keys_but_equal_truncated_keys()
     {
         var (one, other) = (KeyOf($"\"{new string('x', 300)}1\""), KeyOf($"\"{new string('x', 300)}2\""));
 
@@ -68,7 +68,7 @@ public class ValueKeyTests
     [InlineData(@"a\.b", @"a\.b")]
     [InlineData(@"\limit", "limit")]
     [InlineData("größe", "größe")]
-    public void A_path_has_one_spelling(string text, string spelling) => Assert.Equal(spelling, Path(text).Text);
+    public void A_field_path_is_normalized_to_a_canonical_spelling(string text, string spelling) => Assert.Equal(spelling, Path(text).Text);
 
     [Theory]
     [InlineData("")]
@@ -77,7 +77,7 @@ public class ValueKeyTests
     [InlineData("a[0]")]
     [InlineData(@"a\")]
     [InlineData("a\tb")]
-    public void What_is_no_path_is_refused_with_a_reason(string text)
+    public void An_invalid_field_path_is_refused_with_a_reason(string text)
     {
         Assert.Null(MemberPath.Parse(text, out var fault));
         Assert.NotEmpty(fault);

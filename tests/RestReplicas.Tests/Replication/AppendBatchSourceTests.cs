@@ -7,7 +7,7 @@ namespace RestReplicas.Tests.Replication;
 public sealed class AppendBatchSourceTests
 {
     [Fact]
-    public void What_was_asked_for_before_the_log_was_cut_is_not_sent()
+    public void A_batch_requested_before_the_log_was_truncated_is_not_sent()
     {
         using var world = new StoreWorld();
         var tail = new LogTail(maxBytes: 1000, lastIndex: 7);

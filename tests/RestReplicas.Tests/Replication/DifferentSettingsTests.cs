@@ -6,7 +6,7 @@ public sealed class DifferentSettingsTests : FolderTest
     private readonly Dictionary<string, string> _voters = WebNode.Voters(3);
 
     [Fact]
-    public async Task A_node_with_another_secret_takes_no_part_until_it_has_the_right_one()
+    public async Task A_node_with_the_wrong_cluster_secret_is_excluded_until_the_secret_is_fixed()
     {
         await using var cluster = await WebCluster.Start(3, ("Cluster:Secret", "the one that all nodes know"));
         var leader = await cluster.Leader();
@@ -24,7 +24,7 @@ public sealed class DifferentSettingsTests : FolderTest
     }
 
     [Fact]
-    public async Task Nodes_that_disagree_about_the_voters_found_nothing_and_say_why()
+    public async Task Nodes_with_different_voter_lists_do_not_bootstrap_and_report_why()
     {
         await using var first = await Start("n1");
         await using var second = await Start("n2");

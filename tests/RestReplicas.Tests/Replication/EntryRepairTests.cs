@@ -7,7 +7,7 @@ namespace RestReplicas.Tests.Replication;
 public sealed class EntryRepairTests
 {
     [Fact]
-    public async Task A_leader_whose_entry_is_spoilt_fetches_it_again_and_feeds_its_follower()
+    public async Task A_leader_fetches_a_corrupted_entry_from_a_peer_and_replicates_it_to_a_lagging_follower()
     {
         // What is sent to the follower that comes back is to be read from the file: neither from memory, nor repeated from before.
         await using var cluster = await WebCluster.Start(3, ("Replication:TailBytes", "65536"), ("Replication:BatchRetries", "0"));
@@ -27,7 +27,7 @@ public sealed class EntryRepairTests
     }
 
     [Fact]
-    public async Task A_snapshot_that_spoilt_entries_prevent_is_made_once_each_is_mended()
+    public async Task A_snapshot_blocked_by_corrupted_entries_succeeds_after_they_are_repaired()
     {
         await using var cluster = await WebCluster.Start(2);
         var leader = await cluster.Leader();

@@ -13,7 +13,7 @@ public sealed class FrozenNodeTests : FolderTest, IAsyncLifetime
     public async ValueTask InitializeAsync() => _node = Own(await WebNode.StartAlone(Folder, ("Replication:QuorumTimeout", "00:00:00.8")));
 
     [Fact]
-    public async Task Who_led_before_it_was_frozen_is_not_believed_to_lead_until_it_moves_again()
+    public async Task A_frozen_leader_stops_reporting_itself_as_leader_until_it_resumes()
     {
         using var thaw = new ManualResetEventSlim();
         await _node.Node.Freeze(() => thaw.Wait(Eventually.Limit * 2));
@@ -33,7 +33,7 @@ public sealed class FrozenNodeTests : FolderTest, IAsyncLifetime
     /// The node is frozen until its stop no longer waits for pending writes. The requests have no time limit that could end them.
     /// </summary>
     [Fact]
-    public async Task Whatever_a_node_was_asked_for_last_is_answered_before_it_is_gone()
+    public async Task A_stopping_node_refuses_all_pending_and_later_requests_instead_of_leaving_them_waiting()
     {
         var node = _node.Node;
         await node.Freeze(() => SpinWait.SpinUntil(() => node.IsStopping, Eventually.Limit));
@@ -54,7 +54,7 @@ public sealed class FrozenNodeTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task Who_waits_for_an_entry_is_told_when_it_is_applied_and_not_before()
+    public async Task WaitForApplied_returns_true_once_the_entry_is_applied()
     {
         var next = _node.Status.Applied.Index + 1;
         var waiting = _node.Node.WaitForApplied(next, Eventually.Limit, Cancelled).AsTask();

@@ -15,7 +15,7 @@ public sealed class FullNodeTests
     [Theory]
     [InlineData(CannotApply, 0)]
     [InlineData(CannotSave, 1)]
-    public async Task A_leader_answers_the_write_under_way_without_waiting_for_its_timeout_and_stays_quiet(int limit, int restarts)
+    public async Task A_leader_whose_disk_fills_up_fails_the_pending_write_with_504_and_logs_no_exceptions(int limit, int restarts)
     {
         await using var cluster = await StartWithSmallNode(limit);
         var full = await LetLead(cluster, "n1");
@@ -37,7 +37,7 @@ public sealed class FullNodeTests
     [Theory]
     [InlineData(CannotApply)]
     [InlineData(CannotSave)]
-    public async Task A_follower_stays_quiet_and_catches_up_when_it_has_space(int limit)
+    public async Task A_follower_with_a_full_disk_logs_no_exceptions_and_catches_up_once_it_has_disk_space(int limit)
     {
         await using var cluster = await StartWithSmallNode(limit);
         var leader = await LetLead(cluster, "n2");
@@ -53,7 +53,7 @@ public sealed class FullNodeTests
     }
 
     [Fact]
-    public async Task A_single_node_refuses_a_write_that_it_could_not_save_and_takes_the_next()
+    public async Task A_single_node_refuses_a_write_too_large_for_its_disk_with_507_and_accepts_the_next_write()
     {
         await using var cluster = WebCluster.Empty(1, WebCluster.Patient);
         await cluster.Start("n1", Small(CannotSave));
@@ -66,7 +66,7 @@ public sealed class FullNodeTests
     }
 
     [Fact]
-    public async Task A_single_node_that_cannot_apply_a_write_says_why_it_takes_no_others()
+    public async Task A_single_node_without_disk_space_to_apply_a_write_refuses_further_writes_and_says_why()
     {
         await using var cluster = WebCluster.Empty(1, WebCluster.Patient);
         await cluster.Start("n1", Small(CannotApply));

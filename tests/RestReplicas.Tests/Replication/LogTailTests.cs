@@ -7,7 +7,7 @@ public sealed class LogTailTests
     private readonly LogTail _tail = new(maxBytes: 1000, lastIndex: 4);
 
     [Fact]
-    public void What_is_not_saved_stays_however_much_it_is()
+    public void Unsaved_entries_stay_in_the_log_tail_even_beyond_its_size_limit()
     {
         for (var index = 5; index < 105; index++)
         {
@@ -24,7 +24,7 @@ public sealed class LogTailTests
     }
 
     [Fact]
-    public void A_removal_begins_another_era()
+    public void Truncating_the_log_increments_Era_and_appending_does_not()
     {
         Save(1, 5, 6);
         var era = _tail.Era;
@@ -38,7 +38,7 @@ public sealed class LogTailTests
     }
 
     [Fact]
-    public void A_removal_below_everything_kept_leaves_the_tail_empty_there()
+    public void Truncating_before_the_first_cached_entry_restarts_the_log_tail_at_that_index()
     {
         Remove(3);
         Save(2, 3);
@@ -48,7 +48,7 @@ public sealed class LogTailTests
     }
 
     [Fact]
-    public void A_read_takes_what_fits_but_at_least_one()
+    public void A_read_returns_the_entries_that_fit_the_byte_limit_but_at_least_one()
     {
         Save(1, 5, 6, 7);
 
@@ -57,7 +57,7 @@ public sealed class LogTailTests
     }
 
     [Fact]
-    public void Entries_are_found_by_index_whatever_has_come_and_gone()
+    public void Entries_stay_contiguous_by_index_after_random_appends_truncations_and_trims()
     {
         var random = new Random(1);
         var (last, unsaved) = (4L, new Queue<long>());

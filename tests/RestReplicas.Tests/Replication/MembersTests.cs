@@ -8,7 +8,7 @@ public sealed class MembersTests
     private static readonly TimeSpan Limit = Eventually.Limit;
 
     [Fact]
-    public async Task A_fourth_node_is_fed_as_a_learner_and_votes_when_it_is_told_to()
+    public async Task A_new_node_replicates_as_a_learner_and_can_be_promoted_to_voter()
     {
         await using var cluster = await WebCluster.Start(3);
         var leader = await cluster.Leader();
@@ -47,7 +47,7 @@ public sealed class MembersTests
 
     /// <summary>So all of them can move, as from http to https, one after the other.</summary>
     [Fact]
-    public async Task Nodes_are_reached_where_they_say_that_they_are()
+    public async Task Nodes_use_the_URL_that_a_peer_advertises_instead_of_the_configured_URL()
     {
         await using var cluster = WebCluster.Empty(2);
         foreach (var (name, url) in cluster.Voters)
@@ -59,7 +59,7 @@ public sealed class MembersTests
     }
 
     [Fact]
-    public async Task A_voter_that_is_taken_out_is_fed_on_counts_no_more_and_is_an_error_until_it_is_back()
+    public async Task A_removed_voter_becomes_a_learner_and_the_leader_reports_an_error_until_it_is_added_back()
     {
         await using var cluster = await WebCluster.Start(3);
         var leader = await cluster.Leader();
@@ -80,7 +80,7 @@ public sealed class MembersTests
     }
 
     [Fact]
-    public async Task A_voter_whose_disk_was_wiped_comes_back_by_itself_and_votes_with_its_new_one()
+    public async Task A_voter_with_a_wiped_disk_rejoins_automatically_and_votes_with_its_new_disk()
     {
         await using var cluster = await WebCluster.Start(3, ("Replication:ReplaceAfter", "00:00:01"));
         var leader = await cluster.Leader();

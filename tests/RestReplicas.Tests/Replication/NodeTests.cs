@@ -7,7 +7,7 @@ public sealed class NodeTests : FolderTest
     private static readonly TimeSpan Limit = Eventually.Limit;
 
     [Fact]
-    public async Task A_single_voter_founds_its_cluster_and_takes_writes()
+    public async Task A_single_voter_bootstraps_its_cluster_and_accepts_writes()
     {
         await using var node = await WebNode.StartAlone(Folder);
 
@@ -21,7 +21,7 @@ public sealed class NodeTests : FolderTest
     }
 
     [Fact]
-    public async Task A_write_that_no_message_could_carry_is_refused_and_one_byte_less_is_not()
+    public async Task A_write_is_accepted_at_the_replication_message_limit_and_refused_one_byte_above_it()
     {
         await using var node = await WebNode.Start("n1", Folder, WebNode.Voters(1), ("Documents:MaxBatchBytes", "1048576"), ("Replication:MessageBytes", "3000000"));
         var before = (await node.Until(status => status.Leads)).View.Last;
@@ -35,7 +35,7 @@ public sealed class NodeTests : FolderTest
     }
 
     [Fact]
-    public async Task A_node_that_cannot_listen_does_not_start_and_lets_go_of_its_file()
+    public async Task A_node_whose_port_is_in_use_fails_to_start_and_releases_its_data_directory()
     {
         using var taken = new TcpListener(IPAddress.Loopback, 0);
         taken.Start();
@@ -50,7 +50,7 @@ public sealed class NodeTests : FolderTest
 
     /// <summary>Keys that balancers made in that time are forgotten, and let later ones seem forgotten too.</summary>
     [Fact]
-    public async Task Time_that_is_ahead_because_clocks_were_is_told_and_balancers_go_on_writing()
+    public async Task A_cluster_time_ahead_of_the_clock_causes_a_warning_and_load_balancer_writes_still_succeed()
     {
         var voters = WebNode.Voters(1);
         foreach (var ahead in (TimeSpan[])[TimeSpan.FromHours(2.7), TimeSpan.FromHours(3)])
@@ -70,7 +70,7 @@ public sealed class NodeTests : FolderTest
     }
 
     [Fact]
-    public async Task Three_nodes_found_a_cluster_and_a_write_reaches_them_all()
+    public async Task Three_nodes_bootstrap_a_cluster_and_replicate_a_write_to_every_node()
     {
         await using var cluster = await WebCluster.Start(3);
         var leader = await cluster.Leader();
@@ -87,7 +87,7 @@ public sealed class NodeTests : FolderTest
     }
 
     [Fact]
-    public async Task A_follower_that_was_away_is_fed_from_the_leaders_file()
+    public async Task A_follower_that_was_down_catches_up_from_the_log_on_the_leaders_disk()
     {
         await using var cluster = await WebCluster.Start(3, ("Replication:TailBytes", "65536"), ("Replication:BatchBytes", "8192"));
         var leader = await cluster.Leader();
@@ -105,7 +105,7 @@ public sealed class NodeTests : FolderTest
     }
 
     [Fact]
-    public async Task A_leader_whose_disk_is_full_makes_way_and_the_cluster_goes_on()
+    public async Task The_cluster_keeps_accepting_writes_when_the_disk_of_its_former_leader_fills_up()
     {
         await using var cluster = await WebCluster.Start(3);
         var leader = await cluster.Leader();
@@ -134,7 +134,7 @@ public sealed class NodeTests : FolderTest
     }
 
     [Fact]
-    public async Task A_node_of_another_cluster_is_refused_and_both_sides_say_so()
+    public async Task Nodes_of_different_clusters_refuse_each_other_and_both_report_the_error()
     {
         var voters = WebNode.Voters(2);
         foreach (var (name, url) in voters)
@@ -157,7 +157,7 @@ public sealed class NodeTests : FolderTest
     }
 
     [Fact]
-    public async Task A_stopping_node_takes_no_more_writes_and_lets_nobody_wait()
+    public async Task A_stopped_node_releases_status_waiters_and_refuses_writes_and_linearizable_reads()
     {
         await using var cluster = await WebCluster.Start(3);
         var leader = await cluster.Leader();
@@ -172,7 +172,7 @@ public sealed class NodeTests : FolderTest
     }
 
     [Fact]
-    public async Task Without_a_majority_nothing_is_confirmed_and_the_leader_steps_down()
+    public async Task A_leader_without_a_majority_steps_down_and_refuses_writes_and_linearizable_reads()
     {
         await using var cluster = await WebCluster.Start(3, ("Replication:QuorumTimeout", "00:00:00.8"), ("Replication:ElectionSilence", "00:00:01"));
         var leader = await cluster.Leader();

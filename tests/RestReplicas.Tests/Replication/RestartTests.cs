@@ -11,7 +11,7 @@ public sealed class RestartTests : FolderTest
     private static readonly TimeSpan Limit = Eventually.Limit * 2;
 
     [Fact]
-    public async Task Writes_that_were_under_way_are_answered_with_what_became_of_them()
+    public async Task Writes_in_flight_during_a_storage_failure_are_answered_with_their_true_outcome()
     {
         await using var node = await WebNode.StartAlone(Folder);
         using var enough = new CancellationTokenSource();
@@ -38,7 +38,8 @@ public sealed class RestartTests : FolderTest
     [Theory]
     [InlineData(true, "a rule")]
     [InlineData(false, "'current'")]
-    public async Task Where_a_safety_rule_is_broken_the_process_ends_with_an_error(bool isFound, string broken)
+    public async Task A_broken_invariant_or_an_unrecoverable_storage_failure_stops_the_process_with_exit_code_70(
+        bool isFound, string broken)
     {
         await using var node = await WebNode.StartAlone(Folder);
         var (ended, current) = (node.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping, Path.Combine(node.Data.Root, "current"));
@@ -54,7 +55,7 @@ public sealed class RestartTests : FolderTest
     }
 
     [Fact]
-    public async Task Reads_that_wait_for_the_leader_ask_it_again()
+    public async Task Linearizable_reads_on_a_follower_keep_succeeding_across_a_storage_failure()
     {
         await using var cluster = await WebCluster.Start(3);
         var leader = await cluster.Leader();

@@ -6,7 +6,7 @@ namespace RestReplicas.Tests.Replication;
 public sealed class TransferTests : FolderTest
 {
     [Fact]
-    public async Task Only_a_leader_hands_over_and_to_the_voter_it_is_told()
+    public async Task A_leader_transfers_leadership_to_the_named_voter_and_a_follower_refuses_to_transfer()
     {
         await using var cluster = await WebCluster.Start(3);
         var leader = await cluster.Leader();
@@ -22,7 +22,7 @@ public sealed class TransferTests : FolderTest
     }
 
     [Fact]
-    public async Task Writes_in_flight_during_a_transfer_are_applied_or_certainly_did_not_happen()
+    public async Task Writes_in_flight_during_a_leadership_transfer_are_applied_or_refused_without_effect()
     {
         await using var cluster = await WebCluster.Start(3);
         var leader = await cluster.Leader();
@@ -42,7 +42,7 @@ public sealed class TransferTests : FolderTest
     }
 
     [Fact]
-    public async Task A_leader_alone_has_nobody_to_hand_over_to_and_leads_on()
+    public async Task A_single_node_refuses_a_leadership_transfer_and_stays_leader()
     {
         await using var node = await WebNode.StartAlone(Folder);
 

@@ -24,7 +24,7 @@ public class GeneratedSchemaTests
     }
 
     [Fact]
-    public void Schemas_of_Zod_accept_what_Zod_accepts()
+    public void Schemas_generated_by_Zod_accept_and_reject_the_same_values_as_Zod()
     {
         using var file = typeof(GeneratedSchemaTests).Assembly.GetManifestResourceStream("zod-samples.json")!;
         using var samples = JsonDocument.Parse(file);
@@ -43,7 +43,7 @@ public class GeneratedSchemaTests
     [InlineData(JsonSerializerDefaults.General)]
     [InlineData(JsonSerializerDefaults.Web)]
     [InlineData(JsonSerializerDefaults.Strict)]
-    public void A_schema_of_the_exporter_accepts_what_the_serializer_writes(JsonSerializerDefaults defaults)
+    public void A_schema_from_JsonSchemaExporter_accepts_the_output_of_JsonSerializer(JsonSerializerDefaults defaults)
     {
         var options = new JsonSerializerOptions(defaults) { TypeInfoResolver = JsonSerializerOptions.Default.TypeInfoResolver };
         var schema = Compile(options.GetJsonSchemaAsNode(typeof(Order)).ToJsonString());
@@ -62,7 +62,7 @@ public class GeneratedSchemaTests
     [InlineData("\"4242\"", "4242", "#/previous/payments/0/number")]
     [InlineData("voucher", "cash", "#/previous/payments/1/$type")]
     [InlineData("[1,2]", "[1,2.5]", "#/previous/counts/a/1")]
-    public void A_schema_of_the_exporter_names_the_wrong_value(string right, string wrong, string place)
+    public void A_schema_from_JsonSchemaExporter_reports_the_pointer_of_an_invalid_value(string right, string wrong, string place)
     {
         var schema = Compile(JsonSerializerOptions.Web.GetJsonSchemaAsNode(typeof(Order)).ToJsonString());
         var order = JsonSerializer.Serialize(Example, JsonSerializerOptions.Web);

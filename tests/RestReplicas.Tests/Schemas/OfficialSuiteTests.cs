@@ -29,7 +29,8 @@ public class OfficialSuiteTests
     [InlineData("draft2020-12", true, "314 right, 9 other address, 4 anchor, 4 other draft")]
     [InlineData("draft7", false, "872 right, 33 other address, 16 inner $id, 6 anchor")]
     [InlineData("draft7", true, "234 right, 8 other address")]
-    public void Each_case_comes_out_as_it_says_or_its_schema_is_refused(string draft, bool optional, string expected)
+    public void Each_case_of_the_official_JSON_Schema_suite_passes_or_its_schema_is_refused_as_unsupported(
+        string draft, bool optional, string expected)
     {
         var folder = Path.Combine(Needs.Shared("data/json-schema-tests"), draft);
         var files = optional ? OptionalFiles(folder) : Directory.GetFiles(folder);

@@ -25,7 +25,7 @@ public class PatternTests
     [InlineData(@"^(?<year>\x41)[\b]\cJ\0$", "A\b\n\0", true)]
     [InlineData("^[^]$", "\n", true)]
     [InlineData("[]", "a", false)]
-    public void A_pattern_has_the_meaning_of_ECMA_262(string pattern, string text, bool matches) =>
+    public void Patterns_match_with_ECMA_262_semantics(string pattern, string text, bool matches) =>
         Assert.Equal(matches, Compile(SchemaOf(pattern)).Accepts(JsonSerializer.Serialize(text)));
 
     [Theory]
@@ -43,7 +43,7 @@ public class PatternTests
     [InlineData("a++", "nothing to repeat")]
     [InlineData("a{2,1}", "less than its minimum")]
     [InlineData("(a{1000}){1000}", "maxLength")]
-    public void A_pattern_that_cannot_be_used_is_refused_with_advice(string pattern, string advice)
+    public void An_invalid_or_unsupported_pattern_is_refused_with_advice(string pattern, string advice)
     {
         var error = Refusal(SchemaOf(pattern));
 
@@ -52,7 +52,7 @@ public class PatternTests
     }
 
     [Fact]
-    public void Generated_patterns_match_as_those_of_dotnet_do()
+    public void Random_patterns_match_the_same_strings_as_dotnet_Regex()
     {
         for (var round = 0; round < 1_500; round++)
         {
@@ -68,7 +68,7 @@ public class PatternTests
     }
 
     [Fact]
-    public void Any_text_is_compiled_or_refused()
+    public void Any_random_pattern_either_compiles_or_is_refused_with_an_error()
     {
         const string Syntax = @"\\\(()[]{}?*+|^$-,<>=!:pucxk01adé";
         for (var round = 0; round < 3_000; round++)

@@ -56,7 +56,7 @@ public class SchemaCostTests
 
     [Theory]
     [MemberData(nameof(CostlyCheckNames))]
-    public void A_costly_check_ends_with_its_budget(string name)
+    public void An_expensive_validation_stops_with_TooCostly_and_bounded_allocations(string name)
     {
         var (text, document) = CostlyChecks[name]();
         var schema = Compile(text);
@@ -68,7 +68,7 @@ public class SchemaCostTests
 
     [Theory]
     [MemberData(nameof(CostlySchemaNames))]
-    public void A_costly_schema_is_refused(string name)
+    public void A_schema_too_expensive_to_compile_is_refused_with_bounded_allocations(string name)
     {
         var text = CostlySchemas[name]();
 
@@ -84,7 +84,7 @@ public class SchemaCostTests
     }
 
     [Fact]
-    public void A_pattern_that_defeats_backtracking_is_answered() =>
+    public void A_catastrophic_backtracking_pattern_is_evaluated_within_the_budget() =>
         Assert.False(Compile("""{"pattern":"^(?=a)(a+)+$"}""").Accepts($"\"{Repeat("a", 50_000)}!\""));
 
     [Fact]
@@ -92,7 +92,7 @@ public class SchemaCostTests
         Assert.False(Compile("""{"uniqueItems":true}""").Accepts($"[{Join(100_000, n => $"[{n % 99_999}]")}]"));
 
     [Fact]
-    public void An_ordinary_mebibyte_takes_less_than_a_quarter_of_the_budget()
+    public void Validating_a_typical_1_MiB_document_takes_less_than_a_quarter_of_the_budget()
     {
         var document = $"[{Join(1024 * 1024 / OneBooking.Length, _ => OneBooking)}]";
 
@@ -100,7 +100,7 @@ public class SchemaCostTests
     }
 
     [Fact]
-    public void An_ordinary_document_fits_the_quick_budget_on_many_threads()
+    public void A_typical_document_validates_within_the_quick_budget_on_many_threads_concurrently()
     {
         var schema = Compile(Booking);
 
@@ -108,7 +108,7 @@ public class SchemaCostTests
     }
 
     [Fact]
-    public void The_deepest_document_fits_a_recursive_union_whose_discriminator_comes_last()
+    public void A_document_of_maximum_depth_validates_against_a_recursive_union_with_its_discriminator_last()
     {
         var alternatives = Join(3, kind => $$"""{"properties":{"child":{"$ref":"#"},"kind":{"const":{{kind}}} } }""");
         var document = Repeat("""{"child":""", 511) + "{}" + Repeat(""","kind":2}""", 511);
@@ -117,7 +117,7 @@ public class SchemaCostTests
     }
 
     [Fact]
-    public void A_small_stack_does_not_overflow()
+    public void Validating_a_deep_document_on_a_small_stack_returns_TooCostly_instead_of_overflowing()
     {
         var schema = Compile("""{"contains":{"anyOf":[{"$ref":"#"}]}}""");
         ValidationResult? result = null;
@@ -130,7 +130,7 @@ public class SchemaCostTests
     }
 
     [Fact]
-    public void A_document_is_invalid_even_if_explaining_that_takes_too_long()
+    public void A_document_is_reported_as_invalid_even_if_collecting_its_errors_exceeds_the_budget()
     {
         // The first pass takes more than half of the budget to reach the last item.
         var schema = Compile($$"""{"items":{{AllOf(800, """{"minLength":1}""")}}}""");

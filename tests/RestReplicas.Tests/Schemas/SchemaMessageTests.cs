@@ -45,11 +45,11 @@ public class SchemaMessageTests
         """{"oneOf":[{},false,{}]}""",
         "1",
         "#: The value must fit only one alternative of oneOf, but fits those at the indexes 0 and 2.")]
-    public void An_error_says_where_and_why(string schema, string document, params string[] expected) =>
+    public void A_validation_error_has_the_JSON_pointer_and_the_reason(string schema, string document, params string[] expected) =>
         Assert.Equal(expected, Compile(schema).Errors(document).Select(error => $"{error.Pointer}: {error.Detail}"));
 
     [Fact]
-    public void The_first_ten_errors_are_returned()
+    public void Only_the_first_ten_validation_errors_are_returned()
     {
         var schema = Compile("""{"properties":{"nights":{"items":{"format":"date"}}}}""");
 
@@ -59,7 +59,7 @@ public class SchemaMessageTests
     }
 
     [Fact]
-    public void An_error_is_short_however_long_names_and_values_are()
+    public void Validation_errors_stay_short_for_very_long_field_names_and_values()
     {
         var text = Repeat("x", 5_000);
         var schema = Compile($$"""{"items":{"additionalProperties":false,"enum":[{{Join(100, number => $"\"{number}{text}\"")}}]} }""");
@@ -71,7 +71,7 @@ public class SchemaMessageTests
     }
 
     [Fact]
-    public void Every_budget_has_the_whole_answer_or_none()
+    public void Validation_returns_all_errors_or_TooCostly_for_any_budget()
     {
         var schema = Compile($$"""{"items":{{Shapes.Replace("#/", "#/items/", StringComparison.Ordinal)}},"not":{"uniqueItems":true} }""");
         const string Document = """[{"kind":"circle","radius":1},{"radius":1},{"kind":"line"}]""";

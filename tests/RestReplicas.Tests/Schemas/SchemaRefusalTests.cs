@@ -33,7 +33,7 @@ public class SchemaRefusalTests
     [InlineData("""{"$ref":"#/$defs/missing"}""", "#/$ref", "not in the schema")]
     [InlineData("""{"$ref":"#/title","title":"x"}""", "#/$ref", "not to a schema")]
     [InlineData("""{"patternProperties":{"(a)\\1":true}}""", "#/patternProperties/(a)%5C1", "backtracking")]
-    public void A_refusal_names_the_place_and_the_reason(string schema, string place, string reason)
+    public void An_invalid_schema_is_refused_with_the_JSON_pointer_and_the_reason(string schema, string place, string reason)
     {
         var error = Refusal(schema);
 
@@ -64,7 +64,7 @@ public class SchemaRefusalTests
     }
 
     [Fact]
-    public void Unknown_keywords_are_listed_once_and_names_of_members_are_not()
+    public void Unknown_keywords_are_listed_once_and_field_names_are_not_mistaken_for_keywords()
     {
         var schema = Compile("""{"requierd":["a"],"title":"x","properties":{"a":{"x-order":1,"requierd":[]}},"default":{"b":1}}""");
 
@@ -72,24 +72,24 @@ public class SchemaRefusalTests
     }
 
     [Fact]
-    public void Formats_that_are_not_checked_are_listed() =>
+    public void Unchecked_formats_are_listed_as_unknown_keywords() =>
         Assert.Equal(["format datetime"], Compile("""{"format":"datetime","items":{"format":"date"}}""").UnknownKeywords);
 
     [Fact]
-    public void A_member_called_title_outside_properties_is_refused()
+    public void A_title_keyword_whose_value_is_an_object_is_refused()
     {
         Assert.Null(RestReplicas.Schemas.CompiledSchema.Compile("""{"title":{"type":"string"}}"""u8.ToArray(), out var error));
         Assert.Equal("#/title", error!.Pointer);
     }
 
     [Fact]
-    public void Rules_that_draft_7_ignores_beside_a_reference_are_listed() =>
+    public void Keywords_that_draft_7_ignores_next_to_a_ref_are_listed_as_unknown() =>
         Assert.Equal(
             ["maxItems beside $ref"],
             Compile($$"""{{{Draft7}},"items":{"$ref":"#","maxItems":1,"title":"x"} }""").UnknownKeywords);
 
     [Fact]
-    public void The_list_of_unknown_keywords_is_short()
+    public void The_list_of_unknown_keywords_is_limited_to_20_truncated_names()
     {
         var unknown = Compile($"{{{Join(100, number => $"\"{number}{Repeat("é", 1000)}\":1")}}}").UnknownKeywords;
 

@@ -30,7 +30,8 @@ public class SchemaValueTests
     [InlineData("""{"uniqueItems":true}""", "[1e99999999999999999999999,1e99999999999999999999998]", true)]
     [InlineData("""{"uniqueItems":true}""", "[1e99999999999999999999999,10e99999999999999999999998]", false)]
     [InlineData("""{"uniqueItems":true}""", "[1e100000000000000000,10e99999999999999999]", false)]
-    public void Numbers_are_exact(string schema, string document, bool fits) => Assert.Equal(fits, Compile(schema).Accepts(document));
+    public void Numeric_keywords_are_evaluated_with_arbitrary_precision(string schema, string document, bool fits) =>
+        Assert.Equal(fits, Compile(schema).Accepts(document));
 
     [Theory]
     [InlineData("""{"const":"\ud800"}""", """ "\uD800" """, true)]
@@ -40,7 +41,7 @@ public class SchemaValueTests
     [InlineData("""{"pattern":"^\\ud83d.$"}""", """ "\ud83da" """, true)]
     [InlineData("""{"required":["\udc00"],"additionalProperties":false}""", """{"\udc01":1}""", false)]
     [InlineData("""{"required":["a"]}""", """{"\u0061":1}""", true)]
-    public void Escapes_and_half_surrogates_are_characters(string schema, string document, bool fits) =>
+    public void String_escapes_and_lone_surrogates_are_validated_as_characters(string schema, string document, bool fits) =>
         Assert.Equal(fits, Compile(schema).Accepts(document));
 
     [Theory]
@@ -55,6 +56,6 @@ public class SchemaValueTests
     [InlineData("uuid", "123E4567-E89B-42D3-A456-426614174000", true)]
     [InlineData("uuid", "123e4567e89b42d3a456426614174000", false)]
     [InlineData("uri", "not checked", true)]
-    public void Four_formats_are_checked(string format, string text, bool fits) =>
+    public void Date_email_UUID_and_timestamp_formats_are_validated_and_URI_is_not(string format, string text, bool fits) =>
         Assert.Equal(fits, Compile($$"""{"format":"{{format}}"}""").Accepts($"\"{text}\""));
 }

@@ -9,7 +9,7 @@ public class SecondOpinionTests
     private readonly RandomText _random = new();
 
     [Fact]
-    public void Generated_schemas_accept_what_another_validator_accepts()
+    public void Random_schemas_validate_documents_the_same_way_as_JsonSchemaNet()
     {
         var options = new BuildOptions { Dialect = Dialect.Draft202012, SchemaRegistry = new() { Fetch = (_, _) => null } };
         for (var round = 0; round < 250; round++)

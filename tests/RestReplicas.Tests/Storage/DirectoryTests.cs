@@ -9,7 +9,7 @@ public sealed class DirectoryTests : FolderTest
     private string Root => Path.Combine(Folder, "n1");
 
     [Fact]
-    public void A_directory_in_use_is_refused_to_everybody_else()
+    public void A_data_directory_in_use_is_locked_against_a_second_open_and_other_processes()
     {
         using (DataDirectory.Open(Root, "test"))
         {
@@ -23,7 +23,7 @@ public sealed class DirectoryTests : FolderTest
     }
 
     [Fact, UnsupportedOSPlatform("windows")]
-    public void A_new_directory_is_for_its_user_only_and_an_existing_one_keeps_its_permissions()
+    public void A_new_data_directory_is_owner_only_and_an_existing_directory_keeps_its_permissions()
     {
         const UnixFileMode own = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute, shared = own | UnixFileMode.OtherExecute;
         using (var directory = DataDirectory.Open(Root, "test"))
@@ -46,7 +46,7 @@ public sealed class DirectoryTests : FolderTest
     }
 
     [Fact]
-    public void A_newer_versions_directory_is_refused_and_left_alone()
+    public void A_data_directory_of_a_newer_release_is_refused_and_left_intact()
     {
         DataDirectory.Open(Root, "test").Dispose();
         Sql("PRAGMA user_version = 999; CREATE TABLE release (version TEXT); INSERT INTO release VALUES ('9.1.2')");
@@ -56,7 +56,7 @@ public sealed class DirectoryTests : FolderTest
     }
 
     [Fact]
-    public void A_database_of_something_else_is_refused()
+    public void A_database_with_another_application_id_is_refused()
     {
         DataDirectory.Open(Root, "test").Dispose();
         Sql("PRAGMA application_id = 1");
@@ -64,7 +64,7 @@ public sealed class DirectoryTests : FolderTest
     }
 
     [Fact]
-    public void A_first_start_that_was_cut_short_begins_again()
+    public void An_interrupted_first_start_initializes_the_data_directory_again()
     {
         Directory.CreateDirectory(Path.Combine(Root, "making"));
         Directory.CreateDirectory(Path.Combine(Root, "gen-1"));
@@ -76,7 +76,7 @@ public sealed class DirectoryTests : FolderTest
     }
 
     [Fact]
-    public void A_directory_may_have_any_name()
+    public void A_data_directory_path_may_contain_special_characters()
     {
         var path = Path.Combine(Root, OperatingSystem.IsWindows() ? "a b%20#c;é&" : "a b%20#c?d;é&'\\e");
         using (var directory = DataDirectory.Open(path, "test"))
@@ -92,7 +92,7 @@ public sealed class DirectoryTests : FolderTest
 
     /// <summary>As under a parent of mode 0711; the disk is made, and opened again.</summary>
     [Fact, UnsupportedOSPlatform("windows")]
-    public void The_directory_above_need_not_be_readable()
+    public void A_data_directory_opens_without_read_permission_on_its_parent()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows opens no directories.");
         const UnixFileMode passable = UnixFileMode.UserWrite | UnixFileMode.UserExecute | UnixFileMode.GroupWrite | UnixFileMode.GroupExecute
@@ -115,7 +115,7 @@ public sealed class DirectoryTests : FolderTest
     }
 
     [Fact, UnsupportedOSPlatform("windows")]
-    public void Data_that_this_user_may_not_read_is_not_set_aside()
+    public void Data_without_read_permission_fails_the_start_and_is_not_quarantined()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has other permissions.");
         File.SetUnixFileMode(Folder, (UnixFileMode)0b111_111_111);
@@ -131,7 +131,7 @@ public sealed class DirectoryTests : FolderTest
     }
 
     [Fact]
-    public void A_path_that_cannot_be_a_directory_is_one_clear_sentence()
+    public void A_data_directory_path_that_is_a_file_fails_the_start_with_the_path_in_the_message()
     {
         File.WriteAllText(Root, "a file");
         Assert.Contains(Root, Refusal(), StringComparison.Ordinal);

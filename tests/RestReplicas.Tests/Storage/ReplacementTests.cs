@@ -10,7 +10,7 @@ public sealed class ReplacementTests : FolderTest
     private string Root => Path.Combine(Folder, "n1");
 
     [Fact]
-    public void An_empty_directory_is_a_fresh_disk()
+    public void An_empty_data_directory_is_not_marked_as_a_replacement_disk()
     {
         var state = Open(out var note);
         Assert.Equal((false, null), (state.Replacement, note));
@@ -26,7 +26,7 @@ public sealed class ReplacementTests : FolderTest
     [InlineData("gen-1/replica.db", null)]
     [InlineData("gen-1/replica.db", "")]
     [InlineData("gen-1/replica.db", "????????????????????????????????????????????")]
-    public void What_nobody_can_start_from_is_set_aside_for_a_disk_marked_as_a_replacement(string file, string? content)
+    public void An_unusable_data_directory_is_quarantined_and_the_new_disk_is_marked_as_a_replacement(string file, string? content)
     {
         var old = Open(out _).Disk;
         var damaged = Path.Combine(Root, file);
@@ -52,7 +52,7 @@ public sealed class ReplacementTests : FolderTest
     }
 
     [Fact]
-    public void A_page_that_is_damaged_sets_the_disk_aside_when_it_is_read()
+    public void A_corrupt_SQLite_page_found_at_startup_quarantines_the_disk()
     {
         Open(out _);
         using (var file = File.OpenWrite(Path.Combine(Root, "gen-1", "replica.db")))
@@ -65,7 +65,7 @@ public sealed class ReplacementTests : FolderTest
     }
 
     [Fact]
-    public async Task An_entry_that_is_not_applied_and_not_intact_is_damage_to_a_promise()
+    public async Task A_corrupt_unapplied_log_entry_quarantines_the_disk()
     {
         using var world = new StoreWorld();
         await world.Save(Noop(1, 1), Noop(1, 2));
@@ -78,7 +78,7 @@ public sealed class ReplacementTests : FolderTest
     }
 
     [Fact]
-    public async Task An_applied_entry_that_is_not_intact_stops_nobody_and_is_never_sent_on()
+    public async Task A_corrupt_applied_log_entry_does_not_prevent_a_start_but_reading_it_throws()
     {
         using var world = new StoreWorld();
         await world.SaveAndApply(Written(1, 1, Put("a")), Written(1, 2, Put("b"), 77), Written(1, 3, Put("c"), 99));
@@ -95,7 +95,7 @@ public sealed class ReplacementTests : FolderTest
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_replacement_that_was_cut_short_is_still_one(bool begun)
+    public void An_interrupted_quarantine_still_marks_the_new_disk_as_a_replacement(bool begun)
     {
         Directory.CreateDirectory(Root);
         File.WriteAllText(Path.Combine(Root, "current"), "damaged-\n");
@@ -109,7 +109,7 @@ public sealed class ReplacementTests : FolderTest
     }
 
     [Fact]
-    public void The_newest_two_are_kept_once_the_node_votes_again_in_the_same_cluster()
+    public void Only_the_newest_two_quarantined_directories_of_a_cluster_are_kept_once_the_node_votes_again()
     {
         var (cluster, other) = (new ClusterId(Guid.NewGuid()), new ClusterId(Guid.NewGuid()));
         var notes = new List<string>();
@@ -131,7 +131,7 @@ public sealed class ReplacementTests : FolderTest
     }
 
     [Fact]
-    public void The_operator_may_say_that_it_founds_like_an_empty_one()
+    public void A_forced_bootstrap_permanently_clears_the_replacement_mark()
     {
         Open(out _);
         File.Delete(Path.Combine(Root, "current"));

@@ -14,7 +14,7 @@ public sealed class EventJournalTests : FolderTest
     private string StatusFile => Path.Combine(Folder, "events", "status.jsonl");
 
     [Fact]
-    public void A_thousand_of_each_name_are_kept_so_wrong_keys_displace_no_failover()
+    public void The_journal_keeps_1000_events_per_kind_so_access_events_do_not_evict_status_events()
     {
         using (var history = Open())
         {
@@ -33,7 +33,7 @@ public sealed class EventJournalTests : FolderTest
     }
 
     [Fact]
-    public void The_file_stays_small()
+    public void The_journal_file_stays_bounded_and_keeps_the_newest_events()
     {
         using (var history = Open())
         {
@@ -53,7 +53,7 @@ public sealed class EventJournalTests : FolderTest
     [InlineData("{\"at\":\"2026-01-01T00:00:00.000Z\",\"number\":8")]
     [InlineData("\0\0\0\0\0\0\0\0\n")]
     [InlineData("[]\n{}\n{\"at\":7}\n")]
-    public void Damaged_lines_are_left_out_and_it_goes_on(string damage)
+    public void Corrupted_journal_lines_are_dropped_and_later_events_are_still_recorded(string damage)
     {
         using (var history = Open())
         {
@@ -72,7 +72,7 @@ public sealed class EventJournalTests : FolderTest
     }
 
     [Fact]
-    public async Task What_the_disk_did_not_take_is_written_with_the_next_event()
+    public async Task An_event_that_failed_to_be_saved_is_written_with_the_next_event()
     {
         var events = Path.GetDirectoryName(StatusFile)!;
         using (var history = Open())

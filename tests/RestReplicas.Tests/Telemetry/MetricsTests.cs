@@ -4,7 +4,7 @@ namespace RestReplicas.Tests.Telemetry;
 public class MetricsTests
 {
     [Fact]
-    public async Task Each_node_tells_what_it_is_and_counts_its_own_requests_and_saves()
+    public async Task Each_node_exports_its_own_role_request_and_storage_metrics()
     {
         await using var cluster = await WebCluster.Start(3, WebCluster.Patient);
         var (leader, follower) = (await cluster.Leader(), await cluster.Follower());
@@ -41,7 +41,7 @@ public class MetricsTests
     }
 
     [Fact]
-    public async Task What_is_no_longer_so_is_no_longer_told()
+    public async Task A_former_leader_stops_exporting_follower_metrics()
     {
         await using var cluster = await WebCluster.Start(3);
         var old = await cluster.Leader();

@@ -5,7 +5,7 @@ namespace RestReplicas.Tests.Timing;
 public sealed class DeadlineTests
 {
     [Fact]
-    public void Of_two_limits_the_nearer_one_counts()
+    public void AtMost_returns_the_smaller_of_the_remaining_time_and_the_given_limit()
     {
         var deadline = Deadline.After(TimeSpan.FromMinutes(10));
         Assert.Equal(TimeSpan.FromSeconds(1), deadline.AtMost(TimeSpan.FromSeconds(1)));

@@ -26,7 +26,7 @@ public sealed class FailoverWarmupTests : FolderTest
 
     /// <summary>Redis writes down what it refuses, and operators watch that for attacks.</summary>
     [Fact]
-    public async Task A_warmup_asks_Redis_for_nothing_that_a_cluster_of_this_name_may_not()
+    public async Task A_warmup_stays_within_the_Redis_ACL_of_its_cluster()
     {
         await using var redis = await RedisProcess.StartNew();
         await redis.Ask("ACL SETUSER replica on >secret resetkeys resetchannels ~main:lease* &main:lease* +@all");
@@ -36,7 +36,7 @@ public sealed class FailoverWarmupTests : FolderTest
     }
 
     [Fact]
-    public async Task A_warmup_needs_no_Redis_and_clears_what_one_that_was_cut_short_left()
+    public async Task A_warmup_runs_without_Redis_and_deletes_the_files_of_an_interrupted_warmup()
     {
         Directory.CreateDirectory(Path.Combine(Stage, "r0"));
         await File.WriteAllTextAsync(Path.Combine(Stage, "r0", "current"), "half a pointer", TestContext.Current.CancellationToken);
@@ -45,7 +45,7 @@ public sealed class FailoverWarmupTests : FolderTest
     }
 
     [Fact]
-    public async Task A_write_is_tried_again_while_its_leader_has_ended_or_there_is_none()
+    public async Task A_warmup_write_is_retried_after_a_connection_error_or_a_503()
     {
         using var refuses = new RefusesTwice();
         using var http = new HttpClient(refuses);

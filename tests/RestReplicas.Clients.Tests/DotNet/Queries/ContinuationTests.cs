@@ -8,7 +8,7 @@ public sealed class ContinuationTests
     private const string Item = """{"id":"a","version":"1.7","updatedAt":"2026-12-22T12:00:00Z","document":{"owner":"one","count":1}}""";
 
     [Fact]
-    public async Task A_page_is_filled_from_short_and_empty_ones()
+    public async Task GetPageAsync_fills_a_page_from_short_and_empty_server_pages()
     {
         string[] items = [Item, "", $"{Item},{Item}"];
         using var nodes = new ScriptedNodes(got =>
@@ -23,7 +23,7 @@ public sealed class ContinuationTests
     }
 
     [Fact]
-    public async Task A_count_and_a_deletion_add_up_all_their_answers()
+    public async Task CountAsync_and_DeleteAsync_add_up_the_results_of_all_pages()
     {
         using var nodes = new ScriptedNodes(got =>
         {
@@ -44,7 +44,7 @@ public sealed class ContinuationTests
     }
 
     [Fact]
-    public async Task A_unique_index_is_requested_until_its_documents_are_checked()
+    public async Task PutIndexAsync_repeats_its_request_while_a_unique_index_answers_202()
     {
         using var nodes = new ScriptedNodes(got => Answer(got.Number < 3 ? HttpStatusCode.Accepted : HttpStatusCode.Created, "{}"));
 

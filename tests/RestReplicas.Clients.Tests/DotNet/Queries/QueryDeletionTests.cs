@@ -19,7 +19,7 @@ public sealed class QueryDeletionTests(ServedCluster cluster) : TypedCallTest(cl
     }
 
     [Fact]
-    public async Task A_deletion_that_may_select_everything_by_mistake_must_be_confirmed()
+    public async Task A_deletion_that_may_match_every_document_requires_all_true()
     {
         var articles = await Fill("typed-all", new() { Limit = 1 }, new() { Limit = 2 }, new() { Limit = 3 });
         string? search = null;
@@ -40,7 +40,7 @@ public sealed class QueryDeletionTests(ServedCluster cluster) : TypedCallTest(cl
     }
 
     [Fact]
-    public async Task A_deletion_that_only_looks_for_an_empty_text_must_be_confirmed()
+    public async Task A_deletion_filtered_only_by_an_empty_substring_requires_all_true()
     {
         var articles = await Fill("typed-empty-text", new() { Limit = 1, Note = "a" }, new() { Limit = 2, Note = "b" }, new());
         var text = "";
@@ -57,7 +57,7 @@ public sealed class QueryDeletionTests(ServedCluster cluster) : TypedCallTest(cl
     }
 
     [Fact]
-    public async Task A_narrow_deletion_needs_no_confirmation_for_a_member_that_no_document_has()
+    public async Task A_selective_deletion_may_filter_on_a_missing_field_without_all_true()
     {
         var articles = await Fill(
             "typed-narrow", [.. Enumerable.Range(0, 5).Select(number => new Article { Limit = number, Tags = ["a", "b"] })]);
@@ -71,7 +71,7 @@ public sealed class QueryDeletionTests(ServedCluster cluster) : TypedCallTest(cl
     }
 
     [Fact]
-    public async Task Filters_on_the_same_or_on_missing_members_are_combined_as_in_the_expression()
+    public async Task Filters_on_the_same_field_or_on_missing_fields_combine_as_in_the_expression()
     {
         var articles = await Fill(
             "typed-combined",
@@ -87,7 +87,7 @@ public sealed class QueryDeletionTests(ServedCluster cluster) : TypedCallTest(cl
     }
 
     [Fact]
-    public async Task A_document_that_is_older_than_a_member_is_not_deleted_for_differing_from_its_default()
+    public async Task A_filter_for_not_equal_to_the_default_does_not_delete_documents_that_lack_the_field()
     {
         var articles = await Fill("typed-older", new Article { Name = "a", Limit = 1, Stage = Stage.Paid, Key = Guid.NewGuid() });
         var raw = Store.Collection<JsonElement>("typed-older");

@@ -26,7 +26,7 @@ public sealed class TranslationTests : IDisposable
     }
 
     [Fact]
-    public void A_later_OrderBy_comes_first_as_in_LINQ()
+    public void A_later_OrderBy_takes_precedence_as_in_LINQ()
     {
         var query = Articles.OrderBy(a => a.Name).ThenBy(a => a.Price).OrderByDescending(a => a.Price).ThenBy(a => a.Limit);
 
@@ -34,7 +34,7 @@ public sealed class TranslationTests : IDisposable
     }
 
     [Fact]
-    public void A_query_keeps_the_values_that_its_variables_had()
+    public void A_query_captures_variable_values_when_Where_is_called()
     {
         var min = 1;
         var query = Articles.Where(a => a.Limit > min);
@@ -45,7 +45,7 @@ public sealed class TranslationTests : IDisposable
     }
 
     [Fact]
-    public void Two_filters_with_one_name_must_both_hold()
+    public void Two_filters_on_the_same_field_are_combined_with_AND_or_rejected()
     {
         Assert.Equal("""name[eq]=a&[name,name][eq]="b" """.Trim(), Sent(Articles.Where("name[eq]=a").Where(a => a.Name == "b")));
         Assert.Throws<ArgumentException>(() => Articles.Where("name=a").Where("name=b"));
@@ -59,14 +59,14 @@ public sealed class TranslationTests : IDisposable
     [InlineData("consistency")]
     [InlineData("maxStaleness")]
     [InlineData("minPosition")]
-    public void A_member_with_the_name_of_a_parameter_needs_its_operator(string name)
+    public void A_field_named_like_a_query_parameter_needs_an_explicit_operator(string name)
     {
         Assert.Throws<ArgumentException>(() => Articles.Where($"{name}={5000}"));
         Assert.Equal($"{name}[eq]=5000", Sent(Articles.Where($"{name}[eq]={5000}")));
     }
 
     [Fact]
-    public async Task A_cast_to_a_derived_type_only_leads_to_its_members()
+    public async Task A_cast_to_a_derived_type_is_supported_only_for_accessing_its_properties()
     {
         var signs = _nodes.Store().Collection<Sign>("signs");
 
@@ -89,7 +89,7 @@ public sealed class TranslationTests : IDisposable
     }
 
     [Fact]
-    public void Attributes_of_a_property_decide_how_its_values_are_written()
+    public void JSON_attributes_on_a_property_determine_how_its_filter_values_are_written()
     {
         var accounts = _nodes.Store().Collection<Account>("accounts");
         var time = DateTimeOffset.FromUnixTimeSeconds(1234);
@@ -103,7 +103,7 @@ public sealed class TranslationTests : IDisposable
     }
 
     [Fact]
-    public void What_the_cluster_cannot_evaluate_throws_and_is_named()
+    public void An_untranslatable_expression_throws_NotSupportedException_that_names_the_expression()
     {
         var text = "a";
         var anyCase = new HashSet<string>(StringComparer.OrdinalIgnoreCase) { "a" };
@@ -147,7 +147,7 @@ public sealed class TranslationTests : IDisposable
     [InlineData("2024-01-01T01:00:00 01:00")]
     [InlineData("2024-01-01 01:00:00+01")]
     [InlineData("2024-01-01 01:00:00-0100")]
-    public void A_text_that_the_cluster_would_compare_as_an_instant_throws(string time)
+    public void Comparing_a_string_property_with_a_timestamp_string_throws_NotSupportedException(string time)
     {
         string[] texts = ["a", time];
         Expression<Func<Article, bool>>[] predicates =
@@ -170,11 +170,11 @@ public sealed class TranslationTests : IDisposable
     [InlineData("2024-01-01T00:00:00")]
     [InlineData("2024-01-01 10:00-11:00")]
     [InlineData("2024-01-01T00:00:00Z.log")]
-    public void Other_texts_with_a_date_are_compared(string text) =>
+    public void Strings_that_contain_a_date_but_are_not_timestamps_can_be_compared(string text) =>
         Assert.Equal($"name[eq]=\"{text}\"", Sent(Articles.Where(a => a.Name == text)));
 
     [Fact]
-    public void The_advice_for_ignoring_case_says_that_like_matches_parts()
+    public void The_error_for_case_insensitive_Equals_warns_that_the_like_operator_matches_substrings()
     {
         var refusal = Assert.Throws<NotSupportedException>(() =>
             Articles.Where(a => a.Name.Equals("a", StringComparison.OrdinalIgnoreCase)));
@@ -195,7 +195,7 @@ public sealed class TranslationTests : IDisposable
     }
 
     [Fact]
-    public async Task A_patch_whose_result_the_type_could_not_read_throws()
+    public async Task A_patch_that_would_make_the_document_unreadable_for_its_type_throws_before_any_request()
     {
         await Assert.ThrowsAsync<ArgumentException>(() => Patch(patch => patch.Set(a => a.Limit, 1.5)));
         await Assert.ThrowsAsync<ArgumentException>(() => Patch(patch => patch.Set(a => a.Shelf, 256)));
@@ -211,7 +211,7 @@ public sealed class TranslationTests : IDisposable
     }
 
     [Fact]
-    public async Task An_index_that_the_cluster_cannot_have_throws()
+    public async Task An_unsupported_index_or_schema_definition_throws_before_any_request()
     {
         await Assert.ThrowsAsync<NotSupportedException>(() => Articles.PutIndexAsync("i", a => a.Maker, cancellationToken: Cancelled));
         await Assert.ThrowsAsync<NotSupportedException>(() =>

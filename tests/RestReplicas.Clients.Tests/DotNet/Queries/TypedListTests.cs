@@ -7,7 +7,7 @@ namespace RestReplicas.Clients.Tests.DotNet.Queries;
 public sealed class TypedListTests(ServedCluster cluster) : TypedCallTest(cluster)
 {
     [Fact]
-    public async Task Each_element_of_an_interpolated_collection_is_one_value()
+    public async Task Each_element_of_an_interpolated_collection_becomes_one_filter_value()
     {
         CultureInfo.CurrentCulture = OtherCulture.Create();
         var articles = await Fill(
@@ -43,7 +43,7 @@ public sealed class TypedListTests(ServedCluster cluster) : TypedCallTest(cluste
     }
 
     [Fact]
-    public async Task A_token_of_another_query_is_refused()
+    public async Task A_continuation_token_of_another_query_is_refused_with_400()
     {
         var articles = await Fill("typed-token", new() { Limit = 1 }, new() { Limit = 2 });
         var page = await articles.Where(a => a.Limit > 0).GetPageAsync(1, "", Cancelled);
@@ -56,7 +56,7 @@ public sealed class TypedListTests(ServedCluster cluster) : TypedCallTest(cluste
     }
 
     [Fact]
-    public async Task Hints_are_logged()
+    public async Task Server_hints_about_misspelled_names_are_logged_as_warnings()
     {
         var articles = await Fill("typed-hints", new Article { Price = 1 });
 

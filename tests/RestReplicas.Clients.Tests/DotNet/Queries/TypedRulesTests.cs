@@ -7,7 +7,7 @@ namespace RestReplicas.Clients.Tests.DotNet.Queries;
 public sealed class TypedRulesTests(ServedCluster cluster) : TypedCallTest(cluster)
 {
     [Fact]
-    public async Task A_unique_index_has_the_members_and_the_condition_of_its_expressions()
+    public async Task A_unique_index_defined_by_expressions_enforces_their_fields_and_condition()
     {
         var stays = await Fill("typed-unique", new Article { Name = "room", Sizes = [1, 2] });
         for (var start = 0; start < 2; start++)
@@ -33,7 +33,7 @@ public sealed class TypedRulesTests(ServedCluster cluster) : TypedCallTest(clust
     }
 
     [Fact]
-    public async Task The_schema_of_a_type_takes_its_own_documents_and_refuses_others()
+    public async Task A_schema_generated_from_a_type_accepts_its_instances_and_refuses_invalid_documents()
     {
         var draw = new Draws(new Random(1));
         var articles = Store.Collection<Article>("typed-schema");
@@ -51,7 +51,7 @@ public sealed class TypedRulesTests(ServedCluster cluster) : TypedCallTest(clust
     }
 
     [Fact]
-    public async Task The_schema_of_a_type_allows_missing_nullable_members_and_has_the_bounds_of_integers()
+    public async Task A_schema_generated_from_a_type_allows_missing_nullable_fields_and_enforces_integer_ranges()
     {
         using var store = new ReplicaStore(new ReplicaStoreOptions { Nodes = Nodes, Timeout = Eventually.Limit }); // it writes nulls
         var raw = store.Collection<JsonElement>("typed-bounds");

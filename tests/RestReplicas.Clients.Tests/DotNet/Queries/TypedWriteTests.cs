@@ -7,7 +7,7 @@ namespace RestReplicas.Clients.Tests.DotNet.Queries;
 public sealed class TypedWriteTests(ServedCluster cluster) : TypedCallTest(cluster)
 {
     [Fact]
-    public async Task A_patch_stores_what_the_serializer_would_have_written()
+    public async Task A_typed_patch_stores_the_same_JSON_as_serializing_the_changed_object()
     {
         CultureInfo.CurrentCulture = OtherCulture.Create();
         var before = new Article { Note = "old", Price = 1m, Maker = new("Oslo", 1900), Tags = ["a", "b", "c"], Stock = { ["x"] = 1 } };
@@ -44,7 +44,7 @@ public sealed class TypedWriteTests(ServedCluster cluster) : TypedCallTest(clust
     }
 
     [Fact]
-    public async Task A_put_takes_a_version_and_a_lifetime()
+    public async Task PutAsync_accepts_an_expected_version_and_a_time_to_live()
     {
         var locks = Store.Collection<Counter>("typed-locks");
         var taken = await locks.AddAsync("lock", new("one", 1), TimeSpan.FromHours(1), Cancelled);
@@ -66,7 +66,7 @@ public sealed class TypedWriteTests(ServedCluster cluster) : TypedCallTest(clust
     [InlineData("_Changes")]
     [InlineData("a/_versions")]
     [InlineData("possible")]
-    public async Task An_id_that_cannot_exist_is_not_found_like_any_other(string id)
+    public async Task An_invalid_id_behaves_like_the_id_of_a_missing_document(string id)
     {
         var counters = Store.Collection<Counter>("typed-ids");
 
@@ -80,7 +80,7 @@ public sealed class TypedWriteTests(ServedCluster cluster) : TypedCallTest(clust
     }
 
     [Fact]
-    public async Task The_longest_id_is_found_and_a_longer_one_is_not()
+    public async Task An_id_of_128_characters_is_found_and_a_longer_id_returns_null()
     {
         var counters = Store.Collection<Counter>("typed-long-ids");
         var longest = "_A-.~9".PadRight(128, 'z');

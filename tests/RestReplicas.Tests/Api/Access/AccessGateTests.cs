@@ -48,7 +48,8 @@ public sealed class AccessGateTests(AccessGateTests.Nodes nodes) : IClassFixture
     [InlineData("GET", "/v1/books", "Host: localhost:x", 400, 400)] // no host at all
     [InlineData("GET", "/", "Host: evil.example", 200, 403)]
     [InlineData("GET", "/health/ready", "Host: restreplicas", 200, 200)]
-    public async Task Who_may_ask_what(string method, string path, string headers, int withoutSettings, int withSettings)
+    public async Task Requests_are_allowed_or_refused_by_Host_Origin_and_Sec_Fetch_headers_with_and_without_settings(
+        string method, string path, string headers, int withoutSettings, int withSettings)
     {
         foreach (var (node, status) in new[] { (nodes.Open, withoutSettings), (nodes.Local, withSettings) })
         {
@@ -59,7 +60,7 @@ public sealed class AccessGateTests(AccessGateTests.Nodes nodes) : IClassFixture
     }
 
     [Fact]
-    public async Task A_refusal_says_what_is_refused_and_names_the_setting()
+    public async Task A_403_for_a_foreign_host_or_origin_names_the_header_its_value_and_the_setting()
     {
         var host = (await nodes.Local.Get("/v1/books", ("Host", "evil.example:8081"))).IsProblem(403, "foreign-host").Names("'evil.example:8081'", "Access:Hosts", nodes.Local.Url);
         Assert.Equal("Host", host.Member("parameter"));
@@ -81,7 +82,7 @@ public sealed class AccessGateTests(AccessGateTests.Nodes nodes) : IClassFixture
     [InlineData("/cluster%2Fbackup", false)]
     [InlineData("//cluster/backup", false)]
     [InlineData("/clu%C5%BFter/backup", false)] // a long s, which some comparisons take for an s
-    public async Task No_spelling_of_a_path_gets_around_it(string path, bool leadsThere)
+    public async Task No_spelling_of_the_backup_path_bypasses_the_origin_check(string path, bool leadsThere)
     {
         var target = path + "?no=1"; // the route would say that it takes no parameters
 
@@ -97,7 +98,8 @@ public sealed class AccessGateTests(AccessGateTests.Nodes nodes) : IClassFixture
     [InlineData("DELETE", "/cluster/voters/n1", "http://localhost:3000", null, "http://localhost:3000")]
     [InlineData("GET", "/cluster/backup", Evil, null, null)]
     [InlineData("GET", "/cluster", Evil, "*", null)]
-    public async Task A_browser_is_told_beforehand_which_pages_may_ask(string method, string path, string page, string? withoutSettings, string? withSettings)
+    public async Task A_CORS_preflight_gets_204_for_an_allowed_origin_and_403_otherwise(
+        string method, string path, string page, string? withoutSettings, string? withSettings)
     {
         foreach (var (node, allowed) in new[] { (nodes.Open, withoutSettings), (nodes.Local, withSettings) })
         {
@@ -108,7 +110,7 @@ public sealed class AccessGateTests(AccessGateTests.Nodes nodes) : IClassFixture
     }
 
     [Fact]
-    public async Task A_page_may_read_why_it_is_refused_only_where_it_may_read_at_all()
+    public async Task A_403_has_Access_Control_Allow_Origin_only_for_origins_that_may_read()
     {
         Assert.Equal("*", (await nodes.Open.Send("POST", "/cluster/transfer", ("Origin", Evil))).IsProblem(403, "foreign-page")["Access-Control-Allow-Origin"]);
         Assert.Null((await nodes.Local.Send("POST", "/cluster/transfer", ("Origin", Evil))).IsProblem(403, "foreign-page")["Access-Control-Allow-Origin"]);

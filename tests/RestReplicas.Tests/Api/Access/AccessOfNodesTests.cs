@@ -10,7 +10,7 @@ public sealed class AccessOfNodesTests : FolderTest
     private const string Shop = "https://shop.example";
 
     [Fact]
-    public async Task The_page_of_any_node_may_change_the_cluster_across_the_redirect_and_after_its_node_is_gone()
+    public async Task Cluster_changes_are_allowed_from_the_origin_of_any_node_even_after_that_node_stops()
     {
         await using var cluster = await WebCluster.Start(3, [.. WebCluster.Patient, ("Access:Origins:0", Shop)]);
         var (leader, follower) = (await cluster.Leader(), await cluster.Follower());
@@ -29,7 +29,7 @@ public sealed class AccessOfNodesTests : FolderTest
 
     /// <summary>After a redirect from one foreign address to another, its browser would call it 'null'.</summary>
     [Fact]
-    public async Task A_page_that_only_the_settings_know_is_not_redirected_but_forwarded()
+    public async Task A_follower_forwards_requests_from_a_configured_origin_instead_of_redirecting_them()
     {
         await using var cluster = await WebCluster.Start(3, [.. WebCluster.Patient, ("Access:Origins:0", Shop)]);
         var follower = await cluster.Follower();
@@ -43,7 +43,7 @@ public sealed class AccessOfNodesTests : FolderTest
     }
 
     [Fact]
-    public async Task Without_settings_documents_are_redirected_for_all_pages()
+    public async Task By_default_a_follower_redirects_writes_from_any_origin_but_refuses_its_cluster_changes()
     {
         await using var cluster = await WebCluster.Start(3, WebCluster.Patient);
         var follower = await cluster.Follower();
@@ -54,7 +54,7 @@ public sealed class AccessOfNodesTests : FolderTest
 
     /// <summary>A tunnel, or another name of the machine: the leader knows only the public URLs.</summary>
     [Fact]
-    public async Task A_nodes_page_under_another_name_may_change_the_cluster_too()
+    public async Task Cluster_changes_are_allowed_from_a_nodes_own_origin_under_another_host_name()
     {
         await using var cluster = await WebCluster.Start(3, WebCluster.Patient);
         var follower = await cluster.Follower();
@@ -68,7 +68,7 @@ public sealed class AccessOfNodesTests : FolderTest
     [InlineData("http://localhost:{0}", false)]
     [InlineData("http://0.0.0.0:{0}", true)]
     [InlineData("http://127.0.0.1:{0};http://0.0.0.0:{1}", true)]
-    public async Task A_node_that_other_machines_reach_warns_that_everybody_may_do_everything(string listen, bool warns)
+    public async Task A_node_without_API_keys_warns_if_it_listens_on_a_non_loopback_address(string listen, bool warns)
     {
         await using var node = await WebNode.StartAlone(
             Folder,

@@ -11,7 +11,7 @@ public sealed class KeyCommandTests : IDisposable
     public void Dispose() => File.Delete(_file);
 
     [Fact]
-    public void It_prints_the_key_alone_and_beside_it_an_entry_that_nodes_take()
+    public void Key_create_prints_a_new_key_to_stdout_and_a_valid_keys_file_entry_to_stderr()
     {
         var (key, rest) = Run("create", "shop", "--scopes", "read,write", "--collections=orders,shop-*");
 
@@ -25,7 +25,7 @@ public sealed class KeyCommandTests : IDisposable
     }
 
     [Fact]
-    public void In_a_file_it_replaces_a_key_whose_predecessor_stays_valid()
+    public void Key_create_with_a_file_rotates_the_key_and_keeps_only_the_previous_key_valid()
     {
         File.Delete(_file);
         var first = Run("create", "shop", "--scopes", "read", "--file", _file).Key.Trim();
@@ -44,7 +44,7 @@ public sealed class KeyCommandTests : IDisposable
     [InlineData("Collections", "\"orders\"", null)]
     [InlineData("collections", "\"orders\"", null)]
     [InlineData("Collections", "null", "shop:Collections")]
-    public void A_key_that_is_replaced_stays_limited(string member, string collections, string? error)
+    public void A_rotated_key_stays_limited_to_its_collections(string member, string collections, string? error)
     {
         File.WriteAllText(_file, $$"""{"shop": {"hash": "{{Keys.Hash(Keys.Of("shop"))}}", "scopes": "read", "{{member}}": {{collections}} } }""");
         if (error is not null)
@@ -69,7 +69,7 @@ public sealed class KeyCommandTests : IDisposable
     [InlineData("create shop --scope read", "'--scope'")]
     [InlineData("create shop --scopes read --file FILE", "JSON.*without --file")]
     [InlineData("create shop --scopes read --file /", "^/ .*Without --file")]
-    public void What_is_wrong_is_said_and_changes_nothing(string arguments, string error)
+    public void Invalid_arguments_are_reported_and_leave_the_keys_file_unchanged(string arguments, string error)
     {
         File.WriteAllText(_file, "// a comment\n{}");
         var thrown = Assert.Throws<StartupException>(() => Run(arguments.Replace("FILE", _file, StringComparison.Ordinal).Split(' ')));

@@ -12,7 +12,7 @@ public sealed class KeyLifetimeTests : FolderTest
     private static readonly TimeSpan Soon = TimeSpan.FromSeconds(60);
 
     [Fact]
-    public async Task Whoever_waits_for_a_leader_writes_and_reads_nothing_once_the_key_is_gone()
+    public async Task Requests_waiting_for_a_leader_get_401_when_their_API_key_is_revoked()
     {
         await using var node = await WebNode.Start("n1", Folder, WebNode.Voters(3), Keys.Setting("shop", "read,write")); // no majority, so no leader
         await EndWithTheKey(node, () =>
@@ -25,7 +25,7 @@ public sealed class KeyLifetimeTests : FolderTest
     }
 
     [Fact]
-    public async Task A_write_that_the_leader_has_may_happen_although_the_key_is_gone()
+    public async Task A_forwarded_write_in_progress_gets_504_outcome_unknown_when_its_API_key_is_revoked()
     {
         await using var cluster = await WebCluster.Start(
             3, [("Writes:OnFollower", "Forward"), .. Keys.Setting("shop", "read,write")]);
@@ -40,7 +40,7 @@ public sealed class KeyLifetimeTests : FolderTest
     }
 
     [Fact]
-    public async Task Nothing_written_later_is_read_with_a_key_that_is_gone()
+    public async Task A_read_waiting_for_minPosition_gets_401_when_its_API_key_is_revoked()
     {
         await using var node = await WebNode.StartAlone(Folder, [.. Keys.Setting("shop", "read"), .. Keys.Setting("all", "read,write")]);
         var next = node.Node.Status.Applied;
@@ -50,7 +50,7 @@ public sealed class KeyLifetimeTests : FolderTest
     [Theory]
     [InlineData("/cluster/backup")]
     [InlineData("/v1/orders?limit=1000")]
-    public async Task A_download_does_not_outlive_its_key(string target)
+    public async Task A_download_is_aborted_when_its_API_key_is_revoked(string target)
     {
         await using var node = await WebNode.StartAlone(Folder, Keys.Setting("ops", "read,write,admin"));
         var large = $$"""{"text":"{{new string('x', 1_000_000)}}"}""";

@@ -71,7 +71,7 @@ public sealed class KeyTableTests : IDisposable
     public void Dispose() => _http.Dispose();
 
     [Fact]
-    public async Task Every_route_takes_the_keys_that_its_row_names_and_no_others()
+    public async Task Every_route_accepts_only_API_keys_with_the_required_scope_and_collection()
     {
         await using var cluster = await WebCluster.Start(
             3, [.. WebCluster.Patient, .. Scopes.SelectMany(scope => Keys.Setting(scope, scope)), .. Keys.Setting("others", "read,write", "others,book")]);
@@ -102,7 +102,7 @@ public sealed class KeyTableTests : IDisposable
     }
 
     [Fact]
-    public async Task The_leader_judges_what_a_follower_forwards_by_its_own_keys()
+    public async Task The_leader_authenticates_forwarded_requests_against_its_own_API_keys()
     {
         while (!await AskWhileOneLeads()) // on a busy machine another may be elected, which has the keys
         {

@@ -14,7 +14,7 @@ public sealed class KeyTests(KeyTests.KeyNode fixture) : IClassFixture<KeyTests.
     private WebNode Node => fixture.Node;
 
     [Fact]
-    public async Task A_refusal_says_what_is_missing()
+    public async Task A_401_or_403_names_the_missing_key_scope_or_collection()
     {
         var none = (await Node.Get("/v1/orders")).IsProblem(401, "key-required").Names("'X-Api-Key: rr_…'");
         Assert.Equal("Bearer", none["WWW-Authenticate"]);
@@ -36,7 +36,7 @@ public sealed class KeyTests(KeyTests.KeyNode fixture) : IClassFixture<KeyTests.
     [Theory]
     [InlineData("Basic c2hvcDpzZWNyZXQ=")]
     [InlineData("Bearer eyJhbGciOiJIUzI1NiJ9.e30.x")]
-    public async Task Other_credentials_are_ignored(string authorization)
+    public async Task An_Authorization_header_without_an_API_key_is_ignored(string authorization)
     {
         (await Node.Get("/v1/orders", ("Authorization", authorization), Shop)).Is(200);
         (await Node.Get("/v1/orders", ("Authorization", authorization))).IsProblem(401, "key-required");
@@ -49,7 +49,7 @@ public sealed class KeyTests(KeyTests.KeyNode fixture) : IClassFixture<KeyTests.
     [InlineData("rr__aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa")]
     [InlineData("rr_SHOP_aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa")]
     [InlineData("rr_shop_aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa ,rr_shop_aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa")]
-    public async Task What_only_looks_like_a_key_is_none(string key)
+    public async Task A_malformed_API_key_gets_401(string key)
     {
         (await Node.Get("/v1/orders", ("X-Api-Key", key))).IsProblem(401, "key-required");
         (await Node.Get("/v1/orders", ("X-Api-Key", key + new string('x', 1000)))).IsProblem(401, "key-required");
@@ -65,7 +65,7 @@ public sealed class KeyTests(KeyTests.KeyNode fixture) : IClassFixture<KeyTests.
     }
 
     [Fact]
-    public async Task Lists_of_collections_and_both_forms_of_the_feed_show_only_what_the_key_may_read()
+    public async Task The_collection_list_and_the_change_feed_show_only_collections_that_the_key_may_read()
     {
         var before = (await Node.Put("/v1/books/hidden", "{}", All)).Is(201)["Replica-Position"];
         var batch = """{"operations":[{"op":"put","collection":"orders","id":"a","document":{}},{"op":"put","collection":"books","id":"b","document":{}}]}""";
@@ -104,7 +104,7 @@ public sealed class KeyTests(KeyTests.KeyNode fixture) : IClassFixture<KeyTests.
     [InlineData("reader", "check orders, put orders", 1)]
     [InlineData("reader", "check orders", null)]
     [InlineData("writer", "check orders, put orders", null)]
-    public async Task A_batch_is_checked_by_operation_and_done_as_a_whole(string key, string operations, int? refused)
+    public async Task A_whole_batch_gets_403_if_the_key_does_not_allow_one_of_its_operations(string key, string operations, int? refused)
     {
         var collection = $"shop-{Guid.NewGuid():N}";
         var parts = operations.Split(", ").Select((operation, i) => operation.Split(' ') switch
@@ -129,7 +129,7 @@ public sealed class KeyTests(KeyTests.KeyNode fixture) : IClassFixture<KeyTests.
 
     /// <summary>The log keeps the keys of writes: who may only read could push out those of others.</summary>
     [Fact]
-    public async Task Who_may_only_read_checks_without_a_trace_in_the_log()
+    public async Task A_batch_of_checks_with_a_read_only_key_is_evaluated_without_a_log_entry()
     {
         var version = (await Node.Put("/v1/orders/checked", "{}", All)).Is(201).Member("version");
         var before = Node.Node.Status.View.Last;
@@ -152,7 +152,7 @@ public sealed class KeyTests(KeyTests.KeyNode fixture) : IClassFixture<KeyTests.
     [InlineData("X-HTTP-Method")]
     [InlineData("X-Method-Override")]
     [InlineData("_method")]
-    public async Task Nothing_overrides_the_method_for_which_the_key_was_judged(string name)
+    public async Task Method_override_headers_and_parameters_do_not_let_a_key_write_beyond_its_rights(string name)
     {
         await Node.Put("/v1/orders/kept", "{}", All);
         await Node.Put("/v1/books/kept", "{}", All);
@@ -173,7 +173,7 @@ public sealed class KeyTests(KeyTests.KeyNode fixture) : IClassFixture<KeyTests.
     }
 
     [Fact]
-    public async Task No_spelling_of_a_path_leads_a_key_to_a_collection_that_is_not_its_own()
+    public async Task No_spelling_of_a_path_gives_a_key_access_to_another_collection()
     {
         (await Node.Put("/v1/books/spelled", "{}", All)).Is(201);
         var (before, reached) = (Node.Node.Status.View.Last, 0);
@@ -192,7 +192,7 @@ public sealed class KeyTests(KeyTests.KeyNode fixture) : IClassFixture<KeyTests.
     }
 
     [Fact]
-    public async Task A_key_that_may_not_read_gets_no_document_by_writing()
+    public async Task A_write_only_key_gets_no_document_with_Prefer_return_representation()
     {
         (await Node.Put("/v1/orders/secret", """{"secret":1}""", All)).Is(201);
         using var patch = new StringContent("""{"n":1}""", new System.Net.Http.Headers.MediaTypeHeaderValue("application/merge-patch+json"));
@@ -204,7 +204,7 @@ public sealed class KeyTests(KeyTests.KeyNode fixture) : IClassFixture<KeyTests.
     }
 
     [Fact]
-    public async Task An_idempotency_key_belongs_to_the_name_of_the_api_key()
+    public async Task Idempotency_keys_are_scoped_to_the_name_of_the_API_key()
     {
         var request = ("Idempotency-Key", "the-same");
         var first = (await Node.Post("/v1/orders", "{}", Shop, request)).Is(201).Member("id");
@@ -214,7 +214,7 @@ public sealed class KeyTests(KeyTests.KeyNode fixture) : IClassFixture<KeyTests.
     }
 
     [Fact]
-    public async Task Operators_are_told_by_name_what_was_done_and_once_a_minute_who_was_refused()
+    public async Task The_access_log_records_admin_requests_by_key_name_and_aggregates_refusals()
     {
         var history = Node.Services.GetRequiredService<EventJournal>();
         (await Node.Send("POST", "/cluster/transfer?to=n9", Keys.Header("ops"))).IsProblem(409, "refused");

@@ -19,7 +19,7 @@ public sealed class KeysFileSequenceTests : FolderTest
     ];
 
     [Fact]
-    public async Task Each_key_may_do_what_the_last_usable_file_says_and_what_is_wrong_stays_reported_until_it_is_mended()
+    public async Task Keys_follow_the_last_valid_keys_file_and_errors_are_reported_until_they_are_fixed()
     {
         var seed = int.TryParse(Environment.GetEnvironmentVariable("SEED"), out var asked) ? asked : 1;
         TestContext.Current.TestOutputHelper?.WriteLine($"SEED={seed}");
@@ -84,7 +84,7 @@ public sealed class KeysFileSequenceTests : FolderTest
     [InlineData("null")]
     [InlineData("[]")]
     [InlineData("{}")]
-    public void A_node_does_not_start_with_a_key_that_is_limited_to_nothing(string collections)
+    public void A_keys_file_with_an_empty_Collections_value_is_refused_at_startup(string collections)
     {
         var content = System.Text.Encoding.UTF8.GetBytes($"{{{new Entry("read", (collections, [])).Json("shop")}}}");
         var thrown = Assert.Throws<StartupException>(() => KeysFile.Parse("keys.json", content, new Dictionary<string, KeyOptions>()));

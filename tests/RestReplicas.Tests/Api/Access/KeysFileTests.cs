@@ -26,7 +26,7 @@ public sealed class KeysFileTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task It_is_read_again_however_it_is_replaced_and_what_is_no_file_of_keys_changes_nothing()
+    public async Task The_keys_file_is_reloaded_when_replaced_and_an_invalid_or_missing_file_keeps_the_old_keys()
     {
         await Answers(200, Shop);
 
@@ -56,7 +56,7 @@ public sealed class KeysFileTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_key_that_is_taken_away_ends_its_open_feeds_and_a_rotation_does_not()
+    public async Task Revoking_a_key_ends_its_open_change_feeds_but_rotating_it_does_not()
     {
         await System.IO.File.WriteAllTextAsync(File, Both("a"), Cancelled);
         await Answers(200, Keys.Header("ops"));
@@ -89,7 +89,7 @@ public sealed class KeysFileTests : FolderTest, IAsyncLifetime
     [InlineData("""{"shop": {"Hash": "HASH", "Scopes": "read,admin", "Collections": "a"}}""", "shop:Collections", "admin")]
     [InlineData("""{"Shop": {"Hash": "HASH", "Scopes": "read"}}""", "Shop ")]
     [InlineData("""{"twice": {"Hash": "HASH", "Scopes": "read"}}""", "twice", "Access:Keys")]
-    public void An_error_says_where_it_is(string text, params string[] places)
+    public void A_keys_file_error_names_the_file_and_the_invalid_entry(string text, params string[] places)
     {
         var content = Encoding.UTF8.GetBytes(text.Replace("HASH", Keys.Hash("x"), StringComparison.Ordinal));
         var thrown = Assert.Throws<StartupException>(() => KeysFile.Parse("keys.json", content, new Dictionary<string, KeyOptions> { ["twice"] = new() }));

@@ -25,7 +25,8 @@ public sealed class TrustedProxiesTests : FolderTest
     [InlineData(Proxies, "10.0.0.5", "For: 10.0.0.9", "http://node:1 10.0.0.9", "address 10.0.0.9")] // a client beside the proxy
     [InlineData(Proxies, "10.0.0.5", "Proto: https", "https://node:1 10.0.0.5", null)]
     [InlineData(Proxies, "10.0.0.5", "", "http://node:1 10.0.0.5", null)] // everybody behind that proxy
-    public async Task Headers_count_from_trusted_proxies_only(string proxies, string from, string headers, string seen, string? client)
+    public async Task X_Forwarded_headers_are_honored_only_from_trusted_proxies(
+        string proxies, string from, string headers, string seen, string? client)
     {
         var context = await Receive(proxies, from, headers);
 
@@ -35,7 +36,7 @@ public sealed class TrustedProxiesTests : FolderTest
     }
 
     [Fact]
-    public async Task A_key_names_a_client_before_its_address_does()
+    public async Task A_client_with_an_API_key_is_identified_by_the_key_instead_of_its_address()
     {
         var context = await Receive(Proxies, "10.0.0.5", "For: 192.0.2.7");
         using var key = new ApiKey("shop", new());
@@ -46,7 +47,7 @@ public sealed class TrustedProxiesTests : FolderTest
 
     /// <summary>The name that the client asked, not that of the node behind the proxy.</summary>
     [Fact]
-    public async Task The_checks_of_hosts_and_pages_go_by_what_the_client_asked()
+    public async Task Host_and_origin_checks_use_X_Forwarded_Host_from_a_trusted_proxy()
     {
         await using var node = await WebNode.StartAlone(Folder, ("Access:Proxies:0", "127.0.0.1"), ("Access:Hosts:0", "db.example"));
         (string, string) inner = ("Host", "restreplicas"), asked = ("X-Forwarded-Host", "db.example"), page = ("Origin", "https://db.example");

@@ -9,7 +9,7 @@ public class BatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
     private WebNode Node => fixture.Node;
 
     [Fact]
-    public async Task All_operations_are_done_at_one_position_and_each_has_its_result()
+    public async Task A_batch_applies_all_operations_at_one_log_position_and_returns_a_result_for_each()
     {
         var old = (await Node.Put("/v1/all/replaced", "{}")).Member("version")!;
         await Node.Put("/v1/all/gone", "{}");
@@ -55,7 +55,8 @@ public class BatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
     [InlineData("""{"op":"patch","collection":"none","id":"there","patch":{},"ifMatch":"1.1"}""", 412, "precondition-failed", "/operations/1", null)]
     [InlineData("""{"op":"patch","collection":"none","id":"there","patch":[{"op":"test","path":"/n","value":1},{"op":"test","path":"/n","value":2}]}""", 409, "patch-conflict", "/operations/1/patch/1", "/n")]
     [InlineData("""{"op":"patch","collection":"none","id":"there","patch":[{"op":"replace","path":"","value":[]}]}""", 422, "patch-unprocessable", "/operations/1/patch/0", "")]
-    public async Task Where_one_operation_fails_none_is_done_and_the_problem_names_it(string failing, int status, string type, string path, string? target)
+    public async Task A_batch_with_a_failing_operation_changes_nothing_and_names_that_operation(
+        string failing, int status, string type, string path, string? target)
     {
         await Node.Put("/v1/none/there", """{"n":1}""");
 
@@ -71,7 +72,7 @@ public class BatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
     }
 
     [Fact]
-    public async Task Null_members_of_an_operation_count_as_missing_but_nulls_in_documents_and_patches_keep_their_meaning()
+    public async Task Null_fields_of_an_operation_count_as_missing_but_nulls_in_documents_and_patches_keep_their_meaning()
     {
         await Node.Put("/v1/unset/merged?expires=12h", """{"n":1,"m":1}""");
         await Node.Put("/v1/unset/gone", "{}");
@@ -96,7 +97,7 @@ public class BatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
     }
 
     [Fact]
-    public async Task A_position_tells_what_became_of_every_operation()
+    public async Task Looking_up_the_position_of_a_batch_returns_its_results_or_its_failed_operation()
     {
         var done = (await Batch("""{"operations":[{"op":"post","collection":"told","document":{}},{"op":"put","collection":"told","id":"x","document":{}}]}""")).Is(200);
         var outcome = (await Node.Get($"/v1/_positions/{done["Replica-Position"]}")).Is(200).Json.GetProperty("outcome");
@@ -110,7 +111,7 @@ public class BatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
     }
 
     [Fact]
-    public async Task Batches_that_patch_the_same_documents_in_any_order_all_come_through()
+    public async Task Concurrent_batches_that_patch_the_same_documents_in_opposite_order_all_succeed()
     {
         await Node.Put("/v1/crossed/a", """{"n":[]}""");
         await Node.Put("/v1/crossed/b", """{"n":[]}""");
@@ -167,7 +168,7 @@ public class BatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
     [InlineData("""{"operations":[{"op":"Put","collection":"a","id":"b","document":{},"ifmatch":null}]}""", "/operations/0/ifmatch")]
     [InlineData("""{"operations":[{"op":"Patch","collection":"a","id":"b","patch":null}]}""", "/operations/0/patch")]
     [InlineData("""{"operations":[{"op":"Check","collection":"a","id":"b","ifMatch":null,"ifNoneMatch":null}]}""", "/operations/0")]
-    public async Task A_body_that_is_no_batch_is_refused_with_its_fault(string body, string path)
+    public async Task A_malformed_batch_gets_400_invalid_batch_with_the_path_of_the_error(string body, string path)
     {
         var problem = (await Batch(body)).IsProblem(400, "invalid-batch");
         Assert.Equal(path, problem.Member("path"));
@@ -176,7 +177,7 @@ public class BatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
     }
 
     [Fact]
-    public async Task A_batch_has_bounded_operations_bytes_and_depths()
+    public async Task A_batch_over_the_limit_on_operations_size_or_depth_is_refused()
     {
         string Puts(int count, string document) => $$"""{"operations":[{{string.Join(',', Enumerable.Range(0, count).Select(i => $$"""{"op":"put","collection":"bounds","id":"d{{i}}","document":{{document}}}"""))}}]}""";
         (await Batch(Puts(1000, "{}"))).Is(200);
@@ -200,14 +201,16 @@ public class BatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
     [InlineData("?acks=leader", """{"op":"put","collection":"a","id":"b","document":{},"ifMatch":"*"}""", "acks")] // an early answer takes no condition or patch
     [InlineData("?acks=leader", """{"op":"check","collection":"a","id":"b","ifNoneMatch":"*"}""", "acks")]
     [InlineData("?acks=leader", """{"op":"patch","collection":"a","id":"b","patch":{}}""", "acks")]
-    public async Task A_batch_names_what_is_wrong_with_its_request(string query, string operation, string parameter, string? headerValue = null)
+    public async Task A_batch_with_an_invalid_parameter_or_header_gets_400_naming_it(
+        string query, string operation, string parameter, string? headerValue = null)
     {
         var answer = await Node.Post($"/v1/_batch{query}", $$"""{"operations":[{{operation}}]}""", headerValue is null ? [] : [(parameter, headerValue)]);
         Assert.Equal(parameter, answer.IsProblem(400, "invalid-request").Member("parameter"));
     }
 
     [Fact]
-    public async Task Other_types_are_refused() => (await Node.Send("POST", "/v1/_batch", new StringContent("{}"))).IsProblem(415, "unsupported-media-type");
+    public async Task A_batch_that_is_not_sent_as_JSON_gets_415() =>
+        (await Node.Send("POST", "/v1/_batch", new StringContent("{}"))).IsProblem(415, "unsupported-media-type");
 
     private Task<Answer> Batch(string body) => Node.Post("/v1/_batch", body);
 }

@@ -12,7 +12,7 @@ public class LargeBatchTests
     ];
 
     [Fact]
-    public async Task A_batch_of_40_MB_is_on_every_disk_where_the_settings_allow_it_and_a_larger_one_is_refused()
+    public async Task With_a_raised_MaxBatchBytes_a_40_MB_batch_is_replicated_and_a_batch_over_the_limit_gets_413()
     {
         await using var cluster = await WebCluster.Start(2, Large);
         var leader = await cluster.Leader();

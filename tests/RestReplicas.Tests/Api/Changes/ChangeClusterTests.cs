@@ -7,7 +7,7 @@ public class ChangeClusterTests
     private static readonly (string, string) Stream = ("Accept", "text/event-stream");
 
     [Fact]
-    public async Task A_reader_goes_on_at_any_other_node_and_is_sent_to_the_leader_for_what_only_that_may_have()
+    public async Task A_feed_resumes_on_any_node_and_a_follower_redirects_for_positions_that_it_lacks()
     {
         await using var cluster = await WebCluster.Start(
             3, ("Storage:LogWindowBytes", "65536"), ("Storage:LogBytes", "65536"), ("Changes:Heartbeat", "00:00:00.100"));
@@ -57,7 +57,7 @@ public class ChangeClusterTests
 
     /// <summary>As a browser's EventSource that reconnects while the leader is replaced: any error would end it for good.</summary>
     [Fact]
-    public async Task A_stream_waits_for_a_leader()
+    public async Task An_event_stream_opened_without_a_leader_stays_open_until_a_leader_is_elected()
     {
         await using var cluster = await WebCluster.Start(3, ("Reads:TimeLimit", "00:00:00.300"), ("Changes:Heartbeat", "00:00:00.100"));
         var (leader, left) = (await cluster.Leader(), await cluster.Follower());

@@ -8,7 +8,7 @@ public class ChangePageTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixt
     [Theory]
     [InlineData("{\r\n\t\"z\" : 1e400 ,\"a\":[ 1.10, -0 ]\n}  \n")]
     [InlineData("""{"u":"\u00e9\ud83d\ude00\u0000\/","é":"😀"}""")]
-    public async Task The_documents_are_in_it_as_they_were_sent_byte_by_byte(string json)
+    public async Task The_feed_includes_documents_byte_for_byte_as_they_were_written(string json)
     {
         var since = await Now();
         (await Node.Put("/v1/feedbytes/x", json)).Is(201);
@@ -22,7 +22,7 @@ public class ChangePageTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixt
 
     /// <summary>Their rows are removed later, and only then the documents are named.</summary>
     [Fact]
-    public async Task A_collection_is_told_to_be_empty_where_it_was_emptied()
+    public async Task The_feed_reports_an_emptied_collection_at_the_position_where_it_was_emptied()
     {
         foreach (var id in (string[])["a", "b"])
         {
@@ -50,7 +50,7 @@ public class ChangePageTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixt
     }
 
     [Fact]
-    public async Task A_long_poll_is_answered_by_the_next_change_of_its_collection()
+    public async Task A_long_poll_returns_at_the_next_change_in_its_collection()
     {
         var since = await Now();
         var poll = Node.Get($"/v1/polled/_changes?since={since}&wait=60000");
@@ -70,7 +70,7 @@ public class ChangePageTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixt
     }
 
     [Fact]
-    public async Task A_long_poll_in_which_nothing_happens_says_where_to_go_on()
+    public async Task A_long_poll_that_times_out_returns_no_events_and_a_next_position()
     {
         var page = (await Node.Get("/v1/nothing/_changes?wait=200")).Is(200);
 
@@ -79,7 +79,7 @@ public class ChangePageTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixt
     }
 
     [Fact]
-    public async Task The_id_of_the_last_event_wins_over_since()
+    public async Task Last_Event_ID_takes_precedence_over_since()
     {
         var first = (await Node.Put("/v1/lastids/x", "{}")).Is(201)["Replica-Position"]!;
         var second = (await Node.Put("/v1/lastids/y", "{}")).Is(201)["Replica-Position"];
@@ -96,7 +96,7 @@ public class ChangePageTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixt
     }
 
     [Fact]
-    public async Task A_head_has_the_headers_and_waits_for_nothing()
+    public async Task HEAD_on_the_feed_returns_the_headers_without_waiting()
     {
         foreach (var accept in new[] { "application/json", "text/event-stream" })
         {
@@ -110,7 +110,7 @@ public class ChangePageTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixt
     [Theory]
     [InlineData("999.1")]
     [InlineData("999.999999999")] // as of a cluster that was restored once more, from an older backup
-    public async Task A_position_of_another_history_is_told_to_be_one(string position)
+    public async Task A_since_position_from_another_cluster_history_gets_409_write_lost(string position)
     {
         var problem = (await Node.Get($"/v1/_changes?since={position}")).IsProblem(409, "write-lost").Names("GET /v1/_changes"); // and not only the documents
         Assert.Equal(position, problem.Member("position"));
@@ -146,13 +146,13 @@ public class ChangePageTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixt
     [InlineData("/v1/_changes?wait=soon", "wait")]
     [InlineData("/v1/_changes?cursor=x", "cursor")]
     [InlineData("/v1/_changes?consistency=leader", "consistency")]
-    public async Task What_is_not_understood_is_named(string url, string parameter)
+    public async Task An_invalid_feed_parameter_gets_400_naming_the_parameter(string url, string parameter)
     {
         Assert.Equal(parameter, (await Node.Get(url)).IsProblem(400, "invalid-request").Member("parameter"));
     }
 
     [Fact]
-    public async Task A_stream_has_no_wait_and_its_ids_are_positions()
+    public async Task Wait_on_an_event_stream_or_a_malformed_Last_Event_ID_gets_400()
     {
         (await Node.Get("/v1/_changes?since=first")).Names("0: from the beginning");
         Assert.Equal("wait", (await Node.Get("/v1/_changes?wait=1", ("Accept", "text/event-stream"))).IsProblem(400, "invalid-request").Member("parameter"));
@@ -176,7 +176,7 @@ public class ChangePageTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixt
     [InlineData("text/html", null)]
     [InlineData("application/json;q=0", null)]
     [InlineData("nonsense", null)]
-    public async Task The_client_says_which_form_it_takes(string accept, string? type)
+    public async Task The_Accept_header_selects_JSON_or_an_event_stream_or_gets_406(string accept, string? type)
     {
         var answer = await Node.Send("HEAD", "/v1/_changes", ("Accept", accept));
 

@@ -7,7 +7,7 @@ namespace RestReplicas.Tests.Api.Changes;
 public sealed class ChangeStreamTests : FolderTest
 {
     [Fact]
-    public async Task Events_are_framed_as_browsers_read_them()
+    public async Task Changes_are_framed_as_uncompressed_server_sent_events()
     {
         await using var node = await Start();
         var since = await Now(node);
@@ -31,7 +31,7 @@ public sealed class ChangeStreamTests : FolderTest
     }
 
     [Fact]
-    public async Task A_reader_that_comes_without_a_position_is_told_one_at_once()
+    public async Task A_stream_opened_without_a_position_starts_with_a_bookmark_of_the_current_position()
     {
         await using var node = await Start();
         (await node.Put("/v1/books/before", "{}")).Is(201);
@@ -46,7 +46,7 @@ public sealed class ChangeStreamTests : FolderTest
     }
 
     [Fact]
-    public async Task An_idle_stream_of_a_collection_moves_on_by_bookmarks()
+    public async Task An_idle_collection_stream_sends_bookmarks_as_other_collections_change()
     {
         await using var node = await Start(("Changes:Heartbeat", "00:00:00.050"));
         await using var stream = await Subscription.Open(node, "/v1/seldom/_changes");
@@ -62,7 +62,7 @@ public sealed class ChangeStreamTests : FolderTest
     }
 
     [Fact]
-    public async Task A_stream_in_which_nothing_happens_shows_that_it_lives()
+    public async Task An_idle_stream_sends_heartbeat_comments()
     {
         await using var node = await Start(("Changes:Heartbeat", "00:00:00.050"));
         using var response = await node.Open("/v1/_changes", ("Accept", "text/event-stream"));
@@ -77,7 +77,7 @@ public sealed class ChangeStreamTests : FolderTest
     }
 
     [Fact]
-    public async Task What_is_no_longer_held_is_gone_and_the_oldest_position_is_told()
+    public async Task A_trimmed_position_gets_410_with_the_oldest_position_and_a_stream_gets_a_reset_event()
     {
         await using var node = await Start(("Storage:LogWindowBytes", "65536"), ("Storage:LogBytes", "65536"));
         var body = $$"""{"x":"{{new string('x', 10_000)}}"}""";
@@ -113,7 +113,7 @@ public sealed class ChangeStreamTests : FolderTest
     }
 
     [Fact]
-    public async Task A_position_that_may_come_is_waited_for()
+    public async Task A_future_position_that_is_not_reached_in_time_gets_504_and_a_stream_gets_a_reset_event()
     {
         await using var node = await Start(("Reads:TimeLimit", "00:00:00.300"), ("Changes:Heartbeat", "00:00:00.050"));
 
@@ -125,7 +125,7 @@ public sealed class ChangeStreamTests : FolderTest
     }
 
     [Fact]
-    public async Task More_readers_than_may_be_are_refused_until_one_leaves()
+    public async Task Feed_readers_over_the_limit_get_429_until_a_reader_disconnects()
     {
         await using var node = await Start(("Changes:Readers", "1"), ("Changes:Heartbeat", "00:00:00.050"));
         await using (var stream = await Subscription.Open(node, "/v1/_changes"))
@@ -138,7 +138,7 @@ public sealed class ChangeStreamTests : FolderTest
     }
 
     [Fact]
-    public async Task A_node_that_stops_ends_its_readers_in_order()
+    public async Task Shutdown_ends_open_streams_and_long_polls_gracefully()
     {
         await using var node = await Start();
         await using var stream = await Subscription.Open(node, "/v1/_changes");
@@ -167,7 +167,7 @@ public sealed class ChangeStreamTests : FolderTest
     [InlineData("0")] // nothing is shared: every reader reads the file
     [InlineData("2000")]
     [InlineData("8388608")]
-    public async Task All_readers_see_every_change_once_and_in_order_however_little_is_kept_for_them(string tailBytes)
+    public async Task All_readers_see_every_change_once_and_in_order_at_any_cache_size(string tailBytes)
     {
         const int Changes = 300;
         await using var node = await Start(("Changes:TailBytes", tailBytes), ("Changes:ReadBytes", "1024"));
@@ -195,7 +195,7 @@ public sealed class ChangeStreamTests : FolderTest
     }
 
     [Fact]
-    public async Task What_was_acknowledged_before_comes_before_any_bookmark()
+    public async Task Changes_acknowledged_before_a_stream_opens_are_sent_before_any_bookmark()
     {
         await using var node = await Start();
         using var other = await node.Open("/v1/_changes", ("Accept", "text/event-stream")); // so the latest changes are cached, a little late

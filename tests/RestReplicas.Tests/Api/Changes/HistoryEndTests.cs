@@ -6,7 +6,7 @@ namespace RestReplicas.Tests.Api.Changes;
 public sealed class HistoryEndTests : FolderTest
 {
     [Fact]
-    public async Task The_first_position_that_is_gone_is_told_to_be_gone_and_the_next_one_is_held()
+    public async Task The_feed_is_readable_from_exactly_the_oldest_position_and_earlier_positions_get_410()
     {
         await using var node = await PatientNode.Start(Folder, ("Storage:LogWindowBytes", "65536"), ("Storage:LogBytes", "65536"));
         var positions = new List<string>();

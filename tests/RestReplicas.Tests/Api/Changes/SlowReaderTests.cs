@@ -30,7 +30,7 @@ public sealed class SlowReaderTests : FolderTest
     }
 
     [Fact]
-    public async Task A_reader_that_takes_nothing_for_too_long_is_cut_off_and_goes_on_from_its_last_id_without_a_gap()
+    public async Task A_stalled_reader_is_disconnected_after_SendLimit_and_resumes_from_its_last_id_without_a_gap()
     {
         await using var node = await Start(("Changes:Readers", "1"), ("Changes:SendLimit", "00:00:00.500"), ("Storage:LogWindowBytes", $"{1 << 30}"));
         var log = node.Record();
@@ -69,7 +69,7 @@ public sealed class SlowReaderTests : FolderTest
     }
 
     [Fact]
-    public async Task A_reader_that_comes_back_too_late_is_told_that_it_is_dropped_and_why()
+    public async Task A_reader_that_falls_behind_the_trimmed_log_gets_a_dropped_event_with_the_reason()
     {
         await using var node = await Start(("Changes:SendLimit", "00:10:00"), ("Changes:TailBytes", "65536"), ("Storage:LogWindowBytes", "65536"), ("Storage:LogBytes", "65536"));
         var log = node.Record();
@@ -100,7 +100,7 @@ public sealed class SlowReaderTests : FolderTest
     }
 
     [Fact]
-    public async Task What_is_held_for_readers_that_take_nothing_is_bounded_and_they_miss_nothing()
+    public async Task Stalled_readers_use_bounded_memory_and_miss_no_changes()
     {
         const int Readers = 20;
         await using var node = await Start(("Changes:SendLimit", "00:10:00"));
@@ -131,7 +131,7 @@ public sealed class SlowReaderTests : FolderTest
     }
 
     [Fact]
-    public async Task Who_took_nothing_for_a_while_and_has_caught_up_is_parted_from_in_order()
+    public async Task A_stalled_reader_that_has_caught_up_is_disconnected_gracefully_at_shutdown()
     {
         await using var node = await Start(("Changes:SendLimit", "00:10:00"));
         await using var slow = await Open(node);
@@ -152,7 +152,7 @@ public sealed class SlowReaderTests : FolderTest
     }
 
     [Fact]
-    public async Task Who_stopped_in_the_middle_of_large_documents_gets_the_rest_though_it_was_not_kept()
+    public async Task Readers_that_stall_in_the_middle_of_large_documents_still_get_every_document_whole()
     {
         const int Readers = 3;
         await using var node = await Start(("Changes:SendLimit", "00:10:00"));

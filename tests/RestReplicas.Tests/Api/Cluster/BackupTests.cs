@@ -6,7 +6,7 @@ namespace RestReplicas.Tests.Api.Cluster;
 public sealed class BackupTests : FolderTest
 {
     [Fact]
-    public async Task Who_leaves_while_a_backup_is_made_keeps_nobody_else_waiting()
+    public async Task A_cancelled_backup_request_does_not_block_the_next_backup()
     {
         await using var node = await WebNode.StartAlone(Folder);
         using var leaving = new CancellationTokenSource();
@@ -24,7 +24,7 @@ public sealed class BackupTests : FolderTest
     }
 
     [Fact]
-    public async Task One_that_is_refused_leaves_a_word_in_the_log()
+    public async Task A_backup_refused_for_lack_of_disk_space_gets_507_and_is_logged()
     {
         await using var node = await WebNode.StartAlone(Folder, ("Logging:LogLevel:RestReplicas", "Warning"), ("Logging:Console:LogLevel:Default", "None"));
         var log = node.Record();

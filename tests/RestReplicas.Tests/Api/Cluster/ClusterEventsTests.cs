@@ -8,7 +8,7 @@ namespace RestReplicas.Tests.Api.Cluster;
 public class ClusterEventsTests
 {
     [Fact]
-    public async Task What_happens_in_the_cluster_is_told_as_it_happens_and_a_node_that_stops_ends_its_readers()
+    public async Task The_cluster_event_stream_reports_a_leader_change_and_ends_when_its_node_stops()
     {
         await using var cluster = await WebCluster.Start(3, ("Changes:Heartbeat", "00:00:00.200"));
         var (leader, follower) = (await cluster.Leader(), await cluster.Follower());

@@ -5,7 +5,7 @@ namespace RestReplicas.Tests.Api.Cluster;
 public class ClusterStatusTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
 {
     [Fact]
-    public async Task Many_who_ask_at_once_share_what_the_nodes_are_asked_and_none_gets_an_earlier_state()
+    public async Task Concurrent_status_requests_share_results_and_none_gets_a_stale_status()
     {
         var collector = fixture.Node.Services.GetRequiredService<ClusterStatusCollector>();
         for (var round = 0; round < 5; round++)

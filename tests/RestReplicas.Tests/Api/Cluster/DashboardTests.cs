@@ -3,7 +3,7 @@ namespace RestReplicas.Tests.Api.Cluster;
 public sealed partial class DashboardTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
 {
     [Fact]
-    public async Task The_page_comes_with_all_that_it_names_and_again_only_if_it_has_changed()
+    public async Task Every_file_that_the_dashboard_references_is_served_and_revalidated_by_ETag()
     {
         var paths = new List<string> { "/" };
         for (var i = 0; i < paths.Count; i++)
@@ -28,7 +28,7 @@ public sealed partial class DashboardTests(WebNodeFixture fixture) : IClassFixtu
     [InlineData("/dashboard/main.js")]
     [InlineData("/swagger/index.html")]
     [InlineData("/swagger/page.js")]
-    public async Task Pages_run_only_their_own_scripts_and_no_other_page_shows_them(string path)
+    public async Task The_Content_Security_Policy_of_web_pages_forbids_foreign_scripts_and_framing(string path)
     {
         var file = (await fixture.Node.Get(path)).Is(200);
 

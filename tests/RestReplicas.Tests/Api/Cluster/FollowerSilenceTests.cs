@@ -7,7 +7,7 @@ public class FollowerSilenceTests
     private readonly FollowerSilence _silence = new(TimeSpan.FromSeconds(3));
 
     [Fact]
-    public void A_learner_that_the_leader_forgets_is_silent_until_it_is_heard_again()
+    public void A_learner_dropped_by_the_leader_is_reported_as_silent_until_it_responds_again()
     {
         Assert.Null(At(0, ("n2", 0), ("n4", 0)));
         Assert.Equal([], At(4, ("n2", 0), ("n4", 0)));
@@ -20,7 +20,7 @@ public class FollowerSilenceTests
     }
 
     [Fact]
-    public void A_node_is_not_silent_because_it_has_just_come()
+    public void A_newly_added_follower_is_reported_as_silent_only_after_the_time_limit()
     {
         Assert.Null(At(0, ("n2", 0)));
         Assert.Equal([], At(4, ("n2", 0)));
@@ -30,7 +30,7 @@ public class FollowerSilenceTests
     }
 
     [Fact]
-    public void A_new_leader_begins_anew()
+    public void Tracking_of_silent_followers_restarts_when_a_node_becomes_leader_again()
     {
         Assert.Null(At(0, ("n2", 0), ("n4", 0)));
         Assert.Equal(["n4"], At(9, ("n2", 0), ("n4", 9)));

@@ -26,7 +26,7 @@ public sealed class CollectionWriteTests : FolderTest, IAsyncLifetime
 
     /// <summary>As after a client's time limit. Both find that nothing is done yet, and wait for their turn.</summary>
     [Fact]
-    public async Task With_a_key_two_attempts_that_meet_do_all_once_and_have_the_same_answer()
+    public async Task Concurrent_writes_by_filter_with_one_idempotency_key_apply_once_and_get_the_same_response()
     {
         const string Append = """[{"op":"add","path":"/log/-","value":1}]""";
         (await _node.Merge("/v1/books?n[gte]=0", """{"log":[]}""")).Is(200);
@@ -47,7 +47,7 @@ public sealed class CollectionWriteTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task With_a_key_each_part_of_a_request_has_one_outcome_whatever_comes_later()
+    public async Task Each_page_of_a_delete_by_filter_with_an_idempotency_key_replays_its_first_outcome()
     {
         var key = ("Idempotency-Key", "once");
         var first = (await _node.Send("DELETE", "/v1/books?even=true&limit=240", key)).Is(200);
@@ -67,7 +67,7 @@ public sealed class CollectionWriteTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task With_a_key_a_repetition_goes_on_where_the_work_was_too_much_and_leaves_what_came_later()
+    public async Task A_retried_patch_by_filter_continues_after_the_work_limit_and_skips_newer_documents()
     {
         var key = ("Idempotency-Key", "once");
         var numbers = $$"""{"op":"add","path":"/log","value":[{{string.Join(',', Enumerable.Repeat(1, 8000))}}]},{"op":"remove","path":"/log/0"}""";
@@ -101,7 +101,7 @@ public sealed class CollectionWriteTests : FolderTest, IAsyncLifetime
     [InlineData("evn[ne]=true")]
     [InlineData("evn[exists]=false")]
     [InlineData("[even,evn][ne]=true")]
-    public async Task A_misspelt_member_selects_nothing_unless_all_is_said(string filter)
+    public async Task A_write_by_filter_that_matches_everything_through_a_misspelt_field_requires_all_true(string filter)
     {
         IsUnclear(await _node.Send("DELETE", $"/v1/books?{filter}"));
         IsUnclear(await _node.Patch($"/v1/books?{filter}", """[{"op":"remove","path":"/n"}]"""));
@@ -116,7 +116,7 @@ public sealed class CollectionWriteTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_filter_stays_clear_when_the_only_document_with_its_member_is_gone()
+    public async Task A_delete_by_filter_continues_after_deleting_the_only_document_with_the_filtered_field()
     {
         (await _node.Put("/v1/books/b000", """{"evn":false}""")).Is(200);
         var first = (await _node.Send("DELETE", "/v1/books?evn[ne]=true&limit=1")).Is(200);
@@ -126,7 +126,7 @@ public sealed class CollectionWriteTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_was_changed_after_it_was_found_is_neither_deleted_nor_patched()
+    public async Task A_write_by_filter_does_not_delete_or_patch_a_document_changed_after_it_was_selected()
     {
         var list = ListRequest.Read(new(new DefaultHttpContext { Request = { QueryString = new("?even=true") } }.Request), "books", new())!;
         var limits = new DocumentOptions();
@@ -146,7 +146,7 @@ public sealed class CollectionWriteTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task Who_is_told_that_nothing_is_left_has_nothing_left_however_short_the_time()
+    public async Task A_delete_by_filter_returns_no_cursor_only_if_no_match_is_left_at_any_timeout()
     {
         foreach (var timeout in (int[])[1, 3, 10, 30, 100, 50_000])
         {
@@ -170,7 +170,8 @@ public sealed class CollectionWriteTests : FolderTest, IAsyncLifetime
     [InlineData("PATCH", "?sort=n&even=true", "sort: ")]
     [InlineData("DELETE", "?fields=n&even=true", "sort: ")]
     [InlineData("DELETE", "?even=true", "If-Match: ", "If-Match")]
-    public async Task An_unclear_request_changes_nothing(string method, string rest, string fault, string header = "X-Other")
+    public async Task An_ambiguous_or_invalid_write_by_filter_gets_400_and_deletes_nothing(
+        string method, string rest, string fault, string header = "X-Other")
     {
         var refusal = (await _node.Send(method, $"/v1/books{rest}", WebNode.Json("{}"u8.ToArray()), (header, "*"))).IsProblem(400, "invalid-request");
         Assert.Matches($"^{fault}", $"{refusal.Member("parameter")}: {refusal.Member("detail")}");

@@ -9,7 +9,7 @@ public sealed class RemovalClusterTests : FolderTest
     private const string Left = """{"collections":[{"name":"sessions","count":1}]}""";
 
     [Fact]
-    public async Task What_is_gone_stays_gone_on_every_node_through_a_failover_a_restart_and_a_restore()
+    public async Task Emptied_and_expired_documents_stay_deleted_after_a_failover_a_restart_and_a_restore()
     {
         await using var cluster = await WebCluster.Start(3, ("Writes:TimeLimit", "00:00:50"));
         var leader = await cluster.Leader();
@@ -39,7 +39,7 @@ public sealed class RemovalClusterTests : FolderTest
 
     /// <summary>The follower sends the request to the next leader, which passes over the steps that are done.</summary>
     [Fact]
-    public async Task A_patch_of_many_documents_outlives_its_leader_and_changes_each_once()
+    public async Task A_forwarded_patch_by_filter_survives_a_failover_and_changes_each_document_once()
     {
         await using var cluster = await StartWithLogs(parts: 4);
         var (leader, follower) = (await cluster.Leader(), await cluster.Follower());
@@ -54,7 +54,7 @@ public sealed class RemovalClusterTests : FolderTest
 
     /// <summary>No key tells the next leader what is done, so the client does.</summary>
     [Fact]
-    public async Task Without_a_key_a_patch_whose_leader_hands_over_says_where_to_go_on()
+    public async Task A_patch_by_filter_without_an_idempotency_key_resumes_by_cursor_after_a_leadership_transfer()
     {
         await using var cluster = await StartWithLogs(parts: 1);
         var leader = await cluster.Leader();

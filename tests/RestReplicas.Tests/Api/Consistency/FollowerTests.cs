@@ -21,7 +21,7 @@ public sealed class FollowerTests(WebClusterFixture fixture) : IClassFixture<Web
     public ValueTask DisposeAsync() => default;
 
     [Fact]
-    public async Task A_write_on_a_follower_is_redirected_as_it_came()
+    public async Task A_follower_redirects_a_write_to_the_leader_with_the_same_path_and_query()
     {
         foreach (var answer in new[]
         {
@@ -41,7 +41,7 @@ public sealed class FollowerTests(WebClusterFixture fixture) : IClassFixture<Web
     }
 
     [Fact]
-    public async Task A_write_that_was_lost_on_the_way_is_sent_on_like_one_that_never_began()
+    public async Task A_write_lost_in_a_leader_change_is_redirected_to_the_new_leader()
     {
         var context = new DefaultHttpContext { Request = { Path = "/v1/lost/x", QueryString = new("?acks=all") } };
 
@@ -51,7 +51,7 @@ public sealed class FollowerTests(WebClusterFixture fixture) : IClassFixture<Web
     }
 
     [Fact]
-    public async Task A_client_that_follows_redirects_need_not_know_who_leads()
+    public async Task A_client_that_follows_redirects_can_write_through_a_follower()
     {
         using var http = new HttpClient();
 
@@ -67,7 +67,7 @@ public sealed class FollowerTests(WebClusterFixture fixture) : IClassFixture<Web
     }
 
     [Fact]
-    public async Task A_forwarded_answer_without_a_body_does_not_end_the_connection()
+    public async Task A_forwarded_response_without_a_body_keeps_the_connection_open()
     {
         var url = new Uri(_follower.Url + "/v1/forwarded/brief");
         var connections = 0;
@@ -91,10 +91,11 @@ public sealed class FollowerTests(WebClusterFixture fixture) : IClassFixture<Web
     }
 
     [Fact]
-    public async Task A_bad_request_is_refused_where_it_arrives() => (await _follower.Put("/v1/redirects/x", "[")).IsProblem(400, "invalid-document");
+    public async Task A_follower_answers_an_invalid_document_with_400_instead_of_redirecting() =>
+        (await _follower.Put("/v1/redirects/x", "[")).IsProblem(400, "invalid-document");
 
     [Fact]
-    public async Task A_follower_reads_for_itself_and_says_how_fresh_it_is()
+    public async Task A_follower_serves_reads_locally_and_reports_its_staleness()
     {
         var position = (await _leader.Put("/v1/local/x", "{}")).Is(201)["Replica-Position"]!;
         await HasApplied(_follower, position);
@@ -107,7 +108,7 @@ public sealed class FollowerTests(WebClusterFixture fixture) : IClassFixture<Web
     }
 
     [Fact]
-    public async Task A_linearizable_read_anywhere_sees_the_write_before_it()
+    public async Task A_linearizable_read_on_a_follower_sees_the_preceding_write()
     {
         for (var i = 0; i < 20; i++)
         {
@@ -118,7 +119,7 @@ public sealed class FollowerTests(WebClusterFixture fixture) : IClassFixture<Web
     }
 
     [Fact]
-    public async Task What_only_the_leader_can_read_is_redirected()
+    public async Task A_follower_redirects_reads_with_consistency_leader()
     {
         await _leader.Put("/v1/reads/x", "{}");
 
@@ -130,7 +131,7 @@ public sealed class FollowerTests(WebClusterFixture fixture) : IClassFixture<Web
     }
 
     [Fact]
-    public async Task A_bound_that_a_follower_cannot_show_is_confirmed_by_the_leader()
+    public async Task A_follower_serves_a_read_with_maxStaleness_0_after_confirming_with_the_leader()
     {
         for (var i = 0; i < 20; i++)
         {
@@ -145,7 +146,7 @@ public sealed class FollowerTests(WebClusterFixture fixture) : IClassFixture<Web
     }
 
     [Fact]
-    public async Task A_follower_asks_the_leader_for_a_write_that_it_lacks_and_does_not_wait_for_it()
+    public async Task A_follower_behind_minPosition_confirms_with_the_leader_and_serves_the_read_itself()
     {
         var stalenesses = new List<string?>();
         for (var i = 0; i < 20; i++)
@@ -160,7 +161,7 @@ public sealed class FollowerTests(WebClusterFixture fixture) : IClassFixture<Web
     }
 
     [Fact]
-    public async Task A_position_that_is_not_here_yet_is_the_leaders_to_judge()
+    public async Task A_follower_redirects_a_future_position_and_the_leader_reports_it_as_unknown_or_lost()
     {
         var term = _leader.Node.Status.View.Term.Value;
         var future = new Position(new(term), 1_000_000);
@@ -184,7 +185,7 @@ public sealed class FollowerTests(WebClusterFixture fixture) : IClassFixture<Web
     [InlineData("&consistency=linearizable")]
     [InlineData("&maxStaleness=0")]
     [InlineData("&maxStaleness=20000")]
-    public async Task A_write_that_was_lost_is_missed_however_fresh_the_read_is_to_be(string level)
+    public async Task A_read_with_a_lost_minPosition_gets_409_write_lost_at_every_consistency_level(string level)
     {
         foreach (var node in Cluster.Nodes)
         {
@@ -222,7 +223,7 @@ public sealed class FollowerTests(WebClusterFixture fixture) : IClassFixture<Web
     }
 
     [Fact]
-    public async Task A_follower_that_forwards_passes_on_what_was_decoded_and_brings_back_what_was_coded()
+    public async Task Compressed_request_and_response_bodies_pass_through_a_forwarding_follower()
     {
         var credentials = ("Authorization", "Bearer of-a-client");
         var json = $$"""{"x":"{{new string('x', 5000)}}"}""";
@@ -240,7 +241,7 @@ public sealed class FollowerTests(WebClusterFixture fixture) : IClassFixture<Web
     [InlineData("X-Control", "a\u0001b\u007fc")]
     [InlineData("X-Tab", "a\tb")]
     [InlineData("Content-Language", "dæ")]
-    public async Task A_header_that_is_not_ascii_is_forwarded(string name, string value)
+    public async Task A_header_with_non_ASCII_or_control_characters_is_forwarded_or_gets_400_naming_it(string name, string value)
     {
         using var client = await _follower.Connect(
             $"PUT /v1/forwarded/header HTTP/1.1\r\nHost: x\r\nAuthorization: x\r\n{name}: {value}\r\n"
@@ -253,14 +254,14 @@ public sealed class FollowerTests(WebClusterFixture fixture) : IClassFixture<Web
     }
 
     [Fact]
-    public async Task What_was_forwarded_once_is_not_forwarded_again()
+    public async Task A_follower_answers_an_already_forwarded_write_with_503_instead_of_forwarding_it_again()
     {
         (await _follower.Put("/v1/forwarded/x", "{}", ("Replica-Forwarded-By", "n9"), ("Authorization", "x"))).IsProblem(503, "no-leader");
         (await _follower.Put("/v1/forwarded/x", "{}", ("Replica-Forwarded-By", "n9"))).IsProblem(503, "no-leader");
     }
 
     [Fact]
-    public async Task The_cluster_is_described_by_any_node()
+    public async Task Every_node_reports_the_leader_the_voters_and_the_quorum_of_the_cluster()
     {
         foreach (var node in Cluster.Nodes)
         {
@@ -277,7 +278,7 @@ public sealed class FollowerTests(WebClusterFixture fixture) : IClassFixture<Web
     }
 
     [Fact]
-    public async Task Load_balancers_learn_who_leads_and_who_follows()
+    public async Task The_leader_and_follower_health_checks_return_200_only_on_nodes_with_that_role()
     {
         foreach (var node in Cluster.Nodes)
         {

@@ -35,7 +35,7 @@ public class CompatibilityTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
     [InlineData("limit[eq]=5", "a")]
     [InlineData("price=%229.5%22", "")]
     [InlineData("page=2", "")]
-    public async Task A_list_has_the_same_documents(string query, string ids)
+    public async Task List_queries_return_the_same_documents_and_fields_as_in_the_first_releases(string query, string ids)
     {
         await Store();
 
@@ -58,7 +58,8 @@ public class CompatibilityTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
     [InlineData("GET", "/v1/earlier/_x", 400, "invalid-request", "id")]
     [InlineData("GET", "/v1/earlier/none", 404, "not-found", null)]
     [InlineData("DELETE", "/v1/earlier/none", 404, "not-found", null)]
-    public async Task A_refusal_is_the_same(string method, string url, int status, string type, string? parameter)
+    public async Task Errors_have_the_same_status_type_and_parameter_as_in_the_first_releases(
+        string method, string url, int status, string type, string? parameter)
     {
         var problem = (await Node.Send(method, url)).IsProblem(status, type);
 
@@ -66,7 +67,7 @@ public class CompatibilityTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
     }
 
     [Fact]
-    public async Task A_document_that_is_not_there_is_not_found_whatever_the_condition()
+    public async Task A_missing_document_gets_404_regardless_of_conditional_headers()
     {
         foreach (var condition in new[] { ("If-Match", "*"), ("If-Match", "\"1.1\", \"1.2\""), ("If-Unmodified-Since", "Thu, 01 Jan 2026 00:00:00 GMT"), ("If-None-Match", "*") })
         {
@@ -76,7 +77,7 @@ public class CompatibilityTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
     }
 
     [Fact]
-    public async Task A_write_is_answered_with_the_same_members()
+    public async Task A_POST_response_has_the_same_fields_as_in_the_first_releases()
     {
         var posted = (await Node.Post("/v1/written", """{"n":1}""")).Is(201);
         Assert.Equal(["id", "version"], JsonNode.Parse(posted.Text)!.AsObject().Select(member => member.Key));

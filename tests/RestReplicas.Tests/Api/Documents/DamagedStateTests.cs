@@ -9,7 +9,7 @@ namespace RestReplicas.Tests.Api.Documents;
 public class DamagedStateTests
 {
     [Fact]
-    public async Task A_follower_with_a_damaged_row_sends_readers_to_the_leader_and_says_so()
+    public async Task A_follower_with_a_corrupt_row_redirects_reads_to_the_leader_and_reports_the_damage()
     {
         await using var cluster = await WebCluster.Start(3);
         var leader = await cluster.Leader();
@@ -41,7 +41,7 @@ public class DamagedStateTests
     }
 
     [Fact]
-    public async Task A_node_alone_refuses_what_it_cannot_verify()
+    public async Task A_single_node_answers_a_read_of_a_corrupt_document_with_503_damaged_state()
     {
         await using var cluster = await WebCluster.Start(1);
         var node = await cluster.Leader();

@@ -23,7 +23,7 @@ public class DocumentBytesTests
     };
 
     [Fact, Trait("Speed", "Slow")]
-    public async Task Documents_survive_byte_for_byte()
+    public async Task Documents_are_returned_byte_for_byte_by_every_node_in_every_encoding_and_after_a_restart()
     {
         await using var cluster = await WebCluster.Start(3, [.. Large, WebNode.KeepsLeading]);
         var leader = await cluster.Leader();

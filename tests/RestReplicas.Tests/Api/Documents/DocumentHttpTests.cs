@@ -7,7 +7,7 @@ public class DocumentHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFi
     private WebNode Node => fixture.Node;
 
     [Fact]
-    public async Task A_document_may_have_a_mebibyte_and_no_more()
+    public async Task A_document_of_1_MiB_is_stored_and_one_more_byte_gets_413()
     {
         var largest = Encoding.UTF8.GetBytes($"{{\"a\":\"{new string('x', (1024 * 1024) - 8)}\"}}");
         Assert.Equal(1024 * 1024, largest.Length);
@@ -18,7 +18,7 @@ public class DocumentHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFi
     }
 
     [Fact]
-    public async Task Post_mints_ids_that_sort_by_time()
+    public async Task POST_generates_UUIDv7_ids_that_sort_by_time()
     {
         var first = (await Node.Post("/v1/posts", """{"n":1}""")).Is(201);
         var second = (await Node.Post("/v1/posts", """{"n":2}""")).Is(201);
@@ -65,14 +65,14 @@ public class DocumentHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFi
     }
 
     [Fact]
-    public async Task Only_a_version_tells_what_a_client_has_already_and_no_time()
+    public async Task If_Modified_Since_is_ignored_on_a_document_read()
     {
         await Node.Put("/v1/cached/x", "{}");
         (await Node.Get("/v1/cached/x", ("If-Modified-Since", "Sat, 21 Nov 2099 20:00:00 GMT"))).Is(200);
     }
 
     [Fact]
-    public async Task A_client_that_prefers_it_is_answered_with_the_document()
+    public async Task Prefer_return_representation_makes_a_write_return_the_document()
     {
         var answer = (await Node.Put("/v1/preferences/x", """{"n":1.0}""", ("Prefer", "respond-async, return=representation"))).Is(201);
 
@@ -83,7 +83,7 @@ public class DocumentHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFi
     }
 
     [Fact]
-    public async Task A_position_tells_what_its_client_was_told()
+    public async Task Looking_up_a_position_returns_its_state_and_the_outcome_of_its_write()
     {
         Assert.NotEqual(Problems.AlreadyThere, (await Node.Send("DELETE", "/v1/told/x", ("If-None-Match", "*"))).Is(404).Member("detail"));
         var refused = await Node.Put("/v1/told/x", "{}", ("If-Match", "*"));

@@ -9,7 +9,7 @@ public sealed class ExpiryTests : FolderTest, IAsyncLifetime
     public async ValueTask InitializeAsync() => _node = Own(await PatientNode.Start(Folder));
 
     [Fact]
-    public async Task A_document_is_gone_by_itself_though_nobody_writes()
+    public async Task A_document_expires_and_is_deleted_without_further_writes()
     {
         var began = Stopwatch.StartNew();
         (await _node.Put("/v1/sessions/a?expires=1s", "{}")).Is(201);
@@ -24,7 +24,7 @@ public sealed class ExpiryTests : FolderTest, IAsyncLifetime
     [Theory]
     [InlineData("?expires=2099-12-31T12:00:00.25Z", "2099-12-31T12:00:00.250Z")]
     [InlineData("", "never")]
-    public async Task A_header_of_our_own_says_it_to_the_millisecond(string query, string expected)
+    public async Task Replica_Expires_gives_the_expiry_to_the_millisecond_or_never(string query, string expected)
     {
         (await _node.Put($"/v1/a/a{query}", $$"""{"text":"{{new string('x', 20_000)}}"}""", ("Idempotency-Key", "large"))).Is(201); // such a request is read on a thread of its own
         var read = (await _node.Get("/v1/a/a")).Is(200);
@@ -37,7 +37,7 @@ public sealed class ExpiryTests : FolderTest, IAsyncLifetime
     [InlineData("15m", 900)]
     [InlineData("12h", 43_200)]
     [InlineData("30d", 2_592_000)]
-    public async Task A_length_of_life_has_a_unit(string life, int seconds)
+    public async Task The_expires_parameter_accepts_seconds_minutes_hours_and_days(string life, int seconds)
     {
         var before = DateTimeOffset.UtcNow;
         (await _node.Put($"/v1/a/a?expires={life}", "{}")).Is(201);
@@ -56,7 +56,7 @@ public sealed class ExpiryTests : FolderTest, IAsyncLifetime
     [InlineData("2026-12-31", "without a time")]
     [InlineData("2026-13-01T00:00:00Z", "valid time")]
     [InlineData("12 h", "a space")]
-    public async Task What_is_neither_is_refused_with_what_is_wrong_with_it(string text, string fault)
+    public async Task An_invalid_expires_value_gets_400_with_the_reason(string text, string fault)
     {
         var refused = (await _node.Put($"/v1/a/a?expires={text}", "{}")).IsProblem(400, "invalid-request").Names(fault);
         Assert.Equal("expires", refused.Member("parameter"));

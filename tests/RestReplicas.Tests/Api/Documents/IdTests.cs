@@ -11,7 +11,7 @@ public class IdTests(WebNodeFixture fixture) : FolderTest, IClassFixture<WebNode
     [InlineData("_users_01")]
     [InlineData("_changes.")]
     [InlineData("-_~")]
-    public async Task An_id_may_begin_as_generators_make_it(string id)
+    public async Task A_generated_id_may_start_with_an_underscore_or_a_hyphen(string id)
     {
         (await Node.Put($"/v1/generated/{id}", """{"n":1}""")).Is(201);
         (await Node.Put($"/v1/generated/{id}", """{"n":2}""")).Is(200);
@@ -28,7 +28,7 @@ public class IdTests(WebNodeFixture fixture) : FolderTest, IClassFixture<WebNode
     [InlineData("_Changes")]
     [InlineData("_INDEXES")]
     [InlineData("_later")]
-    public async Task An_id_never_takes_the_place_of_a_route(string id) => (await Node.Post(
+    public async Task A_batch_refuses_ids_that_are_reserved_for_routes(string id) => (await Node.Post(
         "/v1/_batch", $$$"""{"operations":[{"op":"put","collection":"routed","id":"{{{id}}}","document":{}}]}""")).IsProblem(400, "invalid-batch");
 
     [Theory]
@@ -39,7 +39,7 @@ public class IdTests(WebNodeFixture fixture) : FolderTest, IClassFixture<WebNode
     [InlineData("""{"id":null}""", null)]
     [InlineData("""{"a":{"id":"x"}}""", null)]
     [InlineData("{}", null)]
-    public async Task Who_posts_a_document_with_an_id_in_it_learns_how_to_store_it_there(string document, string? hint)
+    public async Task POST_of_a_document_with_an_id_field_returns_a_hint_to_use_PUT(string document, string? hint)
     {
         var answer = (await Node.Post("/v1/own", document)).Is(201);
 
@@ -49,7 +49,7 @@ public class IdTests(WebNodeFixture fixture) : FolderTest, IClassFixture<WebNode
     }
 
     [Fact]
-    public async Task A_document_as_deep_as_the_settings_allow_is_stored_by_post()
+    public async Task POST_accepts_a_document_deeper_than_the_default_when_MaxDepth_is_raised()
     {
         await using var node = await WebNode.StartAlone(Folder, ("Documents:MaxDepth", "200"));
 
@@ -64,6 +64,6 @@ public class IdTests(WebNodeFixture fixture) : FolderTest, IClassFixture<WebNode
     }
 
     [Fact]
-    public async Task A_long_document_is_not_searched_for_its_id() => Assert.Null(
+    public async Task POST_of_a_large_document_with_an_id_field_returns_no_hint() => Assert.Null(
         (await Node.Send("POST", "/v1/own", WebNode.Json(Encoding.UTF8.GetBytes($$"""{"text":"{{new string('x', 20_000)}}","id":"njala"}""")))).Is(201).Member("hint"));
 }

@@ -14,7 +14,7 @@ public class StorageFullTests
     ];
 
     [Fact]
-    public async Task A_full_cluster_takes_deletes_and_reads_until_there_is_room_again()
+    public async Task A_full_cluster_answers_writes_with_507_but_allows_reads_and_deletes_until_space_is_freed()
     {
         await using var cluster = await WebCluster.Start(3, Small);
         var body = $$"""{"x":"{{new string('x', 100_000)}}"}""";
@@ -51,7 +51,7 @@ public class StorageFullTests
 
     /// <summary>As under a quota: the disk says that there is room, and takes nothing.</summary>
     [Fact]
-    public async Task A_backup_for_which_there_turns_out_to_be_no_room_is_refused_and_leaves_nothing_behind()
+    public async Task A_backup_that_runs_out_of_disk_space_gets_507_and_leaves_no_files()
     {
         using var disk = SmallDisk.TryMount(megabytes: 32);
         Needs.Root(disk is not null, "mount a file system");

@@ -11,7 +11,7 @@ public class BadInputTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtur
     [InlineData("{\"a\":1,\"a\":2}", "7", "/a")]
     [InlineData("{\"a\":[0,{\"b\":\"\\ud800\"}]}", "13", "/a/1/b")]
     [InlineData("{\"a\":\"\u00C3(\"}", "6", "/a")] // bytes that are not UTF-8
-    public async Task A_body_that_is_no_document_is_refused_with_its_fault(string body, string offset, string path)
+    public async Task A_malformed_document_gets_400_with_the_offset_and_path_of_the_error(string body, string offset, string path)
     {
         foreach (var (method, url) in new[] { ("PUT", "/v1/bad/x"), ("POST", "/v1/bad") })
         {
@@ -37,7 +37,7 @@ public class BadInputTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtur
     [InlineData("/v1/bad/x?acks=most", "acks")]
     [InlineData("/v1/bad/x?acks=2", "acks")]
     [InlineData("/v1/bad/x?consistency=local", "consistency")]
-    public async Task A_write_names_what_is_wrong_with_its_request(string url, string parameter)
+    public async Task A_write_with_an_invalid_name_or_parameter_gets_400_naming_the_parameter(string url, string parameter)
     {
         Assert.Equal(parameter, (await Node.Put(url, "{}")).IsProblem(400, "invalid-request").Member("parameter"));
     }
@@ -93,7 +93,7 @@ public class BadInputTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtur
     [InlineData("/health/live?x=1", "x")]
     [InlineData("/health/leader?x=1", "x")]
     [InlineData("/health/follower?maxStaleness=x", "maxStaleness")]
-    public async Task A_read_names_what_is_wrong_with_its_request(string url, string parameter)
+    public async Task A_read_with_an_invalid_parameter_gets_400_naming_the_parameter(string url, string parameter)
     {
         Assert.Equal(parameter, (await Node.Get(url)).IsProblem(400, "invalid-request").Member("parameter"));
     }
@@ -106,7 +106,7 @@ public class BadInputTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtur
     [InlineData("If-Unmodified-Since", "Sat, 21 Nov 2026 20:00:00 GMT")]
     [InlineData("Idempotency-Key", "two words")]
     [InlineData("Content-Range", "bytes 0-1/20")] // a part of a document is not taken for the whole
-    public async Task A_header_that_cannot_be_kept_is_refused(string name, string value)
+    public async Task A_write_with_a_malformed_or_unsupported_header_gets_400_naming_the_header(string name, string value)
     {
         Assert.Equal(name, (await Node.Put("/v1/bad/x", "{}", (name, value))).IsProblem(400, "invalid-request").Member("parameter"));
     }
@@ -115,13 +115,13 @@ public class BadInputTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtur
     [InlineData("If-Match", "*")]
     [InlineData("If-None-Match", "*")]
     [InlineData("Idempotency-Key", "k")]
-    public async Task An_early_answer_goes_with_neither_condition_nor_key(string name, string value)
+    public async Task Acks_leader_with_a_precondition_or_an_idempotency_key_gets_400(string name, string value)
     {
         Assert.Equal("acks", (await Node.Put("/v1/bad/x?acks=leader", "{}", (name, value))).IsProblem(400, "invalid-request").Member("parameter"));
     }
 
     [Fact]
-    public async Task A_new_document_has_no_version_to_compare()
+    public async Task If_Match_or_If_None_Match_on_a_POST_or_an_index_definition_gets_400()
     {
         foreach (var header in new[] { "If-Match", "If-None-Match" })
         {
@@ -136,13 +136,13 @@ public class BadInputTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtur
     [InlineData("application/x-www-form-urlencoded")]
     [InlineData("application/merge-patch+json")]
     [InlineData("application/json; charset=iso-8859-1")]
-    public async Task Only_plain_JSON_is_taken(string? type)
+    public async Task A_PUT_with_a_content_type_other_than_UTF_8_JSON_gets_415(string? type)
     {
         (await Node.Send("PUT", "/v1/bad/x", WebNode.Content("{}", type))).IsProblem(415, "unsupported-media-type");
     }
 
     [Fact]
-    public async Task A_charset_that_JSON_has_anyway_is_fine()
+    public async Task A_JSON_content_type_with_charset_UTF_8_is_accepted()
     {
         (await Node.Send("PUT", "/v1/charset/x", WebNode.Content("{}", "Application/JSON; charset=\"UTF-8\""))).Is(201);
     }
@@ -160,7 +160,7 @@ public class BadInputTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtur
     [InlineData("POST", "/cluster", "GET")]
     [InlineData("POST", "/", "GET")]
     [InlineData("DELETE", "/health/live", "GET")]
-    public async Task What_is_not_there_is_a_problem_too(string method, string url, string? allowed)
+    public async Task An_unknown_route_gets_a_404_problem_and_a_wrong_method_a_405_problem(string method, string url, string? allowed)
     {
         var answer = (await Node.Send(method, url)).IsProblem(allowed is null ? 404 : 405, allowed is null ? "not-found" : "method-not-allowed");
 
@@ -175,7 +175,7 @@ public class BadInputTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtur
     [InlineData("DELETE", "/v1/_positions/1.1", "GET, HEAD")]
     [InlineData("POST", "/v1/bad/_indexes", "GET, HEAD")]
     [InlineData("PATCH", "/v1/bad/_indexes", "GET, HEAD")]
-    public async Task The_services_own_words_are_no_names_of_documents(string method, string url, string allowed)
+    public async Task A_wrong_method_on_a_reserved_route_gets_405_with_the_methods_of_that_route(string method, string url, string allowed)
     {
         Assert.Equal(allowed, (await Node.Send(method, url)).IsProblem(405, "method-not-allowed")["Allow"]);
         Assert.Equal($"{allowed}, OPTIONS", (await Node.Send("OPTIONS", url)).Is(204)["Allow"]);
@@ -184,13 +184,13 @@ public class BadInputTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtur
     [Theory]
     [InlineData("POST", "/cluster/transfer")]
     [InlineData("PUT", "/cluster/voters/n1")]
-    public async Task A_body_that_nobody_reads_is_refused(string method, string url)
+    public async Task A_body_on_a_route_that_takes_none_gets_400(string method, string url)
     {
         (await Node.Send(method, url, new StringContent("""{"to":"n2"}"""))).IsProblem(400, "invalid-request");
     }
 
     [Fact]
-    public async Task A_change_of_members_that_makes_no_sense_is_refused()
+    public async Task An_impossible_membership_change_or_leadership_transfer_gets_409()
     {
         (await Node.Send("DELETE", "/cluster/voters/n1")).IsProblem(409, "refused");
         (await Node.Send("PUT", "/cluster/voters/n9")).IsProblem(409, "refused");
@@ -217,7 +217,7 @@ public class BadInputTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtur
     [InlineData("1.99999999999999999999")]
     [InlineData("1.1&minPosition=1.1")]
     [InlineData("")]
-    public async Task A_position_that_nobody_was_given_is_refused(string position)
+    public async Task A_malformed_or_non_canonical_position_gets_400(string position)
     {
         Assert.Equal("minPosition", (await Node.Get($"/v1/bad/x?minPosition={position}")).IsProblem(400, "invalid-request").Member("parameter"));
         if (position is not ("" or "1.1&minPosition=1.1" or "1.1%00"))
@@ -227,7 +227,7 @@ public class BadInputTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtur
     }
 
     [Fact]
-    public async Task Every_error_under_v1_says_who_answered()
+    public async Task Every_error_under_v1_has_headers_that_name_the_node_its_role_and_the_leader()
     {
         foreach (var answer in new[]
         {
@@ -246,7 +246,7 @@ public class BadInputTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtur
     }
 
     [Fact]
-    public async Task What_a_route_takes_is_told_to_who_asks()
+    public async Task OPTIONS_lists_the_methods_of_a_route_in_Allow()
     {
         foreach (var (url, methods) in new[] { ("/v1/books/x", "PUT"), ("/v1/books", "POST"), ("/v1", "GET"), ("/cluster/transfer", "POST") })
         {
@@ -261,7 +261,7 @@ public class BadInputTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtur
 
     /// <summary>There is nothing else to choose from, and RFC 9110 §12.4.1 leaves it to the server.</summary>
     [Fact]
-    public async Task Answers_are_JSON_whatever_Accept_says()
+    public async Task Responses_are_JSON_regardless_of_the_Accept_header()
     {
         Assert.Equal("application/json", (await Node.Get("/v1/accepts", ("Accept", "text/html"))).Is(200)["Content-Type"]);
         (await Node.Get("/v1/accepts/x", ("Accept", "text/html, */*;q=0"))).IsProblem(404, "not-found");

@@ -8,7 +8,7 @@ public class BrokenRequestTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
     private WebNode Node => fixture.Node;
 
     [Fact]
-    public async Task A_body_shorter_than_its_length_is_not_stored()
+    public async Task A_body_shorter_than_its_Content_Length_is_not_stored()
     {
         await Record.ExceptionAsync(() => Raw($"PUT /v1/bad/short {JsonHeaders}Content-Length: 100\r\n\r\n{{\"a\":1}}", closes: true));
 
@@ -25,7 +25,8 @@ public class BrokenRequestTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
 
     [Theory]
     [MemberData(nameof(BrokenBodies), DisableDiscoveryEnumeration = true)]
-    public async Task A_body_that_is_broken_or_too_large_is_refused_and_not_waited_for(string rest, bool closes, int status, string type)
+    public async Task A_stalled_oversized_or_badly_chunked_body_gets_a_4xx_problem_and_is_not_stored(
+        string rest, bool closes, int status, string type)
     {
         var answer = await Raw($"PUT /v1/bad/body {JsonHeaders}{rest}", closes);
 
@@ -37,7 +38,7 @@ public class BrokenRequestTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
     [Theory]
     [InlineData("only")]
     [InlineData("first", "second")]
-    public async Task A_client_that_has_sent_all_it_will_send_gets_an_answer_to_each_request_and_no_other(params string[] ids)
+    public async Task A_client_that_half_closes_its_connection_gets_exactly_one_response_per_request(params string[] ids)
     {
         var requests = string.Concat(ids.Select(id => $"PUT /v1/halves/{id} {JsonHeaders}Content-Length: 7\r\n\r\n{{\"a\":1}}"));
 
@@ -49,7 +50,7 @@ public class BrokenRequestTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
 
     /// <summary>As curl --http2-prior-knowledge sends it: preface, settings, and the headers of the first request (RFC 9113 §3.4).</summary>
     [Fact]
-    public async Task A_client_of_http_2_without_tls_is_told_in_http_2_what_to_use()
+    public async Task A_cleartext_HTTP_2_client_gets_an_HTTP_2_error_saying_that_TLS_is_needed()
     {
         var answer = await Raw("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\u0004\0\0\0\0\0", closes: false);
 
@@ -75,7 +76,7 @@ public class BrokenRequestTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
 
     [Theory]
     [MemberData(nameof(Unreadable))]
-    public async Task What_cannot_be_read_as_a_request_is_a_problem_too(int status, string request)
+    public async Task A_request_that_Kestrel_cannot_parse_gets_a_problem_response(int status, string request)
     {
         var answer = await Raw(request, closes: false);
 
@@ -93,12 +94,12 @@ public class BrokenRequestTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
     [InlineData("GET /v1/hotels?city=Malmö HTTP/1.1\r\nHost: x\r\n\r\n", "%C3%B6")]
     [InlineData("GET /v1/hotels?city=New York HTTP/1.1\r\nHost: x\r\n\r\n", "%20")]
     [InlineData("GET /v1 HTTP/1.1\r\nHost: x\r\nX-Api-Key: rr_1\r\r\n\r\n", "line end")]
-    public async Task What_people_write_into_a_request_by_mistake_is_answered_with_the_right_way(string request, string hint) =>
+    public async Task An_unescaped_URL_character_or_a_stray_line_end_gets_a_hint_in_the_error(string request, string hint) =>
         Assert.Contains(hint, await Raw(request, closes: false), StringComparison.Ordinal);
 
     /// <summary>What was asked before it is answered before it.</summary>
     [Fact]
-    public async Task A_request_before_an_unreadable_one_has_its_own_answer()
+    public async Task A_valid_request_pipelined_before_a_malformed_request_gets_its_own_response()
     {
         var answer = await Raw("GET /health/live HTTP/1.1\r\nHost: x\r\n\r\nno HTTP at all\r\n\r\n", closes: false, answers: 2);
 

@@ -5,7 +5,7 @@ namespace RestReplicas.Tests.Api.Errors;
 public partial class ErrorTableTests
 {
     [Fact]
-    public async Task With_Forward_followers_forward_for_clients_that_cannot_reach_the_leader()
+    public async Task With_OnFollower_Forward_a_follower_forwards_writes_and_leader_reads()
     {
         await using var cluster = await WebCluster.Start(3, ("Writes:OnFollower", "Forward"));
         var (leader, follower) = (await cluster.Leader(), await cluster.Follower());
@@ -23,7 +23,7 @@ public partial class ErrorTableTests
 
     /// <summary>The leader's public URL leads to somebody who breaks off.</summary>
     [Fact]
-    public async Task What_a_leader_has_broken_off_may_be_written_and_is_repeated_only_with_a_key()
+    public async Task A_forwarded_write_whose_connection_breaks_gets_504_and_is_retried_only_with_an_idempotency_key()
     {
         await using var leader = new BreakingServer();
         await using var cluster = await WebCluster.Start(3, ("Node:PublicUrl", leader.Url), ("Writes:OnFollower", "Forward"));
@@ -62,7 +62,7 @@ public partial class ErrorTableTests
     }
 
     [Fact]
-    public async Task A_write_moves_on_to_the_next_leader_when_its_leader_is_replaced()
+    public async Task A_write_sent_to_a_follower_reaches_the_new_leader_after_the_old_leader_stops()
     {
         await using var cluster = await WebCluster.Start(3);
         var leader = await cluster.Leader();

@@ -6,7 +6,7 @@ namespace RestReplicas.Tests.Api.Errors;
 public sealed class LostWriteTests : FolderTest
 {
     [Fact]
-    public async Task A_lost_write_is_told_to_whoever_holds_its_position()
+    public async Task Every_node_reports_the_position_of_a_rolled_back_write_as_lost()
     {
         await using var cluster = await WebCluster.Start(3, WebNode.KeepsLeading, ("Sessions:Cookie", "true"));
         var old = await cluster.Leader();
@@ -43,7 +43,7 @@ public sealed class LostWriteTests : FolderTest
     }
 
     [Fact]
-    public async Task What_an_earlier_leader_cannot_have_committed_any_more_is_lost_and_not_waited_for()
+    public async Task A_minPosition_that_an_earlier_term_never_reached_gets_409_write_lost()
     {
         Term before;
         await using (var earlier = await WebNode.StartAlone(Folder))

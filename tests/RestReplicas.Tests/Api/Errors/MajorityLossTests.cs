@@ -4,7 +4,7 @@ namespace RestReplicas.Tests.Api.Errors;
 public sealed class MajorityLossTests
 {
     [Fact]
-    public async Task Without_a_leader_a_write_waits_and_then_certainly_did_not_happen()
+    public async Task Without_a_leader_a_write_waits_for_its_timeout_and_gets_503_no_leader()
     {
         await using var cluster = WebCluster.Empty(3, ("Writes:TimeLimit", "00:10:00"), ("Writes:LongestTimeLimit", "00:10:00"));
         var node = await cluster.Start("n1");
@@ -49,7 +49,7 @@ public sealed class MajorityLossTests
     }
 
     [Fact]
-    public async Task A_write_without_a_majority_may_have_happened_and_can_be_looked_up()
+    public async Task A_write_without_a_majority_gets_504_outcome_unknown_with_a_position_to_look_up()
     {
         await using var cluster = await WebCluster.Start(3, WebNode.KeepsLeading);
         var leader = await cluster.Leader();
@@ -79,7 +79,7 @@ public sealed class MajorityLossTests
     }
 
     [Fact]
-    public async Task A_write_that_not_all_have_in_time_is_committed_all_the_same()
+    public async Task An_acks_all_write_with_a_voter_down_is_committed_and_gets_504_acks_incomplete()
     {
         await using var cluster = await WebCluster.Start(3, WebNode.KeepsLeading);
         var leader = await cluster.Leader();
@@ -129,7 +129,7 @@ public sealed class MajorityLossTests
     }
 
     [Fact]
-    public async Task More_writes_than_may_wait_are_refused_and_none_of_those_happens()
+    public async Task Writes_over_the_queue_limit_get_429_and_are_not_applied()
     {
         await using var cluster = await WebCluster.Start(3, WebNode.KeepsLeading, ("Replication:WriteQueue", "1"));
         var leader = await cluster.Leader();

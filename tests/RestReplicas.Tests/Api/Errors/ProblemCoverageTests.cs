@@ -6,7 +6,7 @@ public class ProblemCoverageTests
 {
     /// <summary><see cref="Answer.IsProblem"/> is asked of answers that came over HTTP, and looks at status, type and outcome.</summary>
     [Fact]
-    public void Every_type_of_problem_that_there_is_is_provoked_by_a_test()
+    public void Every_problem_type_in_the_source_is_asserted_by_a_test()
     {
         var root = new DirectoryInfo(AppContext.BaseDirectory);
         while (!File.Exists(Path.Combine(root.FullName, "RestReplicas.sln")))

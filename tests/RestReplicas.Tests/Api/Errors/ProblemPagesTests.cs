@@ -12,7 +12,7 @@ public sealed class ProblemPagesTests : FolderTest
 {
     /// <summary>A write that met a bug may have happened, and nobody is shown a stack trace, not even in development.</summary>
     [Fact]
-    public async Task A_bug_is_a_problem_that_says_nothing_of_the_inside()
+    public async Task An_unhandled_exception_gets_a_500_problem_without_internal_details()
     {
         var url = $"http://127.0.0.1:{Ports.Free()}";
         var peers = $"http://127.0.0.1:{Ports.Free()}";

@@ -19,7 +19,7 @@ public sealed class HealthTests
     }
 
     [Fact]
-    public async Task A_node_that_stops_is_sent_nothing_more()
+    public async Task A_draining_node_fails_all_health_checks_except_liveness()
     {
         await using var cluster = await WebCluster.Start(1);
         var node = await cluster.Leader();

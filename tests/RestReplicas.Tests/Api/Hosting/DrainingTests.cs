@@ -23,7 +23,7 @@ public sealed class DrainingTests : FolderTest
     private readonly WatchedClock _clock = new();
 
     [Fact]
-    public async Task New_connections_are_refused_while_open_ones_are_answered_and_told_to_close()
+    public async Task A_draining_node_refuses_new_connections_and_answers_open_ones_with_Connection_close()
     {
         var node = await StartNode();
         using var client = await node.Connect(Probe);
@@ -39,7 +39,7 @@ public sealed class DrainingTests : FolderTest
     }
 
     [Fact]
-    public async Task The_response_to_a_request_that_began_before_the_stop_tells_its_client_to_close()
+    public async Task A_request_in_progress_at_shutdown_is_answered_with_Connection_close()
     {
         var node = await StartNode();
         using var client = await node.Connect(
@@ -55,7 +55,7 @@ public sealed class DrainingTests : FolderTest
 
     /// <summary>Two of four voters are no majority, so the leader confirms nothing.</summary>
     [Fact]
-    public async Task A_read_that_waits_for_its_confirmation_is_sent_to_the_leader()
+    public async Task A_draining_follower_ends_pending_read_confirmations_and_redirects_linearizable_reads()
     {
         await using var cluster = await WebCluster.Start(4, WebNode.KeepsLeading);
         var leader = await cluster.Leader();
@@ -76,7 +76,7 @@ public sealed class DrainingTests : FolderTest
 
     /// <summary>HttpClient keeps such a connection if another one became free for the request that opened it.</summary>
     [Fact]
-    public async Task The_first_request_of_a_connection_is_awaited_and_answered()
+    public async Task A_draining_node_waits_for_the_first_request_of_a_new_connection_and_answers_it()
     {
         var node = await StartNode();
         using var client = await node.Connect("");
@@ -92,7 +92,7 @@ public sealed class DrainingTests : FolderTest
     }
 
     [Fact]
-    public async Task A_connection_that_sends_no_request_is_closed_when_the_node_reads_no_more()
+    public async Task A_connection_that_sends_no_request_is_closed_after_the_maximum_drain_time()
     {
         var node = await StartNode();
         using var client = await node.Connect("");
@@ -107,7 +107,7 @@ public sealed class DrainingTests : FolderTest
     }
 
     [Fact]
-    public async Task A_connection_that_is_idle_after_a_request_does_not_prolong_the_stop()
+    public async Task A_connection_that_is_idle_after_a_request_does_not_delay_shutdown()
     {
         var node = await StartNode();
         using var client = await node.Connect(Probe);
@@ -121,7 +121,7 @@ public sealed class DrainingTests : FolderTest
     }
 
     [Fact]
-    public async Task A_connection_in_the_queue_of_the_kernel_is_still_accepted()
+    public async Task A_connection_in_the_listen_backlog_is_still_accepted_while_draining()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "Other systems cannot refuse new connections and keep the queue.");
         var factory = new ConnectionListenerFactory(Options.Create(new SocketTransportOptions()), new(), new(), NullLoggerFactory.Instance);
@@ -148,7 +148,7 @@ public sealed class DrainingTests : FolderTest
 
     /// <summary>On a busy machine, the time for draining may be over before the node gets to read.</summary>
     [Fact]
-    public async Task A_request_that_has_arrived_and_is_not_read_yet_is_expected()
+    public async Task A_connection_with_unread_bytes_in_its_socket_counts_as_expecting_a_request()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();

@@ -35,7 +35,7 @@ public sealed class TlsTests : FolderTest
     }
 
     [Fact]
-    public async Task Certificates_keys_and_the_secret_are_replaced_without_a_failed_request()
+    public async Task Certificates_API_keys_and_the_cluster_secret_are_rotated_without_a_failed_request()
     {
         _keysFile = Path.Combine(Folder, "keys.json");
         await File.WriteAllTextAsync(_keysFile, Keys.Entry("shop", "read,write"), Cancelled);
@@ -129,7 +129,7 @@ public sealed class TlsTests : FolderTest
     }
 
     [Fact]
-    public async Task Browsers_get_http_2_and_who_forgets_the_s_is_told()
+    public async Task The_TLS_port_serves_HTTP_2_and_answers_plain_HTTP_with_400_and_a_hint()
     {
         await Start("n1");
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false, SslOptions = { CertificateChainPolicy = _authority.Trust() } })
@@ -151,7 +151,7 @@ public sealed class TlsTests : FolderTest
     }
 
     [Fact]
-    public async Task Requests_are_forwarded_where_the_authority_is_known_and_else_the_node_says_why_not()
+    public async Task A_node_warns_of_an_untrusted_certificate_of_a_forwarding_target_until_a_trusted_one_is_seen()
     {
         using var other = new TestAuthority(Folder, "other");
         other.Issue("n2");
@@ -172,7 +172,7 @@ public sealed class TlsTests : FolderTest
     }
 
     [Fact]
-    public async Task A_peer_whose_certificate_is_refused_is_named_with_the_remedy()
+    public async Task A_rejected_peer_certificate_causes_a_warning_with_the_peer_and_the_reason()
     {
         using var other = new TestAuthority(Folder, "other");
         _authority.Issue("n2", "elsewhere.example");
@@ -192,7 +192,7 @@ public sealed class TlsTests : FolderTest
     }
 
     [Fact]
-    public async Task A_certificate_that_peers_may_not_connect_with_is_reported_by_those_that_refuse_it()
+    public async Task A_peer_certificate_without_clientAuth_is_reported_by_the_node_that_rejects_it()
     {
         const string serverAuthentication = "1.3.6.1.5.5.7.3.1";
         _authority.Issue("n2", usage: serverAuthentication);
@@ -204,7 +204,7 @@ public sealed class TlsTests : FolderTest
     [InlineData(60, 0)]
     [InlineData(5, 1)]
     [InlineData(-1, 1)]
-    public async Task Who_looks_after_the_cluster_is_warned_before_a_certificate_expires(int days, int warnings)
+    public async Task A_node_warns_before_its_certificate_expires_and_exports_the_remaining_time_as_a_metric(int days, int warnings)
     {
         _authority.Issue("n1", days: days);
         await Start("n1");

@@ -28,7 +28,7 @@ public class CompressionTests(WebNodeFixture fixture) : IClassFixture<WebNodeFix
     [InlineData("gzip;q=much", null)]
     [InlineData("", null)]
     [InlineData(null, null)]
-    public async Task An_answer_is_compressed_as_its_client_likes_it_best(string? accepted, string? coding)
+    public async Task A_response_is_compressed_with_the_encoding_that_Accept_Encoding_prefers(string? accepted, string? coding)
     {
         (string, string)[] headers = accepted is null ? [] : [("Accept-Encoding", accepted)];
         var version = (await Node.Put("/v1/coded/x", Large)).Member("version");
@@ -54,7 +54,7 @@ public class CompressionTests(WebNodeFixture fixture) : IClassFixture<WebNodeFix
     }
 
     [Fact]
-    public async Task What_is_small_is_compressed_only_for_those_who_take_nothing_else()
+    public async Task A_small_response_is_compressed_only_if_the_client_refuses_identity()
     {
         await Node.Put("/v1/small/x", "{\"n\":1.10}");
 
@@ -68,7 +68,7 @@ public class CompressionTests(WebNodeFixture fixture) : IClassFixture<WebNodeFix
     [InlineData("identity;q=0")]
     [InlineData("*;q=0")]
     [InlineData("zstd, *;q=0")]
-    public async Task Who_takes_nothing_that_there_is_is_told(string accepted)
+    public async Task An_Accept_Encoding_that_excludes_every_supported_encoding_gets_406(string accepted)
     {
         await Node.Put("/v1/refused/x", "{}");
 
@@ -80,7 +80,7 @@ public class CompressionTests(WebNodeFixture fixture) : IClassFixture<WebNodeFix
     }
 
     [Fact]
-    public async Task A_compressed_documents_tag_names_its_version_wherever_it_is_sent_back()
+    public async Task The_ETag_of_a_compressed_response_works_in_If_Match_and_If_None_Match()
     {
         await Node.Put("/v1/tags/x", Large);
         var plain = (await Node.Get("/v1/tags/x"))["ETag"]!;
@@ -106,7 +106,7 @@ public class CompressionTests(WebNodeFixture fixture) : IClassFixture<WebNodeFix
     [InlineData(ContentEncoding.Identity, "identity")]
     [InlineData(ContentEncoding.Brotli, "identity, br")]
     [InlineData(ContentEncoding.Gzip, "gzip,, identity")]
-    public async Task A_compressed_body_is_stored_as_what_it_stands_for(ContentEncoding coding, string name)
+    public async Task A_compressed_request_body_is_stored_decompressed(ContentEncoding coding, string name)
     {
         var key = ("Idempotency-Key", Guid.NewGuid().ToString());
 
@@ -123,7 +123,7 @@ public class CompressionTests(WebNodeFixture fixture) : IClassFixture<WebNodeFix
     [InlineData("gzip, gzip")]
     [InlineData("br, identity, gzip")]
     [InlineData("gz ip")]
-    public async Task A_coding_that_is_not_taken_is_answered_with_those_that_are(string name)
+    public async Task An_unsupported_Content_Encoding_gets_415_with_the_supported_encodings(string name)
     {
         var answer = (await Node.Send("PUT", "/v1/codings/x", Coded(ContentEncoding.Gzip, "{}", name))).IsProblem(415, "unsupported-media-type");
 
@@ -136,7 +136,7 @@ public class CompressionTests(WebNodeFixture fixture) : IClassFixture<WebNodeFix
     [Theory]
     [InlineData(ContentEncoding.Gzip)]
     [InlineData(ContentEncoding.Brotli)]
-    public async Task A_broken_body_is_refused_or_has_the_whole_document(ContentEncoding coding)
+    public async Task A_truncated_or_corrupt_compressed_body_never_stores_a_partial_document(ContentEncoding coding)
     {
         const string document = "{\"n\":[1,2,3,4,5]}";
         var whole = ContentEncodings.Encode(coding, Encoding.UTF8.GetBytes(document)).ToArray();
@@ -157,7 +157,7 @@ public class CompressionTests(WebNodeFixture fixture) : IClassFixture<WebNodeFix
     [InlineData(1)]
     [InlineData(3)]
     [InlineData(100)]
-    public async Task A_gzip_body_may_have_several_parts(int parts)
+    public async Task A_body_of_several_concatenated_gzip_streams_is_accepted(int parts)
     {
         var text = Encoding.UTF8.GetBytes(Large);
         var size = (text.Length / parts) + 1;
@@ -171,7 +171,7 @@ public class CompressionTests(WebNodeFixture fixture) : IClassFixture<WebNodeFix
     [Theory]
     [InlineData(ContentEncoding.Gzip)]
     [InlineData(ContentEncoding.Brotli)]
-    public async Task A_body_that_would_be_too_large_is_not_inflated_to_its_end(ContentEncoding coding)
+    public async Task A_decompression_bomb_gets_413(ContentEncoding coding)
     {
         var bomb = ContentEncodings.Encode(coding, new byte[100 << 20]);
 
@@ -181,7 +181,7 @@ public class CompressionTests(WebNodeFixture fixture) : IClassFixture<WebNodeFix
 
     /// <summary>An empty block stands for nothing, however many there are.</summary>
     [Fact]
-    public async Task A_body_that_never_becomes_a_document_is_not_read_forever()
+    public async Task An_oversized_gzip_body_of_empty_blocks_gets_413()
     {
         byte[] blocks = [.. new byte[] { 0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 0 }, .. Enumerable.Repeat<byte[]>([0, 0, 0, 0xff, 0xff], 260_000).SelectMany(b => b)];
 

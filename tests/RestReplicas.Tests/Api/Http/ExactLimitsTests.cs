@@ -27,7 +27,7 @@ public sealed class ExactLimitsTests(ExactLimitsTests.Small fixture) : IClassFix
     [InlineData(ContentEncoding.Identity, true)]
     [InlineData(ContentEncoding.Gzip, false)]
     [InlineData(ContentEncoding.Brotli, false)]
-    public async Task A_documents_bytes_are_counted_however_they_travel(ContentEncoding coding, bool withoutLength)
+    public async Task The_document_size_limit_is_exact_for_plain_chunked_and_compressed_bodies(ContentEncoding coding, bool withoutLength)
     {
         var url = $"/v1/sizes/{Guid.NewGuid():N}";
 
@@ -41,7 +41,7 @@ public sealed class ExactLimitsTests(ExactLimitsTests.Small fixture) : IClassFix
     }
 
     [Fact]
-    public async Task What_a_patch_makes_may_have_exactly_the_largest_size_and_depth()
+    public async Task A_patched_document_may_reach_but_not_exceed_the_size_and_depth_limits()
     {
         (await _node.Put("/v1/patched/x", "{}")).Is(201);
 
@@ -53,7 +53,7 @@ public sealed class ExactLimitsTests(ExactLimitsTests.Small fixture) : IClassFix
     }
 
     [Fact]
-    public async Task A_document_may_have_exactly_its_most_levels()
+    public async Task A_document_may_reach_but_not_exceed_MaxDepth()
     {
         (await _node.Put("/v1/deep/x", Nested(MaxDepth))).Is(201);
         (await _node.Put("/v1/deep/y", Nested(MaxDepth + 1))).IsProblem(400, "invalid-document");
@@ -62,7 +62,7 @@ public sealed class ExactLimitsTests(ExactLimitsTests.Small fixture) : IClassFix
     }
 
     [Fact]
-    public async Task A_patch_and_a_batch_may_have_exactly_their_most_operations()
+    public async Task A_patch_and_a_batch_may_reach_but_not_exceed_their_operation_limits()
     {
         (await _node.Put("/v1/many/x", "{}")).Is(201);
         foreach (var (many, isTaken) in new[] { (4, true), (5, false) })
@@ -80,7 +80,7 @@ public sealed class ExactLimitsTests(ExactLimitsTests.Small fixture) : IClassFix
     [InlineData(ContentEncoding.Identity)]
     [InlineData(ContentEncoding.Gzip)]
     [InlineData(ContentEncoding.Brotli)]
-    public async Task A_batch_may_have_exactly_its_largest_size_and_so_may_its_documents(ContentEncoding coding)
+    public async Task A_batch_and_its_documents_may_reach_but_not_exceed_their_size_limits(ContentEncoding coding)
     {
         var (largest, tooLarge) = (BatchOf(Document(MaxBytes), Document(MaxBytes)), BatchOf(Document(MaxBytes + 1)));
         (await Send(largest.PadRight(MaxBatchBytes))).Is(200);
@@ -91,7 +91,7 @@ public sealed class ExactLimitsTests(ExactLimitsTests.Small fixture) : IClassFix
     }
 
     [Fact]
-    public async Task What_the_patches_of_a_batch_make_may_have_exactly_its_largest_size_together()
+    public async Task The_documents_written_by_a_batch_of_patches_may_reach_but_not_exceed_MaxBatchBytes_in_total()
     {
         foreach (var id in new[] { "x", "y", "z" })
         {
@@ -112,7 +112,7 @@ public sealed class ExactLimitsTests(ExactLimitsTests.Small fixture) : IClassFix
     }
 
     [Fact]
-    public async Task A_page_has_as_many_documents_and_events_as_it_may_and_says_whether_that_was_all()
+    public async Task List_and_feed_pages_obey_the_page_size_and_report_whether_more_items_follow()
     {
         var since = (await _node.Get("/v1/_changes")).Member("next");
         for (var i = 1; i <= 6; i++)
@@ -134,7 +134,7 @@ public sealed class ExactLimitsTests(ExactLimitsTests.Small fixture) : IClassFix
     }
 
     [Fact]
-    public async Task A_list_takes_exactly_the_most_filters_paths_and_values()
+    public async Task A_list_query_may_reach_but_not_exceed_the_limits_on_filters_paths_and_values()
     {
         foreach (var (most, question) in new (int, Func<int, string>)[]
         {
@@ -153,7 +153,7 @@ public sealed class ExactLimitsTests(ExactLimitsTests.Small fixture) : IClassFix
     }
 
     [Fact]
-    public async Task A_sort_may_read_exactly_as_many_documents_as_a_page_may()
+    public async Task A_sort_without_an_index_may_scan_exactly_MaxScan_documents()
     {
         for (var i = 0; i < 100; i++)
         {
@@ -176,7 +176,7 @@ public sealed class ExactLimitsTests(ExactLimitsTests.Small fixture) : IClassFix
     [InlineData(99, null)]
     [InlineData(100, "gzip")]
     [InlineData(101, "gzip")]
-    public async Task An_answer_is_compressed_from_exactly_the_size_on_from_which_it_may_be(int bytes, string? coding)
+    public async Task A_response_is_compressed_from_exactly_CompressFrom_bytes(int bytes, string? coding)
     {
         (await _node.Put($"/v1/sized{bytes}/x", Document(bytes))).Is(201);
 

@@ -10,7 +10,7 @@ public sealed class HeaderValueTests(WebNodeFixture fixture) : FolderTest, IClas
     private WebNode Node => fixture.Node;
 
     [Fact]
-    public async Task A_time_is_the_same_moment_wherever_it_is_told_and_in_UTC()
+    public async Task The_update_time_is_the_same_UTC_instant_in_lists_the_feed_and_Last_Modified()
     {
         Assert.Equal(FarFromGreenwich.Offset, TimeZoneInfo.Local.BaseUtcOffset);
         var before = DateTimeOffset.UtcNow.AddSeconds(-1);
@@ -37,7 +37,7 @@ public sealed class HeaderValueTests(WebNodeFixture fixture) : FolderTest, IClas
     [InlineData(10_001, "0.002", "1")]
     [InlineData(10_000_000, "1.000", "1")]
     [InlineData(10_000_001, "1.001", "2")]
-    public async Task A_bound_on_staleness_is_rounded_up(long ticks, string staleness, string age)
+    public async Task Replica_Staleness_and_Age_are_rounded_up(long ticks, string staleness, string age)
     {
         var (context, response) = (new DefaultHttpContext { Request = { Method = "GET" } }, new Response());
         context.Features.Set<IHttpResponseFeature>(response);
@@ -57,7 +57,7 @@ public sealed class HeaderValueTests(WebNodeFixture fixture) : FolderTest, IClas
     }
 
     [Fact]
-    public async Task Who_is_to_come_back_is_told_when()
+    public async Task Retry_After_is_set_on_429_for_too_many_feed_readers_or_request_bodies()
     {
         await using var node = await WebNode.StartAlone(
             Folder, ("Changes:Readers", "1"), ("Writes:BodyBytes", "2097152"), ("Documents:MaxBatchBytes", "1048576"));
@@ -84,7 +84,7 @@ public sealed class HeaderValueTests(WebNodeFixture fixture) : FolderTest, IClas
     [Theory]
     [InlineData("?timeout=900", 900)]
     [InlineData("", 300)]
-    public async Task A_read_waits_as_long_as_it_may_and_no_longer(string query, int milliseconds)
+    public async Task A_read_waits_for_its_timeout_or_the_default_limit_and_then_gets_504(string query, int milliseconds)
     {
         await using var node = await WebNode.StartAlone(
             Folder, ("Reads:TimeLimit", "00:00:00.300"), ("Reads:LongestTimeLimit", "00:10:00"));

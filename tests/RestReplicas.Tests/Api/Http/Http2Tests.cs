@@ -39,7 +39,7 @@ public sealed class Http2Tests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_body_that_comes_too_slowly_ends_no_other_request_on_its_connection()
+    public async Task A_stalled_request_body_gets_408_without_ending_other_requests_on_the_HTTP_2_connection()
     {
         var waiting = _http.GetAsync("/v1/slow/_changes?wait=60000", Cancelled);
         using var slow = new Stalled { Headers = { ContentType = new("application/json") } };
@@ -56,7 +56,7 @@ public sealed class Http2Tests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_backup_that_is_read_too_slowly_ends_no_other_request_on_its_connection()
+    public async Task A_stalled_backup_download_is_aborted_without_closing_the_HTTP_2_connection()
     {
         using var body = WebNode.Content($$"""{"x":"{{new string('x', 1_000_000)}}"}""");
         (await _http.PutAsync("/v1/large/x", body, Cancelled)).EnsureSuccessStatusCode().Dispose();

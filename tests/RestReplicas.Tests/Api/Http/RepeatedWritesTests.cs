@@ -10,7 +10,7 @@ namespace RestReplicas.Tests.Api.Http;
 public sealed class RepeatedWritesTests : FolderTest
 {
     [Fact]
-    public async Task A_refusal_says_that_nothing_happened_only_if_no_earlier_attempt_may_have_written()
+    public async Task A_refused_retry_from_a_load_balancer_gets_502_if_an_earlier_attempt_may_have_written()
     {
         var node = await PatientNode.Start(Folder);
         var relayed = node.Services.GetRequiredService<RepeatedWrites>();
@@ -37,7 +37,7 @@ public sealed class RepeatedWritesTests : FolderTest
 
     /// <summary>The leader that had the first attempt may be gone with its answer.</summary>
     [Fact]
-    public async Task Where_nobody_leads_a_balancer_is_told_to_ask_again()
+    public async Task Without_a_leader_a_write_with_a_load_balancers_idempotency_key_gets_502_instead_of_503()
     {
         await using var node = await WebNode.Start("n1", Folder, WebNode.Voters(3));
         (await node.Put("/v1/books/x?timeout=200", "{}", (IdempotencyKeyHeader.Name, IdempotencyKey.ForRelay(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds())))).IsProblem(502, "outcome-unknown", "unknown");

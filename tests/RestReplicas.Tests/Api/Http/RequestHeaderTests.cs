@@ -9,14 +9,14 @@ public class RequestHeaderTests
     private static readonly Position Version = new(new(7), 48213);
 
     [Fact]
-    public void A_write_may_name_versions_on_several_lines()
+    public void If_Match_may_list_versions_on_several_header_lines()
     {
         Assert.Null(Condition([("If-Match", "\"7.48213\""), ("If-Match", "\"8.1-gzip\"")], out var versions));
         Assert.Equal([Version, new(new(8), 1)], Assert.IsType<Condition.AtVersion>(versions).Versions);
     }
 
     [Fact]
-    public void A_preference_counts_on_whichever_line_it_stands() => Assert.Equal(
+    public void The_first_return_preference_is_used_from_any_Prefer_header_line() => Assert.Equal(
         ReturnPreference.Representation, PreferHeader.Read(Request(("Prefer", "respond-async"), ("Prefer", "return=representation"), ("Prefer", "return=minimal"))));
 
     /// <summary>nginx and Apache change our tags when they compress. A tag that is none of ours matches no version, so the write is refused.</summary>
@@ -27,7 +27,7 @@ public class RequestHeaderTests
     [InlineData("\"something else\"", false)]
     [InlineData("\"7.48213-zstd\"", false)]
     [InlineData("\"7.48213-\"", false)]
-    public void A_tag_that_a_proxy_has_changed_still_names_its_version(string tag, bool isOurs)
+    public void An_ETag_weakened_or_suffixed_by_a_compressing_proxy_still_matches_its_version(string tag, bool isOurs)
     {
         Assert.Null(Condition([("If-Match", tag)], out var condition));
         Assert.Equal(isOurs ? [Version] : Array.Empty<Position>(), Assert.IsType<Condition.AtVersion>(condition).Versions);
@@ -35,7 +35,7 @@ public class RequestHeaderTests
 
     /// <summary>RFC 9110 §13.1.3 and §13.1.4.</summary>
     [Fact]
-    public void Times_that_a_write_has_to_ignore_are_ignored()
+    public void A_write_ignores_If_Modified_Since_and_with_If_Match_also_If_Unmodified_Since()
     {
         Assert.Null(Condition([("If-Modified-Since", "Sat, 21 Nov 2026 20:00:00 GMT")], out var none));
         Assert.Null(none);
@@ -44,7 +44,7 @@ public class RequestHeaderTests
     }
 
     [Fact]
-    public void A_write_is_not_both_absent_and_at_a_version()
+    public void A_write_with_both_If_Match_and_If_None_Match_is_refused()
     {
         Assert.NotNull(Condition([("If-Match", "\"7.1\""), ("If-None-Match", "*")], out _));
     }
@@ -64,7 +64,8 @@ public class RequestHeaderTests
     [InlineData("If-Unmodified-Since", "Sat, 21 Nov 2026 19:59:59 GMT", "refused")]
     [InlineData("If-Unmodified-Since", "Sat, 21 Nov 2026 19:59:59 GMT", "sent", "*")]
     [InlineData("If-Unmodified-Since", "yesterday", "sent")]
-    public void Conditions_of_a_read_are_judged_by_the_version_found_and_its_second(string header, string value, string answer, string? match = null)
+    public void Read_preconditions_are_evaluated_against_the_version_and_the_update_time_in_seconds(
+        string header, string value, string answer, string? match = null)
     {
         var request = match is null ? Request((header, value)) : Request((header, value), ("If-Match", match));
         foreach (var milliseconds in (int[])[0, 500])
@@ -77,7 +78,7 @@ public class RequestHeaderTests
     }
 
     [Fact]
-    public void A_bare_and_a_quoted_key_are_the_same()
+    public void Quoted_and_unquoted_idempotency_keys_are_equal()
     {
         Assert.Equal(Key(("Idempotency-Key", "8e03-x")).Value, Key(("Idempotency-Key", "\"8e03-x\"")).Value);
     }
@@ -88,20 +89,20 @@ public class RequestHeaderTests
     [InlineData("two words")]
     [InlineData("\"half")]
     [InlineData("é")]
-    public void A_malformed_key_is_refused(string value)
+    public void A_malformed_idempotency_key_is_refused(string value)
     {
         Assert.Equal("Idempotency-Key", IdempotencyKeyHeader.Read(Request(("Idempotency-Key", value)), "/v1/c", default, out _)!.Parameter);
     }
 
     [Fact]
-    public void A_key_has_at_most_255_characters()
+    public void An_idempotency_key_has_at_most_255_characters()
     {
         Assert.Null(IdempotencyKeyHeader.Read(Request(("Idempotency-Key", new string('k', 255))), "/v1/c", default, out _));
         Assert.NotNull(IdempotencyKeyHeader.Read(Request(("Idempotency-Key", new string('k', 256))), "/v1/c", default, out _));
     }
 
     [Fact]
-    public void Keys_belong_to_the_callers_credentials_and_do_not_show_them()
+    public void Idempotency_keys_are_scoped_to_the_callers_credentials_without_exposing_them()
     {
         var nobodys = Key(("Idempotency-Key", "k"));
         var anns = Key(("Idempotency-Key", "k"), ("Authorization", "Bearer ann-secret"));
@@ -113,7 +114,7 @@ public class RequestHeaderTests
     }
 
     [Fact]
-    public void The_fingerprint_covers_what_the_request_means_and_not_when_it_wants_its_answer()
+    public void The_idempotency_fingerprint_covers_method_path_body_and_preconditions_but_not_acks_or_timeout()
     {
         var key = ("Idempotency-Key", "k");
         var one = Key(key).Fingerprint.ToArray();

@@ -9,14 +9,14 @@ namespace RestReplicas.Tests.Api.Http;
 public class RequestParsingTests
 {
     [Fact]
-    public void Without_parameters_a_read_is_local_and_unbounded()
+    public void Without_parameters_a_read_is_local_and_has_no_staleness_bound()
     {
         Assert.Equal(new(ReadConsistency.Local, null, null, TimeSpan.FromSeconds(5), false), Levels("", out var fault));
         Assert.Null(fault);
     }
 
     [Fact]
-    public void Every_level_of_a_read_is_understood()
+    public void The_consistency_maxStaleness_minPosition_and_timeout_of_a_read_are_parsed()
     {
         var levels = Levels("?consistency=linearizable&maxStaleness=1500&minPosition=7.48213&timeout=100", out var fault);
 
@@ -52,7 +52,8 @@ public class RequestParsingTests
     [InlineData("", "Cache-Control", "max-age=")]
     [InlineData("", "Cache-Control", "max-age=-1")]
     [InlineData("", "Cache-Control", "max-age=soon")]
-    public void What_is_not_understood_is_refused_by_name(string query, string parameter, string? cacheControl = null)
+    public void An_invalid_read_parameter_or_Cache_Control_header_gets_400_naming_it(
+        string query, string parameter, string? cacheControl = null)
     {
         _ = Levels(query, out var fault, cacheControl);
 
@@ -66,7 +67,7 @@ public class RequestParsingTests
     [InlineData("", null, false)]
     [InlineData("no-cache; max-stale", null, false)]
     [InlineData("max-age=99999999999", 31_536_000_000L, false)]
-    public void Cache_control_bounds_a_read(string header, long? milliseconds, bool onlyIfCached)
+    public void Cache_Control_sets_the_staleness_bound_and_only_if_cached_of_a_read(string header, long? milliseconds, bool onlyIfCached)
     {
         var levels = Levels("", out var fault, header);
 
@@ -75,7 +76,7 @@ public class RequestParsingTests
     }
 
     [Fact]
-    public void Of_two_bounds_the_narrower_counts()
+    public void The_smaller_of_maxStaleness_and_max_age_applies()
     {
         Assert.Equal(TimeSpan.FromSeconds(1), Levels("?maxStaleness=5000", out _, "max-age=1").MaxStaleness);
         Assert.Equal(TimeSpan.FromMilliseconds(5), Levels("?maxStaleness=5", out _, "max-age=1").MaxStaleness);
@@ -85,7 +86,7 @@ public class RequestParsingTests
     [InlineData("", Acks.Majority, 5000)]
     [InlineData("?acks=leader&timeout=250", Acks.Leader, 250)]
     [InlineData("?acks=all", Acks.All, 5000)]
-    public void The_levels_of_a_write_are_understood(string queryString, Acks acks, int timeout)
+    public void The_acks_and_timeout_of_a_write_are_parsed(string queryString, Acks acks, int timeout)
     {
         var query = new QueryStringReader(Request(queryString));
 
@@ -101,7 +102,7 @@ public class RequestParsingTests
     [InlineData("a.b", false)]
     [InlineData("é", false)]
     [InlineData("", false)]
-    public void Collections_have_plain_names(string name, bool valid)
+    public void A_collection_name_starts_with_a_letter_and_has_only_letters_digits_hyphens_and_underscores(string name, bool valid)
     {
         Assert.Equal(valid, NameRules.CheckCollection(name) is null);
     }
@@ -118,7 +119,7 @@ public class RequestParsingTests
     [InlineData("a%2Fb", false)]
     [InlineData("é", false)]
     [InlineData("", false)]
-    public void Ids_are_what_a_URL_never_escapes(string id, bool valid)
+    public void An_id_has_only_URL_safe_characters_and_is_no_dot_segment_or_reserved_name(string id, bool valid)
     {
         Assert.Equal(valid, NameRules.CheckId(id) is null);
     }

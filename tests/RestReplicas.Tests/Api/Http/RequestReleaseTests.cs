@@ -13,7 +13,8 @@ public sealed class RequestReleaseTests(RequestReleaseTests.OneOfEach node) : IC
     [InlineData("PATCH", "/v1/books/patched", "application/merge-patch+json", """{"a":1}""")]
     [InlineData("POST", "/v1/_batch", Json, """{"operations":[{"op":"put","collection":"books","id":"b","document":{}}]}""")]
     [InlineData("PUT", "/v1/books/_indexes/by-a", Json, """{"path":"a"}""")]
-    public async Task A_body_gives_its_room_back(string method, string path, string type, string body)
+    public async Task The_memory_reserved_for_a_request_body_is_released_on_success_and_on_failure(
+        string method, string path, string type, string body)
     {
         await node.Node.Put("/v1/books/patched", "{}");
         (string Type, string Body, string Query, int Status)[] requests =
@@ -29,7 +30,7 @@ public sealed class RequestReleaseTests(RequestReleaseTests.OneOfEach node) : IC
     }
 
     [Fact]
-    public async Task A_list_gives_its_place_back()
+    public async Task A_list_request_releases_its_queue_slot_on_success_and_on_failure()
     {
         foreach (var (path, status) in ((string, int)[])[("?a=1", 200), ("?sort=a&cursor=x", 400), ("?a=1&minPosition=1.999999&timeout=1", 504), ("?sort=a", 200), ("?a=1", 200)])
         {
@@ -40,7 +41,7 @@ public sealed class RequestReleaseTests(RequestReleaseTests.OneOfEach node) : IC
     [Theory]
     [InlineData("/v1/_changes")]
     [InlineData("/cluster/events")]
-    public async Task A_reader_of_events_gives_its_place_back(string path)
+    public async Task An_event_stream_releases_its_reader_slot_when_the_client_disconnects(string path)
     {
         for (var round = 0; round < 3; round++)
         {

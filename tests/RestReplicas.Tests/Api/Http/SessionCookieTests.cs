@@ -10,7 +10,7 @@ public sealed class SessionCookieTests : FolderTest
     private static readonly (string, string) On = ("Sessions:Cookie", "true");
 
     [Fact]
-    public async Task Without_the_setting_nobody_is_given_a_cookie()
+    public async Task No_session_cookie_is_set_by_default()
     {
         await using var node = await PatientNode.Start(Folder);
 
@@ -19,7 +19,7 @@ public sealed class SessionCookieTests : FolderTest
     }
 
     [Fact]
-    public async Task A_cookie_that_is_none_of_this_clusters_is_replaced()
+    public async Task A_malformed_or_foreign_session_cookie_is_replaced()
     {
         await using var node = await PatientNode.Start(Folder, On);
         var own = Cookie(await node.Put("/v1/books/x", "{}"));
@@ -37,7 +37,7 @@ public sealed class SessionCookieTests : FolderTest
     }
 
     [Fact]
-    public async Task After_a_restore_old_positions_are_lost_and_old_cookies_count_for_nothing()
+    public async Task After_a_restore_old_positions_are_lost_and_old_session_cookies_are_replaced()
     {
         var backup = Path.Combine(Folder, "backup.db");
         string cookie, position;
@@ -67,7 +67,7 @@ public sealed class SessionCookieTests : FolderTest
     }
 
     [Fact]
-    public async Task A_browser_reads_its_own_writes_from_whichever_node()
+    public async Task A_client_with_a_session_cookie_reads_its_own_writes_on_every_node()
     {
         await using var cluster = await WebCluster.Start(3, On, ("Writes:OnFollower", "Forward"));
         var follower = await cluster.Follower();
@@ -86,7 +86,7 @@ public sealed class SessionCookieTests : FolderTest
     }
 
     [Fact]
-    public async Task Who_has_seen_more_than_a_follower_is_sent_on()
+    public async Task A_follower_redirects_a_read_whose_session_cookie_is_ahead_of_its_log()
     {
         await using var cluster = await WebCluster.Start(3, On);
         var (leader, follower) = (await cluster.Leader(), await cluster.Follower());

@@ -7,7 +7,7 @@ public sealed class UnreadResponseTests : FolderTest
     private const int OnPage = 8; // by Storage:MaxPageBytes
 
     [Fact]
-    public async Task They_take_no_more_memory_than_they_may_and_others_get_shorter_pages()
+    public async Task While_an_unread_response_holds_memory_other_clients_get_shorter_pages()
     {
         await using var node = await Start(("Reads:ResponseBytes", $"{12 << 20}"));
         using (var slow = new SlowClient(node))
@@ -24,7 +24,7 @@ public sealed class UnreadResponseTests : FolderTest
     }
 
     [Fact]
-    public async Task They_are_disconnected_after_a_while_and_until_then_others_are_told_which_limit_is_reached()
+    public async Task An_unread_response_that_fills_the_memory_limit_causes_429_until_SendLimit_disconnects_it()
     {
         await using var node = await Start(("Reads:ResponseBytes", $"{OnPage * Size}"), ("Reads:SendLimit", "00:00:02"), ("Logging:LogLevel:RestReplicas", "Warning"));
         var log = node.Record();
@@ -55,7 +55,7 @@ public sealed class UnreadResponseTests : FolderTest
     }
 
     [Fact]
-    public async Task One_keeps_nobody_from_a_backup()
+    public async Task A_stalled_backup_download_blocks_no_other_backup_until_the_limit_is_reached()
     {
         await using var node = await Start(("Reads:Backups", "2"));
         using var slow = new SlowClient(node);
@@ -69,7 +69,7 @@ public sealed class UnreadResponseTests : FolderTest
     [Theory]
     [InlineData("/v1/_changes")]
     [InlineData("/cluster/events")]
-    public async Task One_client_leaves_places_of_a_feed_to_others(string path)
+    public async Task One_client_cannot_take_all_reader_slots_of_an_event_stream(string path)
     {
         await using var node = await WebNode.StartAlone(Folder, ("Changes:Readers", "4"), ("Access:Proxies:0", "127.0.0.1"));
         (string, string) one = ("X-Forwarded-For", "192.0.2.1"), other = ("X-Forwarded-For", "192.0.2.2"), stream = ("Accept", "text/event-stream");

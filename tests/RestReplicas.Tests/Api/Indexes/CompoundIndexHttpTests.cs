@@ -5,7 +5,7 @@ namespace RestReplicas.Tests.Api.Indexes;
 public sealed class CompoundIndexHttpTests
 {
     [Fact]
-    public async Task The_index_that_a_refusal_proposes_serves_the_list()
+    public async Task The_index_suggested_by_a_422_needs_index_serves_the_refused_query()
     {
         await using var cluster = await PastRequests.StartExact(1, ("Documents:MaxScan", "100"));
         var node = await cluster.Leader();
@@ -32,7 +32,7 @@ public sealed class CompoundIndexHttpTests
     }
 
     [Fact]
-    public async Task A_wrong_definition_is_refused_and_a_doubtful_one_gets_a_hint()
+    public async Task An_invalid_index_definition_gets_400_and_a_likely_mistake_gets_a_hint()
     {
         await using var cluster = await PastRequests.StartExact(1);
         var node = await cluster.Leader();
@@ -62,7 +62,7 @@ public sealed class CompoundIndexHttpTests
     }
 
     [Fact]
-    public async Task A_restore_defines_an_index_again_with_all_its_paths()
+    public async Task A_restore_recreates_a_compound_index_with_all_its_paths()
     {
         await using var cluster = await PastRequests.StartExact(1);
         var node = await cluster.Leader();
@@ -75,7 +75,7 @@ public sealed class CompoundIndexHttpTests
     }
 
     [Fact]
-    public async Task Times_as_PostgreSQL_writes_them_are_deleted_by_their_instants()
+    public async Task PostgreSQL_style_timestamps_are_compared_as_instants_in_deletes_filters_and_sorts()
     {
         await using var cluster = await PastRequests.StartExact(1);
         var node = await cluster.Leader();

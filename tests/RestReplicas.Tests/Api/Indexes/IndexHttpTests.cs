@@ -5,7 +5,7 @@ public class IndexHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
     private WebNode Node => fixture.Node;
 
     [Fact]
-    public async Task An_index_is_made_shown_used_and_removed()
+    public async Task An_index_can_be_created_listed_used_redefined_and_deleted()
     {
         for (var i = 0; i < 20; i++)
         {
@@ -38,7 +38,7 @@ public class IndexHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
     [InlineData(".version", "sort=-.version&limit=1", "b")]
     [InlineData("tags[]", "tags[contains]=red", "a")]
     [InlineData("tags[]", "tags[]=blue&tags[]=green", "b")]
-    public async Task An_index_serves_what_was_written_last_and_what_has_a_tag(string path, string query, string id)
+    public async Task An_index_on_updatedAt_version_or_array_elements_serves_list_queries(string path, string query, string id)
     {
         var collection = $"aged{query.Length}{path.Length}";
         await Node.Put($"/v1/{collection}/a", """{"tags":["red","x1"]}""");
@@ -59,7 +59,7 @@ public class IndexHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
     }
 
     [Fact]
-    public async Task A_repeated_definition_with_its_key_happens_once()
+    public async Task An_index_definition_retried_with_its_idempotency_key_is_replayed()
     {
         var first = (await Node.Put("/v1/keyed/_indexes/i", """{"path":"a"}""", ("Idempotency-Key", "index-1"))).Is(201);
         var again = (await Node.Put("/v1/keyed/_indexes/i", """{"path":"a"}""", ("Idempotency-Key", "index-1"))).Is(201);
@@ -92,14 +92,14 @@ public class IndexHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
     [InlineData("_indexes/x", """{"path":"a[0]"}""", 400, "invalid-document")]
     [InlineData("_indexes/x", """{"path":"a\u0000b"}""", 400, "invalid-document")]
     [InlineData("_indexes/x", "[", 400, "invalid-document")]
-    public async Task A_definition_that_is_none_is_refused(string route, string body, int status, string type)
+    public async Task An_invalid_index_name_or_definition_gets_400_and_creates_no_index(string route, string body, int status, string type)
     {
         (await Node.Put($"/v1/bad/{route}", body)).IsProblem(status, type);
         Assert.Empty((await Node.Get("/v1/bad/_indexes")).Json.GetProperty("indexes").EnumerateArray());
     }
 
     [Fact]
-    public async Task A_path_is_only_ever_a_path()
+    public async Task An_index_path_that_contains_SQL_is_treated_as_a_field_name()
     {
         const string path = "a') FROM documents; DROP TABLE documents; --";
         await Node.Put("/v1/sly/x", $$"""{"{{path}}":1}""");
@@ -113,7 +113,7 @@ public class IndexHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
     }
 
     [Fact]
-    public async Task Every_node_fills_its_own_and_a_sort_above_the_limit_waits_for_it()
+    public async Task A_sort_over_MaxScan_gets_422_until_an_index_is_built_and_then_works_on_every_node()
     {
         await using var cluster = await WebCluster.Start(3, ("Documents:MaxScan", "100"));
         var leader = await cluster.Leader();
@@ -143,7 +143,7 @@ public class IndexHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
     }
 
     [Fact]
-    public async Task Writes_go_on_while_an_index_is_filled()
+    public async Task Writes_succeed_and_are_indexed_while_an_index_is_being_built()
     {
         var seen = new List<string>();
         for (var documents = 0; documents < 640_000;)

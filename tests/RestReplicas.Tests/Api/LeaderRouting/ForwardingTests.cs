@@ -14,7 +14,7 @@ public sealed class ForwardingTests(ForwardingTests.Behind fixture) : IClassFixt
     private static readonly (string, string)[] Forwards = [("Writes:OnFollower", "Forward"), ("Writes:TimeLimit", "00:00:50"), ("Reads:TimeLimit", "00:00:50")];
 
     [Fact]
-    public async Task A_write_with_a_key_outlives_its_leader_and_is_done_once()
+    public async Task A_forwarded_write_with_an_idempotency_key_survives_a_failover_and_is_applied_once()
     {
         await using var cluster = await WebCluster.Start(3, Forwards);
         var (leader, follower) = (await cluster.Leader(), await cluster.Follower());
@@ -41,7 +41,7 @@ public sealed class ForwardingTests(ForwardingTests.Behind fixture) : IClassFixt
 
     /// <summary>The leader dies while it waits for the third node, which is behind then. So only the follower that has the client's request can succeed it.</summary>
     [Fact]
-    public async Task A_write_without_a_key_is_done_once_if_the_follower_that_forwarded_it_becomes_the_leader()
+    public async Task A_write_without_an_idempotency_key_is_applied_once_if_its_forwarding_follower_becomes_leader()
     {
         await using var cluster = await WebCluster.Start(3, [.. WebCluster.Patient, .. Forwards]);
         var leader = await cluster.Leader();
@@ -64,7 +64,7 @@ public sealed class ForwardingTests(ForwardingTests.Behind fixture) : IClassFixt
 
     /// <summary>The other node is nobody's leader, and says nothing, like one that is frozen.</summary>
     [Fact]
-    public async Task Only_what_can_be_repeated_is_taken_from_a_leader_that_was_replaced()
+    public async Task A_request_forwarded_to_a_replaced_leader_is_retried_only_if_a_retry_is_safe()
     {
         using var frozen = new TcpListener(IPAddress.Loopback, 0);
         frozen.Start();
@@ -92,7 +92,8 @@ public sealed class ForwardingTests(ForwardingTests.Behind fixture) : IClassFixt
     [InlineData("500 X\r\nReplica-Node: n1", false, true, false, 500)]
     [InlineData("500 X", false, true, true, 504)]
     [InlineData("502 X\r\nReplica-Node: n1", false, true, true, 504)]
-    public async Task A_refusal_answers_for_its_own_attempt_only(string response, bool mayHaveWritten, bool isAnswered, bool mayHaveWrittenThen, int status)
+    public async Task A_leaders_error_is_relayed_only_if_it_does_not_hide_that_an_attempt_may_have_written(
+        string response, bool mayHaveWritten, bool isAnswered, bool mayHaveWrittenThen, int status)
     {
         using var leader = new TcpListener(IPAddress.Loopback, 0);
         leader.Start();
@@ -105,7 +106,7 @@ public sealed class ForwardingTests(ForwardingTests.Behind fixture) : IClassFixt
 
     /// <summary>Clients keep an X-Api-Key across a redirect, and would send it in the clear.</summary>
     [Fact]
-    public async Task Who_comes_by_https_is_redirected_to_https_only()
+    public async Task An_https_request_is_forwarded_instead_of_redirected_to_an_http_leader()
     {
         var follower = await fixture.Cluster.Follower();
 
@@ -124,7 +125,7 @@ public sealed class ForwardingTests(ForwardingTests.Behind fixture) : IClassFixt
     [InlineData("n2", true)]
     [InlineData("n4", true)] // by the settings: its vote is not known here yet
     [InlineData("n5", false)]
-    public void Clients_are_redirected_to_members_only(string leader, bool isMember)
+    public void Clients_are_redirected_only_to_a_leader_that_is_a_known_or_configured_voter(string leader, bool isMember)
     {
         Assert.Equal(isMember, LeaderRedirect.IsMember(Views.Following(1, 1) with { Leader = new(leader) }, [new("n4")]));
     }
@@ -132,7 +133,7 @@ public sealed class ForwardingTests(ForwardingTests.Behind fixture) : IClassFixt
     [Theory]
     [InlineData("https://db.example", true)]
     [InlineData("http://db.example", false)]
-    public void An_https_client_is_redirected_by_the_leaders_address_that_it_would_get(string url, bool isRedirected)
+    public void An_https_client_is_redirected_only_if_the_leaders_public_URL_is_https(string url, bool isRedirected)
     {
         var known = fixture.Cluster.Nodes.First().Status;
         var view = Views.Following(1, 1) with { Leader = new("n2"), LeaderHeard = true, LeaderAddress = known.Address with { PublicUrl = url } };
@@ -143,7 +144,7 @@ public sealed class ForwardingTests(ForwardingTests.Behind fixture) : IClassFixt
 
     /// <summary>By the leader itself, and by a follower that has its answer from the leader.</summary>
     [Fact]
-    public async Task Paths_have_the_prefix_under_which_a_proxy_publishes_the_node()
+    public async Task Location_Link_and_cookie_paths_include_X_Forwarded_Prefix()
     {
         foreach (var node in fixture.Cluster.Nodes)
         {

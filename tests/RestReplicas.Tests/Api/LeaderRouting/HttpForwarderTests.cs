@@ -20,7 +20,7 @@ public sealed class HttpForwarderTests(WebNodeFixture fixture) : IClassFixture<W
 
     /// <summary>Twice, because nothing of one client's answer may reach the next one.</summary>
     [Fact]
-    public async Task All_is_passed_on_and_back_but_what_belongs_to_the_connection()
+    public async Task Forwarding_copies_requests_and_responses_except_their_hop_by_hop_headers()
     {
         _leader.Start();
         for (var request = 1; request <= 2; request++)
@@ -57,7 +57,8 @@ public sealed class HttpForwarderTests(WebNodeFixture fixture) : IClassFixture<W
     [InlineData("PUT", 100_000, false)]
     [InlineData("GET", 65_536, false)]
     [InlineData("GET", 65_537, true)]
-    public async Task An_answer_that_breaks_off_is_none_unless_it_is_a_long_list(string method, int length, bool isPassedOn)
+    public async Task A_truncated_leader_response_is_discarded_unless_it_is_a_GET_response_over_64_KiB(
+        string method, int length, bool isPassedOn)
     {
         _leader.Start();
         var sent = Send(Request(method), Patience);
@@ -69,7 +70,7 @@ public sealed class HttpForwarderTests(WebNodeFixture fixture) : IClassFixture<W
     }
 
     [Fact]
-    public async Task A_leader_that_says_nothing_or_half_is_not_waited_for_without_end()
+    public async Task Forwarding_times_out_if_the_leader_sends_no_response_or_only_a_part()
     {
         _leader.Start();
 
@@ -83,7 +84,7 @@ public sealed class HttpForwarderTests(WebNodeFixture fixture) : IClassFixture<W
     }
 
     [Fact]
-    public async Task A_leader_that_pauses_in_a_long_list_is_waited_for()
+    public async Task Forwarding_waits_for_a_leader_that_pauses_during_a_large_response()
     {
         _leader.Start();
         var context = Request("GET");
@@ -98,7 +99,7 @@ public sealed class HttpForwarderTests(WebNodeFixture fixture) : IClassFixture<W
 
     /// <summary>A list that is too long to be held back until it is whole.</summary>
     [Fact]
-    public async Task A_leader_that_falls_silent_midway_ends_the_response()
+    public async Task The_client_connection_is_aborted_if_the_leader_stalls_during_a_large_response()
     {
         _leader.Start();
         using var forwarder = new HttpForwarder(fixture.Node.Node, new WriteOptions(), new(new(), new())) { MaxSilence = TimeSpan.FromMilliseconds(50) };

@@ -6,7 +6,7 @@ public sealed class LeaderChangesTests
 {
     /// <summary>What was sent to it before it was cut off may be lost, or arrive after seconds.</summary>
     [Fact]
-    public async Task A_leader_that_leads_again_is_asked_again()
+    public async Task A_leader_that_restarts_and_is_reelected_counts_as_replaced()
     {
         await using var cluster = await WebCluster.Start(1);
         var learner = await cluster.Start("n2");

@@ -6,7 +6,7 @@ public sealed class PublicUrlTests : FolderTest
     [InlineData("0.0.0.0", true)]
     [InlineData("[::]", true)]
     [InlineData("127.0.0.1", false)]
-    public async Task A_public_url_that_reaches_nobody_is_accepted_with_a_warning(string host, bool warns)
+    public async Task A_public_URL_with_a_wildcard_address_is_accepted_with_a_warning(string host, bool warns)
     {
         var url = $"http://{host}:{Ports.Free()}";
         await using var node = await WebNode.StartAlone(Folder, ("Node:PublicUrl", url), ("Node:PublicListen", $"http://127.0.0.1:{Ports.Free()}"));

@@ -25,7 +25,7 @@ public sealed class TargetTests(ForwardingTests.Behind fixture) : IClassFixture<
     [InlineData("GET")]
     [InlineData("PUT")]
     [InlineData("DELETE")]
-    public async Task What_a_follower_sends_on_is_what_it_was_asked(string method)
+    public async Task Unusual_paths_have_the_same_effect_forwarded_or_redirected_as_sent_directly_to_the_leader(string method)
     {
         var (leader, follower) = (await fixture.Cluster.Leader(), await fixture.Cluster.Follower());
         await follower.CatchesUpWith(leader);

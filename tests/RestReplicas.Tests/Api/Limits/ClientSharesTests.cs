@@ -21,7 +21,7 @@ public class ClientSharesTests
     [InlineData(false, 1, "Replication:WriteQueue)")]
     [InlineData(false, 600_000, "Replication:WriteQueueBytes)")]
     [InlineData(true, 1, "Writes:WaitingPatches)")]
-    public async Task One_client_fills_no_queue_of_writes(bool patches, int bytes, string setting)
+    public async Task One_client_cannot_fill_a_write_queue(bool patches, int bytes, string setting)
     {
         var writes = Writes();
         var requests = new List<Request>();
@@ -45,7 +45,7 @@ public class ClientSharesTests
 
     /// <summary>Whatever refused a write on its way: if it kept something, its client would end with one write at a time.</summary>
     [Fact]
-    public async Task A_client_whose_writes_have_all_ended_has_its_whole_share_again()
+    public async Task A_client_regains_its_full_share_of_the_write_queues_when_its_writes_end()
     {
         for (var seed = 0; seed < 100; seed++)
         {
@@ -69,7 +69,7 @@ public class ClientSharesTests
     }
 
     [Fact]
-    public void A_queue_that_several_clients_fill_is_not_blamed_on_one()
+    public void A_queue_filled_by_several_clients_reports_the_total_limit_instead_of_the_per_client_limit()
     {
         var writes = Writes();
         Assert.All(Enumerable.Range(0, 8), i => Assert.Null(Begin(writes, new Request($"client {i % 2}"), 1, patches: false)));
@@ -80,7 +80,7 @@ public class ClientSharesTests
     [InlineData(3)]
     [InlineData(4)]
     [InlineData(5)]
-    public async Task One_address_leaves_places_of_a_feed_to_others(int most)
+    public async Task An_address_that_holds_all_feed_slots_loses_half_of_them_to_another_address(int most)
     {
         var places = new StreamSlots(most, "readers", "Changes:Readers", Limits, Clients);
         var greedy = Enumerable.Range(0, most).Select(_ => new Request(null)).ToList();
@@ -99,7 +99,7 @@ public class ClientSharesTests
     }
 
     [Fact]
-    public async Task A_client_gets_back_the_places_of_feeds_that_have_ended()
+    public async Task A_client_regains_its_feed_slots_when_its_feeds_end()
     {
         var places = new StreamSlots(4, "readers", "Changes:Readers", Limits, Clients);
         for (var feed = 0; feed < 3; feed++) // it may have two at once
@@ -111,7 +111,7 @@ public class ClientSharesTests
     }
 
     [Fact]
-    public async Task A_compressed_body_takes_the_room_of_what_it_contains()
+    public async Task A_compressed_body_reserves_memory_for_its_decompressed_size()
     {
         using var threads = new WorkThreads("test");
         var (budget, sender) = (Bodies(), new Request(null));
@@ -128,7 +128,7 @@ public class ClientSharesTests
     }
 
     [Fact]
-    public void The_last_eighth_of_the_room_for_bodies_is_for_small_ones()
+    public void The_last_eighth_of_the_memory_for_request_bodies_is_reserved_for_small_bodies()
     {
         var budget = Bodies();
 
@@ -138,7 +138,7 @@ public class ClientSharesTests
 
     /// <summary>Also where some were refused, or turned out to be smaller than the room that was held for them.</summary>
     [Fact]
-    public async Task Responses_that_have_all_ended_leave_exactly_the_room_that_there_was()
+    public async Task The_response_memory_budget_is_fully_released_when_all_responses_end()
     {
         for (var seed = 0; seed < 100; seed++)
         {

@@ -4,7 +4,7 @@ namespace RestReplicas.Tests.Api.Limits;
 public sealed class ConnectionLimitTests : FolderTest
 {
     [Fact]
-    public async Task Idle_connections_make_room_and_busy_ones_do_not()
+    public async Task At_the_connection_limit_idle_connections_are_closed_and_if_all_are_busy_new_ones_get_429()
     {
         await using var node = await WebNode.StartAlone(Folder, ("Limits:Connections", "4"));
         // All have come once all but four are closed. Before, a request could be taken for one of them.
@@ -45,7 +45,7 @@ public sealed class ConnectionLimitTests : FolderTest
 
     /// <summary>On a busy machine a connection may count as idle a little late. It is closed then when others have come.</summary>
     [Fact]
-    public async Task The_connection_that_was_idle_for_the_longest_time_makes_room()
+    public async Task At_the_connection_limit_the_longest_idle_connection_is_closed_first()
     {
         await using var node = await WebNode.StartAlone(Folder, ("Limits:Connections", "4"));
         var (clients, ends) = (new List<TcpClient>(), new List<Task>());

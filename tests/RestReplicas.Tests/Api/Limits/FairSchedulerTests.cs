@@ -8,7 +8,7 @@ public class FairSchedulerTests
 
     /// <summary>As it waits, the thread pool would keep many turns before it.</summary>
     [Fact]
-    public async Task What_is_no_work_for_clients_waits_for_few_turns()
+    public async Task Other_thread_pool_work_waits_behind_only_a_few_of_1000_busy_clients()
     {
         using var end = new CancellationTokenSource();
         var turns = 0;

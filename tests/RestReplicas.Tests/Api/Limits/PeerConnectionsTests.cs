@@ -9,7 +9,7 @@ public class PeerConnectionsTests
     private readonly ConnectionLimit _connections = new(most: 2);
 
     [Fact]
-    public async Task Strangers_give_their_places_to_peers_and_peers_keep_theirs()
+    public async Task At_the_connection_limit_unauthenticated_connections_are_closed_and_peer_connections_stay()
     {
         var peer = new Connection(_connections, isAuthenticated: true);
         var stranger = new Connection(_connections, isAuthenticated: false);
@@ -26,7 +26,7 @@ public class PeerConnectionsTests
     }
 
     [Fact]
-    public void Listeners_are_told_apart_by_their_address_too()
+    public void Listeners_on_the_same_port_are_distinguished_by_IP_address()
     {
         var accepted = new ConnectionLimit(1);
         accepted.AddListener(new IPEndPoint(IPAddress.Parse("192.0.2.1"), 80));

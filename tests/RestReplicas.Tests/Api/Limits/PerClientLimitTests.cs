@@ -7,7 +7,7 @@ public class PerClientLimitTests
     private readonly PerClientLimit _limit = new(100, clientPercent: 50, "things", "Things:Most");
 
     [Fact]
-    public void One_client_may_take_its_part_and_all_together_the_whole()
+    public void Each_client_is_limited_to_its_share_and_all_clients_together_to_the_total()
     {
         Assert.Null(_limit.Change("a", 0, 40));
         Assert.Matches("Limits:ClientPercent.*Things:Most", _limit.Change("a", 0, 11)!.Detail);
@@ -19,7 +19,7 @@ public class PerClientLimitTests
     }
 
     [Fact]
-    public void Unknown_clients_have_only_the_limit_for_all()
+    public void Unidentified_clients_are_subject_only_to_the_total_limit()
     {
         Assert.Null(_limit.Change(null, 0, 90));
         Assert.Null(_limit.Change(null, 0, 10));
@@ -27,7 +27,7 @@ public class PerClientLimitTests
     }
 
     [Fact]
-    public void What_is_spared_is_left_to_others()
+    public void A_reservation_is_refused_if_it_would_not_leave_the_requested_spare_capacity()
     {
         Assert.Null(_limit.Change(null, 0, 60));
         Assert.Contains("(Things:Most)", _limit.Change(null, 0, 30, spare: 20)!.Detail, StringComparison.Ordinal);
@@ -35,7 +35,7 @@ public class PerClientLimitTests
     }
 
     [Fact]
-    public void What_is_alone_may_have_any_size()
+    public void A_single_reservation_may_exceed_the_limit_while_nothing_else_is_reserved()
     {
         Assert.Null(_limit.Change("a", 0, 200));
         Assert.Null(_limit.Change("a", 200, 300));

@@ -10,7 +10,7 @@ namespace RestReplicas.Tests.Api.Limits;
 public sealed class ReceivingLimitsTests(ReceivingLimitsTests.SmallNode small) : IClassFixture<ReceivingLimitsTests.SmallNode>
 {
     [Fact]
-    public async Task Bodies_that_are_announced_and_do_not_come_keep_nobody_out()
+    public async Task Stalled_requests_with_a_large_Content_Length_do_not_block_other_writes()
     {
         var slow = new List<TcpClient>();
         for (var i = 0; i < 8; i++)
@@ -25,7 +25,7 @@ public sealed class ReceivingLimitsTests(ReceivingLimitsTests.SmallNode small) :
     [Theory]
     [InlineData("FFFFFFFF")]
     [InlineData("FFFFFFFFFFFFFFFF")]
-    public async Task A_chunk_that_is_too_long_for_any_body_is_refused_and_nothing_happened(string length)
+    public async Task An_oversized_chunk_length_is_refused_with_outcome_none(string length)
     {
         using var client = await small.Node.Connect(
             $"PUT /v1/books/chunk HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nTransfer-Encoding: chunked\r\n\r\n{length}\r\n{{}}");
@@ -50,7 +50,8 @@ public sealed class ReceivingLimitsTests(ReceivingLimitsTests.SmallNode small) :
     [InlineData("application/x-ndjson", "{}", 415)]
     [InlineData("application/json", "[{},{}]", 400)]
     [InlineData("application/json", null, 413)]
-    public async Task Who_sends_a_file_of_records_is_told_how_to_import_it(string type, string? body, int status)
+    public async Task A_POST_of_CSV_NDJSON_or_a_JSON_array_is_refused_with_a_hint_to_the_import_command(
+        string type, string? body, int status)
     {
         var content = WebNode.Content(body ?? $"[{new string(' ', 2 << 20)}]", type);
 
@@ -60,7 +61,7 @@ public sealed class ReceivingLimitsTests(ReceivingLimitsTests.SmallNode small) :
     [Theory]
     [InlineData("""{"operations":[""", "]}")]
     [InlineData("""{"operations":[{"op":"patch","collection":"a","id":"b","patch":[""", "]}]}")]
-    public void Too_many_operations_are_counted_not_parsed(string before, string after)
+    public void A_batch_or_patch_with_too_many_operations_is_refused_without_allocating_them(string before, string after)
     {
         var body = Encoding.ASCII.GetBytes($"{before}1{string.Concat(Enumerable.Repeat(",1", 1_000_000))}{after}");
         var allocated = GC.GetAllocatedBytesForCurrentThread();
@@ -81,7 +82,7 @@ public sealed class ReceivingLimitsTests(ReceivingLimitsTests.SmallNode small) :
     }
 
     [Fact]
-    public async Task Patches_that_are_cheap_alone_may_be_too_much_work_in_one_batch()
+    public async Task MaxPatchWork_limits_the_total_work_of_all_patches_in_a_batch()
     {
         var changes = $"[{string.Join(',', Enumerable.Repeat("""{"op":"add","path":"/a/0","value":1},{"op":"copy","from":"/a","path":"/b"}""", 10))}]";
         for (var i = 0; i < 10; i++)
@@ -98,7 +99,7 @@ public sealed class ReceivingLimitsTests(ReceivingLimitsTests.SmallNode small) :
     }
 
     [Fact]
-    public async Task Large_bodies_with_a_key_are_hashed_on_threads_for_such_work()
+    public async Task A_large_body_with_an_idempotency_key_is_hashed_on_a_worker_thread()
     {
         using var threads = new WorkThreads("test");
         threads.Dispose(); // takes no more work

@@ -6,7 +6,7 @@ public class CommonListTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixt
     private WebNode Node => fixture.Node;
 
     [Fact]
-    public async Task The_newest_come_first_on_every_page()
+    public async Task Lists_sort_and_filter_by_version_id_and_updatedAt_across_pages()
     {
         foreach (var id in new[] { "b", "d", "a", "c", "e" })
         {
@@ -32,7 +32,7 @@ public class CommonListTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixt
     }
 
     [Fact]
-    public async Task Several_values_of_a_name_are_alternatives_as_programs_write_them()
+    public async Task Several_values_or_fields_in_one_filter_are_combined_with_OR()
     {
         await Node.Put("/v1/several/a", """{"status":"open","tags":["red","x1"]}""");
         await Node.Put("/v1/several/b", """{"status":"paid","tags":["blue"]}""");
@@ -47,7 +47,7 @@ public class CommonListTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixt
     }
 
     [Fact]
-    public async Task Any_other_filter_that_is_given_twice_must_match_twice()
+    public async Task Repeated_filters_other_than_equality_are_combined_with_AND()
     {
         await Node.Put("/v1/twice/a", """{"name":"Ida Falk","status":"a","tags":["red","blue"]}""");
         await Node.Put("/v1/twice/b", """{"name":"Ida Berg","status":"b","tags":["red"]}""");
@@ -61,7 +61,7 @@ public class CommonListTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixt
     }
 
     [Fact]
-    public async Task Who_asks_how_many_match_is_told()
+    public async Task Prefer_count_exact_returns_the_total_number_of_matches()
     {
         for (var i = 0; i < 30; i++)
         {

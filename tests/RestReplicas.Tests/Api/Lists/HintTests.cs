@@ -31,7 +31,8 @@ public class HintTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
     [InlineData("title_like=Ed", @"title\[like\]")]
     [InlineData("Price%3E=5", @"Price\[gte\]")]
     [InlineData("status!=open", @"status\[ne\]")]
-    public async Task A_word_of_another_API_finds_nothing_and_is_explained(string query, string hint) => Assert.Matches(" 2 documents .*" + hint, await HintOf(query));
+    public async Task A_query_parameter_from_another_API_matches_nothing_and_gets_a_hint(string query, string hint) =>
+        Assert.Matches(" 2 documents .*" + hint, await HintOf(query));
 
     [Theory]
     [InlineData("price=20", "'Price'")]
@@ -48,7 +49,8 @@ public class HintTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
     [InlineData("city=malmo", @"'Malmö'.*city\[like\]=malmo")]
     [InlineData("status[in]=Open,PAID", "'open'")]
     [InlineData("title=Edda%20", "'Edda'")]
-    public async Task Another_spelling_is_named(string query, string hint) => Assert.Matches(hint, await HintOf(query));
+    public async Task A_misspelt_field_or_value_gets_a_hint_with_the_stored_spelling(string query, string hint) =>
+        Assert.Matches(hint, await HintOf(query));
 
     [Theory]
     [InlineData("phone=+4712345", "%2B")]
@@ -70,7 +72,8 @@ public class HintTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
     [InlineData("title==Edda", "title=Edda")]
     [InlineData("title=null", @"title\[exists\]=false")]
     [InlineData("at[lte]=2026-01-31", "comes after")]
-    public async Task A_value_that_cannot_match_is_explained(string query, string hint) => Assert.Matches(hint, await HintOf(query));
+    public async Task A_filter_value_that_cannot_match_gets_a_hint_with_the_correct_syntax(string query, string hint) =>
+        Assert.Matches(hint, await HintOf(query));
 
     [Theory]
     [InlineData("sort=-updatedAt", @"'updatedAt'.*sort=-\.updatedAt")]
@@ -84,7 +87,7 @@ public class HintTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
     [InlineData("sort=desc(Price)", "sort=-total")]
     [InlineData("sort=+Price", "'Price'")]
     [InlineData("sort=Price,desc", "'desc'.*sort=-total")]
-    public async Task A_page_on_which_no_document_has_a_word_says_so(string query, string hint)
+    public async Task A_sort_or_fields_path_that_no_document_has_gets_a_hint(string query, string hint)
     {
         await Store();
 
@@ -111,14 +114,14 @@ public class HintTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
     [InlineData("Price%3E5", @"Price\[gt\]=5")]
     [InlineData("address[zip]=0123", @"address\.zip")]
     [InlineData("tags[0]=red", @"tags\.0")]
-    public async Task A_refused_word_of_another_API_is_explained(string query, string hint) =>
+    public async Task Query_syntax_from_another_API_gets_400_with_the_correct_syntax(string query, string hint) =>
         Assert.Matches(hint, (await Node.Get($"/v1/hinted?{query}")).IsProblem(400, "invalid-request").Member("detail"));
 
     [Theory]
     [InlineData("_=1718000000000")]
     [InlineData("_dc=1718000000000")]
     [InlineData("title=Edda&_ts=1718000000000")]
-    public async Task The_time_that_programs_add_against_caches_is_no_filter(string query)
+    public async Task A_cache_busting_timestamp_parameter_is_ignored(string query)
     {
         await Store();
 
@@ -147,7 +150,7 @@ public class HintTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
     [InlineData("/v1/Hinted", "'hinted'")]
     [InlineData("/v1/hintd?title=Edda", "'hinted'")]
     [InlineData("/v1/elsewhere", null)]
-    public async Task A_collection_in_another_spelling_is_named(string url, string? hint)
+    public async Task A_misspelt_collection_name_gets_a_hint_with_the_existing_name(string url, string? hint)
     {
         await Store();
 
@@ -165,7 +168,8 @@ public class HintTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
     [InlineData("GET", "/v1/hinted/d*", 400, ".id[prefix]")]
     [InlineData("GET", "/v1/hinted/d0?fields=title", 400, ".id=edda&fields=title")]
     [InlineData("PUT", "/v1/hinted/d0?rev=1-abc", 400, "If-Match")]
-    public async Task A_route_of_another_API_is_explained(string method, string url, int status, string said)
+    public async Task A_route_from_another_API_is_refused_with_a_hint_to_the_correct_request(
+        string method, string url, int status, string said)
     {
         var answer = method == "GET" ? await Node.Get(url) : await Node.Send(method, url, WebNode.Json("{}"u8.ToArray()));
 
@@ -173,7 +177,7 @@ public class HintTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
     }
 
     [Fact]
-    public async Task A_member_that_only_some_documents_have_is_no_unknown_word()
+    public async Task A_sort_by_a_field_that_only_some_documents_have_gets_no_hint()
     {
         await Node.Put("/v1/sparse/a", "{}");
         await Node.Put("/v1/sparse/b", """{"n":1}""");
@@ -182,7 +186,7 @@ public class HintTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
     }
 
     [Fact]
-    public async Task A_member_called_like_a_word_of_another_API_is_found()
+    public async Task A_field_named_like_a_parameter_of_another_API_can_be_queried_without_a_hint()
     {
         await Node.Put("/v1/paged/a", """{"page":2,"_type":"book","_":5,"order":{"id":7}}""");
 

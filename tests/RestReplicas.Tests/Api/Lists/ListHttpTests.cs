@@ -5,7 +5,7 @@ public class ListHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtur
     private WebNode Node => fixture.Node;
 
     [Fact]
-    public async Task A_list_is_filtered_and_sorted_and_shows_the_members_that_were_asked_for()
+    public async Task A_list_is_filtered_sorted_and_projected_to_the_requested_fields()
     {
         await Store("orders", """{"total":20,"customer":{"country":"IS"},"x":1}""", $$"""{"total":9.50,"customer":{"country":"NO"},"x":"{{new string('x', 70_000)}}"}""", """{"total":100}""", """{"customer":{"country":"SE"}}""");
 
@@ -22,7 +22,7 @@ public class ListHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtur
     }
 
     [Fact]
-    public async Task What_is_deleted_before_a_time_is_older_than_it()
+    public async Task Timestamps_with_offsets_are_compared_as_instants_in_sorts_filters_and_deletes()
     {
         await Store("logs", """{"at":"2026-12-22T00:00:00.5Z"}""", """{"at":"2026-12-21T12:00:00Z"}""", """{"at":"2026-12-21T23:30:00-05:00"}""", """{"at":"2026-12-22T00:30:00+01:00"}""");
 
@@ -34,7 +34,7 @@ public class ListHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtur
     }
 
     [Fact]
-    public async Task A_cursor_of_another_question_is_refused()
+    public async Task A_cursor_from_a_different_query_gets_400()
     {
         await Store("asked", "{}", "{}", "{}");
         const string Filters = "b[exists]=false&a[exists]=false";
@@ -48,7 +48,7 @@ public class ListHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtur
     }
 
     [Fact]
-    public async Task What_a_member_is_called_never_matters()
+    public async Task Fields_with_reserved_names_or_special_characters_can_be_filtered_sorted_and_selected()
     {
         await Store("odd", """{"limit":5,"a.b":1,"x[y]":2,"c,d":3,"-e":4,"Limit":6,"'; DROP TABLE documents; --":7,"$.a":8}""");
 
@@ -69,7 +69,7 @@ public class ListHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtur
     }
 
     [Fact]
-    public async Task Whatever_is_asked_is_answered_or_refused()
+    public async Task Random_list_queries_get_200_or_400_and_change_nothing()
     {
         await Store("any", """{"a":1,"b":[1,{"a":2}]}""", """{"a":"x"}""");
 

@@ -63,7 +63,7 @@ public class ListProperties
         select new ListLimits(documents, rows, read, shown);
 
     [Fact]
-    public void A_filter_finds_what_its_rules_say() =>
+    public void Filters_match_the_same_documents_as_the_reference_implementation() =>
         Prop.ForAll(
             (from document in Documents from filter in Filters select (document, filter)).ToArbitrary(),
             tried => Parse(tried.filter).Holds(new ListedDocument("x", default, 0, System.Text.Encoding.UTF8.GetBytes(tried.document)))
@@ -79,7 +79,7 @@ public class ListProperties
     [InlineData("a,b", "b,a", "c")]
     [InlineData("a,b,c", "c,b.0,a,b")]
     [InlineData("a[],b", "a,b[],c", "c,a[]")]
-    public async Task Pages_together_are_what_filters_and_sort_say(params string[] indexed)
+    public async Task Paged_lists_equal_the_reference_implementation_with_and_without_indexes(params string[] indexed)
     {
         using var world = new StoreWorld();
         var documents = Documents.Draw(120).Select((body, i) => (Id: $"d{i * 37 % 120:D3}", Body: body)).ToList();
@@ -96,7 +96,7 @@ public class ListProperties
     }
 
     [Fact]
-    public void Every_combining_accent_is_left_out_and_the_letters_beside_them_are_not() =>
+    public void Text_folding_removes_all_combining_accents_and_keeps_the_adjacent_code_points() =>
         Assert.Equal("\u02ff\u0371", FoldedText.Of(string.Concat(Enumerable.Range(0x2FF, 0x72).Select(letter => (char)letter))));
 
     [Theory]
@@ -127,7 +127,7 @@ public class ListProperties
     [InlineData("0001-01-01T00:00:00+01:00")]
     [InlineData("9999-12-31T23:59:59-01:00")]
     [InlineData("2026-12-22T00:00:00.00000000000000000000000000000000000000000000000000Z")]
-    public void A_time_with_an_offset_is_a_moment(string text, string? moment = null)
+    public void Only_a_valid_timestamp_with_an_offset_is_normalized_to_a_UTC_instant(string text, string? moment = null)
     {
         var key = ValueKey.OfString(System.Text.Encoding.UTF8.GetBytes(text));
 
@@ -140,7 +140,7 @@ public class ListProperties
     [InlineData(ClusterLevel.First, ClusterLevel.Instants)]
     [InlineData(ClusterLevel.First, ClusterLevel.ShortOffsets)]
     [InlineData(ClusterLevel.Instants, ClusterLevel.ShortOffsets)]
-    public async Task Times_are_texts_below_a_level_and_moments_above_it_with_an_index_and_without(int before, int level)
+    public async Task Timestamps_compare_as_strings_before_a_level_upgrade_and_as_instants_after_it_also_in_indexes(int before, int level)
     {
         var times = Gen.OneOf(Times, Times, Times, Gen.Elements(Literals.Where(text => !text.Contains(',')).ToArray()));
         var texts = times.Select(text => System.Text.Json.JsonSerializer.Serialize(text));
@@ -274,7 +274,7 @@ public class ListProperties
     }
 
     [Fact]
-    public void Whatever_is_asked_is_understood_or_refused()
+    public void Any_query_string_yields_either_a_list_request_or_an_error()
     {
         Prop.ForAll(
             QueryStrings().ToArbitrary(),

@@ -10,7 +10,7 @@ public class LongReadsTests
     private static Deadline Patient => Deadline.After(TimeSpan.FromMinutes(5));
 
     [Fact]
-    public async Task A_long_read_holds_no_thread_of_the_pool_and_tells_what_came_of_it()
+    public async Task A_long_read_runs_off_the_thread_pool_and_propagates_its_result_or_exception()
     {
         using var reads = Pool(1);
 
@@ -20,7 +20,7 @@ public class LongReadsTests
     }
 
     [Fact]
-    public async Task No_more_enter_than_may_and_of_one_client_only_a_part()
+    public async Task The_list_queue_enforces_its_total_and_per_client_limits()
     {
         using var reads = Pool(4);
         using var end = new ManualResetEventSlim();
@@ -38,7 +38,7 @@ public class LongReadsTests
     }
 
     [Fact]
-    public async Task Clients_take_turns()
+    public async Task A_client_with_many_queued_reads_does_not_starve_another_client()
     {
         using var reads = Pool(1000);
         using var begin = new ManualResetEventSlim();
@@ -61,7 +61,7 @@ public class LongReadsTests
     }
 
     [Fact]
-    public async Task Requests_wait_for_a_thread_only_until_their_timeout_and_then_do_nothing()
+    public async Task A_request_that_times_out_waiting_for_a_list_thread_gets_429_and_has_no_effect()
     {
         await using var cluster = await WebCluster.Start(1);
         var node = await cluster.Leader();
@@ -96,7 +96,7 @@ public class LongReadsTests
     [Theory]
     [InlineData(0, false)]
     [InlineData(1, true)]
-    public async Task A_read_that_is_not_begun_says_whether_its_time_was_over_or_the_queue_was_full(int freePlaces, bool hasTimedOut)
+    public async Task A_read_that_never_starts_reports_whether_it_timed_out_or_the_queue_was_full(int freePlaces, bool hasTimedOut)
     {
         using var reads = Pool(WorkThreads.Count + freePlaces);
         using var release = new ManualResetEventSlim();

@@ -14,7 +14,7 @@ public sealed class PackedFilterTests(WebNodeFixture fixture) : IClassFixture<We
     [InlineData("title=Tom%20%26%20100%25%2B", "c")]
     [InlineData("all=true", "a")]
     [InlineData("_t=1766424425123", "")]
-    public async Task A_list_has_the_documents_that_match_all_filters(string filters, string ids)
+    public async Task A_list_applies_all_filters_in_the_filters_parameter(string filters, string ids)
     {
         await Fill("listed");
 
@@ -22,7 +22,7 @@ public sealed class PackedFilterTests(WebNodeFixture fixture) : IClassFixture<We
     }
 
     [Fact]
-    public async Task Pages_and_sums_take_them_beside_other_filters()
+    public async Task The_filters_parameter_combines_with_other_filters_in_paged_lists_and_aggregations()
     {
         await Fill("paged");
         var query = $"{Packed("pages[gte]=200")}&title[exists]=true";
@@ -35,7 +35,7 @@ public sealed class PackedFilterTests(WebNodeFixture fixture) : IClassFixture<We
     }
 
     [Fact]
-    public async Task Only_matching_documents_are_patched_deleted_and_restored()
+    public async Task The_filters_parameter_limits_which_documents_are_patched_deleted_and_restored()
     {
         await Fill("changed");
 
@@ -54,7 +54,7 @@ public sealed class PackedFilterTests(WebNodeFixture fixture) : IClassFixture<We
     [InlineData("all-2", "all=true&", "pages=100", 400, "a,b,c")]
     [InlineData("all-3", "all=true&", "pages[ne]=100", 200, "a")]
     [InlineData("all-4", "", "misspelt[ne]=100", 400, "a,b,c")]
-    public async Task A_delete_with_filters_does_not_empty_the_collection(
+    public async Task A_delete_with_the_filters_parameter_does_not_empty_the_collection(
         string collection, string others, string filters, int status, string remaining)
     {
         await Fill(collection);
@@ -70,7 +70,7 @@ public sealed class PackedFilterTests(WebNodeFixture fixture) : IClassFixture<We
     [InlineData("title=100%", ".filters")]
     [InlineData("Edda", "Edda")]
     [InlineData("limit=5", "limit")]
-    public async Task A_restore_is_refused_if_the_text_is_no_filter(string filters, string parameter)
+    public async Task A_restore_with_an_invalid_filters_parameter_gets_400(string filters, string parameter)
     {
         var answer = await Node.Send("POST", $"/v1/refused/_restore?.at=2026-01-01&{Packed(filters)}");
 
@@ -78,7 +78,7 @@ public sealed class PackedFilterTests(WebNodeFixture fixture) : IClassFixture<We
     }
 
     [Fact]
-    public async Task Without_the_dot_it_is_a_filter_on_a_member_and_the_hint_names_the_parameter()
+    public async Task The_filters_parameter_without_its_leading_dot_filters_on_a_field_and_gets_a_hint()
     {
         await Fill("hinted");
         await Node.Put("/v1/searches/saved", """{"filters":"pages=100"}""");

@@ -27,14 +27,14 @@ public class SummaryOptionTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
     [InlineData("9999-12-31T23:59:59Z", "Europe/Berlin", "9999-12-31")]
     [InlineData("0001-01-01T00:00:00Z", "America/New_York", "0001-01-01")]
     [InlineData("in the course of tomorrow", "UTC", "")]
-    public void A_time_is_in_the_day_that_it_has_in_the_zone(string time, string zone, string day)
+    public void Grouping_by_day_uses_the_date_in_the_requested_time_zone(string time, string zone, string day)
     {
         var document = new ListedDocument("x", default, 0, Encoding.UTF8.GetBytes($$"""{"at":"{{time}}"}"""));
         Assert.Equal(day, Encoding.UTF8.GetString(ValueKey.TextOf(ByDay(MemberPath.Of("at"), zone).KeyOf(document))));
     }
 
     [Fact]
-    public void So_is_the_time_of_the_last_write()
+    public void Grouping_updatedAt_by_day_uses_the_requested_time_zone()
     {
         var document = new ListedDocument("x", default, updatedAt: 1_798_758_000_000, "{}"u8);
         Assert.Equal("2027-01-01"u8, ValueKey.TextOf(ByDay(MemberPath.UpdatedAt, "Europe/Berlin").KeyOf(document)));
@@ -47,7 +47,7 @@ public class SummaryOptionTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
     [InlineData("1 0 0", "0.3333333333333333")]
     [InlineData("-1 -1 0", "-0.6666666666666667")]
     [InlineData("9999999999999999999999999999 9999999999999999999999999998", "9999999999999999999999999998.5")]
-    public void An_average_is_exact_or_rounded(string numbers, string average)
+    public void An_average_is_exact_if_its_decimals_end_and_rounded_if_they_repeat(string numbers, string average)
     {
         var totals = new NumberTotals();
         Array.ForEach(numbers.Split(' '), number => totals.Add(Encoding.UTF8.GetBytes(number)));
@@ -55,7 +55,7 @@ public class SummaryOptionTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
     }
 
     [Fact]
-    public async Task Averages_by_the_years_of_a_zone_are_one_request()
+    public async Task An_aggregation_returns_averages_grouped_by_year_in_a_time_zone()
     {
         NeedsZones();
         await Node.Put("/v1/years/a", """{"at":"2026-12-31T23:00:00.000Z","price":100}""");
@@ -70,7 +70,7 @@ public class SummaryOptionTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
     }
 
     [Fact]
-    public async Task No_page_of_several_has_an_average_and_all_have_the_same_zone()
+    public async Task A_multi_page_aggregation_omits_averages_and_its_cursor_requires_the_same_time_zone()
     {
         var directory = Leftovers.CreateFolder();
         await using (var node = await WebNode.StartAlone(directory.FullName, ("Documents:MaxScan", "1000")))
@@ -110,7 +110,7 @@ public class SummaryOptionTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
     [InlineData(".avg=tags[]", ".avg", "single numbers")]
     [InlineData("group=at[day]&.tz=UTC", ".tz", ".zone=")]
     [InlineData(".sum=price", ".sum", "sum=price")]
-    public async Task A_refusal_says_what_to_write(string query, string parameter, string advice) =>
+    public async Task An_invalid_aggregation_option_gets_400_with_advice(string query, string parameter, string advice) =>
         Assert.Equal(parameter, (await Node.Get($"/v1/c/_summary?{query}")).IsProblem(400, "invalid-request").Names(advice)
             .Member("parameter"));
 
@@ -130,7 +130,7 @@ public class SummaryOptionTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
     [InlineData("sales?groupBy=k", "_summary")]
     [InlineData("sales/_summary?zone=north&group=at[day]&sum=price", null)]
     [InlineData("sales/_summary?group=.updatedBy", null)]
-    public async Task A_result_without_groups_or_numbers_has_a_hint(string request, string? hint)
+    public async Task An_aggregation_that_finds_no_groups_or_numbers_gets_a_hint(string request, string? hint)
     {
         await Node.Put("/v1/sales/a", """{"at":"2026-12-22","price":1,"text":"19.90","zone":"north","tags":["a"]}""");
         var found = (await Node.Get($"/v1/{request}")).Is(200).Member("hint");

@@ -22,7 +22,7 @@ public class SummaryTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Pages_add_up_to_what_the_plainest_program_finds(bool isIndexed)
+    public async Task Aggregation_pages_add_up_to_the_totals_of_the_reference_implementation(bool isIndexed)
     {
         using var world = new StoreWorld();
         var bodies = from a in Gen.Elements(Values) from b in Gen.Elements(Values) from c in Gen.Elements("10", "\"10\"", "false", "9") from shape in Gen.Choose(0, 7) select (a, b, c, shape);
@@ -50,7 +50,7 @@ public class SummaryTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
     }
 
     [Fact]
-    public async Task Turnover_by_month_and_kind_is_one_request()
+    public async Task An_aggregation_returns_count_sum_min_and_max_grouped_by_month_and_field()
     {
         string[] nights =
         [
@@ -72,7 +72,7 @@ public class SummaryTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
     }
 
     [Fact]
-    public async Task A_page_has_at_most_ten_thousand_groups_and_the_next_one_has_the_rest()
+    public async Task An_aggregation_page_has_at_most_10000_groups_and_the_next_page_has_the_rest()
     {
         foreach (var part in Enumerable.Range(0, 10_001).Chunk(1000))
         {
@@ -95,11 +95,11 @@ public class SummaryTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
     [InlineData("sort=a", "sort")]
     [InlineData("limit=5", "limit")]
     [InlineData("cursor=AAAA", "cursor")]
-    public async Task What_cannot_be_summed_up_is_refused(string query, string parameter) =>
+    public async Task An_invalid_aggregation_parameter_gets_400_naming_the_parameter(string query, string parameter) =>
         Assert.Equal(parameter, (await Node.Get($"/v1/nights/_summary?{query}")).IsProblem(400, "invalid-request").Member("parameter"));
 
     [Fact]
-    public async Task A_document_may_be_called_almost_like_it()
+    public async Task A_document_id_may_differ_from_the_summary_route_only_in_case()
     {
         (await Node.Put("/v1/called/_Summary", """{"a":1}""")).Is(201);
 

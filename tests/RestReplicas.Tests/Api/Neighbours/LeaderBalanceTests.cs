@@ -18,7 +18,7 @@ public sealed class LeaderBalanceTests
     [InlineData(". n1 n1", "n1 n2 n3", "n2")]
     [InlineData(". . n1", "n1 n2 n3", null)]
     [InlineData("n1 n1", "n1", null)]
-    public void A_leader_moves_to_a_machine_that_leads_two_clusters_fewer(string leaders, string voters, string? to)
+    public void Leadership_moves_to_a_machine_that_leads_at_least_two_fewer_clusters(string leaders, string voters, string? to)
     {
         var names = leaders.Split(' ');
         var neighbours = names[..^1].Select((leader, i) => Neighbour(i, leader == "." ? null : leader)).ToList();
@@ -26,7 +26,7 @@ public sealed class LeaderBalanceTests
     }
 
     [Fact]
-    public void Of_several_that_could_move_the_last_by_name_is_the_first()
+    public void Clusters_move_their_leaders_off_a_machine_in_reverse_order_of_name()
     {
         NeighbourCluster[] all = [Neighbour(0, "n1"), Neighbour(1, "n1"), Neighbour(2, "n2"), Neighbour(3, "n1")];
         int Before(int cluster) => LeaderBalance.Find(Name(cluster), "n1", [.. all.Where(other => other != all[cluster])], ["n1", "n2", "n3"])!.Before;
@@ -36,7 +36,7 @@ public sealed class LeaderBalanceTests
 
     /// <summary>All leaders look at the same time, and wait for many looks before they move, as <see cref="LeaderSpreader"/> does.</summary>
     [Fact]
-    public void From_every_start_moves_end_with_leaders_as_even_as_the_voters_allow()
+    public void Rebalancing_ends_from_any_start_with_leaders_spread_as_evenly_as_the_voters_allow()
     {
         for (var seed = 0; seed < 5_000; seed++)
         {

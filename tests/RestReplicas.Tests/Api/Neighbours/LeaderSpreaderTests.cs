@@ -24,7 +24,7 @@ public sealed class LeaderSpreaderTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_machine_that_leads_two_clusters_hands_one_over_unless_an_operator_wants_it_so()
+    public async Task A_machine_that_leads_two_clusters_transfers_one_unless_an_operator_recently_chose_it()
     {
         var leader = await _cluster.Leader();
         if (leader.Name == "n1")

@@ -6,7 +6,7 @@ public sealed class AuthorTests
     private static readonly (string, string) Office = ("X-Api-Key", ApiKeys.Of("office"));
 
     [Fact]
-    public async Task Every_node_tells_who_wrote_and_who_deleted()
+    public async Task A_follower_reports_updatedBy_and_deletedBy_in_reads_versions_and_the_feed()
     {
         await using var cluster = await Start(3);
         var leader = await cluster.Leader();
@@ -31,7 +31,7 @@ public sealed class AuthorTests
     [InlineData(".updatedBy[ne]=office", "a,c")]
     [InlineData(".updatedBy[in]=shop,office", "b,c")]
     [InlineData("sort=.updatedBy", "b,c,a")]
-    public async Task Authors_are_filtered_and_sorted_with_and_without_an_index(string query, string ids)
+    public async Task Lists_filter_and_sort_by_updatedBy_with_and_without_an_index(string query, string ids)
     {
         await using var cluster = await Start(1);
         var node = await cluster.Leader();
@@ -48,7 +48,7 @@ public sealed class AuthorTests
     }
 
     [Fact]
-    public async Task An_emptying_names_its_author_before_and_after_its_rows_are_removed()
+    public async Task Emptying_a_collection_reports_deletedBy_before_and_after_its_rows_are_removed()
     {
         await using var cluster = await Start(1);
         var node = await cluster.Leader();
@@ -74,7 +74,7 @@ public sealed class AuthorTests
     }
 
     [Fact]
-    public async Task A_name_that_cannot_be_stored_is_refused()
+    public async Task A_malformed_or_too_long_Replica_Actor_gets_400()
     {
         await using var cluster = await Start(1);
         var node = await cluster.Leader();
@@ -90,7 +90,7 @@ public sealed class AuthorTests
     }
 
     [Fact]
-    public async Task Forgetting_keeps_the_author_of_the_document_and_is_an_event_with_the_name_of_the_key()
+    public async Task Erasing_a_documents_history_keeps_its_author_and_is_logged_with_the_name_of_the_API_key()
     {
         await using var cluster = await Start(1);
         var node = await cluster.Leader();

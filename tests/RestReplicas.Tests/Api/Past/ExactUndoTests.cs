@@ -3,7 +3,7 @@ namespace RestReplicas.Tests.Api.Past;
 public sealed class ExactUndoTests
 {
     [Fact]
-    public async Task In_a_busy_cluster_an_undo_gives_back_one_request_and_nothing_before_or_after_it()
+    public async Task An_undo_in_a_busy_cluster_reverts_exactly_one_request_and_no_earlier_or_later_write()
     {
         await using var cluster = await PastRequests.StartExact(1);
         var node = await cluster.Leader();
@@ -31,7 +31,7 @@ public sealed class ExactUndoTests
     }
 
     [Fact]
-    public async Task Only_the_indexes_that_the_request_deleted_come_back()
+    public async Task An_undo_restores_only_the_indexes_that_the_undone_request_deleted()
     {
         await using var cluster = await PastRequests.StartExact(1);
         var node = await cluster.Leader();
@@ -49,7 +49,7 @@ public sealed class ExactUndoTests
     }
 
     [Fact]
-    public async Task A_document_whose_expiry_was_renewed_keeps_its_past()
+    public async Task A_document_whose_expiry_was_extended_keeps_its_history()
     {
         await using var cluster = await PastRequests.StartExact(1);
         var node = await cluster.Leader();
@@ -65,7 +65,7 @@ public sealed class ExactUndoTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_document_that_has_expired_comes_back_only_if_its_expiry_is_undone(bool isRowRemoved)
+    public async Task An_expired_document_is_restored_only_by_undoing_the_write_that_set_its_expiry(bool isRowRemoved)
     {
         await using var cluster = await PastRequests.StartExact(1);
         var node = await cluster.Leader();
@@ -89,7 +89,7 @@ public sealed class ExactUndoTests
     }
 
     [Fact]
-    public async Task A_living_document_is_not_replaced_by_a_version_that_has_expired_since()
+    public async Task An_undo_does_not_replace_a_live_document_with_a_version_that_has_since_expired()
     {
         await using var cluster = await PastRequests.StartExact(1);
         var node = await cluster.Leader();
@@ -106,7 +106,7 @@ public sealed class ExactUndoTests
     }
 
     [Fact]
-    public async Task A_position_without_a_moment_of_its_own_is_refused_with_the_last_one_before_it()
+    public async Task A_restore_to_a_position_that_history_skipped_gets_400_naming_the_closest_earlier_position()
     {
         await using var cluster = await PastRequests.StartExact(1);
         var node = await cluster.Leader();
@@ -126,7 +126,7 @@ public sealed class ExactUndoTests
     }
 
     [Fact]
-    public async Task A_deleted_document_that_would_have_expired_by_now_is_shown_but_not_restored()
+    public async Task A_deleted_document_that_would_have_expired_is_readable_in_history_but_not_restored()
     {
         await using var cluster = await PastRequests.StartExact(1);
         var node = await cluster.Leader();
@@ -142,7 +142,7 @@ public sealed class ExactUndoTests
     }
 
     [Fact]
-    public async Task A_period_that_ends_at_a_position_that_is_still_far_away_is_refused()
+    public async Task A_restore_with_until_far_beyond_the_end_of_the_log_gets_400()
     {
         await using var cluster = await PastRequests.StartExact(1);
         var node = await cluster.Leader();
@@ -155,7 +155,7 @@ public sealed class ExactUndoTests
     }
 
     [Fact]
-    public async Task The_state_after_a_request_can_be_read_although_nobody_has_written_since()
+    public async Task The_state_at_Replica_Until_is_readable_without_a_later_write()
     {
         await using var cluster = await PastRequests.StartExact(1);
         var node = await cluster.Leader();

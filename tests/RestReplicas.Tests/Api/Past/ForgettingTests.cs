@@ -8,7 +8,7 @@ public sealed class ForgettingTests
     private const string Feed = "/v1/guests/_changes?since=0&include=document";
 
     [Fact]
-    public async Task No_answer_of_any_node_has_a_person_who_was_deleted_and_forgotten()
+    public async Task After_its_history_is_erased_no_node_returns_the_content_of_a_deleted_document()
     {
         await using var cluster = await PastRequests.StartExact(3);
         var leader = await cluster.Leader();
@@ -44,7 +44,7 @@ public sealed class ForgettingTests
     }
 
     [Fact]
-    public async Task The_feed_keeps_the_present_version_and_later_ones()
+    public async Task Erasing_a_documents_history_keeps_its_current_and_later_versions_in_the_feed()
     {
         await using var cluster = await PastRequests.StartExact(1);
         var node = await cluster.Leader();
@@ -61,7 +61,7 @@ public sealed class ForgettingTests
     [InlineData(1, 20_000)]
     [InlineData(3, 1500)]
     [InlineData(200, 100)]
-    public async Task A_later_backup_has_none_of_her_bytes_and_still_knows_the_latest_idempotency_keys(int versions, int bytes)
+    public async Task A_backup_after_erasing_a_document_has_none_of_its_content_but_keeps_recent_idempotency_keys(int versions, int bytes)
     {
         await using var cluster = await PastRequests.StartExact(1);
         var node = await cluster.Leader();

@@ -5,7 +5,7 @@ namespace RestReplicas.Tests.Api.Past;
 public sealed class HistoryLimitTests
 {
     [Fact]
-    public async Task Old_versions_are_removed_on_every_node_although_nobody_writes()
+    public async Task Old_versions_expire_on_every_node_without_further_writes()
     {
         await using var cluster = await PastRequests.StartExact(3, ("History:Keep", "00:00:01"));
         var leader = await cluster.Leader();
@@ -25,7 +25,7 @@ public sealed class HistoryLimitTests
     }
 
     [Fact]
-    public async Task A_leader_whose_history_was_cut_warns_and_names_a_node_that_has_the_moment()
+    public async Task A_leader_with_truncated_history_warns_and_its_410_names_a_node_that_can_restore()
     {
         await using var cluster = WebCluster.Empty(3);
         var cut = await cluster.Start("n1", ("History:Bytes", "1"));

@@ -9,7 +9,7 @@ public sealed class PastHttpTests
     private const string August = "arrival[prefix]=2027-08";
 
     [Fact]
-    public async Task A_month_that_was_deleted_by_mistake_comes_back_and_what_is_new_stays()
+    public async Task A_restore_brings_back_documents_deleted_by_filter_and_keeps_newer_documents()
     {
         await using var cluster = await WebCluster.Start(3, WebNode.KeepsLeading);
         var leader = await cluster.Leader();
@@ -50,7 +50,7 @@ public sealed class PastHttpTests
     }
 
     [Fact]
-    public async Task A_patch_that_went_wrong_is_taken_back_without_what_came_after_it()
+    public async Task A_restore_with_until_reverts_a_patch_by_filter_and_keeps_later_writes()
     {
         await using var cluster = await WebCluster.Start(1);
         var node = await cluster.Leader();
@@ -86,7 +86,8 @@ public sealed class PastHttpTests
     [InlineData(3, 0, true)]
     [InlineData(3, 1, false)]
     [InlineData(0, 1, true)]
-    public async Task An_index_that_cannot_be_restored_is_named_in_a_refusal(int documents, int freeIndexes, bool hasKey)
+    public async Task A_restore_that_exceeds_the_index_limit_gets_409_naming_the_index_and_can_be_resumed(
+        int documents, int freeIndexes, bool hasKey)
     {
         await using var cluster = await WebCluster.Start(1);
         var node = await cluster.Leader();
@@ -137,7 +138,7 @@ public sealed class PastHttpTests
     }
 
     [Fact]
-    public async Task A_moment_on_a_quiet_cluster_is_known_as_soon_as_it_is_over()
+    public async Task An_idle_cluster_serves_a_point_in_time_read_as_soon_as_that_time_has_passed()
     {
         await using var cluster = await WebCluster.Start(3, WebNode.KeepsLeading, PastRequests.PatientReads);
         var leader = await cluster.Leader();
@@ -157,7 +158,7 @@ public sealed class PastHttpTests
     }
 
     [Fact]
-    public async Task Documents_are_restored_once_beside_others_who_write_and_through_a_killed_leader()
+    public async Task A_restore_retried_after_a_failover_completes_once_and_keeps_concurrent_writes()
     {
         await using var cluster = await WebCluster.Start(3, WebNode.KeepsLeading, ("Writes:LongestTimeLimit", "00:05:00"));
         var leader = await cluster.Leader();

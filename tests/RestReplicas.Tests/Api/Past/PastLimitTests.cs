@@ -8,7 +8,7 @@ namespace RestReplicas.Tests.Api.Past;
 public sealed partial class PastLimitTests
 {
     [Fact]
-    public async Task What_may_read_much_runs_on_the_threads_for_lists()
+    public async Task Lists_of_history_or_of_a_just_emptied_collection_go_through_the_list_queue()
     {
         await using var cluster = await WebCluster.Start(1, ("Reads:ListQueue", "1"), ("Limits:ClientPercent", "100"));
         var node = await cluster.Leader();
@@ -34,7 +34,7 @@ public sealed partial class PastLimitTests
     }
 
     [Fact]
-    public async Task The_pages_of_a_preview_are_limited_in_bytes()
+    public async Task The_pages_of_a_restore_preview_are_limited_by_MaxPageBytes()
     {
         await using var cluster = await WebCluster.Start(1, ("Storage:MaxPageBytes", "4096"));
         var node = await cluster.Leader();
@@ -57,7 +57,7 @@ public sealed partial class PastLimitTests
     [Theory]
     [InlineData("")]
     [InlineData("&preview=true")]
-    public async Task A_period_that_ends_in_the_future_is_refused(string preview)
+    public async Task A_restore_with_until_in_the_future_gets_400(string preview)
     {
         await using var cluster = await WebCluster.Start(1);
         var (node, at) = await PatchRooms(cluster);
@@ -70,7 +70,7 @@ public sealed partial class PastLimitTests
     }
 
     [Fact]
-    public async Task A_misspelt_filter_that_selects_everything_is_refused_unless_all_is_meant()
+    public async Task A_restore_with_a_misspelt_filter_that_matches_everything_requires_all_true()
     {
         await using var cluster = await WebCluster.Start(1);
         var (node, at) = await PatchRooms(cluster);
@@ -82,7 +82,7 @@ public sealed partial class PastLimitTests
     }
 
     [Fact]
-    public async Task A_body_is_refused_and_so_is_a_period_that_ends_before_it_begins()
+    public async Task A_restore_with_options_in_its_body_or_with_until_before_at_gets_400()
     {
         await using var cluster = await WebCluster.Start(1);
         var (node, at) = await PatchRooms(cluster);
@@ -95,7 +95,7 @@ public sealed partial class PastLimitTests
     }
 
     [Fact]
-    public async Task A_wrong_expiry_is_undone_although_the_content_is_the_same()
+    public async Task A_restore_reverts_a_write_that_changed_only_the_expiry()
     {
         await using var cluster = await WebCluster.Start(1);
         var node = await cluster.Leader();
@@ -110,7 +110,7 @@ public sealed partial class PastLimitTests
     }
 
     [Fact]
-    public async Task After_clocks_were_ahead_a_true_time_is_refused_with_times_that_work()
+    public async Task After_clocks_jump_back_an_ambiguous_point_in_time_gets_400_with_times_to_use_instead()
     {
         await using var cluster = await PastRequests.StartExact(3);
         var leader = await cluster.Leader();
@@ -136,7 +136,7 @@ public sealed partial class PastLimitTests
     }
 
     [Fact]
-    public async Task Readers_that_wait_for_a_time_share_their_entries()
+    public async Task Concurrent_reads_that_wait_for_a_point_in_time_add_at_most_one_log_entry_per_100_ms()
     {
         await using var cluster = await PastRequests.StartExact(1);
         var node = await cluster.Leader();
@@ -152,7 +152,7 @@ public sealed partial class PastLimitTests
     }
 
     [Fact]
-    public async Task A_large_list_of_the_past_that_cannot_be_sorted_gets_advice_that_works()
+    public async Task A_history_list_too_large_to_sort_gets_422_advising_an_id_range_instead_of_an_index()
     {
         await using var cluster = await WebCluster.Start(1, ("Documents:MaxScan", "100"), ("Documents:PageSize", "20"));
         var node = await cluster.Leader();
@@ -167,7 +167,7 @@ public sealed partial class PastLimitTests
     }
 
     [Fact]
-    public async Task Unix_time_with_decimals_is_a_time()
+    public async Task The_at_parameter_accepts_Unix_time_with_decimals()
     {
         await using var cluster = await WebCluster.Start(1);
         var node = await cluster.Leader();

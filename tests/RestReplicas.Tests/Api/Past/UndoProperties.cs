@@ -28,7 +28,7 @@ public sealed class UndoProperties
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public async Task Every_state_can_be_read_and_every_change_of_many_can_be_undone(int seed)
+    public async Task After_random_writes_every_earlier_state_is_readable_and_bulk_changes_can_be_undone(int seed)
     {
         await using var cluster = await WebCluster.Start(1);
         _node = await cluster.Leader();

@@ -10,7 +10,7 @@ public class CounterTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
     private WebNode Node => fixture.Node;
 
     [Fact]
-    public async Task A_repeated_increment_counts_once_and_gets_its_own_number()
+    public async Task An_increment_retried_with_its_idempotency_key_applies_once_and_returns_its_original_result()
     {
         await Node.Put("/v1/repeated/x", "{}");
         var key = ("Idempotency-Key", "repeated");
@@ -24,7 +24,7 @@ public class CounterTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
     }
 
     [Fact]
-    public async Task A_member_that_is_no_number_is_refused_with_the_same_words_again()
+    public async Task Incrementing_a_non_numeric_field_gets_409_and_a_retry_gets_the_same_error()
     {
         await Node.Put("/v1/texts/x", """{"n":"5"}""");
         for (var time = 0; time < 2; time++)
@@ -36,7 +36,7 @@ public class CounterTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
     }
 
     [Fact]
-    public async Task Batches_and_patches_by_filter_increment_once()
+    public async Task Increments_in_a_retried_batch_or_patch_by_filter_apply_once()
     {
         await Node.Put("/v1/several/a", """{"k":1,"n":0.5}""");
         await Node.Put("/v1/several/b", """{"k":1,"n":"none"}""");
@@ -54,7 +54,7 @@ public class CounterTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
 
     /// <summary>Patches are computed from queued ones, of which some then change nothing: twins of other requests, and refusals.</summary>
     [Fact]
-    public async Task Concurrent_increments_get_each_number_once_whatever_comes_between_them()
+    public async Task Concurrent_increments_return_each_number_once_despite_retries_and_failing_patches()
     {
         const string Url = "/v1/busy/x" + Patiently;
         await Node.Put(Url, "{}");
@@ -110,7 +110,7 @@ public class CounterClusterTests
     private const string Url = "/v1/counters/x?timeout=60000";
 
     [Fact]
-    public async Task Forwarded_increments_get_each_number_once_while_the_leader_is_replaced()
+    public async Task Forwarded_increments_return_each_number_once_across_a_failover()
     {
         await using var cluster = await WebCluster.Start(3, ("Writes:OnFollower", "Forward"));
         var leader = await cluster.Leader();

@@ -13,7 +13,8 @@ public class PatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
     [InlineData("""[{"op":"add","path":"/b","value":1},{"op":"add","path":"/a/x/y","value":1}]""", 409, "patch-conflict", "1", "/a/x/y")]
     [InlineData("""[{"op":"replace","path":"","value":[1]}]""", 422, "patch-unprocessable", "0", "")]
     [InlineData("""[{"op":"remove","path":""}]""", 409, "patch-conflict", "0", "")]
-    public async Task A_patch_that_does_not_fit_says_which_operation_and_where(string patch, int status, string type, string operation, string target)
+    public async Task A_patch_that_cannot_be_applied_names_the_failed_operation_and_its_target(
+        string patch, int status, string type, string operation, string target)
     {
         await Node.Put("/v1/misfits/x", """{"a":[]}""");
         var problem = (await Patch("/v1/misfits/x", patch, Operations)).IsProblem(status, type);
@@ -23,7 +24,7 @@ public class PatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
     }
 
     [Fact]
-    public async Task What_results_is_a_document_within_its_limits()
+    public async Task A_patch_whose_result_exceeds_the_size_or_depth_limit_gets_422()
     {
         await Node.Put("/v1/limits/x", $$"""{"a":"{{new string('x', 1024 * 600)}}","b":{{new string('[', 63)}}{{new string(']', 63)}}}""");
         (await Patch("/v1/limits/x", """[{"op":"copy","from":"/a","path":"/c"}]""", Operations)).IsProblem(422, "patch-unprocessable");
@@ -33,7 +34,7 @@ public class PatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
     }
 
     [Fact]
-    public async Task A_patch_that_cannot_be_computed_in_its_time_says_so_and_changes_nothing()
+    public async Task A_patch_that_cannot_be_computed_within_its_timeout_gets_429_and_changes_nothing()
     {
         var document = $$"""{"a":[{{string.Join(',', Enumerable.Repeat("1", 500_000))}}]}""";
         var patch = $"[{string.Join(',', Enumerable.Repeat("""{"op":"add","path":"/a/0","value":1}""", 1000))}]";
@@ -46,7 +47,7 @@ public class PatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
     }
 
     [Fact]
-    public async Task Many_patches_of_one_document_are_all_made_in_turn()
+    public async Task Concurrent_patches_of_one_document_are_all_applied()
     {
         await Node.Put("/v1/hot/x", """{"list":[]}""");
         var patches = Enumerable.Range(0, 100).Select(i => i % 4 == 0
@@ -61,7 +62,7 @@ public class PatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
 
     /// <summary>Done one after the other, in the order of their positions, the writes make the document that is there.</summary>
     [Fact]
-    public async Task Patches_and_puts_of_one_document_lose_nothing_to_each_other()
+    public async Task Concurrent_patches_and_puts_of_one_document_apply_in_log_order_without_lost_updates()
     {
         await Node.Put("/v1/mixed/x", """{"n":[]}""");
         var writes = await Task.WhenAll(Enumerable.Range(0, 120).Select(async i => (
@@ -97,7 +98,7 @@ public class PatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
     [InlineData(Operations, "[{\"op\":\"add\",\"op\":\"remove\",\"path\":\"\"}]", "/0/op")]
     [InlineData(Operations, "[{\"op\":\"add\",\"path\":\"a\",\"value\":1}]", "/0/path")]
     [InlineData(Operations, "[{\"op\":\"test\",\"path\":\"\"}]", "/0")]
-    public async Task A_body_that_is_no_patch_is_refused_with_its_fault(string type, string body, string path)
+    public async Task A_malformed_patch_gets_400_invalid_patch_with_the_path_of_the_error(string type, string body, string path)
     {
         var problem = (await Patch("/v1/bad/x", body, type)).IsProblem(400, "invalid-patch");
         Assert.Equal(path, problem.Member("path"));
@@ -117,7 +118,8 @@ public class PatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
     [InlineData("/v1/bad/x", "If-Match", "1.1", "If-Match")]
     [InlineData("/v1/bad/x", "Idempotency-Key", "two words", "Idempotency-Key")]
     [InlineData("/v1/bad/x", "If-Unmodified-Since", "Sat, 21 Nov 2026 20:00:00 GMT", "If-Unmodified-Since")]
-    public async Task A_patch_names_what_is_wrong_with_its_request(string url, string? header, string? value, string parameter)
+    public async Task A_patch_with_an_invalid_name_parameter_or_header_gets_400_naming_it(
+        string url, string? header, string? value, string parameter)
     {
         (string, string)[] headers = header is null ? [] : [(header, value!)];
         Assert.Equal(parameter, (await Patch(url, "{}", Merge, headers)).IsProblem(400, "invalid-request").Member("parameter"));
@@ -127,14 +129,14 @@ public class PatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
     [InlineData("application/x-www-form-urlencoded")]
     [InlineData("text/plain")]
     [InlineData("application/merge-patch+json; charset=utf-16")]
-    public async Task Another_type_is_refused_with_those_that_are_taken(string type)
+    public async Task A_patch_with_an_unsupported_content_type_gets_415_with_Accept_Patch(string type)
     {
         var problem = (await Patch("/v1/bad/x", "{}", type)).IsProblem(415, "unsupported-media-type");
         Assert.Equal("application/merge-patch+json, application/json-patch+json, application/json", problem["Accept-Patch"]);
     }
 
     [Fact]
-    public async Task A_patch_that_is_only_called_JSON_is_told_by_its_form()
+    public async Task A_patch_sent_as_application_json_is_a_merge_patch_if_an_object_and_a_JSON_Patch_if_an_array()
     {
         await Node.Put("/v1/called/x", """{"a":1,"b":2}""");
 

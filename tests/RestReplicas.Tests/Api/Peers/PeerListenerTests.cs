@@ -21,7 +21,7 @@ public sealed class PeerListenerTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_peer_with_the_secret_is_answered()
+    public async Task A_peer_request_with_the_cluster_secret_is_answered()
     {
         var answer = await Post("/peer/pre-vote", Messages.Requests["pre-vote"], Secret);
 
@@ -36,7 +36,7 @@ public sealed class PeerListenerTests : FolderTest, IAsyncLifetime
     [InlineData("a secret of another cluster")]
     [InlineData(Secret + " ")]
     [InlineData("ein ähnliches Geheimnis")]
-    public async Task Without_the_right_secret_nobody_is_answered(string? secret)
+    public async Task A_peer_request_without_the_right_cluster_secret_gets_401_on_every_path(string? secret)
     {
         var answer = await Post("/peer/pre-vote", Messages.Requests["pre-vote"], secret);
         Assert.Equal(HttpStatusCode.Unauthorized, answer.StatusCode);
@@ -51,7 +51,7 @@ public sealed class PeerListenerTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_public_listener_knows_no_peers()
+    public async Task The_public_listener_answers_peer_routes_with_404()
     {
         var host = new Uri(_node.Status.Address.PeerUrl).Authority;
 
@@ -61,7 +61,7 @@ public sealed class PeerListenerTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_message_on_the_wrong_route_or_none_at_all_is_refused_with_a_reason()
+    public async Task A_peer_message_that_is_malformed_or_on_the_wrong_route_gets_400()
     {
         using var wrong = await Post("/peer/vote", Messages.Requests["heartbeat"], Secret);
         Assert.Equal(HttpStatusCode.BadRequest, wrong.StatusCode);
@@ -72,7 +72,7 @@ public sealed class PeerListenerTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_message_may_be_as_large_as_the_limit_and_one_that_is_larger_is_refused_unread()
+    public async Task A_peer_message_at_the_size_limit_is_read_and_one_more_byte_gets_413()
     {
         await using var small = await WebNode.Start(
             "n1", Path.Combine(Folder, "small"), WebNode.Voters(1),
@@ -90,7 +90,7 @@ public sealed class PeerListenerTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_node_says_how_it_is()
+    public async Task The_peer_status_has_the_nodes_name_disk_id_voters_and_lease_state()
     {
         using var answer = await Get("/peer/status", Secret);
 
@@ -103,7 +103,7 @@ public sealed class PeerListenerTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_port_without_a_process_is_known_to_be_refused()
+    public async Task The_peer_probe_reports_ConnectionRefused_for_a_closed_port_and_Success_for_an_open_port()
     {
         Assert.Equal(SocketError.ConnectionRefused, await PeerProbe.Connect(new($"http://127.0.0.1:{Ports.Free()}"), TimeSpan.FromSeconds(60)));
         Assert.Equal(SocketError.Success, await PeerProbe.Connect(_http.BaseAddress!, TimeSpan.FromSeconds(60)));
@@ -111,7 +111,7 @@ public sealed class PeerListenerTests : FolderTest, IAsyncLifetime
 
     /// <summary>The name is longer than names may be, so nobody is asked for it.</summary>
     [Fact]
-    public async Task A_connection_that_fails_without_a_refusal_says_nothing_of_the_process()
+    public async Task The_peer_probe_does_not_report_a_DNS_failure_as_ConnectionRefused()
     {
         var nowhere = new Uri($"peer://{new string('n', 64)}:9081");
         await Assert.ThrowsAsync<SocketException>(() => Dns.GetHostAddressesAsync(nowhere.DnsSafeHost, Cancelled));

@@ -12,7 +12,7 @@ public sealed class PeerNodeTests : FolderTest
 
     /// <summary>Heartbeats are ten seconds apart here: without that look, it would be 25 until they are missed.</summary>
     [Fact]
-    public async Task A_node_looks_at_its_leaders_port_each_time_that_the_connection_ends()
+    public async Task A_follower_probes_the_leaders_port_each_time_the_leaders_connection_closes()
     {
         await using var node = await WebNode.Start(
             "n1", Folder, WebNode.Voters(3),
@@ -43,7 +43,7 @@ public sealed class PeerNodeTests : FolderTest
     }
 
     [Fact]
-    public async Task A_peer_whose_entries_could_not_be_saved_is_told_to_ask_again()
+    public async Task An_append_that_cannot_be_saved_gets_no_Raft_response_and_the_node_reports_the_error()
     {
         await using var node = await WebNode.Start("n1", Folder, WebNode.Voters(2), ("Storage:MaxDatabaseBytes", "200000"), ("Storage:Reserve", "0"));
         var configuration = new ClusterConfiguration(Messages.Cluster, [new(new("n1"), node.Status.Disk), new(Leader, Messages.Disk)]);
@@ -60,7 +60,7 @@ public sealed class PeerNodeTests : FolderTest
     }
 
     [Fact]
-    public void The_secret_is_shown_once_and_alone()
+    public void The_cluster_secret_header_matches_only_if_it_has_exactly_one_value()
     {
         var secret = new PeerSecret("a secret of this cluster");
         using var request = new HttpRequestMessage();

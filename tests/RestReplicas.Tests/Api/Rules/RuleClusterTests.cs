@@ -11,7 +11,7 @@ public sealed class RuleClusterTests
     private const string NeedsN = """{"required":["n"]}""";
 
     [Fact]
-    public async Task A_batch_that_waits_only_for_a_dead_voter_does_not_keep_the_turn_of_others()
+    public async Task An_acks_all_batch_waiting_for_a_dead_voter_does_not_block_other_writes_under_a_unique_index()
     {
         await using var cluster = await WebCluster.Start(3, WebNode.KeepsLeading, ("Writes:LongestTimeLimit", "00:05:00"));
         var leader = await cluster.Leader();
@@ -27,7 +27,7 @@ public sealed class RuleClusterTests
 
     /// <summary>Nothing commits while the only follower is away, so each document is checked before its rule is applied.</summary>
     [Fact]
-    public async Task A_write_obeys_the_rules_before_it_in_the_log_also_with_acks_leader()
+    public async Task A_write_obeys_uncommitted_constraints_earlier_in_the_log_even_with_acks_leader()
     {
         await using var cluster = await PastRequests.StartExact(2);
         var leader = await cluster.Leader();
@@ -64,7 +64,7 @@ public sealed class RuleClusterTests
     }
 
     [Fact]
-    public async Task The_next_leader_continues_the_check_and_enforces_all_rules()
+    public async Task A_new_leader_finishes_checking_unique_indexes_and_enforces_all_constraints()
     {
         await using var cluster = await PastRequests.StartExact(2);
         var (first, second) = (await cluster.Leader(), await cluster.Follower());

@@ -21,7 +21,7 @@ public sealed class RuleSelectionTests(RuleNode fixture) : IClassFixture<RuleNod
     private string All => $"/v1/{_c}?n[exists]=true";
 
     [Fact]
-    public async Task Documents_that_would_conflict_stay_unchanged_and_the_lowest_id_wins()
+    public async Task A_patch_by_filter_skips_documents_that_would_violate_a_unique_index_and_the_lowest_id_wins()
     {
         (await Node.Define(_c)).Is(201);
         await Node.FillNumbered(_c, 3);
@@ -34,7 +34,7 @@ public sealed class RuleSelectionTests(RuleNode fixture) : IClassFixture<RuleNod
     }
 
     [Fact]
-    public async Task A_document_that_is_left_out_keeps_its_value_from_the_others()
+    public async Task A_document_skipped_by_a_patch_by_filter_keeps_its_unique_value_reserved()
     {
         (await Node.Define(_c)).Is(201);
         await Node.FillNumbered(_c, 4);
@@ -43,7 +43,7 @@ public sealed class RuleSelectionTests(RuleNode fixture) : IClassFixture<RuleNod
     }
 
     [Fact]
-    public async Task Results_that_do_not_fit_the_schema_count_as_unfit()
+    public async Task A_patch_by_filter_skips_results_that_violate_the_schema_and_counts_them_as_unfit()
     {
         await Node.FillNumbered(_c, 3);
         (await Node.Put($"/v1/{_c}/_schema", """{"properties":{"n":{"maximum":2}}}""")).Is(201);
@@ -53,7 +53,7 @@ public sealed class RuleSelectionTests(RuleNode fixture) : IClassFixture<RuleNod
     }
 
     [Fact]
-    public async Task A_step_has_no_more_values_than_an_entry_can_hold()
+    public async Task A_patch_by_filter_may_cover_more_unique_values_than_fit_in_one_log_entry()
     {
         await Node.FillWith(_c, 11, i => N(Numbers(i * 1000, 1000)));
         (await Node.Define(_c, UniqueEach)).Is(201);
@@ -64,7 +64,7 @@ public sealed class RuleSelectionTests(RuleNode fixture) : IClassFixture<RuleNod
     }
 
     [Fact]
-    public async Task A_restore_and_its_preview_name_the_documents_whose_values_are_taken()
+    public async Task A_restore_and_its_preview_list_the_documents_whose_unique_values_are_taken()
     {
         const string Conflicting = """[{"id":"d0001","index":"one","holder":"new"}]""";
         (await Node.Define(_c)).Is(201);
@@ -84,7 +84,7 @@ public sealed class RuleSelectionTests(RuleNode fixture) : IClassFixture<RuleNod
     }
 
     [Fact]
-    public async Task A_preview_can_be_compressed()
+    public async Task A_restore_preview_can_be_compressed()
     {
         await Node.FillWith(_c, 100, _ => N($"\"{new string('x', 100)}\""));
         var mistake = (await Node.Delete($"/v1/{_c}?all=true")).Is(200);
@@ -98,7 +98,7 @@ public sealed class RuleSelectionTests(RuleNode fixture) : IClassFixture<RuleNod
     }
 
     [Fact]
-    public async Task An_undo_leaves_out_a_document_whose_former_value_is_taken()
+    public async Task An_undo_skips_a_document_whose_former_unique_value_is_taken()
     {
         (await Node.Define(_c)).Is(201);
         await Node.FillWith(_c, 2, i => N(i * 10));
@@ -112,7 +112,7 @@ public sealed class RuleSelectionTests(RuleNode fixture) : IClassFixture<RuleNod
     }
 
     [Fact]
-    public async Task Former_documents_that_break_a_newer_index_conflict_with_each_other_also_across_steps()
+    public async Task A_restore_reports_conflicts_among_its_own_documents_under_a_newer_unique_index()
     {
         await Node.FillWith(_c, 202, i => i == 1 ? N(Numbers(1000, 1001)) : N($"[{(i == 3 ? 2 : i % 201)}]"));
         var mistake = (await Node.Delete($"/v1/{_c}?all=true")).Is(200);
@@ -127,7 +127,7 @@ public sealed class RuleSelectionTests(RuleNode fixture) : IClassFixture<RuleNod
     }
 
     [Fact]
-    public async Task A_restore_counts_the_restored_documents_that_do_not_fit_the_schema()
+    public async Task A_restore_brings_back_documents_that_violate_the_schema_and_counts_them_as_invalid()
     {
         await Node.FillNumbered(_c, 4);
         var mistake = (await Node.Delete($"/v1/{_c}?all=true")).Is(200);
@@ -143,7 +143,7 @@ public sealed class RuleSelectionTests(RuleNode fixture) : IClassFixture<RuleNod
     }
 
     [Fact]
-    public async Task A_repeated_restore_names_the_same_conflicts_although_their_values_are_free()
+    public async Task A_restore_retried_with_its_idempotency_key_reports_the_same_conflicts_after_a_value_is_freed()
     {
         var key = ("Idempotency-Key", _c);
         (await Node.Define(_c)).Is(201);
@@ -163,7 +163,7 @@ public sealed class RuleSelectionTests(RuleNode fixture) : IClassFixture<RuleNod
 
     /// <summary>The first attempt ends after one step, as when its leader fails, so it stores no end.</summary>
     [Fact]
-    public async Task A_restore_that_continues_an_earlier_attempt_counts_what_that_attempt_left_out()
+    public async Task A_resumed_restore_also_counts_the_conflicts_of_the_interrupted_attempt()
     {
         await Node.FillWith(_c, 650, i => N(i < 200 || i % 100 == 50 ? -1 : i)); // the first 200 make a step without an entry
         var mistake = (await Node.Delete($"/v1/{_c}?all=true")).Is(200);
@@ -203,7 +203,7 @@ public sealed class RuleSelectionTests(RuleNode fixture) : IClassFixture<RuleNod
     }
 
     [Fact]
-    public async Task A_restore_brings_back_plain_indexes_but_no_rule()
+    public async Task A_restore_recreates_plain_indexes_but_no_unique_index_or_schema()
     {
         (await Node.Define(_c)).Is(201);
         (await Node.Put($"/v1/{_c}/_indexes/plain", """{"paths":["a","b[]"]}""")).Is(201);

@@ -8,7 +8,7 @@ namespace RestReplicas.Tests.Api.Rules;
 public sealed class RuleSettingTests : FolderTest
 {
     [Fact]
-    public async Task Rules_have_the_scopes_of_indexes_and_only_a_key_that_may_read_learns_other_ids()
+    public async Task Constraints_require_read_or_write_scope_and_conflicts_hide_other_ids_from_write_only_keys()
     {
         var (all, reader, writer) = (Keys.Header("all"), Keys.Header("reader"), Keys.Header("writer"));
         await using var node = await WebNode.StartAlone(
@@ -36,7 +36,7 @@ public sealed class RuleSettingTests : FolderTest
     }
 
     [Fact]
-    public async Task The_value_of_an_expired_document_is_free()
+    public async Task The_unique_value_of_an_expired_document_can_be_reused()
     {
         await using var cluster = await PastRequests.StartExact(1);
         var node = await cluster.Leader();
@@ -53,7 +53,7 @@ public sealed class RuleSettingTests : FolderTest
     }
 
     [Fact]
-    public async Task Before_level_5_requests_for_rules_say_what_to_do()
+    public async Task Below_level_5_a_constraint_change_gets_409_with_advice_to_raise_the_level()
     {
         await using var node = await WebNode.StartAlone(Folder, WebNode.StaysAtLevel4);
         (await node.PutN("c", "a", 1)).Is(201);

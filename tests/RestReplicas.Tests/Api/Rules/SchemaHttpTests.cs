@@ -37,7 +37,7 @@ public sealed class SchemaHttpTests(RuleNode fixture) : IClassFixture<RuleNode>
     }
 
     [Fact]
-    public async Task No_kind_of_write_stores_a_document_that_does_not_fit()
+    public async Task Every_kind_of_write_refuses_a_document_that_violates_the_schema()
     {
         (await Node.Put(Url, UpToTen)).Is(201);
         (await Node.PutN(_c, "a", 10)).Is(201);
@@ -57,7 +57,7 @@ public sealed class SchemaHttpTests(RuleNode fixture) : IClassFixture<RuleNode>
     }
 
     [Fact]
-    public async Task A_document_that_fits_keeps_its_expiry_and_is_confirmed_also_with_acks_leader()
+    public async Task Under_a_schema_a_write_with_acks_leader_gets_201_and_a_patch_keeps_the_expiry()
     {
         (await Node.Put(Url, UpToTen)).Is(201);
 
@@ -68,7 +68,7 @@ public sealed class SchemaHttpTests(RuleNode fixture) : IClassFixture<RuleNode>
     }
 
     [Fact]
-    public async Task A_failed_condition_comes_before_the_schema()
+    public async Task A_failed_precondition_gets_412_before_the_schema_is_checked()
     {
         (await Node.Put(Url, UpToTen)).Is(201);
 
@@ -76,7 +76,7 @@ public sealed class SchemaHttpTests(RuleNode fixture) : IClassFixture<RuleNode>
     }
 
     [Fact]
-    public async Task A_refusal_has_at_most_ten_errors_whose_pointers_are_short()
+    public async Task A_schema_violation_lists_at_most_ten_errors_with_short_pointers()
     {
         (await Node.Put(Url, """{"additionalProperties":{"items":{"type":"string"},"additionalProperties":false}}""")).Is(201);
 
@@ -92,7 +92,8 @@ public sealed class SchemaHttpTests(RuleNode fixture) : IClassFixture<RuleNode>
     [InlineData("email", "ann@example.com", "ann")]
     [InlineData("uuid", "123e4567-e89b-42d3-a456-426614174000", "123e4567")]
     [InlineData("ipv4", "anything", null)]
-    public async Task Four_formats_are_checked(string format, string fitting, string? unfitting)
+    public async Task The_formats_date_date_time_email_and_uuid_are_validated_and_others_are_ignored(
+        string format, string fitting, string? unfitting)
     {
         (await Node.Put(Url, $$$"""{"additionalProperties":{"format":"{{{format}}}"}}""")).Is(201);
 
@@ -104,7 +105,7 @@ public sealed class SchemaHttpTests(RuleNode fixture) : IClassFixture<RuleNode>
     }
 
     [Fact]
-    public async Task Draft_7_is_used_if_the_schema_says_so()
+    public async Task JSON_Schema_draft_7_is_used_only_if_the_schema_declares_it()
     {
         const string Tuple = """ "properties":{"n":{"items":[{"type":"string"}]}} """;
         (await Node.Put(Url, $"{{{Tuple}}}")).IsProblem(400, "invalid-schema");
@@ -135,7 +136,7 @@ public sealed class SchemaHttpTests(RuleNode fixture) : IClassFixture<RuleNode>
     }
 
     [Fact]
-    public async Task Unknown_keywords_are_accepted_with_a_hint()
+    public async Task Unknown_schema_keywords_are_accepted_with_a_hint()
     {
         var misspelt = (await Node.Put(Url, """{"requierd":["n"],"title":"Known"}""")).Is(201);
         var correct = (await Node.Put(Url, """{"required":["n"],"title":"Known"}""")).Is(200);
@@ -144,7 +145,7 @@ public sealed class SchemaHttpTests(RuleNode fixture) : IClassFixture<RuleNode>
     }
 
     [Fact]
-    public async Task Stored_documents_that_do_not_fit_are_listed_summed_and_migrated()
+    public async Task The_valid_filter_selects_documents_that_violate_the_schema_for_lists_aggregations_and_patches()
     {
         await Node.FillWith(_c, 4, i => N(9 + i));
         Assert.Equal("", (await ReadWhole("?.valid=false")).Each("id"));
@@ -167,7 +168,7 @@ public sealed class SchemaHttpTests(RuleNode fixture) : IClassFixture<RuleNode>
     }
 
     [Fact]
-    public async Task Documents_that_do_not_fit_can_be_deleted_but_not_patched_in_part()
+    public async Task A_document_that_violates_the_schema_can_be_deleted_but_a_patch_that_leaves_it_invalid_gets_422()
     {
         await Node.FillWith(_c, 3, i => N(10 + i));
         (await Node.Put(Url, UpToTen)).Is(201);
@@ -183,11 +184,11 @@ public sealed class SchemaHttpTests(RuleNode fixture) : IClassFixture<RuleNode>
     [InlineData(".valid=no")]
     [InlineData(".valid[ne]=true")]
     [InlineData("sort=.valid")]
-    public async Task The_filter_valid_is_only_true_or_false(string query) =>
+    public async Task The_valid_filter_with_another_value_an_operator_or_in_a_sort_gets_400(string query) =>
         (await Node.Get($"/v1/{_c}?{query}")).IsProblem(400, "invalid-request");
 
     [Fact]
-    public async Task A_check_that_takes_too_long_is_refused()
+    public async Task A_document_whose_schema_validation_takes_too_long_gets_413()
     {
         (await Node.Put(Url, """{"properties":{"n":{"pattern":"a.{5000}b"}}}""")).Is(201);
 
@@ -195,7 +196,7 @@ public sealed class SchemaHttpTests(RuleNode fixture) : IClassFixture<RuleNode>
     }
 
     [Fact]
-    public async Task Large_documents_and_batches_are_checked_too()
+    public async Task Large_documents_and_batches_are_validated_against_the_schema()
     {
         (await Node.Put(Url, """{"properties":{"n":{"items":{"maximum":49999}}}}""")).Is(201);
 
@@ -207,7 +208,7 @@ public sealed class SchemaHttpTests(RuleNode fixture) : IClassFixture<RuleNode>
     }
 
     [Fact]
-    public async Task A_repeated_key_gets_its_first_outcome_whatever_the_schema_is_then()
+    public async Task A_retry_with_an_idempotency_key_replays_its_first_outcome_after_the_schema_changes()
     {
         (await Node.PutN(_c, "a", 11, ("Idempotency-Key", $"{_c}-a"))).Is(201);
         (await Node.Put(Url, UpToTen, ("Idempotency-Key", _c))).Is(201);
@@ -223,7 +224,7 @@ public sealed class SchemaHttpTests(RuleNode fixture) : IClassFixture<RuleNode>
     }
 
     [Fact]
-    public async Task Concurrent_increments_stop_at_the_maximum()
+    public async Task Concurrent_increments_stop_at_the_maximum_in_the_schema()
     {
         (await Node.Put(Url, UpToTen)).Is(201);
         (await Node.PutN(_c, "counter", 0)).Is(201);
@@ -236,7 +237,7 @@ public sealed class SchemaHttpTests(RuleNode fixture) : IClassFixture<RuleNode>
     }
 
     [Fact]
-    public async Task A_document_can_be_called_Schema_with_a_capital_letter()
+    public async Task A_document_id_may_differ_from_the_schema_route_only_in_case()
     {
         var url = $"/v1/{_c}/_Schema";
         (await Node.Put(Url, UpToTen)).Is(201);

@@ -30,7 +30,7 @@ public sealed class UniqueDefinitionTests(RuleNode fixture) : IClassFixture<Rule
     [InlineData("""{"path":"n","unique":true,"where":"s=%ff"}""", "/where", "%25")]
     [InlineData("""{"path":"n","unique":true,"where":"s=5%"}""", "/where", "%25")]
     [InlineData("""{"path":"n","unique":true,"where":"[a,b]=1"}""", "/where", "one member")]
-    public async Task A_wrong_definition_is_refused_with_its_place(string definition, string path, string advice)
+    public async Task An_invalid_unique_index_definition_gets_400_with_the_path_of_the_error(string definition, string path, string advice)
     {
         var refusal = (await Node.Define(_c, definition)).Is(400);
 
@@ -40,7 +40,7 @@ public sealed class UniqueDefinitionTests(RuleNode fixture) : IClassFixture<Rule
     }
 
     [Fact]
-    public async Task An_index_is_shown_with_its_definition()
+    public async Task A_unique_index_is_returned_with_its_paths_where_and_ignoreCase()
     {
         var created = (await Node.Define(_c, """{"paths":["a","b[]"],"unique":true,"ignoreCase":true,"where":"s[ne]=x"}""")).Is(201);
 
@@ -52,7 +52,7 @@ public sealed class UniqueDefinitionTests(RuleNode fixture) : IClassFixture<Rule
     }
 
     [Fact]
-    public async Task The_same_definition_changes_nothing_however_it_is_written()
+    public async Task An_equivalent_unique_index_definition_keeps_the_existing_version()
     {
         var first = (await Node.Define(_c, """{"path":"n","unique":true,"where":"a[ne]=1&b=x+y"}""")).Is(201);
 
@@ -66,7 +66,7 @@ public sealed class UniqueDefinitionTests(RuleNode fixture) : IClassFixture<Rule
     [InlineData("""{"path":"tags","unique":true}""", true)]
     [InlineData("""{"path":"email","unique":true,"where":"deletedAt=null"}""", true)]
     [InlineData("""{"path":"email","unique":true}""", false)]
-    public async Task An_index_of_which_no_stored_document_holds_a_value_gets_a_hint(string definition, bool hasHint)
+    public async Task A_unique_index_for_which_no_stored_document_has_a_value_gets_a_hint(string definition, bool hasHint)
     {
         (await Node.Put($"/v1/{_c}/a", """{"email":"a@example.org","tags":["x"]}""")).Is(201);
 
@@ -74,7 +74,7 @@ public sealed class UniqueDefinitionTests(RuleNode fixture) : IClassFixture<Rule
     }
 
     [Fact]
-    public async Task A_failed_index_can_get_another_definition()
+    public async Task A_unique_index_that_failed_on_duplicates_can_be_redefined()
     {
         (await Node.Put($"/v1/{_c}/a", """{"n":1}""")).Is(201);
         (await Node.Put($"/v1/{_c}/b", """{"n":1,"old":true}""")).Is(201);
@@ -86,7 +86,7 @@ public sealed class UniqueDefinitionTests(RuleNode fixture) : IClassFixture<Rule
     }
 
     [Fact]
-    public async Task A_batch_replaces_and_deletes_documents_with_at_most_30_000_values()
+    public async Task A_batch_may_replace_or_delete_documents_with_at_most_30000_unique_values_in_total()
     {
         (await Node.Define(_c, RuleRequests.UniqueEach)).Is(201);
         for (var i = 0; i < 31; i++)
@@ -110,7 +110,7 @@ public sealed class UniqueDefinitionTests(RuleNode fixture) : IClassFixture<Rule
     [InlineData("""{"path":"n","unique":true,"where":"s=1"}""")]
     [InlineData("""{"path":"m"}""")]
     [InlineData("""{"paths":["n","m"]}""")]
-    public async Task Another_definition_under_the_same_name_is_refused(string other)
+    public async Task Redefining_an_existing_unique_index_differently_gets_409(string other)
     {
         (await Node.Define(_c)).Is(201);
         (await Node.PutN(_c, "a", 1)).Is(201);
@@ -121,7 +121,7 @@ public sealed class UniqueDefinitionTests(RuleNode fixture) : IClassFixture<Rule
     }
 
     [Fact]
-    public async Task A_plain_index_becomes_unique_but_not_the_reverse()
+    public async Task A_plain_index_can_be_made_unique_but_a_unique_index_stays_unique()
     {
         (await Node.Define(_c, """{"path":"n"}""")).Is(201);
         (await Node.PutN(_c, "a", 1)).Is(201);
@@ -134,7 +134,7 @@ public sealed class UniqueDefinitionTests(RuleNode fixture) : IClassFixture<Rule
     }
 
     [Fact]
-    public async Task Unique_indexes_count_toward_the_limit_of_16()
+    public async Task Unique_indexes_count_toward_the_limit_of_16_indexes()
     {
         for (var i = 0; i < 16; i++)
         {
@@ -146,7 +146,7 @@ public sealed class UniqueDefinitionTests(RuleNode fixture) : IClassFixture<Rule
     }
 
     [Fact]
-    public async Task The_request_waits_until_all_stored_documents_hold_their_values()
+    public async Task Creating_a_unique_index_waits_until_it_covers_all_stored_documents()
     {
         await Node.FillNumbered(_c, Many);
 
@@ -161,7 +161,7 @@ public sealed class UniqueDefinitionTests(RuleNode fixture) : IClassFixture<Rule
     [Theory]
     [InlineData(2)]
     [InlineData(Many)]
-    public async Task A_duplicate_fails_the_index_until_it_is_corrected_and_the_request_is_sent_again(int documents)
+    public async Task Creating_a_unique_index_fails_on_a_duplicate_and_succeeds_when_retried_after_the_fix(int documents)
     {
         const string Ids = """["d0001","last"]""";
         await Node.FillNumbered(_c, documents);
@@ -182,7 +182,7 @@ public sealed class UniqueDefinitionTests(RuleNode fixture) : IClassFixture<Rule
     }
 
     [Fact]
-    public async Task A_document_with_too_many_values_fails_the_index()
+    public async Task Creating_a_unique_index_fails_if_a_stored_document_has_over_1000_values()
     {
         (await Node.PutN(_c, "a", Numbers(0, 1001))).Is(201);
 
@@ -190,7 +190,7 @@ public sealed class UniqueDefinitionTests(RuleNode fixture) : IClassFixture<Rule
     }
 
     [Fact]
-    public async Task A_replay_reports_the_present_state()
+    public async Task A_unique_index_definition_replayed_by_idempotency_key_reports_the_current_state_of_the_index()
     {
         var key = ("Idempotency-Key", _c);
         await Node.FillWith(_c, 2, _ => N(1));
@@ -208,7 +208,7 @@ public sealed class UniqueDefinitionTests(RuleNode fixture) : IClassFixture<Rule
     }
 
     [Fact]
-    public async Task While_an_index_is_checked_it_shows_its_progress_and_writes_obey_it()
+    public async Task A_unique_index_that_is_still_being_checked_reports_progress_and_already_refuses_duplicates()
     {
         await Node.FillNumbered(_c, 400);
         await WithoutSteps(async () =>
@@ -230,7 +230,7 @@ public sealed class UniqueDefinitionTests(RuleNode fixture) : IClassFixture<Rule
     }
 
     [Fact]
-    public async Task A_write_with_the_value_of_an_unchecked_document_fails_the_index()
+    public async Task A_write_that_duplicates_a_not_yet_checked_document_makes_the_new_unique_index_fail()
     {
         await Node.FillNumbered(_c, Many);
         await WithoutSteps(async () =>
@@ -244,7 +244,7 @@ public sealed class UniqueDefinitionTests(RuleNode fixture) : IClassFixture<Rule
     }
 
     [Fact]
-    public async Task The_claims_of_a_deleted_index_never_count_and_are_removed()
+    public async Task The_stored_values_of_a_deleted_unique_index_cause_no_conflicts_and_are_cleaned_up()
     {
         await Node.FillWith(_c, 3, i => N(Numbers(i * 400, 400)));
         var version = (await Node.Define(_c, UniqueEach)).Is(201).Member("version")!;
@@ -262,7 +262,7 @@ public sealed class UniqueDefinitionTests(RuleNode fixture) : IClassFixture<Rule
     }
 
     [Fact]
-    public async Task The_claims_of_a_failed_index_are_removed()
+    public async Task The_stored_values_of_a_failed_unique_index_are_cleaned_up()
     {
         await Node.FillWith(_c, Many, i => N(i % 400));
 

@@ -13,7 +13,7 @@ public sealed class UniqueWriteTests(RuleNode fixture) : IClassFixture<RuleNode>
     private WebNode Node => fixture.Node;
 
     [Fact]
-    public async Task No_kind_of_write_gives_a_value_to_a_second_document()
+    public async Task Every_kind_of_write_gets_409_for_a_duplicate_unique_value()
     {
         (await Node.Define(_c)).Is(201);
         (await Node.PutN(_c, "a", 1)).Is(201);
@@ -33,7 +33,7 @@ public sealed class UniqueWriteTests(RuleNode fixture) : IClassFixture<RuleNode>
     }
 
     [Fact]
-    public async Task A_value_is_free_once_its_holder_is_changed_or_deleted()
+    public async Task A_unique_value_can_be_reused_once_its_document_is_changed_or_deleted()
     {
         (await Node.Define(_c)).Is(201);
         (await Node.PutN(_c, "a", 1)).Is(201);
@@ -57,7 +57,7 @@ public sealed class UniqueWriteTests(RuleNode fixture) : IClassFixture<RuleNode>
     [InlineData("""{"n":null}""", false)]
     [InlineData("""{"n":{"a":1}}""", false)]
     [InlineData("""{"n":[1]}""", false)]
-    public async Task Only_texts_numbers_and_booleans_are_values(string document, bool hasValue)
+    public async Task Missing_null_object_and_array_values_never_conflict_in_a_unique_index(string document, bool hasValue)
     {
         (await Node.Define(_c)).Is(201);
         (await Node.PutN(_c, "one", 1)).Is(201);
@@ -84,7 +84,7 @@ public sealed class UniqueWriteTests(RuleNode fixture) : IClassFixture<RuleNode>
     [InlineData("\"2027-01-01T00:00:00Z\"", "\"2027-01-01T01:00:00.000+01:00\"", 409)]
     [InlineData("\"2027-01-01T00:00:00Z\"", "\"2027-01-01 01:00:00+01\"", 409)]
     [InlineData("\"2027-01-01T00:00:00Z\"", "\"2027-01-01T00:00:00\"", 201)]
-    public async Task Values_are_equal_if_they_sort_as_equal(string first, string second, int status)
+    public async Task Unique_values_conflict_exactly_if_they_sort_as_equal(string first, string second, int status)
     {
         (await Node.Define(_c)).Is(201);
         (await Node.PutN(_c, "a", first)).Is(201);
@@ -92,7 +92,7 @@ public sealed class UniqueWriteTests(RuleNode fixture) : IClassFixture<RuleNode>
     }
 
     [Fact]
-    public async Task Long_texts_count_whole()
+    public async Task A_unique_index_compares_long_strings_in_full()
     {
         var start = new string('x', 5000);
         (await Node.Define(_c)).Is(201);
@@ -102,7 +102,7 @@ public sealed class UniqueWriteTests(RuleNode fixture) : IClassFixture<RuleNode>
     }
 
     [Fact]
-    public async Task IgnoreCase_concerns_A_to_Z_and_no_filter()
+    public async Task IgnoreCase_folds_only_ASCII_letters_and_does_not_affect_filters()
     {
         (await Node.Define(_c, """{"path":"n","unique":true,"ignoreCase":true}""")).Is(201);
         (await Node.PutN(_c, "a", "\"Ärz@example.com\"")).Is(201);
@@ -113,7 +113,7 @@ public sealed class UniqueWriteTests(RuleNode fixture) : IClassFixture<RuleNode>
     }
 
     [Fact]
-    public async Task No_two_bookings_that_are_not_cancelled_share_a_room_and_a_night()
+    public async Task A_partial_compound_unique_index_over_an_array_prevents_double_bookings()
     {
         (await Node.Define(_c, Night)).Is(201);
         (await Book("a", room: 1, "[1,2,2,3]")).Is(201);
@@ -141,7 +141,7 @@ public sealed class UniqueWriteTests(RuleNode fixture) : IClassFixture<RuleNode>
     [InlineData("s=a&s=b", "\"a\"", "\"c\"")]
     [InlineData("s[exists]=true&s[ne]=a%26b", "1", "\"a&b\"")]
     [InlineData("s=2027-01-01T00:00:00Z", "\"2027-01-01T01:00:00+01\"", "\"2027-01-01T01:00:00Z\"")]
-    public async Task Where_selects_the_documents_that_a_list_selects(string where, string inside, string outside)
+    public async Task The_where_of_a_unique_index_selects_the_same_documents_as_a_list_filter(string where, string inside, string outside)
     {
         (await Node.Define(_c, $$"""{"path":"n","unique":true,"where":"{{where}}"}""")).Is(201);
         (await Node.Put($"/v1/{_c}/a", $$"""{"n":1,"s":{{inside}}}""")).Is(201);
@@ -152,7 +152,7 @@ public sealed class UniqueWriteTests(RuleNode fixture) : IClassFixture<RuleNode>
     }
 
     [Fact]
-    public async Task A_document_holds_at_most_1000_different_values_of_an_index()
+    public async Task A_document_may_have_at_most_1000_distinct_values_in_a_unique_index()
     {
         (await Node.Define(_c, UniqueEach)).Is(201);
         (await Node.PutN(_c, "a", $"{Numbers(0, 1000)[..^1]},0,null]")).Is(201);
@@ -164,7 +164,7 @@ public sealed class UniqueWriteTests(RuleNode fixture) : IClassFixture<RuleNode>
     }
 
     [Fact]
-    public async Task A_batch_holds_at_most_10000_values()
+    public async Task A_batch_may_write_at_most_10000_unique_values()
     {
         (await Node.Define(_c, UniqueEach)).Is(201);
         var puts = Enumerable.Range(0, 10).Select(i => PutOf(_c, $"d{i}", N(Numbers(i * 1000, 1000)))).ToList();
@@ -176,7 +176,7 @@ public sealed class UniqueWriteTests(RuleNode fixture) : IClassFixture<RuleNode>
     }
 
     [Fact]
-    public async Task A_batch_is_judged_by_its_final_state()
+    public async Task Uniqueness_is_checked_against_the_final_state_of_a_batch()
     {
         (await Node.Define(_c)).Is(201);
         (await Node.Batch(PutOf(_c, "a", N(1)), PutOf(_c, "b", N(2)))).Is(200);
@@ -192,7 +192,7 @@ public sealed class UniqueWriteTests(RuleNode fixture) : IClassFixture<RuleNode>
     }
 
     [Fact]
-    public async Task A_refusal_by_the_second_index_claims_nothing_in_the_first()
+    public async Task A_write_refused_by_one_unique_index_reserves_no_value_in_another()
     {
         (await Node.Define(_c)).Is(201);
         (await Node.Put($"/v1/{_c}/_indexes/two", """{"path":"m","unique":true}""")).Is(201);
@@ -203,7 +203,7 @@ public sealed class UniqueWriteTests(RuleNode fixture) : IClassFixture<RuleNode>
     }
 
     [Fact]
-    public async Task Emptying_frees_the_values_and_keeps_the_rules()
+    public async Task Emptying_a_collection_frees_its_unique_values_and_keeps_its_constraints()
     {
         (await Node.Define(_c)).Is(201);
         (await Node.Put($"/v1/{_c}/_indexes/plain", """{"path":"m"}""")).Is(201);
@@ -219,7 +219,7 @@ public sealed class UniqueWriteTests(RuleNode fixture) : IClassFixture<RuleNode>
     }
 
     [Fact]
-    public async Task A_repeated_key_gets_its_first_outcome()
+    public async Task A_retry_with_an_idempotency_key_replays_its_first_outcome_after_a_unique_value_is_freed_or_taken()
     {
         (await Node.Define(_c)).Is(201);
         (await Node.PutN(_c, "a", 1, ("Idempotency-Key", $"{_c}-a"))).Is(201);
@@ -235,7 +235,7 @@ public sealed class UniqueWriteTests(RuleNode fixture) : IClassFixture<RuleNode>
     }
 
     [Fact]
-    public async Task Acks_leader_waits_for_the_outcome_while_the_collection_has_a_rule()
+    public async Task Acks_leader_waits_for_the_outcome_while_the_collection_has_a_unique_index()
     {
         (await Node.Define(_c)).Is(201);
         (await Node.PutN(_c, "a?acks=leader", 1)).Is(201);
@@ -249,7 +249,7 @@ public sealed class UniqueWriteTests(RuleNode fixture) : IClassFixture<RuleNode>
     }
 
     [Fact]
-    public async Task One_of_many_concurrent_writes_gets_a_value()
+    public async Task Exactly_one_of_many_concurrent_writes_of_the_same_unique_value_succeeds()
     {
         (await Node.Define(_c)).Is(201);
 
@@ -260,7 +260,7 @@ public sealed class UniqueWriteTests(RuleNode fixture) : IClassFixture<RuleNode>
     }
 
     [Fact]
-    public async Task Concurrent_increments_stop_before_a_value_that_is_held()
+    public async Task Concurrent_increments_stop_before_the_unique_value_of_another_document()
     {
         (await Node.Define(_c)).Is(201);
         (await Node.Batch(PutOf(_c, "counter", N(0)), PutOf(_c, "limit", N(11)))).Is(200);

@@ -5,7 +5,7 @@ public sealed class OpenApiRangeTests(WebNodeFixture fixture) : FolderTest, ICla
 {
     /// <summary>GET is asked as HEAD, which waits for nothing.</summary>
     [Fact]
-    public async Task A_number_is_taken_up_to_both_ends_and_refused_beyond()
+    public async Task Numeric_parameters_get_400_only_outside_their_OpenAPI_minimum_and_maximum()
     {
         var tried = 0;
         foreach (var (route, operation) in (await Description.Of(fixture.Node)).Operations.Where(o => !o.Key.StartsWith("GET ", StringComparison.Ordinal)))
@@ -32,7 +32,8 @@ public sealed class OpenApiRangeTests(WebNodeFixture fixture) : FolderTest, ICla
     [InlineData("GET /v1/{collection}/_indexes/{name}", "name", "a", "a_-9", "_a", "a.b", "a~")]
     [InlineData("GET /v1/_positions/{position}", "position", "1.1", "9223372036854775807.1", "0.1", "1.0", "01.1", "1.01", "1", "1.", "1.1.1", "x", "+1.1")]
     [InlineData("DELETE /cluster/voters/{name}", "name", "a.b", "9", "a_-", ".a", "_a", "a~")]
-    public async Task A_name_is_refused_where_its_pattern_does_not_match(string route, string name, params string[] values)
+    public async Task Path_parameters_get_400_exactly_if_they_violate_their_OpenAPI_pattern_or_length(
+        string route, string name, params string[] values)
     {
         var operation = (await Description.Of(fixture.Node)).Operations[route];
         var schema = Description.Parameters(operation).Single(p => p.GetProperty("name").GetString() == name).GetProperty("schema");
@@ -47,7 +48,7 @@ public sealed class OpenApiRangeTests(WebNodeFixture fixture) : FolderTest, ICla
 
     [Theory]
     [InlineData("a", "\"a\"", "!", "a\"b", "~", "", "\"", "\"\"", "a b", "\"a b\"", "\"a", "\"a\"b\"", "\"a\"b", "a\"")]
-    public async Task A_key_is_refused_where_its_pattern_does_not_match(params string[] keys)
+    public async Task An_idempotency_key_gets_400_exactly_if_it_violates_its_OpenAPI_pattern_or_length(params string[] keys)
     {
         var operation = (await Description.Of(fixture.Node)).Operations["PUT /v1/{collection}/{id}"];
         var schema = Description.Parameters(operation).Single(p => p.GetProperty("name").GetString() == "Idempotency-Key").GetProperty("schema");
@@ -59,7 +60,7 @@ public sealed class OpenApiRangeTests(WebNodeFixture fixture) : FolderTest, ICla
     }
 
     [Fact]
-    public async Task The_numbers_and_the_cookie_are_those_of_the_nodes_settings()
+    public async Task The_limits_and_the_session_cookie_in_the_OpenAPI_document_follow_the_nodes_settings()
     {
         await using var node = await WebNode.StartAlone(
             Folder,

@@ -26,7 +26,7 @@ public class OpenApiTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
     private static readonly string[] Unread = ["408", "414", "431", "505"];
 
     [Fact]
-    public async Task Every_route_is_described_and_no_other()
+    public async Task The_OpenAPI_document_has_exactly_the_expected_routes_with_unique_operation_ids()
     {
         var operations = await Operations();
 
@@ -47,7 +47,7 @@ public class OpenApiTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
     [InlineData("PATCH /v1/{collection}", "collection,acks,timeout,Idempotency-Key,limit,cursor,Content-Encoding,all,Replica-Actor,filters")]
     [InlineData("POST /v1/{collection}/_restore", "collection,acks,timeout,Idempotency-Key,limit,cursor,.at,.until,preview,all,Replica-Actor,filters")]
     [InlineData("GET /health/follower", "maxStaleness")]
-    public async Task Every_parameter_is_named(string route, string parameters)
+    public async Task OpenAPI_operations_list_exactly_their_expected_parameters(string route, string parameters)
     {
         var operation = (await Operations())[route];
 
@@ -56,7 +56,7 @@ public class OpenApiTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
 
     /// <summary>Postman sends an example or a default, or else any of the values that are listed.</summary>
     [Fact]
-    public async Task What_a_tool_fills_in_empties_no_collection_and_risks_no_write()
+    public async Task The_OpenAPI_document_has_no_example_for_the_all_parameter_and_acks_defaults_to_majority()
     {
         foreach (var parameter in (await Operations()).Values.SelectMany(Description.Parameters))
         {
@@ -70,7 +70,7 @@ public class OpenApiTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
     [InlineData("DELETE /v1/{collection}")]
     [InlineData("PATCH /v1/{collection}")]
     [InlineData("POST /v1/{collection}/_restore")]
-    public async Task The_filters_that_a_tool_fills_into_a_change_select_no_document(string route)
+    public async Task The_OpenAPI_example_filters_of_writes_by_filter_match_no_document(string route)
     {
         await fixture.Node.Put("/v1/prefilled/edda", "{}");
         var filters = Description.Parameters((await Operations())[route]).Single(p => p.GetProperty("name").GetString() == "filters");
@@ -83,7 +83,7 @@ public class OpenApiTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
 
     /// <summary>A write that is refused before it is in a log has no position.</summary>
     [Fact]
-    public async Task Every_answer_under_v1_has_its_headers()
+    public async Task Every_OpenAPI_response_under_v1_declares_the_Replica_headers()
     {
         var description = await Description.Of(fixture.Node);
         foreach (var (route, operation) in description.Operations.Where(o => o.Key.Contains("/v1", StringComparison.Ordinal)))
@@ -98,7 +98,7 @@ public class OpenApiTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
     }
 
     [Fact]
-    public async Task Every_problem_is_under_the_status_that_it_has()
+    public async Task OpenAPI_operations_list_each_problem_type_under_its_status_code()
     {
         var operations = await Operations();
         Assert.Equal(
@@ -119,7 +119,7 @@ public class OpenApiTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
     }
 
     [Fact]
-    public async Task Credentials_are_optional_and_every_tag_is_explained()
+    public async Task The_OpenAPI_document_makes_credentials_optional_and_describes_every_tag()
     {
         var document = await Document();
 
@@ -130,7 +130,7 @@ public class OpenApiTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
     }
 
     [Fact]
-    public async Task The_nodes_are_listed_as_servers_and_the_page_shows_it_all()
+    public async Task The_OpenAPI_document_lists_the_nodes_as_servers_and_Swagger_UI_is_served()
     {
         var servers = (await Document()).GetProperty("servers");
         Assert.Equal(["/", fixture.Node.Url], servers.EnumerateArray().Select(s => s.GetProperty("url").GetString()));
@@ -143,7 +143,7 @@ public class OpenApiTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
 
     /// <summary>A browser that is redirected asks the leader for permission, and every node gives the same.</summary>
     [Fact]
-    public async Task Browsers_of_any_origin_may_ask_and_see_the_headers()
+    public async Task CORS_allows_any_origin_by_default_and_exposes_the_response_headers()
     {
         var preflight = await fixture.Node.Send(
             "OPTIONS", "/v1/books/x", ("Origin", "http://localhost:3000"), ("Access-Control-Request-Method", "PUT"), ("Access-Control-Request-Headers", "content-type,if-match"));

@@ -18,7 +18,7 @@ public class OpenApiTruthTests
     [Theory]
     [InlineData("Redirect")]
     [InlineData("Forward")]
-    public async Task Every_answer_and_all_of_its_headers_are_declared(string onFollower)
+    public async Task The_status_media_type_and_headers_of_real_responses_are_declared_in_the_OpenAPI_document(string onFollower)
     {
         await using var cluster = await WebCluster.Start(
             3,

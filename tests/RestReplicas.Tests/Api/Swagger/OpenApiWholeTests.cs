@@ -13,7 +13,7 @@ public class OpenApiWholeTests(WebNodeFixture fixture) : IClassFixture<WebNodeFi
     private readonly List<string> _missing = [];
 
     [Fact]
-    public async Task Every_operation_says_all_of_its_parameters_bodies_answers_and_headers()
+    public async Task Every_OpenAPI_operation_fully_documents_its_parameters_bodies_responses_and_headers()
     {
         var description = await Description.Of(fixture.Node);
         foreach (var (route, operation) in description.Operations)
@@ -48,7 +48,7 @@ public class OpenApiWholeTests(WebNodeFixture fixture) : IClassFixture<WebNodeFi
     }
 
     [Fact]
-    public async Task What_is_routed_is_described_and_what_is_described_is_routed()
+    public async Task The_OpenAPI_operations_match_the_mapped_endpoints_exactly()
     {
         var routes = fixture.Node.Services.GetRequiredService<EndpointDataSource>().Endpoints.OfType<RouteEndpoint>().ToList();
         var shown = routes.Where(route => route.Metadata.GetMetadata<IExcludeFromDescriptionMetadata>() is null).ToList();

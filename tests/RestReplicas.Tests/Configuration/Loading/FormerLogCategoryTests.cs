@@ -31,7 +31,7 @@ public sealed class FormerLogCategoryTests
     [InlineData("RestReplicas.Lease.LeaseContender", Lease)]
     [InlineData("RestReplicas.Storage", Store)]
     [InlineData("RestReplicas.Storage.ReplicaStore", Store)]
-    public void A_level_for_a_former_category_silences_and_opens_the_same_lines(string former, string current)
+    public void A_log_level_set_for_a_former_category_name_applies_to_the_renamed_category(string former, string current)
     {
         Assert.False(IsLogged(current, LogLevel.Critical, (former, "None")));
         Assert.False(IsLogged(current, LogLevel.Debug));
@@ -39,25 +39,25 @@ public sealed class FormerLogCategoryTests
     }
 
     [Fact]
-    public void A_level_for_a_former_category_leaves_other_lines_alone()
+    public void A_log_level_set_for_a_former_category_name_does_not_affect_other_categories()
     {
         Assert.True(IsLogged(Problems, LogLevel.Information, ("RestReplicas.Documents.Feeds", "None")));
         Assert.True(IsLogged(Node, LogLevel.Information, ("RestReplicas.Documents", "None")));
     }
 
     [Fact]
-    public void The_longest_former_category_counts()
+    public void The_log_level_of_the_most_specific_former_category_name_wins()
     {
         Assert.True(IsLogged(ChangeFeed, LogLevel.Debug, ("RestReplicas.Documents", "None"), ("RestReplicas.Documents.Feeds", "Debug")));
         Assert.True(IsLogged(Node, LogLevel.Debug, ("RestReplicas", "None"), ("RestReplicas.Cluster", "Debug")));
     }
 
     [Fact]
-    public void A_level_for_the_current_category_wins() =>
+    public void A_log_level_for_the_current_category_name_overrides_the_level_for_the_former_name() =>
         Assert.True(IsLogged(Node, LogLevel.Debug, ("RestReplicas.Cluster.Node", "None"), ("RestReplicas.Replication", "Debug")));
 
     [Fact]
-    public void Every_current_category_is_a_type() =>
+    public void Every_renamed_log_category_names_an_existing_type() =>
         Assert.All(
             FormerLogCategories.Renamed, renamed => Assert.True(renamed.Current == Problems || typeof(Program).Assembly.GetType(renamed.Current) is not null));
 

@@ -6,7 +6,7 @@ namespace RestReplicas.Tests.Configuration.Loading;
 public sealed class InvocationTests : FolderTest
 {
     [Fact]
-    public void The_operators_file_overrides_the_one_beside_the_program_and_the_command_line_overrides_both()
+    public void The_operators_settings_file_overrides_the_defaults_and_the_command_line_overrides_both()
     {
         var file = Path.Combine(Folder, "appsettings.json");
         File.WriteAllText(file, """{ "Documents": { "MaxBytes": 2048, "PageSize": 7 } }""");
@@ -20,7 +20,7 @@ public sealed class InvocationTests : FolderTest
     }
 
     [Fact]
-    public void Without_such_a_file_nothing_changes()
+    public void A_missing_settings_file_adds_no_configuration_source()
     {
         using var configuration = new ConfigurationManager();
         new Invocation("restreplicas", "restreplicas serve", Path.Combine(Folder, "appsettings.json")).AddSettings(configuration);

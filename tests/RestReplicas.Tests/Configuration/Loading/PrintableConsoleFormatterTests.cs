@@ -11,7 +11,7 @@ public sealed class PrintableConsoleFormatterTests
     [Theory]
     [InlineData(ConsoleFormatterNames.Simple)]
     [InlineData(ConsoleFormatterNames.Systemd)]
-    public void A_terminal_obeys_nothing_that_stands_in_an_entry(string name)
+    public void Control_characters_in_console_log_entries_are_escaped(string name)
     {
         var text = Write(name, "CN=\u001b[31mred\a\u202etxt.exe\u009b2J\tend", new InvalidOperationException("because of \u001b]0;title\a"));
 
@@ -24,7 +24,7 @@ public sealed class PrintableConsoleFormatterTests
     [InlineData(ConsoleFormatterNames.Simple, true)]
     [InlineData(ConsoleFormatterNames.Simple, false)]
     [InlineData(ConsoleFormatterNames.Systemd, true)]
-    public void Other_entries_are_as_NET_writes_them(string name, bool singleLine)
+    public void Log_entries_without_control_characters_are_written_as_by_the_standard_formatter(string name, bool singleLine)
     {
         foreach (var (message, exception) in ((string, Exception?)[])[("one\ntwo", null), ("Größe 3 µs", new InvalidOperationException("why")), ("", new InvalidOperationException("why"))])
         {

@@ -13,7 +13,7 @@ public class DocumentCheckTests
     [InlineData("""{"u":"\u0041\u00e9\ud83d\ude00\u0000","raw":"é😀","s":"\/"}""")]
     [InlineData("""{"a":{"k":1},"b":{"k":1},"c":[{"k":1},{"k":1}],"A":1}""")]
     [InlineData("""{"":1," ":2}""")]
-    public void A_JSON_object_is_a_document_however_it_is_written(string body)
+    public void Any_well_formed_JSON_object_is_a_valid_document(string body)
     {
         Assert.Null(Fault(body));
     }
@@ -39,7 +39,7 @@ public class DocumentCheckTests
     [InlineData("{\"a\":[1,\"\\ud83d\"]}", 8, "/a/1")]
     [InlineData("{\"\\ude00\":1}", 1, "")]
     [InlineData("{\"é😀\":x}", 10, "/é😀")] // bytes, not characters
-    public void What_is_no_document_is_refused_with_the_byte_and_the_path_at_fault(string body, long offset, string path)
+    public void An_invalid_document_is_refused_with_the_byte_offset_and_path_of_the_error(string body, long offset, string path)
     {
         var fault = Fault(body);
 
@@ -55,7 +55,7 @@ public class DocumentCheckTests
     [InlineData(new byte[] { 0xED, 0xA0, 0x80 })] // a surrogate
     [InlineData(new byte[] { 0xF4, 0x90, 0x80, 0x80 })] // beyond Unicode
     [InlineData(new byte[] { 0xE2, 0x82 })] // cut off
-    public void Bytes_that_are_not_strict_UTF8_are_refused_where_they_stand(byte[] bad)
+    public void Invalid_UTF8_is_refused_with_its_byte_offset_and_path(byte[] bad)
     {
         byte[] body = [.. "{\"a\":[true,\""u8, .. bad, .. "\"]}"u8];
 
@@ -65,7 +65,7 @@ public class DocumentCheckTests
     }
 
     [Fact]
-    public void An_earlier_fault_is_told_before_a_later_bad_byte()
+    public void A_syntax_error_is_reported_before_a_later_invalid_UTF8_byte()
     {
         Assert.Equal(5, DocumentValidator.FindFault([.. "{\"a\":x,\""u8, 0xFF], MaxDepth)!.Offset);
     }
@@ -80,7 +80,7 @@ public class DocumentCheckTests
     [InlineData(64, true)]
     [InlineData(65, false)]
     [InlineData(100_000, false)]
-    public void Levels_are_counted_from_the_document_itself(int levels, bool allowed)
+    public void The_nesting_depth_limit_counts_the_root_object_as_the_first_level(int levels, bool allowed)
     {
         var body = "{\"a\":" + new string('[', levels - 1) + new string(']', levels - 1) + "}";
 
@@ -95,7 +95,7 @@ public class DocumentCheckTests
     }
 
     [Fact]
-    public void A_long_path_is_cut()
+    public void A_long_path_in_a_validation_error_is_truncated()
     {
         var fault = Fault($"{{\"{new string('k', 100_000)}\":x}}");
 
@@ -103,7 +103,7 @@ public class DocumentCheckTests
     }
 
     [Fact]
-    public void Many_small_objects_after_a_large_one_cost_no_more_than_they_are()
+    public void A_document_with_a_large_object_followed_by_many_small_objects_is_accepted()
     {
         var names = string.Join(',', Enumerable.Range(0, 50_000).Select(i => $"\"k{i}\":0"));
         var small = string.Join(',', Enumerable.Repeat("{\"k\":0}", 50_000));

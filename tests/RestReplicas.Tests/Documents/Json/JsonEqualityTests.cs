@@ -32,7 +32,7 @@ public class JsonEqualityTests
     [InlineData("1e100000000000000000000", "1e100000000000000000001", false)]
     [InlineData("1e100000000000000000000", "1e-100000000000000000000", false)]
     [InlineData("1e100000000000000000000", "1", false)]
-    public void Numbers_are_equal_by_what_they_are_worth_to_the_last_digit(string one, string other, bool equal)
+    public void Numbers_are_compared_by_exact_value_regardless_of_notation(string one, string other, bool equal)
     {
         Assert.Equal((equal, equal), (AreEqual(one, other), AreEqual(other, one)));
     }
@@ -42,7 +42,8 @@ public class JsonEqualityTests
     [InlineData("[1e-3000000000]", "[1e-3000000000]", true)]
     [InlineData("1e3000000000", "10e2999999999", false)]
     [InlineData("""{"a":1e3000000000,"b":[1]}""", """{"b":[ 1.0 ],"\u0061":1e3000000000}""", true)]
-    public void With_an_exponent_beyond_32_bits_the_text_counts(string one, string other, bool equal) => Assert.Equal(equal, AreEqual(one, other));
+    public void Numbers_with_an_exponent_beyond_32_bits_are_compared_as_written(string one, string other, bool equal) =>
+        Assert.Equal(equal, AreEqual(one, other));
 
     [Theory]
     [InlineData("\"\\u0041\\/\"", "\"A/\"", true)]
@@ -55,10 +56,11 @@ public class JsonEqualityTests
     [InlineData("{}", "[]", false)]
     [InlineData("null", "false", false)]
     [InlineData("true", "true", true)]
-    public void Other_values_are_equal_by_what_they_mean(string one, string other, bool equal) => Assert.Equal(equal, AreEqual(one, other));
+    public void Non_numeric_values_are_compared_ignoring_escapes_whitespace_and_field_order(string one, string other, bool equal) =>
+        Assert.Equal(equal, AreEqual(one, other));
 
     [Fact]
-    public void An_object_that_has_a_key_twice_equals_none_that_has_two_keys() =>
+    public void An_object_with_a_duplicate_key_does_not_equal_an_object_with_two_different_keys() =>
         Assert.False(JsonEquality.AreEqual(RawJsonValue.Parse("""{"a":1,"a":1}"""u8.ToArray()), RawJsonValue.Parse("""{"a":1,"b":1}"""u8.ToArray())));
 
     private static bool AreEqual(string one, string other) => JsonEquality.AreEqual(Patched.Value(one), Patched.Value(other));

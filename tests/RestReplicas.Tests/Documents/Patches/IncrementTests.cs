@@ -12,14 +12,15 @@ public class IncrementTests
     [InlineData("99999999999999999999999999999999", "1", "100000000000000000000000000000000")]
     [InlineData("1e3", "1.5E+1", "1015")]
     [InlineData("1", "25e-003", "1.025")]
-    public void A_sum_is_exact(string number, string amount, string sum) =>
+    public void An_increment_uses_exact_decimal_arithmetic(string number, string amount, string sum) =>
         Assert.Equal($$"""{"a":1.0,"n":{{sum}}}""", Increment($$"""{"a":1.0,"n":{{number}}}""", "/n", amount).Result);
 
     [Theory]
     [InlineData("{}", "/n", """{"n":2}""")]
     [InlineData("""{"a":{}}""", "/a/0", """{"a":{"0":2}}""")]
     [InlineData("""{"a":[1,1]}""", "/a/0", """{"a":[3,1]}""")]
-    public void A_missing_member_counts_as_zero_and_an_element_is_replaced(string document, string path, string result) =>
+    public void An_increment_treats_a_missing_field_as_zero_and_updates_an_array_element_in_place(
+        string document, string path, string result) =>
         Assert.Equal(result, Increment(document, path, "2").Result);
 
     [Theory]
@@ -34,11 +35,12 @@ public class IncrementTests
     [InlineData("""{"n":1e10000000}""", "/n", PatchErrorKind.NumberTooLong)]
     [InlineData("""{"n":1e-401}""", "/n", PatchErrorKind.NumberTooLong)]
     [InlineData("""{"n":9e399}""", "/n", PatchErrorKind.NumberTooLong)]
-    public void What_cannot_be_incremented_is_named(string document, string path, PatchErrorKind kind) =>
+    public void An_increment_of_an_unsuitable_target_fails_with_the_error_kind_and_path(
+        string document, string path, PatchErrorKind kind) =>
         Assert.Equal(new PatchError(kind, 0, path), Increment(document, path, "1e399").Fault);
 
     [Fact]
-    public void The_longest_sum_can_be_incremented_again()
+    public void A_result_with_the_maximum_number_of_digits_can_be_incremented_again()
     {
         var longest = Increment("""{"n":-9e399}""", "/n", "-1e-400").Result!;
         Assert.Equal($$"""{"n":-9{{new string('0', 399)}}.{{new string('0', 400)}}}""", Increment(longest, "/n", "1e-400").Result);
@@ -52,13 +54,13 @@ public class IncrementTests
     [InlineData(""","value":1e2147483647""")]
     [InlineData(""","value":0.1e-2147483648""")]
     [InlineData(""","value":1e99999999999999999999""")]
-    public void The_amount_is_a_number_of_limited_length(string value) =>
+    public void An_increment_amount_that_is_missing_not_a_number_or_too_long_is_refused(string value) =>
         Assert.Equal("/0/value", Patched.SyntaxFault($$"""[{"op":"increment","path":"/n"{{value}}}]""")?.Path);
 
     [Theory]
     [InlineData(PatchErrorKind.NotANumber, "not a number: /n")]
     [InlineData(PatchErrorKind.NumberTooLong, "number too long: /n")]
-    public void An_error_is_stored_in_a_form_that_earlier_releases_read(PatchErrorKind kind, string storedTarget)
+    public void An_increment_error_is_stored_in_a_format_that_earlier_releases_read(PatchErrorKind kind, string storedTarget)
     {
         var outcome = new Outcome.PatchFailed(0, new(new(1), 2), new(kind, 3, "/n"));
         var stored = OutcomeCodec.Encode(outcome);

@@ -11,7 +11,7 @@ public class JsonPatchSuiteTests
     [Theory]
     [InlineData("tests.json", 92)]
     [InlineData("spec_tests.json", 16)]
-    public void Every_enabled_case_of_the_community_comes_out_as_it_says(string file, int least)
+    public void Every_enabled_case_of_the_community_JSON_Patch_suite_passes(string file, int least)
     {
         var path = Path.Combine(Needs.Shared("data/json-patch-tests"), file);
 

@@ -35,7 +35,7 @@ public class JsonPatchTests
     [InlineData("""{"a":1}""", """[{"op":"add","path":"/b","value":2,"from":7,"who":"ignored"}]""", """{"a":1,"b":2}""")]
     [InlineData("""{"\u0061":1}""", """[{"op":"replace","path":"/a","value":2}]""", """{"\u0061":2}""")]
     [InlineData("""{"é":1}""", """[{"op":"add","path":"/\u00e9\"\\\n","value":2}]""", """{"é":1,"é\"\\\n":2}""")]
-    public void An_operation_does_what_the_RFC_says(string document, string patch, string result)
+    public void JSON_Patch_operations_give_the_results_that_RFC_6902_specifies(string document, string patch, string result)
     {
         Assert.Equal((result, null), Patched.Apply(document, patch));
     }
@@ -67,7 +67,7 @@ public class JsonPatchTests
     [InlineData("""{"a":[1,2]}""", """[{"op":"test","path":"/a","value":[2,1]}]""", PatchErrorKind.TestFailed, "/a")]
     [InlineData("""{"a":{"b":1}}""", """[{"op":"test","path":"/a","value":{"b":1,"c":2}}]""", PatchErrorKind.TestFailed, "/a")]
     [InlineData("""{"a":1}""", """[{"op":"add","path":"/b","value":1},{"op":"test","path":"/a","value":2}]""", PatchErrorKind.TestFailed, "/a", 1)]
-    public void An_operation_that_cannot_be_made_says_which_and_where(
+    public void A_failed_operation_reports_its_index_its_path_and_the_error_kind(
         string document, string patch, PatchErrorKind kind, string target, int operation = 0)
     {
         Assert.Equal((null, new PatchError(kind, operation, target)), Patched.Apply(document, patch));
@@ -93,13 +93,13 @@ public class JsonPatchTests
     [InlineData("""[{"op":"copy","path":"/a","from":"b"}]""", "/0/from")]
     [InlineData("""[{"op":"move","path":"/a/b","from":"/a"}]""", "/0/from")]
     [InlineData("""[{"op":"move","path":"/a","from":""}]""", "/0/from")]
-    public void What_is_no_patch_says_where(string patch, string path)
+    public void A_malformed_patch_is_refused_with_the_path_of_the_error(string patch, string path)
     {
         Assert.Equal(path, Patched.SyntaxFault(patch)?.Path);
     }
 
     [Fact]
-    public void What_is_not_touched_keeps_its_bytes()
+    public void Values_that_a_patch_does_not_change_keep_their_exact_bytes()
     {
         var (result, _) = Patched.Apply(
             "{ \"n\" : [ 1e400 , -0, 1.10 ],\r\n \"s\" : \"\\u00e9\\/\", \"o\" : { \"x\" : [ ] , \"y\" : 1 } }",
@@ -109,7 +109,7 @@ public class JsonPatchTests
     }
 
     [Fact]
-    public void No_sequence_of_copies_grows_beyond_the_limits_on_its_way()
+    public void Repeated_copy_operations_fail_at_the_size_or_depth_limit()
     {
         Assert.Equal(PatchErrorKind.TooLarge, Repeat("""{"op":"copy","from":"/a","path":"/a/-"}"""));
         Assert.Equal(PatchErrorKind.TooDeep, Repeat("""{"op":"copy","from":"","path":"/a"}"""));
@@ -121,7 +121,7 @@ public class JsonPatchTests
     [Theory]
     [InlineData("/a", "/b")]
     [InlineData("/a", "/a/b")]
-    public void A_copy_is_of_its_own(string from, string to)
+    public void A_copied_value_and_its_source_are_edited_independently(string from, string to)
     {
         var (result, _) = Patched.Apply(
             """{"a":{"n":[1]}}""",
@@ -136,7 +136,7 @@ public class JsonPatchTests
     }
 
     [Fact]
-    public void A_value_of_the_patch_is_edited_where_it_was_put_and_not_in_the_patch()
+    public void Editing_an_added_value_does_not_affect_an_equal_value_added_later()
     {
         const string add = """{"op":"add","path":"/a/-","value":[]}""";
         var (result, _) = Patched.Apply("""{"a":[]}""", $$"""[{{add}},{"op":"add","path":"/a/0/-","value":1},{{add}}]""");
@@ -144,7 +144,7 @@ public class JsonPatchTests
     }
 
     [Fact]
-    public void A_patch_has_a_bounded_number_of_operations()
+    public void A_patch_with_more_than_1000_operations_is_refused()
     {
         var operation = """{"op":"test","path":"/a","value":1}""";
         Assert.Null(Patched.SyntaxFault($"[{string.Join(',', Enumerable.Repeat(operation, 1000))}]"));

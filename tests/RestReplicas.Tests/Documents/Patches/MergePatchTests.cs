@@ -18,7 +18,8 @@ public class MergePatchTests
     [InlineData("""{"e":null}""", """{"a":1}""", """{"e":null,"a":1}""")]
     [InlineData("""[1,2]""", """{"a":"b","c":null}""", """{"a":"b"}""")]
     [InlineData("""{}""", """{"a":{"bb":{"ccc":null}}}""", """{"a":{"bb":{}}}""")]
-    public void Every_row_of_the_RFCs_appendix_comes_out_as_it_says(string document, string patch, string result) =>
+    public void Every_example_in_the_appendix_of_the_merge_patch_RFC_gives_the_expected_result(
+        string document, string patch, string result) =>
         Assert.Equal(result, Patched.Merge(document, patch));
 
     [Theory]
@@ -29,6 +30,6 @@ public class MergePatchTests
     [InlineData("""{"a":[ 1 , 2 ],"b":1.10}""", """{"b":1.20}""", """{"a":[ 1 , 2 ],"b":1.20}""")]
     [InlineData("""{"a":1}""", """{"b":null}""", """{"a":1}""")]
     [InlineData("""{"a":1,"b":2,"c":3,"d":4}""", """{"d":null,"a":null,"e":null}""", """{"b":2,"c":3}""")]
-    public void Nulls_in_arrays_stay_and_so_does_what_is_not_named(string document, string patch, string result) =>
+    public void A_merge_patch_keeps_nulls_in_arrays_and_leaves_unnamed_fields_unchanged(string document, string patch, string result) =>
         Assert.Equal(result, Patched.Merge(document, patch));
 }

@@ -42,7 +42,7 @@ public class PatchProperties
         Gen.ListOf(Operations).Select(operations => $"[{string.Join(",", operations.Take(12))}]"));
 
     [Fact]
-    public void A_patch_leaves_a_document_or_says_why_not_and_always_the_same() => Check(Objects(4), Patches, (document, patch) =>
+    public void Any_patch_deterministically_gives_a_valid_document_or_an_error() => Check(Objects(4), Patches, (document, patch) =>
     {
         var (read, fault) = Patch.Read(Parse(patch), "", Small);
         if (read is null)
@@ -58,7 +58,7 @@ public class PatchProperties
     });
 
     [Fact]
-    public void A_value_is_written_as_long_and_as_deep_as_it_says() => Check(Objects(3), Objects(3), (one, other) =>
+    public void The_size_and_depth_of_a_merge_patch_result_match_its_serialized_form() => Check(Objects(3), Objects(3), (one, other) =>
     {
         var merged = MergePatch.Apply(Parse(one), Parse(other), Patched.Limitless);
         var again = RawJsonValue.Parse(merged.ToBytes());
@@ -66,7 +66,7 @@ public class PatchProperties
     });
 
     [Fact]
-    public void So_is_one_that_operations_have_edited() => Check(Objects(4), Patches, (document, patch) =>
+    public void The_size_and_depth_of_a_JSON_Patch_result_match_its_serialized_form() => Check(Objects(4), Patches, (document, patch) =>
     {
         var read = Patch.Read(Parse(patch), "", Small).Patch as Patch.Operations;
         var edited = new JsonPatchApplier(1 << 20, 64, Patched.Limitless).Apply(Parse(document), read?.Made ?? []).Result;
@@ -74,14 +74,14 @@ public class PatchProperties
     });
 
     [Fact]
-    public void A_merge_patch_applied_twice_changes_nothing_more() => Check(Objects(3), Objects(3), (document, patch) =>
+    public void A_merge_patch_is_idempotent() => Check(Objects(3), Objects(3), (document, patch) =>
     {
         var once = MergePatch.Apply(Parse(document), Parse(patch), Patched.Limitless);
         return JsonEquality.AreEqual(once, MergePatch.Apply(once, Parse(patch), Patched.Limitless));
     });
 
     [Fact]
-    public void A_value_put_at_a_pointer_is_found_there() => Check(Objects(3), Names, (document, name) =>
+    public void A_value_added_at_a_JSON_pointer_passes_a_test_operation_at_that_pointer() => Check(Objects(3), Names, (document, name) =>
     {
         var pointer = "/" + name.Replace("~", "~0", StringComparison.Ordinal).Replace("/", "~1", StringComparison.Ordinal);
         var (operations, _) = JsonPatch.Read(
@@ -90,7 +90,7 @@ public class PatchProperties
     });
 
     [Fact]
-    public void An_increment_adds_as_decimals_do() => Check(Numbers, Numbers, (number, amount) =>
+    public void An_increment_gives_the_same_result_as_decimal_addition() => Check(Numbers, Numbers, (number, amount) =>
     {
         var sum = decimal.Parse(number, NumberStyles.Float, CultureInfo.InvariantCulture)
             + decimal.Parse(amount, NumberStyles.Float, CultureInfo.InvariantCulture);
@@ -99,7 +99,7 @@ public class PatchProperties
     });
 
     [Fact]
-    public void Any_text_is_a_pointer_or_none() => Prop.ForAll(ArbMap.Default.ArbFor<string>(), text =>
+    public void Any_string_is_refused_or_round_trips_as_a_JSON_pointer() => Prop.ForAll(ArbMap.Default.ArbFor<string>(), text =>
     {
         var pointer = JsonPointer.Parse(text ?? "");
         return pointer is null || string.Concat(pointer.Tokens.Select(
@@ -107,7 +107,7 @@ public class PatchProperties
     }).Holds(100);
 
     [Fact]
-    public void Any_bytes_are_a_patch_or_none() => Prop.ForAll(ArbMap.Default.ArbFor<byte[]>(), bytes =>
+    public void Parsing_arbitrary_bytes_as_a_patch_gives_a_patch_or_an_error() => Prop.ForAll(ArbMap.Default.ArbFor<byte[]>(), bytes =>
     {
         byte[] body = [(byte)'[', .. bytes ?? [], (byte)']'];
         return DocumentValidator.FindFault(body, 66, anyRoot: true) is not null || Patch.Read(RawJsonValue.Parse(body), "", Small) is ({ }, _) or (_, { });

@@ -6,7 +6,7 @@ namespace RestReplicas.Tests.Replication.Identity;
 public sealed class DiskNameTests : FolderTest
 {
     [Fact]
-    public async Task A_copy_of_another_nodes_files_is_refused_while_that_one_answers()
+    public async Task A_node_does_not_start_on_a_copied_data_directory_while_the_original_node_is_running()
     {
         await using var cluster = await WebCluster.Start(3);
         await cluster.Leader();
@@ -25,7 +25,7 @@ public sealed class DiskNameTests : FolderTest
     }
 
     [Fact]
-    public async Task Nodes_that_come_back_under_new_names_say_which_ones_their_disks_vote_under()
+    public async Task Nodes_restarted_under_new_names_warn_with_their_original_names_and_do_not_lead()
     {
         await using var cluster = await WebCluster.Start(3);
         await Task.WhenAll(cluster.Voters.Keys.Select(cluster.Kill));
@@ -47,7 +47,7 @@ public sealed class DiskNameTests : FolderTest
     }
 
     [Fact]
-    public async Task A_name_that_differs_from_a_voters_only_by_case_is_pointed_out()
+    public async Task A_node_name_that_differs_from_a_voter_name_only_by_case_causes_a_warning()
     {
         var voters = new Dictionary<string, string> { ["N1"] = $"http://127.0.0.1:{Ports.Free()}" };
         await using var node = await WebNode.Start("n1", Folder, voters, ("Node:PeerUrl", voters["N1"]));

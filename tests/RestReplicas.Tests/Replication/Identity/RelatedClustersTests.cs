@@ -10,7 +10,7 @@ namespace RestReplicas.Tests.Replication.Identity;
 public sealed class RelatedClustersTests
 {
     [Fact]
-    public async Task Old_disks_stay_out_while_the_restored_cluster_restarts_or_is_out_of_sight()
+    public async Task Replaced_nodes_elect_no_leader_while_the_restored_cluster_is_down_or_unreachable()
     {
         await using var world = await Make(inPlace: true);
         await world.Start(Restored);
@@ -42,7 +42,7 @@ public sealed class RelatedClustersTests
     }
 
     [Fact]
-    public async Task Of_nodes_that_start_together_those_with_the_old_disks_yield()
+    public async Task The_restored_cluster_leads_when_it_starts_together_with_the_original_nodes()
     {
         await using var world = await Make(inPlace: true);
         world.LoseSight();
@@ -54,7 +54,7 @@ public sealed class RelatedClustersTests
     }
 
     [Fact]
-    public async Task A_restore_by_mistake_beside_a_healthy_majority_does_not_stop_it()
+    public async Task A_node_restored_by_mistake_refuses_writes_and_the_healthy_original_cluster_keeps_leading()
     {
         await using var world = await Make(inPlace: true);
         await world.Start("n2", "n3");
@@ -68,7 +68,7 @@ public sealed class RelatedClustersTests
     }
 
     [Fact]
-    public async Task A_restore_by_mistake_yields_to_a_majority_that_answers_slowly()
+    public async Task A_node_restored_by_mistake_does_not_lead_even_if_the_original_cluster_responds_slowly()
     {
         await using var world = await Make(inPlace: true);
         await world.Start("n2", "n3");
@@ -80,7 +80,7 @@ public sealed class RelatedClustersTests
     }
 
     [Fact]
-    public async Task An_old_disk_that_cannot_record_its_replacement_yields_warns_and_records_it_later()
+    public async Task A_replaced_node_that_cannot_save_its_lineage_file_yields_warns_and_saves_it_later()
     {
         await using var world = await Make(inPlace: true);
         var obstacle = Directory.CreateDirectory(world.PathOf("n2", "lineage.new"));
@@ -97,7 +97,7 @@ public sealed class RelatedClustersTests
     }
 
     [Fact]
-    public async Task A_copy_elsewhere_never_stops_the_original()
+    public async Task A_cluster_restored_at_another_address_yields_to_the_original_cluster()
     {
         await using var redis = await RedisProcess.StartNew();
         await using var world = await Make(inPlace: false);
@@ -110,7 +110,7 @@ public sealed class RelatedClustersTests
     }
 
     [Fact]
-    public async Task Clusters_that_both_led_out_of_sight_of_each_other_do_not_both_go_on()
+    public async Task Only_the_original_cluster_keeps_leading_after_a_partition_from_its_restored_copy_heals()
     {
         await using var world = await Make(inPlace: false);
         await world.Start("n1", "n2");
@@ -123,7 +123,7 @@ public sealed class RelatedClustersTests
     }
 
     [Fact]
-    public async Task An_operator_may_let_a_node_go_on_all_the_same()
+    public async Task Setting_Yield_to_Never_lets_replaced_nodes_elect_a_leader_again()
     {
         await using var world = await Make(inPlace: true);
         await world.Start(Restored);
@@ -148,7 +148,8 @@ public sealed class RelatedClustersTests
     [InlineData(true, true, true, false, true)]
     [InlineData(true, false, false, false, true)]
     [InlineData(true, true, false, false, false)] // of an original that is down
-    public void One_of_two_yields_and_to_a_copy_elsewhere_the_original_never_does(bool isRestored, bool hasLed, bool otherHasLed, bool inPlace, bool yields) =>
+    public void The_cluster_that_yields_depends_on_which_has_had_a_leader_and_where_the_restore_runs(
+        bool isRestored, bool hasLed, bool otherHasLed, bool inPlace, bool yields) =>
         Assert.Equal(yields, RelatedClusters.Yields(isRestored, hasLed, otherHasLed, inPlace));
 
     /// <summary>For as long as two elections take.</summary>

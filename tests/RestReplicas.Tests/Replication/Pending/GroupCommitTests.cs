@@ -11,10 +11,10 @@ public sealed class GroupCommitTests
     [Theory]
     [InlineData(1)]
     [InlineData(7)]
-    public void Whatever_comes_first_is_due_at_once(int queued) => Assert.Equal(TimeSpan.Zero, _groups.DueAt(queued));
+    public void The_first_queued_writes_are_proposed_immediately(int queued) => Assert.Equal(TimeSpan.Zero, _groups.DueAt(queued));
 
     [Fact]
-    public void A_client_that_writes_alone_never_waits()
+    public void Writes_of_a_single_client_are_proposed_without_a_batching_delay()
     {
         for (var write = 0; write < 3; write++)
         {
@@ -26,7 +26,7 @@ public sealed class GroupCommitTests
     }
 
     [Fact]
-    public void Nothing_is_due_until_the_last_of_a_proposal_is_applied()
+    public void No_writes_are_proposed_until_the_previous_proposal_is_fully_applied()
     {
         Propose(8, at: 0);
         _groups.Review(_term, _index - 1, queued: 8, Ms(100));
@@ -36,7 +36,7 @@ public sealed class GroupCommitTests
     }
 
     [Fact]
-    public void Nearly_all_of_those_who_were_about_are_waited_for_as_long_as_the_last_took()
+    public void A_proposal_waits_for_95_percent_of_recent_clients_at_most_as_long_as_the_previous_one_took()
     {
         Propose(32, at: 100);
         Applied(queued: 32, at: 106);
@@ -46,7 +46,7 @@ public sealed class GroupCommitTests
     }
 
     [Fact]
-    public void Of_two_clients_the_second_is_waited_for()
+    public void With_two_clients_a_proposal_waits_for_the_second_write()
     {
         Propose(1, at: 0);
         Applied(queued: 1, at: 2);
@@ -55,7 +55,7 @@ public sealed class GroupCommitTests
     }
 
     [Fact]
-    public void The_wait_has_a_bound_however_slow_the_disk_is()
+    public void The_batching_delay_is_capped_however_long_the_previous_proposal_took()
     {
         Propose(2, at: 0);
         Applied(queued: 2, at: 4000);
@@ -63,7 +63,7 @@ public sealed class GroupCommitTests
     }
 
     [Fact]
-    public void What_did_not_fit_follows_at_once_and_counts_as_of_the_same_group()
+    public void Writes_that_overflow_a_batch_are_proposed_immediately_and_count_as_the_same_group()
     {
         Propose(5, at: 0, more: true);
         Assert.Equal(TimeSpan.Zero, _groups.DueAt(1));
@@ -76,7 +76,7 @@ public sealed class GroupCommitTests
     }
 
     [Fact]
-    public void Another_term_ends_what_was_under_way()
+    public void A_new_term_ends_the_proposal_in_progress()
     {
         Propose(4, at: 0);
         _groups.Review(new(_term.Value + 1), applied: 0, queued: 1, Ms(50));
@@ -84,7 +84,7 @@ public sealed class GroupCommitTests
     }
 
     [Fact]
-    public void Those_who_wait_for_others_are_worth_no_turn_until_there_are_enough_or_time_is_over()
+    public void The_loop_is_not_woken_until_enough_writes_are_queued_or_the_batching_delay_ends()
     {
         Assert.Equal(0, _groups.MinPendingToWake(open: 0, Ms(0)));
         Propose(32, at: 100);
@@ -100,7 +100,7 @@ public sealed class GroupCommitTests
     }
 
     [Fact]
-    public void What_did_not_fit_and_who_writes_alone_are_worth_a_turn_at_once()
+    public void Overflow_writes_and_writes_of_a_single_client_wake_the_loop_immediately()
     {
         Propose(5, at: 0, more: true);
         Assert.Equal(0, _groups.MinPendingToWake(open: 5, Ms(1)));

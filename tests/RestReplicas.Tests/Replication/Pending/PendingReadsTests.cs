@@ -11,7 +11,7 @@ public sealed class PendingReadsTests
     private readonly PendingReads _reads = new(Retry, most: 4);
 
     [Fact]
-    public async Task A_confirmed_read_waits_until_its_index_is_applied()
+    public async Task A_confirmed_read_waits_until_its_read_index_is_applied()
     {
         var read = Post();
         _reads.Confirmed(Ask(), index: 9, applied: 8);
@@ -24,7 +24,7 @@ public sealed class PendingReadsTests
     }
 
     [Fact]
-    public async Task A_read_joins_no_question_that_is_under_way()
+    public async Task A_read_that_arrives_during_a_read_index_request_waits_for_the_next_request()
     {
         PendingRead[] first = [Post(), Post()];
         Assert.True(_reads.AreDue);
@@ -44,7 +44,7 @@ public sealed class PendingReadsTests
     }
 
     [Theory, InlineData(true), InlineData(false)]
-    public void A_failed_confirmation_is_asked_for_again_when_the_status_changes_or_after_a_moment(bool statusChanged)
+    public void A_failed_read_index_request_is_retried_after_a_status_change_or_a_delay(bool statusChanged)
     {
         Post();
         _reads.Failed(Ask(), Start);
@@ -54,7 +54,7 @@ public sealed class PendingReadsTests
     }
 
     [Fact]
-    public async Task A_time_limit_ends_a_read_wherever_it_waits()
+    public async Task A_read_times_out_at_every_stage_of_waiting()
     {
         var confirmed = Post();
         _reads.Confirmed(Ask(), index: 9, applied: 8);
@@ -71,7 +71,7 @@ public sealed class PendingReadsTests
     }
 
     [Fact]
-    public void A_question_that_nobody_waits_for_any_more_holds_up_no_other()
+    public void A_read_index_request_whose_reads_timed_out_neither_blocks_nor_confirms_later_reads()
     {
         Post();
         var old = Ask();
@@ -86,7 +86,7 @@ public sealed class PendingReadsTests
     }
 
     [Fact]
-    public void A_replica_that_starts_again_has_to_be_asked_again()
+    public void After_a_replica_restart_a_pending_read_needs_a_new_read_index_request()
     {
         var read = Post();
         var old = Ask();
@@ -101,7 +101,7 @@ public sealed class PendingReadsTests
     }
 
     [Fact]
-    public void However_reads_end_as_many_may_wait_again()
+    public void Confirmed_and_timed_out_reads_free_their_slots_in_the_read_queue()
     {
         Action[] ends =
         [
@@ -136,7 +136,7 @@ public sealed class PendingReadsTests
     }
 
     [Fact]
-    public void Once_a_leader_has_answered_again_the_next_is_asked_at_once()
+    public void A_successful_read_index_request_clears_the_retry_delay()
     {
         Post();
         _reads.Failed(Ask(), Start);

@@ -28,7 +28,7 @@ public sealed class PendingWritesTests
     }
 
     [Fact]
-    public void What_is_committed_is_known_to_be_on_a_majority_even_by_who_no_longer_leads()
+    public void A_deposed_leader_answers_a_committed_write_as_applied_on_a_majority()
     {
         var write = Proposed(Acks.Majority, At(2, 7));
 
@@ -38,7 +38,7 @@ public sealed class PendingWritesTests
     }
 
     [Fact]
-    public void Another_terms_entry_at_its_index_means_that_it_never_happened()
+    public void A_write_is_Lost_when_an_entry_of_another_term_is_applied_at_its_index()
     {
         var write = Proposed(Acks.Majority, At(2, 7));
 
@@ -48,7 +48,7 @@ public sealed class PendingWritesTests
     }
 
     [Fact]
-    public void What_an_earlier_term_had_behind_a_later_terms_entry_never_happened()
+    public void A_write_is_Lost_when_an_entry_of_a_later_term_is_applied_at_a_lower_index()
     {
         var lost = Proposed(Acks.Majority, At(2, 9));
         var open = Proposed(Acks.Majority, At(3, 9));
@@ -60,7 +60,7 @@ public sealed class PendingWritesTests
     }
 
     [Fact]
-    public void Two_writes_of_two_terms_at_one_index_have_two_fates()
+    public void Of_two_writes_at_one_index_the_write_of_the_applied_term_succeeds_and_the_other_is_Lost()
     {
         var first = Proposed(Acks.Majority, At(2, 7));
         var second = Proposed(Acks.Majority, At(4, 7));
@@ -73,7 +73,7 @@ public sealed class PendingWritesTests
     }
 
     [Fact]
-    public void A_write_in_the_log_whose_time_is_over_is_unknown()
+    public void A_write_that_times_out_after_being_appended_to_the_log_is_answered_with_Unknown()
     {
         var write = Proposed(Acks.Majority, At(2, 7));
         var other = Proposed(Acks.Majority, At(2, 8), Later);
@@ -85,7 +85,7 @@ public sealed class PendingWritesTests
     }
 
     [Fact]
-    public void The_older_of_two_writes_at_one_index_can_end_first()
+    public void The_timeout_of_an_older_write_does_not_affect_a_newer_write_at_the_same_index()
     {
         var first = Proposed(Acks.Majority, At(2, 7), Soon);
         var second = Proposed(Acks.Majority, At(4, 7), Later);
@@ -98,7 +98,7 @@ public sealed class PendingWritesTests
     }
 
     [Fact]
-    public void A_queued_write_whose_time_is_over_certainly_did_not_happen()
+    public void A_write_that_times_out_in_the_queue_is_answered_with_TooSlow()
     {
         var write = Queued(Acks.Majority);
         var other = Queued(Acks.Majority, Later);
@@ -110,7 +110,7 @@ public sealed class PendingWritesTests
     }
 
     [Fact]
-    public void A_write_whose_time_is_over_is_not_proposed_any_more()
+    public void A_timed_out_write_is_not_proposed()
     {
         var write = Queued(Acks.Majority);
 
@@ -120,7 +120,7 @@ public sealed class PendingWritesTests
     }
 
     [Fact]
-    public void Stepping_down_refuses_what_is_queued_and_leaves_open_what_is_in_the_log()
+    public void Stepping_down_refuses_queued_writes_and_keeps_appended_writes_pending()
     {
         var logged = Proposed(Acks.Majority, At(2, 7));
         var queued = Queued(Acks.Majority);
@@ -133,7 +133,7 @@ public sealed class PendingWritesTests
     }
 
     [Fact]
-    public void Acks_leader_waits_for_this_nodes_disk_and_for_nothing_else()
+    public void Acks_leader_waits_only_for_the_leaders_own_disk()
     {
         var write = Proposed(Acks.Leader, At(2, 7));
 
@@ -146,7 +146,7 @@ public sealed class PendingWritesTests
     }
 
     [Fact]
-    public void Acks_leader_is_not_given_for_a_save_of_another_leaders_entries()
+    public void Acks_leader_is_not_satisfied_by_entries_saved_in_a_later_term()
     {
         var write = Proposed(Acks.Leader, At(2, 7));
 
@@ -159,7 +159,7 @@ public sealed class PendingWritesTests
     }
 
     [Fact]
-    public void Acks_all_waits_until_every_voter_has_it()
+    public void Acks_all_waits_until_every_voter_has_the_entry()
     {
         var write = Proposed(Acks.All, At(2, 7));
         _writes.Applied(new(At(2, 7), EntryKind.Command, Done), Views.Leading(2, 7, second: 7, third: 6));
@@ -171,7 +171,7 @@ public sealed class PendingWritesTests
     }
 
     [Fact]
-    public void Acks_all_that_do_not_come_in_time_leave_a_committed_write()
+    public void A_committed_write_that_times_out_waiting_for_acks_all_is_answered_with_AcksIncomplete()
     {
         var write = Proposed(Acks.All, At(2, 7));
         var view = Views.Leading(2, 7, second: 7, third: 6);
@@ -185,7 +185,7 @@ public sealed class PendingWritesTests
     }
 
     [Fact]
-    public void Acks_all_cannot_be_learnt_any_more_by_who_no_longer_leads()
+    public void A_deposed_leader_answers_acks_all_with_AcksIncomplete()
     {
         var write = Proposed(Acks.All, At(2, 7));
         _writes.Applied(new(At(2, 7), EntryKind.Command, Done), Views.Leading(2, 7, 7));
@@ -196,7 +196,7 @@ public sealed class PendingWritesTests
     }
 
     [Fact]
-    public void A_batch_takes_what_fits_but_at_least_one()
+    public void A_batch_takes_the_writes_that_fit_the_byte_limit_but_at_least_one()
     {
         Queued(Acks.Majority, Soon, 600);
         Queued(Acks.Majority, Soon, 100);
@@ -207,7 +207,7 @@ public sealed class PendingWritesTests
     }
 
     [Fact]
-    public void Every_end_of_a_write_gives_its_room_back()
+    public void CompleteAll_resets_the_pending_write_count_to_zero()
     {
         Proposed(Acks.All, At(2, 7));
         Proposed(Acks.Majority, At(2, 8));
@@ -222,7 +222,7 @@ public sealed class PendingWritesTests
 
     /// <summary>Their number tells group commit when to begin, so none may be counted for ever.</summary>
     [Fact]
-    public void However_writes_end_none_is_counted_as_pending()
+    public void The_pending_count_returns_to_zero_for_every_way_a_write_can_end()
     {
         var (inbox, writes) = (_inbox, _writes);
         var index = 7L;
@@ -258,7 +258,7 @@ public sealed class PendingWritesTests
     }
 
     [Fact]
-    public void What_a_restart_finds_in_the_file_settles_the_writes_that_it_holds()
+    public void After_a_restart_pending_writes_are_resolved_from_the_database()
     {
         var writes = Enumerable.Range(5, 5).Select(index => Proposed(index == 5 ? Acks.All : Acks.Majority, At(2, index))).ToList();
         var view = Views.Leading(4, saved: 8, second: 8);
@@ -279,7 +279,7 @@ public sealed class PendingWritesTests
     }
 
     [Fact]
-    public void The_copy_of_a_node_that_has_no_vote_counts_for_nothing()
+    public void A_copy_on_a_follower_that_cannot_vote_does_not_count_towards_acks_all()
     {
         var write = Proposed(Acks.All, At(2, 7));
         var view = Views.Leading(2, 7, second: 7, third: 7);
@@ -292,7 +292,7 @@ public sealed class PendingWritesTests
     }
 
     [Fact]
-    public void There_is_haste_while_a_client_who_waits_for_the_leader_alone_is_queued()
+    public void HasLeaderAckWrites_is_true_only_while_a_write_with_acks_leader_is_queued()
     {
         Queued(Acks.Majority);
         Queued(Acks.All);

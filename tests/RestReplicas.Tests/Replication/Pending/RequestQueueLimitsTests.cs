@@ -11,7 +11,7 @@ public sealed class RequestQueueLimitsTests : FolderTest
     private static readonly TimeSpan Limit = Eventually.Limit;
 
     [Fact]
-    public async Task A_node_that_was_overrun_takes_as_many_again()
+    public async Task The_read_and_peer_request_queues_regain_their_full_capacity_after_an_overload()
     {
         await using var node = await WebNode.StartAlone(Folder, ("Replication:PeerQueue", $"{Places}"), ("Replication:ReadQueue", $"{Places}"));
         for (var round = 0; round < 3; round++)

@@ -11,7 +11,7 @@ public class WriteBasisTests
     private readonly PendingWrite _earlier = Unrelated();
 
     [Fact]
-    public void A_write_requires_the_position_that_its_basis_gets_in_the_same_batch()
+    public void A_dependent_write_requires_the_version_that_its_predecessor_gets_in_the_same_batch()
     {
         var second = After(_earlier);
         var third = After(second);
@@ -21,7 +21,7 @@ public class WriteBasisTests
     }
 
     [Fact]
-    public void A_write_requires_the_position_that_its_basis_has_in_the_log()
+    public void A_dependent_write_requires_the_version_that_its_predecessor_has_in_the_log()
     {
         _earlier.Position = Logged;
         Assert.Equal(Logged, Resolve());
@@ -30,7 +30,7 @@ public class WriteBasisTests
     }
 
     [Fact]
-    public void A_write_is_stale_if_its_basis_has_failed()
+    public void A_dependent_write_gets_an_unsatisfiable_precondition_if_its_predecessor_failed()
     {
         _earlier.Result = new WriteResult.TooSlow();
         Assert.Equal(NoVersion, Resolve());

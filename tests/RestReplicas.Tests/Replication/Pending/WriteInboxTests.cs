@@ -7,7 +7,7 @@ public sealed class WriteInboxTests
     private readonly WriteInbox _inbox = new();
 
     [Fact]
-    public void Without_anything_to_wait_for_the_first_is_due()
+    public void By_default_the_first_queued_write_wakes_the_loop()
     {
         Assert.False(_inbox.AreDue);
         Come(Acks.Majority);
@@ -15,7 +15,7 @@ public sealed class WriteInboxTests
     }
 
     [Fact]
-    public void They_are_due_when_there_are_enough_and_not_once_they_are_taken()
+    public void Queued_writes_wake_the_loop_from_MinPendingToWake_until_they_are_dequeued()
     {
         _inbox.MinPendingToWake = 3;
         Come(Acks.Majority);
@@ -30,7 +30,7 @@ public sealed class WriteInboxTests
 
     /// <summary>Alone as well: its last write was answered before it was applied, and may never be.</summary>
     [Fact]
-    public void Who_waits_for_the_leader_alone_is_due_whatever_is_under_way()
+    public void A_write_with_acks_leader_wakes_the_loop_regardless_of_MinPendingToWake()
     {
         _inbox.MinPendingToWake = int.MaxValue;
         Come(Acks.Leader);
@@ -42,7 +42,7 @@ public sealed class WriteInboxTests
     }
 
     [Fact]
-    public void Nothing_comes_after_the_end_and_what_came_before_is_taken()
+    public void A_closed_inbox_refuses_new_writes_and_still_returns_earlier_writes()
     {
         Come(Acks.Majority);
         _inbox.Close();

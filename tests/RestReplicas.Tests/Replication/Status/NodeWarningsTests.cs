@@ -5,7 +5,7 @@ namespace RestReplicas.Tests.Replication.Status;
 public sealed class NodeWarningsTests
 {
     [Fact]
-    public void A_warning_is_logged_when_it_begins_and_gone_when_it_is_over()
+    public void A_repeated_warning_is_logged_once_and_is_listed_until_it_is_cleared()
     {
         var log = new RecordingLogger();
         var warnings = new NodeWarnings(log);

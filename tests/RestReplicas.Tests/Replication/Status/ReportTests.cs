@@ -6,7 +6,7 @@ namespace RestReplicas.Tests.Replication.Status;
 public sealed class ReportTests
 {
     [Fact]
-    public async Task Each_node_tells_its_peers_exactly_what_it_is()
+    public async Task The_status_report_of_each_node_matches_its_actual_state()
     {
         await using var cluster = await WebCluster.Start(3);
         var leader = await cluster.Leader();

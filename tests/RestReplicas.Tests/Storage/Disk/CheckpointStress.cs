@@ -42,7 +42,7 @@ public sealed class CheckpointStress : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Every_commit_is_there_after_a_restart_whatever_was_copied_beside_it(bool joins)
+    public void Every_commit_survives_a_restart_despite_concurrent_WAL_checkpoints(bool joins)
     {
         var options = new StorageOptions { CheckpointBytes = 1 << 16, MaxWalBytes = 64 << 20, Reserve = 0, JoinWalWrites = joins };
         CreateDisk(Path.Combine(_folder, "data"));

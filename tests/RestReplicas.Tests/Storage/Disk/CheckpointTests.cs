@@ -17,7 +17,7 @@ public sealed class CheckpointTests
     [InlineData(int.MaxValue, false)]
     [InlineData(uint.MaxValue, true)]
     [InlineData(uint.MaxValue, false)]
-    public async Task The_WAL_stays_bounded_when_SQLites_count_of_pages_begins_again(uint end, bool joins)
+    public async Task The_WAL_stays_bounded_when_SQLites_page_write_counter_wraps_around(uint end, bool joins)
     {
         using var world = new StoreWorld(new() { CheckpointBytes = MaxWal / 2, MaxWalBytes = MaxWal, JoinWalWrites = joins, Reserve = 0 }, isChecked: false);
         world.Close();
@@ -41,7 +41,7 @@ public sealed class CheckpointTests
     [Theory]
     [InlineData(SQLITE_FULL, false)]
     [InlineData(SQLITE_IOERR, true)]
-    public async Task A_checkpoint_that_fails_in_the_background_keeps_no_save_waiting(int error, bool isReported)
+    public async Task A_failed_background_checkpoint_blocks_no_save_and_fails_the_store_unless_the_disk_is_full(int error, bool isReported)
     {
         var world = new StoreWorld(new() { CheckpointBytes = MaxWal / 2, MaxWalBytes = MaxWal, Reserve = 0 });
         BreakWrites(BackgroundOf(CheckpointerOf(world.Store)), error);

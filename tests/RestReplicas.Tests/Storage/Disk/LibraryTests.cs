@@ -15,7 +15,7 @@ public sealed class LibraryTests : FolderTest
     [Theory]
     [InlineData(3_050_004, "3.50.4")]
     [InlineData(3_051_002, "3.51.2")]
-    public void One_that_can_lose_a_commit_beside_a_checkpoint_is_refused_with_the_reason(int version, string name)
+    public void A_SQLite_version_older_than_3_51_3_is_refused_at_startup(int version, string name)
     {
         var refusal = Assert.Throws<StartupException>(() => SqliteConnections.CheckLibrary(version)).Message;
         Assert.True(refusal.Names($" {name}", "3.51.3"), refusal);
@@ -26,7 +26,7 @@ public sealed class LibraryTests : FolderTest
     [Theory]
     [InlineData("fullfsync")]
     [InlineData("checkpoint_fullfsync")]
-    public void A_writer_empties_the_cache_of_the_drive_also_on_macOS(string pragma)
+    public void A_writer_connection_enables_fullfsync_for_commits_and_checkpoints(string pragma)
     {
         using var writer = SqliteConnections.OpenWriter(Path.Combine(Folder, "db"), create: true);
         using var command = writer.CreateCommand();
@@ -41,5 +41,6 @@ public sealed class LibraryTests : FolderTest
     [InlineData(95, true)] // EOPNOTSUPP
     [InlineData(38, true)] // ENOSYS
     [InlineData(22, true)] // EINVAL
-    public void A_disk_that_can_reserve_nothing_is_not_full(int error, bool isFree) => Assert.Equal(isFree, DiskReserve.IsNoLackOfSpace(error));
+    public void A_file_system_that_does_not_support_preallocation_does_not_count_as_full(int error, bool isFree) =>
+        Assert.Equal(isFree, DiskReserve.IsNoLackOfSpace(error));
 }

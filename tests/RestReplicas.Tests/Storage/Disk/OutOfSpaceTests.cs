@@ -12,7 +12,7 @@ public sealed class OutOfSpaceTests
     private static readonly string _large = new('x', 1_000_000);
 
     [Fact]
-    public async Task An_entry_is_applied_once_there_is_space_and_votes_are_saved_meanwhile()
+    public async Task Applying_an_entry_waits_for_disk_space_while_votes_are_still_saved()
     {
         using var world = new StoreWorld(_small);
         await world.Run(Put("a", _large));
@@ -31,7 +31,7 @@ public sealed class OutOfSpaceTests
     }
 
     [Fact]
-    public async Task Saves_that_wait_for_space_are_done_in_order_and_what_they_remove_is_kept_once()
+    public async Task Saves_waiting_for_disk_space_complete_in_order_and_write_one_rolled_back_file()
     {
         using var world = new StoreWorld(_small) { SavesWait = true };
         await world.Run(Put("a", _large));
@@ -73,7 +73,7 @@ public sealed class OutOfSpaceTests
     }
 
     [Fact]
-    public async Task The_store_fails_if_a_save_that_must_not_wait_is_behind_one_that_waits()
+    public async Task The_store_fails_if_a_save_that_cannot_wait_is_queued_behind_a_save_waiting_for_disk_space()
     {
         using var world = new StoreWorld(_small) { SavesWait = true };
         await world.Run(Put("a", _large));
@@ -88,7 +88,7 @@ public sealed class OutOfSpaceTests
     }
 
     [Fact]
-    public async Task A_transaction_that_needs_more_than_twice_the_reserve_gets_the_reserve_too()
+    public async Task A_transaction_larger_than_twice_the_disk_reserve_can_still_use_the_reserve()
     {
         using var world = new StoreWorld(new() { MaxDatabaseBytes = 3_600_000, Reserve = 1_000_000 });
 

@@ -13,7 +13,7 @@ public sealed class ReleasedStorageTests : StoreTest
     private const int Many = 100;
 
     [Fact]
-    public void Entries_that_were_applied_make_room_for_others()
+    public void Removing_applied_entries_frees_capacity_in_the_buffer_of_unapplied_entries()
     {
         var entries = new UnappliedEntries(maxBytes: 1000);
         for (var index = 1; index <= Many; index++)
@@ -25,7 +25,7 @@ public sealed class ReleasedStorageTests : StoreTest
     }
 
     [Fact]
-    public void A_document_that_is_changed_again_and_again_drives_no_other_out_of_the_cache()
+    public void A_repeatedly_changed_document_does_not_evict_other_documents_from_the_cache()
     {
         var cache = new DocumentCache(16 * 1024);
         Read("stays");
@@ -51,7 +51,7 @@ public sealed class ReleasedStorageTests : StoreTest
     }
 
     [Fact]
-    public void Keys_that_are_forgotten_make_room_for_others()
+    public void Expired_idempotency_keys_free_capacity_for_new_keys()
     {
         World = new(level: ClusterLevel.HashedVotes);
         World.Store.Dispose();
@@ -71,7 +71,7 @@ public sealed class ReleasedStorageTests : StoreTest
     }
 
     [Fact]
-    public async Task What_came_of_entries_goes_with_them()
+    public async Task Trimming_the_log_deletes_the_outcomes_of_the_trimmed_entries()
     {
         for (var i = 1; i <= 5; i++)
         {
@@ -83,7 +83,7 @@ public sealed class ReleasedStorageTests : StoreTest
     }
 
     [Fact]
-    public void A_reading_connection_on_which_something_failed_is_closed_and_of_the_others_some_are_kept()
+    public void The_read_pool_closes_a_connection_after_an_exception_and_limits_idle_connections()
     {
         using var pool = new ReadConnectionPool(World.Data, kept: 2);
         ReadConnection? failed = null;
@@ -107,7 +107,7 @@ public sealed class ReleasedStorageTests : StoreTest
     }
 
     [Fact]
-    public void Connections_to_a_database_that_counts_no_longer_are_closed()
+    public void Idle_read_connections_are_closed_when_the_database_is_rebuilt()
     {
         using var pool = new ReadConnectionPool(World.Data, kept: 2);
         var idle = pool.Use(reader => reader);

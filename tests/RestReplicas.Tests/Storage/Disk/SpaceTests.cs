@@ -10,7 +10,7 @@ public sealed class SpaceTests
     private static readonly Command _index = new(null, [new Change.PutIndex("things", "by-n", "n")]);
 
     [Fact]
-    public void The_reserve_is_a_file_that_really_takes_its_room()
+    public void The_disk_reserve_is_a_fully_allocated_file()
     {
         using var world = new StoreWorld(new() { Reserve = Reserve });
         var file = Path.Combine(world.Path, "reserve");
@@ -20,7 +20,7 @@ public sealed class SpaceTests
     }
 
     [Fact]
-    public async Task A_reserve_that_somebody_removed_is_made_again()
+    public async Task A_deleted_disk_reserve_file_is_recreated()
     {
         using var world = new StoreWorld(new() { Reserve = Reserve });
         File.Delete(Path.Combine(world.Path, "reserve"));
@@ -28,7 +28,7 @@ public sealed class SpaceTests
     }
 
     [Fact]
-    public async Task A_database_at_its_bound_gives_the_reserve_up_and_fails_nothing_until_that_is_used_up_too()
+    public async Task A_database_at_its_size_limit_releases_the_disk_reserve_for_votes_deletes_and_trimming()
     {
         using var world = new StoreWorld(new() { MaxDatabaseBytes = 6 << 20, Reserve = Reserve });
         var entries = await FillUntilLow(world);
@@ -54,7 +54,7 @@ public sealed class SpaceTests
     }
 
     [Fact]
-    public async Task An_index_that_found_no_room_is_filled_once_there_is_some()
+    public async Task An_index_build_that_ran_out_of_disk_space_completes_once_space_is_freed()
     {
         const long Most = 1 << 20;
         using var world = new StoreWorld(new() { MaxDatabaseBytes = Most, Reserve = 0 });
@@ -77,7 +77,7 @@ public sealed class SpaceTests
     }
 
     [Fact]
-    public async Task Without_room_beyond_the_reserve_the_save_fails_and_leaves_nothing_behind()
+    public async Task A_save_fails_without_a_partial_write_once_the_disk_reserve_is_used_up()
     {
         using var world = new StoreWorld(new() { MaxDatabaseBytes = 6 << 20, Reserve = Reserve });
         var entries = await FillUntilLow(world);
@@ -95,7 +95,7 @@ public sealed class SpaceTests
 
     /// <summary>The same on a file system that is full, where the machine lets the test mount one.</summary>
     [Fact]
-    public async Task A_full_file_system_is_low_and_takes_what_the_reserve_has_room_for()
+    public async Task A_full_file_system_is_reported_as_low_on_space_and_writes_use_the_disk_reserve()
     {
         using var disk = SmallDisk.TryMount(megabytes: 16);
         Needs.Root(disk is not null, "mount a file system");
@@ -120,7 +120,7 @@ public sealed class SpaceTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Under_a_quota_the_reserve_is_used_as_well_and_not_filled_again_before_there_is_room(bool joins)
+    public async Task The_disk_reserve_is_released_under_a_quota_and_recreated_only_when_space_is_freed(bool joins)
     {
         using var disk = SmallDisk.TryMount(megabytes: 32);
         Needs.Root(disk is not null, "mount a file system");
@@ -148,7 +148,7 @@ public sealed class SpaceTests
 
     /// <summary>Nothing is kept in reserve, and all that was written is in the WAL: its room in the file was taken before.</summary>
     [Fact]
-    public async Task A_checkpoint_needs_no_room_nor_does_a_start()
+    public async Task A_checkpoint_and_a_restart_succeed_on_a_full_disk()
     {
         using var disk = SmallDisk.TryMount(megabytes: 48);
         using var world = new StoreWorld(

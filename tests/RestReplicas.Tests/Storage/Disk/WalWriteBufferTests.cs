@@ -20,7 +20,7 @@ public sealed class WalWriteBufferTests : FolderTest
     }
 
     [Fact]
-    public void A_transaction_is_written_to_the_WAL_at_once()
+    public void A_commit_writes_to_the_WAL_with_a_single_system_call()
     {
         Fill(from: 1, rows: 40); // the header of the WAL
         using var commit = new SqliteStatement(_writer, "COMMIT");
@@ -33,7 +33,7 @@ public sealed class WalWriteBufferTests : FolderTest
 
     /// <summary>Transactions of all sizes, kept and rolled back, too large for the cache, beside checkpoints: as if there were no gathering.</summary>
     [Fact]
-    public void What_is_committed_is_there_for_others_at_once_and_after_a_crash()
+    public void Committed_rows_are_immediately_visible_to_other_connections_and_survive_a_crash()
     {
         var random = new Random(7);
         var model = new Dictionary<long, byte[]>();

@@ -27,7 +27,7 @@ public sealed class FormatTests : FolderTest
     [InlineData("1.0.488", 1)]
     [InlineData("1.0.629", 2)]
     [InlineData("1.0.1070", 3)]
-    public async Task A_directory_of_a_released_version_opens_with_all_that_is_in_it(string version, int level)
+    public async Task A_data_directory_of_an_earlier_release_keeps_all_its_data_before_and_after_format_upgrades(string version, int level)
     {
         await Extract(version);
         using var expected = JsonDocument.Parse(await File.ReadAllTextAsync(Path.Combine(Node, "expected.json"), TestContext.Current.CancellationToken));
@@ -46,7 +46,7 @@ public sealed class FormatTests : FolderTest
     [Theory]
     [InlineData("1.0.297", true)]
     [InlineData("1.0.488", false)]
-    public async Task A_backup_of_a_released_version_founds_a_cluster_whose_upgrade_ends_when_all_nodes_answer(string version, bool allAnswer)
+    public async Task A_cluster_restored_from_an_old_release_offers_the_next_level_only_if_all_nodes_respond(string version, bool allAnswer)
     {
         await Extract(version);
         var (backup, restored) = (Directory.GetFiles(Path.Combine(Node, "snapshots")).Single(), Path.Combine(Folder, "restored"));
@@ -59,7 +59,7 @@ public sealed class FormatTests : FolderTest
 
     /// <summary>The last backup is older than the end of the upgrade, which stands in the log beside it.</summary>
     [Fact, Trait("Speed", "Slow")]
-    public async Task All_nodes_join_a_cluster_whose_restored_log_ends_an_upgrade()
+    public async Task New_nodes_join_a_cluster_whose_restored_log_raises_the_cluster_level()
     {
         await Extract("1.0.297");
         var (place, started) = (Directory.CreateDirectory(Path.Combine(Folder, "backups")).FullName, Path.Combine(Folder, "started"));
@@ -92,7 +92,7 @@ public sealed class FormatTests : FolderTest
     [InlineData(".updatedAt", "sort=-.updatedAt")]
     [InlineData(".version", ".version[gt]=1.1&sort=.version")]
     [InlineData("tags[]", "tags[contains]=none")]
-    public async Task An_index_on_a_path_that_earlier_releases_cannot_read_waits_for_the_end_of_the_upgrade(string path, string query)
+    public async Task An_index_path_that_earlier_releases_cannot_read_is_refused_until_the_level_is_raised(string path, string query)
     {
         await Extract("1.0.297");
         var (backup, restored) = (Directory.GetFiles(Path.Combine(Node, "snapshots")).Single(), Path.Combine(Folder, "restored"));
@@ -107,7 +107,7 @@ public sealed class FormatTests : FolderTest
     }
 
     [Fact]
-    public void A_step_to_a_new_format_that_was_cut_short_leaves_the_old_one()
+    public void An_interrupted_format_upgrade_leaves_the_old_format_and_can_be_repeated()
     {
         DataDirectory.Open(Node, "test").Dispose();
         using (var connection = Open())
@@ -124,7 +124,7 @@ public sealed class FormatTests : FolderTest
 
     /// <summary>A cluster may rise to a level before the newest, which its other nodes do not read.</summary>
     [Fact]
-    public void A_file_has_the_format_of_the_level_that_was_asked_for()
+    public void Raising_the_schema_to_a_level_sets_exactly_that_levels_format_version()
     {
         DataDirectory.Open(Node, "test").Dispose();
         for (var level = ClusterLevel.First; level <= ClusterLevel.Newest; level++)
@@ -140,7 +140,7 @@ public sealed class FormatTests : FolderTest
     [InlineData("term = term + 1")]
     [InlineData("voted_for = zeroblob(16)")]
     [InlineData("disk = zeroblob(16)")]
-    public void A_vote_that_does_not_match_its_hash_is_not_trusted(string damage)
+    public void A_term_or_vote_that_does_not_match_its_hash_fails_loading_as_a_damaged_disk(string damage)
     {
         DataDirectory.Open(Node, "test").Dispose();
         Write(connection => Schema.Raise(connection, ClusterLevel.Newest));

@@ -12,7 +12,7 @@ public sealed class DigestTests
     [InlineData(ClusterLevel.First)]
     [InlineData(ClusterLevel.KeysInMemory)]
     [InlineData(ClusterLevel.Newest)]
-    public async Task Equal_applied_index_equal_digest_however_it_was_come_to(int level)
+    public async Task The_digest_at_an_applied_index_is_independent_of_batching_and_restarts(int level)
     {
         using var one = new StoreWorld(digestEvery: 1, level: level);
         using var other = new StoreWorld(digestEvery: 1, level: level);
@@ -31,7 +31,7 @@ public sealed class DigestTests
 
     /// <summary>Up to this level, idempotency keys are in the digest until they expire.</summary>
     [Fact]
-    public async Task The_digest_is_the_sum_of_what_is_there_and_of_nothing_that_was()
+    public async Task The_digest_returns_to_zero_once_all_documents_and_idempotency_keys_are_removed()
     {
         const int Level = ClusterLevel.HashedVotes;
         using var world = new StoreWorld(digestEvery: 1, level: Level);
@@ -60,7 +60,7 @@ public sealed class DigestTests
     }
 
     [Fact]
-    public async Task A_digest_is_reported_at_every_multiple_and_at_the_last_entry_of_a_run()
+    public async Task A_digest_is_reported_at_every_multiple_of_the_interval_and_at_the_last_applied_entry()
     {
         using var world = new StoreWorld(digestEvery: 4);
         var log = LogOf(ClusterLevel.Newest);
@@ -74,7 +74,7 @@ public sealed class DigestTests
     [InlineData(ClusterLevel.First, "9b8244b4075168dafb2fa95e987495be")]
     [InlineData(ClusterLevel.KeysInMemory, "483ad1465903c83f26cc16feb53f0a6a")]
     [InlineData(ClusterLevel.Newest, "483ad1465903c83f26cc16feb53f0a6a")]
-    public async Task What_version_3_hashes_never_changes(int level, string digest)
+    public async Task The_version_3_digest_of_a_fixed_log_never_changes(int level, string digest)
     {
         using var world = new StoreWorld(level: level);
         await world.SaveAndApply(LogOf(level));

@@ -10,7 +10,7 @@ public class RowChangesTests
     public RowChangesTests() => _changes.IsReading = true;
 
     [Fact]
-    public void Each_change_is_counted_once_and_not_before_its_entry_can_be_read()
+    public void Take_returns_each_row_change_once_and_only_up_to_the_given_index()
     {
         Add(1, 2, 2, 3);
 
@@ -21,7 +21,7 @@ public class RowChangesTests
 
     /// <summary>They follow again, with hashes of their own.</summary>
     [Fact]
-    public void Changes_that_were_rolled_back_do_not_count()
+    public void Rolled_back_row_changes_are_not_returned()
     {
         Add(1, 2, 3);
 
@@ -32,7 +32,7 @@ public class RowChangesTests
     }
 
     [Fact]
-    public void Where_changes_are_missing_a_pass_begins_again_once_it_can_read_them_all()
+    public void Take_returns_null_after_a_buffer_overflow_until_the_dropped_changes_are_passed()
     {
         for (var i = 0; i < RowChanges.Max; i++)
         {
@@ -48,7 +48,7 @@ public class RowChangesTests
     }
 
     [Fact]
-    public void Between_passes_nothing_is_kept()
+    public void Row_changes_are_not_buffered_while_no_state_check_is_reading()
     {
         _changes.IsReading = false;
         Add(1, 2);

@@ -22,7 +22,8 @@ public sealed partial class IndexTests
     [InlineData("tags[],at", "tags[contains]=t7", "-at", "d0997 d0987 d0977")]
     [InlineData("status,tags[],at", "status=paid&tags[][in]=t7,x7", "-at", "d0997 d0987 d0977")]
     [InlineData("status,g,at,.updatedAt", "status=paid&g=1", "-at,.updatedAt", "d0999 d0997 d0995")]
-    public async Task An_index_on_several_paths_reads_only_the_page(string paths, string filters, string sort, string ids)
+    public async Task A_list_served_by_a_compound_index_reads_only_the_rows_of_its_page(
+        string paths, string filters, string sort, string ids)
     {
         await RunAndFill([Index("i", paths), .. Enumerable.Range(0, 1000).Select(Order)]);
 
@@ -35,7 +36,7 @@ public sealed partial class IndexTests
     }
 
     [Fact]
-    public async Task The_index_that_applies_the_most_filters_is_read()
+    public async Task A_list_uses_the_index_that_serves_its_filters_best()
     {
         Command[] indexes = [Index("a", "at"), Index("b", "status"), Index("c", "status,at"), Index("d", "name")];
         await RunAndFill([.. indexes, .. Enumerable.Range(0, 1000).Select(Order)]);
@@ -46,7 +47,7 @@ public sealed partial class IndexTests
     }
 
     [Fact]
-    public async Task An_index_that_has_only_the_order_does_not_displace_a_filter_that_leaves_few_documents()
+    public async Task A_selective_filter_is_preferred_to_an_index_that_only_provides_the_sort_order()
     {
         await RunAndFill([Index("a", "at"), Index("b", "status"), Index("c", "tags[]"), .. Enumerable.Range(0, 1000).Select(Order)]);
 
@@ -57,7 +58,7 @@ public sealed partial class IndexTests
     }
 
     [Fact]
-    public async Task A_search_gives_up_after_fifty_keys_for_each_document_that_a_page_may_read()
+    public async Task A_substring_search_scans_at_most_50_index_keys_per_row_of_the_scan_limit()
     {
         await RunAndFill([Index("i", "status,name"), .. Enumerable.Range(0, 1000).Select(Order)]);
         var query = Query("", "status=paid&name[contains]=999");
@@ -69,7 +70,7 @@ public sealed partial class IndexTests
     }
 
     [Fact]
-    public async Task A_path_whose_canonical_text_is_longer_than_a_client_may_write_is_applied()
+    public async Task An_index_works_on_a_path_whose_canonical_form_exceeds_the_length_limit_for_clients()
     {
         var name = string.Concat(Enumerable.Repeat("a-", 100));
         await RunAndFill([Index("i", MemberPath.Of(name).Text), Put("a", $$"""{"{{name}}":1}""")]);
@@ -85,7 +86,7 @@ public sealed partial class IndexTests
     [InlineData("status,name", "status=paid&name[like]=uller 75", "", 10)]
     [InlineData("at,name", "name[like]=uller 77", "", 11)]
     [InlineData("tags[]", "tags[like]=none", "", 0)]
-    public async Task A_search_reads_only_the_documents_that_match(string paths, string filters, string sort, int found)
+    public async Task An_indexed_substring_search_reads_only_the_matching_documents(string paths, string filters, string sort, int found)
     {
         await RunAndFill([Index("i", paths), .. Enumerable.Range(0, 1000).Select(Order)]);
 
@@ -98,7 +99,7 @@ public sealed partial class IndexTests
     [Theory]
     [InlineData(ClusterLevel.Instants)]
     [InlineData(ClusterLevel.Newest)]
-    public async Task A_search_in_several_paths_uses_the_index_of_each_and_reads_what_their_keys_do_not_tell(int level)
+    public async Task A_search_in_several_fields_uses_each_fields_index_and_finds_arrays_and_long_strings(int level)
     {
         World = new(level: level);
         Command[] special =
@@ -119,7 +120,7 @@ public sealed partial class IndexTests
     }
 
     [Fact]
-    public async Task A_frequent_part_is_found_in_order_unless_its_documents_come_last()
+    public async Task A_search_for_a_frequent_substring_scans_in_order_and_falls_back_to_the_index_for_late_matches()
     {
         var late = Enumerable.Range(0, 150).Select(i => Put($"e{i:D3}", """{"name":"urgent"}"""));
         await RunAndFill([Index("i", "name"), .. Enumerable.Range(0, 800).Select(Order), .. late]);
@@ -130,7 +131,7 @@ public sealed partial class IndexTests
     }
 
     [Fact]
-    public async Task A_search_does_not_trust_an_entry_that_leads_to_another_document()
+    public async Task A_search_finds_the_right_document_if_an_index_entry_points_to_the_wrong_row()
     {
         await RunAndFill([Index("i", "name"), .. Enumerable.Range(0, 200).Select(Order)]);
         World.Tamper("UPDATE index_entries SET document = document + 1 WHERE id = 'd0177'");
@@ -139,7 +140,7 @@ public sealed partial class IndexTests
     }
 
     [Fact]
-    public async Task A_page_ends_with_a_cursor_and_a_sort_is_refused_when_its_time_is_over()
+    public async Task The_time_limit_ends_a_filtered_page_with_a_cursor_and_refuses_an_unindexed_sort()
     {
         var text = new string('x', 100_000);
         await World.RunAll([.. Enumerable.Range(0, 20).Select(i => Put($"d{i:D2}", $$"""{"n":{{i}},"text":"{{text}}"}"""))]);

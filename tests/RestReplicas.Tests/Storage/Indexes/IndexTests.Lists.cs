@@ -26,7 +26,7 @@ public sealed partial class IndexTests
     [InlineData(".id[prefix]=d4", "g", null, 10)]
     [InlineData(".id[lt]=d07", "-.id", null, 5)]
     [InlineData("n=50", "-.id", "by-n", 1)]
-    public async Task A_list_takes_the_way_that_reads_least(string filters, string sort, string? index, int rows)
+    public async Task A_list_chooses_the_query_plan_that_reads_the_fewest_rows(string filters, string sort, string? index, int rows)
     {
         await RunAndFill([Index("by-n", "n"), .. Enumerable.Range(0, 100).Select(i => Put($"d{i:D2}", $$"""{"n":{{i}},"g":{{i % 2}}}"""))]);
 
@@ -48,7 +48,7 @@ public sealed partial class IndexTests
     [InlineData(IndexSlicer.CountEntriesQuery, "SEARCH index_entries USING PRIMARY KEY (number=? AND key>? AND key<?)")]
     [InlineData(ListRows.ById, "SEARCH d USING INDEX sqlite_autoindex_documents_1 (collection=? AND id>? AND id<?)")]
     [InlineData(ListRows.ByIdDownwards, "SEARCH d USING INDEX sqlite_autoindex_documents_1 (collection=? AND id>? AND id<?)")]
-    public async Task SQLite_searches_and_never_sorts(string sql, string search)
+    public async Task List_queries_use_SQLite_index_searches_without_table_scans_or_temporary_sorts(string sql, string search)
     {
         await World.Run(Put("a"));
 
@@ -60,7 +60,7 @@ public sealed partial class IndexTests
     }
 
     [Fact]
-    public async Task A_sort_without_an_index_is_refused_above_the_limit_and_a_filter_gives_short_pages()
+    public async Task The_scan_limit_refuses_an_unindexed_sort_and_shortens_the_pages_of_an_unindexed_filter()
     {
         await World.RunAll([.. Enumerable.Range(0, 50).Select(i => Put($"d{i:D2}", $$"""{"n":{{i}}}"""))]);
         var limits = new ListLimits(10, 20, long.MaxValue);
@@ -87,7 +87,7 @@ public sealed partial class IndexTests
     }
 
     [Fact]
-    public async Task Long_values_are_found_through_an_index_though_it_keeps_their_beginning_only()
+    public async Task Long_strings_are_found_through_an_index_that_stores_only_their_prefix()
     {
         var stem = new string('x', 300);
         await RunAndFill([Index("by-s", "s"), .. Enumerable.Range(0, 9).Select(i => Put($"d{i}", $$"""{"s":"{{stem}}{{i}}"}"""))]);
@@ -106,7 +106,7 @@ public sealed partial class IndexTests
     [InlineData("tags[][in]=t7,x7", "", 10)]
     [InlineData("tags[][prefix]=t7", "n", 10)]
     [InlineData("tags[]=none", "", 0)]
-    public async Task Members_of_arrays_are_found_through_an_index(string filters, string sort, int found)
+    public async Task Array_elements_are_found_through_an_index(string filters, string sort, int found)
     {
         await RunAndFill([Index("by-tags", "tags[]"), .. Enumerable.Range(0, 100).Select(i => Put($"d{i:D2}", $$"""{"n":{{i}},"tags":["t{{i % 10}}","x{{i % 10}}"]}"""))]);
 
@@ -125,7 +125,7 @@ public sealed partial class IndexTests
     [Theory]
     [InlineData(".updatedAt")]
     [InlineData(".version")]
-    public async Task The_newest_are_found_through_an_index(string path)
+    public async Task An_index_on_updatedAt_or_version_lists_the_most_recently_written_documents_first(string path)
     {
         await World.RunAll([.. Enumerable.Range(0, 50).Select(i => Put($"d{i:D2}"))]);
         await RunAndFill([Index("by-age", path), Put("d20"), Put("d10", """{"n":1}"""), Delete("d49")]);

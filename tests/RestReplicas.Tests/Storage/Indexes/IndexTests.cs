@@ -11,7 +11,7 @@ public sealed partial class IndexTests : StoreTest
     private const int Complete = 2;
 
     [Fact]
-    public async Task An_index_is_defined_once_and_may_be_given_another_path()
+    public async Task An_index_can_be_created_redefined_with_another_path_and_deleted()
     {
         await World.Run(Put("a", """{"n":1}"""));
 
@@ -28,7 +28,7 @@ public sealed partial class IndexTests : StoreTest
     }
 
     [Fact]
-    public async Task A_collection_has_sixteen_indexes_at_most_and_is_there_for_having_one()
+    public async Task A_collection_has_at_most_16_indexes_and_is_listed_even_if_it_has_only_indexes()
     {
         for (var i = 0; i < 16; i++)
         {
@@ -43,7 +43,7 @@ public sealed partial class IndexTests : StoreTest
     }
 
     [Fact]
-    public async Task Definitions_are_in_the_digest_and_contents_are_not()
+    public async Task The_digest_covers_index_definitions_but_not_index_entries()
     {
         World = new(digestEvery: 1);
         await World.Run(Put("a", """{"n":1}"""));
@@ -58,7 +58,7 @@ public sealed partial class IndexTests : StoreTest
     }
 
     [Fact]
-    public async Task A_damaged_definition_is_damage()
+    public async Task Reading_a_damaged_index_definition_throws_DamagedStateException()
     {
         await World.Run(Index("by-n", "n"));
         World.Tamper("UPDATE indexes SET path = 'm'");
@@ -68,7 +68,7 @@ public sealed partial class IndexTests : StoreTest
     }
 
     [Fact]
-    public async Task Filling_goes_on_after_a_restart_and_writes_go_on_meanwhile()
+    public async Task An_index_build_resumes_after_a_restart_and_includes_concurrent_writes()
     {
         await World.RunAll([.. Enumerable.Range(0, 3000).Select(i => Put($"d{i:D4}", $$"""{"n":{{i % 10}},"x":"{{new string('x', 500)}}"}"""))]);
         await World.Run(Index("by-n", "n"));
@@ -83,7 +83,7 @@ public sealed partial class IndexTests : StoreTest
     }
 
     [Fact]
-    public async Task A_snapshot_brings_the_indexes_along()
+    public async Task Indexes_work_on_a_node_that_installed_a_snapshot()
     {
         await RunAndFill([Put("a", """{"n":1}"""), Index("by-n", "n")]);
         using var other = new StoreWorld();
@@ -99,7 +99,7 @@ public sealed partial class IndexTests : StoreTest
     [Theory]
     [InlineData("UPDATE index_entries SET key = x'3001' WHERE id = 'd5'")]
     [InlineData("UPDATE index_entries SET document = 1 WHERE id = 'd5'")]
-    public async Task A_wrong_entry_is_never_believed_and_the_index_is_filled_anew(string damage)
+    public async Task A_list_bypasses_an_index_with_a_corrupt_entry_and_the_index_is_rebuilt(string damage)
     {
         World = new(isChecked: false);
         await RunAndFill([.. Enumerable.Range(1, 9).Select(i => Put($"d{i}", $$"""{"n":{{i}}}""")), Index("by-n", "n")]);
@@ -114,7 +114,7 @@ public sealed partial class IndexTests : StoreTest
     }
 
     [Fact]
-    public async Task An_entry_that_is_missed_when_its_document_goes_tells_that_others_may_be_missing()
+    public async Task An_index_is_rebuilt_when_a_delete_finds_its_index_entry_missing()
     {
         World = new(isChecked: false);
         await RunAndFill([Put("a", """{"n":1}"""), Put("b", """{"n":2}"""), Index("by-n", "n")]);
@@ -125,7 +125,7 @@ public sealed partial class IndexTests : StoreTest
     }
 
     [Fact]
-    public async Task An_entry_that_any_index_misses_is_found_in_the_background()
+    public async Task The_background_check_finds_and_repairs_missing_entries_in_every_index()
     {
         await RunAndFill([Put("a", """{"n":1,"m":1}"""), Put("b", """{"n":2,"m":2}"""), Index("by-n", "n"), Index("by-m", "m")]);
         World.Close();
@@ -141,7 +141,7 @@ public sealed partial class IndexTests : StoreTest
     }
 
     [Fact]
-    public async Task A_state_that_is_taken_as_it_is_has_its_indexes_filled_anew()
+    public async Task A_forced_recovery_rebuilds_the_indexes()
     {
         await RunAndFill([Put("a", """{"n":1}"""), Put("b", """{"n":2}"""), Index("by-n", "n")]);
         World.Close();

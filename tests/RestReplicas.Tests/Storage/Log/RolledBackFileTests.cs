@@ -6,7 +6,7 @@ public sealed class RolledBackFileTests : FolderTest
 {
     /// <summary>Operators read it, and write again what is worth it.</summary>
     [Fact]
-    public void Each_command_is_a_line_that_says_all_that_was_asked()
+    public void The_rolled_back_file_has_one_JSON_line_with_the_full_request_for_each_command()
     {
         var (version, body, key) = (new Position(new(1), 2), "{\"a\":1}"u8.ToArray(), new IdempotencyKey("", "k", () => new byte[32]));
         (Command Command, string Line)[] commands =

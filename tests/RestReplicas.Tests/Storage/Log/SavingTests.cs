@@ -9,7 +9,7 @@ public sealed class SavingTests : StoreTest
     private static readonly DiskId _someDisk = new(Guid.NewGuid());
 
     [Fact]
-    public void A_new_directory_is_an_empty_disk_with_an_id_that_it_keeps()
+    public void A_new_data_directory_has_an_empty_state_and_a_disk_id_that_survives_a_restart()
     {
         World = new(level: ClusterLevel.First);
         Assert.Equal(new(Term.Zero, 7), World.Store.PositionAt(7)); // of a backup that was there before the disk
@@ -22,7 +22,7 @@ public sealed class SavingTests : StoreTest
     }
 
     [Fact]
-    public async Task What_was_saved_is_there_after_a_restart()
+    public async Task The_saved_term_vote_log_and_configuration_survive_a_restart()
     {
         var cluster = new ClusterId(Guid.NewGuid());
         var configuration = new ClusterConfiguration(cluster, [new(new("n1"), World.State.Disk)]) { Level = ClusterLevel.Newest };
@@ -41,7 +41,7 @@ public sealed class SavingTests : StoreTest
     [Theory]
     [InlineData(ClusterLevel.First)]
     [InlineData(ClusterLevel.Newest)]
-    public async Task What_was_reported_saved_survives_without_a_clean_stop(int level)
+    public async Task State_reported_as_saved_survives_a_crash(int level)
     {
         World = new(new() { Reserve = 0 }, level: level);
         await World.Saves(World.Enqueue(new(new(3), _someDisk), null, Noop(3, 1), Written(3, 2, Put("a", """{"n":1}"""))));
@@ -55,7 +55,7 @@ public sealed class SavingTests : StoreTest
     }
 
     [Fact]
-    public async Task A_crash_amid_writing_keeps_what_was_reported_and_nothing_by_halves()
+    public async Task A_crash_during_writes_keeps_all_reported_entries_and_applies_no_entry_partially()
     {
         World = new(new() { CheckpointBytes = 1L << 30, MaxWalBytes = 2L << 30, Reserve = 0 });
         const int documents = 3;
@@ -82,7 +82,7 @@ public sealed class SavingTests : StoreTest
     }
 
     [Fact]
-    public async Task Tickets_are_reported_in_order_and_each_once()
+    public async Task Saves_are_reported_as_complete_in_order_and_exactly_once()
     {
         for (var index = 1; index <= 500; index++)
         {
@@ -94,7 +94,7 @@ public sealed class SavingTests : StoreTest
     }
 
     [Fact]
-    public void What_is_queued_together_is_one_transaction()
+    public void Saves_queued_together_share_one_transaction_and_fail_together()
     {
         World.Close();
         World.Open(start: false);
@@ -113,7 +113,7 @@ public sealed class SavingTests : StoreTest
     [Theory]
     [InlineData(ClusterLevel.HashedVotes, "k")]
     [InlineData(ClusterLevel.Newest, null)] // the entry has only the key's hash
-    public async Task A_conflicting_suffix_is_replaced_and_its_commands_are_kept_for_people(int level, string? key)
+    public async Task A_conflicting_log_suffix_is_replaced_and_its_commands_go_to_a_rolled_back_file(int level, string? key)
     {
         World = new(level: level);
         var lost = Written(2, 4, Put("lost", "{\n\"n\": 1.0}", key: Key("k")), level: level);
@@ -133,7 +133,7 @@ public sealed class SavingTests : StoreTest
     }
 
     [Fact]
-    public async Task A_rolled_back_file_that_cannot_be_written_stops_nothing()
+    public async Task Log_truncation_succeeds_even_if_the_rolled_back_file_cannot_be_written()
     {
         Directory.Delete(World.Data.RolledBack);
         await World.Save(Written(1, 1, Put("a")));
@@ -143,7 +143,7 @@ public sealed class SavingTests : StoreTest
     }
 
     [Fact]
-    public async Task A_disk_that_is_full_fails_the_save_once_and_loses_nothing_before_it()
+    public async Task A_full_disk_fails_the_save_and_keeps_all_earlier_entries()
     {
         World = new(new() { MaxDatabaseBytes = 200_000, Reserve = 0 });
         var entries = 0;
@@ -164,7 +164,7 @@ public sealed class SavingTests : StoreTest
     }
 
     [Fact]
-    public async Task A_term_never_goes_back_on_a_disk()
+    public async Task Saving_a_lower_term_fails_the_store_and_keeps_the_stored_term_and_vote()
     {
         await World.Saves(World.Enqueue(new(new(5), _someDisk), null));
         World.Enqueue(new(new(4), null), null);
@@ -174,7 +174,7 @@ public sealed class SavingTests : StoreTest
     }
 
     [Fact]
-    public async Task What_is_applied_is_never_removed()
+    public async Task Truncating_an_applied_entry_fails_the_store_and_keeps_the_entry()
     {
         await World.SaveAndApply(Noop(1, 1), Noop(1, 2));
         World.Enqueue(null, removeFrom: 2, Noop(2, 2));
@@ -183,7 +183,7 @@ public sealed class SavingTests : StoreTest
     }
 
     [Fact]
-    public async Task Entries_are_read_whole_and_within_the_bytes_asked_for()
+    public async Task ReadEntries_returns_whole_entries_within_the_byte_limit_but_at_least_one()
     {
         var entries = Enumerable.Range(1, 10).Select(i => Written(1, i, Put("a", new string('x', 1000)))).ToArray();
         await World.Save(entries);
@@ -218,7 +218,7 @@ public sealed class SavingTests : StoreTest
     }
 
     [Fact]
-    public async Task The_wal_is_copied_by_a_thread_of_low_priority_and_the_writer_keeps_its_own()
+    public async Task The_WAL_checkpoint_thread_has_a_lower_priority_than_the_writer_thread()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "only there has a thread a priority of its own");
         const int lowest = 19; // the test itself may have been started with it

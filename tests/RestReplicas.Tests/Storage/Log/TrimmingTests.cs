@@ -10,7 +10,7 @@ public sealed class TrimmingTests : StoreTest
     [Theory]
     [InlineData(ClusterLevel.First)]
     [InlineData(ClusterLevel.Newest)]
-    public async Task Entries_and_outcomes_go_and_terms_stay(int level)
+    public async Task Trimming_removes_entries_and_their_outcomes_but_keeps_their_terms(int level)
     {
         World = new(level: level);
         await World.SaveAndApply(Noop(1, 1), Written(1, 2, Put("a"), 70), Noop(3, 3), Written(3, 4, Put("b"), 80), Written(3, 5, Put("c"), 90));
@@ -25,7 +25,7 @@ public sealed class TrimmingTests : StoreTest
     }
 
     [Fact]
-    public async Task A_log_that_is_empty_above_its_base_goes_on_from_there()
+    public async Task A_fully_trimmed_log_keeps_its_last_position_and_accepts_new_entries()
     {
         await World.SaveAndApply(Noop(1, 1), Written(4, 2, Put("a"), 70));
         await World.Trim(2);
@@ -39,7 +39,7 @@ public sealed class TrimmingTests : StoreTest
     }
 
     [Fact]
-    public async Task Nothing_is_trimmed_that_is_not_applied()
+    public async Task Entries_are_not_trimmed_until_they_are_applied()
     {
         await World.Save(Noop(1, 1), Noop(1, 2), Noop(1, 3));
         await World.ApplyThrough(2);
@@ -51,7 +51,7 @@ public sealed class TrimmingTests : StoreTest
     }
 
     [Fact]
-    public async Task The_configuration_in_force_at_the_base_survives_its_entry()
+    public async Task The_configuration_in_effect_at_the_log_base_is_kept_when_its_entry_is_trimmed()
     {
         var cluster = new ClusterId(Guid.NewGuid());
         Entry Configured(long index, params string[] voters) => Entry.Create(
@@ -73,7 +73,7 @@ public sealed class TrimmingTests : StoreTest
     }
 
     [Fact]
-    public async Task What_became_of_a_trimmed_entry_is_still_never_a_lie()
+    public async Task A_trimmed_position_is_reported_as_Forgotten_if_its_term_matches_and_as_Lost_otherwise()
     {
         await World.SaveAndApply(Noop(2, 1), Written(2, 2, Put("a")), Written(2, 3, Put("a", "{}", new Condition.Absent())), Noop(3, 4));
         await World.Trim(3);
@@ -87,7 +87,7 @@ public sealed class TrimmingTests : StoreTest
     }
 
     [Fact]
-    public async Task A_save_goes_before_the_rest_of_a_long_trim()
+    public async Task A_save_does_not_wait_for_a_long_trim_to_finish()
     {
         var time = new SlowTime();
         World = new(time: time);
@@ -113,7 +113,7 @@ public sealed class TrimmingTests : StoreTest
     }
 
     [Fact]
-    public async Task The_bounds_keep_what_they_promise_and_no_more_than_a_sixteenth_beside_it()
+    public async Task The_trim_bounds_keep_the_configured_log_bytes_plus_at_most_an_eighth_of_the_window()
     {
         var options = new StorageOptions { LogWindowBytes = 64 << 10, LogBytes = 256 << 10 };
         World = new(options);
@@ -143,7 +143,7 @@ public sealed class TrimmingTests : StoreTest
     [Theory]
     [InlineData(1500, 0)]
     [InlineData(1000, 12)]
-    public async Task A_start_counts_small_documents_with_their_outcomes_and_large_ones_one_by_one(int small, int large)
+    public async Task The_trim_bound_after_a_restart_is_accurate_for_small_and_large_entries(int small, int large)
     {
         var options = new StorageOptions { LogWindowBytes = 64 << 10, LogBytes = 256 << 10 };
         var body = new string('x', 20_000);

@@ -23,7 +23,7 @@ public sealed class HistoryProperties
     [InlineData(3, 0)]
     [InlineData(4, 5_000)]
     [InlineData(5, 20_000)]
-    public async Task Each_moment_is_shown_as_it_was(int seed, long bytes)
+    public async Task Lists_at_every_point_in_time_match_a_model_after_random_writes(int seed, long bytes)
     {
         var options = new StorageOptions { History = new() { Bytes = bytes, Keep = TimeSpan.FromSeconds(bytes == 0 ? 100_000 : 300) } };
         var (random, worlds) = (new Random(seed), new List<StoreWorld> { await StoreWorld.AtLevel(ClusterLevel.History, options) });
@@ -70,7 +70,7 @@ public sealed class HistoryProperties
     [Theory]
     [InlineData(ClusterLevel.History)]
     [InlineData(ClusterLevel.Newest)]
-    public async Task Each_of_many_versions_is_found_listed_and_forgotten(int level)
+    public async Task All_300_versions_of_a_document_can_be_read_listed_and_removed_by_Forget(int level)
     {
         using var world = await StoreWorld.AtLevel(level);
         var indexes = Enumerable.Range(2, 300).ToList();
@@ -88,7 +88,7 @@ public sealed class HistoryProperties
     [Theory]
     [InlineData(ClusterLevel.History)]
     [InlineData(ClusterLevel.Newest)]
-    public async Task A_disk_that_gets_short_loses_history_before_any_write_is_refused(int level)
+    public async Task History_is_dropped_before_the_disk_runs_low_on_space(int level)
     {
         using var world = await StoreWorld.AtLevel(level, new() { MaxDatabaseBytes = 32 << 20, Reserve = 8 << 20 });
         var text = new string('x', 100_000);
@@ -109,7 +109,7 @@ public sealed class HistoryProperties
     [Theory]
     [InlineData(ClusterLevel.History)]
     [InlineData(ClusterLevel.Newest)]
-    public async Task A_short_disk_gets_back_the_space_of_versions_that_nobody_can_read_any_more(int level)
+    public async Task Trimming_on_a_low_disk_deletes_the_versions_of_dropped_history(int level)
     {
         using var world = await StoreWorld.AtLevel(level);
         for (var i = 1; i <= 5; i++)
@@ -133,7 +133,7 @@ public sealed class HistoryProperties
     [Theory]
     [InlineData(ClusterLevel.History)]
     [InlineData(ClusterLevel.Newest)]
-    public async Task A_damaged_version_is_dropped_and_the_documents_stay(int level)
+    public async Task A_damaged_version_drops_the_history_up_to_it_and_leaves_current_documents_intact(int level)
     {
         using var world = await StoreWorld.AtLevel(level);
         await world.Run(StoreWorld.Put("a", "1"), 10_000);
@@ -151,7 +151,7 @@ public sealed class HistoryProperties
 
     /// <summary>What is written and replaced between two moments is not kept: a counter leaves one version in ten seconds, a queue none.</summary>
     [Fact]
-    public async Task What_comes_and_goes_between_moments_is_not_kept()
+    public async Task Versions_written_and_replaced_between_two_history_points_are_not_stored()
     {
         using var world = await StoreWorld.AtLevel(ClusterLevel.History);
         for (var i = 0; i < 300; i++)

@@ -13,7 +13,7 @@ public sealed class MomentTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    public async Task An_entry_has_a_moment_if_it_is_marked_or_begins_an_interval_or_the_cluster_is_quiet(int seed)
+    public async Task History_points_are_kept_for_batches_selections_new_intervals_and_every_entry_under_low_load(int seed)
     {
         var random = new Random(seed);
         using var world = await StoreWorld.AtLevel(ClusterLevel.Newest, new() { History = new() { Keep = TimeSpan.FromDays(3650) } });
@@ -55,7 +55,7 @@ public sealed class MomentTests
     }
 
     [Fact]
-    public async Task Only_the_newest_brief_moments_are_kept_and_those_of_selections_stay()
+    public async Task Only_the_newest_history_points_of_batches_are_kept_but_those_of_selections_stay()
     {
         using var world = await StoreWorld.AtLevel(ClusterLevel.Newest, new() { History = new() { BriefMoments = 5 } });
         for (var index = 2; index <= 22; index++)
@@ -73,7 +73,7 @@ public sealed class MomentTests
     [InlineData(ClusterLevel.ExactUndo, false, false)]
     [InlineData(ClusterLevel.ExactUndo, false, true)]
     [InlineData(ClusterLevel.ExactUndo, true, true)]
-    public async Task The_default_limit_spares_a_deletion_for_a_day_and_does_not_count_it_against_others(
+    public async Task Deleted_documents_are_exempt_from_the_default_history_size_limit_for_a_day(
         int level, bool isEmptying, bool reusesIds)
     {
         var options = new HistoryOptions { LeastDefaultBytes = 5000 };
@@ -106,7 +106,7 @@ public sealed class MomentTests
     }
 
     [Fact]
-    public async Task A_deletion_is_spared_behind_large_versions_that_its_batch_has_replaced()
+    public async Task A_deleted_document_stays_in_the_history_when_its_batch_also_replaced_large_documents()
     {
         var options = new HistoryOptions { LeastDefaultBytes = 5000 };
         using var world = await StoreWorld.AtLevel(ClusterLevel.Newest, new() { History = options with { Bytes = 1 << 30 } });

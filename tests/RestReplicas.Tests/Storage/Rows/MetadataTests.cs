@@ -9,7 +9,7 @@ public sealed class MetadataTests
     private const string Hash = "00000000000000000000000000000007";
 
     [Fact]
-    public void The_plain_form_has_the_bytes_of_earlier_releases()
+    public void Plain_row_metadata_is_encoded_as_in_earlier_releases()
     {
         Assert.Equal(Hash, Hex(new() { Hash = 7 }));
         Assert.Equal(Hash + "0000000000000009", Hex(new() { Hash = 7, ExpiresAt = 9 }));
@@ -17,7 +17,7 @@ public sealed class MetadataTests
     }
 
     [Fact]
-    public void The_extended_form_has_these_bytes_for_ever()
+    public void The_encoding_of_extended_row_metadata_never_changes()
     {
         Assert.Equal(Hash + "82" + "0161", Hex(new() { Hash = 7, Author = "a"u8 }));
         Assert.Equal(
@@ -26,7 +26,7 @@ public sealed class MetadataTests
     }
 
     [Fact]
-    public void What_is_written_is_read_and_damaged_bytes_throw_nothing()
+    public void Row_metadata_round_trips_and_parsing_damaged_bytes_does_not_throw()
     {
         var random = new Random(1);
         for (var round = 0; round < 300; round++)

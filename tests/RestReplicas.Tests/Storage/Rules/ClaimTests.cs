@@ -14,7 +14,7 @@ public sealed class ClaimTests : StoreTest
     [Theory]
     [InlineData("expired")]
     [InlineData("emptied")]
-    public async Task A_hidden_document_holds_nothing_and_releases_nothing_that_another_has_taken(string how)
+    public async Task An_expired_or_deleted_document_neither_blocks_a_unique_value_nor_releases_it_once_reused(string how)
     {
         var expiry = how == "expired" ? Expiry.At(Later) : null;
         await World.RunAll(Unique(), Of(PutOf("a", 1) with { Expiry = expiry }, PutOf("b", 2) with { Expiry = expiry }));
@@ -33,7 +33,7 @@ public sealed class ClaimTests : StoreTest
     }
 
     [Fact]
-    public async Task Forgetting_a_hidden_document_releases_its_values()
+    public async Task Forget_releases_the_unique_values_of_a_document_in_an_emptied_collection()
     {
         await World.RunAll(Unique(), PutN("a", 1), Of(new Change.DeleteAll("things", KeepsIndexes: true)));
 
@@ -43,7 +43,7 @@ public sealed class ClaimTests : StoreTest
     }
 
     [Fact]
-    public async Task The_check_passes_over_hidden_documents()
+    public async Task A_unique_index_build_skips_expired_and_deleted_documents()
     {
         await World.RunAll(PutN("a", 1), Of(new Change.DeleteAll("things", KeepsIndexes: true)), PutN("c", 1));
         await World.Run(Of(PutOf("b", 1) with { Expiry = Expiry.At(Later) }));
@@ -58,7 +58,8 @@ public sealed class ClaimTests : StoreTest
     [InlineData(201, 1, 0, "d199")]
     [InlineData(12, 1000, 0, "d009")]
     [InlineData(5, 1, 300_000, "d003")]
-    public async Task A_step_ends_at_200_documents_or_10000_values_or_1_MiB(int documents, int values, int bytes, string last)
+    public async Task A_unique_index_build_step_ends_at_200_documents_or_10000_values_or_1_MiB(
+        int documents, int values, int bytes, string last)
     {
         var padding = $"\"{new string('x', bytes)}\"";
         await World.Run(Fill(documents, i => $"[{string.Join(',', Enumerable.Range(i * values, values))}],\"m\":{padding}"));
@@ -71,7 +72,7 @@ public sealed class ClaimTests : StoreTest
     }
 
     [Fact]
-    public async Task Late_steps_of_an_earlier_leader_change_nothing()
+    public async Task Outdated_build_and_cleanup_steps_do_not_affect_a_recreated_unique_index()
     {
         await World.RunAll(Fill(201, i => i), Unique());
         var deleted = Rule.Number;
@@ -86,7 +87,7 @@ public sealed class ClaimTests : StoreTest
     }
 
     [Fact]
-    public async Task A_conflict_makes_the_step_of_a_selection_stale_and_its_key_stays_unused()
+    public async Task A_unique_conflict_in_a_write_by_filter_is_Stale_and_does_not_use_up_the_idempotency_key()
     {
         await World.RunAll(Unique(), PutN("a", 1));
 
@@ -98,7 +99,7 @@ public sealed class ClaimTests : StoreTest
     }
 
     [Fact]
-    public async Task A_put_or_a_refusal_by_another_schema_is_stale()
+    public async Task A_write_validated_against_an_outdated_schema_is_Stale()
     {
         await World.Run(Schema());
         var old = World.LastIndex();
@@ -117,7 +118,7 @@ public sealed class ClaimTests : StoreTest
     }
 
     [Fact]
-    public async Task A_node_that_came_by_snapshot_or_was_restarted_has_the_same_digest()
+    public async Task Constraints_give_the_same_outcomes_and_digest_after_a_snapshot_install_and_a_restart()
     {
         await World.RunAll(Fill(300, i => i), Unique());
         var rule = Rule.Number;
@@ -144,7 +145,7 @@ public sealed class ClaimTests : StoreTest
 
     /// <summary>Other releases compare their digests with it.</summary>
     [Fact]
-    public async Task The_digest_of_rules_and_claims_never_changes()
+    public async Task The_digest_of_constraints_and_unique_index_entries_never_changes()
     {
         World = await AtLevel(ClusterLevel.Newest);
         await World.RunAll(PutN("a", 1), Unique(), PutN("b", "\"x\""), Schema());
@@ -157,7 +158,7 @@ public sealed class ClaimTests : StoreTest
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public async Task An_index_that_was_checked_beside_writes_holds_the_values_of_the_documents(int seed)
+    public async Task A_unique_index_built_during_concurrent_writes_has_one_entry_per_document_value(int seed)
     {
         const int Documents = 500;
         var random = new Random(seed);

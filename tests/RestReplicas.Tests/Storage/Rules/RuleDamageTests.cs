@@ -27,7 +27,7 @@ public sealed class RuleDamageTests : StoreTest, IAsyncLifetime
     [InlineData("UPDATE rules SET reached = 'a' WHERE name = 'one'", "things/one")]
     [InlineData("UPDATE rules SET definition = x'7b207d' WHERE name = '_schema'", "others/_schema")]
     [InlineData("DELETE FROM rules WHERE name = '_schema'", "digest")]
-    public void The_state_check_finds_damage(string damage, string told)
+    public void The_state_check_detects_damaged_constraints_and_unique_index_entries(string damage, string told)
     {
         World.CheckRows();
         World.Tamper(damage);
@@ -45,7 +45,7 @@ public sealed class RuleDamageTests : StoreTest, IAsyncLifetime
     [InlineData("UPDATE documents SET idx = 1 WHERE id = 'a'", "c", "things/a")]
     [InlineData("DELETE FROM documents WHERE id = 'a'", "c", "things/a")]
     [InlineData("UPDATE documents SET body = CAST('{}' AS BLOB) WHERE id = 'a'", "a", "things/a")]
-    public async Task An_entry_that_meets_damage_is_not_applied(string damage, string id, string told)
+    public async Task An_entry_whose_uniqueness_check_reads_a_damaged_row_is_not_applied(string damage, string id, string told)
     {
         var last = World.LastIndex();
         World.Tamper(damage);
@@ -61,7 +61,7 @@ public sealed class RuleDamageTests : StoreTest, IAsyncLifetime
     }
 
     [Fact]
-    public void A_damaged_rule_is_never_shown()
+    public void Reading_a_damaged_constraint_throws_DamagedStateException()
     {
         World.Tamper("UPDATE rules SET definition = x'7b207d'");
 
@@ -72,7 +72,7 @@ public sealed class RuleDamageTests : StoreTest, IAsyncLifetime
     [Theory]
     [InlineData(7, RuleState.Ready)]
     [InlineData(2, RuleState.Failed)]
-    public async Task After_a_forced_recovery_the_documents_are_checked_again(int value, RuleState state)
+    public async Task A_forced_recovery_checks_documents_against_unique_indexes_again(int value, RuleState state)
     {
         var rule = World.Reader.Rules["things"].Find("one")!.Row.Number;
         World.Close();
@@ -89,7 +89,7 @@ public sealed class RuleDamageTests : StoreTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_forced_recovery_drops_rules_that_cannot_be_read()
+    public async Task A_forced_recovery_drops_unreadable_constraints()
     {
         World.Close();
         World.Tamper("UPDATE rules SET definition = x'ff'");
@@ -103,7 +103,7 @@ public sealed class RuleDamageTests : StoreTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_pass_of_the_state_check_covers_the_tables_of_a_level_that_is_reached_meanwhile()
+    public async Task A_running_state_check_reports_no_damage_when_a_level_upgrade_adds_constraint_tables()
     {
         using var world = new StoreWorld(isChecked: false, level: ClusterLevel.First);
         await world.Raise(ClusterLevel.History);

@@ -6,7 +6,7 @@ public sealed class StoredTallyTests
 {
     /// <summary>Later releases read it from the outcomes of keys.</summary>
     [Fact]
-    public void Progress_with_conflicts_has_a_form_that_never_changes()
+    public void The_stored_format_of_progress_with_unique_conflicts_never_changes()
     {
         const string Id = "\u007f240 1  2 3 a/one/b c/two/";
         var tally = new Tally(Skipped: 1, Invalid: 2, Conflicts: 3, [new("a", "one", "b"), new("c", "two", null)]);

@@ -9,7 +9,7 @@ public sealed class UniqueKeyTests
     /// other keys, nodes of two releases would accept different writes, and stored claims would never be released.
     /// </summary>
     [Fact]
-    public void The_keys_of_a_document_never_change()
+    public void The_encoding_of_unique_index_keys_never_changes()
     {
         using var file = new StreamReader(typeof(UniqueKeyTests).Assembly.GetManifestResourceStream("UniqueKeys.tsv")!);
         var examples = file.ReadToEnd().Split('\n').Where(line => line is [not '#', ..]).ToList();

@@ -21,7 +21,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
     public async ValueTask InitializeAsync() => await Fill(_source);
 
     [Fact]
-    public async Task An_empty_disk_becomes_what_the_snapshot_holds_and_keeps_its_own_promises()
+    public async Task Installing_a_snapshot_on_an_empty_disk_takes_its_state_and_keeps_the_disk_id_term_and_vote()
     {
         var disk = _target.State.Disk;
         Assert.Equal(0, _target.Install(await _source.SendSnapshot(_target), _hard));
@@ -62,7 +62,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_repair_keeps_the_log_that_follows()
+    public async Task Installing_a_snapshot_as_a_repair_keeps_the_log_entries_after_the_snapshot()
     {
         await Fill(_target);
         _target.Tamper("UPDATE documents SET body = x'00'");
@@ -80,7 +80,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task Commands_that_the_snapshot_does_not_contain_are_kept_for_people()
+    public async Task Installing_a_snapshot_writes_discarded_commands_to_a_rolled_back_file()
     {
         var same = _source.Store.ReadEntries(3, 3, 1 << 20);
         await _target.Save(Configured(), Noop(1, 2), same[0], Written(2, 4, Put("x", "lost")), Noop(2, 5), Written(2, 6, Put("y")));
@@ -95,7 +95,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_rolled_back_file_that_cannot_be_written_stops_nothing()
+    public async Task A_snapshot_is_installed_even_if_the_rolled_back_file_cannot_be_written()
     {
         await _target.Save(Configured(), Noop(1, 2), Written(2, 3, Put("x")));
         var snapshot = await _source.SendSnapshot(_target);
@@ -107,7 +107,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_crash_at_any_step_leaves_the_old_state_or_the_new_one()
+    public async Task A_crash_at_any_step_of_a_snapshot_install_leaves_the_old_or_the_new_state()
     {
         await _target.SaveAndApply(Configured(), Written(1, 2, Put("mine", "M")));
         var (disk, snapshot) = (_target.State.Disk, await _source.SendSnapshot(_target));
@@ -131,7 +131,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
     [InlineData("begun")]
     [InlineData("moved")]
     [InlineData("filled")]
-    public async Task A_failure_before_the_switch_changes_nothing(string at)
+    public async Task A_snapshot_install_that_fails_before_switching_databases_changes_nothing(string at)
     {
         await _target.Run(Put("mine", "M"));
         var snapshot = await _source.SendSnapshot(_target);
@@ -161,7 +161,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
     [InlineData("PRAGMA user_version = 1")]
     [InlineData("DROP TABLE idempotency")]
     [InlineData(null)]
-    public async Task What_is_not_the_snapshot_is_refused_with_nothing_changed(string? damage)
+    public async Task A_tampered_snapshot_file_is_refused_and_changes_nothing(string? damage)
     {
         await _target.Run(Put("mine", "M"));
         var snapshot = await _source.SendSnapshot(_target);
@@ -178,7 +178,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_page_that_the_disk_spoiled_is_found()
+    public async Task A_snapshot_with_a_corrupt_SQLite_page_is_refused()
     {
         var snapshot = await _source.SendSnapshot(_target);
         var file = _target.Data.IncomingFile(snapshot.Id);
@@ -199,7 +199,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_term_never_goes_back()
+    public async Task Installing_a_snapshot_with_a_lower_term_throws_and_keeps_the_stored_term()
     {
         await _target.Saves(_target.Enqueue(new(new(9), null), null));
         var snapshot = await _source.SendSnapshot(_target);
@@ -208,7 +208,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task Reads_under_way_end_on_the_state_that_they_began_on_and_its_mark_goes_with_it()
+    public async Task A_snapshot_install_lets_running_reads_finish_on_the_old_state_and_clears_the_damage_mark()
     {
         await _target.Run(Put("mine", "M"));
         var snapshot = await _source.SendSnapshot(_target);
@@ -229,7 +229,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task Idle_readers_of_an_old_generation_keep_no_room()
+    public async Task A_snapshot_install_leaves_no_file_of_the_old_database_open()
     {
         await _target.Run(Put("mine"));
         Assert.NotNull(_target.Body("mine"));
@@ -240,7 +240,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_rebuilt_database_holds_all_that_the_old_one_did()
+    public async Task A_rebuilt_database_keeps_the_disk_id_term_vote_log_and_documents()
     {
         await _source.Saves(_source.Enqueue(_hard, null, Written(4, 7, Put("late"))));
         var before = _source.State;
@@ -259,7 +259,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_cannot_be_rebuilt_is_a_damaged_disk_and_left_as_it_is()
+    public async Task Rebuilding_a_database_with_a_corrupt_log_entry_fails_and_keeps_the_old_database()
     {
         await _source.Save(Written(4, 7, Put("late")));
         _source.Tamper("UPDATE log SET payload = x'00' WHERE idx = 7");
@@ -272,7 +272,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_rebuilt_database_does_not_forget_that_its_state_is_damaged(bool wasMarked)
+    public async Task A_rebuilt_database_is_marked_as_damaged_if_the_old_state_was_damaged(bool wasMarked)
     {
         _source.Store.Dispose();
         Assert.Null(_source.Data.Damage);

@@ -33,7 +33,7 @@ public sealed class LogReplayTests : FolderTest
     }
 
     [Fact]
-    public async Task Documents_that_the_log_deleted_take_no_space()
+    public async Task Documents_deleted_by_the_replayed_log_take_no_disk_space_after_a_restore()
     {
         var ids = Enumerable.Range(0, 60).Select(i => $"d{i}").ToList();
         var large = ids.Select(id => Put(id, Body(0, 400_000)));
@@ -47,7 +47,7 @@ public sealed class LogReplayTests : FolderTest
     }
 
     [Fact]
-    public async Task A_request_is_not_applied_again_although_its_entry_was_trimmed()
+    public async Task An_idempotency_key_still_replays_after_a_restore_trimmed_its_log_entry()
     {
         var request = Put("once", "1", key: Key("order-17"));
         var recovered = await Restore([request, .. Rewrites(rounds: 1)], Data);
@@ -61,7 +61,7 @@ public sealed class LogReplayTests : FolderTest
     }
 
     [Fact]
-    public async Task The_restored_cluster_takes_writes_archives_its_first_entry_and_fills_a_new_node()
+    public async Task A_restored_cluster_accepts_writes_archives_its_first_entry_and_replicates_to_a_new_node()
     {
         var backups = Directory.CreateDirectory(Path.Combine(Folder, "backups")).FullName;
         var recovered = await Restore(Rewrites(rounds: 8), Path.Combine(Folder, "n1"), "restreplicas");

@@ -13,7 +13,7 @@ public sealed class RecoveryTests : StoreTest, IAsyncLifetime
     public async ValueTask InitializeAsync() => await Found(World);
 
     [Fact]
-    public async Task A_recovered_disk_is_another_one_of_another_cluster_whose_only_voter_it_is()
+    public async Task Recovery_keeps_the_log_and_creates_a_single_voter_cluster_with_new_cluster_and_disk_ids()
     {
         var before = World.State.Disk;
         World.Close();
@@ -37,7 +37,7 @@ public sealed class RecoveryTests : StoreTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task Two_recoveries_of_the_same_log_never_give_one_version_to_two_contents()
+    public async Task Two_recoveries_of_the_same_log_start_in_different_terms()
     {
         using var other = new StoreWorld();
         await Found(other);
@@ -48,7 +48,7 @@ public sealed class RecoveryTests : StoreTest, IAsyncLifetime
 
     /// <summary>Or old disks would lead beside the latest one, and old positions would be taken for new ones.</summary>
     [Fact]
-    public async Task A_cluster_that_is_restored_again_and_again_goes_beyond_all_that_it_descends_from()
+    public async Task Each_repeated_recovery_records_all_ancestor_clusters_and_raises_the_term_by_a_million()
     {
         World.Close();
         List<ClusterId> ancestors = [_old];
@@ -69,7 +69,7 @@ public sealed class RecoveryTests : StoreTest, IAsyncLifetime
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_recovered_cluster_has_the_level_of_the_last_entries(bool isArchived)
+    public async Task A_recovered_cluster_takes_its_level_from_the_last_configuration_in_the_log(bool isArchived)
     {
         World = new(level: ClusterLevel.First);
         await Found(World);
@@ -128,7 +128,8 @@ public sealed class RecoveryTests : StoreTest, IAsyncLifetime
     [Theory]
     [InlineData(ClusterLevel.First, "idempotency", "outcome")]
     [InlineData(ClusterLevel.Newest, "client_keys", "keys")]
-    public async Task A_damaged_state_is_recovered_only_by_force_and_then_taken_as_it_is(int level, string table, string column)
+    public async Task A_damaged_state_is_recovered_only_with_force_which_accepts_the_documents_as_stored(
+        int level, string table, string column)
     {
         World = new(level: level);
         await Found(World);
@@ -146,7 +147,7 @@ public sealed class RecoveryTests : StoreTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_state_that_a_majority_has_disowned_is_not_recovered_unasked()
+    public async Task A_state_marked_as_differing_from_the_majority_is_not_recovered_without_force()
     {
         World.Data.MarkDamaged("a majority has another state");
         World.Close();
@@ -154,7 +155,7 @@ public sealed class RecoveryTests : StoreTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_root_recovers_belongs_to_the_owner_of_the_directory()
+    public async Task Files_recovered_by_root_belong_to_the_owner_of_the_data_directory()
     {
         Needs.Root(OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess, "give files away");
         World.Close();

@@ -27,7 +27,7 @@ public sealed class RoomForCopiesTests : FolderTest
     [InlineData(1_100, 2_000)]
     [InlineData(3_200, 500)]
     [InlineData(200_000, 10)]
-    public async Task The_estimate_is_close_to_the_size_of_the_copy(int bytes, int documents)
+    public async Task The_size_estimate_of_a_copy_without_history_is_close_to_its_real_size(int bytes, int documents)
     {
         var world = Own(await AtLevel(ClusterLevel.Newest));
         await Rewrite(world, rounds: 3, documents, bytes);
@@ -42,7 +42,7 @@ public sealed class RoomForCopiesTests : FolderTest
     [Theory]
     [InlineData("30.00:00:00")]
     [InlineData("00:00:00")]
-    public async Task A_backup_needs_no_room_for_a_history_that_there_is_or_was(string keep)
+    public async Task A_backup_needs_no_disk_space_for_current_or_deleted_history(string keep)
     {
         await using var node = await StartWithHistory(keep);
         await Eventually.Holds(() => keep != "00:00:00" || SizeOf(node.Data.Database).Unused > 6 << 20);
@@ -64,7 +64,7 @@ public sealed class RoomForCopiesTests : FolderTest
     }
 
     [Fact]
-    public async Task A_snapshot_has_the_history_only_if_that_leaves_room_for_it_and_for_a_backup()
+    public async Task A_snapshot_includes_the_history_only_if_disk_space_for_a_backup_remains()
     {
         var world = Own(await AtLevel(ClusterLevel.Newest, new() { Reserve = Reserve }));
         await Rewrite(world, rounds: 10);
@@ -91,7 +91,7 @@ public sealed class RoomForCopiesTests : FolderTest
     }
 
     [Fact]
-    public async Task The_history_stops_growing_before_it_takes_the_room_of_a_backup()
+    public async Task The_history_stops_growing_before_it_takes_the_disk_space_needed_for_a_backup()
     {
         const long Disk = 16 << 20;
         var world = Own(await AtLevel(ClusterLevel.Newest, new() { Reserve = Reserve }));
@@ -115,7 +115,8 @@ public sealed class RoomForCopiesTests : FolderTest
     [InlineData(2, 400, 0, 600, 100)] // but half, if only snapshots can fit
     [InlineData(1, 100, 700, 200, 700)] // the file is larger already, and removing history would free nothing
     [InlineData(1, 600, 0, 400, long.MaxValue)] // the documents leave no room for a copy
-    public void The_history_yields_only_where_that_makes_room(int copies, long others, long history, long free, long expected)
+    public void The_history_is_limited_only_where_that_frees_disk_space_for_a_backup_or_snapshot(
+        int copies, long others, long history, long free, long expected)
     {
         var room = new HistoryRoom(new() { Reserve = 0, BackupCopies = copies });
 
@@ -123,7 +124,7 @@ public sealed class RoomForCopiesTests : FolderTest
     }
 
     [Fact]
-    public void A_file_that_grew_between_two_measurements_does_not_raise_the_limit()
+    public void Database_growth_between_two_measurements_does_not_raise_the_history_size_limit()
     {
         var room = new HistoryRoom(new() { Reserve = 0 });
         room.Measure(new(Used: 500, Unused: 0), history: 400, freeBytes: 500);

@@ -9,7 +9,7 @@ public sealed class SnapshotTests : StoreTest
     [Theory]
     [InlineData(ClusterLevel.First)]
     [InlineData(ClusterLevel.Newest)]
-    public async Task A_snapshot_is_what_is_applied_with_its_log_and_nothing_of_the_disk(int level)
+    public async Task A_snapshot_contains_the_applied_state_and_log_but_no_disk_id_term_or_vote(int level)
     {
         World = new(level: level);
         await World.Saves(World.Enqueue(new(new(2), World.State.Disk), null, Noop(1, 1), Written(1, 2, Put("a")), Noop(2, 3)));
@@ -35,7 +35,7 @@ public sealed class SnapshotTests : StoreTest
     }
 
     [Fact]
-    public async Task A_snapshot_taken_amid_writes_is_one_state()
+    public async Task A_snapshot_taken_during_writes_is_consistent()
     {
         const int entries = 3000;
         for (var index = 1; index <= entries; index++)
@@ -62,7 +62,7 @@ public sealed class SnapshotTests : StoreTest
     }
 
     [Fact]
-    public async Task A_new_snapshot_replaces_the_one_before_but_not_under_its_reader()
+    public async Task A_new_snapshot_replaces_the_previous_snapshot_without_breaking_its_open_stream()
     {
         await World.Run(Put("a"));
         using var files = World.Files();
@@ -77,7 +77,7 @@ public sealed class SnapshotTests : StoreTest
     }
 
     [Fact]
-    public async Task One_that_cannot_be_made_leaves_the_one_before_and_nothing_else()
+    public async Task A_failed_snapshot_keeps_the_previous_snapshot_and_leaves_no_partial_file()
     {
         await World.Run(Put("a"));
         await World.Run(Put("b"));
@@ -102,7 +102,7 @@ public sealed class SnapshotTests : StoreTest
     }
 
     [Fact]
-    public async Task A_start_removes_the_snapshots_of_the_process_before()
+    public async Task A_restart_removes_the_snapshot_files_of_the_previous_process()
     {
         await World.Run(Put("a"));
         using (var files = World.Files())
@@ -116,7 +116,7 @@ public sealed class SnapshotTests : StoreTest
     }
 
     [Fact]
-    public async Task An_order_while_one_is_being_made_is_answered_as_well()
+    public async Task Concurrent_snapshot_requests_all_complete_and_leave_one_snapshot_file()
     {
         await World.Run(Put("a"));
         using var files = World.Files();

@@ -14,7 +14,7 @@ public sealed class ApplyingTests : StoreTest
     private const int KeysInTable = ClusterLevel.HashedVotes;
 
     [Fact]
-    public async Task A_row_that_another_document_got_is_not_taken_for_the_first_ones()
+    public async Task A_reused_row_number_is_not_mistaken_for_the_deleted_document()
     {
         await World.Run(Put("a", "1"));
         await World.Run(Delete("a"));
@@ -38,7 +38,7 @@ public sealed class ApplyingTests : StoreTest
     }
 
     [Fact]
-    public async Task Only_commands_have_outcomes_and_all_entries_move_the_position()
+    public async Task Only_commands_have_outcomes_but_every_entry_advances_the_applied_position()
     {
         var configuration = new ClusterConfiguration(new(Guid.NewGuid()), [new(new("n1"), World.State.Disk)])
         {
@@ -51,7 +51,7 @@ public sealed class ApplyingTests : StoreTest
     }
 
     [Fact]
-    public async Task Applying_goes_on_after_a_restart_where_it_was()
+    public async Task Applying_resumes_at_the_last_applied_entry_after_a_restart()
     {
         World = new(new() { UnappliedBytes = 0 });
         await World.Save([.. Enumerable.Range(1, 3000).Select(i => Written(1, i, Put($"d{i}", new string('x', 1000))))]);
@@ -63,7 +63,7 @@ public sealed class ApplyingTests : StoreTest
     }
 
     [Fact]
-    public async Task What_takes_long_to_apply_is_applied_in_several_transactions()
+    public async Task Entries_that_take_long_to_apply_are_split_into_several_transactions()
     {
         // The clock is read when a transaction begins, and after each entry; each time 10 ms have passed, of the 20 that it may take.
         World = new(time: new SlowTime());
@@ -87,7 +87,7 @@ public sealed class ApplyingTests : StoreTest
     [Theory]
     [InlineData(ClusterLevel.HashedVotes)]
     [InlineData(ClusterLevel.Newest)]
-    public async Task What_was_computed_from_another_state_is_no_outcome_and_leaves_no_record(int level)
+    public async Task A_write_computed_from_an_outdated_version_is_Stale_and_records_no_idempotency_key(int level)
     {
         World = new(level: level);
         await World.Run(Put("a", "1"));
@@ -106,7 +106,7 @@ public sealed class ApplyingTests : StoreTest
     [Theory]
     [InlineData(ClusterLevel.HashedVotes)]
     [InlineData(ClusterLevel.Newest)]
-    public async Task A_refusal_that_the_leader_computed_is_the_outcome_where_it_is_still_true(int level)
+    public async Task A_refusal_computed_by_the_leader_becomes_the_outcome_only_if_the_document_is_unchanged(int level)
     {
         World = new(level: level);
         await World.Run(Put("a", "1"));
@@ -127,7 +127,7 @@ public sealed class ApplyingTests : StoreTest
     [Theory]
     [InlineData(ClusterLevel.HashedVotes)]
     [InlineData(ClusterLevel.Newest)]
-    public async Task Both_copies_of_a_request_in_flight_at_once_take_effect_once(int level)
+    public async Task Two_entries_with_the_same_idempotency_key_in_one_transaction_take_effect_once(int level)
     {
         World = new(level: level);
         await World.SaveAndApply(
@@ -137,7 +137,7 @@ public sealed class ApplyingTests : StoreTest
     }
 
     [Fact]
-    public async Task An_expired_key_is_free_even_where_it_is_not_forgotten_yet()
+    public async Task An_expired_idempotency_key_can_be_reused_before_its_row_is_deleted()
     {
         World = new(level: KeysInTable);
         await World.Save([.. Enumerable.Range(1, 6).Select(i => Written(1, i, Put("a", key: Key($"k{i}")), timestamp: i, KeysInTable))]);
@@ -150,7 +150,7 @@ public sealed class ApplyingTests : StoreTest
     [Theory]
     [InlineData(KeysInTable)]
     [InlineData(ClusterLevel.Newest)]
-    public async Task Expired_keys_are_forgotten_a_few_at_a_time(int level)
+    public async Task Expired_idempotency_keys_are_deleted_a_few_at_a_time(int level)
     {
         World = new(level: KeysInTable);
         await World.RunAll([.. Enumerable.Range(1, 10).Select(i => Put($"d{i}", key: Key($"k{i}")))]);
@@ -160,7 +160,7 @@ public sealed class ApplyingTests : StoreTest
     }
 
     [Fact]
-    public void Beyond_a_number_of_keys_the_oldest_is_forgotten_before_its_time()
+    public void The_oldest_idempotency_key_is_evicted_early_when_the_key_limit_is_reached()
     {
         World = new(level: KeysInTable);
         World.Store.Dispose();

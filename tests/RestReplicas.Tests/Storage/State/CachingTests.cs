@@ -14,7 +14,7 @@ public sealed class CachingTests
 
     /// <summary>The file is changed behind its back: what is still read as it was is not read from there.</summary>
     [Fact]
-    public async Task What_is_read_again_and_again_is_read_from_memory_until_it_is_changed()
+    public async Task A_frequently_read_document_is_served_from_the_cache_until_it_changes()
     {
         using var world = new StoreWorld(isChecked: false);
         await world.RunAll(Put("a", "1"), Put("b", "1"));
@@ -33,7 +33,7 @@ public sealed class CachingTests
     }
 
     [Fact]
-    public async Task A_database_that_takes_the_place_of_another_is_read_itself()
+    public async Task Installing_a_snapshot_clears_the_document_cache_and_caching_resumes()
     {
         using var source = new StoreWorld();
         await source.RunAll(Put("a", "new"), Put("b", "new"));
@@ -49,7 +49,7 @@ public sealed class CachingTests
 
     /// <summary>Entry n sets document n modulo 8 to n: so what each is at a position follows from the position.</summary>
     [Fact]
-    public async Task Whoever_reads_beside_the_writing_reads_the_very_state_whose_position_is_given()
+    public async Task Reads_concurrent_with_writes_return_exactly_the_state_at_their_reported_position()
     {
         using var world = new StoreWorld(new() { PooledReaders = 2 });
         const int entries = 4000;
@@ -80,7 +80,7 @@ public sealed class CachingTests
     }
 
     [Fact]
-    public void What_is_read_once_is_not_kept()
+    public void A_document_is_cached_only_on_its_second_read()
     {
         Add("a", 1);
         Assert.Null(Find("a"));
@@ -90,7 +90,7 @@ public sealed class CachingTests
 
     /// <summary>It was read from the database before a change, or in the midst of one, and comes here after it.</summary>
     [Fact]
-    public void What_may_be_of_another_state_is_not_kept()
+    public void A_document_read_before_or_during_a_change_is_not_cached()
     {
         var before = _cache.Current;
         _cache.Change([("things", "a")]);
@@ -109,7 +109,7 @@ public sealed class CachingTests
     }
 
     [Fact]
-    public void Nothing_is_found_for_a_state_that_is_over()
+    public void A_cache_lookup_with_an_outdated_state_misses()
     {
         var before = _cache.Current;
         _cache.Change([]);
@@ -121,7 +121,7 @@ public sealed class CachingTests
     }
 
     [Fact]
-    public void Only_what_was_changed_is_gone()
+    public void A_change_evicts_only_the_changed_documents_and_Clear_evicts_all()
     {
         Keep("a", 1);
         Keep("b", 1);
@@ -136,7 +136,7 @@ public sealed class CachingTests
 
     /// <summary>Twenty times what fits: never more than fits is there, and what was read last is.</summary>
     [Fact]
-    public void It_is_bounded_and_begins_afresh_when_it_is_full()
+    public void The_cache_stays_within_its_size_limit_by_clearing_itself_when_full()
     {
         const int length = 724; // with what is around it, 1,000
         for (var i = 0; i < 2000; i++)
@@ -156,7 +156,7 @@ public sealed class CachingTests
     }
 
     [Fact]
-    public void A_document_that_would_cost_many_others_their_places_is_not_kept()
+    public void A_document_larger_than_a_sixteenth_of_the_cache_is_not_cached()
     {
         Keep("small", 1, length: 5_972);
         Keep("large", 1, length: 5_973);
@@ -165,7 +165,7 @@ public sealed class CachingTests
     }
 
     [Fact]
-    public void With_no_bytes_it_keeps_nothing()
+    public void A_cache_of_size_zero_stores_nothing()
     {
         var none = new DocumentCache(0);
         none.Publish(At(1));

@@ -16,7 +16,7 @@ public sealed class DamageTests : StoreTest
     [InlineData("idx = 2")]
     [InlineData("term = 0")]
     [InlineData("updated_at = updated_at + 1")]
-    public async Task A_row_that_is_not_what_was_written_is_never_read_as_a_document(string damage)
+    public async Task Reading_a_corrupt_document_row_throws_and_other_documents_stay_readable(string damage)
     {
         await World.RunAll(Put("a"), Put("b"));
         World.Tamper($"UPDATE documents SET {damage} WHERE id = 'a'");
@@ -27,7 +27,7 @@ public sealed class DamageTests : StoreTest
     }
 
     [Fact]
-    public async Task A_document_under_anothers_name_is_damage()
+    public async Task Reading_a_document_row_with_a_corrupt_id_throws_DamagedStateException()
     {
         await World.RunAll(Put("a"), Put("b"));
         World.Tamper("UPDATE documents SET id = 'c' WHERE id = 'a'");
@@ -35,7 +35,7 @@ public sealed class DamageTests : StoreTest
     }
 
     [Fact]
-    public async Task A_condition_is_not_judged_by_a_damaged_row_and_the_log_goes_on()
+    public async Task A_precondition_on_a_damaged_row_stops_applying_but_the_log_still_accepts_entries()
     {
         World = new(isChecked: false);
         await World.RunAll(Put("a"), Put("b"));
@@ -53,7 +53,7 @@ public sealed class DamageTests : StoreTest
     }
 
     [Fact]
-    public async Task What_is_saved_in_the_transaction_that_meets_damage_is_saved_all_the_same()
+    public async Task Entries_and_votes_are_saved_even_if_applying_in_the_same_transaction_finds_damage()
     {
         World = new(isChecked: false);
         await World.RunAll(Put("a"), Put("b"));
@@ -79,7 +79,8 @@ public sealed class DamageTests : StoreTest
     [InlineData(ClusterLevel.Newest, ClusterLevel.Newest, "k", "UPDATE client_keys SET hash = zeroblob(16)")]
     [InlineData(ClusterLevel.Newest, ClusterLevel.Newest, "k", "DELETE FROM client_keys")]
     [InlineData(ClusterLevel.Newest, ClusterLevel.Newest, "relay:1-k", "UPDATE relay_keys SET hash = zeroblob(16)")]
-    public async Task A_damaged_idempotency_record_replays_nothing(int recordedAt, int repeatedAt, string key, string damage)
+    public async Task A_damaged_idempotency_record_is_reported_as_damage_when_its_key_is_reused(
+        int recordedAt, int repeatedAt, string key, string damage)
     {
         World = new(isChecked: false, level: recordedAt);
         await World.Run(Put("a", "1", key: Key(key)));
@@ -108,7 +109,7 @@ public sealed class DamageTests : StoreTest
     [InlineData(ClusterLevel.Newest, "UPDATE relay_keys SET keys = x'00'", "index 100")]
     [InlineData(ClusterLevel.Newest, "DELETE FROM documents WHERE id = 'd50'", "digest")]
     [InlineData(ClusterLevel.Newest, "UPDATE applied SET digest = x'00000000000000000000000000000001'", "digest")]
-    public async Task Rows_that_nobody_reads_are_checked_in_the_background(int level, string damage, string told)
+    public async Task The_background_check_detects_corrupt_and_missing_rows_without_any_read(int level, string damage, string told)
     {
         World = new(level: level);
         await World.RunAll([.. Enumerable.Range(1, 100).Select(i => Put($"d{i}", key: Key($"k{i}")))]);
@@ -121,7 +122,7 @@ public sealed class DamageTests : StoreTest
     }
 
     [Fact]
-    public async Task A_document_that_its_index_has_lost_is_damage()
+    public async Task A_document_missing_from_SQLites_index_on_ids_is_reported_as_damage()
     {
         await World.RunAll(Put("a"), Put("b"));
         World.Tamper("""
@@ -137,7 +138,7 @@ public sealed class DamageTests : StoreTest
     [Theory]
     [InlineData(ClusterLevel.First)]
     [InlineData(ClusterLevel.Newest)]
-    public void Writes_beside_the_check_are_never_taken_for_damage(int level)
+    public void The_state_check_never_reports_concurrent_writes_as_damage(int level)
     {
         World = new(level: level);
         World.Store.Dispose();
@@ -195,7 +196,7 @@ public sealed class DamageTests : StoreTest
     }
 
     [Fact]
-    public async Task The_mark_of_damage_outlives_the_process_and_goes_with_the_generation()
+    public async Task The_damage_mark_is_stored_beside_the_database_and_survives_a_restart()
     {
         await World.Run(Put("a"));
         Assert.Null(World.State.Damaged);
@@ -205,7 +206,7 @@ public sealed class DamageTests : StoreTest
     }
 
     [Fact]
-    public void Damage_is_marked_though_the_store_stops_before_it_comes_to_that()
+    public void The_damage_mark_is_stored_even_if_the_store_closes_before_its_writer_starts()
     {
         World.Close();
         World.Open(start: false);

@@ -14,7 +14,7 @@ public sealed class HiddenDocumentTests
     [Theory]
     [InlineData(ClusterLevel.Expiry)]
     [InlineData(ClusterLevel.Newest)]
-    public async Task A_document_is_gone_for_reads_conditions_and_counts_once_an_entry_has_the_time(int level)
+    public async Task A_document_expires_for_reads_preconditions_and_counts_once_an_entry_reaches_its_expiry_time(int level)
     {
         using var world = await AtLevel(level);
         await world.Run(Expiring("a", 100));
@@ -35,7 +35,7 @@ public sealed class HiddenDocumentTests
     [Theory]
     [InlineData(ClusterLevel.Expiry)]
     [InlineData(ClusterLevel.Newest)]
-    public async Task Only_what_is_still_the_same_and_gone_is_removed(int level)
+    public async Task Expiry_cleanup_removes_only_documents_that_are_expired_and_unchanged(int level)
     {
         using var world = await AtLevel(level);
         await world.Run(Expiring("a", 100));
@@ -60,7 +60,7 @@ public sealed class HiddenDocumentTests
     [InlineData(ClusterLevel.Expiry, true)]
     [InlineData(ClusterLevel.Newest, false)]
     [InlineData(ClusterLevel.Newest, true)]
-    public async Task Large_documents_are_removed_a_few_at_a_time(int level, bool isEmptied)
+    public async Task Large_expired_or_deleted_documents_are_removed_a_few_at_a_time(int level, bool isEmptied)
     {
         using var world = await AtLevel(level);
         var body = Encoding.UTF8.GetBytes(new string('1', 1 << 20));
@@ -84,7 +84,7 @@ public sealed class HiddenDocumentTests
     [Theory]
     [InlineData(ClusterLevel.Expiry)]
     [InlineData(ClusterLevel.Newest)]
-    public async Task What_is_gone_stays_gone_after_a_restart_or_a_forced_recovery_and_in_a_snapshot(int level)
+    public async Task Expired_and_deleted_documents_stay_hidden_after_a_restart_a_snapshot_and_a_forced_recovery(int level)
     {
         using var world = await AtLevel(level);
         await world.Run(Expiring("a", 100));

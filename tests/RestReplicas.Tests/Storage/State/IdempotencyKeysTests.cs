@@ -17,7 +17,7 @@ public sealed class IdempotencyKeysTests : FolderTest
 
     /// <summary>However often a node starts again, takes back a transaction or goes on from another one's snapshot.</summary>
     [Fact]
-    public void The_same_keys_are_remembered_on_every_node()
+    public void Nodes_remember_the_same_idempotency_keys_despite_restarts_rollbacks_trims_and_snapshots()
     {
         for (var seed = 1; seed <= 25; seed++)
         {
@@ -57,7 +57,7 @@ public sealed class IdempotencyKeysTests : FolderTest
     [Theory]
     [InlineData("k")]
     [InlineData("relay:1000-k")]
-    public async Task A_request_is_known_at_another_node_and_after_a_trim_a_restart_a_snapshot_and_a_restore(string key)
+    public async Task An_idempotency_key_still_replays_after_a_trim_restart_upgrade_snapshot_and_recovery(string key)
     {
         using var world = await AtLevel(ClusterLevel.KeysInMemory);
         await world.Run(Put("a", key: Key(key)));
@@ -93,14 +93,15 @@ public sealed class IdempotencyKeysTests : FolderTest
     [InlineData("relay:17663000000000000000000-5d0e8f", null)]
     [InlineData("relay:1766300000000", null)]
     [InlineData("1766300000000-0198c0de", null)] // a client's own, whatever it begins with
-    public void A_relay_says_when_it_made_a_key(string key, long? madeAt) => Assert.Equal(madeAt ?? 0, Key(key).Hash.MadeAt);
+    public void The_creation_time_is_parsed_only_from_well_formed_relay_idempotency_keys(string key, long? madeAt) =>
+        Assert.Equal(madeAt ?? 0, Key(key).Hash.MadeAt);
 
     /// <summary>They would be done twice, and nobody would notice.</summary>
     [Theory]
     [InlineData("UPDATE {0} SET keys = x'00' WHERE last = 60")]
     [InlineData("UPDATE {0} SET forgotten = 0, after = 1 WHERE last = 60")]
     [InlineData("DELETE FROM {0} WHERE last = 60")]
-    public void Keys_that_a_disk_has_lost_or_changed_are_noticed(string damage)
+    public void Lost_or_corrupt_idempotency_key_rows_are_detected_as_damage(string damage)
     {
         foreach (var table in IdempotencyKeys.Tables)
         {
@@ -144,7 +145,7 @@ public sealed class IdempotencyKeysTests : FolderTest
 
     /// <summary>The first key is made while clocks are an hour ahead, the second by a balancer whose clock is right again.</summary>
     [Fact]
-    public void What_only_seems_forgotten_after_clocks_were_ahead_is_done_once_as_a_clients()
+    public void A_relay_key_wrongly_expired_by_clock_skew_takes_effect_once_as_a_client_key()
     {
         using var keys = new Keys(Path.Combine(Folder, "ahead"));
         var (ahead, right) = (Key($"relay:{120 * Minute}-a"), Key($"relay:{71 * Minute}-b"));
@@ -155,7 +156,7 @@ public sealed class IdempotencyKeysTests : FolderTest
     }
 
     [Fact]
-    public void Rows_whose_keys_are_all_forgotten_are_deleted()
+    public void Rows_whose_idempotency_keys_are_all_evicted_are_deleted()
     {
         using var keys = new Keys(Path.Combine(Folder, "x"));
         for (var i = 1; i <= 30; i++)

@@ -10,7 +10,7 @@ public sealed class KeyIndexTests
     [InlineData(1)] // balancers with milliseconds
     [InlineData(1000)] // with seconds
     [InlineData(0)] // clients
-    public void A_key_is_found_until_it_is_forgotten(int timeStep)
+    public void An_idempotency_key_is_found_until_it_is_evicted(int timeStep)
     {
         var dice = new Random(1);
         var keys = new KeyIndex(Most);
@@ -32,7 +32,7 @@ public sealed class KeyIndexTests
 
     /// <summary>A client may use its key again when it is forgotten, and its request is another one then.</summary>
     [Fact]
-    public void Of_two_entries_with_a_key_the_last_one_counts()
+    public void An_idempotency_key_added_twice_resolves_to_the_later_entry()
     {
         var keys = new KeyIndex(Most);
         var key = new KeyHash(1, 0, 0);

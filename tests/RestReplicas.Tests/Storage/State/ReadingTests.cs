@@ -6,7 +6,7 @@ namespace RestReplicas.Tests.Storage.State;
 public sealed class ReadingTests : StoreTest
 {
     [Fact]
-    public async Task A_document_comes_back_byte_by_byte()
+    public async Task A_document_body_is_read_back_byte_for_byte()
     {
         byte[] odd = [0, 255, 10, 13, 34, .. Enumerable.Range(0, 70_000).Select(i => (byte)i)];
         await World.SaveAndApply(
@@ -18,7 +18,7 @@ public sealed class ReadingTests : StoreTest
     }
 
     [Fact]
-    public async Task A_page_is_bounded_in_bytes_but_never_empty_before_the_end()
+    public async Task A_page_respects_the_byte_limit_but_has_at_least_one_document()
     {
         World = new(new() { MaxPageBytes = 2500 });
         await World.SaveAndApply([.. Enumerable.Range(1, 5).Select(i => Written(1, i, Put($"d{i}", new string('x', i == 4 ? 9000 : 1000))))]);
@@ -31,7 +31,7 @@ public sealed class ReadingTests : StoreTest
     }
 
     [Fact]
-    public async Task The_fate_of_a_position_follows_from_the_first_index_of_each_term()
+    public async Task A_position_is_reported_as_Committed_Lost_Pending_or_Unknown_by_the_terms_in_the_log()
     {
         await World.Save(Noop(1, 1), Written(1, 2, Put("a")), Noop(4, 3), Written(4, 4, Delete("zz")), Noop(4, 5));
         await World.ApplyThrough(4);

@@ -5,7 +5,7 @@ namespace RestReplicas.Tests.Storage.State;
 public sealed class RowHintTests
 {
     [Fact]
-    public void What_was_added_last_is_found_and_nothing_is_said_of_the_rest()
+    public void The_row_number_cache_returns_the_last_added_number_and_zero_for_unknown_ids()
     {
         var hints = new RowNumberCache();
         Assert.Equal(0, hints.Find("things", "a"));
@@ -19,7 +19,7 @@ public sealed class RowHintTests
     }
 
     [Fact]
-    public void Of_a_million_nearly_all_are_found_and_of_a_million_strangers_hardly_any()
+    public void The_row_number_cache_finds_95_percent_of_a_million_ids_with_few_false_hits()
     {
         var hints = new RowNumberCache();
         for (var number = 1; number <= 1_000_000; number++)
