@@ -61,7 +61,7 @@ public abstract class BrowserTest : ClusterTest
     /// For tests that count complaints. A node has 800 ms for a page's write; the page repeats it after a 504, but the browser complains.
     /// With this, a slow node is silent instead, and the page repeats the write without a complaint.
     /// </summary>
-    private protected Task GiveNodesTime() => Page.AddInitScriptAsync(
+    private protected Task ExtendRequestTimeouts() => Page.AddInitScriptAsync(
         """
         {
           const send = window.fetch.bind(window);

@@ -15,7 +15,8 @@ internal sealed class EmptySite : IAsyncDisposable
     }
 
     /// <summary>Its address under a name that stands for this machine.</summary>
-    public string As(string host) => string.Create(CultureInfo.InvariantCulture, $"http://{host}:{((IPEndPoint)_listener.LocalEndpoint).Port}/");
+    public string UrlFor(string host) =>
+        string.Create(CultureInfo.InvariantCulture, $"http://{host}:{((IPEndPoint)_listener.LocalEndpoint).Port}/");
 
     public async ValueTask DisposeAsync()
     {

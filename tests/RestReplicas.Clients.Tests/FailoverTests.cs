@@ -41,7 +41,15 @@ public sealed class FailoverTests : ClusterTest
         Task<string>[] scripts =
         [
             JavaScript.InNode("programs.mjs", "raise", cluster.Nodes[0].Url, "node", shared[0]),
-            JavaScript.InPage(await browser.NewPage(), site.As("127.0.0.1"), cluster.Nodes[0].Url, "programs.mjs", "raise", cluster.Nodes[0].Url, "page", shared[1]),
+            JavaScript.InPage(
+                await browser.NewPage(),
+                site.UrlFor("127.0.0.1"),
+                cluster.Nodes[0].Url,
+                "programs.mjs",
+                "raise",
+                cluster.Nodes[0].Url,
+                "page",
+                shared[1]),
         ];
         for (var round = 0; round < Failovers; round++)
         {
@@ -51,7 +59,14 @@ public sealed class FailoverTests : ClusterTest
             var fault = await FailOver(cluster, round, async nodes =>
             {
                 await JavaScript.InNode("programs.mjs", "survive", nodes, "shared0");
-                await JavaScript.InPage(await browser.NewPage(), site.As("127.0.0.1"), cluster.Nodes.Single(node => node.Runs).Url, "programs.mjs", "survive", nodes, "shared0");
+                await JavaScript.InPage(
+                    await browser.NewPage(),
+                    site.UrlFor("127.0.0.1"),
+                    cluster.Nodes.Single(node => node.Runs).Url,
+                    "programs.mjs",
+                    "survive",
+                    nodes,
+                    "shared0");
             });
             await Progress(callers, calling, load);
             await Progress(counters, scripts);
@@ -63,7 +78,7 @@ public sealed class FailoverTests : ClusterTest
         await calling;
         await counters.PutAsync("enough", new("enough", 0), cancellationToken: Cancelled);
         var raisedByScripts = (await Task.WhenAll(scripts)).Sum(raised => int.Parse(raised, CultureInfo.InvariantCulture));
-        await load.Settle();
+        await load.StopAndVerify();
         foreach (var (caller, i) in callers.Select((caller, i) => (caller, i)))
         {
             Assert.Equal(caller.Own, (await counters.GetAsync($"c{i}", ReadConsistency.Linearizable, Cancelled))!.Value.Count);
@@ -111,7 +126,7 @@ public sealed class FailoverTests : ClusterTest
             await calling;
         }
 
-        await load.Progresses();
+        await load.WaitForProgress();
     }
 
     /// <summary>Each script raises a counter of its own.</summary>
@@ -140,7 +155,7 @@ public sealed class FailoverTests : ClusterTest
         {
             leader.Process.Freeze();
             await cluster.Leader(except: leader);
-            await Eventually.Lasts(TimeSpan.FromSeconds(1));
+            await Eventually.HoldFaultFor(TimeSpan.FromSeconds(1));
             leader.Process.Thaw();
         }
         else

@@ -24,5 +24,6 @@ public sealed class JavaScriptSuiteTests(ServedCluster served) : BrowserTest
         await JavaScriptResults.AssertPassed(runs);
     }
 
-    private Task<JavaScriptResults> InPage(JavaScriptSuite suite) => suite.InPage(Page, Site.As("127.0.0.1"), served.Cluster.Nodes[0].Url);
+    private Task<JavaScriptResults> InPage(JavaScriptSuite suite) =>
+        suite.InPage(Page, Site.UrlFor("127.0.0.1"), served.Cluster.Nodes[0].Url);
 }

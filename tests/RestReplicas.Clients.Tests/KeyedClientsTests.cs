@@ -19,21 +19,21 @@ public sealed class KeyedClientsTests(KeyedClientsTests.KeyedCluster keyed) : Br
         await Page.Locator(".auth-wrapper .authorize").ClickAsync();
         await Page.GetByLabel("Value:").First.FillAsync(Key);
         await Page.Locator(".auth-btn-wrapper .authorize").First.ClickAsync();
-        await Browser.Picture(Page, "authorize");
+        await Browser.SaveScreenshot(Page, "authorize");
         await Page.Locator(".auth-btn-wrapper .btn-done").First.ClickAsync();
         await Expect(await Execute("Documents-createDocument")).ToContainTextAsync("201");
         await Expect(await Execute("Cluster-getCluster")).ToContainTextAsync("200");
 
-        await Browser.Picture(Page, "authorized");
+        await Browser.SaveScreenshot(Page, "authorized");
         Assert.Contains((307, $"{follower.Url}/v1/books?acks=majority"), answers);
         Assert.Contains((201, $"{leader.Url}/v1/books?acks=majority"), answers);
-        Assert.Empty(Browser.Complaints);
+        Assert.Empty(Browser.ConsoleErrors);
     }
 
     [Fact]
     public async Task A_page_on_another_localhost_port_can_read_write_and_follow_changes_with_a_key()
     {
-        await Page.GotoAsync(Site.As("localhost"));
+        await Page.GotoAsync(Site.UrlFor("localhost"));
         foreach (var node in keyed.Cluster.Nodes)
         {
             Assert.StartsWith("20", await Fetch("PUT", $"{node.Url}/v1/pages/{node.Name}", Key), StringComparison.Ordinal);
@@ -41,14 +41,14 @@ public sealed class KeyedClientsTests(KeyedClientsTests.KeyedCluster keyed) : Br
             Assert.Contains("\"collection\":\"pages\"", await Fetch("GET", $"{node.Url}/v1/pages/_changes?since=0&limit=1&wait=60000", Key), StringComparison.Ordinal);
         }
 
-        Assert.Empty(Browser.Complaints);
+        Assert.Empty(Browser.ConsoleErrors);
     }
 
     [Fact]
     public async Task Cross_origin_requests_without_a_key_are_refused()
     {
         var (leader, _) = await keyed.Roles();
-        await Page.GotoAsync(Site.As(Browser.Stranger));
+        await Page.GotoAsync(Site.UrlFor(Browser.ForeignHost));
 
         foreach (var (method, path) in ((string, string)[])[("GET", "/v1"), ("PUT", "/v1/pages/x"), ("GET", "/cluster"), ("GET", "/metrics")])
         {
@@ -69,5 +69,6 @@ public sealed class KeyedClientsTests(KeyedClientsTests.KeyedCluster keyed) : Br
         return block.Locator(".live-responses-table .response .response-col_status").First;
     }
 
-    public sealed class KeyedCluster() : ServedCluster(new() { Steady = true, Settings = ApiKeys.Settings("ops", "read,write,monitor,admin") });
+    public sealed class KeyedCluster()
+        : ServedCluster(new() { HasStableLeader = true, Settings = ApiKeys.Settings("ops", "read,write,monitor,admin") });
 }

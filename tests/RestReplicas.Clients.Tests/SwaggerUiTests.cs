@@ -17,10 +17,10 @@ public sealed class SwaggerUiTests(ServedCluster cluster) : BrowserTest
         await Open(follower.Url);
         await ADocumentIsStoredByTheLeaderAndThePageShowsItsHeaders(leader, follower);
         await AListShowsItWithTheExamplesThatAreThere();
-        Assert.Empty(Browser.Complaints);
+        Assert.Empty(Browser.ConsoleErrors);
         await AnErrorShowsItsProblem(follower);
         await TheClusterCanBeChangedAcrossTheRedirect(leader, follower);
-        Assert.All(Browser.Complaints, complaint => Assert.Matches("status of (400|409)", complaint));
+        Assert.All(Browser.ConsoleErrors, complaint => Assert.Matches("status of (400|409)", complaint));
     }
 
     private async Task ADocumentIsStoredByTheLeaderAndThePageShowsItsHeaders(ReplicaProcess leader, ReplicaProcess follower)
@@ -44,7 +44,7 @@ public sealed class SwaggerUiTests(ServedCluster cluster) : BrowserTest
 
         // A follower's redirect prints nothing unless curl follows it.
         await Expect(post.Locator(".curl-command")).ToContainTextAsync(" -L");
-        await Browser.Picture(Page, "posted");
+        await Browser.SaveScreenshot(Page, "posted");
         Assert.Contains((307, $"{follower.Url}/v1/shown?acks=majority"), _answers);
         Assert.Contains((201, $"{leader.Url}/v1/shown?acks=majority"), _answers);
     }
@@ -71,7 +71,7 @@ public sealed class SwaggerUiTests(ServedCluster cluster) : BrowserTest
             await Expect(answer).ToContainTextAsync(member);
         }
 
-        await Browser.Picture(Page, "problem");
+        await Browser.SaveScreenshot(Page, "problem");
         Assert.Contains((400, $"{follower.Url}/v1/books/edda?acks=majority"), _answers); // the path that the examples in the document make
     }
 
@@ -98,6 +98,6 @@ public sealed class SwaggerUiTests(ServedCluster cluster) : BrowserTest
         await Expect(Page.Locator(".opblock-get:visible").First).ToBeVisibleAsync();
         await Expect(Page.Locator(":is(.opblock-head, .opblock-options):visible")).ToHaveCountAsync(0); // two rows of five, which say nothing new
         await Expect(Page.GetByRole(AriaRole.Link, new() { Name = "Documents and cluster" })).ToHaveJSPropertyAsync("href", $"{node}/");
-        await Browser.Picture(Page, "overview");
+        await Browser.SaveScreenshot(Page, "overview");
     }
 }

@@ -43,7 +43,7 @@ public sealed partial class TabsTests(ServedCluster cluster)
         bool[] seen = [];
         await Eventually.Holds(
             async () => (seen = await Task.WhenAll(tabs.Select(tab => Sees(tab, "all")))).All(s => s),
-            () => $"every tab sees the change: {string.Join(' ', seen)}\n{string.Join('\n', browser.Complaints)}");
+            () => $"every tab sees the change: {string.Join(' ', seen)}\n{string.Join('\n', browser.ConsoleErrors)}");
 
         // None of them is short of connections.
         Assert.Equal(200, await tabs[^1].EvaluateAsync<int>("url => fetch(url).then(answer => answer.status)", node + "/v1/books/all"));

@@ -10,7 +10,7 @@ namespace RestReplicas.Harness;
 public sealed class Browser : IAsyncDisposable
 {
     /// <summary>A name that stands for this machine, as a stranger's may.</summary>
-    public const string Stranger = "evil.example";
+    public const string ForeignHost = "evil.example";
 
     private static readonly float Limit = (float)Eventually.Limit.TotalMilliseconds;
     private static readonly ConcurrentBag<(IPlaywright Playwright, IBrowser Chromium)> Free = [];
@@ -22,7 +22,7 @@ public sealed class Browser : IAsyncDisposable
     private Browser((IPlaywright Playwright, IBrowser Chromium) program) => _program = program;
 
     /// <summary>Errors of scripts, and what the console calls errors: broken policies, and answers from 400 on.</summary>
-    public IReadOnlyList<string> Complaints => [.. _complaints];
+    public IReadOnlyList<string> ConsoleErrors => [.. _complaints];
 
     public static async Task<Browser> Start() => new(Free.TryTake(out var program) ? program : await Launch());
 
@@ -43,7 +43,7 @@ public sealed class Browser : IAsyncDisposable
     }
 
     /// <summary>With <c>SCREENSHOTS=FOLDER</c> in the environment, what a user sees is left there.</summary>
-    public static async Task Picture(IPage page, string name)
+    public static async Task SaveScreenshot(IPage page, string name)
     {
         if (Environment.GetEnvironmentVariable("SCREENSHOTS") is { Length: > 0 } folder)
         {
@@ -72,7 +72,7 @@ public sealed class Browser : IAsyncDisposable
             Args =
             [
                 "--no-sandbox", "--disable-gpu", "--in-process-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking",
-                "--disable-component-update", "--disable-sync", $"--host-resolver-rules=MAP {Stranger} 127.0.0.1",
+                "--disable-component-update", "--disable-sync", $"--host-resolver-rules=MAP {ForeignHost} 127.0.0.1",
             ],
             Env = InUtc(),
             Timeout = Limit,

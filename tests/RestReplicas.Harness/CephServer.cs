@@ -15,7 +15,7 @@ public sealed class CephServer : SkippingFixture
 
     protected override async Task StartAsync()
     {
-        _directory = Leftovers.CreateFolder();
+        _directory = TemporaryFolders.CreateFolder();
         await File.WriteAllTextAsync(Path.Combine(_directory.FullName, "secret"), Secret + "\n");
         _process = Process.Start(new ProcessStartInfo("/usr/bin/python3", [Path.Combine(ThisFolder(), "ceph-s3.py"), _directory.FullName, "nodes", Secret])
         {
@@ -30,7 +30,7 @@ public sealed class CephServer : SkippingFixture
         _process!.StandardInput.Close();
         await _process.WaitForExitAsync();
         _process.Dispose();
-        Leftovers.Delete(_directory.FullName);
+        TemporaryFolders.Delete(_directory.FullName);
     }
 
     /// <summary>For backups in a folder of the bucket.</summary>

@@ -31,7 +31,7 @@ public static class DotNetTest
         }
 
         await using var turn = await WaitForTurn(sharing);
-        Leftovers.DeleteAbandoned(Path.GetTempPath());
+        TemporaryFolders.DeleteAbandoned(Path.GetTempPath());
         return await runner(selection);
     }
 

@@ -33,7 +33,7 @@ internal static class Eventually
     }
 
     /// <summary>The first result that is not null.</summary>
-    public static async Task<T> Gives<T>(Func<Task<T?>> source, Func<string> otherwise)
+    public static async Task<T> NotNull<T>(Func<Task<T?>> source, Func<string> otherwise)
         where T : class
     {
         T? result = null;
@@ -42,5 +42,6 @@ internal static class Eventually
     }
 
     /// <summary>Lets a fault last: the duration is part of the fault, not a wait for something to happen.</summary>
-    public static Task Lasts(TimeSpan fault) => fault > TimeSpan.Zero ? Task.Delay(fault, TestContext.Current.CancellationToken) : Task.CompletedTask;
+    public static Task HoldFaultFor(TimeSpan fault) =>
+        fault > TimeSpan.Zero ? Task.Delay(fault, TestContext.Current.CancellationToken) : Task.CompletedTask;
 }

@@ -5,7 +5,7 @@ public abstract class FolderTest : IAsyncDisposable
 {
     private readonly Stack<object> _owned = [];
 
-    protected string Folder { get; } = Leftovers.CreateFolder().FullName;
+    protected string Folder { get; } = TemporaryFolders.CreateFolder().FullName;
 
     public virtual async ValueTask DisposeAsync()
     {
@@ -16,7 +16,7 @@ public abstract class FolderTest : IAsyncDisposable
             (owned as IDisposable)?.Dispose();
         }
 
-        Leftovers.Delete(Folder);
+        TemporaryFolders.Delete(Folder);
     }
 
     /// <summary>It is disposed after the test and before the folder goes, the last one first.</summary>

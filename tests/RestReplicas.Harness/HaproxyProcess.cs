@@ -23,7 +23,7 @@ internal sealed partial class HaproxyProcess : Balancer
                 : url.Host == "127.0.0.1" ? string.Create(CultureInfo.InvariantCulture, $"ipv4@localhost:{url.Port}")
                 : url.Authority);
         proxy.Environment = variables = variables.Concat(others ?? new Dictionary<string, string?>()).ToDictionary();
-        var file = cluster.IsPatient ? await proxy.CopyWithPatientChecks(Configuration(configuration)) : Configuration(configuration);
+        var file = cluster.HasLongTimeouts ? await proxy.CopyWithPatientChecks(Configuration(configuration)) : Configuration(configuration);
         await proxy.Start(new ChildProcess(Needs.Program("haproxy"), ["-db", "-f", file, "-f", proxy._resolvers], variables));
         return proxy;
     }

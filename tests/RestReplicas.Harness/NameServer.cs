@@ -31,13 +31,13 @@ internal sealed class NameServer : IAsyncDisposable
     }
 
     /// <summary>Forgets all others.</summary>
-    public void Know(IEnumerable<(string Name, string Address)> hosts)
+    public void SetHosts(IEnumerable<(string Name, string Address)> hosts)
     {
         Write(hosts);
         _process.Signal(ReadAgain);
     }
 
-    public Task WaitForQuestion(string name) => _process.WaitForLine($"query[A] {name} ");
+    public Task WaitForQuery(string name) => _process.WaitForLine($"query[A] {name} ");
 
     public async ValueTask DisposeAsync()
     {

@@ -6,7 +6,7 @@ namespace RestReplicas.Harness;
 /// </summary>
 internal sealed partial class NginxProcess : Balancer
 {
-    private readonly string _folder = Leftovers.CreateFolder().FullName;
+    private readonly string _folder = TemporaryFolders.CreateFolder().FullName;
 
     /// <summary>The nodes under a path of a site, as another server in the same nginx publishes them.</summary>
     public string PrefixedUrl => $"http://{PrefixedAddress}/db";
@@ -34,7 +34,7 @@ internal sealed partial class NginxProcess : Balancer
     public override async ValueTask DisposeAsync()
     {
         await base.DisposeAsync();
-        Leftovers.Delete(_folder);
+        TemporaryFolders.Delete(_folder);
     }
 
     /// <summary>One process, which can be ended by its id. As in Debian, another site is the default of the same port.</summary>

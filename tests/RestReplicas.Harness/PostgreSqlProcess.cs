@@ -17,7 +17,7 @@ public sealed class PostgreSqlProcess : SkippingFixture
 
     protected override async Task StartAsync()
     {
-        _folder = Leftovers.CreateFolder().FullName;
+        _folder = TemporaryFolders.CreateFolder().FullName;
         if (Environment.IsPrivilegedProcess)
         {
             await Cli.Output(["chown", Owner, _folder]);
@@ -27,11 +27,11 @@ public sealed class PostgreSqlProcess : SkippingFixture
         await Cli.Output([.. AsOwner, Program("initdb"), "--pgdata", _folder + "/data", .. options]);
         string[] command = [.. AsOwner, Program("postgres"), "-D", _folder + "/data", "-k", _folder, "-c", "listen_addresses=", "-c", "fsync=off"];
         _server = new(command[0], command[1..]);
-        await Eventually.Holds(async () => (await Ask("SELECT 1")).Code == 0, () => string.Join('\n', _server.Output));
+        await Eventually.Holds(async () => (await Execute("SELECT 1")).Code == 0, () => string.Join('\n', _server.Output));
     }
 
     /// <summary>Has <c>psql</c> run a script, and returns what it prints: a line for each row, with tabs.</summary>
-    public async Task<(int Code, IReadOnlyList<string> Output)> Ask(string script)
+    public async Task<(int Code, IReadOnlyList<string> Output)> Execute(string script)
     {
         var file = Path.Combine(Started(_folder), "script.sql");
         await File.WriteAllTextAsync(file, script);
@@ -44,7 +44,7 @@ public sealed class PostgreSqlProcess : SkippingFixture
         _server!.Signal(Posix.SigInt); // ends its own processes, and removes the memory that they share
         await _server.WaitForExit();
         await _server.DisposeAsync();
-        Leftovers.Delete(_folder);
+        TemporaryFolders.Delete(_folder);
     }
 
     private static string Program(string name) =>

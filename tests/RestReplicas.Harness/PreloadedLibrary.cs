@@ -7,7 +7,7 @@ internal sealed class PreloadedLibrary(string source)
     private readonly Lazy<Task<string>> _file = new(() => Compile(source));
 
     /// <summary>Before the replica starts.</summary>
-    public async Task Enter(ReplicaProcess node) => node.Preload(await _file.Value);
+    public async Task PreloadInto(ReplicaProcess node) => node.Preload(await _file.Value);
 
     private static async Task<string> Compile(string source)
     {

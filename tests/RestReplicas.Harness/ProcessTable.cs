@@ -25,7 +25,7 @@ internal static class ProcessTable
     public static bool Runs(int process) => Stat(process) is { State: not 'Z' };
 
     /// <summary>For how long its threads, all together, were ready to run and had no processor, because others were busy on them.</summary>
-    public static TimeSpan Waited(int process)
+    public static TimeSpan CpuWaitTime(int process)
     {
         try
         {

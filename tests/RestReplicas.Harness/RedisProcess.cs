@@ -31,16 +31,16 @@ internal sealed partial class RedisProcess(string host, int port, string folder,
             Needs.Program(Redis);
         }
 
-        var redis = new RedisProcess("127.0.0.1", Ports.Free(), Leftovers.CreateFolder().FullName, options) { _ownsFolder = true };
+        var redis = new RedisProcess("127.0.0.1", Ports.Free(), TemporaryFolders.CreateFolder().FullName, options) { _ownsFolder = true };
         await redis.Start();
         return redis;
     }
 
     /// <summary>What it knows now, with the lease held for a long time yet, on disk: for a later start.</summary>
-    public async Task Remember()
+    public async Task SaveToDisk()
     {
-        await Ask("PEXPIRE restreplicas:lease 60000");
-        await Ask("SAVE");
+        await Execute("PEXPIRE restreplicas:lease 60000");
+        await Execute("SAVE");
     }
 
     public Task Start() => Start(remembering: false);
@@ -76,7 +76,7 @@ internal sealed partial class RedisProcess(string host, int port, string folder,
     }
 
     /// <summary>One command, and the last line of its answer: a number, a string, empty for nil.</summary>
-    public async Task<string> Ask(string command)
+    public async Task<string> Execute(string command)
     {
         if (Administration.Any(word => command.StartsWith(word, StringComparison.Ordinal)))
         {
@@ -99,9 +99,9 @@ internal sealed partial class RedisProcess(string host, int port, string folder,
     /// </summary>
     public async Task<string> LeaseHolder()
     {
-        var token = await Ask("GET restreplicas:lease");
+        var token = await Execute("GET restreplicas:lease");
         return token.Contains('/', StringComparison.Ordinal) ? token.Split('/')[0]
-            : (await Ask("GET restreplicas:lease-holder")).Split(' ') is [var noted, var node, ..] && noted == token ? node
+            : (await Execute("GET restreplicas:lease-holder")).Split(' ') is [var noted, var node, ..] && noted == token ? node
             : "";
     }
 

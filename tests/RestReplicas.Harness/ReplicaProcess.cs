@@ -30,7 +30,7 @@ internal sealed class ReplicaProcess : IAsyncDisposable
     public string Program { get; set; } = Programs.Replica;
 
     /// <summary>The words before its command that put it where it belongs.</summary>
-    public IReadOnlyList<string> Entering { get; init; } = [];
+    public IReadOnlyList<string> CommandPrefix { get; init; } = [];
 
     /// <summary>Talks to this node only: redirects are answers.</summary>
     public HttpClient Http { get; }
@@ -50,7 +50,7 @@ internal sealed class ReplicaProcess : IAsyncDisposable
             throw new InvalidOperationException($"{Name} runs already.");
         }
 
-        string[] command = [.. Entering, Programs.DotNet, Program];
+        string[] command = [.. CommandPrefix, Programs.DotNet, Program];
         _process = new ChildProcess(command[0], command[1..], Settings, Log);
     }
 
@@ -59,14 +59,14 @@ internal sealed class ReplicaProcess : IAsyncDisposable
         async () =>
         {
             Assert.False(Process.Ended, $"{Name} ended at its start:\n{string.Join('\n', Process.Output)}");
-            return await Is("/health/live");
+            return await IsHealthy("/health/live");
         },
         () => $"{Name} is live:\n{string.Join('\n', Process.Output)}");
 
     public async Task Kill() => await Process.Kill();
 
     /// <summary>Whether a health route says yes, within some seconds.</summary>
-    public async Task<bool> Is(string route)
+    public async Task<bool> IsHealthy(string route)
     {
         if (!Runs || Process.Frozen)
         {
@@ -85,7 +85,7 @@ internal sealed class ReplicaProcess : IAsyncDisposable
         }
     }
 
-    public async Task<bool> Leads() => await Is("/health/leader");
+    public async Task<bool> Leads() => await IsHealthy("/health/leader");
 
     public async ValueTask DisposeAsync()
     {

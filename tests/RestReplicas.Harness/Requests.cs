@@ -1,14 +1,14 @@
 namespace RestReplicas.Harness;
 
 /// <summary>A response whose body has been read.</summary>
-internal sealed record Reply(HttpStatusCode Status, string Text, HttpResponseMessage Answer)
+internal sealed record Reply(HttpStatusCode Status, string Text, HttpResponseMessage Response)
 {
-    public bool IsSuccess => Answer.IsSuccessStatusCode;
+    public bool IsSuccess => Response.IsSuccessStatusCode;
 
     /// <summary>The body; the test fails if the request did.</summary>
     public JsonElement Json => JsonElement.Parse(Succeeded().Text);
 
-    public string Header(string name) => Answer.Headers.GetValues(name).Single();
+    public string Header(string name) => Response.Headers.GetValues(name).Single();
 
     /// <summary>Fails the test if the request did.</summary>
     public Reply Succeeded()

@@ -4,7 +4,7 @@ namespace RestReplicas.Harness;
 public class ServedCluster : IAsyncLifetime
 {
     public ServedCluster()
-        : this(new() { Steady = true })
+        : this(new() { HasStableLeader = true })
     {
     }
 
@@ -13,12 +13,12 @@ public class ServedCluster : IAsyncLifetime
     internal TestCluster Cluster { get; }
 
     /// <summary>For files that the tools read and write.</summary>
-    public string Folder { get; } = Leftovers.CreateFolder().FullName;
+    public string Folder { get; } = TemporaryFolders.CreateFolder().FullName;
 
     public IReadOnlyList<Uri> Urls => [.. Cluster.Nodes.Select(n => new Uri(n.Url))];
 
     /// <summary>An OpenAPI document as a node serves it now, in a file.</summary>
-    public async Task<string> Description(string name = "swagger.json")
+    public async Task<string> SaveOpenApiDocument(string name = "swagger.json")
     {
         var file = Path.Combine(Folder, name);
         var stop = TestContext.Current.CancellationToken;
@@ -45,6 +45,6 @@ public class ServedCluster : IAsyncLifetime
     {
         GC.SuppressFinalize(this);
         await Cluster.End(showLogs: false);
-        Leftovers.Delete(Folder);
+        TemporaryFolders.Delete(Folder);
     }
 }

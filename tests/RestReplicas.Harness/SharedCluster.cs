@@ -16,7 +16,7 @@ public abstract class SharedCluster : IAsyncLifetime
     }
 
     /// <summary>For the next test, healed of what one that failed has left.</summary>
-    internal async Task<TestCluster> Whole()
+    internal async Task<TestCluster> Reset()
     {
         _cluster.Network.Heal();
         foreach (var redis in _cluster.Redis)
@@ -50,4 +50,4 @@ public abstract class SharedCluster : IAsyncLifetime
 public sealed class ProxiedCluster() : SharedCluster(ClusterShape.PatientFailover with { HasProxies = true });
 
 /// <summary>Its links can be cut, and its leader stays. For tests that cut off only followers.</summary>
-public sealed class SteadyProxiedCluster() : SharedCluster(new() { HasProxies = true, Steady = true });
+public sealed class StableLeaderProxiedCluster() : SharedCluster(new() { HasProxies = true, HasStableLeader = true });

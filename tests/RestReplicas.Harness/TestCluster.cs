@@ -5,8 +5,8 @@ namespace RestReplicas.Harness;
 /// <summary>What a test wants to differ from three replicas and one Redis.</summary>
 internal sealed record ClusterShape
 {
-    /// <summary>The time limits of a <see cref="Patient"/> cluster, but a slow leader hands over, as it does by default.</summary>
-    public static ClusterShape PatientFailover => new() { Patient = true, Settings = { [TestCluster.KeepSlowLeader] = "false" } };
+    /// <summary>The time limits of a <see cref="HasLongTimeouts"/> cluster, but a slow leader hands over, as it does by default.</summary>
+    public static ClusterShape PatientFailover => new() { HasLongTimeouts = true, Settings = { [TestCluster.KeepSlowLeader] = "false" } };
 
     public int Replicas { get; init; } = 3;
 
@@ -20,7 +20,7 @@ internal sealed record ClusterShape
     public bool HasDiskFaults { get; init; }
 
     /// <summary>Each node listens for clients at a loopback address of its own, not at 127.0.0.1.</summary>
-    public bool Apart { get; init; }
+    public bool HasSeparateAddresses { get; init; }
 
     /// <summary>Ends with the cluster. With namespaces of its own, the proxies are not needed.</summary>
     public Testbed? Testbed { get; init; }
@@ -29,16 +29,17 @@ internal sealed record ClusterShape
     /// A machine that is busy for seconds deposes no healthy leader, and ends no write and no read. For tests in which one leader is to stay;
     /// those of failovers run with the timing that users get, or with <see cref="PatientFailover"/>.
     /// </summary>
-    public bool Patient { get; init; }
+    public bool HasLongTimeouts { get; init; }
 
     /// <summary>
-    /// <see cref="Patient"/>, and the leader also stays through a stall of 14 s. It needs Redis, without which the first election takes
+    /// <see cref="HasLongTimeouts"/>, and the leader also stays through a stall of 14 s. It needs Redis,
+    /// without which the first election takes
     /// as long. So does one in the first 15 s, or after a leader that falls silent.
     /// </summary>
-    public bool Steady { get; init; }
+    public bool HasStableLeader { get; init; }
 
     /// <summary>Words before the command of every replica: <c>prlimit --nofile=1024</c>.</summary>
-    public IReadOnlyList<string> Entering { get; init; } = [];
+    public IReadOnlyList<string> CommandPrefix { get; init; } = [];
 
     /// <summary>For every replica, over the defaults of appsettings.json: <c>Writes__OnFollower=Forward</c>.</summary>
     public Dictionary<string, string> Settings { get; init; } = [];
@@ -49,8 +50,8 @@ internal sealed class TestCluster
 {
     public const string KeepSlowLeader = "Replication__KeepSlowLeader";
 
-    /// <summary>The settings of a <see cref="ClusterShape.Patient"/> cluster.</summary>
-    public static readonly IReadOnlyDictionary<string, string> Patience = new Dictionary<string, string>
+    /// <summary>The settings of a <see cref="ClusterShape.HasLongTimeouts"/> cluster.</summary>
+    public static readonly IReadOnlyDictionary<string, string> LongTimeouts = new Dictionary<string, string>
     {
         ["Replication__QuorumTimeout"] = "00:00:03",
         ["Replication__ElectionSilence"] = "00:00:04",
@@ -62,36 +63,40 @@ internal sealed class TestCluster
         [KeepSlowLeader] = "true",
     };
 
-    /// <summary>What a <see cref="ClusterShape.Steady"/> cluster has over <see cref="Patience"/>.</summary>
-    private static readonly Dictionary<string, string> Steadiness = new()
+    /// <summary>What a <see cref="ClusterShape.HasStableLeader"/> cluster has over <see cref="LongTimeouts"/>.</summary>
+    private static readonly Dictionary<string, string> StableLeaderTimeouts = new()
     {
         ["Replication__QuorumTimeout"] = "00:00:14",
         ["Replication__ElectionSilence"] = "00:00:15",
         ["Lease__Ttl"] = "00:00:20",
     };
 
-    private readonly string _folder = Leftovers.CreateFolder().FullName;
+    private readonly string _folder = TemporaryFolders.CreateFolder().FullName;
     private readonly bool _hasDiskFaults;
 
     public TestCluster(ClusterShape shape)
     {
         (Testbed, _hasDiskFaults) = (shape.Testbed, shape.HasDiskFaults);
-        IsPatient = shape.Patient || shape.Steady;
-        var timing = shape.Steady ? Patience.Concat(Steadiness) : Patience;
+        HasLongTimeouts = shape.HasLongTimeouts || shape.HasStableLeader;
+        var timing = shape.HasStableLeader ? LongTimeouts.Concat(StableLeaderTimeouts) : LongTimeouts;
         var ports = new Queue<int>(Ports.Free((shape.Replicas * 2) + shape.RedisServers));
-        Redis = [.. Enumerable.Range(0, shape.RedisServers).Select(_ => new RedisProcess(Spaces?.Here ?? "127.0.0.1", ports.Dequeue(), _folder))];
+        Redis = [.. Enumerable.Range(0, shape.RedisServers)
+            .Select(_ => new RedisProcess(Spaces?.HostAddress ?? "127.0.0.1", ports.Dequeue(), _folder))];
         var members = Enumerable.Range(1, shape.Replicas)
             .Select(i => (Name: $"n{i}", Port: ports.Dequeue(), PeerPort: ports.Dequeue()))
             .ToList();
         Nodes =
         [
-            .. members.Select((m, i) => new ReplicaProcess(m.Name, Spaces is null ? Local(m.Port, shape.Apart ? i + 2 : 1) : In(i, Namespaces.PublicPort), Path.Combine(_folder, m.Name + ".log"))
+            .. members.Select((m, i) => new ReplicaProcess(
+                m.Name,
+                Spaces is null ? Local(m.Port, shape.HasSeparateAddresses ? i + 2 : 1) : In(i, Namespaces.PublicPort),
+                Path.Combine(_folder, m.Name + ".log"))
             {
-                Entering = [.. Spaces?.Entering(i) ?? [], .. shape.Entering],
+                CommandPrefix = [.. Spaces?.CommandPrefix(i) ?? [], .. shape.CommandPrefix],
             }),
         ];
         var peers = members.Select((m, i) => (m.Name, Url: Spaces is not null ? In(i, Namespaces.PeerPort)
-            : Local(shape.HasProxies ? Network.Before(m.Name, m.PeerPort, Caller) : m.PeerPort))).ToDictionary(p => p.Name, p => p.Url);
+            : Local(shape.HasProxies ? Network.AddProxy(m.Name, m.PeerPort, Caller) : m.PeerPort))).ToDictionary(p => p.Name, p => p.Url);
         foreach (var (node, member) in Nodes.Zip(members))
         {
             node.Settings["Node__Name"] = member.Name;
@@ -116,7 +121,7 @@ internal sealed class TestCluster
                 node.Settings[$"Lease__Redis__{i}"] = Redis[i].Address;
             }
 
-            foreach (var (key, value) in IsPatient ? timing.Concat(shape.Settings) : shape.Settings)
+            foreach (var (key, value) in HasLongTimeouts ? timing.Concat(shape.Settings) : shape.Settings)
             {
                 node.Settings[key] = value;
             }
@@ -125,7 +130,7 @@ internal sealed class TestCluster
 
     public Testbed? Testbed { get; }
 
-    public bool IsPatient { get; }
+    public bool HasLongTimeouts { get; }
 
     public IReadOnlyList<ReplicaProcess> Nodes { get; }
 
@@ -158,7 +163,7 @@ internal sealed class TestCluster
     }
 
     /// <summary>The node that leads now, as soon as one does.</summary>
-    public Task<ReplicaProcess> Leader(params ReplicaProcess[] except) => Eventually.Gives(
+    public Task<ReplicaProcess> Leader(params ReplicaProcess[] except) => Eventually.NotNull(
         async () =>
         {
             foreach (var node in Nodes.Except(except))
@@ -181,7 +186,7 @@ internal sealed class TestCluster
     public Task<HttpResponseMessage> Put(string path, string json, params ReplicaProcess[] except)
     {
         var (key, last) = ($"{Guid.NewGuid()}", "");
-        return Eventually.Gives(
+        return Eventually.NotNull(
             async () =>
             {
                 try
@@ -189,7 +194,7 @@ internal sealed class TestCluster
                     var reply = await (await Leader(except)).Http.Ask("PUT", path, json, ("Idempotency-Key", key));
                     last = $"{(int)reply.Status} {reply.Text}";
                     Assert.True(reply.IsSuccess || (int)reply.Status is 307 or 429 or 503 or 504, last);
-                    return reply.IsSuccess ? reply.Answer : null;
+                    return reply.IsSuccess ? reply.Response : null;
                 }
                 catch (HttpRequestException error)
                 {
@@ -201,8 +206,8 @@ internal sealed class TestCluster
     }
 
     /// <summary>Until every node answers a read of that document: who has a write on disk need not have applied it yet, and answers 404.</summary>
-    public Task AllHave(string path) => Eventually.Holds(
-        async () => (await Task.WhenAll(Nodes.Select(n => n.Is(path)))).All(there => there),
+    public Task WaitForDocumentOnAllNodes(string path) => Eventually.Holds(
+        async () => (await Task.WhenAll(Nodes.Select(n => n.IsHealthy(path)))).All(there => there),
         () => $"every node has {path}");
 
     /// <summary>Waits until the current leader holds the lease on that server.</summary>
@@ -220,11 +225,11 @@ internal sealed class TestCluster
     public async Task<IReadOnlyList<ReplicaProcess>> Followers() => [.. Nodes.Except([await Leader()])];
 
     public Task AllReady() => Eventually.Holds(
-        async () => (await Task.WhenAll(Nodes.Select(n => n.Is("/health/ready")))).All(r => r),
+        async () => (await Task.WhenAll(Nodes.Select(n => n.IsHealthy("/health/ready")))).All(r => r),
         () => "all nodes ready");
 
     /// <summary>Every node votes, under the disk that it has now.</summary>
-    public Task AllVote() => Eventually.Holds(
+    public Task WaitUntilAllAreVoters() => Eventually.Holds(
         async () => (await (await Leader()).Http.Get("/cluster")).Json.GetProperty("nodes").EnumerateArray().All(n => n.GetProperty("voter").GetBoolean()),
         () => "every node votes");
 
@@ -242,7 +247,7 @@ internal sealed class TestCluster
         }
 
         KeepLogs(showLogs);
-        Leftovers.Delete(_folder);
+        TemporaryFolders.Delete(_folder);
         if (Testbed is not null)
         {
             await Testbed.DisposeAsync();

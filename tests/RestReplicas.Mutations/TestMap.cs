@@ -19,7 +19,7 @@ internal static class TestMap
 
     /// <summary>Of the tests with processes, those of what the client and the tool do themselves, and of what nodes do when something fails.</summary>
     private static readonly string[] Quick =
-        [".DotNet.", ".FailoverTests", ".Import.", ".Export.", ".Verification.", ".Faults.", ".TraceTests", ".StopTests"];
+        [".DotNet.", ".FailoverTests", ".Import.", ".Export.", ".Verification.", ".Faults.", ".TraceTests", ".ShutdownTests"];
 
     /// <returns>The test projects for a folder.</returns>
     public static string[] ProjectsOf(string folder) => folder.Split('/') switch

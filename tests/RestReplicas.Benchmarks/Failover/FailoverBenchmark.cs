@@ -44,7 +44,7 @@ internal sealed class FailoverBenchmark(FailoverPlan plan)
     private async Task Measure(Fault fault, string store, Func<Testbed, string, HttpStore> make, CancellationToken cancelled)
     {
         Console.WriteLine($"{fault.Name}, {store}: starting three members");
-        await using var testbed = await Testbed.Lay();
+        await using var testbed = await Testbed.Create();
         _cables = testbed.Cables;
         await using var cluster = make(testbed, Logs(fault, store));
         await cluster.Begin(cancelled);

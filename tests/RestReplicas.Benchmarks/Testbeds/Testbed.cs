@@ -12,7 +12,8 @@ internal abstract class Testbed : IAsyncDisposable
     public abstract string Here { get; }
 
     /// <summary>A namespace of its own for each member where the machine allows it.</summary>
-    public static async Task<Testbed> Lay() => await Namespaces.TryLay(Members) is { } spaces ? new NamespaceTestbed(spaces) : new Loopback();
+    public static async Task<Testbed> Create() =>
+        await Namespaces.TryCreate(Members) is { } spaces ? new NamespaceTestbed(spaces) : new Loopback();
 
     public abstract Uri ForClients(int member);
 

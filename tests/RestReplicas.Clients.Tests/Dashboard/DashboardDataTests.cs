@@ -46,7 +46,7 @@ public sealed class DashboardDataTests(ServedCluster served) : DashboardTest(ser
         await Open("data/columns");
         await Expect(Page.Locator(".scroll:not(.stale) th")).ToHaveTextAsync(["id", "a", "b", "c", "d", "e", "f", "g", "changed"]);
         await Button("Columns 2 hidden").ClickAsync();
-        await Browser.Picture(Page, "columns");
+        await Browser.SaveScreenshot(Page, "columns");
         await Page.GetByLabel("h", new() { Exact = true }).CheckAsync();
         await Page.GetByLabel("a", new() { Exact = true }).UncheckAsync();
         await Expect(Page.Locator(".scroll:not(.stale) th")).ToHaveTextAsync(["id", "b", "c", "d", "e", "f", "g", "h", "changed"]);
@@ -224,7 +224,7 @@ public sealed class DashboardDataTests(ServedCluster served) : DashboardTest(ser
         await Filter(typed, "gt", "20");
 
         await Expect(Page.GetByText(new Regex($"'{typed}'.*'{stored}'"))).ToBeVisibleAsync();
-        await Browser.Picture(Page, "other-spelling");
+        await Browser.SaveScreenshot(Page, "other-spelling");
         await Page.GetByRole(AriaRole.Link, new() { Name = $"Filter by {stored}" }).ClickAsync();
         await Expect(Ids).ToHaveTextAsync(["1"]);
 

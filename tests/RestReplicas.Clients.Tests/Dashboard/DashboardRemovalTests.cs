@@ -30,7 +30,7 @@ public sealed class DashboardRemovalTests(ServedCluster served) : DashboardTest(
         await Expect(Button("Undo")).ToHaveCountAsync(0); // the page was closed
         await Delete("Delete all 2 …", "Delete all 2 of old?", "You can undo this");
         await Expect(Ids).ToHaveCountAsync(0);
-        await Browser.Picture(Page, "deleted");
+        await Browser.SaveScreenshot(Page, "deleted");
         await Button("Undo").ClickAsync();
         await Expect(Ids).ToHaveTextAsync(["1", "2"]);
         var (leader, _) = await Served.Roles();
@@ -100,7 +100,7 @@ public sealed class DashboardRemovalTests(ServedCluster served) : DashboardTest(
             var collection = settings == "expires 1s;" ? "cached" : "uncached";
             var path = $"/v1/{collection}/{id}";
             await Served.Put(path + (end == "never" ? "" : $"?expires={end}"), """{"n":1}""");
-            await Served.Cluster.AllHave(path);
+            await Served.Cluster.WaitForDocumentOnAllNodes(path);
             await Page.GotoAsync($"{proxy.Url}/#/data/{collection}/{id}");
             await Expect(Page.GetByText("Expires on 31 Dec 2099")).ToHaveCountAsync(end == "never" ? 0 : 1);
             await Button("Edit").ClickAsync();
@@ -108,7 +108,7 @@ public sealed class DashboardRemovalTests(ServedCluster served) : DashboardTest(
             await Button("Save").ClickAsync();
             await Expect(Button("Edit")).ToBeVisibleAsync();
             await Expect(Json).ToContainTextAsync("2");
-            await Browser.Picture(Page, "expiring-document");
+            await Browser.SaveScreenshot(Page, "expiring-document");
 
             var (leader, _) = await Served.Roles();
             using var stored = await leader.Http.GetAsync(path, TestContext.Current.CancellationToken);
@@ -121,7 +121,7 @@ public sealed class DashboardRemovalTests(ServedCluster served) : DashboardTest(
         await Button(button).ClickAsync();
         await Expect(Page.Locator("#confirming h2")).ToHaveTextAsync(question);
         await Expect(Page.Locator("#confirming p").First).ToContainTextAsync(explanation);
-        await Browser.Picture(Page, "deleting");
+        await Browser.SaveScreenshot(Page, "deleting");
         await Confirm("Delete");
     }
 }

@@ -40,7 +40,7 @@ public sealed class DashboardSchemaTests(ServedCluster served) : DashboardTest(s
         await Button("Propose a schema").ClickAsync();
         await Expect(Page.GetByText("2 of 60 documents would not fit.")).ToBeVisibleAsync();
         await Expect(Page.Locator(".warning li")).ToHaveTextAsync(["x1: day does not fit", "x2: room is missing"]);
-        await Browser.Picture(Page, "proposal");
+        await Browser.SaveScreenshot(Page, "proposal");
         await Field("room is required").UncheckAsync();
         await Button("Save the schema").ClickAsync();
         await Expect(Page.GetByRole(AriaRole.Dialog)).ToContainTextAsync("1 of 60 documents would not fit.");

@@ -10,7 +10,8 @@ public sealed class DashboardStatusTests(ServedCluster served) : BrowserTest
     [Fact]
     public async Task The_card_of_a_node_with_a_wrong_cluster_secret_names_that_setting()
     {
-        var cluster = await StartCluster(new() { Patient = true, Settings = { ["Cluster__Secret"] = "the secret of this cluster" } });
+        var cluster = await StartCluster(
+            new() { HasLongTimeouts = true, Settings = { ["Cluster__Secret"] = "the secret of this cluster" } });
         var leader = await cluster.Leader();
         var odd = cluster.Nodes.First(node => node != leader);
         await odd.Kill();
@@ -22,13 +23,13 @@ public sealed class DashboardStatusTests(ServedCluster served) : BrowserTest
         var card = Page.GetByLabel("Nodes").GetByRole(AriaRole.Listitem).Filter(new() { Has = Page.GetByRole(AriaRole.Heading, new() { Name = odd.Name }) });
         await Expect(card).ToContainTextAsync("does not answer");
         await Expect(card).ToContainTextAsync(new Regex($"last said: .*{odd.Name}.*Cluster:Secret"));
-        await Browser.Picture(Page, "another-secret");
+        await Browser.SaveScreenshot(Page, "another-secret");
     }
 
     [Fact]
     public async Task A_save_that_waits_for_a_majority_shows_the_reason()
     {
-        var cluster = await StartCluster(new() { Patient = true });
+        var cluster = await StartCluster(new() { HasLongTimeouts = true });
         var leader = await cluster.Leader();
         await Page.GotoAsync($"{leader.Url}/#/new?collection=books");
         await Expect(Button("Save")).ToBeVisibleAsync();
@@ -37,7 +38,7 @@ public sealed class DashboardStatusTests(ServedCluster served) : BrowserTest
         await Button("Save").ClickAsync();
 
         await Expect(Page.GetByText("Saving … No majority answers: nothing can be written.")).ToBeVisibleAsync();
-        await Browser.Picture(Page, "saving");
+        await Browser.SaveScreenshot(Page, "saving");
     }
 
     [Fact]
@@ -51,7 +52,7 @@ public sealed class DashboardStatusTests(ServedCluster served) : BrowserTest
 
         await ChangeStatus(status => (status["level"], status["nextLevel"]) = (1, 2));
         await Expect(button).ToBeVisibleAsync();
-        await Browser.Picture(Page, "upgrade");
+        await Browser.SaveScreenshot(Page, "upgrade");
         await button.ClickAsync();
         await Expect(Page.Locator("#upgrade")).ToContainTextAsync(new Regex("level [0-9]+"));
     }
@@ -71,12 +72,12 @@ public sealed class DashboardStatusTests(ServedCluster served) : BrowserTest
         await Expect(cards.Nth(0)).ToContainTextAsync(new Regex(@"Last backup\s*47 hours ago\s*Last tried restore\s*3 hours ago\s*Could be restored up to\s*5 minutes ago"));
         await Expect(cards.Nth(1)).ToContainTextAsync(new Regex(@"Last backup\s*none is known\s*Last tried restore\s*none yet"));
         await Expect(cards.Nth(2).GetByText("Last backup")).ToBeHiddenAsync();
-        await Browser.Picture(Page, "last-backup");
+        await Browser.SaveScreenshot(Page, "last-backup");
         foreach (var (word, explanation) in ((string, string)[])[("leader", "A learner copies and answers too"), ("Applied up to", "a term is the time of one leader"), ("Lease", "The lease is a key in Redis.")])
         {
             await Button(word).First.PressAsync("Enter");
             await Expect(Page.GetByText(explanation)).ToBeVisibleAsync();
-            await Browser.Picture(Page, $"word-{word.Split(' ')[0]}");
+            await Browser.SaveScreenshot(Page, $"word-{word.Split(' ')[0]}");
             await Page.Keyboard.PressAsync("Escape");
         }
     }
@@ -100,11 +101,11 @@ public sealed class DashboardStatusTests(ServedCluster served) : BrowserTest
         var line = Page.GetByText("This is restreplicas.");
         await Expect(line).ToHaveTextAsync(new Regex("restreplicas-2 .*n2.*<b>odd</b>"));
         Assert.Equal(["http://127.0.0.1:8182/#/data"], await line.Locator("a[href]").EvaluateAllAsync<string[]>("links => links.map(link => link.href)"));
-        await Browser.Picture(Page, "neighbours-data");
+        await Browser.SaveScreenshot(Page, "neighbours-data");
         await Page.GetByRole(AriaRole.Link, new() { Name = "Cluster", Exact = true }).ClickAsync();
         await Expect(line).ToBeVisibleAsync();
         await Expect(Page.GetByRole(AriaRole.Log)).ToContainTextAsync("n1 hands leadership over to n2. n1 leads 2 of the clusters.");
-        await Browser.Picture(Page, "neighbours");
+        await Browser.SaveScreenshot(Page, "neighbours");
     }
 
     /// <summary>A leader knows all voters, but no learner that was gone before it led. In a planned hand-over nobody leads for a moment.</summary>
@@ -171,7 +172,7 @@ public sealed class DashboardStatusTests(ServedCluster served) : BrowserTest
 
         await Expect(Page.GetByRole(AriaRole.Link, new() { Name = "New document" })).ToBeVisibleAsync();
         await Expect(Page.GetByText("That key may not do this.")).ToBeHiddenAsync();
-        await Browser.Picture(Page, "may-only-read");
+        await Browser.SaveScreenshot(Page, "may-only-read");
         await Page.GetByRole(AriaRole.Link, new() { Name = "Cluster", Exact = true }).ClickAsync();
         await Expect(Page.GetByText("That key may not do this.")).ToBeVisibleAsync();
     }

@@ -55,7 +55,7 @@ public sealed class DashboardTaskTests(ServedCluster served) : DashboardTest(ser
         await Expect(Page.Locator("[aria-invalid]")).ToHaveCountAsync(2);
         await Expect(Field("nights")).ToHaveAccessibleDescriptionAsync("The number must be at least 1.");
         await Expect(Field("arrival")).ToHaveAccessibleDescriptionAsync("""The member "arrival" is required.""");
-        await Browser.Picture(Page, "refused");
+        await Browser.SaveScreenshot(Page, "refused");
 
         await Field("nights").FillAsync("3");
         await Field("arrival").FillAsync("2027-08-02");
@@ -114,7 +114,7 @@ public sealed class DashboardTaskTests(ServedCluster served) : DashboardTest(ser
     {
         static string Booking(int room, string arrival) => $$"""{"room":{{room}},"arrival":"{{arrival}}"}""";
 
-        await Define("months", "night", """{"paths":["room","arrival"],"unique":true}""");
+        await DefineIndex("months", "night", """{"paths":["room","arrival"],"unique":true}""");
         await Store("months", Enumerable.Range(1, 6).Select(i => ($"b{i}", Booking(i, i < 6 ? "2027-08-15" : "2027-09-15"))));
         var deleted = await TimeOf(() => Send("DELETE", "months?room[gte]=2"), "months/b2");
         await Served.Put("/v1/months/sold", Booking(3, "2027-08-15"));
@@ -129,7 +129,7 @@ public sealed class DashboardTaskTests(ServedCluster served) : DashboardTest(ser
         await Expect(Page.Locator("tbody .id")).ToHaveTextAsync(["b1", "b2missing", "b3missing, conflict", "b4missing", "b5missing"]);
         await Expect(Page.Locator(".conflicts li")).ToHaveTextAsync("b3: its combination of room and arrival now belongs to sold.");
         await Expect(Link("sold")).ToHaveAttributeAsync("href", "#/data/months/sold");
-        await Browser.Picture(Page, "missing");
+        await Browser.SaveScreenshot(Page, "missing");
 
         await Button("Restore 3 documents …").ClickAsync();
         await Confirm("Cancel");

@@ -18,8 +18,8 @@ public abstract class DashboardTest(ServedCluster served) : BrowserTest
     private protected ILocator Json => Page.GetByLabel("Document", new() { Exact = true });
 
     /// <summary>Without the 404 by which a node says that a collection has no schema.</summary>
-    private protected IEnumerable<string> Complaints =>
-        Browser.Complaints.Where(complaint => !complaint.EndsWith("404 (Not Found)", StringComparison.Ordinal));
+    private protected IEnumerable<string> ConsoleErrors =>
+        Browser.ConsoleErrors.Where(complaint => !complaint.EndsWith("404 (Not Found)", StringComparison.Ordinal));
 
     private protected static async Task<string> Curl(
         ReplicaProcess node, string method, string path, string? json = null, string? actor = null)
@@ -43,7 +43,7 @@ public abstract class DashboardTest(ServedCluster served) : BrowserTest
     }
 
     /// <summary>Creates an index, and waits until it has checked the stored documents.</summary>
-    private protected Task Define(string collection, string name, string index) => Eventually.Holds(async () =>
+    private protected Task DefineIndex(string collection, string name, string index) => Eventually.Holds(async () =>
     {
         await Served.Put($"/v1/{collection}/_indexes/{name}", index);
         return (await Read($"{collection}/_indexes/{name}")).Contains("\"state\":\"ready\"", StringComparison.Ordinal);

@@ -22,14 +22,14 @@ public sealed class DashboardTests(ServedCluster served) : DashboardTest(served)
         await Expect(Page.GetByRole(AriaRole.Log)).ToContainTextAsync($"{follower.Name} leads, in term");
         Assert.Equal(1, asked);
         await Expect(Page.GetByText("You cannot change the leader or the voters")).ToBeHiddenAsync();
-        await Browser.Picture(Page, "dashboard");
-        Assert.Empty(Browser.Complaints);
+        await Browser.SaveScreenshot(Page, "dashboard");
+        Assert.Empty(Browser.ConsoleErrors);
     }
 
     [Fact]
     public async Task The_dashboard_keeps_working_after_the_node_that_served_it_is_killed()
     {
-        var cluster = await StartCluster(new() { Patient = true });
+        var cluster = await StartCluster(new() { HasLongTimeouts = true });
         var leader = await cluster.Leader();
         await Page.GotoAsync(leader.Url);
         await Expect(Verdict()).ToHaveTextAsync($"{leader.Name} leads.");
@@ -41,14 +41,16 @@ public sealed class DashboardTests(ServedCluster served) : DashboardTest(served)
         await Expect(Page.GetByRole(AriaRole.Status).First).ToContainTextAsync($"{leader.Name} does not answer; if one more fails, writes stop.");
         await Expect(Page.GetByRole(AriaRole.Log)).ToContainTextAsync(new Regex($"({others}) leads, in term"));
         await Expect(Page.GetByText($"Events of {leader.Name} are missing")).ToBeVisibleAsync();
-        await Browser.Picture(Page, "dashboard-after-a-failover");
-        Assert.All(Browser.Complaints, complaint => Assert.StartsWith("Failed to load resource: net::ERR_", complaint, StringComparison.Ordinal));
+        await Browser.SaveScreenshot(Page, "dashboard-after-a-failover");
+        Assert.All(
+            Browser.ConsoleErrors,
+            complaint => Assert.StartsWith("Failed to load resource: net::ERR_", complaint, StringComparison.Ordinal));
     }
 
     [Fact]
     public async Task Behind_a_load_balancer_the_dashboard_hides_admin_buttons_and_links_to_the_nodes()
     {
-        var cluster = await StartCluster(new() { Patient = true, Settings = { ["Writes__OnFollower"] = "Forward" } });
+        var cluster = await StartCluster(new() { HasLongTimeouts = true, Settings = { ["Writes__OnFollower"] = "Forward" } });
         await using var proxy = await HaproxyProcess.Start(cluster);
 
         await Page.GotoAsync(proxy.Url);
@@ -56,7 +58,7 @@ public sealed class DashboardTests(ServedCluster served) : DashboardTest(served)
         var homes = Page.GetByText("Use a node's own address:");
         await Expect(homes.GetByRole(AriaRole.Link)).ToHaveTextAsync(cluster.Nodes.Select(node => node.Url));
         await Expect(Page.Locator(".actions button:visible")).ToHaveCountAsync(0);
-        await Browser.Picture(Page, "dashboard-behind-haproxy");
+        await Browser.SaveScreenshot(Page, "dashboard-behind-haproxy");
 
         await homes.GetByRole(AriaRole.Link).First.ClickAsync();
         await Expect(Button("Hand leadership over")).ToBeVisibleAsync();
@@ -72,7 +74,7 @@ public sealed class DashboardTests(ServedCluster served) : DashboardTest(served)
         await Page.GotoAsync(leader.Url);
 
         await Expect(Page.GetByText($"Last error: {Markup}")).ToBeVisibleAsync();
-        Assert.Empty(Browser.Complaints);
+        Assert.Empty(Browser.ConsoleErrors);
     }
 
     [Fact]
@@ -83,8 +85,8 @@ public sealed class DashboardTests(ServedCluster served) : DashboardTest(served)
         const string Edda = "/v1/dashboard/edda";
         await Served.Put(Edda, Document);
         await Served.Put("/v1/dashboard/other", """{"title":"Other","pages":7}""");
-        await Served.Cluster.AllHave("/v1/dashboard/other");
-        await GiveNodesTime();
+        await Served.Cluster.WaitForDocumentOnAllNodes("/v1/dashboard/other");
+        await ExtendRequestTimeouts();
         await Page.GotoAsync($"{follower.Url}/#/data/dashboard");
         await Expect(Page.GetByRole(AriaRole.Row)).ToHaveCountAsync(3);
 
@@ -94,7 +96,7 @@ public sealed class DashboardTests(ServedCluster served) : DashboardTest(served)
         await Expect(Page.GetByRole(AriaRole.Cell, new() { Name = "12345678901234567890.10" })).ToBeVisibleAsync();
         await Expect(Page.GetByRole(AriaRole.Cell, new() { Name = "<b>Edda</b>" })).ToBeVisibleAsync();
         await Expect(Page.GetByText($"Read from {follower.Name}, at most")).ToBeVisibleAsync();
-        await Browser.Picture(Page, "documents");
+        await Browser.SaveScreenshot(Page, "documents");
 
         await Link("edda").PressAsync("Enter");
         await Button("Edit").PressAsync("Enter");
@@ -107,7 +109,7 @@ public sealed class DashboardTests(ServedCluster served) : DashboardTest(served)
         [
             """  "title": "<b>Edda</b>",""", """  "pages": 301""", """  "title": "<b>Saga</b>",""", """  "pages": 300""",
         ]);
-        await Browser.Picture(Page, "conflict");
+        await Browser.SaveScreenshot(Page, "conflict");
         await Button("Save over it").PressAsync("Enter");
         await Expect(Button("Edit")).ToBeVisibleAsync();
         Assert.Equal(Document.Replace("300", "301", StringComparison.Ordinal), await leader.Http.GetStringAsync(Edda, TestContext.Current.CancellationToken));
@@ -116,7 +118,7 @@ public sealed class DashboardTests(ServedCluster served) : DashboardTest(served)
         await Button("Delete …").PressAsync("Enter");
         await Button("Delete").PressAsync("Enter");
         await Expect(Page.GetByRole(AriaRole.Row)).ToHaveCountAsync(2);
-        Assert.Equal(["Failed to load resource: the server responded with a status of 412 (Precondition Failed)"], Complaints);
+        Assert.Equal(["Failed to load resource: the server responded with a status of 412 (Precondition Failed)"], ConsoleErrors);
     }
 
     [Fact]

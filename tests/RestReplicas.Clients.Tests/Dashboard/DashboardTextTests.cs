@@ -13,23 +13,23 @@ public sealed class DashboardTextTests(ServedCluster served) : DashboardTest(ser
         const string Document = "{ \"a\u202eb\": \"x\u2066y\u007f\",\t\"escaped\":\"\\u202Ez\\u00f8\", \"שלום\":\"עולם\" }";
         var (leader, _) = await Served.Roles();
         await Served.Put("/v1/texts/odd", Document);
-        await GiveNodesTime();
+        await ExtendRequestTimeouts();
         await Page.GotoAsync($"{leader.Url}/#/data/texts");
         await Expect(Page.GetByRole(AriaRole.Columnheader, new() { Name = @"a\u202eb" })).ToBeVisibleAsync();
         await Expect(Page.GetByRole(AriaRole.Cell, new() { Name = @"x\u2066y\u007f" })).ToBeVisibleAsync();
-        await Browser.Picture(Page, "odd-text-list");
+        await Browser.SaveScreenshot(Page, "odd-text-list");
 
         await Link("odd").ClickAsync();
         var shown = Json;
         await Expect(shown).ToContainTextAsync(@"""a\u202eb"": ""x\u2066y\u007f""");
         await Expect(shown).ToContainTextAsync(@"""escaped"": ""\u202ezø""");
-        await Browser.Picture(Page, "odd-text");
+        await Browser.SaveScreenshot(Page, "odd-text");
 
         await Button("Edit").ClickAsync();
         Assert.Contains(@"""a\u202eb"": ""x\u2066y\u007f""", await shown.InputValueAsync(), StringComparison.Ordinal);
         await Page.Keyboard.PressAsync("Control+s");
         await Expect(Button("Edit")).ToBeVisibleAsync();
         Assert.Equal(Document, await leader.Http.GetStringAsync("/v1/texts/odd", TestContext.Current.CancellationToken));
-        Assert.Empty(Complaints);
+        Assert.Empty(ConsoleErrors);
     }
 }

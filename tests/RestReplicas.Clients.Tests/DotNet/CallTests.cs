@@ -36,8 +36,8 @@ public sealed class CallTests
             DELETE /v1/counters/a If-Match: "1.1" 
             PUT /v1/counters/_indexes/_byCount Content-Type: application/json {"path":"count"}
             """,
-            string.Join('\n', nodes.Got.Select(got => $"{got.Method} {got.Target} {got.Headers} {got.Body}")));
-        Assert.Equal(["k1", "k2", "k3", "k4"], nodes.Got.Select(got => got.Key).Where(key => key is { Length: 2 }));
+            string.Join('\n', nodes.Received.Select(got => $"{got.Method} {got.Target} {got.Headers} {got.Body}")));
+        Assert.Equal(["k1", "k2", "k3", "k4"], nodes.Received.Select(got => got.Key).Where(key => key is { Length: 2 }));
     }
 
     [Fact]
@@ -64,7 +64,7 @@ public sealed class CallTests
         var position = await store.CreateBatch().Put(counters, "a", One, "1.1").Add(counters, "b", One).Patch(counters, "c", "{}", "1.2").Delete(counters, "d", "1.3")
             .Check(counters, "e", "1.4").Check(counters, "f", null).ExecuteAsync("mine", Cancelled);
 
-        Assert.Equal(("1.5", "mine"), (position, nodes.Got.Single().Key)); // of the first attempt, if it was learnt of by repeating
+        Assert.Equal(("1.5", "mine"), (position, nodes.Received.Single().Key)); // of the first attempt, if it was learnt of by repeating
         Assert.Equal(
             """
             {"op":"put","id":"a","ifMatch":"1.1","document":{"owner":"one","count":1}}
@@ -74,7 +74,7 @@ public sealed class CallTests
             {"op":"check","id":"e","ifMatch":"1.4"}
             {"op":"check","id":"f","ifNoneMatch":"*"}
             """,
-            string.Join('\n', JsonElement.Parse(nodes.Got.Single().Body.Replace("\"collection\":\"counters\",", "", StringComparison.Ordinal)).GetProperty("operations").EnumerateArray()));
+            string.Join('\n', JsonElement.Parse(nodes.Received.Single().Body.Replace("\"collection\":\"counters\",", "", StringComparison.Ordinal)).GetProperty("operations").EnumerateArray()));
     }
 
     [Fact]
@@ -96,8 +96,8 @@ public sealed class CallTests
                 "n1 /v1/counters/a ", "n1 /v1/counters/a ", """n1 /v1/counters/a {"owner":"one","count":11,"é":1}""", """n9 /v1/counters/a {"owner":"one","count":11,"é":1}""",
                 "n9 /v1/counters/a?minPosition=1.2 ", """n9 /v1/counters/a {"owner":"one","count":12,"é":2}""",
             ],
-            nodes.Got.Select(got => $"{got.Node} {got.Target} {got.Body}"));
-        Assert.Equal(2, nodes.Got.Select(got => got.Key).OfType<string>().Distinct().Count());
+            nodes.Received.Select(got => $"{got.Node} {got.Target} {got.Body}"));
+        Assert.Equal(2, nodes.Received.Select(got => got.Key).OfType<string>().Distinct().Count());
     }
 
     [Theory]
@@ -123,7 +123,7 @@ public sealed class CallTests
             where T : notnull
         {
             await store.Collection<T>("shapes").UpdateAsync("a", change, Cancelled);
-            stored = nodes.Got[^1].Body;
+            stored = nodes.Received[^1].Body;
         }
     }
 
@@ -146,9 +146,9 @@ public sealed class CallTests
         {
             var raw = store.Collection<T>("raw");
             var document = await raw.UpdateAsync("a", document => document, Cancelled);
-            Assert.Equal(text, nodes.Got[^1].Body);
+            Assert.Equal(text, nodes.Received[^1].Body);
             await store.CreateBatch().Put(raw, "a", document.Value).ExecuteAsync(cancellationToken: Cancelled);
-            Assert.Contains($"\"document\":{text}", nodes.Got[^1].Body, StringComparison.Ordinal);
+            Assert.Contains($"\"document\":{text}", nodes.Received[^1].Body, StringComparison.Ordinal);
         }
     }
 
@@ -166,7 +166,9 @@ public sealed class CallTests
         await nodes.Counters().ListAsync(cancellationToken: Cancelled).ToListAsync(Cancelled);
 
         Assert.Equal(Enumerable.Repeat(new Document<Counter>("a", One, "1.7") { ExpiresAt = Noon, UpdatedAt = Noon }, 2), listed);
-        Assert.Equal([$"?consistency=local&{Sent}", $"?consistency=local&cursor=x%3D1&{Sent}", "", "?cursor=x%3D1"], nodes.Got.Select(got => got.Target["/v1/counters".Length..]));
+        Assert.Equal(
+            [$"?consistency=local&{Sent}", $"?consistency=local&cursor=x%3D1&{Sent}", "", "?cursor=x%3D1"],
+            nodes.Received.Select(got => got.Target["/v1/counters".Length..]));
     }
 
     [Fact]
@@ -187,7 +189,8 @@ public sealed class CallTests
 
         var first = new Change<Counter>("counters", "a", ChangeKind.Created, One, "1.5", Noon, "1.2");
         Assert.Equal([first, first with { Id = "b", Kind = ChangeKind.Deleted, Value = null }, first with { Id = "c", Kind = ChangeKind.Replaced, Position = "1.5" }, first with { Position = "1.7" }], seen);
-        Assert.Equal(["1.2", "1.2", "1.7"], nodes.Got.Select(got => Regex.Match(got.Target, "^/v1/counters/_changes\\?since=(.*)&include=document&limit=1000&wait=5000$").Groups[1].Value));
+        Assert.Equal(["1.2", "1.2", "1.7"], nodes.Received.Select(
+            got => Regex.Match(got.Target, "^/v1/counters/_changes\\?since=(.*)&include=document&limit=1000&wait=5000$").Groups[1].Value));
     }
 
     [Theory]

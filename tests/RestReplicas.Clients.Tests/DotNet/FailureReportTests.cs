@@ -35,7 +35,8 @@ public sealed class FailureReportTests
 
         var error = Assert.IsType<ReplicaStoreException>(cancelled.InnerException);
         Assert.Equal(("no-leader", null), (error.Problem, error.StatusCode));
-        Assert.True(error.Message.Names("http://n1 closed", "http://n2 answers 503 no-leader: No.", "http://n3 closed"), error.Message);
+        Assert.True(
+            error.Message.ContainsAll("http://n1 closed", "http://n2 answers 503 no-leader: No.", "http://n3 closed"), error.Message);
         Assert.Equal(3, Regex.Count(error.Message, "closed|answers"));
     }
 

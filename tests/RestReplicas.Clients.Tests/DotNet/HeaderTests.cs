@@ -29,7 +29,7 @@ public sealed class HeaderTests
         Assert.Equal("1.8", (await nodes.Counters().UpdateAsync("a", counter => counter, Cancelled)).Version);
         Assert.Equal(new("one", 1), (await nodes.Counters().GetAsync("a", cancellationToken: Cancelled))!.Value);
 
-        Assert.Equal(requests, string.Join(' ', nodes.Got.Select(got => got.Method + got.Target["/v1/counters".Length..])));
+        Assert.Equal(requests, string.Join(' ', nodes.Received.Select(got => got.Method + got.Target["/v1/counters".Length..])));
     }
 
     [Fact]
@@ -57,7 +57,7 @@ public sealed class HeaderTests
     {
         var failures = new Failures(Write);
         failures.Add(new("http://n1"), new OperationCanceledException(), wasSent, TimeSpan.FromSeconds(7));
-        Assert.Equal((true, 7000), (failures.Reason.Names("http://n1 "), failures.Backoff.TotalMilliseconds));
+        Assert.Equal((true, 7000), (failures.Reason.ContainsAll("http://n1 "), failures.Backoff.TotalMilliseconds));
         failures.Add(new("http://n1"), new HttpRequestException("refused"), wasSent: false, TimeSpan.Zero);
 
         var error = Assert.IsType<ReplicaStoreException>(failures.GiveUp(Cancelled));
@@ -80,7 +80,7 @@ public sealed class HeaderTests
 
         failures.Add(new("http://n1"), await Client.Sending.Answer.Read(response, silence, TimeSpan.FromSeconds(1)));
 
-        Assert.Equal((true, milliseconds), (failures.Reason.Names("http://n1 ", reason), failures.Backoff.TotalMilliseconds));
+        Assert.Equal((true, milliseconds), (failures.Reason.ContainsAll("http://n1 ", reason), failures.Backoff.TotalMilliseconds));
     }
 
     [Theory]

@@ -20,7 +20,7 @@ public sealed class HealthCheckTests(KeyedNode node)
 
         Assert.Equal(HealthStatus.Healthy, report.Entries["RestReplicas"].Status);
         var keyless = report.Entries["RestReplicas:keyless"];
-        Assert.Equal((HealthStatus.Unhealthy, true), (keyless.Status, keyless.Description.Names("No key was sent")));
+        Assert.Equal((HealthStatus.Unhealthy, true), (keyless.Status, keyless.Description.ContainsAll("No key was sent")));
     }
 
     [Fact]
@@ -40,8 +40,9 @@ public sealed class HealthCheckTests(KeyedNode node)
 
         var entry = (await Check(services)).Entries["store"];
 
-        Assert.Equal((HealthStatus.Degraded, "ready", true), (entry.Status, entry.Tags.Single(), entry.Description.Names("http://n1")));
-        Assert.All(nodes.Got, got => Assert.EndsWith("consistency=linearizable", got.Target, StringComparison.Ordinal));
+        Assert.Equal(
+            (HealthStatus.Degraded, "ready", true), (entry.Status, entry.Tags.Single(), entry.Description.ContainsAll("http://n1")));
+        Assert.All(nodes.Received, got => Assert.EndsWith("consistency=linearizable", got.Target, StringComparison.Ordinal));
     }
 
     private static async Task<HealthReport> Check(IServiceCollection services)

@@ -53,7 +53,7 @@ public sealed class HostingTests
 
         var error = await Assert.ThrowsAnyAsync<Exception>(() => Start(builder));
 
-        Assert.True(error.Message.Names(setting, hint), error.Message);
+        Assert.True(error.Message.ContainsAll(setting, hint), error.Message);
         Assert.DoesNotContain("secret", $"{error}", StringComparison.OrdinalIgnoreCase);
     }
 
@@ -99,7 +99,7 @@ public sealed class HostingTests
 
         using var host = await Start(builder);
 
-        Assert.True(logs.Text.Names("RestReplicas:Key", "RestReplicas:ApiKey", "RestReplicas:Timout"), logs.Text);
+        Assert.True(logs.Text.ContainsAll("RestReplicas:Key", "RestReplicas:ApiKey", "RestReplicas:Timout"), logs.Text);
         Assert.Equal(2, logs.Text.Split('\n').Length);
         Assert.DoesNotContain("secret", logs.Text, StringComparison.Ordinal);
     }
@@ -115,7 +115,7 @@ public sealed class HostingTests
         using var host = await Start(builder);
         await Write(Assert.Single(host.Services.GetServices<ReplicaStore>()));
 
-        Assert.Equal("test", nodes.Got[^1].Node);
+        Assert.Equal("test", nodes.Received[^1].Node);
     }
 
     [Fact]
@@ -149,7 +149,7 @@ public sealed class HostingTests
         await Write(host.Services.GetRequiredService<ReplicaStore>());
         await Write(host.Services.GetRequiredKeyedService<ReplicaStore>("archive"));
 
-        Assert.Equal(("shop", "archive"), (shop.Got[^1].Node, archive.Got[^1].Node));
+        Assert.Equal(("shop", "archive"), (shop.Received[^1].Node, archive.Received[^1].Node));
     }
 
     [Fact]
@@ -161,7 +161,7 @@ public sealed class HostingTests
 
         var error = await Assert.ThrowsAsync<OptionsValidationException>(() => Start(builder));
 
-        Assert.True(error.Message.Names("RestReplicas:archive:Nodes", "ConnectionStrings:archive"), error.Message);
+        Assert.True(error.Message.ContainsAll("RestReplicas:archive:Nodes", "ConnectionStrings:archive"), error.Message);
     }
 
     [Fact]
@@ -179,7 +179,7 @@ public sealed class HostingTests
         using var host = await Start(builder);
         await Write(host.Services.GetRequiredService<ReplicaStore>());
 
-        Assert.Contains($"Idempotency-Key: {nodes.Got[^1].Key}", logs.Text, StringComparison.Ordinal);
+        Assert.Contains($"Idempotency-Key: {nodes.Received[^1].Key}", logs.Text, StringComparison.Ordinal);
         Assert.DoesNotContain("rr_key", logs.Text, StringComparison.Ordinal);
     }
 

@@ -64,7 +64,7 @@ public sealed class LeaseRenewalTests
             return lease.Term.SentAt > first.SentAt;
         });
 
-        Assert.Contains(Renewal.ReplaceLineEndings(""), nodes.Got.Select(got => got.Body));
+        Assert.Contains(Renewal.ReplaceLineEndings(""), nodes.Received.Select(got => got.Body));
     }
 
     [Theory]
@@ -76,7 +76,7 @@ public sealed class LeaseRenewalTests
         var isAcquired = new TaskCompletionSource();
         using var nodes = Nodes(got => (isAcquired.Task.IsCompleted ? fault : null) switch
         {
-            "silent" => Silence(),
+            "silent" => NeverRespond(),
             "refusing" => Task.FromResult(Refusal(HttpStatusCode.Forbidden, "key-refused")),
             "throwing" => throw new InvalidOperationException("A handler has failed."),
             _ => Task.FromResult(Applied()),
@@ -116,7 +116,7 @@ public sealed class LeaseRenewalTests
         {
             if (got.Number == 2)
             {
-                await Eventually.Lasts(Lifetime);
+                await Eventually.HoldFaultFor(Lifetime);
             }
 
             return got.Number == 3 ? Refusal(HttpStatusCode.PreconditionFailed, "precondition-failed") : Applied($"1.{got.Number}");
@@ -134,7 +134,7 @@ public sealed class LeaseRenewalTests
 
         await using var lease = await nodes.Store().AcquireLeaseAsync("job", Hour, Cancelled);
 
-        Assert.Equal(["GET", "POST", "POST", "POST", "GET", "POST"], nodes.Got.Select(got => got.Method));
+        Assert.Equal(["GET", "POST", "POST", "POST", "GET", "POST"], nodes.Received.Select(got => got.Method));
     }
 
     [Fact]
@@ -153,7 +153,7 @@ public sealed class LeaseRenewalTests
     }
 
     /// <summary>Nodes that say that nobody holds the lease.</summary>
-    private static ScriptedNodes Nodes(Func<Got, Task<HttpResponseMessage>> answerBatch)
+    private static ScriptedNodes Nodes(Func<RecordedRequest, Task<HttpResponseMessage>> answerBatch)
     {
         var nodes = new ScriptedNodes(got =>
             got.Method == "GET" ? Task.FromResult(Refusal(HttpStatusCode.NotFound, "not-found")) : answerBatch(got));

@@ -6,25 +6,25 @@ namespace RestReplicas.Clients.Tests.DotNet;
 /// <param name="Target">The path and the query, without the time that the node has.</param>
 /// <param name="Headers">Without the keys.</param>
 /// <param name="Number">From 1.</param>
-internal sealed record Got(int Number, string Node, string Method, string Target, string? Key, string Headers, string Body);
+internal sealed record RecordedRequest(int Number, string Node, string Method, string Target, string? Key, string Headers, string Body);
 
 /// <summary>Nodes that answer as a test says, without a network. Requests for the list of nodes are not among them.</summary>
-internal sealed class ScriptedNodes(Func<Got, Task<HttpResponseMessage>> answer) : HttpMessageHandler
+internal sealed class ScriptedNodes(Func<RecordedRequest, Task<HttpResponseMessage>> answer) : HttpMessageHandler
 {
     private static readonly Regex Limit = new(@"timeout=\d+&|\?timeout=\d+$");
 
-    private readonly ConcurrentQueue<Got> _got = [];
+    private readonly ConcurrentQueue<RecordedRequest> _got = [];
 
-    public ScriptedNodes(Func<Got, HttpResponseMessage> answer)
+    public ScriptedNodes(Func<RecordedRequest, HttpResponseMessage> answer)
         : this(got => Task.FromResult(answer(got)))
     {
     }
 
     /// <summary>What the nodes say that the nodes are.</summary>
-    public IReadOnlyList<string> Named { get; init; } = [];
+    public IReadOnlyList<string> AdvertisedNodes { get; init; } = [];
 
     /// <summary>Where they say it.</summary>
-    public string Lists { get; init; } = "servers.json";
+    public string NodeListFile { get; init; } = "servers.json";
 
     /// <summary>The cluster to which a balancer sends requests for that list.</summary>
     public string? Cluster { get; init; }
@@ -33,7 +33,7 @@ internal sealed class ScriptedNodes(Func<Got, Task<HttpResponseMessage>> answer)
     public ReplicaStoreOptions Options { get; } = new() { ApiKey = "rr_key", NodeTimeout = TimeSpan.FromSeconds(10) };
 
     /// <summary>In the order in which it came.</summary>
-    public IReadOnlyList<Got> Got => [.. _got];
+    public IReadOnlyList<RecordedRequest> Received => [.. _got];
 
     public ReplicaStore Store(string nodes = "http://n1", TimeSpan? timeout = null, TimeSpan? nodeTimeout = null)
     {
@@ -67,22 +67,22 @@ internal sealed class ScriptedNodes(Func<Got, Task<HttpResponseMessage>> answer)
     public static HttpResponseMessage Redirect(string to) => new(HttpStatusCode.TemporaryRedirect) { Headers = { Location = new(to) } };
 
     /// <summary>As a process that was stopped: it takes the request, and says nothing.</summary>
-    public static Task<HttpResponseMessage> Silence() => new TaskCompletionSource<HttpResponseMessage>().Task;
+    public static Task<HttpResponseMessage> NeverRespond() => new TaskCompletionSource<HttpResponseMessage>().Task;
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         if (request.RequestUri!.AbsolutePath.StartsWith("/swagger", StringComparison.Ordinal))
         {
-            var servers = string.Join(',', Named.Select(url => $$"""{ "url": "{{url}}" }"""));
-            return request.RequestUri.AbsolutePath.EndsWith(Lists, StringComparison.Ordinal)
+            var servers = string.Join(',', AdvertisedNodes.Select(url => $$"""{ "url": "{{url}}" }"""));
+            return request.RequestUri.AbsolutePath.EndsWith(NodeListFile, StringComparison.Ordinal)
                 ? Answer(HttpStatusCode.OK, $$"""{ "openapi": "3.0.4", "servers": [{{servers}}], "externalDocs": { "url": "http://docs" } }""", cluster: Cluster)
                 : Answer(HttpStatusCode.NotFound);
         }
 
         Assert.Equal("rr_key", request.Headers.GetValues("X-Api-Key").Single());
         var body = request.Content is null ? "" : await request.Content.ReadAsStringAsync(cancellationToken);
-        var got = new Got(
-            Got.Count + 1,
+        var got = new RecordedRequest(
+            Received.Count + 1,
             request.RequestUri.Host,
             request.Method.Method,
             Limit.Replace(request.RequestUri.PathAndQuery, ""),

@@ -24,7 +24,8 @@ public sealed class SendingTests
         var nodes = new ScriptedNodes(got => got is { Node: "n1", Method: "PUT" } ? Redirect($"http://n9{got.Target}") : Written());
         var counters = nodes.Counters();
         await Eventually.Holds(async () => // soon enough, however busy the machine is
-            await counters.PutAsync("a", One, cancellationToken: Cancelled) is not null && await counters.GetAsync("a", cancellationToken: Cancelled) is not null && nodes.Got[^1].Node == "n9");
+            await counters.PutAsync("a", One, cancellationToken: Cancelled) is not null
+                && await counters.GetAsync("a", cancellationToken: Cancelled) is not null && nodes.Received[^1].Node == "n9");
     }
 
     [Theory]
@@ -37,7 +38,7 @@ public sealed class SendingTests
     public async Task The_client_refreshes_its_node_list_when_the_leader_changes()
     {
         var (leader, named) = ("n1", new List<string> { "http://n1" });
-        var nodes = new ScriptedNodes(got => got.Node == leader ? Written() : leader == "n2" ? Redirect($"http://n2{got.Target}") : throw new HttpRequestException("reset")) { Named = named };
+        var nodes = new ScriptedNodes(got => got.Node == leader ? Written() : leader == "n2" ? Redirect($"http://n2{got.Target}") : throw new HttpRequestException("reset")) { AdvertisedNodes = named };
         var counters = nodes.Counters();
         await counters.PutAsync("a", One, cancellationToken: Cancelled);
         named.AddRange(["http://n2", "http://n3"]);
@@ -45,7 +46,7 @@ public sealed class SendingTests
         {
             leader = next;
             await counters.PutAsync("a", One, cancellationToken: Cancelled);
-            Assert.Equal(leader, nodes.Got[^1].Node);
+            Assert.Equal(leader, nodes.Received[^1].Node);
         }
     }
 
@@ -71,18 +72,18 @@ public sealed class SendingTests
         var activity = Assert.Single(activities, activity => activity.DisplayName == "GET /v1/activities");
         Assert.Equal(["GET", "/v1/activities/a", "RestReplicas.Client.ReplicaStoreException"], activity.Tags.Select(tag => tag.Value));
         Assert.Equal((ActivityStatusCode.Error, error.Message), (activity.Status, activity.StatusDescription));
-        Assert.Equal((3, "GET /v1/activities/a failed: http://n1 answers 500 internal-error: No."), (nodes.Got.Count, error.Message));
+        Assert.Equal((3, "GET /v1/activities/a failed: http://n1 answers 500 internal-error: No."), (nodes.Received.Count, error.Message));
     }
 
     [Fact]
     public async Task The_client_tries_another_node_when_a_node_exceeds_NodeTimeout()
     {
         string? silent = null;
-        var nodes = new ScriptedNodes(got => got.Node == (silent ??= got.Node) ? Silence() : Task.FromResult(Written()));
+        var nodes = new ScriptedNodes(got => got.Node == (silent ??= got.Node) ? NeverRespond() : Task.FromResult(Written()));
 
         await Counters(nodes.Store("http://n1, http://n2/,http://n3,", nodeTimeout: TimeSpan.FromMilliseconds(50))).PutAsync("a", One, cancellationToken: Cancelled);
 
-        Assert.NotEqual(silent, nodes.Got[^1].Node); // not always the second: on a busy machine that one, too, may seem to be silent
+        Assert.NotEqual(silent, nodes.Received[^1].Node); // not always the second: on a busy machine that one, too, may seem to be silent
     }
 
     [Fact]
@@ -105,7 +106,7 @@ public sealed class SendingTests
                 .PutAsync("a", One, idempotencyKey: "mine", cancellationToken: Cancelled));
 
         Assert.Equal((WriteOutcome.Unknown, "mine", null, "1.9"), (error.Outcome, error.IdempotencyKey, error.StatusCode, error.Position));
-        Assert.InRange(nodes.Got.Count, 1, 3); // and a last time when its own is over
+        Assert.InRange(nodes.Received.Count, 1, 3); // and a last time when its own is over
     }
 
     [Fact]
@@ -115,7 +116,7 @@ public sealed class SendingTests
         var nodes = new ScriptedNodes(async got =>
         {
             await time.CancelAsync();
-            return await Silence();
+            return await NeverRespond();
         });
 
         var error = await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Counters(nodes.Store()).PutAsync("a", One, cancellationToken: time.Token));
@@ -177,14 +178,15 @@ public sealed class SendingTests
     [InlineData("http://n1", "http://n1/v1/counters/a")] // and so on for ever
     public async Task The_API_key_is_not_sent_to_a_redirect_target_that_is_not_a_node_or_downgrades_to_HTTP(string node, string elsewhere)
     {
-        var nodes = new ScriptedNodes(got => got.Number == 1 ? Written() : Redirect(elsewhere)) { Named = node.StartsWith("https", StringComparison.Ordinal) ? ["http://n3"] : [] };
+        var nodes = new ScriptedNodes(got => got.Number == 1 ? Written() : Redirect(elsewhere)) { AdvertisedNodes =
+            node.StartsWith("https", StringComparison.Ordinal) ? ["http://n3"] : [] };
         var counters = Counters(nodes.Store(node));
         await counters.PutAsync("a", One, cancellationToken: Cancelled);
         nodes.Options.Timeout = TimeSpan.FromMilliseconds(100);
 
         await Assert.ThrowsAsync<ReplicaStoreException>(() => counters.PutAsync("a", One, cancellationToken: Cancelled));
 
-        Assert.All(nodes.Got, got => Assert.Equal("n1", got.Node));
+        Assert.All(nodes.Received, got => Assert.Equal("n1", got.Node));
     }
 
     [Fact]
@@ -200,8 +202,10 @@ public sealed class SendingTests
         Assert.Equal("1.2", await store.GetPositionAsync(Cancelled)); // the node is behind
         await Assert.ThrowsAsync<ReplicaStoreException>(() => Counters(store).ChangesAsync(cancellationToken: Cancelled).FirstAsync(Cancelled).AsTask());
 
-        Assert.Equal(["/v1/_changes?limit=1", "/v1/counters/a", "/v1/_changes?limit=1", "/v1/counters/_changes?limit=1"], nodes.Got.Select(got => got.Target).SkipLast(1));
-        Assert.StartsWith("/v1/counters/_changes?since=1.2&", nodes.Got[^1].Target, StringComparison.Ordinal);
+        Assert.Equal(
+            ["/v1/_changes?limit=1", "/v1/counters/a", "/v1/_changes?limit=1", "/v1/counters/_changes?limit=1"],
+            nodes.Received.Select(got => got.Target).SkipLast(1));
+        Assert.StartsWith("/v1/counters/_changes?since=1.2&", nodes.Received[^1].Target, StringComparison.Ordinal);
     }
 
     private static ReplicaCollection<Counter> Counters(ReplicaStore store) => store.Collection<Counter>("counters");
@@ -222,7 +226,7 @@ public sealed class SendingTests
                 _ => Refusal(Enum.Parse<HttpStatusCode>(words[1]), "some"),
             };
         })
-        { Named = ["/", "http://n2"], Lists = lists, Cluster = cluster };
+        { AdvertisedNodes = ["/", "http://n2"], NodeListFile = lists, Cluster = cluster };
         var counters = Counters(nodes.Store(timeout: Timeout.InfiniteTimeSpan));
         foreach (var call in calls.Select(call => call.Split(": ")))
         {
@@ -237,7 +241,7 @@ public sealed class SendingTests
                 var age => (Task)counters.GetAsync("a", ReadConsistency.MaxStaleness(TimeSpan.FromMilliseconds(int.Parse(age, CultureInfo.InvariantCulture))), Cancelled),
             });
             Assert.Empty(requests);
-            Assert.Single(nodes.Got.TakeLast(call[1].Split(", ").Length).Select(got => (got.Key, got.Body)).Distinct());
+            Assert.Single(nodes.Received.TakeLast(call[1].Split(", ").Length).Select(got => (got.Key, got.Body)).Distinct());
         }
     }
 }

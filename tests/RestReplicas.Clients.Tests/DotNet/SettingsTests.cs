@@ -44,7 +44,7 @@ public sealed class SettingsTests
 
         await provider.GetRequiredService<ReplicaStore>().Collection<Counter>("counters").PutAsync("a", new("é", 1), cancellationToken: Cancelled);
 
-        Assert.Equal("""{"owner":"é","count":1}""", nodes.Got[^1].Body);
+        Assert.Equal("""{"owner":"é","count":1}""", nodes.Received[^1].Body);
         Assert.Matches(@"PUT /v1/counters/a .*http://n1 .*503.*No\.", Assert.Single(log.Lines));
     }
 

@@ -84,7 +84,7 @@ public sealed class StoreTests(ServedCluster cluster) : IDisposable
         {
             var error = await Assert.ThrowsAsync<UnreadableDocumentException>(read);
             Assert.IsType<JsonException>(error.InnerException);
-            Assert.True(error.Message.Names("'b'", "'dotnet-odd'", odd), error.Message);
+            Assert.True(error.Message.ContainsAll("'b'", "'dotnet-odd'", odd), error.Message);
             Assert.Equal(("dotnet-odd", "b", odd, position, "$.at", 0L, 12L), (error.Collection, error.Id, error.Version, error.Position, error.Path, error.LineNumber, error.BytePositionInLine));
         }
 

@@ -11,7 +11,7 @@ public sealed class TypedClientTests(ServedCluster cluster)
     {
         var folder = Copy("typescript");
         Directory.CreateSymbolicLink(Path.Combine(folder, "node_modules"), NodeTool.Modules);
-        await Succeeds(NodeTool.Run("openapi-typescript", folder, await cluster.Description(), "--output", "restreplicas.ts"));
+        await Succeeds(NodeTool.Run("openapi-typescript", folder, await cluster.SaveOpenApiDocument(), "--output", "restreplicas.ts"));
         await Succeeds(NodeTool.Run("tsc", folder));
         var (_, follower) = await cluster.Roles();
         var said = await Succeeds(NodeTool.Node(folder, "bookshop.mjs", follower.Url));
@@ -22,7 +22,7 @@ public sealed class TypedClientTests(ServedCluster cluster)
     public async Task A_CSharp_program_compiles_with_clients_of_NSwag_and_Kiota_and_works_through_a_follower()
     {
         var folder = Copy("csharp");
-        var document = await cluster.Description("generators.json");
+        var document = await cluster.SaveOpenApiDocument("generators.json");
         await Succeeds(DotNetTool.Run(folder, "tool", "restore"));
         await Task.WhenAll(
             Succeeds(DotNetTool.Run(

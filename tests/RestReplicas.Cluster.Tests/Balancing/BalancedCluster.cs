@@ -28,7 +28,7 @@ public sealed class BalancedCluster : SkippingFixture
 
     protected override async Task StartAsync()
     {
-        Cluster = new(BalancerCampaign.Shape(testbed: null) with { Apart = true, Patient = _isPatient });
+        Cluster = new(BalancerCampaign.Shape(testbed: null) with { HasSeparateAddresses = true, HasLongTimeouts = _isPatient });
         await Cluster.Start();
         Names = await NameServer.Start(Hosts);
         Haproxy = await HaproxyProcess.Start(Cluster, names: Names);

@@ -18,7 +18,7 @@ internal sealed class BalancerCampaign(TestCluster cluster, IReadOnlyList<string
 
     private readonly Stopwatch _watch = Stopwatch.StartNew();
     private readonly List<PlainClient> _clients = [];
-    private readonly List<(string Fault, Inject Inject)> _struck = [];
+    private readonly List<(string Fault, InjectedFault Inject)> _struck = [];
     private int _round;
 
     /// <summary>As they go with the shape of the cluster.</summary>
@@ -107,7 +107,7 @@ internal sealed class BalancerCampaign(TestCluster cluster, IReadOnlyList<string
             using var made = await cluster.Put(ArrayOf(_round + 1, i) + "?acks=all", """{"items":[]}""");
         }
 
-        await cluster.AllHave(ArrayOf(_round + 1, Arrays - 1));
+        await cluster.WaitForDocumentOnAllNodes(ArrayOf(_round + 1, Arrays - 1));
         _round++;
     }
 

@@ -43,7 +43,7 @@ internal static class BalancerCommand
     private static async Task<int> Run(string way, int faults, FaultKind? only)
     {
         var folder = Directory.CreateTempSubdirectory("restreplicas-testbed-").FullName;
-        var testbed = new Testbed(await Namespaces.TryLay(members: 3), Disks: null, folder); // those of a testbed are small
+        var testbed = new Testbed(await Namespaces.TryCreate(members: 3), Disks: null, folder); // those of a testbed are small
         var cluster = new TestCluster(BalancerCampaign.Shape(testbed));
         try
         {

@@ -51,9 +51,9 @@ public sealed partial class BalancerTests(BalancedCluster balanced) : IClassFixt
         var leader = await balanced.Cluster.Leader();
         var follower = balanced.Cluster.Nodes.First(node => node != leader);
         await Task.WhenAll(leader.Kill(), follower.Kill());
-        await Eventually.Lasts(UntilChecked);
+        await Eventually.HoldFaultFor(UntilChecked);
         var writes = All.Select(url => Send("POST", url + "/v1/waiting?timeout=60000", "{}")).ToList();
-        await Eventually.Lasts(UntilChecked);
+        await Eventually.HoldFaultFor(UntilChecked);
         var answered = writes.Count(write => write.IsCompleted);
         leader.Start();
         follower.Start();
@@ -68,7 +68,7 @@ public sealed partial class BalancerTests(BalancedCluster balanced) : IClassFixt
     public async Task Balancers_answer_a_write_with_504_and_outcome_unknown_when_all_nodes_are_down()
     {
         await Task.WhenAll(balanced.Cluster.Nodes.Select(node => node.Kill()));
-        await Eventually.Lasts(UntilChecked);
+        await Eventually.HoldFaultFor(UntilChecked);
         var said = await Task.WhenAll(All.Select(url => Send("POST", url + "/v1/said", "{}")));
         balanced.Cluster.Nodes.ToList().ForEach(node => node.Start());
 
@@ -84,8 +84,8 @@ public sealed partial class BalancerTests(BalancedCluster balanced) : IClassFixt
     {
         await using var names = await NameServer.Start(balanced.Hosts.Select(host => (host.Name, "127.0.0.99")));
         var starting = HaproxyProcess.Start(balanced.Cluster, "haproxy-once.cfg", names);
-        await names.WaitForQuestion("n1");
-        names.Know(balanced.Hosts);
+        await names.WaitForQuery("n1");
+        names.SetHosts(balanced.Hosts);
         await using var proxy = await starting;
         Assert.Equal(HttpStatusCode.Created, (await Send("POST", proxy.Url + "/v1/moved", "{}")).Status);
     }
@@ -151,7 +151,7 @@ public sealed partial class BalancerTests(BalancedCluster balanced) : IClassFixt
         var url = balanced.Nginx.Url + "/v1/weak/x";
         await Send("PUT", url, """{"n":1}""");
         var read = await Send("GET", url + "?consistency=leader", null, ("Accept-Encoding", "gzip"));
-        var tag = read.Answer.Headers.ETag!.ToString();
+        var tag = read.Response.Headers.ETag!.ToString();
         Assert.StartsWith("W/", tag, StringComparison.Ordinal);
 
         Assert.Equal(HttpStatusCode.OK, (await Send("PUT", url, """{"n":2}""", ("If-Match", tag))).Status);
@@ -166,13 +166,13 @@ public sealed partial class BalancerTests(BalancedCluster balanced) : IClassFixt
         for (var i = 0; i < balanced.Cluster.Nodes.Count; i++)
         {
             var made = await Send("POST", url + "/v1/under", "{}");
-            var place = made.Answer.Headers.Location!.ToString();
+            var place = made.Response.Headers.Location!.ToString();
             Assert.StartsWith("/db/v1/under/", place, StringComparison.Ordinal);
             Assert.Equal(HttpStatusCode.OK, (await Send("GET", new Uri(url, place) + "?consistency=leader")).Status);
         }
 
         var page = await Send("GET", url + "/v1/under?limit=1&consistency=leader");
-        Assert.StartsWith("</db/v1/under?", page.Answer.Headers.GetValues("Link").Single(), StringComparison.Ordinal);
+        Assert.StartsWith("</db/v1/under?", page.Response.Headers.GetValues("Link").Single(), StringComparison.Ordinal);
 
         var (_, dashboard, _) = await Send("GET", url + "/");
         foreach (var link in Links().Matches(dashboard).Select(match => match.Groups[1].Value))
@@ -191,16 +191,16 @@ public sealed partial class BalancerTests(BalancedCluster balanced) : IClassFixt
         await page.GotoAsync(balanced.Nginx.PrefixedUrl + "/swagger");
         await Eventually.Holds(
             async () => await page.Locator(".opblock").CountAsync() > 0,
-            () => $"Swagger UI shows the operations:\n{string.Join('\n', browser.Complaints.Concat(answers.Select(a => $"{a}")))}");
+            () => $"Swagger UI shows the operations:\n{string.Join('\n', browser.ConsoleErrors.Concat(answers.Select(a => $"{a}")))}");
 
         await Execute("Documents-putDocument", "201");
-        await balanced.Cluster.AllHave("/v1/books/edda"); // nginx may ask any node
+        await balanced.Cluster.WaitForDocumentOnAllNodes("/v1/books/edda"); // nginx may ask any node
         await Execute("Documents-getDocument", "200");
 
-        await Browser.Picture(page, "prefixed");
+        await Browser.SaveScreenshot(page, "prefixed");
         var document = balanced.Nginx.PrefixedUrl + "/v1/books/edda"; // the path that the examples in the document make
         Assert.Equal([("PUT", 201, document), ("GET", 200, document)], answers.Where(a => a.Url.Split('?')[0] == document).Select(a => (a.Method, a.Status, document)));
-        Assert.Empty(browser.Complaints);
+        Assert.Empty(browser.ConsoleErrors);
 
         async Task Execute(string operation, string status)
         {

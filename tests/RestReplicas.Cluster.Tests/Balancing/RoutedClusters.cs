@@ -19,9 +19,9 @@ public sealed class RoutedClusters : SkippingFixture
 
     protected override async Task StartAsync()
     {
-        _folder = Leftovers.CreateFolder().FullName;
-        var shape = BalancerCampaign.Shape(testbed: null) with { HasProxies = false, Patient = true };
-        First = new(shape with { Steady = true });
+        _folder = TemporaryFolders.CreateFolder().FullName;
+        var shape = BalancerCampaign.Shape(testbed: null) with { HasProxies = false, HasLongTimeouts = true };
+        First = new(shape with { HasStableLeader = true });
         Second = new(shape with { Replicas = 1, RedisServers = 0 });
         await Task.WhenAll(First.Start(), Second.Start());
         await File.WriteAllTextAsync(Map, "# comments stay\norders restreplicas-2\nprefix:log-audit- restreplicas\nprefix:log- restreplicas-2\nlog-old restreplicas\npre restreplicas-2\n");

@@ -16,7 +16,7 @@ public sealed class RoutingTests(RoutedClusters clusters) : IClassFixture<Routed
                 (await cluster.Put($"/v1/{collection}/a?acks=all", $$"""{"name":"{{name}}"}""")).Dispose();
             }
 
-            await cluster.AllHave("/v1/prefix/a"); // the last one
+            await cluster.WaitForDocumentOnAllNodes("/v1/prefix/a"); // the last one
         }
 
         (string Path, string Found)[] asked =
@@ -46,7 +46,9 @@ public sealed class RoutingTests(RoutedClusters clusters) : IClassFixture<Routed
         var script = Path.Combine(Programs.Repository, "compose", "move-collection.sh");
         var line = $"eval \"$(sed -n '/^place()/,/^}}/p' '{script}')\"; collection={collection}; place";
         var place = await Cli.Output(["bash", "-c", line], environment: clusters.Haproxy.Environment);
-        Assert.Equal((cluster, cluster), (place, (await clusters.Send("GET", $"/v1/{collection}")).Answer.Headers.GetValues("Replica-Cluster").Single()));
+        Assert.Equal(
+            (cluster, cluster),
+            (place, (await clusters.Send("GET", $"/v1/{collection}")).Response.Headers.GetValues("Replica-Cluster").Single()));
     }
 
     [Fact]
@@ -57,8 +59,8 @@ public sealed class RoutingTests(RoutedClusters clusters) : IClassFixture<Routed
         Assert.Contains("log-own", (await clusters.Send("GET", "/restreplicas-2/v1?consistency=leader")).Text, StringComparison.Ordinal);
         Assert.DoesNotContain("log-own", (await clusters.Send("GET", "/v1?consistency=leader")).Text, StringComparison.Ordinal);
         var made = await clusters.Send("POST", "/restreplicas-2/v1/log-own", "{}");
-        Assert.StartsWith("/restreplicas-2/v1/log-own/", made.Answer.Headers.Location!.ToString(), StringComparison.Ordinal);
-        Assert.Equal("/restreplicas-2/", (await clusters.Send("GET", "/restreplicas-2")).Answer.Headers.Location!.ToString());
+        Assert.StartsWith("/restreplicas-2/v1/log-own/", made.Response.Headers.Location!.ToString(), StringComparison.Ordinal);
+        Assert.Equal("/restreplicas-2/", (await clusters.Send("GET", "/restreplicas-2")).Response.Headers.Location!.ToString());
         Assert.Equal(HttpStatusCode.Forbidden, (await clusters.Send("GET", "/restreplicas-2//cluster/backup")).Status);
     }
 

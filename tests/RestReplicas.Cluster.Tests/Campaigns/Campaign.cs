@@ -50,7 +50,7 @@ internal sealed class Campaign(TestCluster cluster, int seed, Action<string> tel
             {
                 await faults.Inject(plan);
                 await Task.WhenAll(cluster.Nodes.Select(n => n.WaitUntilLive())); // how long programs take to start is the machine's affair
-                await load.Progresses();
+                await load.WaitForProgress();
             }
             finally
             {
@@ -58,8 +58,8 @@ internal sealed class Campaign(TestCluster cluster, int seed, Action<string> tel
             }
 
             await cluster.AllReady();
-            await cluster.AllVote();
-            var judgement = await load.Judge(untraceable: o => faults.MayBeGone(o.Node, o.Sent));
+            await cluster.WaitUntilAllAreVoters();
+            var judgement = await load.Check(untraceable: o => faults.MayBeGone(o.Node, o.Sent));
             history = judgement.History;
             Table.Violations.AddRange(judgement.Violations);
             Table.Lost += judgement.Lost;
@@ -78,7 +78,7 @@ internal sealed class Campaign(TestCluster cluster, int seed, Action<string> tel
         }
     }
 
-    private void Keep(IEnumerable<Inject> struck, IReadOnlyList<Operation> history)
+    private void Keep(IEnumerable<InjectedFault> struck, IReadOnlyList<Operation> history)
     {
         var folder = Path.Combine(Programs.Repository, "artifacts", "campaign");
         Directory.CreateDirectory(folder);

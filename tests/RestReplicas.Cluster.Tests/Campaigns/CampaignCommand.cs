@@ -38,7 +38,7 @@ internal static class CampaignCommand
             stop.Cancel();
         }
 
-        var testbed = await Testbed.Lay(members: 3);
+        var testbed = await Testbed.Create(members: 3);
         var kinds = (only.Length > 0 ? only : [.. Faults.Possible(testbed, WallClock.CanBeMoved)]).Union(also).Order().ToList();
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"A campaign of {minutes} minutes with seed {seed}: {testbed.About}"));
         var cluster = new TestCluster(Campaign.Shape(testbed) with { HasDiskFaults = kinds.Contains(FaultKind.FailSync) });

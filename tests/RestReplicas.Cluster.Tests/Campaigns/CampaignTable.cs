@@ -26,7 +26,7 @@ internal sealed class CampaignTable
     /// <summary>Writes and reads that were answered.</summary>
     public int Answered { get; private set; }
 
-    public void Add(IReadOnlyList<Inject> struck, IReadOnlyList<Operation> history)
+    public void Add(IReadOnlyList<InjectedFault> struck, IReadOnlyList<Operation> history)
     {
         _rounds++;
         var acknowledged = history.Where(o => o.Acknowledged).Select(o => o.Ended).Order().ToList();

@@ -10,7 +10,7 @@ public sealed class CampaignTests : ClusterTest
     [Fact, Trait("Speed", "Slow")]
     public async Task Concurrent_random_faults_violate_no_consistency_guarantee()
     {
-        var testbed = await Testbed.Lay(members: 3);
+        var testbed = await Testbed.Create(members: 3);
         var cluster = PrepareCluster(Campaign.Shape(testbed));
         var campaign = new Campaign(cluster, Seed, line => TestContext.Current.TestOutputHelper?.WriteLine(line))
         {

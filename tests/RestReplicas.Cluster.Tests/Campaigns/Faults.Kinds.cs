@@ -61,11 +61,11 @@ internal sealed partial class Faults
                 return Now(redis.Process.Thaw);
 
             case FaultKind.FlushRedis:
-                await redis.Ask("FLUSHALL");
+                await redis.Execute("FLUSHALL");
                 return null;
 
             case FaultKind.RestoreRedis:
-                await redis.Remember();
+                await redis.SaveToDisk();
                 return async () =>
                 {
                     await redis.Process.Kill();
@@ -75,7 +75,7 @@ internal sealed partial class Faults
             case FaultKind.HangDisk:
                 var hanging = Disk(node!);
                 await hanging.Hang();
-                return hanging.GoOn;
+                return hanging.Resume;
 
             case FaultKind.FullDisk:
                 var full = Disk(node!);
@@ -89,8 +89,8 @@ internal sealed partial class Faults
 
             case FaultKind.PullCable:
                 var member = Index(node!.Name);
-                await cluster.Testbed!.Spaces!.Pull(member);
-                return () => cluster.Testbed!.Spaces!.Plug(member);
+                await cluster.Testbed!.Spaces!.Disconnect(member);
+                return () => cluster.Testbed!.Spaces!.Reconnect(member);
 
             default:
                 var links = Links(fault).ToList();

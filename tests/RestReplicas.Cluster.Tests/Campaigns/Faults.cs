@@ -1,7 +1,7 @@
 namespace RestReplicas.Cluster.Tests.Campaigns;
 
 /// <param name="Fault">With the node that it hit.</param>
-internal sealed record Inject(Fault Fault, TimeSpan Began, TimeSpan Ended)
+internal sealed record InjectedFault(Fault Fault, TimeSpan Began, TimeSpan Ended)
 {
     public override string ToString() => $"[{Began.TotalSeconds:F4} - {Ended.TotalSeconds:F4}] {Fault.Kind} {Fault.Node} {Fault.Other}".TrimEnd();
 }
@@ -15,7 +15,7 @@ internal sealed partial class Faults(TestCluster cluster, Func<TimeSpan> clock)
     /// <summary>When a node's disk was wiped.</summary>
     private readonly ConcurrentDictionary<string, TimeSpan> _wiped = new();
 
-    public ConcurrentQueue<Inject> Injected { get; } = [];
+    public ConcurrentQueue<InjectedFault> Injected { get; } = [];
 
     /// <summary>Whether nobody else may have had what this node took then.</summary>
     public bool MayBeGone(string? node, TimeSpan sent) => node is not null && _wiped.TryGetValue(node, out var at) && sent < at;

@@ -26,7 +26,9 @@ internal sealed class CostRun
                 ["DOTNET_GCHeapHardLimit"] = HeapBytes.ToString("x", CultureInfo.InvariantCulture),
                 ["Writes__OnFollower"] = client.IsForwarded ? "Forward" : "Redirect",
             },
-            Entering = client.Files is { } files ? [Needs.Program("prlimit"), string.Create(CultureInfo.InvariantCulture, $"--nofile={files}:{files}")] : [],
+            CommandPrefix = client.Files is { } files
+                ? [Needs.Program("prlimit"), string.Create(CultureInfo.InvariantCulture, $"--nofile={files}:{files}")]
+                : [],
         });
         cluster.Nodes.ToList().ForEach(node => node.Program = program);
         try

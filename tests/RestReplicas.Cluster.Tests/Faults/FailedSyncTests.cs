@@ -57,7 +57,7 @@ public sealed class FailedSyncTests : ClusterTest
             async () =>
             {
                 await WriteOne();
-                return node.Process.Output.Any(l => l.Names(line));
+                return node.Process.Output.Any(l => l.ContainsAll(line));
             },
             () => $"{node.Name} says '{line}':\n{string.Join('\n', node.Process.Output)}");
         await WriteSome();

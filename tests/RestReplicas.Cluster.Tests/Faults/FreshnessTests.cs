@@ -2,7 +2,7 @@ namespace RestReplicas.Cluster.Tests.Faults;
 
 /// <summary>What readers are told of the age of what they get, and that it is true.</summary>
 [MostlyWaiting]
-public sealed class FreshnessTests(SteadyProxiedCluster shared) : IClassFixture<SteadyProxiedCluster>
+public sealed class FreshnessTests(StableLeaderProxiedCluster shared) : IClassFixture<StableLeaderProxiedCluster>
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
@@ -13,7 +13,7 @@ public sealed class FreshnessTests(SteadyProxiedCluster shared) : IClassFixture<
     [Fact, Trait("Speed", "Slow")]
     public async Task An_isolated_follower_reports_its_true_staleness_even_with_a_skewed_wall_clock()
     {
-        var cluster = await shared.Whole();
+        var cluster = await shared.Reset();
         var leader = await cluster.Leader();
         foreach (var (follower, hours) in cluster.Nodes.Except([leader]).Zip([1, -1]))
         {
@@ -28,7 +28,7 @@ public sealed class FreshnessTests(SteadyProxiedCluster shared) : IClassFixture<
     [Fact]
     public async Task Linearizable_and_minPosition_reads_on_a_lagging_follower_see_the_latest_write()
     {
-        var cluster = await shared.Whole();
+        var cluster = await shared.Reset();
         var leader = await cluster.Leader();
         var follower = cluster.Nodes.First(n => n != leader);
         for (var i = 0; i < 50; i++)
@@ -37,8 +37,8 @@ public sealed class FreshnessTests(SteadyProxiedCluster shared) : IClassFixture<
             var position = await Put(leader, $"{i}");
             Assert.NotEqual($"\"{i}\"", (await Get(follower)).Body); // else this would show nothing
             var reading = Get(follower, i % 2 == 0 ? "?consistency=linearizable" : $"?minPosition={position}");
-            await Eventually.Lasts(Delay);
-            cluster.Network.Mend(leader.Name, follower.Name);
+            await Eventually.HoldFaultFor(Delay);
+            cluster.Network.Reconnect(leader.Name, follower.Name);
             var read = await reading;
             Assert.Equal((HttpStatusCode.OK, follower.Name, $"\"{i}\""), (read.Status, read.Node, read.Body));
         }
@@ -71,7 +71,7 @@ public sealed class FreshnessTests(SteadyProxiedCluster shared) : IClassFixture<
             Assert.InRange(read.Staleness, last, Stopwatch.GetElapsedTime(fresh).TotalSeconds + 1); // no zero, no hour
             Assert.InRange(read.Age, read.Staleness, read.Staleness + 1);
             last = read.Staleness;
-            await Eventually.Lasts(Pause);
+            await Eventually.HoldFaultFor(Pause);
         }
 
         Assert.Equal(HttpStatusCode.OK, (await Get(follower, "?consistency=local")).Status);

@@ -1,6 +1,6 @@
 namespace RestReplicas.Cluster.Tests.Faults;
 
-/// <summary><c>Replication:KeepSlowLeader</c>. <see cref="SickLeaderTests"/> has the default.</summary>
+/// <summary><c>Replication:KeepSlowLeader</c>. <see cref="DegradedLeaderTests"/> has the default.</summary>
 [MostlyWaiting]
 public sealed class KeepSlowLeaderTests : ClusterTest
 {
@@ -10,7 +10,8 @@ public sealed class KeepSlowLeaderTests : ClusterTest
     [Fact]
     public async Task With_KeepSlowLeader_a_leader_with_a_slow_disk_warns_and_stays()
     {
-        var shape = new ClusterShape { HasDiskFaults = true, Patient = true, Settings = { ["Replication__KeepSlowLeader"] = "true" } };
+        var shape =
+            new ClusterShape { HasDiskFaults = true, HasLongTimeouts = true, Settings = { ["Replication__KeepSlowLeader"] = "true" } };
         var cluster = await StartCluster(shape);
         var leader = await cluster.Leader();
 
@@ -20,7 +21,7 @@ public sealed class KeepSlowLeaderTests : ClusterTest
         await Eventually.Holds(async () =>
         {
             await leader.Http.Ask("POST", "/v1/books", "{}");
-            return (await leader.Http.Get("/cluster")).Text.Names("This machine is slow", "Replication:KeepSlowLeader");
+            return (await leader.Http.Get("/cluster")).Text.ContainsAll("This machine is slow", "Replication:KeepSlowLeader");
         });
         var transfers = await leader.Http.Get("/cluster/history?event=transfer");
         Assert.Equal(HttpStatusCode.OK, transfers.Status);

@@ -13,19 +13,19 @@ public sealed class PartitionTests(ProxiedCluster shared) : ClusterTest, IClassF
     [Fact]
     public async Task An_isolated_leader_acknowledges_no_write_and_the_majority_elects_a_new_leader()
     {
-        var cluster = await shared.Whole();
+        var cluster = await shared.Reset();
         await using var load = await Workload.Start(cluster);
-        await load.Progresses();
+        await load.WaitForProgress();
         var old = await cluster.Leader();
         cluster.Isolate(old);
         var cut = load.Now;
         var successor = await cluster.Leader(old);
         Assert.False(await old.Leads(), "two nodes lead, as a load balancer sees it");
-        await Eventually.Lasts(Split - (load.Now - cut));
+        await Eventually.HoldFaultFor(Split - (load.Now - cut));
         cluster.Network.Heal();
-        await load.Progresses();
+        await load.WaitForProgress();
 
-        await load.Settle();
+        await load.StopAndVerify();
         Assert.DoesNotContain(load.Operations, o => o.Acknowledged && o.Node == old.Name && o.Sent > cut && o.Ended < cut + Split);
         Assert.Contains(load.Operations, o => o.Acknowledged && o.Node == successor.Name);
     }
@@ -35,7 +35,7 @@ public sealed class PartitionTests(ProxiedCluster shared) : ClusterTest, IClassF
     {
         var cluster = await StartCluster(new() { HasProxies = true });
         await using var load = await Workload.Start(cluster);
-        await load.Progresses();
+        await load.WaitForProgress();
         var old = await cluster.Leader();
         foreach (var node in cluster.Nodes.Where(n => n != old))
         {
@@ -43,33 +43,33 @@ public sealed class PartitionTests(ProxiedCluster shared) : ClusterTest, IClassF
         }
 
         await cluster.Leader(old);
-        await load.Progresses();
+        await load.WaitForProgress();
         cluster.Network.Heal();
-        await load.Progresses();
-        await load.Settle();
+        await load.WaitForProgress();
+        await load.StopAndVerify();
     }
 
     [Fact]
     public async Task A_flapping_link_to_a_follower_changes_no_leader_and_fails_no_request_to_other_nodes()
     {
-        var cluster = await StartCluster(new() { HasProxies = true, Patient = true });
+        var cluster = await StartCluster(new() { HasProxies = true, HasLongTimeouts = true });
         await using var load = await Workload.Start(cluster);
-        await load.Progresses();
+        await load.WaitForProgress();
         var leader = await cluster.Leader();
         var follower = cluster.Nodes.First(n => n != leader);
         await using var others = await Workload.Start(cluster, clients: 0);
-        others.Join(2, [.. cluster.Nodes.Where(n => n != follower)]);
+        others.AddClients(2, [.. cluster.Nodes.Where(n => n != follower)]);
         for (var round = 0; round < 2; round++)
         {
             cluster.Network.CutBothWays(leader.Name, follower.Name); // the third node it still hears
-            await Eventually.Lasts(LongSilence);
+            await Eventually.HoldFaultFor(LongSilence);
             cluster.Network.Heal();
-            await others.Progresses();
+            await others.WaitForProgress();
         }
 
         Assert.Same(leader, await cluster.Leader());
-        await load.Settle();
-        await others.Settle();
+        await load.StopAndVerify();
+        await others.StopAndVerify();
         Assert.Empty(others.Failures);
     }
 
@@ -77,9 +77,9 @@ public sealed class PartitionTests(ProxiedCluster shared) : ClusterTest, IClassF
     public async Task A_frozen_leader_acknowledges_nothing_after_it_was_replaced_and_steps_down()
     {
         var longerThanEveryLimit = TimeSpan.FromSeconds(8); // that of a leader without followers, the lease's 5 s
-        var cluster = await shared.Whole();
+        var cluster = await shared.Reset();
         await using var load = await Workload.Start(cluster);
-        await load.Progresses();
+        await load.WaitForProgress();
 
         var old = await cluster.Leader();
         var frozen = Stopwatch.StartNew();
@@ -87,11 +87,11 @@ public sealed class PartitionTests(ProxiedCluster shared) : ClusterTest, IClassF
         await cluster.Leader(old);
 
         // The kernel takes the requests of these for it; it reads them when it is thawed, and believes that it leads.
-        load.Join(20, [old]);
-        await Eventually.Lasts(longerThanEveryLimit - frozen.Elapsed);
+        load.AddClients(20, [old]);
+        await Eventually.HoldFaultFor(longerThanEveryLimit - frozen.Elapsed);
         old.Process.Thaw();
         await Eventually.Holds(async () => (await old.Http.Get("/v1")).Header("Replica-Role") == "follower", () => $"{old.Name} follows");
-        await load.Progresses();
-        await load.Settle();
+        await load.WaitForProgress();
+        await load.StopAndVerify();
     }
 }

@@ -16,31 +16,31 @@ public sealed class RedisOutageTests : ClusterTest
     [Fact, Trait("Speed", "Slow")]
     public async Task No_write_fails_under_a_healthy_leader_when_Redis_is_flushed_frozen_or_killed()
     {
-        var cluster = await StartCluster(new() { Patient = true });
+        var cluster = await StartCluster(new() { HasLongTimeouts = true });
         var redis = cluster.Redis[0];
         var leader = await cluster.Leader();
         await using var load = await Workload.Start(cluster, clients: 0);
-        load.Join(2, cluster.Nodes);
-        await load.Progresses();
+        load.AddClients(2, cluster.Nodes);
+        await load.WaitForProgress();
 
-        await redis.Ask("FLUSHALL");
+        await redis.Execute("FLUSHALL");
         await redis.LeaseHeldBy(leader.Name);
 
         redis.Process.Freeze();
-        await Eventually.Lasts(Freeze);
+        await Eventually.HoldFaultFor(Freeze);
         redis.Process.Thaw();
         await redis.LeaseHeldBy(leader.Name);
 
         await redis.Process.Kill();
-        await Eventually.Lasts(Outage);
+        await Eventually.HoldFaultFor(Outage);
         await Eventually.Holds(
             async () => (await leader.Http.GetStringAsync(new Uri("/cluster", UriKind.Relative), TestContext.Current.CancellationToken)).Contains("\"lease\":\"failsafe\"", StringComparison.Ordinal),
             () => $"{leader.Name} leads without the lease");
         await redis.Start(); // empty
         await redis.LeaseHeldBy(leader.Name);
-        await load.Progresses();
+        await load.WaitForProgress();
 
-        await load.Settle();
+        await load.StopAndVerify();
         Assert.Empty(load.Failures);
         Assert.Same(leader, await cluster.Leader());
     }
@@ -50,16 +50,16 @@ public sealed class RedisOutageTests : ClusterTest
     {
         var cluster = await StartCluster(ClusterShape.PatientFailover);
         await using var load = await Workload.Start(cluster);
-        await load.Progresses();
+        await load.WaitForProgress();
         var leader = await cluster.Leader();
         await Task.WhenAll(cluster.Redis[0].Process.Kill(), leader.Kill());
-        await load.Progresses();
+        await load.WaitForProgress();
 
         leader.Start();
         await cluster.Redis[0].Start();
         await leader.WaitUntilLive();
         await cluster.LeaderHoldsLease(cluster.Redis[0]);
-        await load.Settle();
+        await load.StopAndVerify();
     }
 
     [Fact, Trait("Speed", "Slow")]
@@ -68,14 +68,14 @@ public sealed class RedisOutageTests : ClusterTest
         var cluster = PrepareCluster(new() { RedisServers = 3 });
         await cluster.Start(cluster.Redis.Skip(1)); // nobody listens where the first should be
         await using var load = await Workload.Start(cluster);
-        await load.Progresses();
+        await load.WaitForProgress();
         var first = await cluster.Leader();
         await first.Kill();
-        await load.Progresses();
+        await load.WaitForProgress();
         await cluster.LeaderHoldsLease(cluster.Redis[1]);
         await cluster.LeaderHoldsLease(cluster.Redis[2]);
         first.Start();
         await first.WaitUntilLive();
-        await load.Settle();
+        await load.StopAndVerify();
     }
 }

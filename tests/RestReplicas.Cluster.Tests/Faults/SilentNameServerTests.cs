@@ -16,7 +16,7 @@ public sealed class SilentNameServerTests : ClusterTest
     [InlineData("nobody")] // and the silence is about the leader
     public async Task A_hanging_DNS_lookup_for_one_host_fails_no_request_and_does_not_depose_the_leader(string process)
     {
-        var cluster = PrepareCluster(new() { Patient = true, Settings = { ["Writes__OnFollower"] = "Forward" } });
+        var cluster = PrepareCluster(new() { HasLongTimeouts = true, Settings = { ["Writes__OnFollower"] = "Forward" } });
         var names = await HostNameFaults.Prepare(cluster);
         await cluster.Start();
         var leader = await cluster.Leader();
@@ -28,14 +28,14 @@ public sealed class SilentNameServerTests : ClusterTest
         }
 
         var dead = process == "leader" ? leader : process == "follower" ? (await cluster.Followers())[0] : null;
-        names.FallSilentAbout(process == "Redis" ? "redis0" : (dead ?? leader).Name);
+        names.HangLookupsOf(process == "Redis" ? "redis0" : (dead ?? leader).Name);
         await (process == "nobody" ? Task.CompletedTask : dead?.Kill() ?? cluster.Redis[0].Process.Kill());
         leader = await cluster.Leader([.. cluster.Nodes.Where(node => node == dead)]);
 
         await using var load = await Workload.Start(cluster, clients: 0);
-        load.Join(3, [.. cluster.Nodes.Where(node => node != dead)]);
-        await Eventually.Lasts(Silence);
-        await load.Progresses();
+        load.AddClients(3, [.. cluster.Nodes.Where(node => node != dead)]);
+        await Eventually.HoldFaultFor(Silence);
+        await load.WaitForProgress();
         await load.Stop();
 
         Assert.Empty(load.Failures);

@@ -8,7 +8,8 @@ public sealed class SlowSyncTests : ClusterTest
     [InlineData(false)]
     public async Task A_write_is_not_acknowledged_until_the_follower_in_its_majority_has_synced(bool joins)
     {
-        var cluster = await StartCluster(new() { HasDiskFaults = true, Patient = true, Settings = { ["Storage__JoinWalWrites"] = $"{joins}" } });
+        var cluster = await StartCluster(
+            new() { HasDiskFaults = true, HasLongTimeouts = true, Settings = { ["Storage__JoinWalWrites"] = $"{joins}" } });
         var (leader, followers) = (await cluster.Leader(), await cluster.Followers());
         await followers[0].Kill();
         Assert.Equal(HttpStatusCode.Created, await Put(leader, "before", 60_000));

@@ -20,7 +20,9 @@ public sealed class UnreadableDiskTests : ClusterTest
             var before = Databases(node);
             DiskFaults.FailReads(node, after);
             node.Start();
-            await Eventually.Holds(async () => node.Process.Ended || await node.Is("/health/leader"), () => $"a start with {after} reads is refused, or needs no more");
+            await Eventually.Holds(
+                async () => node.Process.Ended || await node.IsHealthy("/health/leader"),
+                () => $"a start with {after} reads is refused, or needs no more");
             if (!node.Process.Ended)
             {
                 await node.Kill();

@@ -9,7 +9,7 @@ public sealed class HaproxyTests(HaproxyTests.ForwardingCluster shared) : IClass
     [Fact]
     public async Task HAProxy_sends_writes_to_the_leader_and_spreads_reads_before_and_after_a_failover()
     {
-        var cluster = await shared.Whole();
+        var cluster = await shared.Reset();
         await using var proxy = await HaproxyProcess.Start(cluster);
         var leader = await cluster.Leader();
         await Eventually.Holds(async () => await Write(proxy, 0) is (HttpStatusCode.Created or HttpStatusCode.OK, var node) && node == leader.Name, () => "writes reach the leader");
@@ -46,7 +46,7 @@ public sealed class HaproxyTests(HaproxyTests.ForwardingCluster shared) : IClass
     [Fact]
     public async Task A_session_cookie_gives_read_your_writes_and_monotonic_reads_through_HAProxy_during_a_failover()
     {
-        var cluster = await shared.Whole();
+        var cluster = await shared.Reset();
         await using var proxy = await HaproxyProcess.Start(cluster);
         using var browser = new HttpClient { BaseAddress = new Uri(proxy.Url) };
         var leader = await cluster.Leader();
@@ -67,10 +67,10 @@ public sealed class HaproxyTests(HaproxyTests.ForwardingCluster shared) : IClass
                 try
                 {
                     var put = await browser.Put("/v1/session/x", $$"""{"n":{{number}}}""");
-                    seen = put.IsSuccess ? (IndexOf(put.Answer), number) : seen;
+                    seen = put.IsSuccess ? (IndexOf(put.Response), number) : seen;
                     if (await browser.Get("/v1/session/x") is { IsSuccess: true } get)
                     {
-                        var answer = (Index: IndexOf(get.Answer), Number: get.Json.GetProperty("n").GetInt32());
+                        var answer = (Index: IndexOf(get.Response), Number: get.Json.GetProperty("n").GetInt32());
                         Assert.True(answer.Index > seen.Index || answer == seen, $"{get.Header("Replica-Node")} says {answer} to who has seen {seen}");
                         seen = answer;
                         reads++;
@@ -140,5 +140,6 @@ public sealed class HaproxyTests(HaproxyTests.ForwardingCluster shared) : IClass
             () => $"reads are answered by {expected}, not {actual}");
     }
 
-    public sealed class ForwardingCluster() : SharedCluster(new() { Steady = true, Settings = { ["Writes__OnFollower"] = "Forward", ["Sessions__Cookie"] = "true" } });
+    public sealed class ForwardingCluster()
+        : SharedCluster(new() { HasStableLeader = true, Settings = { ["Writes__OnFollower"] = "Forward", ["Sessions__Cookie"] = "true" } });
 }

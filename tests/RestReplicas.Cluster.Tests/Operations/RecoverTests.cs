@@ -6,7 +6,7 @@ public sealed class RecoverTests : ClusterTest
     [Fact, Trait("Speed", "Slow")]
     public async Task Recover_makes_one_surviving_node_the_only_voter_and_the_wiped_nodes_can_rejoin()
     {
-        var cluster = await StartCluster(new() { RedisServers = 0, Patient = true });
+        var cluster = await StartCluster(new() { RedisServers = 0, HasLongTimeouts = true });
         var documents = await Write(cluster, 200);
         var (one, others) = (cluster.Nodes[0], cluster.Nodes.Skip(1).ToList());
         await cluster.AllReady();
@@ -19,7 +19,7 @@ public sealed class RecoverTests : ClusterTest
         Assert.Contains("n1 is the only voter", await Recover(one, code: 0), StringComparison.Ordinal);
         one.Start();
         await cluster.Leader();
-        await Holds(one, documents);
+        await AssertHasDocuments(one, documents);
         using (var written = await cluster.Put("/v1/books/new", """{"after":true}"""))
         {
             Assert.Equal(HttpStatusCode.Created, written.StatusCode);
@@ -36,20 +36,20 @@ public sealed class RecoverTests : ClusterTest
         }
 
         await cluster.AllReady();
-        await Holds(others[0], documents);
+        await AssertHasDocuments(others[0], documents);
         await one.Kill();
         await cluster.Leader(one);
-        await Holds(others[1], documents);
+        await AssertHasDocuments(others[1], documents);
     }
 
     [Fact, Trait("Speed", "Slow")]
     public async Task A_backup_taken_under_load_bootstraps_a_new_cluster()
     {
-        var cluster = await StartCluster(new() { RedisServers = 0, Patient = true });
+        var cluster = await StartCluster(new() { RedisServers = 0, HasLongTimeouts = true });
         var documents = await Write(cluster, 100);
         await cluster.AllReady();
         var follower = (await cluster.Followers())[0];
-        await Holds(follower, documents);
+        await AssertHasDocuments(follower, documents);
         var backup = Path.Combine(Path.GetDirectoryName(follower.Log)!, "backup.db");
         var more = Write(cluster, 100, "later");
         using (var answer = await follower.Http.GetAsync("/cluster/backup", HttpCompletionOption.ResponseHeadersRead, Cancelled))
@@ -64,7 +64,7 @@ public sealed class RecoverTests : ClusterTest
         await Eventually.Holds(
             () => !Directory.EnumerateFiles(Path.Combine(follower.Settings["Node__DataDirectory"]!, "snapshots"), "backup-*").Any(), () => "the copy is removed once it was sent");
 
-        var elsewhere = PrepareCluster(new() { Replicas = 1, RedisServers = 0, Patient = true });
+        var elsewhere = PrepareCluster(new() { Replicas = 1, RedisServers = 0, HasLongTimeouts = true });
         var node = elsewhere.Nodes[0];
         Assert.Contains(backup + ".not", await Recover(node, code: 1, "--from", backup + ".not"), StringComparison.Ordinal);
         await Recover(node, code: 1, "--from", node.Log);
@@ -73,7 +73,7 @@ public sealed class RecoverTests : ClusterTest
         Assert.Contains("empty directory", await Recover(node, code: 1, "--from", backup, "--force"), StringComparison.Ordinal);
         node.Start();
         await elsewhere.Leader();
-        await Holds(node, documents);
+        await AssertHasDocuments(node, documents);
     }
 
     [Theory]
@@ -103,7 +103,7 @@ public sealed class RecoverTests : ClusterTest
     }
 
     /// <summary>Linearizable, for what all voters have saved (<c>acks=all</c>) is not yet applied by all.</summary>
-    private static async Task Holds(ReplicaProcess node, Dictionary<string, string> documents)
+    private static async Task AssertHasDocuments(ReplicaProcess node, Dictionary<string, string> documents)
     {
         foreach (var (id, body) in documents)
         {

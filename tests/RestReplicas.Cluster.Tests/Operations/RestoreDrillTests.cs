@@ -15,13 +15,13 @@ public sealed class RestoreDrillTests(CephServer ceph) : ClusterTest, IClassFixt
     [InlineData(true)]
     public async Task The_documented_restore_after_losing_all_nodes_recovers_all_but_the_last_seconds_of_writes(bool isBucket)
     {
-        var folder = Leftovers.CreateFolder().FullName;
+        var folder = TemporaryFolders.CreateFolder().FullName;
         var key = Path.Combine(folder, "backup.key");
         await File.WriteAllTextAsync(key, "correct horse battery staple\n", Cancelled);
         IReadOnlyList<(string, string)> place = isBucket ? ceph.Settings("drill") : [("Backups:To", Directory.CreateDirectory(Path.Combine(folder, "backups")).FullName)];
         var settings = place.Append(("Backups:KeyFile", key)).ToDictionary(s => s.Item1.Replace(":", "__", StringComparison.Ordinal), s => s.Item2);
         settings["AWS_USE_FIPS_ENDPOINT"] = settings["AWS_USE_DUALSTACK_ENDPOINT"] = "true"; // a machine may ask for them, and only Amazon has them
-        var cluster = await StartCluster(new() { RedisServers = 0, Patient = true, Settings = settings });
+        var cluster = await StartCluster(new() { RedisServers = 0, HasLongTimeouts = true, Settings = settings });
         await Load(cluster, () => Task.Delay(TimeSpan.FromSeconds(5), Cancelled));
         (await cluster.Put("/v1/drill/brief?expires=30s", "{}")).Dispose();
         var (moment, digest) = (await Pause(), await Digest(await cluster.Leader()));
@@ -46,7 +46,7 @@ public sealed class RestoreDrillTests(CephServer ceph) : ClusterTest, IClassFixt
             Directory.Delete(node.Settings["Node__DataDirectory"]!, recursive: true);
         }
 
-        await Type(Commands(cluster, folder), settings);
+        await RunInShell(Commands(cluster, folder), settings);
         foreach (var node in cluster.Nodes)
         {
             node.Start();
@@ -132,7 +132,7 @@ public sealed class RestoreDrillTests(CephServer ceph) : ClusterTest, IClassFixt
         return block[..start];
     }
 
-    private static async Task Type(IEnumerable<string> commands, IReadOnlyDictionary<string, string> settings)
+    private static async Task RunInShell(IEnumerable<string> commands, IReadOnlyDictionary<string, string> settings)
     {
         await using var shell = new ChildProcess("/bin/bash", ["-e", "-c", string.Join('\n', commands)], settings.ToDictionary(s => s.Key, s => (string?)s.Value));
         var code = await shell.WaitForExit();

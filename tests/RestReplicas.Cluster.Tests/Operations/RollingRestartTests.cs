@@ -13,22 +13,22 @@ public sealed class RollingRestartTests : ClusterTest
     {
         var cluster = await StartCluster(ClusterShape.PatientFailover);
         await using var load = await Workload.Start(cluster, clients: 0, seed);
-        load.Join(4, cluster.Nodes);
+        load.AddClients(4, cluster.Nodes);
         foreach (var node in cluster.Nodes)
         {
-            await load.Progresses();
+            await load.WaitForProgress();
             var watch = Stopwatch.StartNew();
             var led = await node.Leads();
             await node.Process.Stop();
-            await load.Progresses();
+            await load.WaitForProgress();
             node.Start();
             await node.WaitUntilLive();
             await cluster.AllReady();
             TestContext.Current.TestOutputHelper?.WriteLine($"{node.Name}{(led ? ", the leader," : "")} was back after {watch.Elapsed.TotalSeconds:F1} s.");
         }
 
-        await load.Progresses();
-        await load.Settle();
+        await load.WaitForProgress();
+        await load.StopAndVerify();
         Assert.Empty(load.Failures);
     }
 

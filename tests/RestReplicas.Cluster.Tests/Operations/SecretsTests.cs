@@ -12,7 +12,7 @@ public sealed class SecretsTests : ClusterTest
     {
         var cluster = await StartCluster(new()
         {
-            Patient = true,
+            HasLongTimeouts = true,
             Settings = new(ApiKeys.Settings("ops", "read,write,monitor,admin"))
             {
                 ["Cluster__Secret"] = Secret,

@@ -18,7 +18,7 @@ public sealed class UpgradeTests : ClusterTest
     [Fact(Explicit = true)]
     public async Task Nodes_can_roll_back_to_the_earlier_release_until_the_level_is_raised()
     {
-        await using var load = await Upgrade.Start(PrepareCluster(new() { RedisServers = 3, Steady = true }));
+        await using var load = await Upgrade.Start(PrepareCluster(new() { RedisServers = 3, HasStableLeader = true }));
         var leader = await load.Cluster.Leader();
         foreach (var program in (string[])[Programs.Replica, Earlier])
         {
@@ -35,7 +35,7 @@ public sealed class UpgradeTests : ClusterTest
     [Fact(Explicit = true)]
     public async Task Finishing_an_upgrade_raises_the_level_and_the_earlier_release_no_longer_starts()
     {
-        await using var load = await Upgrade.Start(PrepareCluster(new() { RedisServers = 1, Steady = true }));
+        await using var load = await Upgrade.Start(PrepareCluster(new() { RedisServers = 1, HasStableLeader = true }));
         var cluster = load.Cluster;
         var status = (await Ask(await cluster.Leader(), "GET", "/cluster")).Json;
         var level = status.TryGetProperty("level", out var field) ? field.GetInt32() : Protocol.ClusterLevel.First;
@@ -105,8 +105,8 @@ public sealed class UpgradeTests : ClusterTest
 
             await cluster.Start();
             var load = await Workload.Start(cluster, clients: 0);
-            load.Join(4, cluster.Nodes, repeats: true);
-            await Holds(cluster, load);
+            load.AddClients(4, cluster.Nodes, repeats: true);
+            await AssertLeaderKeepsLease(cluster, load);
             return new(cluster, load);
         }
 
@@ -117,13 +117,13 @@ public sealed class UpgradeTests : ClusterTest
             node.Start();
             await node.WaitUntilLive();
             await cluster.AllReady();
-            await Holds(cluster, load);
+            await AssertLeaderKeepsLease(cluster, load);
         }
 
         /// <summary>No request has failed, nothing is lost, and all nodes have the same.</summary>
         public async Task End()
         {
-            await load.Settle();
+            await load.StopAndVerify();
             Assert.Empty(load.Failures);
         }
 
@@ -131,13 +131,13 @@ public sealed class UpgradeTests : ClusterTest
     }
 
     /// <summary>Writes go on, and from when the leader holds the lease until this returns, nobody else has it on any server.</summary>
-    private static async Task Holds(TestCluster cluster, Workload load)
+    private static async Task AssertLeaderKeepsLease(TestCluster cluster, Workload load)
     {
         var leader = await cluster.Leader();
         await Task.WhenAll(cluster.Redis.Select(r => r.LeaseHeldBy(leader.Name)));
         using var enough = new CancellationTokenSource(Calm);
         var holders = new ConcurrentDictionary<string, int>();
-        var progress = load.Progresses();
+        var progress = load.WaitForProgress();
         await Task.WhenAll(cluster.Redis.Select(async redis =>
         {
             while (!enough.IsCancellationRequested)

@@ -12,7 +12,7 @@ public sealed class BackupTests : FolderTest
         var file = Path.Combine(Folder, "backup.db");
         await File.WriteAllTextAsync(file, "the earlier one", Cancelled);
         var said = await Refused(file, _ => new(HttpStatusCode.OK) { Content = new ByteArrayContent(new byte[40_000]) });
-        Assert.True(said.Names("snapshot", "No file was written"), said);
+        Assert.True(said.ContainsAll("snapshot", "No file was written"), said);
         Assert.Equal("the earlier one", await File.ReadAllTextAsync(file, Cancelled));
         Assert.Single(Directory.GetFiles(Folder));
     }
@@ -28,7 +28,7 @@ public sealed class BackupTests : FolderTest
                 : new(HttpStatusCode.TemporaryRedirect) { Headers = { Location = new(asked.Count == 2 ? "https://b.example/cluster/backup" : "http://c.example/") } };
         });
         Assert.Equal(["http://a.example/db/cluster/backup", "http://a.example/db/cluster/backup", "https://b.example/cluster/backup"], asked.Select(u => u.ToString()));
-        Assert.True(said.Names("https://b.example/cluster/backup", "http://c.example/", "No file was written"), said);
+        Assert.True(said.ContainsAll("https://b.example/cluster/backup", "http://c.example/", "No file was written"), said);
     }
 
     [Theory]

@@ -23,7 +23,7 @@ public sealed class DefinitionFormatTests
     public void Indexes_and_schemas_round_trip_through_every_export_format(string format)
     {
         var file = Write(Enum.Parse<ExportFormat>(format, ignoreCase: true));
-        var entries = Reading.Entries($"export.{format}", file, new() { Encoding = "utf-8" }); // U+FFFF makes the encoding doubtful
+        var entries = ImportReader.Entries($"export.{format}", file, new() { Encoding = "utf-8" }); // U+FFFF makes the encoding doubtful
 
         Assert.Equal(Definitions.Length + 1, entries.Count);
         Assert.Equal("a", Assert.IsType<InputEntry.Document>(entries[^1]).Id);
@@ -60,7 +60,7 @@ public sealed class DefinitionFormatTests
     [InlineData("""{"path":"a"}""")]
     public void An_invalid_or_unknown_index_definition_is_reported_as_a_broken_line(string definition)
     {
-        var entries = Reading.Entries("export.ndjson", Encoding.UTF8.GetBytes($"{{\"index\":{definition}}}\n"));
+        var entries = ImportReader.Entries("export.ndjson", Encoding.UTF8.GetBytes($"{{\"index\":{definition}}}\n"));
         Assert.IsType<InputEntry.Broken>(Assert.Single(entries));
     }
 

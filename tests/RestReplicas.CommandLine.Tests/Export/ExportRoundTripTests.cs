@@ -39,7 +39,7 @@ public sealed class ExportRoundTripTests : FolderTest
             var documents = Enumerable.Range(0, random.Next(1, 8)).Select(i => new ExportedDocument("c", Id(random, i), Encoding.UTF8.GetBytes(Object(random, 0)))).ToList();
             using var output = new MemoryStream();
             ExportWriter.Write(output, Enum.Parse<ExportFormat>(format, ignoreCase: true), () => documents, [new("c", new Definition.Index("by-a", "a\\.b;=1.ö"))], namesCollections: false, Assert.Fail);
-            var entries = Reading.Entries("x." + format, output.ToArray());
+            var entries = ImportReader.Entries("x." + format, output.ToArray());
             var context = $"SEED={seed}, round {round}:\n{Encoding.UTF8.GetString(output.ToArray())}";
             var read = entries.OfType<InputEntry.Document>().ToList();
             Assert.False(format != "xlsx" && Control.IsMatch(Encoding.UTF8.GetString(output.ToArray())), context);
@@ -56,7 +56,7 @@ public sealed class ExportRoundTripTests : FolderTest
         var time = new DateTimeOffset(2099, 12, 31, 12, 0, 0, 123, TimeSpan.Zero);
         using var output = new MemoryStream();
         ExportWriter.Write(output, ExportFormat.Ndjson, () => [new("c", "a", null), new("d", "_B", "{}"u8.ToArray(), default, time)], [new("c", new Definition.Index("i", "n")), new("d", new Definition.Index("i", "n"))], namesCollections: true, Assert.Fail, areChanges: true);
-        var entries = Reading.Entries("x.ndjson", output.ToArray());
+        var entries = ImportReader.Entries("x.ndjson", output.ToArray());
         Assert.Equal(["c", "d", "c", "d"], entries.Select(entry => entry.Collection));
         Assert.Equal([("a", 0, null), ("_B", 2, time)], entries.OfType<InputEntry.Document>().Select(d => (d.Id!, d.Body.Length, d.ExpiresAt)));
     }
@@ -133,7 +133,7 @@ public sealed class ExportRoundTripTests : FolderTest
     public void A_CSV_export_saved_again_by_a_spreadsheet_imports_correctly()
     {
         var saved = "_id;n;b;d;t;z\r\na;1234,5;TRUE;31.01.2024;\"\"\"007\"\"\";null\r\n";
-        Assert.Equal(["""{"n":1234.5,"b":true,"d":"2024-01-31","t":"007","z":null}"""], Reading.Documents("x.csv", saved));
+        Assert.Equal(["""{"n":1234.5,"b":true,"d":"2024-01-31","t":"007","z":null}"""], ImportReader.Documents("x.csv", saved));
     }
 
     [Fact]
@@ -163,7 +163,8 @@ public sealed class ExportRoundTripTests : FolderTest
 
             try
             {
-                foreach (var document in Reading.Entries(random.Next(2) == 0 ? "x.csv" : "x.json", [.. bytes]).OfType<InputEntry.Document>())
+                foreach (var document in ImportReader.Entries(random.Next(2) == 0 ? "x.csv" : "x.json", [.. bytes])
+                    .OfType<InputEntry.Document>())
                 {
                     JsonDocument.Parse(document.Body).Dispose();
                 }

@@ -16,9 +16,9 @@ public sealed class PostgreSqlTests(PostgreSqlProcess database) : IClassFixture<
         var seed = int.TryParse(Environment.GetEnvironmentVariable("SEED"), out var given) ? given : 1;
         var random = new Random(seed);
         var documents = Enumerable.Range(0, 300).Select(i => new ExportedDocument("Any-one", $"d{i:d3}", Encoding.UTF8.GetBytes(ExportRoundTripTests.Object(random, 0)), Written)).ToList();
-        await Take(documents);
+        await ExportAndLoad(documents);
 
-        var rows = (await database.Ask("""SELECT id, CASE jsonb_typeof(document) WHEN 'string' THEN document #>> '{}' ELSE document::text END FROM "Any-one" WHERE updated_at = '2026-01-31T12:30:00.123Z' AND expires_at IS NULL ORDER BY id""")).Output.Select(row => row.Split('\t', 2)).ToList();
+        var rows = (await database.Execute("""SELECT id, CASE jsonb_typeof(document) WHEN 'string' THEN document #>> '{}' ELSE document::text END FROM "Any-one" WHERE updated_at = '2026-01-31T12:30:00.123Z' AND expires_at IS NULL ORDER BY id""")).Output.Select(row => row.Split('\t', 2)).ToList();
         Assert.Equal(documents.Select(d => d.Id), rows.Select(row => row[0]));
         Assert.All(documents.Zip(rows), pair => Assert.True(
             ExportRoundTripTests.AreEqual(pair.First.Body!, Encoding.UTF8.GetBytes(pair.Second[1])), $"SEED={seed}: {Encoding.UTF8.GetString(pair.First.Body!)} became {pair.Second[1]}"));
@@ -29,19 +29,25 @@ public sealed class PostgreSqlTests(PostgreSqlProcess database) : IClassFixture<
     {
         string[] refused = ["""{"a":"\u0000"}""", """{"\ud800":1}""", """{"a":["\udc00\ud800"]}""", """{"a":1e999999}""", """{"a":-1E-999999999999}""", """{"a":1e-2147483648}""", $$"""{"a":{{new string('9', 200_000)}}}"""];
         string[] taken = ["""{"a":"\\u0000 \ud83d\ude00\t"}""", """{"a":1e9999}""", "{\"a\"\t:1}", string.Concat(Enumerable.Repeat("{\"a\":", 1000)) + "1" + new string('}', 1000)];
-        await Take([.. refused.Concat(taken).Select((text, i) => new ExportedDocument("odd", i.ToString("d2", CultureInfo.InvariantCulture), Encoding.UTF8.GetBytes(text)))]);
+        await ExportAndLoad([.. refused.Concat(taken).Select((text, i) =>
+            new ExportedDocument("odd", i.ToString("d2", CultureInfo.InvariantCulture), Encoding.UTF8.GetBytes(text)))]);
 
         Assert.Matches("^7 .* odd .*jsonb", Assert.Single(_warnings));
-        Assert.Equal(refused, (await database.Ask("SELECT document #>> '{}' FROM odd WHERE jsonb_typeof(document) = 'string' ORDER BY id")).Output);
-        Assert.Equal(["4"], (await database.Ask("SELECT count(*) FROM odd WHERE jsonb_typeof(document) = 'object'")).Output);
+        Assert.Equal(
+            refused,
+            (await database.Execute("SELECT document #>> '{}' FROM odd WHERE jsonb_typeof(document) = 'string' ORDER BY id")).Output);
+        Assert.Equal(["4"], (await database.Execute("SELECT count(*) FROM odd WHERE jsonb_typeof(document) = 'object'")).Output);
     }
 
     [Fact]
     public async Task An_export_of_changes_replaces_and_deletes_existing_rows()
     {
-        await Take([new("spare", "a", "{}"u8.ToArray()), new("stock", "a", "{}"u8.ToArray()), new("stock", "b", "{}"u8.ToArray()), new("stock", "c", "{}"u8.ToArray())]);
-        await Take([new("spare", "a", null), new("stock", "a", null), new("stock", "b", """{"n":2}"""u8.ToArray(), Written, Written), new("stock", "d", "{}"u8.ToArray())], areChanges: true);
-        Assert.Equal(["b\t{\"n\": 2}\tt", "c\t{}\t", "d\t{}\t"], (await database.Ask("SELECT id, document, expires_at = '2026-01-31T12:30:00.123Z' FROM stock ORDER BY id")).Output);
+        await ExportAndLoad([new("spare", "a", "{}"u8.ToArray()), new("stock", "a", "{}"u8.ToArray()), new("stock", "b", "{}"u8.ToArray()),
+            new("stock", "c", "{}"u8.ToArray())]);
+        await ExportAndLoad([new("spare", "a", null), new("stock", "a", null), new("stock", "b", """{"n":2}"""u8.ToArray(), Written, Written), new("stock", "d", "{}"u8.ToArray())], areChanges: true);
+        Assert.Equal(
+            ["b\t{\"n\": 2}\tt", "c\t{}\t", "d\t{}\t"],
+            (await database.Execute("SELECT id, document, expires_at = '2026-01-31T12:30:00.123Z' FROM stock ORDER BY id")).Output);
     }
 
     /// <summary>As new collections have, one is called like a table of the script, and two differ only where PostgreSQL cuts names off.</summary>
@@ -49,27 +55,30 @@ public sealed class PostgreSqlTests(PostgreSqlProcess database) : IClassFixture<
     public async Task An_export_of_changes_creates_tables_and_indexes_for_new_collections_with_any_name()
     {
         var (one, other) = (new string('n', 63) + "1", new string('n', 63) + "2");
-        await Take([new("old", "a", "{}"u8.ToArray()), new(one, "a", """{"n":1}"""u8.ToArray())], ("by-n", "n"));
-        await Take([new("changes", "a", """{"n":3}"""u8.ToArray()), new(one, "a", """{"n":4}"""u8.ToArray()), new(other, "a", """{"n":5}"""u8.ToArray())], areChanges: true, ("by-n", "n"));
-        await Take([new("changes", "a", """{"n":6}"""u8.ToArray()), new("new", "a", "{}"u8.ToArray())], areChanges: true, ("by-n", "n"));
+        await ExportAndLoad([new("old", "a", "{}"u8.ToArray()), new(one, "a", """{"n":1}"""u8.ToArray())], ("by-n", "n"));
+        await ExportAndLoad([new("changes", "a", """{"n":3}"""u8.ToArray()), new(one, "a", """{"n":4}"""u8.ToArray()), new(other, "a", """{"n":5}"""u8.ToArray())], areChanges: true, ("by-n", "n"));
+        await ExportAndLoad(
+            [new("changes", "a", """{"n":6}"""u8.ToArray()), new("new", "a", "{}"u8.ToArray())], areChanges: true, ("by-n", "n"));
 
         Assert.Equal(3, _warnings.Count);
         Assert.Equal(_warnings[0], _warnings[1]);
         var tables = _warnings.Skip(1).Select(said => said.Split('"')[1]).Prepend("changes");
-        Assert.Equal(["6", "4", "5"], (await database.Ask(string.Concat(tables.Select(name => $"SELECT document->'n' FROM \"{name}\";")))).Output);
-        Assert.Equal(["changes 2", "old 2"], (await database.Ask("SELECT tablename || ' ' || count(*) FROM pg_indexes WHERE tablename IN ('old', 'changes') GROUP BY tablename ORDER BY 1")).Output);
+        Assert.Equal(
+            ["6", "4", "5"],
+            (await database.Execute(string.Concat(tables.Select(name => $"SELECT document->'n' FROM \"{name}\";")))).Output);
+        Assert.Equal(["changes 2", "old 2"], (await database.Execute("SELECT tablename || ' ' || count(*) FROM pg_indexes WHERE tablename IN ('old', 'changes') GROUP BY tablename ORDER BY 1")).Output);
     }
 
     [Fact]
     public async Task Indexes_are_created_on_the_same_fields_and_a_failing_index_does_not_abort_the_load()
     {
         var text = string.Concat(Enumerable.Range(0, 5000).Select(i => $"{i * 7919 % 10007}"));
-        await Take(
+        await ExportAndLoad(
             [new("books", "a", Encoding.UTF8.GetBytes($$$"""{"text":"{{{text}}}","by":{"it's":"Snorri"}}"""))],
             ("by-text", "text"), ("by-name", "by.it's"), ("by-time", ".updatedAt"), ("by-tag", "tags[]"));
         Assert.Equal(
             ["(((document #> '{by,it''s}'::text[])))", "(id)", "(updated_at)"],
-            (await database.Ask("SELECT substring(indexdef from 'btree (.*)') FROM pg_indexes WHERE tablename = 'books' ORDER BY 1")).Output.Select(definition => definition.Replace(" COLLATE \"C\"", "", StringComparison.Ordinal)));
+            (await database.Execute("SELECT substring(indexdef from 'btree (.*)') FROM pg_indexes WHERE tablename = 'books' ORDER BY 1")).Output.Select(definition => definition.Replace(" COLLATE \"C\"", "", StringComparison.Ordinal)));
         Assert.Matches(@"index.* books .*tags\[\]", Assert.Single(_warnings));
     }
 
@@ -92,9 +101,9 @@ public sealed class PostgreSqlTests(PostgreSqlProcess database) : IClassFixture<
             [.. definitions.Select(definition => new ExportedDefinition("ruled", definition))],
             namesCollections: false,
             _warnings.Add);
-        await database.Ask(Encoding.UTF8.GetString(script.ToArray()));
+        await database.Execute(Encoding.UTF8.GetString(script.ToArray()));
 
-        var indexes = await database.Ask(
+        var indexes = await database.Execute(
             "SELECT substring(indexdef from 'btree (.*)') FROM pg_indexes WHERE tablename = 'ruled' AND indexdef !~ 'UNIQUE' ORDER BY 1");
         Assert.Equal(["(((document #> '{email}'::text[])))", "(((document #> '{status}'::text[])), updated_at)"], indexes.Output);
         Assert.Equal(
@@ -102,15 +111,17 @@ public sealed class PostgreSqlTests(PostgreSqlProcess database) : IClassFixture<
             _warnings.Select(warning => warning.Split(" is not carried over")[0]["The ".Length..]));
     }
 
-    private Task Take(IReadOnlyList<ExportedDocument> documents, params (string Name, string Path)[] indexes) => Take(documents, areChanges: false, indexes);
+    private Task ExportAndLoad(IReadOnlyList<ExportedDocument> documents, params (string Name, string Path)[] indexes) =>
+        ExportAndLoad(documents, areChanges: false, indexes);
 
-    private async Task Take(IReadOnlyList<ExportedDocument> documents, bool areChanges, params (string Name, string Path)[] indexes)
+    private async Task ExportAndLoad(
+        IReadOnlyList<ExportedDocument> documents, bool areChanges, params (string Name, string Path)[] indexes)
     {
         using var script = new MemoryStream();
         var definitions = indexes.Select(i => new ExportedDefinition(documents[0].Collection, new Definition.Index(i.Name, i.Path)))
             .ToList();
         Assert.Equal(documents.Count, ExportWriter.Write(script, ExportFormat.PostgreSql, () => documents, definitions, namesCollections: false, _warnings.Add, areChanges));
-        var (code, output) = await database.Ask(Encoding.UTF8.GetString(script.ToArray()));
+        var (code, output) = await database.Execute(Encoding.UTF8.GetString(script.ToArray()));
         Assert.True(code == 0, string.Join('\n', output));
     }
 }

@@ -15,7 +15,8 @@ public sealed class ColumnTests : FolderTest
             texts.AddRange(texts.Where(t => t.Length == length - 1).SelectMany(_ => "A/~2F", (text, next) => text + next).ToList());
         }
 
-        var ids = Reading.Entries("x.csv", Encoding.UTF8.GetBytes(string.Join('\n', texts.Skip(1).Prepend("id"))), new() { Id = "id" }).Select(e => Assert.IsType<InputEntry.Document>(e).Id);
+        var ids = ImportReader.Entries("x.csv", Encoding.UTF8.GetBytes(string.Join('\n', texts.Skip(1).Prepend("id"))), new() { Id = "id" })
+            .Select(e => Assert.IsType<InputEntry.Document>(e).Id);
         Assert.Equal(texts.Count - 1, ids.Distinct().Count());
     }
 
@@ -28,13 +29,14 @@ public sealed class ColumnTests : FolderTest
     [InlineData("..", "~2E.")]
     [InlineData(".a_.-(!*')", "~2Ea_.-~28~21~2A~27~29")]
     public void The_escaping_of_strings_to_ids_is_stable(string text, string id) =>
-        Assert.Equal(id, Assert.IsType<InputEntry.Document>(Assert.Single(Reading.Entries("x.ndjson", Encoding.UTF8.GetBytes($$"""{"id":"{{text}}"}"""), new() { Id = "id" }))).Id);
+        Assert.Equal(id, Assert.IsType<InputEntry.Document>(Assert.Single(ImportReader.Entries("x.ndjson",
+            Encoding.UTF8.GetBytes($$"""{"id":"{{text}}"}"""), new() { Id = "id" }))).Id);
 
     [Fact]
     public void Empty_rows_are_skipped_but_empty_documents_in_an_export_are_kept()
     {
-        Assert.Equal(["""{"n":1}"""], Reading.Documents("x.csv", "id,n\n,1\n,\n"));
-        Assert.Equal(["""{"n":1}""", "{}"], Reading.Documents("x.csv", "_id,n\na,1\nb,\n"));
+        Assert.Equal(["""{"n":1}"""], ImportReader.Documents("x.csv", "id,n\n,1\n,\n"));
+        Assert.Equal(["""{"n":1}""", "{}"], ImportReader.Documents("x.csv", "_id,n\na,1\nb,\n"));
     }
 
     [Fact]
@@ -56,20 +58,22 @@ public sealed class ColumnTests : FolderTest
     public void Encodings_are_detected_by_their_byte_order_mark(string name)
     {
         var encoding = Encoding.GetEncoding(name);
-        Assert.Equal(["""{"a":1,"b":"é😀"}"""], Reading.Documents("x.csv", [.. encoding.GetPreamble(), .. encoding.GetBytes("a,b\n1,é😀\n")]));
+        Assert.Equal(
+            ["""{"a":1,"b":"é😀"}"""], ImportReader.Documents("x.csv", [.. encoding.GetPreamble(), .. encoding.GetBytes("a,b\n1,é😀\n")]));
     }
 
     [Fact]
     public void Lines_with_one_cell_are_records_only_with_AllowShortLines()
     {
         const string Text = "a,b\n1,x\n2\n";
-        Assert.IsType<InputEntry.Broken>(Reading.Entries("x.csv", Encoding.UTF8.GetBytes(Text))[1]);
-        Assert.Equal(["""{"a":1,"b":"x"}""", """{"a":2}"""], Reading.Documents("x.csv", Text, new() { AllowShortLines = true }));
+        Assert.IsType<InputEntry.Broken>(ImportReader.Entries("x.csv", Encoding.UTF8.GetBytes(Text))[1]);
+        Assert.Equal(["""{"a":1,"b":"x"}""", """{"a":2}"""], ImportReader.Documents("x.csv", Text, new() { AllowShortLines = true }));
     }
 
     [Fact]
     public void A_last_row_with_id_3_is_not_mistaken_for_the_total_of_rows_1_and_2() =>
-        Assert.Equal(["""{"id":1,"a":"x"}""", """{"id":2,"a":"y"}""", """{"id":3}"""], Reading.Documents("x.csv", "id,a\n1,x\n2,y\n3,\n"));
+        Assert.Equal(
+            ["""{"id":1,"a":"x"}""", """{"id":2,"a":"y"}""", """{"id":3}"""], ImportReader.Documents("x.csv", "id,a\n1,x\n2,y\n3,\n"));
 
     [Fact]
     public void Times_with_any_offset_are_turned_into_UTC()
@@ -77,7 +81,8 @@ public sealed class ColumnTests : FolderTest
         var times = Enumerable.Range(-14 * 4, (14 * 8) + 1).Select(quarters => new DateTimeOffset(2024, 3, 1, 0, 30, 0, TimeSpan.FromMinutes(15 * quarters))).ToList();
         Assert.Equal(
             times.Select(t => $$"""{"t":"{{t.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture)}}"}"""),
-            Reading.Documents("x.csv", "t\n" + string.Concat(times.Select(t => t.ToString("yyyy-MM-dd HH:mm zzz\n", CultureInfo.InvariantCulture)))));
+            ImportReader.Documents(
+                "x.csv", "t\n" + string.Concat(times.Select(t => t.ToString("yyyy-MM-dd HH:mm zzz\n", CultureInfo.InvariantCulture)))));
     }
 
     [Theory]
@@ -86,5 +91,5 @@ public sealed class ColumnTests : FolderTest
     [InlineData("5 %|6 €", "\"5 %\"", "\"6 €\"")]
     public void A_unit_is_stripped_from_numbers_only_if_all_cells_have_the_same_unit(string cells, params string[] values) => Assert.Equal(
         values.Select(value => $$"""{"n":{{value}}}"""),
-        Reading.Documents("x.csv", "n\n" + cells.Replace('|', '\n')));
+        ImportReader.Documents("x.csv", "n\n" + cells.Replace('|', '\n')));
 }

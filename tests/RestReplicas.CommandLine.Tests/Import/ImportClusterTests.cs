@@ -151,7 +151,7 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
     [Fact]
     public async Task A_truncated_gzip_file_is_refused()
     {
-        var packed = Reading.Gzip(string.Concat(Enumerable.Range(0, 9999).Select(i => $$"""{"n":{{i}}}""" + "\n")));
+        var packed = ImportReader.Gzip(string.Concat(Enumerable.Range(0, 9999).Select(i => $$"""{"n":{{i}}}""" + "\n")));
         var file = Path.Combine(Folder, "broken.ndjson.gz");
         await File.WriteAllBytesAsync(file, packed[..^100], Cancelled);
         var (code, output) = await Import(file, "broken");
@@ -180,7 +180,7 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
 
         var (code, output) = await Import(file, "stock", "--id", "sku");
         Assert.Equal(2, code);
-        Assert.True(output.Names("stock.csv: line 3: stock/b ", "stock.csv: line 4: "), output);
+        Assert.True(output.ContainsAll("stock.csv: line 3: stock/b ", "stock.csv: line 4: "), output);
         var rejected = Path.Combine(Folder, "stock.rejected.csv");
         Assert.Equal("sku,n\nc\n", await File.ReadAllTextAsync(rejected, Cancelled));
         await using (new FileStream(rejected, FileMode.Open, FileAccess.Write, FileShare.Read))

@@ -12,7 +12,7 @@ public sealed class ImportOutcomeTests(ServedCluster served) : IDisposable
     private const int Records = 60;
     private const string ByN = """{"name":"by-n","path":"n"}""";
 
-    private readonly string _folder = Leftovers.CreateFolder().FullName;
+    private readonly string _folder = TemporaryFolders.CreateFolder().FullName;
     private readonly string _name = $"outcome{Guid.NewGuid():N}";
     private readonly int _seed = int.TryParse(Environment.GetEnvironmentVariable("SEED"), out var given) ? given : 1;
 
@@ -124,7 +124,7 @@ public sealed class ImportOutcomeTests(ServedCluster served) : IDisposable
         Assert.Equal(2, await Import([await Write(_name + "-other.csv", ["a,b", "1"]), await Write(_name + ".csv", lines.Select(l => l.Replace(',', separator)))], new(), replaces: false));
 
         var corrected = (await File.ReadAllTextAsync(kept, Cancelled)).Replace("Otto", $"Otto{separator}Jena{separator}Markt", StringComparison.Ordinal);
-        Assert.Equal(["""{"name":"Otto","town":"Jena","street":"Markt"}"""], Reading.Documents("corrected.csv", corrected));
+        Assert.Equal(["""{"name":"Otto","town":"Jena","street":"Markt"}"""], ImportReader.Documents("corrected.csv", corrected));
         if (!OperatingSystem.IsWindows())
         {
             Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(kept));

@@ -12,7 +12,7 @@ public sealed class InputFileTests
     [InlineData("table.csv.gz", "a\n1\n")]
     [InlineData("no-ending", """[{"a":1}]""")]
     public void A_gzip_file_is_decompressed_and_read_in_its_inner_format(string name, string content) =>
-        Assert.Equal(["""{"a":1}"""], Reading.Documents(name, Reading.Gzip(content)));
+        Assert.Equal(["""{"a":1}"""], ImportReader.Documents(name, ImportReader.Gzip(content)));
 
     [Theory]
     [InlineData("D0CF11E0A1B11AE1", "old Excel")]
@@ -24,14 +24,17 @@ public sealed class InputFileTests
     public void An_unsupported_file_type_is_refused_with_a_specific_message(string start, string expected)
     {
         byte[] content = [.. Convert.FromHexString(start), .. Enumerable.Range(0, 500).Select(i => (byte)(i * 7))];
-        Assert.Contains(expected, Assert.Throws<UserErrorException>(() => Reading.Documents("some.csv", content)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            expected,
+            Assert.Throws<UserErrorException>(() => ImportReader.Documents("some.csv", content)).Message,
+            StringComparison.Ordinal);
     }
 
     [Fact]
     public void A_password_protected_workbook_is_refused_with_a_message_about_the_password()
     {
         byte[] content = [0xd0, 0xcf, 0x11, 0xe0, .. new byte[100_000], .. Encoding.Unicode.GetBytes("EncryptedPackage"), .. new byte[64]];
-        Assert.Contains("password", Reading.Question("some.xlsx", content), StringComparison.Ordinal);
+        Assert.Contains("password", ImportReader.ErrorMessage("some.xlsx", content), StringComparison.Ordinal);
     }
 
     /// <summary>Programs call them CSV or Excel files.</summary>
@@ -43,15 +46,18 @@ public sealed class InputFileTests
     {
         foreach (var encoding in (Encoding[])[new UTF8Encoding(false), Encoding.UTF8, Encoding.Unicode])
         {
-            Assert.Contains("as CSV", Reading.Question("some.csv", [.. encoding.Preamble, .. encoding.GetBytes(text)]), StringComparison.Ordinal);
+            Assert.Contains(
+                "as CSV",
+                ImportReader.ErrorMessage("some.csv", [.. encoding.Preamble, .. encoding.GetBytes(text)]),
+                StringComparison.Ordinal);
         }
     }
 
     [Fact]
     public void A_table_without_separators_is_read_as_one_column_with_a_hint_about_the_separator_option()
     {
-        Assert.Matches("one column.*--separator", Reading.Description("some.txt", "name   n\nlamp   3\n"));
-        Assert.Contains("'|'", Reading.Description("some.txt", "name|n\nlamp|3\n"), StringComparison.Ordinal);
+        Assert.Matches("one column.*--separator", ImportReader.Description("some.txt", "name   n\nlamp   3\n"));
+        Assert.Contains("'|'", ImportReader.Description("some.txt", "name|n\nlamp|3\n"), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -60,7 +66,7 @@ public sealed class InputFileTests
     [InlineData("windows-1252", "20 °C, 5 €, „Zoë“")]
     public void A_file_is_read_without_a_question_if_the_likely_code_pages_agree(string encoding, string text) => Assert.Equal(
         [$$"""{"a":"{{text}}","b":1}"""],
-        Reading.Documents("some.csv", CodePagesEncodingProvider.Instance.GetEncoding(encoding)!.GetBytes($"a;b\n{text};1\n")));
+        ImportReader.Documents("some.csv", CodePagesEncodingProvider.Instance.GetEncoding(encoding)!.GetBytes($"a;b\n{text};1\n")));
 
     [Theory]
     [InlineData("windows-1252", West, "Peña")]
@@ -75,7 +81,8 @@ public sealed class InputFileTests
         var content = CodePagesEncodingProvider.Instance.GetEncoding(encoding)!.GetBytes(text);
         try
         {
-            Assert.Contains(expected, string.Concat(Reading.Documents("some.csv", content, new() { Header = 1 })), StringComparison.Ordinal);
+            Assert.Contains(
+                expected, string.Concat(ImportReader.Documents("some.csv", content, new() { Header = 1 })), StringComparison.Ordinal);
         }
         catch (UserErrorException question)
         {

@@ -8,7 +8,7 @@ public sealed class InputNotesTests : FolderTest
     public async Task A_dry_run_reports_omitted_values_and_broken_lines_and_leaves_no_temporary_file()
     {
         var text = "name,share,stock,day\n" + string.Concat(Enumerable.Range(0, Rows).Select(i => $"{(i == 5 ? "cafe\u0301" : $"item{(char)('a' + i)}")},{i} %,{(i == 3 ? "n/a" : i)},{(i == 4 ? "NULL" : "2024-01-31")}\n")) + "torn\n";
-        await File.WriteAllBytesAsync(Path.Combine(Folder, "x.csv.gz"), Reading.Gzip(text), Cancelled);
+        await File.WriteAllBytesAsync(Path.Combine(Folder, "x.csv.gz"), ImportReader.Gzip(text), Cancelled);
 
         var temporary = Directory.CreateDirectory(Path.Combine(Folder, "temporary")).FullName;
         string[] command = [Programs.Local, "import", Path.Combine(Folder, "x.csv.gz"), "--id", "name", "--dry-run"];
@@ -47,6 +47,7 @@ public sealed class InputNotesTests : FolderTest
     {
         var file = Path.Combine(Folder, "x.ndjson");
         await File.WriteAllLinesAsync(file, Enumerable.Range(1, 3).Select(i => $$$"""{"id":"{{{i}}}","document":{},"expiresAt":"{{{i * 1000}}}-01-01T00:00:00Z"}"""), TestContext.Current.CancellationToken);
-        Assert.Contains((await Cli.Output([.. Cli.Local, "import", file, "--dry-run"])).Split('\n'), line => line.Names("2 ", "expired"));
+        Assert.Contains(
+            (await Cli.Output([.. Cli.Local, "import", file, "--dry-run"])).Split('\n'), line => line.ContainsAll("2 ", "expired"));
     }
 }

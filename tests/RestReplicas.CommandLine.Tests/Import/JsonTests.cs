@@ -22,16 +22,16 @@ public sealed class JsonTests
     [MemberData(nameof(Forms))]
     public void Every_JSON_layout_and_encoding_yields_the_same_documents(string name, string text)
     {
-        Assert.Equal(Documents, Reading.Documents(name, text));
-        Assert.Equal(Documents, Reading.Documents(name, [.. Encoding.UTF8.Preamble, .. Encoding.UTF8.GetBytes(text)]));
-        Assert.Equal(Documents, Reading.Documents(name, [.. Encoding.Unicode.Preamble, .. Encoding.Unicode.GetBytes(text)]));
+        Assert.Equal(Documents, ImportReader.Documents(name, text));
+        Assert.Equal(Documents, ImportReader.Documents(name, [.. Encoding.UTF8.Preamble, .. Encoding.UTF8.GetBytes(text)]));
+        Assert.Equal(Documents, ImportReader.Documents(name, [.. Encoding.Unicode.Preamble, .. Encoding.Unicode.GetBytes(text)]));
     }
 
     [Fact]
     public void An_array_larger_than_any_buffer_is_read_element_by_element()
     {
         var documents = Enumerable.Range(0, 3000).Select(i => $$"""{"n":{{i}},"text":"{{new string('x', i % 700)}}"}""").ToList();
-        var read = Reading.Entries("x.json", Encoding.UTF8.GetBytes($"[{string.Join(",\n", documents)}]")).Cast<InputEntry.Document>();
+        var read = ImportReader.Entries("x.json", Encoding.UTF8.GetBytes($"[{string.Join(",\n", documents)}]")).Cast<InputEntry.Document>();
         Assert.Equal(documents.Select((document, i) => (i + 1L, document)), read.Select(d => (d.Line, Encoding.UTF8.GetString(d.Body.Span))));
     }
 
@@ -39,8 +39,8 @@ public sealed class JsonTests
     public void JSON_with_several_arrays_requires_the_records_option()
     {
         var text = """{"count":1,"items":[{"a":1}],"more":[{"b":2}]}"""u8.ToArray();
-        Assert.Contains("--records items", Reading.Question("x.json", text), StringComparison.Ordinal);
-        Assert.Equal(["""{"b":2}"""], Reading.Documents("x.json", text, new() { Records = "more" }));
+        Assert.Contains("--records items", ImportReader.ErrorMessage("x.json", text), StringComparison.Ordinal);
+        Assert.Equal(["""{"b":2}"""], ImportReader.Documents("x.json", text, new() { Records = "more" }));
     }
 
     [Theory]
@@ -56,7 +56,7 @@ public sealed class JsonTests
     [InlineData("""{"count":3,"note":null}""", null, true)]
     [InlineData("""{"address":{"home":{"a":1}},"email":null}""", null, true)]
     public void JSON_with_an_empty_record_list_yields_no_documents(string text, string? records = null, bool isDocument = false) =>
-        Assert.Equal(isDocument ? [text] : [], Reading.Documents("x.json", text, new() { Records = records }));
+        Assert.Equal(isDocument ? [text] : [], ImportReader.Documents("x.json", text, new() { Records = records }));
 
     public static TheoryData<string, string, string> Exports => new()
     {
@@ -73,7 +73,8 @@ public sealed class JsonTests
         Assert.NotEmpty(database);
         foreach (var options in new InputOptions[] { new(), new() { Id = "_id" } })
         {
-            var document = Assert.IsType<InputEntry.Document>(Assert.Single(Reading.Entries(name, Encoding.UTF8.GetBytes(text), options)));
+            var document = Assert.IsType<InputEntry.Document>(
+                Assert.Single(ImportReader.Entries(name, Encoding.UTF8.GetBytes(text), options)));
             Assert.Equal("""{"_id":"x","a":1.50,"b":["2024-01-31T12:30:00Z","2024-01-31T12:30:00Z"],"c":"NaN"}""", Encoding.UTF8.GetString(document.Body.Span));
             Assert.True(document.Id == "x" || (database == "MongoDB" && options.Id is null));
         }
@@ -85,19 +86,24 @@ public sealed class JsonTests
     [InlineData("253402300799999", "\"9999-12-31T23:59:59.999Z\"")]
     [InlineData("253402300800000", """{"$date":253402300800000}""")]
     public void MongoDB_dates_from_year_1_to_9999_are_converted(string milliseconds, string json) =>
-        Assert.Equal(["{\"a\":" + json + "}"], Reading.Documents("m.ndjson", """{"a":{"$date":{"$numberLong":"0"}}}""".Replace("0", milliseconds, StringComparison.Ordinal)));
+        Assert.Equal(["{\"a\":" + json + "}"], ImportReader.Documents(
+            "m.ndjson", """{"a":{"$date":{"$numberLong":"0"}}}""".Replace("0", milliseconds, StringComparison.Ordinal)));
 
     [Fact]
     public void Records_keyed_by_id_are_selected_with_the_records_option()
     {
         var database = """{"people":{"-N1":{"a":1},"-N2":{"a":2}},"orders":{"7":{"b":1}}}"""u8.ToArray();
-        Assert.Contains("--records people  has 2", Reading.Question("x.json", database), StringComparison.Ordinal);
-        Assert.Equal(["-N1", "-N2"], Reading.Entries("x.json", database, new() { Records = "people" }).OfType<InputEntry.Document>().Select(d => d.Id));
-        Assert.Equal(["people", "orders"], Reading.Entries("x.json", database, new() { Records = "." }).OfType<InputEntry.Document>().Select(d => d.Id));
-        Assert.Contains("--records people", Assert.Throws<UserErrorException>(() => Reading.Entries("x.json", """{"people":3}"""u8.ToArray(), new() { Records = "people" })).Message, StringComparison.Ordinal);
+        Assert.Contains("--records people  has 2", ImportReader.ErrorMessage("x.json", database), StringComparison.Ordinal);
+        Assert.Equal(
+            ["-N1", "-N2"],
+            ImportReader.Entries("x.json", database, new() { Records = "people" }).OfType<InputEntry.Document>().Select(d => d.Id));
+        Assert.Equal(
+            ["people", "orders"],
+            ImportReader.Entries("x.json", database, new() { Records = "." }).OfType<InputEntry.Document>().Select(d => d.Id));
+        Assert.Contains("--records people", Assert.Throws<UserErrorException>(() => ImportReader.Entries("x.json", """{"people":3}"""u8.ToArray(), new() { Records = "people" })).Message, StringComparison.Ordinal);
 
         var document = """{"name":"x","address":{"home":{"a":1}}}""";
-        Assert.Equal([document], Reading.Documents("x.json", document));
+        Assert.Equal([document], ImportReader.Documents("x.json", document));
     }
 
     [Theory]
@@ -107,10 +113,10 @@ public sealed class JsonTests
     public void A_file_is_treated_as_an_export_only_if_no_field_would_be_lost(string name, string format)
     {
         string[] records = ["""{"id":"1","document":{"t":"a"}}""", """{"id":"2","document":{"t":"b"},"tags":["x"]}"""];
-        Assert.Equal(records, Reading.Documents(name, string.Format(CultureInfo.InvariantCulture, format, records)));
+        Assert.Equal(records, ImportReader.Documents(name, string.Format(CultureInfo.InvariantCulture, format, records)));
 
         records[1] = """{"document":{"t":"new"}}""";
-        var entries = Reading.Entries(name, Encoding.UTF8.GetBytes(string.Format(CultureInfo.InvariantCulture, format, records)));
+        var entries = ImportReader.Entries(name, Encoding.UTF8.GetBytes(string.Format(CultureInfo.InvariantCulture, format, records)));
         Assert.Equal(["1", null], entries.OfType<InputEntry.Document>().Select(d => d.Id));
     }
 
@@ -121,8 +127,8 @@ public sealed class JsonTests
     public void An_export_of_one_document_gives_that_document(string name)
     {
         var export = """{"id":"a","document":{"n":1}}""" + "\n";
-        Assert.Equal(["""{"n":1}"""], Reading.Documents(name, export));
-        Assert.Equal(["a"], Reading.Entries(name, Encoding.UTF8.GetBytes(export)).OfType<InputEntry.Document>().Select(d => d.Id));
+        Assert.Equal(["""{"n":1}"""], ImportReader.Documents(name, export));
+        Assert.Equal(["a"], ImportReader.Entries(name, Encoding.UTF8.GetBytes(export)).OfType<InputEntry.Document>().Select(d => d.Id));
     }
 
     [Theory]
@@ -158,14 +164,17 @@ public sealed class JsonTests
     [Fact]
     public void A_broken_NDJSON_line_is_reported_and_the_other_lines_are_read()
     {
-        var entries = Reading.Entries("x.ndjson", "{\"a\":1}\n{\"a\":\n[1]\n{\"a\":NaN}\n{\"a\":2}\n"u8.ToArray());
+        var entries = ImportReader.Entries("x.ndjson", "{\"a\":1}\n{\"a\":\n[1]\n{\"a\":NaN}\n{\"a\":2}\n"u8.ToArray());
         Assert.Equal([2L, 3, 4], entries.OfType<InputEntry.Broken>().Select(b => b.Line));
         Assert.Equal([1L, 5], entries.OfType<InputEntry.Document>().Select(d => d.Line));
     }
 
     [Fact]
     public void A_truncated_JSON_array_is_refused_with_the_line_number() =>
-        Assert.Contains("line 3", Assert.Throws<UserErrorException>(() => Reading.Entries("x.json", "[\n{\"a\":1},\n{\"a\":"u8.ToArray())).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "line 3",
+            Assert.Throws<UserErrorException>(() => ImportReader.Entries("x.json", "[\n{\"a\":1},\n{\"a\":"u8.ToArray())).Message,
+            StringComparison.Ordinal);
 
     [Fact]
     public void Equal_content_gets_the_same_id_and_duplicates_get_a_numeric_suffix()

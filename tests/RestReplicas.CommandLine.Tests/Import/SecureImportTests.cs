@@ -54,7 +54,9 @@ public sealed class SecureImportTests : ClusterTest
             new() { ["RESTREPLICAS_API_KEY"] = Key, ["RESTREPLICAS_AUTHORITY"] = authority.File },
             ["export", "--from", leader, "--collection", "stock", "--format", "csv", "--output", exported]);
 
-        Assert.Equal(TableTests.Documents.Order(StringComparer.Ordinal), Reading.Documents("x.csv", await File.ReadAllBytesAsync(exported, Cancelled)).Order(StringComparer.Ordinal));
+        Assert.Equal(
+            TableTests.Documents.Order(StringComparer.Ordinal),
+            ImportReader.Documents("x.csv", await File.ReadAllBytesAsync(exported, Cancelled)).Order(StringComparer.Ordinal));
     }
 
     private async Task Real_files_are_equal(ClusterConnection connection, Uri leader, Uri follower)
@@ -71,7 +73,7 @@ public sealed class SecureImportTests : ClusterTest
             {
                 var exported = Path.Combine(Folder, $"{collection}.{format}");
                 Assert.Equal(0, await new ExportRun(follower, collection, format, exported, connection).Run());
-                var entries = Reading.Entries($"x.{format}", await File.ReadAllBytesAsync(exported, Cancelled));
+                var entries = ImportReader.Entries($"x.{format}", await File.ReadAllBytesAsync(exported, Cancelled));
                 Assert.Equal(expected, entries.Select(e => Sorted(JsonElement.Parse(Assert.IsType<InputEntry.Document>(e).Body.Span))).Order(StringComparer.Ordinal));
             }
         }
@@ -85,7 +87,7 @@ public sealed class SecureImportTests : ClusterTest
     private async Task<TestCluster> StartWithTls(TestAuthority authority)
     {
         authority.Issue("node");
-        var cluster = PrepareCluster(new() { Patient = true, Settings = ApiKeys.Settings("data", "read,write") });
+        var cluster = PrepareCluster(new() { HasLongTimeouts = true, Settings = ApiKeys.Settings("data", "read,write") });
         foreach (var (node, port) in cluster.Nodes.Zip(Ports.Free(cluster.Nodes.Count)))
         {
             node.Settings["Node__PublicUrl"] = string.Create(CultureInfo.InvariantCulture, $"https://127.0.0.1:{port}");

@@ -39,11 +39,11 @@ public sealed class TableTests
     public void Every_CSV_dialect_and_encoding_yields_the_same_documents(string form, string text)
     {
         Assert.NotEmpty(form);
-        Assert.Equal(Documents, Reading.Documents("stock.csv", text));
-        Assert.Equal(Documents, Reading.Documents("stock.csv", [.. Encoding.UTF8.Preamble, .. Encoding.UTF8.GetBytes(text)]));
-        Assert.Equal(Documents, Reading.Documents("stock.txt", [.. Encoding.Unicode.Preamble, .. Encoding.Unicode.GetBytes(text)]));
-        Assert.Equal(Documents, Reading.Documents("stock.csv", Encoding.BigEndianUnicode.GetBytes(text)));
-        Assert.Equal(Documents, Reading.Documents("stock.csv", Encoding.Latin1.GetBytes(text), new() { Encoding = "windows-1252" }));
+        Assert.Equal(Documents, ImportReader.Documents("stock.csv", text));
+        Assert.Equal(Documents, ImportReader.Documents("stock.csv", [.. Encoding.UTF8.Preamble, .. Encoding.UTF8.GetBytes(text)]));
+        Assert.Equal(Documents, ImportReader.Documents("stock.txt", [.. Encoding.Unicode.Preamble, .. Encoding.Unicode.GetBytes(text)]));
+        Assert.Equal(Documents, ImportReader.Documents("stock.csv", Encoding.BigEndianUnicode.GetBytes(text)));
+        Assert.Equal(Documents, ImportReader.Documents("stock.csv", Encoding.Latin1.GetBytes(text), new() { Encoding = "windows-1252" }));
     }
 
     [Theory]
@@ -62,7 +62,7 @@ public sealed class TableTests
     [InlineData("what,price\nlamp,3\ndesk,4\nTotal,7\n", "--skip 4")]
     [InlineData("what,price\n,EUR\nlamp,3\ndesk,4\n", "--skip 2")]
     public void An_ambiguous_table_is_refused_with_a_hint_on_how_to_resolve_it(string text, string expected) =>
-        Assert.Contains(expected, Reading.Question("some.csv", Encoding.UTF8.GetBytes(text)), StringComparison.Ordinal);
+        Assert.Contains(expected, ImportReader.ErrorMessage("some.csv", Encoding.UTF8.GetBytes(text)), StringComparison.Ordinal);
 
     /// <summary>As numbers, they look like prices and counts, whatever the column is called.</summary>
     [Theory]
@@ -77,9 +77,11 @@ public sealed class TableTests
     {
         var text = "opened,n\n" + string.Concat(cells.Split('|').Select(cell => cell + ",a\n"));
 
-        Assert.Equal($$"""{"opened":{{number}},"n":"a"}""", Reading.Documents("some.csv", text)[0]);
-        Assert.Equal(day is not null, Reading.Description("some.csv", text).Contains($"{day} with --type opened=date", StringComparison.Ordinal));
-        Assert.True(day is null || Reading.Documents("some.csv", text, new() { Types = new Dictionary<string, ColumnKind> { ["opened"] = ColumnKind.Date } })[0] == $$"""{"opened":"{{day}}","n":"a"}""");
+        Assert.Equal($$"""{"opened":{{number}},"n":"a"}""", ImportReader.Documents("some.csv", text)[0]);
+        Assert.Equal(
+            day is not null,
+            ImportReader.Description("some.csv", text).Contains($"{day} with --type opened=date", StringComparison.Ordinal));
+        Assert.True(day is null || ImportReader.Documents("some.csv", text, new() { Types = new Dictionary<string, ColumnKind> { ["opened"] = ColumnKind.Date } })[0] == $$"""{"opened":"{{day}}","n":"a"}""");
     }
 
     [Fact]
@@ -87,9 +89,14 @@ public sealed class TableTests
     {
         const string Text = "Gro\u0308\u00dfe,Unit\u00a0price,n\u00e4chste\n1,2,cafe\u0301\n";
 
-        Assert.Equal(["{\"Gro\u0308\u00dfe\":1,\"Unit\\u00A0price\":2,\"n\u00e4chste\":\"cafe\u0301\"}"], Reading.Documents("some.csv", Text));
-        Assert.Equal([@"Gro\u0308ße", @"Unit\u00a0price"], Reading.Description("some.csv", Text).Split('\n').Where(line => line.StartsWith('\'')).Select(line => line.Split('\'')[1]));
-        Assert.Contains(@"It has: Gro\u0308ße,", Reading.Question("some.csv", Encoding.UTF8.GetBytes(Text), new() { Id = "Gr\u00f6\u00dfe" }), StringComparison.Ordinal);
+        Assert.Equal(
+            ["{\"Gro\u0308\u00dfe\":1,\"Unit\\u00A0price\":2,\"n\u00e4chste\":\"cafe\u0301\"}"], ImportReader.Documents("some.csv", Text));
+        Assert.Equal([@"Gro\u0308ße", @"Unit\u00a0price"], ImportReader.Description("some.csv", Text).Split('\n')
+            .Where(line => line.StartsWith('\'')).Select(line => line.Split('\'')[1]));
+        Assert.Contains(
+            @"It has: Gro\u0308ße,",
+            ImportReader.ErrorMessage("some.csv", Encoding.UTF8.GetBytes(Text), new() { Id = "Gr\u00f6\u00dfe" }),
+            StringComparison.Ordinal);
     }
 
     public static TheoryData<string, string[]> Columns => new()
@@ -138,20 +145,20 @@ public sealed class TableTests
     [MemberData(nameof(Columns))]
     public void The_type_of_a_column_is_inferred_from_all_its_cells(string cells, string[] values) => Assert.Equal(
         values.Select(value => value.Length > 0 ? $$"""{"x":{{value}},"n":"y"}""" : """{"n":"y"}"""),
-        Reading.Documents("some.tsv", "x\tn\n" + string.Concat(cells.Split('|').Select(cell => cell + "\ty\n"))));
+        ImportReader.Documents("some.tsv", "x\tn\n" + string.Concat(cells.Split('|').Select(cell => cell + "\ty\n"))));
 
     [Fact]
     public void A_row_of_group_headings_above_the_column_names_is_skipped() =>
-        Assert.Equal(["""{"w":3,"h":4,"net":5,"gross":6}"""], Reading.Documents("some.csv", "size,,price,\nw,h,net,gross\n3,4,5,6\n"));
+        Assert.Equal(["""{"w":3,"h":4,"net":5,"gross":6}"""], ImportReader.Documents("some.csv", "size,,price,\nw,h,net,gross\n3,4,5,6\n"));
 
     [Fact]
     public void A_row_without_values_is_skipped() =>
-        Assert.Equal(["""{"a":1,"b":true}""", """{"a":2,"b":false}"""], Reading.Documents("some.csv", "a,b\n-,\n1,true\n2,false\n"));
+        Assert.Equal(["""{"a":1,"b":true}""", """{"a":2,"b":false}"""], ImportReader.Documents("some.csv", "a,b\n-,\n1,true\n2,false\n"));
 
     [Fact]
     public void Backslashes_may_escape_quotes() => Assert.Equal(
         ["""{"a":"<p class=\"x\">1, 2</p>","b":"y"}""", """{"a":"ends with \"","b":"z"}"""],
-        Reading.Documents("some.csv", """
+        ImportReader.Documents("some.csv", """
             a,b
             "<p class=\"x\">1, 2</p>",y
             "ends with \"",z
@@ -160,13 +167,14 @@ public sealed class TableTests
 
     [Fact]
     public void A_line_may_lack_empty_cells_at_its_end() =>
-        Assert.Equal(["""{"a":"x","b":1,"c":"y"}""", """{"a":"z","b":2}"""], Reading.Documents("some.csv", "a,b,c\nx,1,y\nz,2\n"));
+        Assert.Equal(["""{"a":"x","b":1,"c":"y"}""", """{"a":"z","b":2}"""], ImportReader.Documents("some.csv", "a,b,c\nx,1,y\nz,2\n"));
 
     [Fact]
     public void Explicit_date_decimal_type_and_missing_options_override_detection()
     {
         var options = new InputOptions { Dates = DateReader.MonthFirst, Decimal = NumberReader.Comma, Types = new Dictionary<string, ColumnKind> { ["C"] = ColumnKind.Text }, Missing = new HashSet<string> { "-" } };
-        Assert.Equal(["""{"a":"2024-01-02","b":1234,"c":"5"}"""], Reading.Documents("some.csv", "a,b,c,d\n01/02/2024,1.234,5,-\n", options));
+        Assert.Equal(
+            ["""{"a":"2024-01-02","b":1234,"c":"5"}"""], ImportReader.Documents("some.csv", "a,b,c,d\n01/02/2024,1.234,5,-\n", options));
     }
 
     /// <summary>Titles are left out as above any table, but no line that may be a record.</summary>
@@ -180,7 +188,7 @@ public sealed class TableTests
     public void A_table_is_read_without_a_question_when_column_names_and_types_are_given(
         string text, long skip = 0, int header = 0) => Assert.Equal(
         [$$"""{"no":101,"balcony":true{{(text.Contains('x', StringComparison.Ordinal) ? ",\"c\":\"x\"" : "")}}}""", """{"no":102,"balcony":false,"c":"y"}"""],
-        Reading.Documents("some.csv", text, new() { Columns = ["no", "balcony", "c"], Types = new Dictionary<string, ColumnKind> { ["balcony"] = ColumnKind.Boolean }, Skip = skip == 0 ? null : new HashSet<long> { skip }, Header = header == 0 ? null : header }));
+        ImportReader.Documents("some.csv", text, new() { Columns = ["no", "balcony", "c"], Types = new Dictionary<string, ColumnKind> { ["balcony"] = ColumnKind.Boolean }, Skip = skip == 0 ? null : new HashSet<long> { skip }, Header = header == 0 ? null : header }));
 
     [Theory]
     [InlineData("yes|N|да", "true", "false", "true")]
@@ -189,14 +197,16 @@ public sealed class TableTests
     public void Yes_and_no_values_become_booleans_only_with_an_explicit_column_type(string cells, params string[] values)
     {
         var text = "id,x\n" + string.Concat(cells.Split('|').Select(cell => $"a,{cell}\n"));
-        Assert.DoesNotContain("true", string.Concat(Reading.Documents("some.csv", text)), StringComparison.Ordinal);
-        Assert.Equal(values.Select(value => $$"""{"id":"a","x":{{value}}}"""), Reading.Documents("some.csv", text, new() { Types = new Dictionary<string, ColumnKind> { ["x"] = ColumnKind.Boolean } }));
+        Assert.DoesNotContain("true", string.Concat(ImportReader.Documents("some.csv", text)), StringComparison.Ordinal);
+        Assert.Equal(
+            values.Select(value => $$"""{"id":"a","x":{{value}}}"""),
+            ImportReader.Documents("some.csv", text, new() { Types = new Dictionary<string, ColumnKind> { ["x"] = ColumnKind.Boolean } }));
     }
 
     [Fact]
     public void A_broken_CSV_line_is_reported_and_the_other_lines_are_read()
     {
-        var entries = Reading.Entries("some.csv", [.. "a,b\n1,\"x\n2,y\n3,z,4\n5\n6,5\" disk\n7,"u8, 0xff, .. "\n8,é\n9,é\n"u8]);
+        var entries = ImportReader.Entries("some.csv", [.. "a,b\n1,\"x\n2,y\n3,z,4\n5\n6,5\" disk\n7,"u8, 0xff, .. "\n8,é\n9,é\n"u8]);
         Assert.Equal([2L, 4, 5, 7], entries.OfType<InputEntry.Broken>().Select(b => b.Line));
         Assert.Equal("3,z,4", Encoding.UTF8.GetString(entries.OfType<InputEntry.Broken>().ElementAt(1).Raw.Span));
         Assert.Equal([3L, 6, 8, 9], entries.OfType<InputEntry.Document>().Select(d => d.Line));
@@ -205,7 +215,7 @@ public sealed class TableTests
     [Fact]
     public void Ids_from_a_column_are_escaped_and_an_empty_id_is_a_broken_line()
     {
-        var entries = Reading.Entries("some.csv", "SKU,n\nA/7,1\n_x,2\n,5\n"u8.ToArray(), new() { Id = "sku" });
+        var entries = ImportReader.Entries("some.csv", "SKU,n\nA/7,1\n_x,2\n,5\n"u8.ToArray(), new() { Id = "sku" });
         Assert.Equal(["A~2F7", "~5Fx"], entries.OfType<InputEntry.Document>().Select(d => d.Id));
         Assert.Contains("SKU", Assert.Single(entries.OfType<InputEntry.Broken>()).Reason, StringComparison.Ordinal);
     }

@@ -26,13 +26,13 @@ public sealed class WorkbookTests
                 """{"code":"007","price":1.234,"day":"2024-01-31","at":"2024-01-31T13:05:00","on":true,"text":"1/2/2024","lines":"a\nb","quoted":"\"x\""}""",
                 """{"code":"12","price":1100,"day":"2024-02-01","at":"2024-02-01T09:30:59","on":false,"text":"1E5","lines":"{}","quoted":"=1+1"}""",
             ],
-            Reading.Documents("some.xlsx", workbook.ToArray()));
+            ImportReader.Documents("some.xlsx", workbook.ToArray()));
     }
 
     [Fact]
     public void Formula_cells_yield_their_cached_values_and_error_cells_are_omitted() => Assert.Equal(
         ["""{"name":"a","n":3}""", """{"name":"b"}""", """{"name":"c"}"""],
-        Reading.Documents("some.xlsx", Sheet(Names + """
+        ImportReader.Documents("some.xlsx", Sheet(Names + """
             <row r="3"><c r="A3" t="str"><f>"a"</f><v>a</v></c><c r="B3"><f>1+2</f><v>3</v></c></row>
             <row r="4"><c r="A4" t="str"><v>b</v></c><c r="B4" t="e"><f>1/0</f><v>#DIV/0!</v></c></row>
             <row r="7"><c r="A7" t="str"><v>c</v></c><c r="B7" t="str"><v>n/a</v></c></row>
@@ -54,12 +54,16 @@ public sealed class WorkbookTests
             var content = Sheet($"""<row><c t="str"><v>{id}</v></c><c t="str"><v>n</v></c></row><row><c t="str"><v>a</v></c>{first}</row><row><c t="str"><v>b</v></c>{second}</row>""", sheets: $"""<calcPr fullCalcOnLoad="{calculateOnLoad}"/>""");
             if (values is null)
             {
-                Assert.Matches("'n' in line 2.*spreadsheet", Reading.Question("some.xlsx", content));
-                Assert.DoesNotContain("\"n\"", string.Concat(Reading.Documents("some.xlsx", content, new() { Missing = new HashSet<string> { "=" } })), StringComparison.Ordinal);
+                Assert.Matches("'n' in line 2.*spreadsheet", ImportReader.ErrorMessage("some.xlsx", content));
+                Assert.DoesNotContain(
+                    "\"n\"",
+                    string.Concat(ImportReader.Documents("some.xlsx", content, new() { Missing = new HashSet<string> { "=" } })),
+                    StringComparison.Ordinal);
             }
             else
             {
-                Assert.Equal(values.Split(' '), Reading.Documents("some.xlsx", content).Select(d => d.Split("\"n\":")[1].TrimEnd('}')));
+                Assert.Equal(
+                    values.Split(' '), ImportReader.Documents("some.xlsx", content).Select(d => d.Split("\"n\":")[1].TrimEnd('}')));
             }
         }
     }
@@ -71,22 +75,27 @@ public sealed class WorkbookTests
     [InlineData("_xD83D__xDE42_", "🙂")]
     [InlineData("_x005F_xD83D__x005F_xDE42_", "🙂")]
     public void XML_and_Excel_character_escapes_are_decoded(string xml, string text) =>
-        Assert.Equal([$$"""{"name":"{{text}}","n":1}"""], Reading.Documents("some.xlsx", Sheet(Names + $"""<row><c t="inlineStr"><is><t>{xml}</t></is></c><c><v>1</v></c></row>""")));
+        Assert.Equal([$$"""{"name":"{{text}}","n":1}"""], ImportReader.Documents(
+            "some.xlsx", Sheet(Names + $"""<row><c t="inlineStr"><is><t>{xml}</t></is></c><c><v>1</v></c></row>""")));
 
     [Theory]
     [InlineData("0", "2024-01-31")]
     [InlineData("1", "2028-02-01")]
     public void Dates_follow_the_1900_or_1904_date_system_of_the_workbook(string date1904, string day) => Assert.Equal(
         [$$"""{"name":"a","n":"{{day}}"}"""],
-        Reading.Documents("some.xlsx", Sheet(Names + """<row r="2"><c r="A2" t="str"><v>a</v></c><c r="B2" s="1"><v>45322</v></c></row>""", date1904)));
+        ImportReader.Documents(
+            "some.xlsx", Sheet(Names + """<row r="2"><c r="A2" t="str"><v>a</v></c><c r="B2" s="1"><v>45322</v></c></row>""", date1904)));
 
     [Fact]
     public void Title_rows_total_rows_and_line_numbers_are_handled_as_in_CSV()
     {
         var rows = """<row r="1"><c r="A1" t="str"><v>Stock of 2024</v></c></row>""" + Names.Replace("1\"", "3\"", StringComparison.Ordinal)
             + string.Concat(new[] { ("lamp", 3), ("desk", 4), ("sofa", 5), ("Total", 12) }.Select((r, i) => $"""<row r="{i + 4}"><c r="A{i + 4}" t="str"><v>{r.Item1}</v></c><c r="B{i + 4}"><v>{r.Item2}</v></c></row>"""));
-        Assert.Contains("--skip 7", Reading.Question("some.xlsx", Sheet(rows)), StringComparison.Ordinal);
-        var entries = Reading.Entries("some.xlsx", Sheet(rows), new() { Skip = new HashSet<long> { 7 }, Id = "name", Types = new Dictionary<string, ColumnKind> { ["n"] = ColumnKind.Text } });
+        Assert.Contains("--skip 7", ImportReader.ErrorMessage("some.xlsx", Sheet(rows)), StringComparison.Ordinal);
+        var entries = ImportReader.Entries(
+            "some.xlsx",
+            Sheet(rows),
+            new() { Skip = new HashSet<long> { 7 }, Id = "name", Types = new Dictionary<string, ColumnKind> { ["n"] = ColumnKind.Text } });
         Assert.Equal([(4L, "lamp"), (5, "desk"), (6, "sofa")], entries.Cast<InputEntry.Document>().Select(d => (d.Line, d.Id!)));
         Assert.Equal("""{"name":"lamp","n":"3"}"""u8, ((InputEntry.Document)entries[0]).Body.Span);
     }
@@ -96,7 +105,7 @@ public sealed class WorkbookTests
     {
         string[][] cells = [["_id", "a"], ["""_index {"name":"by-a","path":"a"}""", ""], ["x", "\"42\""], ["y", "[1,null]"], ["007", "2024-01-31"], ["", "8-10"]];
         var rows = cells.Select((row, i) => $"""<row r="{i + 1}">{string.Concat(row.Select((cell, c) => $"""<c r="{"AB"[c]}{i + 1}" t="str"><v>{cell}</v></c>"""))}</row>""");
-        var entries = Reading.Entries("some.xlsx", Sheet(string.Concat(rows)));
+        var entries = ImportReader.Entries("some.xlsx", Sheet(string.Concat(rows)));
         Assert.Equal("by-a", Assert.IsType<InputEntry.Defined>(entries[0]).Definition.Name);
         Assert.Equal(
             [("x", """{"a":"42"}"""), ("y", """{"a":[1,null]}"""), ("007", """{"a":"2024-01-31"}"""), (null, """{"a":"8-10"}""")],
@@ -108,9 +117,9 @@ public sealed class WorkbookTests
     {
         using var workbook = new MemoryStream();
         workbook.SaveAs(new Dictionary<string, object> { ["Old"] = new[] { new { a = 1 } }, ["New one"] = new[] { new { a = 2 } } });
-        Assert.Contains("--sheet 'New one'", Reading.Question("some.xlsx", workbook.ToArray()), StringComparison.Ordinal);
-        Assert.Equal(["""{"a":2}"""], Reading.Documents("some.xlsx", workbook.ToArray(), new() { Sheet = "New one" }));
-        Assert.Contains("--sheet None", Assert.Throws<UserErrorException>(() => Reading.Entries("some.xlsx", workbook.ToArray(), new() { Sheet = "None" })).Message, StringComparison.Ordinal);
+        Assert.Contains("--sheet 'New one'", ImportReader.ErrorMessage("some.xlsx", workbook.ToArray()), StringComparison.Ordinal);
+        Assert.Equal(["""{"a":2}"""], ImportReader.Documents("some.xlsx", workbook.ToArray(), new() { Sheet = "New one" }));
+        Assert.Contains("--sheet None", Assert.Throws<UserErrorException>(() => ImportReader.Entries("some.xlsx", workbook.ToArray(), new() { Sheet = "None" })).Message, StringComparison.Ordinal);
     }
 
     /// <summary>An upper-case N, D or T marks cells that have such a type; an @, text on purpose. Others are text as programs write it.</summary>
@@ -126,7 +135,7 @@ public sealed class WorkbookTests
     [InlineData(" a |b  |'007", "\" a \"", "\"b  \"", "\"'007\"")]
     public void Text_cells_among_numbers_and_dates_are_parsed_as_in_CSV(string cells, params string[] values) => Assert.Equal(
         values.Select(value => value.Length > 0 ? $$"""{"x":{{value}},"y":"z"}""" : """{"y":"z"}"""),
-        Reading.Documents("some.xlsx", Column(cells)));
+        ImportReader.Documents("some.xlsx", Column(cells)));
 
     [Theory]
     [InlineData("N3|N4|free", "--missing 'free'")]
@@ -136,7 +145,7 @@ public sealed class WorkbookTests
     [InlineData("D45322|D45323|01/02/2024", "--dates day-first")]
     [InlineData("N3|N4|=", "spreadsheet")]
     public void An_ambiguous_text_cell_among_numbers_or_dates_is_refused_with_a_hint(string cells, string expected) =>
-        Assert.Contains(expected, Reading.Question("some.xlsx", Column(cells)), StringComparison.Ordinal);
+        Assert.Contains(expected, ImportReader.ErrorMessage("some.xlsx", Column(cells)), StringComparison.Ordinal);
 
     [Theory]
     [InlineData("[h]:mm", 10.631944444, "255:10:00")]
@@ -157,14 +166,18 @@ public sealed class WorkbookTests
     public void The_number_format_of_a_cell_decides_between_number_date_and_duration(
         string format, double number, string? text) => Assert.Equal(
         [$$"""{"name":"a","n":{{(text is null ? number : $"\"{text}\"")}}}"""],
-        Reading.Documents("some.xlsx", Sheet(Names + $"""<row r="2"><c r="A2" t="str"><v>a</v></c><c r="B2" s="3"><v>{number}</v></c></row>""", format: format)));
+        ImportReader.Documents(
+            "some.xlsx",
+            Sheet(Names + $"""<row r="2"><c r="A2" t="str"><v>a</v></c><c r="B2" s="3"><v>{number}</v></c></row>""", format: format)));
 
     [Fact]
     public void Columns_are_counted_beyond_Z()
     {
         string[] columns = ["A", "Z", "AA", "AZ", "BA", "ZZ", "AAA"];
         string Row(int row, string mark) => $"""<row r="{row}">{string.Concat(columns.Select(c => $"""<c r="{c}{row}" t="str"><v>{mark}{c}</v></c>"""))}</row>""";
-        Assert.Equal(["""{"A":"xA","Z":"xZ","AA":"xAA","AZ":"xAZ","BA":"xBA","ZZ":"xZZ","AAA":"xAAA"}"""], Reading.Documents("some.xlsx", Sheet(Row(1, "") + Row(2, "x")), new() { Header = 1 }));
+        Assert.Equal(
+            ["""{"A":"xA","Z":"xZ","AA":"xAA","AZ":"xAZ","BA":"xBA","ZZ":"xZZ","AAA":"xAAA"}"""],
+            ImportReader.Documents("some.xlsx", Sheet(Row(1, "") + Row(2, "x")), new() { Header = 1 }));
         Assert.Equal([1, 26, 27, 52, 53, 702, 703, 16_384], columns.Append("XFD").Select(c => RestReplicas.Local.Import.Tables.Sheet.Place(c + "7").Column));
     }
 
@@ -174,7 +187,7 @@ public sealed class WorkbookTests
     [InlineData("", "xl\\workbook.xml", "worksheets\\sheet1.xml")]
     [InlineData("""<sheet name="Chart" sheetId="2" r:id="rId2"/>""", "xl/workbook.xml", "worksheets/sheet1.xml")]
     public void Workbook_parts_are_found_at_nonstandard_paths_in_the_archive(string chart, string workbook, string target) =>
-        Assert.Equal(["""{"name":"a","n":1}"""], Reading.Documents("some.xlsx", Sheet(Names + """<row><c t="inlineStr"><is><r><rPr><b/></rPr><t>a</t></r><rPh sb="0" eb="1"><t>b</t></rPh></is></c><c><v>1</v></c></row>""", sheets: chart, workbook: workbook, target: target)));
+        Assert.Equal(["""{"name":"a","n":1}"""], ImportReader.Documents("some.xlsx", Sheet(Names + """<row><c t="inlineStr"><is><r><rPr><b/></rPr><t>a</t></r><rPh sb="0" eb="1"><t>b</t></rPh></is></c><c><v>1</v></c></row>""", sheets: chart, workbook: workbook, target: target)));
 
     [Fact]
     public void Merged_cells_fill_their_rows_and_hidden_rows_and_columns_are_reported()
@@ -184,11 +197,12 @@ public sealed class WorkbookTests
             """<row><c t="str"><v>region</v></c><c t="str"><v>n</v></c></row><row><c t="str"><v>North</v></c><c><v>1</v></c></row><row hidden="1"><c/><c><v>2</v></c></row><row r="4"/><row><c/><c><v>3</v></c></row><row><c/><c><v>4</v></c></row><row><c t="str"><v>South</v></c><c><v>5</v></c></row><row><c/><c><v>6</v></c></row><row r="1048576"><c r="XFD1048576" s="1"/></row>""",
             before: Hidden,
             after: """<mergeCells><mergeCell ref="A2:A5"/><mergeCell ref="A7:A8"/></mergeCells>""");
-        Assert.Equal(["""{"region":"North","n":1}""", """{"region":"North","n":2}""", """{"region":"North","n":3}""", """{"n":4}""", """{"region":"South","n":5}""", """{"region":"South","n":6}"""], Reading.Documents("some.xlsx", content));
-        var description = Reading.Description("some.xlsx", content);
+        Assert.Equal(["""{"region":"North","n":1}""", """{"region":"North","n":2}""", """{"region":"North","n":3}""", """{"n":4}""", """{"region":"South","n":5}""", """{"region":"South","n":6}"""], ImportReader.Documents("some.xlsx", content));
+        var description = ImportReader.Description("some.xlsx", content);
         Assert.Contains("merged", description, StringComparison.Ordinal);
         Assert.Matches(@"'region', .*'n', 1 row\.", description);
-        Assert.Matches(@"'name', .*'n'\.", Reading.Description("some.xlsx", Sheet(Names + "<row><c/><c><v>1</v></c></row>", before: Hidden)));
+        Assert.Matches(
+            @"'name', .*'n'\.", ImportReader.Description("some.xlsx", Sheet(Names + "<row><c/><c><v>1</v></c></row>", before: Hidden)));
     }
 
     /// <summary>Whatever is damaged, the answer is documents or a sentence for people.</summary>
@@ -204,7 +218,7 @@ public sealed class WorkbookTests
             var damaged = rows.Remove(at, Math.Min(random.Next(4), rows.Length - at)).Insert(at, string.Concat(random.GetItems<char>("09-<>/\"= AZrstv:.\u0001é", random.Next(4))));
             try
             {
-                Reading.Entries("some.xlsx", Sheet(damaged, format: "[h]:mm"));
+                ImportReader.Entries("some.xlsx", Sheet(damaged, format: "[h]:mm"));
             }
             catch (Exception error)
             {
@@ -220,7 +234,8 @@ public sealed class WorkbookTests
         Assert.Contains("MiB unpacked", Refused(Sheet(new string(' ', 100_000_000))), StringComparison.Ordinal);
         Assert.Contains("cannot be read", Refused(Sheet("<row")), StringComparison.Ordinal);
 
-        static string Refused(byte[] content) => Assert.Throws<UserErrorException>(() => Reading.Entries("some.xlsx", content)).Message;
+        static string Refused(byte[] content) =>
+            Assert.Throws<UserErrorException>(() => ImportReader.Entries("some.xlsx", content)).Message;
     }
 
     /// <summary>A column x with these cells, beside another one.</summary>

@@ -152,7 +152,7 @@ public sealed class LocalTests : FolderTest
     {
         await using var local = Start();
         Assert.Equal(1, await local.WaitForExit());
-        Assert.True(Assert.Single(local.Output).Names(facts), local.Output[0]);
+        Assert.True(Assert.Single(local.Output).ContainsAll(facts), local.Output[0]);
     }
 
     /// <summary>Without warmups, which are most of what a start takes.</summary>
@@ -171,7 +171,7 @@ public sealed class LocalTests : FolderTest
     private async Task<string> HolderOfTheLease(ChildProcess local)
     {
         using var http = new HttpClient();
-        return await Eventually.Gives(
+        return await Eventually.NotNull(
             async () =>
             {
                 var leader = Leader(local);

@@ -12,15 +12,15 @@ public sealed class CommittedChangesTests
     {
         for (var seed = 0; seed < Seeds; seed++)
         {
-            var (history, changes) = RightHistory.DrawAll(seed, 150);
-            Assert.True(Broken(changes, history) is [], $"seed {seed}: {Broken(changes, history).FirstOrDefault()}");
+            var (history, changes) = ValidHistory.DrawAll(seed, 150);
+            Assert.True(Violations(changes, history) is [], $"seed {seed}: {Violations(changes, history).FirstOrDefault()}");
         }
     }
 
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_committed_put_reported_as_not_applied_is_a_violation(bool byItsCondition) => EachIsFound(
+    public void A_committed_put_reported_as_not_applied_is_a_violation(bool byItsCondition) => AssertViolationForEachPut(
         (history, changes, write) => (Replace(history, write, write with { Outcome = byItsCondition ? OperationOutcome.Declined : OperationOutcome.Never, Acknowledged = false, At = null }), changes), "certainly did not");
 
     [Fact]
@@ -29,24 +29,27 @@ public sealed class CommittedChangesTests
         var put = new Operation { Client = "c", Key = "k", Kind = OperationKind.Put, Value = "a", Sent = TimeSpan.Zero, Ended = TimeSpan.Zero, At = new(1, 1) };
         var delete = put with { Kind = OperationKind.Delete, Value = null, At = null, Outcome = OperationOutcome.Unknown };
         Change[] changes = [new(new(1, 1), "k", true, "a"), new(new(1, 2), "k", false, null)];
-        Assert.Empty(Broken(changes, [put, delete]));
-        Assert.Contains("certainly did not", Assert.Single(Broken(changes, [put, delete with { Outcome = OperationOutcome.Never }])), StringComparison.Ordinal);
+        Assert.Empty(Violations(changes, [put, delete]));
+        Assert.Contains(
+            "certainly did not",
+            Assert.Single(Violations(changes, [put, delete with { Outcome = OperationOutcome.Never }])),
+            StringComparison.Ordinal);
     }
 
     [Fact]
-    public void An_acknowledged_write_missing_from_the_change_feed_is_a_violation() => EachIsFound(
+    public void An_acknowledged_write_missing_from_the_change_feed_is_a_violation() => AssertViolationForEachPut(
         (history, changes, write) => (history, changes.FindAll(c => c.At != write.At)), "is not among the changes");
 
     [Fact]
-    public void A_write_committed_twice_is_a_violation() => EachIsFound(
+    public void A_write_committed_twice_is_a_violation() => AssertViolationForEachPut(
         (history, changes, write) => (history, [.. changes, changes.Find(c => c.At == write.At)! with { At = new(1, 9_999) }]), "happened twice");
 
     [Fact]
-    public void A_write_committed_at_another_position_than_reported_is_a_violation() => EachIsFound(
+    public void A_write_committed_at_another_position_than_reported_is_a_violation() => AssertViolationForEachPut(
         (history, changes, write) => (Replace(history, write, write with { At = new(1, 9_999) }), changes), "another position");
 
     [Fact]
-    public void A_write_committed_despite_a_false_precondition_is_a_violation() => EachIsFound(
+    public void A_write_committed_despite_a_false_precondition_is_a_violation() => AssertViolationForEachPut(
         (history, changes, write) => (Replace(history, write, write with { IfValue = "what was never there" }), changes), "its condition did not hold");
 
     [Fact]
@@ -54,11 +57,11 @@ public sealed class CommittedChangesTests
     {
         for (var seed = 0; seed < Seeds; seed++)
         {
-            var (history, changes) = RightHistory.DrawAll(seed, 60);
+            var (history, changes) = ValidHistory.DrawAll(seed, 60);
             foreach (var read in history.Where(o => o.SawState))
             {
                 var wrong = Replace(history, read, read with { Value = read.Value is null ? "v0" : null });
-                Assert.Contains("not the state at its position", Assert.Single(Broken(changes, wrong)), StringComparison.Ordinal);
+                Assert.Contains("not the state at its position", Assert.Single(Violations(changes, wrong)), StringComparison.Ordinal);
             }
         }
     }
@@ -69,13 +72,13 @@ public sealed class CommittedChangesTests
         var put = new Operation { Client = "c", Key = "k", Kind = OperationKind.Put, Value = "a", Sent = TimeSpan.Zero, Ended = TimeSpan.Zero, At = new(1, 1) };
         var declined = put with { Value = "b", IfValue = "x", At = new(1, 2), Outcome = OperationOutcome.Declined, Existed = true, Current = new(1, 1) };
         Change[] changes = [new(new(1, 1), "k", true, "a")];
-        Assert.Empty(Broken(changes, [put, declined]));
+        Assert.Empty(Violations(changes, [put, declined]));
         foreach (var lie in (Operation[])[declined with { IfValue = "a" }, declined with { Existed = false }, declined with { Current = new(1, 9) }])
         {
-            Assert.Contains("declined", Assert.Single(Broken(changes, [put, lie])), StringComparison.Ordinal);
+            Assert.Contains("declined", Assert.Single(Violations(changes, [put, lie])), StringComparison.Ordinal);
         }
 
-        Assert.Contains("opposite", Assert.Single(Broken(changes, [put with { Existed = true }])), StringComparison.Ordinal);
+        Assert.Contains("opposite", Assert.Single(Violations(changes, [put with { Existed = true }])), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -101,20 +104,22 @@ public sealed class CommittedChangesTests
         Assert.Empty(reader.Faults);
     }
 
-    private static List<string> Broken(IReadOnlyList<Change> changes, IReadOnlyList<Operation> history) => [.. new CommittedChanges(changes, history).FindViolations()];
+    private static List<string> Violations(IReadOnlyList<Change> changes, IReadOnlyList<Operation> history) =>
+        [.. new CommittedChanges(changes, history).FindViolations()];
 
     private static List<Operation> Replace(List<Operation> history, Operation old, Operation wrong) => history.ConvertAll(o => ReferenceEquals(o, old) ? wrong : o);
 
     /// <summary>For every put that was acknowledged, in many right histories. Of a delete, another one with an unknown outcome may be an excuse.</summary>
-    private static void EachIsFound(Func<List<Operation>, List<Change>, Operation, (List<Operation> History, List<Change> Changes)> lie, string sentence)
+    private static void AssertViolationForEachPut(
+        Func<List<Operation>, List<Change>, Operation, (List<Operation> History, List<Change> Changes)> lie, string sentence)
     {
         for (var seed = 0; seed < Seeds; seed++)
         {
-            var (history, changes) = RightHistory.DrawAll(seed, 60);
+            var (history, changes) = ValidHistory.DrawAll(seed, 60);
             foreach (var write in history.Where(o => o is { Acknowledged: true, Kind: OperationKind.Put }))
             {
                 var (told, made) = lie(history, changes, write);
-                Assert.True(Broken(made, told).Exists(b => b.Contains(sentence, StringComparison.Ordinal)), $"seed {seed}: {write}");
+                Assert.True(Violations(made, told).Exists(b => b.Contains(sentence, StringComparison.Ordinal)), $"seed {seed}: {write}");
             }
         }
     }

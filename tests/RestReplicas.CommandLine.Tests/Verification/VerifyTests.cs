@@ -80,7 +80,7 @@ public sealed partial class VerifyTests(ServedCluster served) : ClusterTest
     private static async Task Refuses(string[] urls, params string[] facts)
     {
         var (code, output) = await Verify(urls);
-        Assert.True(code == 1 && !output.Contains('\n', StringComparison.Ordinal) && output.Names([.. urls, .. facts]), output);
+        Assert.True(code == 1 && !output.Contains('\n', StringComparison.Ordinal) && output.ContainsAll([.. urls, .. facts]), output);
     }
 
     private async Task<string> Finds(Tampering tampering, params string[] reasons)

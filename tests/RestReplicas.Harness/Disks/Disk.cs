@@ -48,7 +48,7 @@ internal sealed class Disk : IAsyncDisposable
     /// <summary>Whoever writes or syncs waits; whoever reads does not.</summary>
     public Task Hang() => Shell.Do("fsfreeze", $"--freeze {_mount}");
 
-    public Task GoOn() => Shell.Do("fsfreeze", $"--unfreeze {_mount}");
+    public Task Resume() => Shell.Do("fsfreeze", $"--unfreeze {_mount}");
 
     /// <summary>To the last block.</summary>
     public async Task Fill()

@@ -23,7 +23,7 @@ internal static class DiskFaults
     public static async Task Prepare(ReplicaProcess node)
     {
         End(node);
-        await Library.Enter(node);
+        await Library.PreloadInto(node);
         node.Settings["DISK_FAULTS"] = Control(node);
     }
 

@@ -39,7 +39,7 @@ internal sealed class SmallDisk : IDisposable
         }
     }
 
-    public void MakeRoom() => File.Delete(Filler);
+    public void FreeSpace() => File.Delete(Filler);
 
     public void Dispose()
     {

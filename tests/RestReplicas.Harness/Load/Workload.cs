@@ -44,22 +44,23 @@ internal sealed class Workload : IAsyncDisposable
     public IEnumerable<Operation> Failures =>
         Operations.Where(o => o is { Outcome: OperationOutcome.Never, ToldLost: false } or { Outcome: OperationOutcome.Unknown, Accepted: false });
 
-    /// <param name="clients">They send requests to all nodes, with time limits so short that some fail. None: see <see cref="Join"/>.</param>
+    /// <param name="clients">They send requests to all nodes, with time limits so short that some fail.
+    /// None: see <see cref="AddClients"/>.</param>
     public static async Task<Workload> Start(TestCluster cluster, int clients = 4, int seed = 1)
     {
         var load = new Workload(cluster, seed);
         await load._feed.Begin();
         load._running.Add(Task.Run(() => load._feed.Follow(load._stop.Token)));
-        load.Join(clients, cluster.Nodes, load._http[0]);
+        load.AddClients(clients, cluster.Nodes, load._http[0]);
         return load;
     }
 
-    /// <summary>More clients, for which an error is a failure: see <see cref="PatientHandler"/>.</summary>
-    public void Join(int clients, IReadOnlyList<ReplicaProcess> nodes, bool repeats = false) =>
-        Join(clients, nodes, Http(new PatientHandler(Addresses(nodes), repeats), Eventually.Limit));
+    /// <summary>More clients, for which an error is a failure: see <see cref="RetryingHandler"/>.</summary>
+    public void AddClients(int clients, IReadOnlyList<ReplicaProcess> nodes, bool repeats = false) =>
+        AddClients(clients, nodes, Http(new RetryingHandler(Addresses(nodes), repeats), Eventually.Limit));
 
     /// <summary>Until every client has had some writes acknowledged that it sent after this call.</summary>
-    public Task Progresses()
+    public Task WaitForProgress()
     {
         var from = Now;
         return Eventually.Holds(
@@ -76,15 +77,15 @@ internal sealed class Workload : IAsyncDisposable
 
     /// <summary>What the checker says, once the clients have stopped and all faults are over.</summary>
     /// <param name="untraceable">Whether the only disk that had a lost write may be gone.</param>
-    public Task<CheckResult> Judge(Func<Operation, bool> untraceable) =>
+    public Task<CheckResult> Check(Func<Operation, bool> untraceable) =>
         new OperationChecker(_cluster.Targets, _collection, _feed, () => Now) { Untraceable = untraceable }.Judge(Operations);
 
     /// <summary>Stops the clients, and fails the test if any response was wrong.</summary>
-    public async Task Settle()
+    public async Task StopAndVerify()
     {
         await Stop();
         await _cluster.AllReady(); // what follows waits for no node that is far behind
-        var result = await Judge(_ => false);
+        var result = await Check(_ => false);
         var counts = new OperationCounts();
         counts.Add(result.History);
         TestContext.Current.TestOutputHelper?.WriteLine(string.Join(", ", counts.Rows.Select(row => $"{row.Key} {row.Value}")));
@@ -108,7 +109,7 @@ internal sealed class Workload : IAsyncDisposable
         return http;
     }
 
-    private void Join(int clients, IEnumerable<ReplicaProcess> nodes, HttpClient http)
+    private void AddClients(int clients, IEnumerable<ReplicaProcess> nodes, HttpClient http)
     {
         for (var i = 0; i < clients; i++)
         {

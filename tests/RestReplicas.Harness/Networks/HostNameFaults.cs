@@ -14,7 +14,7 @@ internal sealed class HostNameFaults
         var names = new HostNameFaults();
         foreach (var node in cluster.Nodes)
         {
-            await Library.Enter(node);
+            await Library.PreloadInto(node);
             node.Settings["HOST_NAMES"] = names._file;
             node.Settings["Node__PublicListen"] = node.Url;
             foreach (var (key, value) in node.Settings.ToList())
@@ -36,7 +36,7 @@ internal sealed class HostNameFaults
     }
 
     /// <summary>As Docker's name server, which asks outside for a container that has ended.</summary>
-    public void FallSilentAbout(string name)
+    public void HangLookupsOf(string name)
     {
         _addresses[name + ".test"] = "silent";
         Write();

@@ -20,12 +20,12 @@ internal sealed class Namespaces : IAsyncDisposable
     private Namespaces(int members) => _members = members;
 
     /// <summary>Of the host, as members reach it.</summary>
-    public string Here => _network + "254";
+    public string HostAddress => _network + "254";
 
     private static string Ip { get; } = Needs.Find("ip") ?? "ip";
 
     /// <returns>Null: this machine, or this user, cannot have them.</returns>
-    public static async Task<Namespaces?> TryLay(int members)
+    public static async Task<Namespaces?> TryCreate(int members)
     {
         if (Environment.UserName != "root" || Needs.Find("ip") is null || Needs.Find("nft") is null || Needs.Find("tc") is null)
         {
@@ -48,12 +48,12 @@ internal sealed class Namespaces : IAsyncDisposable
     public string Address(int member) => string.Create(CultureInfo.InvariantCulture, $"{_network}{member + 1}");
 
     /// <summary>The words before a command that put it into a member's namespace, under its own process id.</summary>
-    public IReadOnlyList<string> Entering(int member) => [Ip, "netns", "exec", Space(member)];
+    public IReadOnlyList<string> CommandPrefix(int member) => [Ip, "netns", "exec", Space(member)];
 
     /// <summary>Nothing reaches the member any more, and nothing says so.</summary>
-    public Task Pull(int member) => Shell.Do(Ip, $"link set {Cable(member)} down");
+    public Task Disconnect(int member) => Shell.Do(Ip, $"link set {Cable(member)} down");
 
-    public Task Plug(int member) => Shell.Do(Ip, $"link set {Cable(member)} up");
+    public Task Reconnect(int member) => Shell.Do(Ip, $"link set {Cable(member)} up");
 
     public async Task Set(int from, int to, LinkState state)
     {
@@ -93,7 +93,7 @@ internal sealed class Namespaces : IAsyncDisposable
     private async Task Build()
     {
         await Shell.Do(Ip, $"link add {_prefix} type bridge");
-        await Shell.Do(Ip, $"addr add {Here}/24 dev {_prefix}");
+        await Shell.Do(Ip, $"addr add {HostAddress}/24 dev {_prefix}");
         await Shell.Do(Ip, $"link set {_prefix} up");
         for (var member = 0; member < _members; member++)
         {

@@ -14,7 +14,7 @@ internal sealed class Network : IAsyncDisposable
     /// connection. Whom it does not know is not let through: no cut would hold him.
     /// </summary>
     /// <returns>The port to connect to instead of <paramref name="port"/>.</returns>
-    public int Before(string server, int port, Func<int, int, string?> caller)
+    public int AddProxy(string server, int port, Func<int, int, string?> caller)
     {
         var proxy = new TcpProxy(port, (remote, local) => caller(remote, local) is { } from ? (Between(from, server), Between(server, from)) : null);
         _proxies.Add(proxy);
@@ -29,7 +29,7 @@ internal sealed class Network : IAsyncDisposable
         Cut(b, a);
     }
 
-    public void Mend(string from, string to) => Between(from, to).Open();
+    public void Reconnect(string from, string to) => Between(from, to).Open();
 
     public void Heal()
     {

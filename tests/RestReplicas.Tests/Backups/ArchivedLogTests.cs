@@ -112,10 +112,10 @@ public sealed class ArchivedLogTests(CephServer ceph) : RestoreTest(ceph)
             node.Node.Warnings.Set(LogArchiver.Topic, null);
 
             // Not by the status, which has the earlier warning until the node publishes the next one.
-            await Eventually.Holds(() => node.Node.Warnings.Messages.Any(warning => warning.Names("cannot write the log")));
+            await Eventually.Holds(() => node.Node.Warnings.Messages.Any(warning => warning.ContainsAll("cannot write the log")));
             Directory.Move(away, location);
             await (hasGap ? Warns(node, "cannot be restored") : IsLogged(node));
-            await Eventually.Holds(() => !node.Status.Warnings.Any(warning => warning.Names("cannot write the log")));
+            await Eventually.Holds(() => !node.Status.Warnings.Any(warning => warning.ContainsAll("cannot write the log")));
             Assert.Equal(hasGap, node.Status.Warnings.Any(warning => warning.Contains("cannot be restored", StringComparison.Ordinal)));
         }
 

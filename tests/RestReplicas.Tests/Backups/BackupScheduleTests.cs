@@ -18,7 +18,7 @@ public sealed class BackupScheduleTests : BackupTest
         var every = TimeSpan.FromSeconds(2);
         (string, string)[] settings =
         [
-            .. WebCluster.Patient, ("Writes:TimeLimit", "00:00:50"), ("Backups:To", backups), ("Backups:KeyFile", WriteKey("\n")),
+            .. WebCluster.LongTimeouts, ("Writes:TimeLimit", "00:00:50"), ("Backups:To", backups), ("Backups:KeyFile", WriteKey("\n")),
             ("Backups:Every", $"{every}"), ("Backups:Keep", $"{Kept}"),
             ("Replication:ReplaceAfter", "00:00:01"), ("Storage:LogWindowBytes", "65536"), ("Storage:LogBytes", "65536"),
             ("Logging:LogLevel:RestReplicas.Backups", "Information"), ("Logging:Console:LogLevel:Default", "None"),
@@ -40,7 +40,7 @@ public sealed class BackupScheduleTests : BackupTest
 
             leader = await cluster.Leader();
             var returned = await cluster.Start(lost);
-            var returning = returned.Record();
+            var returning = returned.CaptureLog();
             await returned.CatchesUpWith(leader);
             Assert.True(returned.Node.Status.View.Base > 0, "it got a snapshot, and no whole log");
             await leader.Until(status => status.View.Configuration!.Voters.Any(voter => voter.Disk == returned.Node.Status.Disk));
@@ -157,7 +157,7 @@ public sealed class BackupScheduleTests : BackupTest
                 await File.WriteAllTextAsync(file, "destroyed", Cancelled);
             }
 
-            return node.Status.Warnings.Any(warning => warning.Names(["not the log after", ".log.gpg cannot be read"]));
+            return node.Status.Warnings.Any(warning => warning.ContainsAll(["not the log after", ".log.gpg cannot be read"]));
         });
     }
 
@@ -207,5 +207,6 @@ public sealed class BackupScheduleTests : BackupTest
         (await node.Get("/cluster")).Json.GetProperty("nodes").EnumerateArray()
             .Single(other => other.GetProperty("name").GetString() == node.Name).GetProperty("backup");
 
-    private static Task Warns(WebNode node, params string[] facts) => Eventually.Holds(() => node.Node.Status.Warnings.Any(warning => warning.Names(facts)));
+    private static Task Warns(WebNode node, params string[] facts) =>
+        Eventually.Holds(() => node.Node.Status.Warnings.Any(warning => warning.ContainsAll(facts)));
 }

@@ -175,7 +175,7 @@ public sealed class BackupStoreTests(CephServer ceph) : BackupTest
 
         var error = await Assert.ThrowsAsync<IOException>(() => store.Add(Name("shop", 1), file, Cancelled));
 
-        Assert.True(error.Message.Names($"{server.Url} ", "403 AccessDenied"), error.Message);
+        Assert.True(error.Message.ContainsAll($"{server.Url} ", "403 AccessDenied"), error.Message);
         var part = requests.Single(request => request.StartsWith("PUT /backups/shop-20260101T000000Z-1.1.db?partNumber=1&uploadId=u1 ", StringComparison.Ordinal));
         Assert.Contains("Content-MD5: mgNkuembtIDdJeHwKEyFVQ==", part, StringComparison.OrdinalIgnoreCase);
         Assert.Contains("X-Amz-Content-SHA256: ed7002b439e9ac845f22357d822bac1444730fbdb6016d3ec9432297b9ec9f73", part, StringComparison.OrdinalIgnoreCase);
@@ -221,7 +221,7 @@ public sealed class BackupStoreTests(CephServer ceph) : BackupTest
         });
         var options = ceph.Options("") with { S3Endpoint = server.Url, S3AccessKey = Key };
         await using var node = await WebNode.StartAlone(Folder, ("Logging:LogLevel:RestReplicas", "Trace"));
-        var log = node.Record();
+        var log = node.CaptureLog();
         using var schedule = ActivatorUtilities.CreateInstance<ScheduledBackups>(node.Services, options);
         await schedule.StartAsync(Cancelled);
         await Eventually.Holds(() => log.Text.Contains($"{server.Url} ", StringComparison.Ordinal) && node.Node.Status.Warnings.Count > 0);
@@ -305,7 +305,7 @@ public sealed class BackupStoreTests(CephServer ceph) : BackupTest
 
         Assert.Contains("\nrestreplicas_backup_failures_total 0\n", (await node.Get("/metrics")).Text, StringComparison.Ordinal);
 
-        static bool IsAboutOldOnes(string warning) => warning.Names("403 AccessDenied", "Backups:Keep");
+        static bool IsAboutOldOnes(string warning) => warning.ContainsAll("403 AccessDenied", "Backups:Keep");
     }
 
     private IBackupStore Open(bool isBucket, string prefix) =>

@@ -51,7 +51,7 @@ public sealed class RecoverCommandTests() : RestoreTest(ceph: null!)
         }
 
         intact.ForEach(File.Delete);
-        Assert.True((await Refusal(settings)).Names("things/invoice", "--force"));
+        Assert.True((await Refusal(settings)).ContainsAll("things/invoice", "--force"));
         var forced = await Recover(settings, "--force");
         Assert.Equal(3, forced.Plan.ExitCode);
         Assert.Contains("things/invoice does not match its hash", forced.Plan.Missing, StringComparison.Ordinal);
@@ -86,8 +86,8 @@ public sealed class RecoverCommandTests() : RestoreTest(ceph: null!)
         await File.WriteAllTextAsync(LastLogFile(settings), "damaged", Cancelled);
         var incomplete = await Cli.Output([.. Server, "recover", .. Arguments(settings, "--dry-run")], code: 3);
 
-        Assert.True(complete.Names(".db.gpg, and the log after it", "would end at 1.", "The plan is complete."), complete);
-        Assert.True(incomplete.Names("The plan is incomplete.", ".log.gpg cannot be read"), incomplete);
+        Assert.True(complete.ContainsAll(".db.gpg, and the log after it", "would end at 1.", "The plan is complete."), complete);
+        Assert.True(incomplete.ContainsAll("The plan is incomplete.", ".log.gpg cannot be read"), incomplete);
         Assert.False(Directory.Exists(LastFolder));
     }
 

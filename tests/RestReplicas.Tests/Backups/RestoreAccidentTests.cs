@@ -22,7 +22,7 @@ public sealed class RestoreAccidentTests(CephServer ceph) : RestoreTest(ceph)
             await (name == "new" ? Warns(node, ids[0], $"--line {ids[1]}") : Task.CompletedTask);
         }
 
-        Assert.True((await Refusal(settings)).Names([.. ids, "--line ID"]));
+        Assert.True((await Refusal(settings)).ContainsAll([.. ids, "--line ID"]));
         Assert.Equal("new1 new2", await RestoredIds(settings, "--line", ids[1]));
         Assert.Equal("old1 old2", await RestoredIds(settings, "--line", ids[0]));
     }

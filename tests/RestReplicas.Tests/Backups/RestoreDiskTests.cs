@@ -47,7 +47,7 @@ public sealed class RestoreDiskTests() : RestoreTest(ceph: null!)
 
         var refusal = await Assert.ThrowsAsync<StartupException>(() => RecoverDisk(Disk, Settings(), "--force"));
 
-        Assert.True(refusal.Message.Names("no data of a cluster", "whose disk is left", "Nothing was changed."), refusal.Message);
+        Assert.True(refusal.Message.ContainsAll("no data of a cluster", "whose disk is left", "Nothing was changed."), refusal.Message);
         Assert.Equal("gen-1\n", await File.ReadAllTextAsync(Path.Combine(Disk, "current"), Cancelled));
         await (await WebNode.Start("n1", Folder, WebNode.Voters(3))).DisposeAsync();
     }
@@ -78,7 +78,7 @@ public sealed class RestoreDiskTests() : RestoreTest(ceph: null!)
 
         var refusal = await Assert.ThrowsAsync<StartupException>(() => RecoverDisk(Disk, settings: []));
 
-        Assert.True(refusal.Message.Names($"{successor} has replaced it", $"add --line {id}."), refusal.Message);
+        Assert.True(refusal.Message.ContainsAll($"{successor} has replaced it", $"add --line {id}."), refusal.Message);
     }
 
     [Fact]
@@ -125,7 +125,7 @@ public sealed class RestoreDiskTests() : RestoreTest(ceph: null!)
         var refusal = await Assert.ThrowsAsync<StartupException>(() => RecoverDisk(Disk, settings: []));
         var forced = await RecoverDisk(Disk, settings: [], "--force");
 
-        Assert.True(refusal.Message.Names("A majority has another state.", "--force"), refusal.Message);
+        Assert.True(refusal.Message.ContainsAll("A majority has another state.", "--force"), refusal.Message);
         Assert.Equal(3, forced.Plan.ExitCode);
         Assert.Equal("The data is damaged, and is taken as it is: A majority has another state.", forced.Plan.Missing);
     }

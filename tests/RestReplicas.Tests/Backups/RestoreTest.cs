@@ -29,7 +29,8 @@ public abstract class RestoreTest(CephServer ceph) : BackupTest
     }
 
     private protected static Task Warns(WebNode node, params string[] facts) =>
-        Eventually.Holds(() => node.Status.Warnings.Any(warning => warning.Names(facts)), () => string.Join('\n', node.Status.Warnings));
+        Eventually.Holds(
+            () => node.Status.Warnings.Any(warning => warning.ContainsAll(facts)), () => string.Join('\n', node.Status.Warnings));
 
     private protected static string IdOf(WebNode node) => $"{node.Status.View.Configuration!.Cluster}";
 

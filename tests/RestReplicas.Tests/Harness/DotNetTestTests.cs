@@ -35,7 +35,7 @@ public sealed class DotNetTestTests : FolderTest
             Directory.CreateDirectory(Path.Combine(Folder, name, "n1"));
         }
 
-        Leftovers.DeleteAbandoned(Folder);
+        TemporaryFolders.DeleteAbandoned(Folder);
 
         var kept = Directory.GetDirectories(Folder).Select(Path.GetFileName).Order(StringComparer.Ordinal);
         Assert.Equal(["restreplicas-open-1", running], kept);

@@ -13,7 +13,7 @@ internal sealed class RestoredWorld : IAsyncDisposable
 
     private const string Original = "o";
 
-    private readonly string _root = Leftovers.CreateFolder().FullName;
+    private readonly string _root = TemporaryFolders.CreateFolder().FullName;
     private readonly Dictionary<string, string> _voters = WebNode.Voters(3);
     private readonly Dictionary<string, WebNode> _running = [];
     private readonly Network _network = new();
@@ -64,7 +64,8 @@ internal sealed class RestoredWorld : IAsyncDisposable
             var directory = Path.Combine(_root, restored && !_inPlace ? Restored : restored ? "n1" : name);
             _running[name] = await WebNode.Start(
                 restored ? "n1" : name, _root, restored ? _seenByRestored : SeenByOriginals,
-                [("Node:DataDirectory", directory), ("Node:PeerUrl", restored ? _restoredUrl : _voters[name]), .. Hasty, .. settings]);
+                [("Node:DataDirectory", directory), ("Node:PeerUrl", restored ? _restoredUrl : _voters[name]), .. ShortTimeouts,
+                    .. settings]);
         }
     }
 
@@ -74,9 +75,9 @@ internal sealed class RestoredWorld : IAsyncDisposable
         await node!.DisposeAsync();
     }
 
-    public void Empty(string name) => Directory.Delete(Path.Combine(_root, name), recursive: true);
+    public void DeleteDataDirectory(string name) => Directory.Delete(Path.Combine(_root, name), recursive: true);
 
-    public void LoseSight() => _network.CutBothWays(Original, Restored);
+    public void Partition() => _network.CutBothWays(Original, Restored);
 
     /// <summary>A request of the restored node and its response take more than a second together.</summary>
     public void SlowDown()
@@ -88,7 +89,7 @@ internal sealed class RestoredWorld : IAsyncDisposable
 
     public string PathOf(string name, string file) => Path.Combine(_root, name, file);
 
-    public void SeeAgain() => _network.Heal();
+    public void HealPartition() => _network.Heal();
 
     public WebNode this[string name] => _running[name];
 
@@ -99,7 +100,7 @@ internal sealed class RestoredWorld : IAsyncDisposable
     public Task Until(Func<bool> condition) => Eventually.Holds(condition, Describe);
 
     /// <summary>From some moment on one cluster leads and the other one does not, and it stays like that for some looks of each node.</summary>
-    public async Task SettlesWith(bool restored)
+    public async Task WaitForStableLeader(bool restored)
     {
         var since = DateTime.MaxValue;
         await Until(() =>
@@ -110,7 +111,8 @@ internal sealed class RestoredWorld : IAsyncDisposable
     }
 
     /// <summary>Until the node stays out, and says why in these words.</summary>
-    public Task Yields(string name, string why) => Until(() => this[name].Status.Yields?.Contains(why, StringComparison.Ordinal) == true);
+    public Task WaitUntilYields(string name, string why) =>
+        Until(() => this[name].Status.Yields?.Contains(why, StringComparison.Ordinal) == true);
 
     public string Describe() => string.Join('\n', _running.Select(n => string.Create(
         CultureInfo.InvariantCulture,
@@ -124,12 +126,12 @@ internal sealed class RestoredWorld : IAsyncDisposable
         }
 
         await _network.DisposeAsync();
-        Leftovers.Delete(_root);
+        TemporaryFolders.Delete(_root);
     }
 
-    private static (string Key, string Value)[] Hasty =>
+    private static (string Key, string Value)[] ShortTimeouts =>
         [("Replication:QuorumTimeout", "00:00:00.8"), ("Replication:ElectionSilence", "00:00:01"), ("Replication:CampaignLimit", "00:00:01")];
 
     private string Proxy(string server, string caller, string url) =>
-        $"http://127.0.0.1:{_network.Before(server, new Uri(url).Port, (_, _) => caller)}";
+        $"http://127.0.0.1:{_network.AddProxy(server, new Uri(url).Port, (_, _) => caller)}";
 }

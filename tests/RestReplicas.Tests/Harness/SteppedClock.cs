@@ -18,7 +18,7 @@ internal sealed class SteppedClock : TimeProvider
         return alarm;
     }
 
-    public void Pass(TimeSpan time)
+    public void Advance(TimeSpan time)
     {
         List<Alarm> due;
         lock (_lock)

@@ -7,13 +7,13 @@ internal sealed class WebCluster : IAsyncDisposable
     /// The timing of clusters that are not told otherwise: no healthy leader is deposed, and no campaign ended, because the machine or its disk is
     /// busy for seconds. In return, the first election may take some.
     /// </summary>
-    public static readonly (string Key, string Value)[] Patient =
+    public static readonly (string Key, string Value)[] LongTimeouts =
     [
         ("Replication:QuorumTimeout", "00:00:03"), ("Replication:ElectionSilence", "00:00:04"),
         ("Replication:CampaignLimit", "00:00:03"), ("Replication:SaveLimit", "00:00:30"),
     ];
 
-    private readonly DirectoryInfo _directory = Leftovers.CreateFolder();
+    private readonly DirectoryInfo _directory = TemporaryFolders.CreateFolder();
     private readonly ConcurrentDictionary<string, string> _listens = [];
     private readonly Dictionary<string, WebNode> _nodes = [];
     private readonly (string Key, string Value)[] _settings;
@@ -107,6 +107,6 @@ internal sealed class WebCluster : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await Task.WhenAll(Nodes.Select(node => node.DisposeAsync().AsTask()));
-        Leftovers.Delete(_directory.FullName);
+        TemporaryFolders.Delete(_directory.FullName);
     }
 }

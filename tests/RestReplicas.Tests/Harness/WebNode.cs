@@ -73,7 +73,7 @@ internal sealed class WebNode : IAsyncDisposable
             "--Logging:LogLevel:Default=None",
             .. Patience,
             .. voters.Select(v => $"--Cluster:Voters:{v.Key}={v.Value}"),
-            .. (voters.Count > 1 ? WebCluster.Patient : []).Select(s => $"--{s.Key}={s.Value}"),
+            .. (voters.Count > 1 ? WebCluster.LongTimeouts : []).Select(s => $"--{s.Key}={s.Value}"),
             .. settings.Where(s => s != KeepsLeading && s != StaysAtLevel4).Select(s => $"--{s.Key}={s.Value}"),
         ];
         var app = Program.Build(args);
@@ -132,27 +132,31 @@ internal sealed class WebNode : IAsyncDisposable
     /// <summary>What the node has of one of the things; null: nothing.</summary>
     public string? Body(string id) => Reader.Get("things", id).Document is { } document ? Encoding.UTF8.GetString(document.Body) : null;
 
-    public Task<Answer> Get(string path, params (string Name, string Value)[] headers) => Send("GET", path, headers);
+    public Task<TestResponse> Get(string path, params (string Name, string Value)[] headers) => Send("GET", path, headers);
 
-    public Task<Answer> Put(string path, string json, params (string Name, string Value)[] headers) => Send("PUT", path, Content(json), headers);
+    public Task<TestResponse> Put(string path, string json, params (string Name, string Value)[] headers) =>
+        Send("PUT", path, Content(json), headers);
 
-    public Task<Answer> Post(string path, string json, params (string Name, string Value)[] headers) => Send("POST", path, Content(json), headers);
+    public Task<TestResponse> Post(string path, string json, params (string Name, string Value)[] headers) =>
+        Send("POST", path, Content(json), headers);
 
     /// <summary>A JSON Patch.</summary>
-    public Task<Answer> Patch(string path, string operations, params (string Name, string Value)[] headers) =>
+    public Task<TestResponse> Patch(string path, string operations, params (string Name, string Value)[] headers) =>
         Send("PATCH", path, Content(operations, "application/json-patch+json"), headers);
 
-    public Task<Answer> Merge(string path, string patch) => Send("PATCH", path, Content(patch, "application/merge-patch+json"));
+    public Task<TestResponse> Merge(string path, string patch) => Send("PATCH", path, Content(patch, "application/merge-patch+json"));
 
-    public Task<Answer> Send(string method, string path, params (string Name, string Value)[] headers) => Send(method, path, null, headers);
+    public Task<TestResponse> Send(string method, string path, params (string Name, string Value)[] headers) =>
+        Send(method, path, null, headers);
 
-    public Task<Answer> Send(string method, string path, HttpContent? body, params (string Name, string Value)[] headers) =>
+    public Task<TestResponse> Send(string method, string path, HttpContent? body, params (string Name, string Value)[] headers) =>
         Send(method, new Uri(path, UriKind.RelativeOrAbsolute), body, headers);
 
     /// <summary>Sends the target exactly as it is written, which clients tidy up.</summary>
-    public Task<Answer> SendRaw(string method, string target, params (string Name, string Value)[] headers) => SendRaw(method, target, null, headers);
+    public Task<TestResponse> SendRaw(string method, string target, params (string Name, string Value)[] headers) =>
+        SendRaw(method, target, null, headers);
 
-    public Task<Answer> SendRaw(string method, string target, HttpContent? body, params (string Name, string Value)[] headers) =>
+    public Task<TestResponse> SendRaw(string method, string target, HttpContent? body, params (string Name, string Value)[] headers) =>
         Send(method, new Uri(Url + target, new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true }), body, headers);
 
     /// <summary>The answer as soon as it begins: its body may have no end.</summary>
@@ -177,7 +181,7 @@ internal sealed class WebNode : IAsyncDisposable
     public static HttpContent Content(string body, string? type = "application/json") =>
         new StringContent(body) { Headers = { ContentType = type is null ? null : MediaTypeHeaderValue.Parse(type) } };
 
-    private async Task<Answer> Send(string method, Uri url, HttpContent? body, (string Name, string Value)[] headers)
+    private async Task<TestResponse> Send(string method, Uri url, HttpContent? body, (string Name, string Value)[] headers)
     {
         using var request = Request(method, url, body, headers);
         using var response = await _http.SendAsync(request, Cancelled);
@@ -193,7 +197,7 @@ internal sealed class WebNode : IAsyncDisposable
     }
 
     /// <summary>What it logs from now on, of the categories that its settings let through.</summary>
-    public RecordingLogger Record()
+    public RecordingLogger CaptureLog()
     {
         var log = new RecordingLogger();
         _app.Services.GetRequiredService<ILoggerFactory>().AddProvider(log);

@@ -3,7 +3,7 @@ namespace RestReplicas.Tests.Harness;
 /// <summary>One node that is a cluster of its own, for all tests of a class: each uses collections of its own.</summary>
 public class WebNodeFixture : IAsyncLifetime
 {
-    private readonly DirectoryInfo _directory = Leftovers.CreateFolder();
+    private readonly DirectoryInfo _directory = TemporaryFolders.CreateFolder();
 
     internal WebNode Node { get; private set; } = null!;
 
@@ -15,6 +15,6 @@ public class WebNodeFixture : IAsyncLifetime
     {
         GC.SuppressFinalize(this);
         await Node.DisposeAsync();
-        Leftovers.Delete(_directory.FullName);
+        TemporaryFolders.Delete(_directory.FullName);
     }
 }

@@ -38,13 +38,13 @@ internal sealed class WritingClient : IAsyncDisposable
 
     public ConcurrentQueue<string> Failures { get; } = [];
 
-    public Task WritesMore()
+    public Task WaitForMoreWrites()
     {
         var before = Written;
         return Eventually.Holds(() => Written >= before + 20 || !Failures.IsEmpty, () => string.Join('\n', Failures));
     }
 
-    public void SucceededAlways() => Assert.True(Failures.IsEmpty, string.Join('\n', Failures));
+    public void AssertNoFailures() => Assert.True(Failures.IsEmpty, string.Join('\n', Failures));
 
     public async ValueTask DisposeAsync()
     {

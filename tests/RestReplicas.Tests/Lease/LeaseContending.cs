@@ -26,7 +26,7 @@ public sealed class LeaseContending
         await using var b = new Contender("b", redis);
         var lease = await a.Granted();
         await Eventually.Holds(
-            async () => await redis.Ask($"EVAL \"return redis.call('pubsub', 'numsub', '{LeaseWorld.Key}-events')[2]\" 0") == "2");
+            async () => await redis.Execute($"EVAL \"return redis.call('pubsub', 'numsub', '{LeaseWorld.Key}-events')[2]\" 0") == "2");
         a.Execute(new LeaseCall.Release(lease.Token), new LeaseCall.Renew("nobody"));
         await b.Next<LeaseFreed>();
         await a.Next<LeaseAnswer.Granted>();
@@ -56,7 +56,7 @@ public sealed class LeaseContending
         node.Execute(new LeaseCall.Release(lease.Token), new LeaseCall.Acquire());
         await node.DisposeAsync();
         await node.Next<LeaseAnswer.Granted>();
-        Assert.Equal("", await redis.Ask($"GET {LeaseWorld.Key}"));
+        Assert.Equal("", await redis.Execute($"GET {LeaseWorld.Key}"));
     }
 
     [Fact]
@@ -65,7 +65,7 @@ public sealed class LeaseContending
         await using var redis = await RedisProcess.StartNew();
         await using var node = new Contender("a", redis, timeToLive: TimeSpan.FromMilliseconds(300));
         await node.Granted();
-        await Eventually.Holds(async () => await redis.Ask($"GET {LeaseWorld.Key}") == "");
+        await Eventually.Holds(async () => await redis.Execute($"GET {LeaseWorld.Key}") == "");
     }
 
     private sealed class Contender : IAsyncDisposable
@@ -101,7 +101,7 @@ public sealed class LeaseContending
             Assert.IsType<T>(await _inputs.Reader.ReadAsync(Cancelled).AsTask().WaitAsync(TimeSpan.FromSeconds(60), Cancelled), exactMatch: false);
 
         /// <summary>Unknown until it is connected.</summary>
-        public Task<LeaseAnswer.Granted> Granted() => Eventually.Gives(
+        public Task<LeaseAnswer.Granted> Granted() => Eventually.NotNull(
             async () =>
             {
                 Execute(new LeaseCall.Acquire());

@@ -14,8 +14,8 @@ public sealed class LeaseFaults
     {
         await using var world = await LeaseWorld.Start(3);
         var a = await world.Node("a");
-        await world.Servers[0].Ask($"SET {LeaseWorld.Key} b/1 PX 100000");
-        await world.Servers[2].Ask($"SET {LeaseWorld.Key} b/1 PX 50000");
+        await world.Servers[0].Execute($"SET {LeaseWorld.Key} b/1 PX 100000");
+        await world.Servers[2].Execute($"SET {LeaseWorld.Key} b/1 PX 50000");
         var held = Assert.IsType<HeldByOther>(await a.Acquire());
         Assert.Equal(("b/1", true), (held.Token, held.Remaining > TimeSpan.FromSeconds(50)));
         Assert.IsType<Lost>(await a.Replace("c/1"));
@@ -28,8 +28,8 @@ public sealed class LeaseFaults
     {
         await using var world = await LeaseWorld.Start(3);
         var a = await world.Node("a");
-        await world.Servers[0].Ask($"SET {LeaseWorld.Key} b/1 PX 110000");
-        await world.Servers[1].Ask($"SET {LeaseWorld.Key} c/1 PX 100000");
+        await world.Servers[0].Execute($"SET {LeaseWorld.Key} b/1 PX 110000");
+        await world.Servers[1].Execute($"SET {LeaseWorld.Key} c/1 PX 100000");
         var held = Assert.IsType<HeldByOther>(await a.Acquire());
         Assert.Equal("c/1", held.Token);
         Assert.InRange(held.Remaining, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(100));
@@ -41,7 +41,7 @@ public sealed class LeaseFaults
     {
         await using var world = await LeaseWorld.Start(2);
         var a = world.Unconnected("a", $"{new string('x', 64)}:6379"); // no resolver looks for a name as long as that
-        var granted = await world.Everywhere(await LeaseWorld.Acquire(a));
+        var granted = await world.WaitUntilGrantedOnAllServers(await LeaseWorld.Acquire(a));
         Assert.IsType<Granted>(await a.Renew(granted.Token));
     }
 
@@ -56,7 +56,7 @@ public sealed class LeaseFaults
         Assert.Equal(granted.Token, Assert.IsType<HeldByOther>(await b.Acquire()).Token);
         var taken = Assert.IsType<Granted>(await b.Replace(granted.Token));
         await b.Release(taken.Token);
-        await Eventually.Holds(() => world.Heard.Contains("a"));
+        await Eventually.Holds(() => world.NotifiedNodes.Contains("a"));
         Assert.IsType<Granted>(await a.Acquire());
     }
 
@@ -75,7 +75,7 @@ public sealed class LeaseFaults
     {
         await using var world = await LeaseWorld.Start(3, callLimit: TimeSpan.FromHours(1));
         var a = await world.Node("a");
-        var granted = await world.Everywhere(await a.Acquire());
+        var granted = await world.WaitUntilGrantedOnAllServers(await a.Acquire());
         world.Servers[1].Process.Freeze();
         try
         {
@@ -120,7 +120,7 @@ public sealed class LeaseFaults
         Assert.IsNotType<Granted>(await a.Acquire());
         Granted? granted = null;
         await Eventually.Holds(async () => (granted = await b.Acquire() as Granted) is not null, limit: world.Options.Ttl / 2);
-        await world.Everywhere(granted!);
+        await world.WaitUntilGrantedOnAllServers(granted!);
         Assert.IsType<Unknown>(await a.Renew(granted!.Token));
     }
 
@@ -129,7 +129,7 @@ public sealed class LeaseFaults
     {
         await using var world = await LeaseWorld.Start(servers, callLimit: Limit);
         var (a, b) = await world.Pair();
-        var granted = await world.Everywhere(await LeaseWorld.Acquire(a));
+        var granted = await world.WaitUntilGrantedOnAllServers(await LeaseWorld.Acquire(a));
         var majority = world.Servers[(servers / 2)..];
         await Task.WhenAll(majority.Select(s => wereFrozen ? Task.Run(s.Process.Freeze) : s.Process.Kill()));
         Assert.IsType<Unknown>(await a.Renew(granted.Token));
@@ -143,7 +143,7 @@ public sealed class LeaseFaults
         await Eventually.Holds(async () =>
         {
             await a.Release(granted.Token);
-            return world.Heard.Contains("b");
+            return world.NotifiedNodes.Contains("b");
         });
     }
 
@@ -152,7 +152,7 @@ public sealed class LeaseFaults
     {
         await using var world = await LeaseWorld.Start(servers, callLimit: Limit);
         var a = await world.Node("a");
-        var granted = await world.Everywhere(await LeaseWorld.Acquire(a));
+        var granted = await world.WaitUntilGrantedOnAllServers(await LeaseWorld.Acquire(a));
         Array.ForEach(world.Servers[(servers / 2)..], server => server.Process.Freeze()); // a majority
         Assert.IsType<Unknown>(await a.Renew(granted.Token));
 
@@ -188,7 +188,7 @@ public sealed class LeaseFaults
         Assert.IsType<Unknown>(await lease.Acquire());
 
         await using var sentinel = new ChildProcess("redis-server", [file, "--sentinel"]);
-        await world.Everywhere(await LeaseWorld.Acquire(lease));
+        await world.WaitUntilGrantedOnAllServers(await LeaseWorld.Acquire(lease));
         File.Delete(file);
     }
 
@@ -197,13 +197,13 @@ public sealed class LeaseFaults
     {
         await using var world = await LeaseWorld.Start(1, callLimit: Limit);
         var (a, _) = await world.Pair();
-        Assert.Equal("2", await world.Servers[0].Ask("CLIENT KILL TYPE pubsub"));
+        Assert.Equal("2", await world.Servers[0].Execute("CLIENT KILL TYPE pubsub"));
         await Eventually.Holds(
             async () =>
             {
                 var granted = await a.Acquire() as Granted;
                 await a.Release(granted?.Token ?? "");
-                return world.Heard.Contains("b");
+                return world.NotifiedNodes.Contains("b");
             });
     }
 

@@ -16,17 +16,17 @@ public sealed class LeaseRefusals
     public async Task Redis_out_of_memory_causes_a_warning_and_blocks_acquiring_but_not_renewing_the_lease()
     {
         await using var redis = await RedisProcess.StartNew();
-        await using var node = new Warned(redis.Address);
+        await using var node = new LeaseWithWarnings(redis.Address);
         var granted = await LeaseWorld.Acquire(node.Lease);
-        await redis.Ask("CONFIG SET maxmemory 1");
-        await node.IsTold($"Redis {redis.Address} ", "OOM ", " its maxmemory", "without a lease");
+        await redis.Execute("CONFIG SET maxmemory 1");
+        await node.WaitForWarning($"Redis {redis.Address} ", "OOM ", " its maxmemory", "without a lease");
         Assert.IsType<LeaseAnswer.Granted>(await node.Lease.Renew(granted.Token));
         await node.Lease.Release(granted.Token);
         Assert.IsType<LeaseAnswer.Unknown>(await node.Lease.Acquire());
-        await redis.Ask("CONFIG SET maxmemory 0");
-        await node.IsToldNothing();
+        await redis.Execute("CONFIG SET maxmemory 0");
+        await node.WaitForNoWarning();
         Assert.IsType<LeaseAnswer.Granted>(await node.Lease.Acquire());
-        Assert.Equal(2, node.Told.Count); // the trouble, and its end
+        Assert.Equal(2, node.Warnings.Count); // the trouble, and its end
     }
 
     [Fact]
@@ -34,24 +34,24 @@ public sealed class LeaseRefusals
     {
         await using var master = await RedisProcess.StartNew();
         await using var redis = await RedisProcess.StartNew("--replicaof", "127.0.0.1", $"{master.Port}");
-        await using var node = new Warned(Patient with { Redis = [redis.Address], OnLoss = LeaseLoss.StepDown });
-        await node.IsTold("READONLY ", "Lease:Redis", "Lease:OnLoss is StepDown");
-        await redis.Ask("REPLICAOF NO ONE");
-        await node.IsToldNothing();
+        await using var node = new LeaseWithWarnings(Patient with { Redis = [redis.Address], OnLoss = LeaseLoss.StepDown });
+        await node.WaitForWarning("READONLY ", "Lease:Redis", "Lease:OnLoss is StepDown");
+        await redis.Execute("REPLICAOF NO ONE");
+        await node.WaitForNoWarning();
     }
 
     [Fact]
     public async Task A_Redis_server_that_refuses_writes_after_a_failed_save_causes_a_warning()
     {
-        var directory = Leftovers.CreateFolder();
+        var directory = TemporaryFolders.CreateFolder();
         await using var redis = await RedisProcess.StartNew("--dir", directory.FullName, "--save", "3600 1");
-        await using var node = new Warned(redis.Address);
+        await using var node = new LeaseWithWarnings(redis.Address);
         await LeaseWorld.Acquire(node.Lease);
         directory.Delete();
-        await redis.Ask("BGSAVE");
-        await node.IsTold("MISCONF ", "stop-writes-on-bgsave-error no");
-        await redis.Ask("CONFIG SET stop-writes-on-bgsave-error no");
-        await node.IsToldNothing();
+        await redis.Execute("BGSAVE");
+        await node.WaitForWarning("MISCONF ", "stop-writes-on-bgsave-error no");
+        await redis.Execute("CONFIG SET stop-writes-on-bgsave-error no");
+        await node.WaitForNoWarning();
     }
 
     [Theory]
@@ -60,11 +60,11 @@ public sealed class LeaseRefusals
     public async Task Missing_Redis_ACL_permissions_cause_a_warning_until_they_are_granted(string allowed, string lacks)
     {
         await using var redis = await RedisProcess.StartNew();
-        await redis.Ask($"ACL SETUSER replica on >secret resetchannels {allowed}");
-        await using var node = new Warned($"{redis.Address},user=replica,password=secret");
-        await node.IsTold("NOPERM ", lacks, "~restreplicas:lease* &restreplicas:lease*");
-        await redis.Ask($"ACL SETUSER replica {AllOfOurs}");
-        await node.IsToldNothing();
+        await redis.Execute($"ACL SETUSER replica on >secret resetchannels {allowed}");
+        await using var node = new LeaseWithWarnings($"{redis.Address},user=replica,password=secret");
+        await node.WaitForWarning("NOPERM ", lacks, "~restreplicas:lease* &restreplicas:lease*");
+        await redis.Execute($"ACL SETUSER replica {AllOfOurs}");
+        await node.WaitForNoWarning();
         await LeaseWorld.Acquire(node.Lease);
     }
 
@@ -72,8 +72,8 @@ public sealed class LeaseRefusals
     public async Task Missing_or_wrong_Redis_credentials_cause_a_warning(string credentials)
     {
         await using var redis = await RedisProcess.StartNew("--requirepass", "secret");
-        await using var node = new Warned(Patient with { Redis = [redis.Address + credentials], CallLimit = Silence });
-        await node.IsTold("NOAUTH ", "Lease:Redis");
+        await using var node = new LeaseWithWarnings(Patient with { Redis = [redis.Address + credentials], CallLimit = Silence });
+        await node.WaitForWarning("NOAUTH ", "Lease:Redis");
     }
 
     /// <summary>As in protected mode, or with too many clients: each new connection gets a sentence, and is closed.</summary>
@@ -96,24 +96,24 @@ public sealed class LeaseRefusals
                 }
             },
             Cancelled);
-        await using var node = new Warned($"{server.LocalEndpoint}");
-        await node.IsTold(facts);
+        await using var node = new LeaseWithWarnings($"{server.LocalEndpoint}");
+        await node.WaitForWarning(facts);
     }
 
     [Fact]
     public async Task A_Redis_server_that_is_loading_its_data_causes_a_warning_until_it_has_loaded()
     {
-        var directory = Leftovers.CreateFolder();
+        var directory = TemporaryFolders.CreateFolder();
         await using var redis = await RedisProcess.StartNew(
             "--dir", directory.FullName, "--enable-debug-command", "yes", "--key-load-delay", "2000", "--loading-process-events-interval-bytes", "1024");
-        await redis.Ask("DEBUG POPULATE 30000");
-        await redis.Ask("SAVE");
+        await redis.Execute("DEBUG POPULATE 30000");
+        await redis.Execute("SAVE");
         var restarting = redis.Start(remembering: true); // for a minute and more, if it is let
-        await using var node = new Warned(Patient with { Redis = [redis.Address], CallLimit = Silence });
-        await node.IsTold("LOADING ");
-        await redis.Ask("CONFIG SET key-load-delay 0");
+        await using var node = new LeaseWithWarnings(Patient with { Redis = [redis.Address], CallLimit = Silence });
+        await node.WaitForWarning("LOADING ");
+        await redis.Execute("CONFIG SET key-load-delay 0");
         await restarting;
-        await node.IsToldNothing();
+        await node.WaitForNoWarning();
         directory.Delete(recursive: true);
     }
 
@@ -124,20 +124,20 @@ public sealed class LeaseRefusals
         await using var redis = await RedisProcess.StartNew("--cluster-enabled", "yes", "--cluster-port", $"{bus}");
         await using var owner = await RedisProcess.StartNew(
             "--cluster-enabled", "yes", "--cluster-port", $"{ownersBus}", "--cluster-announce-port", "1");
-        await owner.Ask("CLUSTER ADDSLOTSRANGE 0 16383");
-        await owner.Ask($"CLUSTER MEET 127.0.0.1 {redis.Port} {bus}");
-        await Eventually.Holds(async () => (await redis.Ask("GET a")).StartsWith("MOVED", StringComparison.Ordinal));
-        await using var node = new Warned(redis.Address);
-        await node.IsTold("MOVED", " 127.0.0.1:1 ", "Lease:Redis");
+        await owner.Execute("CLUSTER ADDSLOTSRANGE 0 16383");
+        await owner.Execute($"CLUSTER MEET 127.0.0.1 {redis.Port} {bus}");
+        await Eventually.Holds(async () => (await redis.Execute("GET a")).StartsWith("MOVED", StringComparison.Ordinal));
+        await using var node = new LeaseWithWarnings(redis.Address);
+        await node.WaitForWarning("MOVED", " 127.0.0.1:1 ", "Lease:Redis");
     }
 
     [Fact]
     public async Task One_failing_Redis_server_of_three_causes_a_warning_and_the_lease_is_still_granted()
     {
         await using var world = await LeaseWorld.Start(3);
-        await world.Servers[1].Ask("CONFIG SET maxmemory 1");
-        await using var node = new Warned([.. world.Servers.Select(s => s.Address)]);
-        await node.IsTold($"Redis {world.Servers[1].Address} ", "other servers are enough");
+        await world.Servers[1].Execute("CONFIG SET maxmemory 1");
+        await using var node = new LeaseWithWarnings([.. world.Servers.Select(s => s.Address)]);
+        await node.WaitForWarning($"Redis {world.Servers[1].Address} ", "other servers are enough");
         await LeaseWorld.Acquire(node.Lease);
     }
 
@@ -145,24 +145,24 @@ public sealed class LeaseRefusals
     public async Task A_lease_held_by_another_cluster_causes_a_warning_that_names_the_cluster_name_setting()
     {
         await using var redis = await RedisProcess.StartNew();
-        await using var ours = new Warned(Patient with { Redis = [redis.Address], Ttl = TimeSpan.FromMilliseconds(200) }) { Topic = "lease-name" }; // this warning stays for five times as long
-        await using var theirs = new Warned(redis.Address) { Topic = "lease-name" };
+        await using var ours = new LeaseWithWarnings(Patient with { Redis = [redis.Address], Ttl = TimeSpan.FromMilliseconds(200) }) { Topic = "lease-name" }; // this warning stays for five times as long
+        await using var theirs = new LeaseWithWarnings(redis.Address) { Topic = "lease-name" };
         await LeaseWorld.Acquire(theirs.Lease);
-        await ours.IsTold($"{theirs.Cluster}", $"{ours.Cluster}", "'restreplicas:lease'", "Cluster:Name");
-        Assert.Empty(theirs.Told);
+        await ours.WaitForWarning($"{theirs.Cluster}", $"{ours.Cluster}", "'restreplicas:lease'", "Cluster:Name");
+        Assert.Empty(theirs.Warnings);
         await theirs.DisposeAsync();
-        await ours.IsToldNothing();
+        await ours.WaitForNoWarning();
     }
 
     /// <summary>A node's lease, and what its operator is told of one topic; the same sentence again is not told again.</summary>
-    private sealed class Warned : IAsyncDisposable
+    private sealed class LeaseWithWarnings : IAsyncDisposable
     {
-        public Warned(params string[] redis)
+        public LeaseWithWarnings(params string[] redis)
             : this(Patient with { Redis = redis })
         {
         }
 
-        public Warned(LeaseOptions options) => Lease = new(
+        public LeaseWithWarnings(LeaseOptions options) => Lease = new(
             options,
             LeaseWorld.Key,
             new("a"),
@@ -178,24 +178,26 @@ public sealed class LeaseRefusals
 
         public RedisLease Lease { get; }
 
-        public ConcurrentQueue<string> Told { get; } = [];
+        public ConcurrentQueue<string> Warnings { get; } = [];
 
-        public string Now { get; private set; } = "";
+        public string CurrentWarning { get; private set; } = "";
 
         /// <summary>Without the advice for programmers that Redis and the client library add.</summary>
-        public Task IsTold(params string[] facts) =>
-            Eventually.Holds(() => Now.Names(facts) && !Regex.IsMatch(Now, "script: |Verify if|CommandFlags"), () => string.Join('\n', Told));
+        public Task WaitForWarning(params string[] facts) =>
+            Eventually.Holds(
+                () => CurrentWarning.ContainsAll(facts) && !Regex.IsMatch(CurrentWarning, "script: |Verify if|CommandFlags"),
+                () => string.Join('\n', Warnings));
 
-        public Task IsToldNothing() =>
-            Eventually.Holds(() => Now == "", () => string.Join('\n', Told));
+        public Task WaitForNoWarning() =>
+            Eventually.Holds(() => CurrentWarning == "", () => string.Join('\n', Warnings));
 
         public ValueTask DisposeAsync() => Lease.DisposeAsync();
 
         private void Take(string topic, string? sentence)
         {
-            if (topic == Topic && Now != (sentence ?? ""))
+            if (topic == Topic && CurrentWarning != (sentence ?? ""))
             {
-                Told.Enqueue(Now = sentence ?? "");
+                Warnings.Enqueue(CurrentWarning = sentence ?? "");
             }
         }
     }

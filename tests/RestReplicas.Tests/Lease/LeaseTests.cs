@@ -13,7 +13,7 @@ public sealed class LeaseTests
     {
         await using var world = await LeaseWorld.Start(servers);
         var (a, b) = await world.Pair();
-        var held = await world.Everywhere(await a.Acquire());
+        var held = await world.WaitUntilGrantedOnAllServers(await a.Acquire());
         var refused = Assert.IsType<HeldByOther>(await b.Acquire());
         Assert.Equal(held.Token, refused.Token);
         Assert.InRange(refused.Remaining, TimeSpan.FromSeconds(10), world.Options.Ttl);
@@ -31,7 +31,7 @@ public sealed class LeaseTests
             var granted = answers.OfType<Granted>().ToList();
             Assert.True(granted.Count <= 1);
             Assert.True(servers > 1 || answers.OfType<HeldByOther>().Count() == 2); // of several, each may have some
-            await world.Forget();
+            await world.DeleteLeaseKey();
         }
     }
 
@@ -41,7 +41,7 @@ public sealed class LeaseTests
         await using var world = await LeaseWorld.Start(servers);
         var a = await world.Node("a");
         var before = LeaseWorld.Clock();
-        var granted = await world.Everywhere(await a.Acquire());
+        var granted = await world.WaitUntilGrantedOnAllServers(await a.Acquire());
         Assert.InRange(granted.ValidUntil, before + (world.Options.Ttl * 0.98), LeaseWorld.Clock() + (world.Options.Ttl * 0.99));
 
         // It counts from the request: the servers may have renewed it long before their answers arrive.
@@ -60,10 +60,10 @@ public sealed class LeaseTests
     {
         await using var world = await LeaseWorld.Start(servers);
         var (a, b) = await world.Pair();
-        var old = await world.Everywhere(await a.Acquire());
+        var old = await world.WaitUntilGrantedOnAllServers(await a.Acquire());
         await world.OnEach($"PEXPIRE {LeaseWorld.Key} 1");
         await Eventually.Holds(async () => (await world.Values()).All(v => v == ""));
-        var granted = await world.Everywhere(await b.Acquire());
+        var granted = await world.WaitUntilGrantedOnAllServers(await b.Acquire());
         Assert.IsType<Lost>(await a.Renew(old.Token));
         Assert.All(await world.Values(), v => Assert.Equal(granted.Token, v));
     }
@@ -73,11 +73,11 @@ public sealed class LeaseTests
     {
         await using var world = await LeaseWorld.Start(servers);
         var (a, b) = await world.Pair();
-        var granted = await world.Everywhere(await a.Acquire());
+        var granted = await world.WaitUntilGrantedOnAllServers(await a.Acquire());
         await a.Release(granted.Token);
         Assert.IsType<Granted>(await b.Acquire());
-        await Eventually.Holds(() => world.Heard.Contains("b"));
-        Assert.DoesNotContain("a", world.Heard);
+        await Eventually.Holds(() => world.NotifiedNodes.Contains("b"));
+        Assert.DoesNotContain("a", world.NotifiedNodes);
 
         await b.DisposeAsync(); // nothing is left of it: no note of who holds the lease, and no connection
         await a.DisposeAsync();
@@ -91,9 +91,9 @@ public sealed class LeaseTests
     {
         await using var world = await LeaseWorld.Start(servers);
         var (a, b) = await world.Pair();
-        var old = await world.Everywhere(await a.Acquire());
-        await world.Forget();
-        var held = await world.Everywhere(await b.Acquire());
+        var old = await world.WaitUntilGrantedOnAllServers(await a.Acquire());
+        await world.DeleteLeaseKey();
+        var held = await world.WaitUntilGrantedOnAllServers(await b.Acquire());
         await a.Release(old.Token);
         Assert.All(await world.Values(), v => Assert.Equal(held.Token, v));
     }
@@ -103,7 +103,7 @@ public sealed class LeaseTests
     {
         await using var world = await LeaseWorld.Start(servers);
         var (a, b) = await world.Pair();
-        var held = await world.Everywhere(await a.Replace("nobody/1")); // absent counts as equal
+        var held = await world.WaitUntilGrantedOnAllServers(await a.Replace("nobody/1")); // absent counts as equal
         Assert.IsType<Lost>(await b.Replace("a/somethingelse"));
         Assert.IsType<Granted>(await a.Renew(held.Token));
 
@@ -113,7 +113,7 @@ public sealed class LeaseTests
         Assert.IsType<Lost>(await a.Renew(held.Token));
         await b.Release(held.Token); // not what it holds
         Assert.InRange((await world.Values()).Count(v => v == taken.Token), (servers / 2) + 1, servers);
-        await Eventually.Holds(() => world.Heard.Contains("a"));
+        await Eventually.Holds(() => world.NotifiedNodes.Contains("a"));
     }
 
     [Theory, InlineData(1), InlineData(3)]

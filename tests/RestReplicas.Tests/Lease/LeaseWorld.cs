@@ -20,7 +20,7 @@ internal sealed class LeaseWorld : IAsyncDisposable
     public Func<TimeSpan> Time { get; set; } = Clock;
 
     /// <summary>Nodes that heard of the lease being freed, once per event.</summary>
-    public ConcurrentQueue<string> Heard { get; } = [];
+    public ConcurrentQueue<string> NotifiedNodes { get; } = [];
 
     /// <param name="callLimit">
     /// By default nothing is limited that a test does not wait for: the machine may be slow. Short, for connections to frozen
@@ -56,19 +56,20 @@ internal sealed class LeaseWorld : IAsyncDisposable
 
     /// <summary>Acquires the lease, which a busy machine may do too late for the limit of a call.</summary>
     public static Task<LeaseAnswer.Granted> Acquire(RedisLease node) =>
-        Eventually.Gives(async () => await node.Acquire() as LeaseAnswer.Granted, () => "the lease is granted");
+        Eventually.NotNull(async () => await node.Acquire() as LeaseAnswer.Granted, () => "the lease is granted");
 
     /// <param name="others">Addresses of further servers.</param>
     public RedisLease Unconnected(string name, params string[] others)
     {
         var lease = new RedisLease(
-            Options with { Redis = [.. Options.Redis, .. others] }, Key, new NodeName(name), Time, () => null, () => Heard.Enqueue(name), (_, _) => { }, _log);
+            Options with { Redis = [.. Options.Redis, .. others] }, Key, new NodeName(name), Time, () => null,
+            () => NotifiedNodes.Enqueue(name), (_, _) => { }, _log);
         _leases.Add(lease);
         return lease;
     }
 
     /// <summary>Granted, and on every server: a majority is enough for the answer, the others may still be on their way.</summary>
-    public async Task<LeaseAnswer.Granted> Everywhere(LeaseAnswer answer)
+    public async Task<LeaseAnswer.Granted> WaitUntilGrantedOnAllServers(LeaseAnswer answer)
     {
         var granted = Assert.IsType<LeaseAnswer.Granted>(answer);
         await Eventually.Holds(async () => (await Values()).All(v => v == granted.Token));
@@ -79,9 +80,9 @@ internal sealed class LeaseWorld : IAsyncDisposable
     public Task<string[]> Values() => OnEach($"GET {Key}");
 
     public Task<string[]> OnEach(string command) =>
-        Task.WhenAll(Servers.Select(s => s.Ask(command)));
+        Task.WhenAll(Servers.Select(s => s.Execute(command)));
 
-    public Task Forget() => OnEach($"DEL {Key}");
+    public Task DeleteLeaseKey() => OnEach($"DEL {Key}");
 
     public async ValueTask DisposeAsync()
     {

@@ -21,14 +21,15 @@ public sealed class RedisTlsTests : FolderTest
         await using var redis = await RedisProcess.StartNew(
             "--tls-port", $"{port}", "--tls-cert-file", _authority.Certificate("redis"), "--tls-key-file", _authority.Key("redis"),
             "--tls-ca-cert-file", _authority.File, "--tls-auth-clients", "no");
-        await redis.Ask("ACL SETUSER replica on >secret resetchannels ~restreplicas:lease* &restreplicas:lease-events +@all");
+        await redis.Execute("ACL SETUSER replica on >secret resetchannels ~restreplicas:lease* &restreplicas:lease-events +@all");
         string? told = null;
         await using var lease = new RedisLease(
             new() { Redis = [$"127.0.0.1:{port},ssl=true,user=replica,password=secret"], Authority = trusted ? _authority.File : null },
             LeaseWorld.Key, new("a"), LeaseWorld.Clock, () => null, () => { }, (topic, sentence) => told = topic == "lease-certificate" ? sentence : told, new RecordingLogger());
 
         await Eventually.Holds(
-            async () => reason.Length == 0 ? await lease.Acquire() is LeaseAnswer.Granted : told.Names(reason), () => told ?? "nothing was told");
+            async () => reason.Length == 0 ? await lease.Acquire() is LeaseAnswer.Granted : told.ContainsAll(reason),
+            () => told ?? "nothing was told");
         Assert.Equal(reason.Length == 0, told is null);
     }
 }

@@ -33,14 +33,14 @@ internal sealed partial record BlockReference(string Page, string Heading, int? 
     }
 
     /// <param name="line"><c>PAGE#HEADING N | reason</c></param>
-    public static BlockReference InExcuse(string line)
+    public static BlockReference InSkipListLine(string line)
     {
         var match = Excuse().Match(line);
         Assert.True(match.Success, $"This is not 'PAGE#HEADING N | reason': {line}");
         return Of(match.Groups["page"].Value, [match.Groups["heading"].Value, match.Groups["number"].Value]);
     }
 
-    public bool Names(PageBlock block) => block.Page == Page && block.Heading == Heading && (Number is null || Number == block.Number);
+    public bool RefersTo(PageBlock block) => block.Page == Page && block.Heading == Heading && (Number is null || Number == block.Number);
 
     private static BlockReference Of(string page, string[] words)
     {

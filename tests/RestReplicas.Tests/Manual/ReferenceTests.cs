@@ -22,7 +22,7 @@ public sealed partial class ReferenceTests : FolderTest
             .Where(parameter => parameter.GetProperty("in").GetString() == "header")
             .Select(parameter => parameter.GetProperty("name").GetString()!)
             .Concat(["X-Api-Key", "Authorization"]); // OpenAPI has these as security schemes
-        var inResponses = operations.SelectMany(description.Answers).SelectMany(answer => description.Headers(answer.Answer).Keys);
+        var inResponses = operations.SelectMany(description.Responses).SelectMany(answer => description.Headers(answer.Answer).Keys);
 
         var page = new ManualPage("docs/headers.md");
         AssertSame(inRequests, Column(page, "Request headers", 0));

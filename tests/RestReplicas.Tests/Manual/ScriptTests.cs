@@ -9,13 +9,13 @@ public sealed class ScriptTests
     [
         .. Directory.EnumerateFiles(ManualPage.InRepository("tests/pages"), "*sh")
             .SelectMany(script => BlockReference.InScript(File.ReadAllText(script))),
-        .. File.ReadLines(ManualPage.InRepository("tests/pages/not-run")).Select(BlockReference.InExcuse),
+        .. File.ReadLines(ManualPage.InRepository("tests/pages/not-run")).Select(BlockReference.InSkipListLine),
     ];
 
     [Fact]
     public void Every_docs_code_block_referenced_by_a_test_script_or_the_skip_list_exists()
     {
-        var lost = _references.Where(reference => !_blocks.Exists(reference.Names)).ToList();
+        var lost = _references.Where(reference => !_blocks.Exists(reference.RefersTo)).ToList();
         Assert.True(lost.Count == 0, $"No page has these blocks:\n{string.Join('\n', lost)}");
     }
 
@@ -23,7 +23,7 @@ public sealed class ScriptTests
     public void Every_shell_block_in_the_docs_is_in_a_test_script_or_the_skip_list()
     {
         var commands = _blocks.Where(block => block.Language == "sh").ToList();
-        var forgotten = commands.Where(block => !_references.Exists(reference => reference.Names(block))).ToList();
+        var forgotten = commands.Where(block => !_references.Exists(reference => reference.RefersTo(block))).ToList();
 
         Assert.Contains(new PageBlock("README.md", "RestReplicas", 2, "sh"), commands);
         Assert.True(forgotten.Count == 0, $"Add these to a script in tests/pages, or to not-run:\n{string.Join('\n', forgotten)}");

@@ -17,7 +17,7 @@ public sealed class FillingTests
         for (var seed = 1; seed <= 12; seed++)
         {
             var random = new Random(seed);
-            using var world = new StoreWorld(time: new SlowTime());
+            using var world = new StoreWorld(time: new AutoAdvancingClock());
             await world.RunAll([.. Enumerable.Range(0, Documents).Where(i => i % 3 != 1).Select(i => Put(Id(i), Body(random)))]);
 
             await world.RunAll([new(null, [new Change.PutIndex("things", "by-n", "n")]), .. Enumerable.Range(0, 2 * Documents).Select(i => Draw(random, i))]);

@@ -52,7 +52,7 @@ internal sealed partial record ModelStore
         select new Clash($"by-{index.At.Id}", id);
 
     /// <summary>Returns the document that a change would leave; null if it leaves none.</summary>
-    public SmallDocument? ResultOf(Meant change) => Leaves(change, Find(change.At));
+    public SmallDocument? ResultOf(IntendedChange change) => Leaves(change, Find(change.At));
 
     private IEnumerable<(DocumentAt At, UniqueRule Rule)> EnforcedIn(string collection) =>
         from index in UniqueIndexes
@@ -70,7 +70,7 @@ internal sealed partial record ModelStore
     }
 
     /// <summary>Judges changes by the state after all of them. Returns null if no value has two holders then.</summary>
-    private Refused? RefuseDuplicates(IReadOnlyList<Meant> changes)
+    private Refused? RefuseDuplicates(IReadOnlyList<IntendedChange> changes)
     {
         var changed = changes.Where(change => change.Kind != Kind.Check).Select(change => change.At).ToHashSet();
         var written = changes.Select((change, i) => (Number: i, change.At, Left: ResultOf(change)!)).Where(one => one.Left is not null);

@@ -13,7 +13,7 @@ internal sealed record Expiry(DateTimeOffset At, string? From, TimeSpan Life);
 /// <summary>A change whose condition is spelt out.</summary>
 /// <param name="IfMatch">A version, or * for any; null: none.</param>
 /// <param name="Expires">As it is sent; null: not at all.</param>
-internal sealed record Meant(Kind Kind, DocumentAt At, string? IfMatch, bool IfAbsent, int Value, string? Expires = null)
+internal sealed record IntendedChange(Kind Kind, DocumentAt At, string? IfMatch, bool IfAbsent, int Value, string? Expires = null)
 {
     /// <summary>What is put there again; null: a document of that value.</summary>
     public Stored? Former { get; init; }
@@ -40,7 +40,7 @@ internal sealed record Changed(DocumentAt At, string Kind, Stored? Left);
 internal sealed record Event(string Position, IReadOnlyList<Changed> Changes, string? Emptied, long Sent, string? Author);
 
 /// <param name="Status">Of the change by itself.</param>
-internal sealed record Made(Kind Kind, DocumentAt At, int Status, SmallDocument? Left);
+internal sealed record AppliedChange(Kind Kind, DocumentAt At, int Status, SmallDocument? Left);
 
 /// <summary>
 /// What the documents of the project promise of a store, said as plainly as it can be: one change after the other. A copy of it is a backup.
@@ -76,7 +76,7 @@ internal sealed partial record ModelStore(WorldNodes Nodes)
     public ImmutableList<string> Moments { get; set; } = [];
 
     /// <summary>Requests for many documents that had a key.</summary>
-    public ImmutableList<(DateTimeOffset At, ManyRequest Request)> Repeatable { get; set; } = [];
+    public ImmutableList<(DateTimeOffset At, BulkRequest Request)> Repeatable { get; set; } = [];
 
     public IEnumerable<string> Collections => _states.Keys.Concat(Indexes).Select(at => at.Collection).Union(Schemas.Keys);
 
@@ -139,16 +139,16 @@ internal sealed partial record ModelStore(WorldNodes Nodes)
         var present = Find(at);
         var former = StatesOf(at).Select(state => state.Stored).OfType<Stored>().Where(one => one != present);
         _forgotten = _forgotten.Union(former.Select(one => (at, one.Version)));
-        if (Nodes.IsExact)
+        if (Nodes.HasExactUndo)
         {
             _erased = _erased.SetItem(at, IndexOf(present?.Version ?? position));
         }
     }
 
     /// <summary>Remembers the headers of a change of many documents.</summary>
-    public void NoteUndoable(Answer answer)
+    public void NoteUndoable(TestResponse answer)
     {
-        Assert.Equal(Nodes.IsExact && answer["Replica-At"] is not null, answer["Replica-Until"] is not null);
+        Assert.Equal(Nodes.HasExactUndo && answer["Replica-At"] is not null, answer["Replica-Until"] is not null);
         if (answer["Replica-Until"] is { } until)
         {
             Undoable = Undoable.Add((answer["Replica-At"]!, until));
@@ -194,12 +194,12 @@ internal sealed partial record ModelStore(WorldNodes Nodes)
     public void Remember(KeyedWrite write) => _keys = _keys.Add((Clock(), write));
 
     /// <summary>Null: all can be done.</summary>
-    public Refused? Refuse(IReadOnlyList<Meant> changes) =>
-        changes.Select(Refuse).FirstOrDefault(refused => refused is not null) ?? RefuseDuplicates(changes);
+    public Refused? FindRefusal(IReadOnlyList<IntendedChange> changes) =>
+        changes.Select(FindRefusal).FirstOrDefault(refused => refused is not null) ?? RefuseDuplicates(changes);
 
-    public IReadOnlyList<Made> Make(string position, IReadOnlyList<Meant> changes)
+    public IReadOnlyList<AppliedChange> Apply(string position, IReadOnlyList<IntendedChange> changes)
     {
-        var (changed, made) = (new List<Changed>(), new List<Made>());
+        var (changed, made) = (new List<Changed>(), new List<AppliedChange>());
         foreach (var (change, before) in changes.Select(change => (change, Find(change.At))).ToList())
         {
             var left = Leaves(change, before);
@@ -223,7 +223,7 @@ internal sealed partial record ModelStore(WorldNodes Nodes)
             Hold(change.At, change.Left!.Document);
         }
 
-        Tell(position, changed, null, Nodes.Author);
+        AddFeedEvent(position, changed, null, Nodes.Author);
         return made;
     }
 
@@ -236,7 +236,7 @@ internal sealed partial record ModelStore(WorldNodes Nodes)
         Indexes = keepsIndexes ? Indexes : Indexes.Except(plain);
         if (count > 0)
         {
-            Tell(position, [], collection, Nodes.Author);
+            AddFeedEvent(position, [], collection, Nodes.Author);
         }
 
         return count;
@@ -256,7 +256,7 @@ internal sealed partial record ModelStore(WorldNodes Nodes)
         return true;
     }
 
-    public void Tell(string position, IReadOnlyList<Changed> changes, string? emptied, string? author)
+    public void AddFeedEvent(string position, IReadOnlyList<Changed> changes, string? emptied, string? author)
     {
         if (changes.Count > 0 || emptied is not null)
         {
@@ -268,7 +268,7 @@ internal sealed partial record ModelStore(WorldNodes Nodes)
     private void UndoExpiry(DocumentAt at)
     {
         var (index, last) = StatesOf(at).FindLast(state => state.Stored is not null);
-        if (Nodes.IsExact && _expired.GetValueOrDefault(at) == index)
+        if (Nodes.HasExactUndo && _expired.GetValueOrDefault(at) == index)
         {
             _expired = _expired.SetItem(at, _expiredEarlier.GetValueOrDefault(at));
             _forgotten = _forgotten.Add((at, last!.Version));
@@ -288,14 +288,14 @@ internal sealed partial record ModelStore(WorldNodes Nodes)
     }
 
     private bool IsHiddenByExpiry(DocumentAt at, long index, Stored? stored) =>
-        Nodes.IsExact ? index <= _expired.GetValueOrDefault(at) : stored?.Expiry?.At <= Clock();
+        Nodes.HasExactUndo ? index <= _expired.GetValueOrDefault(at) : stored?.Expiry?.At <= Clock();
 
     private bool IsHidden(DocumentAt at, (long Index, Stored? Stored) state, long before) =>
         state.Stored?.Expiry?.At <= Clock() || _emptied.Exists(emptied => emptied.Collection == at.Collection && emptied.Index > state.Index && emptied.Index < before);
 
     private void Add(DocumentAt at, string position, Stored? stored) => _states = _states.SetItem(at, (_states.GetValueOrDefault(at) ?? []).Add((IndexOf(position), stored)));
 
-    private Refused? Refuse(Meant change, int number)
+    private Refused? FindRefusal(IntendedChange change, int number)
     {
         var found = Find(change.At);
         var holds = change.IfAbsent ? found is null : change.IfMatch switch { null => true, "*" => found is not null, var version => found?.Version == version };
@@ -306,7 +306,7 @@ internal sealed partial record ModelStore(WorldNodes Nodes)
             : null;
     }
 
-    private static SmallDocument? Leaves(Meant change, Stored? before) => change.Kind switch
+    private static SmallDocument? Leaves(IntendedChange change, Stored? before) => change.Kind switch
     {
         Kind.Put or Kind.Post => change.Former?.Document ?? SmallDocument.Of(change.Value),
         Kind.Merge or Kind.Operations => before!.Document.Patched(change.Kind, change.Value),
@@ -314,7 +314,7 @@ internal sealed partial record ModelStore(WorldNodes Nodes)
     };
 
     /// <summary>A put without a time keeps the document, and a patch leaves the time as it is.</summary>
-    private Expiry? ExpiryOf(Meant change, string position, Stored? before) => change.Expires switch
+    private Expiry? ExpiryOf(IntendedChange change, string position, Stored? before) => change.Expires switch
     {
         null => change.Kind is Kind.Merge or Kind.Operations ? before!.Expiry : change.Former?.Expiry,
         [.. var number, 'h'] => TimeSpan.FromHours(int.Parse(number, CultureInfo.InvariantCulture)) is var life ? new(Clock() + life, position, life) : null,

@@ -67,7 +67,7 @@ internal sealed class Paging(World world, Reading reading)
         var answer = await reading.Ask("GET", walk.Url, level, step.Accepted, step.InSession, step.IsCounted ? [("Prefer", "count=exact")] : []);
         if (answer.Status == 409)
         {
-            Assert.True(world.Nodes.IsLost(answer.IsProblem(409, "write-lost").Member("position")!), answer.Text); // its link names a position from before a restore
+            Assert.True(world.Nodes.IsLost(answer.IsProblem(409, "write-lost").Field("position")!), answer.Text); // its link names a position from before a restore
             return false;
         }
 
@@ -91,8 +91,8 @@ internal sealed class Paging(World world, Reading reading)
             var stored = current.Find(one => one.Id == id).Stored;
             Assert.True(stored?.Version == version, $"{id} {version} is listed, and there is {stored}");
             Assert.Equal(stored.Document.Only(step.Fields).Text, item.GetProperty("document").GetRawText());
-            world.Nodes.IsWhen(version, item.GetProperty("updatedAt").GetString());
-            world.Nodes.IsWhen(stored.Expiry, item.TryGetProperty("expiresAt", out var expires) ? expires.GetString() : null);
+            world.Nodes.AssertTime(version, item.GetProperty("updatedAt").GetString());
+            world.Nodes.AssertTime(stored.Expiry, item.TryGetProperty("expiresAt", out var expires) ? expires.GetString() : null);
             Assert.True(walk.Seen is [] || world.OrderOf(step.Sort).Compare(walk.Seen[^1], (id, stored)) < 0, $"{id} comes after {walk.Seen.LastOrDefault()}");
             walk.Seen.Add((id, stored));
         }

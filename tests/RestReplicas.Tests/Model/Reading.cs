@@ -8,15 +8,19 @@ internal sealed class Reading(World world)
     public async Task Do(ReadStep step)
     {
         var found = world.Model.Find(step.At);
-        var version = step.Known is Known.Old or Known.InsistsOnOld ? world.Model.FindOld(step.At) ?? "1.1" : found?.Version ?? "1.1";
-        var tag = step.Known == Known.Compressed ? $"\"{version}-gzip\"" : $"\"{version}\"";
-        var insists = step.Known is Known.InsistsOnCurrent or Known.InsistsOnOld;
-        (string, string)[] known = step.Known == Known.Nothing ? [] : [(insists ? "If-Match" : "If-None-Match", tag)];
+        var version = step.Known is ReadPrecondition.Old or ReadPrecondition.InsistsOnOld
+            ? world.Model.FindOld(step.At) ?? "1.1"
+            : found?.Version ?? "1.1";
+        var tag = step.Known == ReadPrecondition.Compressed ? $"\"{version}-gzip\"" : $"\"{version}\"";
+        var insists = step.Known is ReadPrecondition.InsistsOnCurrent or ReadPrecondition.InsistsOnOld;
+        (string, string)[] known = step.Known == ReadPrecondition.Nothing ? [] : [(insists ? "If-Match" : "If-None-Match", tag)];
         var answer = await Ask(step.IsHead ? "HEAD" : "GET", $"/v1/{step.At.Collection}/{step.At.Id}", step.Level, step.Accepted, step.InSession, known);
 
-        var takesGzip = step.Accepted == Packing.Gzip;
+        var takesGzip = step.Accepted == BodyCompression.Gzip;
         var isCurrent = found is not null && version == found.Version;
-        var status = found is null ? 404 : insists ? (isCurrent ? 200 : 412) : isCurrent && (step.Known == Known.Current || (step.Known == Known.Compressed && takesGzip)) ? 304 : 200;
+        var status = found is null ? 404 : insists
+            ? (isCurrent ? 200 : 412)
+            : isCurrent && (step.Known == ReadPrecondition.Current || (step.Known == ReadPrecondition.Compressed && takesGzip)) ? 304 : 200;
         Assert.True(status == answer.Status, $"{answer.Status} instead of {status}: {step.At}, {found}");
         if (status >= 400)
         {
@@ -26,16 +30,16 @@ internal sealed class Reading(World world)
 
         var text = found!.Document.Text;
         var coding = System.Text.Encoding.UTF8.GetByteCount(text) < WorldNodes.CompressFrom ? null : NameOf(step.Accepted);
-        var has = status == 304 ? (step.Known == Known.Compressed ? "gzip" : null) : coding;
+        var has = status == 304 ? (step.Known == ReadPrecondition.Compressed ? "gzip" : null) : coding;
         Assert.Equal((has is null ? $"\"{found.Version}\"" : $"\"{found.Version}-{has}\"", "Accept-Encoding"), (answer["ETag"], answer["Vary"]));
-        world.Nodes.IsWhen(found.Version, answer["Last-Modified"], toTheSecond: true);
-        world.Nodes.IsWhen(found.Expiry, answer["Replica-Expires"] is "never" ? null : answer["Replica-Expires"]);
+        world.Nodes.AssertTime(found.Version, answer["Last-Modified"], toTheSecond: true);
+        world.Nodes.AssertTime(found.Expiry, answer["Replica-Expires"] is "never" ? null : answer["Replica-Expires"]);
         Assert.Equal(status == 304 ? null : coding, answer["Content-Encoding"]);
         Assert.Equal(status == 304 || step.IsHead ? "" : text, CompressionTests.Decoded(answer));
     }
 
     /// <param name="moment">Null: the present.</param>
-    public async Task Do(SumStep step, string? moment = null)
+    public async Task Do(AggregationStep step, string? moment = null)
     {
         var expected = world.Matching(step.Collection, step.Filter, moment is null ? long.MaxValue : ModelStore.IndexOf(moment))
             .GroupBy(item => item.Stored.Document.GroupBy(step.Group), item => item.Stored.Document.N);
@@ -51,7 +55,7 @@ internal sealed class Reading(World world)
     /// <summary>Collections are there as long as they have documents, indexes or a schema.</summary>
     public async Task Count()
     {
-        var answer = (await Ask("GET", "/v1", Level.Leader, Packing.None, inSession: true)).Is(200);
+        var answer = (await Ask("GET", "/v1", Level.Leader, BodyCompression.None, inSession: true)).Is(200);
         var defined = world.Model.Indexes.Select(index => index.Collection).Union(world.Model.Schemas.Keys);
         var names = world.Model.Collections.Where(name => world.Model.In(name).Any()).Union(defined).Order(StringComparer.Ordinal);
         Assert.Equal(
@@ -59,7 +63,8 @@ internal sealed class Reading(World world)
             answer.Json.GetProperty("collections").EnumerateArray().Select(one => $"{one.GetProperty("name")}: {one.GetProperty("count")}"));
     }
 
-    public async Task<Answer> Ask(string method, string path, Level level, Packing accepted, bool inSession, params IEnumerable<(string, string)> headers)
+    public async Task<TestResponse> Ask(
+        string method, string path, Level level, BodyCompression accepted, bool inSession, params IEnumerable<(string, string)> headers)
     {
         var parameter = level switch
         {
@@ -82,7 +87,7 @@ internal sealed class Reading(World world)
     }
 
     /// <summary>A node that has just joined or installed a snapshot knows no bound. It still answers reads that ask for none.</summary>
-    private void CheckStaleness(Answer answer, Level level)
+    private void CheckStaleness(TestResponse answer, Level level)
     {
         var staleness = answer["Replica-Staleness"]!;
         if (staleness == "unknown" && world.Nodes.AreSeveral && level is Level.Unstated or Level.Leader or Level.MinPosition)
@@ -96,5 +101,6 @@ internal sealed class Reading(World world)
         Assert.Equal(Math.Ceiling(seconds), decimal.Parse(answer["Age"]!, CultureInfo.InvariantCulture));
     }
 
-    public static string? NameOf(Packing accepted) => accepted switch { Packing.Gzip => "gzip", Packing.Brotli => "br", _ => null };
+    public static string? NameOf(BodyCompression accepted) =>
+        accepted switch { BodyCompression.Gzip => "gzip", BodyCompression.Brotli => "br", _ => null };
 }

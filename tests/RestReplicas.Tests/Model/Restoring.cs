@@ -1,7 +1,7 @@
 namespace RestReplicas.Tests.Model;
 
 /// <summary>Previews a restore, carries it out, and checks what both say about the rules.</summary>
-internal sealed class Restoring(World world, Following feed)
+internal sealed class Restoring(World world, ChangeFeedSteps feed)
 {
     private const int MaxNamed = 100;
 
@@ -9,7 +9,7 @@ internal sealed class Restoring(World world, Following feed)
 
     /// <summary>Returns the answers of all pages.</summary>
     /// <param name="meant">What would be restored without unique indexes.</param>
-    public async Task<List<Answer>> Do(string url, List<Meant> meant)
+    public async Task<List<TestResponse>> Do(string url, List<IntendedChange> meant)
     {
         CheckPreview(await Pages($"{url}&preview=true&limit=1000"), meant);
 
@@ -28,11 +28,12 @@ internal sealed class Restoring(World world, Following feed)
         return pages;
     }
 
-    private static int Sum(List<Answer> pages, string member) => pages.Sum(page => page.Json.GetProperty(member).GetInt32());
+    private static int Sum(List<TestResponse> pages, string member) => pages.Sum(page => page.Json.GetProperty(member).GetInt32());
 
-    private static IEnumerable<Clash> ClashesOf(ModelStore state, Meant change) => state.ClashesOf(change.At, change.Former!.Document);
+    private static IEnumerable<Clash> ClashesOf(ModelStore state, IntendedChange change) =>
+        state.ClashesOf(change.At, change.Former!.Document);
 
-    private static IEnumerable<(string Id, Clash Clash)> Conflicts(List<Answer> pages) => pages.SelectMany(page =>
+    private static IEnumerable<(string Id, Clash Clash)> Conflicts(List<TestResponse> pages) => pages.SelectMany(page =>
     {
         var named = page.Json.GetProperty("conflicting").EnumerateArray().ToList();
         Assert.Equal(Math.Min(Sum([page], "conflicts"), MaxNamed), named.Count);
@@ -40,7 +41,7 @@ internal sealed class Restoring(World world, Following feed)
     });
 
     /// <summary>Conflicts among the restored documents depend on steps and pages, so only those with others are certain.</summary>
-    private void CheckPreview(List<Answer> pages, List<Meant> meant)
+    private void CheckPreview(List<TestResponse> pages, List<IntendedChange> meant)
     {
         var byId = meant.ToDictionary(change => change.At.Id);
         var items = pages.SelectMany(page => page.Json.GetProperty("items").EnumerateArray());
@@ -53,15 +54,16 @@ internal sealed class Restoring(World world, Following feed)
         }
     }
 
-    private int CountInvalid(List<Meant> changes) => changes.Count(change => !Model.Fits(change.At.Collection, change.Former!.Document));
+    private int CountInvalid(List<IntendedChange> changes) =>
+        changes.Count(change => !Model.Fits(change.At.Collection, change.Former!.Document));
 
-    private async Task<List<Answer>> Pages(string url)
+    private async Task<List<TestResponse>> Pages(string url)
     {
-        var pages = new List<Answer>();
+        var pages = new List<TestResponse>();
         for (var cursor = ""; cursor is not null;)
         {
             pages.Add((await world.Nodes.Ask("POST", url + cursor)).Is(200));
-            cursor = pages[^1].Member("next") is { } next ? $"&cursor={next}" : null;
+            cursor = pages[^1].Field("next") is { } next ? $"&cursor={next}" : null;
         }
 
         return pages;

@@ -8,18 +8,21 @@ internal abstract record Step;
 
 /// <param name="Back">Which earlier key is sent again: 0 is the last one.</param>
 internal sealed record WriteStep(
-    IReadOnlyList<Part> Parts, bool IsBatch, KeyUse Key, int Back, Acknowledged Acks, Packing Packing, Wanted Wanted, bool InSession) : Step
+    IReadOnlyList<Part> Parts, bool IsBatch, KeyUse Key, int Back, Acknowledged Acks, BodyCompression Packing, PreferReturn Wanted,
+    bool InSession) : Step
 {
     public override string ToString() =>
         $"{(IsBatch ? "Batch" : "Write")} {string.Join(" + ", Parts)} Key:{Key} {Back} Acks:{Acks} Packing:{Packing} Wanted:{Wanted} InSession:{InSession}";
 }
 
-internal sealed record ReadStep(DocumentAt At, Known Known, Level Level, Packing Accepted, bool IsHead, bool InSession) : Step;
+internal sealed record ReadStep(DocumentAt At, ReadPrecondition Known, Level Level, BodyCompression Accepted, bool IsHead, bool InSession)
+    : Step;
 
 /// <summary>Reads some pages of a list, and goes on when it comes again.</summary>
 /// <param name="Reader">Who reads. All others of its parameters count only where it begins.</param>
 internal sealed record PageStep(
-    int Reader, int Pages, string Collection, string Filter, string Sort, string Fields, int Limit, Level Level, Packing Accepted, bool IsCounted, bool InSession) : Step;
+    int Reader, int Pages, string Collection, string Filter, string Sort, string Fields, int Limit, Level Level, BodyCompression Accepted,
+    bool IsCounted, bool InSession) : Step;
 
 /// <summary>Reads some pages of the feed, and goes on when it comes again.</summary>
 /// <param name="Collection">Null: all of them.</param>
@@ -30,43 +33,43 @@ internal sealed record IndexStep(string Collection, string Path, bool IsThere) :
 
 /// <summary>Changes the rules of a collection.</summary>
 /// <param name="IsBesideWrites">Whether many clients write to the collection at the same time.</param>
-internal abstract record RuleStep(bool IsBesideWrites) : Step;
+internal abstract record ConstraintStep(bool IsBesideWrites) : Step;
 
 /// <param name="Rule">Its place in <see cref="UniqueRule.All"/>.</param>
-internal sealed record UniqueStep(string Collection, int Rule, bool IsBesideWrites) : RuleStep(IsBesideWrites);
+internal sealed record UniqueStep(string Collection, int Rule, bool IsBesideWrites) : ConstraintStep(IsBesideWrites);
 
 /// <param name="Schema">Its place in <see cref="SchemaRule.All"/>.</param>
-internal sealed record SchemaStep(string Collection, int Schema, bool IsBesideWrites) : RuleStep(IsBesideWrites);
+internal sealed record SchemaStep(string Collection, int Schema, bool IsBesideWrites) : ConstraintStep(IsBesideWrites);
 
 /// <summary>Deletes one of the unique indexes and schemas that exist.</summary>
-internal sealed record DropStep(int Which, bool IsBesideWrites) : RuleStep(IsBesideWrites);
+internal sealed record DropStep(int Which, bool IsBesideWrites) : ConstraintStep(IsBesideWrites);
 
 /// <summary>Changes or deletes what matches a filter.</summary>
 /// <param name="Patch">Null: it is deleted.</param>
 /// <param name="Limit">0: none.</param>
-internal sealed record SelectStep(string Collection, string Filter, Kind? Patch, int Value, int Limit, bool HasKey) : Step;
+internal sealed record BulkChangeStep(string Collection, string Filter, Kind? Patch, int Value, int Limit, bool HasKey) : Step;
 
 /// <summary>Deletes a whole collection.</summary>
 internal sealed record EmptyStep(string Collection, bool KeepsIndexes, bool HasKey) : Step;
 
 /// <summary>Reads a collection as it was before an earlier change of many documents.</summary>
 /// <param name="Restores">And brings back what is gone.</param>
-internal sealed record PastStep(int Back, SumStep Question, string Sort, bool Restores) : Step;
+internal sealed record HistoryStep(int Back, AggregationStep Question, string Sort, bool Restores) : Step;
 
 /// <summary>Deletes the former versions of a document.</summary>
-internal sealed record ForgetStep(DocumentAt At) : Step;
+internal sealed record DeleteVersionsStep(DocumentAt At) : Step;
 
-internal sealed record SumStep(string Collection, string Filter, string Group) : Step;
+internal sealed record AggregationStep(string Collection, string Filter, string Group) : Step;
 
 /// <summary>Sends an earlier request for many documents again, with its key.</summary>
-internal sealed record AgainStep(int Back) : Step;
+internal sealed record RepeatBulkRequestStep(int Back) : Step;
 
 /// <summary>Many clients write at the same time.</summary>
 /// <param name="Ids">Among how many documents the writes are.</param>
 internal sealed record BurstStep(string Collection, int Writes, int Ids) : Step;
 
 /// <summary>A request that is put together at random.</summary>
-internal sealed record OddStep(int Seed) : Step;
+internal sealed record MalformedRequestStep(int Seed) : Step;
 
 /// <summary>Asks what became of an earlier write.</summary>
 internal sealed record OutcomeStep(int Back) : Step;
@@ -89,7 +92,7 @@ internal sealed record UpgradeStep : Step;
 
 /// <summary>What is done to one document: a write's, or one of a batch's operations.</summary>
 /// <param name="Value">What document or patch it is.</param>
-internal sealed record Part(Kind Kind, DocumentAt At, Guard Guard, int Value, Life Life = Life.Unstated)
+internal sealed record Part(Kind Kind, DocumentAt At, Guard Guard, int Value, ExpiryChoice Life = ExpiryChoice.Unstated)
 {
     public override string ToString() => $"{Kind} {At.Collection}/{At.Id} if {Guard} ({Value}) {Life}";
 }
@@ -118,7 +121,7 @@ internal enum Guard
 }
 
 /// <summary>When the document expires.</summary>
-internal enum Life
+internal enum ExpiryChoice
 {
     Unstated,
     FiveHours,
@@ -144,14 +147,14 @@ internal enum Acknowledged
     Leader,
 }
 
-internal enum Packing
+internal enum BodyCompression
 {
     None,
     Gzip,
     Brotli,
 }
 
-internal enum Wanted
+internal enum PreferReturn
 {
     Unstated,
     Minimal,
@@ -159,7 +162,7 @@ internal enum Wanted
 }
 
 /// <summary>What a reader has: If-None-Match with the current version, an old one, a gzip copy's; or what it insists on: If-Match.</summary>
-internal enum Known
+internal enum ReadPrecondition
 {
     Nothing,
     Current,

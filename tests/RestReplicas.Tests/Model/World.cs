@@ -13,15 +13,15 @@ internal sealed class World : IAsyncDisposable
     private readonly Writing _writing;
     private readonly Reading _reading;
     private readonly Paging _paging;
-    private readonly Following _following;
-    private readonly Selecting _selecting;
-    private readonly Past _past;
-    private readonly Refusals _refusals;
-    private readonly Moving _moving;
-    private readonly Ruling _ruling;
+    private readonly ChangeFeedSteps _following;
+    private readonly BulkRequestSteps _selecting;
+    private readonly HistorySteps _past;
+    private readonly MalformedRequestSteps _refusals;
+    private readonly ExportImportSteps _moving;
+    private readonly ConstraintSteps _ruling;
     private (byte[] File, string Through, ModelStore Model)? _backup;
 
-    private readonly OpenPage _open;
+    private readonly EventStreamClient _open;
 
     private World(WorldNodes nodes, string start)
     {
@@ -36,10 +36,10 @@ internal sealed class World : IAsyncDisposable
     public ModelStore Model { get; private set; }
 
     /// <summary>Null: the store did what it promises. Else what it did instead, and after how many steps.</summary>
-    public static async Task<(int Steps, string Difference)?> Differs(int voters, int level, IReadOnlyList<Step> steps)
+    public static async Task<(int Steps, string Difference)?> FindDifference(int voters, int level, IReadOnlyList<Step> steps)
     {
         var nodes = await WorldNodes.Start(voters, level);
-        await using var world = new World(nodes, (await nodes.Ask("GET", "/v1/_changes")).Member("next")!);
+        await using var world = new World(nodes, (await nodes.Ask("GET", "/v1/_changes")).Field("next")!);
         var done = 0;
         try
         {
@@ -47,11 +47,11 @@ internal sealed class World : IAsyncDisposable
             {
                 done++;
                 nodes.Actor = Actors[done % Actors.Length];
-                var changesMany = step is EmptyStep or SelectStep or TimeStep or RestoreStep or PastStep { Restores: true };
-                await (changesMany ? world.Look() : Task.CompletedTask);
+                var changesMany = step is EmptyStep or BulkChangeStep or TimeStep or RestoreStep or HistoryStep { Restores: true };
+                await (changesMany ? world.CheckCountsAndDocuments() : Task.CompletedTask);
                 await world.Do(step);
-                await (changesMany ? world.Look() : Task.CompletedTask);
-                await (step is RuleStep or RestoreStep or RestartStep ? world._ruling.Check() : Task.CompletedTask);
+                await (changesMany ? world.CheckCountsAndDocuments() : Task.CompletedTask);
+                await (step is ConstraintStep or RestoreStep or RestartStep ? world._ruling.Check() : Task.CompletedTask);
             }
 
             await world.End();
@@ -92,15 +92,15 @@ internal sealed class World : IAsyncDisposable
         ReadStep read => _reading.Do(read),
         PageStep page => _paging.Do(page),
         FollowStep follow => Do(follow),
-        SelectStep select => _selecting.Do(select),
+        BulkChangeStep select => _selecting.Do(select),
         EmptyStep empty => _selecting.Do(empty),
-        OddStep odd => _refusals.Do(odd),
-        PastStep past => _past.Do(past),
-        ForgetStep forget => _past.Do(forget),
-        SumStep sum => _reading.Do(sum),
-        AgainStep again => _selecting.Do(again),
+        MalformedRequestStep odd => _refusals.Do(odd),
+        HistoryStep past => _past.Do(past),
+        DeleteVersionsStep forget => _past.Do(forget),
+        AggregationStep sum => _reading.Do(sum),
+        RepeatBulkRequestStep again => _selecting.Do(again),
         IndexStep index => Do(index),
-        RuleStep rule => Do(rule),
+        ConstraintStep rule => Do(rule),
         MoveStep move => _moving.Do(move),
         UpgradeStep => Nodes.IsUpgraded ? Task.CompletedTask : Upgrade(),
         TimeStep time => Pass(TimeSpan.FromHours(time.Hours)),
@@ -114,10 +114,10 @@ internal sealed class World : IAsyncDisposable
     {
         await _writing.Do(step);
         await _reading.Count(); // at the leader: the session has seen what the others wrote
-        await _following.Learn(); // before the log is trimmed
+        await _following.SyncModelWithFeed(); // before the log is trimmed
     }
 
-    private async Task Do(RuleStep step)
+    private async Task Do(ConstraintStep step)
     {
         await _ruling.Do(step);
         _paging.ExpectNothingOf(Invalid);
@@ -162,9 +162,17 @@ internal sealed class World : IAsyncDisposable
         }
     }
 
-    private Task Pass(TimeSpan time) => Nodes.Pass(time, async () =>
+    private Task Pass(TimeSpan time) => Nodes.AdvanceTime(time, async () =>
     {
-        var tick = new WriteStep([new(Kind.Put, new("clock", "tick"), Guard.None, 1)], false, KeyUse.None, 0, Acknowledged.Unstated, Packing.None, Wanted.Unstated, true);
+        var tick = new WriteStep(
+            [new(Kind.Put, new("clock", "tick"), Guard.None, 1)],
+            false,
+            KeyUse.None,
+            0,
+            Acknowledged.Unstated,
+            BodyCompression.None,
+            PreferReturn.Unstated,
+            true);
         Model.NoteExpired();
         await _writing.Do(tick);
         return DateTimeOffset.Parse((await Nodes.Ask("GET", "/v1/clock/tick", inSession: true)).Is(200)["Last-Modified"]!, CultureInfo.InvariantCulture) > Nodes.Now.AddMinutes(-1);
@@ -182,7 +190,7 @@ internal sealed class World : IAsyncDisposable
         var (file, through) = await Nodes.BackUp();
 
         // A backup without a log is like a log that has been trimmed up to it.
-        var model = Nodes.IsExact ? Model with { Known = through, Sent = Model.Sent + WorldNodes.LogBytes + 1 } : Model with { };
+        var model = Nodes.HasExactUndo ? Model with { Known = through, Sent = Model.Sent + WorldNodes.LogBytes + 1 } : Model with { };
         _backup = (file, through, model);
     }
 
@@ -199,12 +207,12 @@ internal sealed class World : IAsyncDisposable
     }
 
     /// <summary>Reads some documents just before and just after they change: what is kept in memory is then of the moment before.</summary>
-    private async Task Look()
+    private async Task CheckCountsAndDocuments()
     {
         await _reading.Count();
-        foreach (var at in Histories.Documents)
+        foreach (var at in StepGenerator.Documents)
         {
-            await _reading.Do(new(at, Known.Nothing, Level.Unstated, Packing.None, IsHead: false, InSession: true));
+            await _reading.Do(new(at, ReadPrecondition.Nothing, Level.Unstated, BodyCompression.None, IsHead: false, InSession: true));
         }
     }
 
@@ -213,10 +221,11 @@ internal sealed class World : IAsyncDisposable
     {
         foreach (var collection in Model.Collections)
         {
-            await _paging.Do(new(-1, int.MaxValue, collection, "", "", "", 1000, Level.Unstated, Packing.None, IsCounted: true, InSession: true));
+            await _paging.Do(new(
+                -1, int.MaxValue, collection, "", "", "", 1000, Level.Unstated, BodyCompression.None, IsCounted: true, InSession: true));
         }
 
-        await _following.Learn();
+        await _following.SyncModelWithFeed();
         await _following.Do(new(-1, int.MaxValue, null, WithDocuments: true, 1000, Streams: false));
         await _following.Check(isAll: true);
         await _reading.Count();

@@ -41,9 +41,9 @@ internal sealed class WorldNodes : IAsyncDisposable
     public string? Actor { get; set; }
 
     /// <summary>The author that a write gets now.</summary>
-    public string? Author => IsExact && Actor is not null ? $"/{Actor}" : null;
+    public string? Author => HasExactUndo && Actor is not null ? $"/{Actor}" : null;
 
-    public bool IsExact => _cluster.Nodes.Any(node => node.Status.View.Level >= ClusterLevel.ExactUndo);
+    public bool HasExactUndo => _cluster.Nodes.Any(node => node.Status.View.Level >= ClusterLevel.ExactUndo);
 
     public bool AreSeveral => _cluster.Voters.Count > 1;
 
@@ -65,7 +65,7 @@ internal sealed class WorldNodes : IAsyncDisposable
         var cluster = WebCluster.Empty(voters, level < ClusterLevel.Newest ? [.. Small, WebNode.StaysAtLevel4] : Small);
         if (Environment.GetEnvironmentVariable("RESTREPLICAS_EARLIER") is { Length: > 0 } earlier)
         {
-            await Found(cluster, earlier);
+            await BootstrapWithEarlierRelease(cluster, earlier);
         }
 
         foreach (var name in cluster.Voters.Keys)
@@ -78,7 +78,7 @@ internal sealed class WorldNodes : IAsyncDisposable
     }
 
     /// <summary>Lets an earlier release make the files of all nodes, so that the cluster has that release's level.</summary>
-    private static async Task Found(WebCluster cluster, string program)
+    private static async Task BootstrapWithEarlierRelease(WebCluster cluster, string program)
     {
         var urls = cluster.Voters.Keys.ToDictionary(name => name, _ => $"http://127.0.0.1:{Ports.Free()}");
         var nodes = cluster.Voters.Select(node => new ChildProcess(Programs.DotNet,
@@ -95,12 +95,12 @@ internal sealed class WorldNodes : IAsyncDisposable
 
     /// <param name="inSession">With what the client has seen.</param>
     /// <param name="body">Made for each attempt.</param>
-    public async Task<Answer> Ask(string method, string path, bool inSession = false, Func<HttpContent?>? body = null, params IEnumerable<(string Name, string Value)> headers)
+    public async Task<TestResponse> Ask(string method, string path, bool inSession = false, Func<HttpContent?>? body = null, params IEnumerable<(string Name, string Value)> headers)
     {
         var sent = inSession || _cluster.Voters.Count > 1 ? _cookie : null; // else a follower may not have the client's last write yet
         (string, string)[] all = [.. headers, .. ActorHeaders, .. sent is null ? Array.Empty<(string, string)>() : [("Cookie", sent)]];
         var node = _cluster.Nodes.ElementAt(_asked++ % _cluster.Nodes.Count);
-        Answer answer;
+        TestResponse answer;
         while ((answer = await Send(node)).Status == 307)
         {
             node = _cluster.Nodes.Single(other => answer["Location"]!.StartsWith(other.Url + "/", StringComparison.Ordinal));
@@ -135,7 +135,8 @@ internal sealed class WorldNodes : IAsyncDisposable
 
         return answer;
 
-        Task<Answer> Send(WebNode to) => body?.Invoke() is { } content ? to.Send(method, path, content, all) : to.Send(method, path, all);
+        Task<TestResponse> Send(WebNode to) =>
+            body?.Invoke() is { } content ? to.Send(method, path, content, all) : to.Send(method, path, all);
     }
 
     /// <summary>The items of all pages.</summary>
@@ -148,19 +149,20 @@ internal sealed class WorldNodes : IAsyncDisposable
             var page = (await Ask("GET", $"{url}{(moment is null ? "" : $"&.at={moment}")}{cursor}", inSession: true)).Is(200);
             Assert.Equal(moment, page["Replica-At"]);
             items.AddRange(page.Json.GetProperty("items").EnumerateArray());
-            cursor = page.Member("next") is { } next ? $"&cursor={next}" : null;
+            cursor = page.Field("next") is { } next ? $"&cursor={next}" : null;
         }
 
         return items;
     }
 
     /// <summary>With the target as it is written.</summary>
-    public Task<Answer> AskOddly(string method, string target, HttpContent? body, (string Name, string Value) header) => _cluster["n1"].SendRaw(method, target, body, header);
+    public Task<TestResponse> SendRawTarget(string method, string target, HttpContent? body, (string Name, string Value) header) =>
+        _cluster["n1"].SendRaw(method, target, body, header);
 
     /// <summary>As one of many clients: it can be called from any thread.</summary>
-    public async Task<Answer> Put(string path, string json)
+    public async Task<TestResponse> Put(string path, string json)
     {
-        Answer? answer = null;
+        TestResponse? answer = null;
         await Eventually.Holds(async () => (answer = await (await _cluster.AnyLeader()).Put(path, json, ActorHeaders)).Status != 307);
         return answer!;
     }
@@ -178,7 +180,7 @@ internal sealed class WorldNodes : IAsyncDisposable
 
     /// <summary>Checks that a version has the same time in every answer.</summary>
     /// <param name="told">With milliseconds, or only to the second.</param>
-    public void IsWhen(string version, string? told, bool toTheSecond = false)
+    public void AssertTime(string version, string? told, bool toTheSecond = false)
     {
         Assert.EndsWith(toTheSecond ? " GMT" : "Z", told, StringComparison.Ordinal);
         var time = DateTimeOffset.Parse(told!, CultureInfo.InvariantCulture);
@@ -193,12 +195,12 @@ internal sealed class WorldNodes : IAsyncDisposable
         }
     }
 
-    public void IsWhen(Expiry? expiry, string? told)
+    public void AssertTime(Expiry? expiry, string? told)
     {
         Assert.Equal(expiry is null, told is null);
         if (expiry?.From is { } from)
         {
-            IsWhen(from, Text(DateTimeOffset.Parse(told!, CultureInfo.InvariantCulture) - expiry.Life));
+            AssertTime(from, Text(DateTimeOffset.Parse(told!, CultureInfo.InvariantCulture) - expiry.Life));
         }
         else if (expiry is not null)
         {
@@ -210,7 +212,7 @@ internal sealed class WorldNodes : IAsyncDisposable
     public static string Text(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
 
     /// <summary>The cluster's time follows once a leader knows the clocks of a majority. What is written before may have the old time.</summary>
-    public async Task Pass(TimeSpan time, Func<Task<bool>> isKnown)
+    public async Task AdvanceTime(TimeSpan time, Func<Task<bool>> isKnown)
     {
         _ahead += time;
         SetClocks();
@@ -243,10 +245,11 @@ internal sealed class WorldNodes : IAsyncDisposable
         return (answer.Bytes, name[(name.LastIndexOf('-') + 1)..^".db".Length]);
     }
 
-    public async Task Restore(byte[] backup, long through, OpenPage open)
+    public async Task Restore(byte[] backup, long through, EventStreamClient open)
     {
         await _cluster.Stop([.. _cluster.Voters.Keys]);
-        _lost.UnionWith(_seen.Concat(open.Told.Select(item => item.EventId).OfType<string>()).Where(position => ModelStore.IndexOf(position) > through));
+        _lost.UnionWith(_seen.Concat(open.Received.Select(item => item.EventId).OfType<string>())
+            .Where(position => ModelStore.IndexOf(position) > through));
         foreach (var name in _cluster.Voters.Keys)
         {
             Directory.Delete(Path.Combine(_cluster.Folder, name), recursive: true);

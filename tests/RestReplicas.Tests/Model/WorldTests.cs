@@ -26,9 +26,9 @@ public sealed class WorldTests
         var options = new ParallelOptions { MaxDegreeOfParallelism = 2, CancellationToken = Cancelled }; // clusters mostly wait
         await Parallel.ForAsync(first, last + 1, options, async (seed, _) =>
         {
-            var steps = Histories.Draw(seed, Setting("STEPS") ?? 420);
+            var steps = StepGenerator.Draw(seed, Setting("STEPS") ?? 420);
             var watch = Stopwatch.StartNew();
-            if (await World.Differs(voters, level, steps) is { } found)
+            if (await World.FindDifference(voters, level, steps) is { } found)
             {
                 var (shortest, difference) = await Shorten(voters, level, [.. steps.Take(found.Steps)], found.Difference);
                 Assert.Fail($"SEED={seed}, step {found.Steps}: {found.Difference}\n{shortest.Count} steps are enough: {difference}\nafter\n{string.Join('\n', shortest)}");
@@ -60,7 +60,7 @@ public sealed class WorldTests
 
         async Task<bool> FailsWith(List<Step> fewer)
         {
-            if (fewer.Count == 0 || watch.Elapsed > ShortenLimit || await World.Differs(voters, level, fewer) is not { } still)
+            if (fewer.Count == 0 || watch.Elapsed > ShortenLimit || await World.FindDifference(voters, level, fewer) is not { } still)
             {
                 return false;
             }

@@ -8,7 +8,7 @@ internal sealed record WriteRequest(string Method, string Path, string? Expires,
 {
     private const string Json = "application/json";
 
-    public static WriteRequest Of(WriteStep step, IReadOnlyList<Meant> changes)
+    public static WriteRequest Of(WriteStep step, IReadOnlyList<IntendedChange> changes)
     {
         if (step.IsBatch)
         {
@@ -56,7 +56,7 @@ internal sealed record WriteRequest(string Method, string Path, string? Expires,
         return illegal;
     }
 
-    public HttpContent? Pack(Packing packing)
+    public HttpContent? Pack(BodyCompression packing)
     {
         if (Method == "DELETE")
         {
@@ -66,7 +66,7 @@ internal sealed record WriteRequest(string Method, string Path, string? Expires,
         var coding = (ContentEncoding)packing;
         var content = new ByteArrayContent(ContentEncodings.Encode(coding, Encoding.UTF8.GetBytes(Body)).ToArray());
         content.Headers.ContentType = new(Type);
-        if (packing != Packing.None)
+        if (packing != BodyCompression.None)
         {
             content.Headers.ContentEncoding.Add(ContentEncodings.NameOf(coding));
         }
@@ -74,17 +74,17 @@ internal sealed record WriteRequest(string Method, string Path, string? Expires,
         return content;
     }
 
-    public IEnumerable<(string Name, string Value)> Headers(string? key, Wanted wanted)
+    public IEnumerable<(string Name, string Value)> Headers(string? key, PreferReturn wanted)
     {
         (string, string?)[] all =
         [
             ("If-Match", IfMatch), ("If-None-Match", IfAbsent ? "*" : null), ("Idempotency-Key", key),
-            ("Prefer", wanted == Wanted.Unstated ? null : $"return={wanted.ToString().ToLowerInvariant()}"),
+            ("Prefer", wanted == PreferReturn.Unstated ? null : $"return={wanted.ToString().ToLowerInvariant()}"),
         ];
         return from header in all where header.Item2 is not null select (header.Item1, header.Item2);
     }
 
-    private static string Operation(Meant change)
+    private static string Operation(IntendedChange change)
     {
         var isPatch = change.Kind is Kind.Merge or Kind.Operations;
         (string Name, string? Raw)[] members =

@@ -13,20 +13,20 @@ internal sealed class Writing(World world)
 
     public async Task Do(WriteStep step)
     {
-        List<Meant> changes = [.. step.Parts.Select(Mean)];
+        List<IntendedChange> changes = [.. step.Parts.Select(Mean)];
         var request = WriteRequest.Of(step, changes);
         var earlier = step.Key is KeyUse.Repeated or KeyUse.Taken ? Model.FindKey(step.Back) : null;
         (request, changes) = earlier is not null && step.Key == KeyUse.Repeated ? (earlier.Request, [.. earlier.Changes]) : (request, changes);
         var key = step.Key == KeyUse.None ? null : earlier?.Key ?? $"key-{++_keys}";
         var known = key is null ? null : Model.FindKey(key);
-        var packing = request.Method == "DELETE" ? Packing.None : step.Packing;
+        var packing = request.Method == "DELETE" ? BodyCompression.None : step.Packing;
 
         Model.Sent += request.Body.Length + 500;
         var answer = await world.Nodes.Ask(request.Method, request.Url(step.Acks), step.InSession, () => request.Pack(packing), [.. request.Headers(key, step.Wanted)]);
         Assert.Equal("no-store", answer["Cache-Control"]);
         if (request.Illegal(step.Acks, key) is { Count: > 0 } illegal)
         {
-            Assert.Contains(answer.IsProblem(400, "invalid-request").Member("parameter"), illegal);
+            Assert.Contains(answer.IsProblem(400, "invalid-request").Field("parameter"), illegal);
             Assert.Equal((null, null), (answer["Replica-Position"], answer["Replica-Acks"]));
             return;
         }
@@ -47,7 +47,7 @@ internal sealed class Writing(World world)
         }
         else
         {
-            new WriteAnswer(answer, decided, step.Wanted, known is not null, Model).Tells(request.Step.IsBatch);
+            new WriteResponseChecker(answer, decided, step.Wanted, known is not null, Model).Check(request.Step.IsBatch);
         }
 
         if (known is null)
@@ -67,7 +67,7 @@ internal sealed class Writing(World world)
         if (_decided.Count > 0 && _decided[^(1 + (step.Back % _decided.Count))] is var (position, decided, isBatch))
         {
             var fate = (await world.Nodes.Ask("GET", $"/v1/_positions/{position}?consistency=leader")).Is(200);
-            var state = fate.Member("state");
+            var state = fate.Field("state");
             Assert.True(world.Nodes.IsLost(position) ? state is "lost" or "unknown" : state == "committed", $"{position} is {state}"); // unknown: a cluster restored since then has an earlier term
             if (fate.Json.GetProperty("outcome") is { ValueKind: JsonValueKind.Object } outcome)
             {
@@ -89,18 +89,18 @@ internal sealed class Writing(World world)
 
     /// <summary>Sends a request while many clients write the few documents of a collection.</summary>
     /// <param name="apply">Is called with the answer, between the writes before and after its position.</param>
-    public Task DoBeside(string collection, Func<Task<Answer>> send, Action<Answer> apply)
+    public Task DoBeside(string collection, Func<Task<TestResponse>> send, Action<TestResponse> apply)
     {
         const int Writes = 60;
-        var documents = Array.FindAll(Histories.Documents, at => at.Collection == collection);
+        var documents = Array.FindAll(StepGenerator.Documents, at => at.Collection == collection);
         return DoConcurrently(
             Writes, i => i == Writes / 3 ? (send, apply) : Put(documents[i % documents.Length], i % SmallDocument.Variants));
     }
 
     /// <summary>Sends requests from many clients. Positions say in which order they were done.</summary>
-    private static async Task DoConcurrently(int count, Func<int, (Func<Task<Answer>> Send, Action<Answer> Apply)> request)
+    private static async Task DoConcurrently(int count, Func<int, (Func<Task<TestResponse>> Send, Action<TestResponse> Apply)> request)
     {
-        var done = new ConcurrentBag<(Answer Answer, Action<Answer> Apply)>();
+        var done = new ConcurrentBag<(TestResponse Answer, Action<TestResponse> Apply)>();
         var next = 0;
         await Task.WhenAll(Enumerable.Range(0, 32).Select(async _ =>
         {
@@ -116,21 +116,21 @@ internal sealed class Writing(World world)
         }
     }
 
-    private (Func<Task<Answer>> Send, Action<Answer> Apply) Put(DocumentAt at, int value)
+    private (Func<Task<TestResponse>> Send, Action<TestResponse> Apply) Put(DocumentAt at, int value)
     {
         return (() => world.Nodes.Put($"/v1/{at.Collection}/{at.Id}", SmallDocument.Of(value).Text), Apply);
 
-        void Apply(Answer answer)
+        void Apply(TestResponse answer)
         {
             var position = answer["Replica-Position"]!;
-            Meant[] changes = [new(Kind.Put, at, null, false, value)];
+            IntendedChange[] changes = [new(Kind.Put, at, null, false, value)];
             Model.Sent += 1000;
-            answer.Is(Model.Refuse(changes)?.Status ?? Model.Make(position, changes)[0].Status);
+            answer.Is(Model.FindRefusal(changes)?.Status ?? Model.Apply(position, changes)[0].Status);
             world.Nodes.Wrote(position);
         }
     }
 
-    private Meant Mean(Part part)
+    private IntendedChange Mean(Part part)
     {
         // A post has no document before it: its id is told by the answer.
         var at = part.Kind == Kind.Post ? part.At with { Id = "" } : part.At;
@@ -143,26 +143,26 @@ internal sealed class Writing(World world)
         };
         var expires = part.Life switch
         {
-            Life.FiveHours => "5h",
-            Life.TenHours => "10h",
-            Life.Day => "1d",
-            Life.Moment => WorldNodes.Text(world.Nodes.Now.AddHours(10)),
+            ExpiryChoice.FiveHours => "5h",
+            ExpiryChoice.TenHours => "10h",
+            ExpiryChoice.Day => "1d",
+            ExpiryChoice.Moment => WorldNodes.Text(world.Nodes.Now.AddHours(10)),
             _ => null,
         };
         return new(part.Kind, at, version, part.Guard == Guard.Absent, part.Value, part.Kind is Kind.Delete or Kind.Check ? null : expires);
     }
 
-    private Decided Decide(WriteStep step, List<Meant> changes, Answer answer, JsonElement? outcome)
+    private Decided Decide(WriteStep step, List<IntendedChange> changes, TestResponse answer, JsonElement? outcome)
     {
         var position = answer["Replica-Position"]!;
         world.Nodes.Wrote(position);
-        if (Model.Refuse(changes) is { } refused)
+        if (Model.FindRefusal(changes) is { } refused)
         {
             return new(position, refused, []);
         }
 
         var named = changes.Select((change, i) => change.Kind == Kind.Post ? change with { At = change.At with { Id = MintedId(i) } } : change).ToList();
-        return new(position, null, Model.Make(position, named));
+        return new(position, null, Model.Apply(position, named));
 
         string MintedId(int number) =>
             outcome is { } told ? (changes.Count > 1 ? told.GetProperty("results")[number] : told).GetProperty("id").GetString()!
@@ -171,11 +171,11 @@ internal sealed class Writing(World world)
     }
 
     /// <summary>Of a write that was accepted, once it is decided.</summary>
-    private async Task<JsonElement> OutcomeOf(Answer accepted)
+    private async Task<JsonElement> OutcomeOf(TestResponse accepted)
     {
         Assert.Equal((202, $"/v1/_positions/{accepted["Replica-Position"]}", null), (accepted.Status, accepted["Location"], accepted["ETag"]));
-        Answer? fate = null;
-        await Eventually.Holds(async () => (fate = (await world.Nodes.Ask("GET", accepted["Location"]!)).Is(200)).Member("state") == "committed");
+        TestResponse? fate = null;
+        await Eventually.Holds(async () => (fate = (await world.Nodes.Ask("GET", accepted["Location"]!)).Is(200)).Field("state") == "committed");
         return fate!.Json.GetProperty("outcome");
     }
 

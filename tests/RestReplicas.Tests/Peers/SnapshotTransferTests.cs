@@ -19,7 +19,7 @@ public sealed class SnapshotTransferTests : FolderTest, IAsyncLifetime
 
     private static readonly NodeName _peer = new("n1");
 
-    private readonly Line _line = new();
+    private readonly FaultyConnection _line = new();
     private readonly RecordingLogger _log = new();
     private readonly List<IDisposable> _open = [];
     private WebNode _node = null!;
@@ -32,7 +32,7 @@ public sealed class SnapshotTransferTests : FolderTest, IAsyncLifetime
         _node = await WebNode.StartAlone(Folder, ("Cluster:Secret", Secret));
         var body = $$"""{"text":"{{new string('x', 900_000)}}"}""";
         Assert.IsType<WriteResult.Applied>(await _node.Write("large", body));
-        _snapshot = (await StoreWorld.Take(_node.Snapshots))!;
+        _snapshot = (await StoreWorld.CreateSnapshot(_node.Snapshots))!;
         Start();
     }
 
@@ -82,7 +82,7 @@ public sealed class SnapshotTransferTests : FolderTest, IAsyncLifetime
         var clock = new SteppedClock();
         Stop();
         Start(Limit, clock);
-        _line.Pause = () => clock.Pass(Limit * 0.9);
+        _line.Pause = () => clock.Advance(Limit * 0.9);
 
         Assert.Equal(new SnapshotFetched(_snapshot), await Fetch());
         Assert.Single(_line.Asked);
@@ -131,7 +131,7 @@ public sealed class SnapshotTransferTests : FolderTest, IAsyncLifetime
     [Fact]
     public async Task The_download_of_a_snapshot_that_no_longer_exists_fails_without_retries()
     {
-        await StoreWorld.Take(_node.Snapshots);
+        await StoreWorld.CreateSnapshot(_node.Snapshots);
         Assert.Equal(new SnapshotNotFetched(_snapshot.Id), await Fetch());
         Assert.Single(_line.Asked);
     }
@@ -164,7 +164,7 @@ public sealed class SnapshotTransferTests : FolderTest, IAsyncLifetime
         await Fetch();
         await Fetch();
 
-        Assert.Single(_log.Text.Split('\n'), line => line.Names("could not be fetched", "only 0 are free"));
+        Assert.Single(_log.Text.Split('\n'), line => line.ContainsAll("could not be fetched", "only 0 are free"));
     }
 
     [Fact]
@@ -173,7 +173,7 @@ public sealed class SnapshotTransferTests : FolderTest, IAsyncLifetime
         _line.Hang = read => read >= 100_000;
         var first = Fetch();
         await Eventually.Holds(() => _line.Read >= 100_000);
-        var newer = (await StoreWorld.Take(_node.Snapshots))!;
+        var newer = (await StoreWorld.CreateSnapshot(_node.Snapshots))!;
         _line.Hang = _ => false;
 
         Assert.Equal(new SnapshotFetched(newer), await Fetch(newer));
@@ -234,7 +234,7 @@ public sealed class SnapshotTransferTests : FolderTest, IAsyncLifetime
     }
 
     /// <summary>What happens to what comes, by how much of the answer has come.</summary>
-    private sealed class Line
+    private sealed class FaultyConnection
     {
         private long _read;
 
@@ -253,7 +253,7 @@ public sealed class SnapshotTransferTests : FolderTest, IAsyncLifetime
         public void Came(int bytes) => Interlocked.Add(ref _read, bytes);
     }
 
-    private sealed class Channel(Line line) : DelegatingHandler(new SocketsHttpHandler())
+    private sealed class Channel(FaultyConnection line) : DelegatingHandler(new SocketsHttpHandler())
     {
         protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {
@@ -271,7 +271,7 @@ public sealed class SnapshotTransferTests : FolderTest, IAsyncLifetime
     }
 
     /// <summary>Reads from the inner stream. Its base class is only there for the members that a stream must have.</summary>
-    private sealed class Body(Line line, Stream inner) : MemoryStream
+    private sealed class Body(FaultyConnection line, Stream inner) : MemoryStream
     {
         private long _read;
         private long _paused;

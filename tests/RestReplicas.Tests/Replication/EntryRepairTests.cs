@@ -36,10 +36,10 @@ public sealed class EntryRepairTests
         await other.Until(s => s.Applied.Index >= spoilt[^1].Index);
         Assert.All(spoilt, position => Spoil(other, position.Index));
 
-        Assert.Null(await StoreWorld.Take(other.Snapshots));
+        Assert.Null(await StoreWorld.CreateSnapshot(other.Snapshots));
 
         // Whoever needs a snapshot asks for it again, and with it for the entry, should no peer have answered in time.
-        await Eventually.Holds(async () => await StoreWorld.Take(other.Snapshots) is not null);
+        await Eventually.Holds(async () => await StoreWorld.CreateSnapshot(other.Snapshots) is not null);
         Assert.All(spoilt, position => Assert.NotNull(other.Reader.AppliedEntry(position)));
     }
 

@@ -19,17 +19,17 @@ public sealed class FullNodeTests
     {
         await using var cluster = await StartWithSmallNode(limit);
         var full = await LetLead(cluster, "n1");
-        var log = full.Record();
+        var log = full.CaptureLog();
 
         var answer = await full.Put("/v1/things/large", _large);
 
-        answer.IsProblem(504, "outcome-unknown", "unknown").Names("disk became full");
+        answer.IsProblem(504, "outcome-unknown", "unknown").AssertDetailContains("disk became full");
         await Eventually.Holds(() => cluster.Nodes.Any(node => node != full && node.Status.Leads));
         var leader = await cluster.AnyLeader();
         var happened = leader.Body("large") is not null;
         Assert.True(happened || limit == CannotSave);
-        var lookup = await leader.Get($"/v1/_positions/{answer.Member("position")}");
-        Assert.Equal(happened ? "committed" : "lost", lookup.Member("state"));
+        var lookup = await leader.Get($"/v1/_positions/{answer.Field("position")}");
+        Assert.Equal(happened ? "committed" : "lost", lookup.Field("state"));
         (await leader.Put("/v1/things/more", _large)).Is(201);
         await StaysQuiet(full, log, restarts);
     }
@@ -41,7 +41,7 @@ public sealed class FullNodeTests
     {
         await using var cluster = await StartWithSmallNode(limit);
         var leader = await LetLead(cluster, "n2");
-        var log = cluster["n1"].Record();
+        var log = cluster["n1"].CaptureLog();
 
         (await leader.Put("/v1/things/large", _large)).Is(201);
 
@@ -55,7 +55,7 @@ public sealed class FullNodeTests
     [Fact]
     public async Task A_single_node_refuses_a_write_too_large_for_its_disk_with_507_and_accepts_the_next_write()
     {
-        await using var cluster = WebCluster.Empty(1, WebCluster.Patient);
+        await using var cluster = WebCluster.Empty(1, WebCluster.LongTimeouts);
         await cluster.Start("n1", Small(CannotSave));
         var node = await cluster.Leader();
 
@@ -68,14 +68,14 @@ public sealed class FullNodeTests
     [Fact]
     public async Task A_single_node_without_disk_space_to_apply_a_write_refuses_further_writes_and_says_why()
     {
-        await using var cluster = WebCluster.Empty(1, WebCluster.Patient);
+        await using var cluster = WebCluster.Empty(1, WebCluster.LongTimeouts);
         await cluster.Start("n1", Small(CannotApply));
         var node = await cluster.Leader();
-        var log = node.Record();
+        var log = node.CaptureLog();
 
-        (await node.Put("/v1/things/large", _large)).IsProblem(504, "outcome-unknown", "unknown").Names("disk became full");
+        (await node.Put("/v1/things/large", _large)).IsProblem(504, "outcome-unknown", "unknown").AssertDetailContains("disk became full");
 
-        (await node.Put("/v1/things/small?timeout=100", "{}")).IsProblem(503, "no-leader").Names("until its disk has space");
+        (await node.Put("/v1/things/small?timeout=100", "{}")).IsProblem(503, "no-leader").AssertDetailContains("until its disk has space");
         await StaysQuiet(node, log, restarts: 0);
     }
 
@@ -107,8 +107,9 @@ public sealed class FullNodeTests
     /// <summary>The node tries again every second, so this sees at least one attempt on all but the slowest machines.</summary>
     private static async Task StaysQuiet(WebNode node, RecordingLogger log, int restarts)
     {
-        await Eventually.Holds(() => node.Status.View.OutOfSpace && node.Status.Warnings.Any(warning => warning.Names("no space left")));
-        await Eventually.Lasts(TimeSpan.FromSeconds(2.5));
+        await Eventually.Holds(
+            () => node.Status.View.OutOfSpace && node.Status.Warnings.Any(warning => warning.ContainsAll("no space left")));
+        await Eventually.HoldFaultFor(TimeSpan.FromSeconds(2.5));
 
         Assert.True(node.Status.View.OutOfSpace);
         Assert.DoesNotContain("Exception", log.Text, StringComparison.Ordinal);

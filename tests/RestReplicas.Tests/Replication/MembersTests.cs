@@ -73,7 +73,7 @@ public sealed class MembersTests
         Assert.IsType<ConfigurationResult.Done>(await leader.Node.ChangeVoters(gone.Status.Name, votes: false, Limit, Cancelled));
         Assert.Equal(2, (await Put(leader, "after")).Voters);
         await gone.Until(s => s.View.Role == Role.Learner && gone.Body("after") is not null);
-        await leader.Until(s => s.LastError.Names("Cluster:Voters", "n1, n2, n3"));
+        await leader.Until(s => s.LastError.ContainsAll("Cluster:Voters", "n1, n2, n3"));
 
         Assert.IsType<ConfigurationResult.Done>(await leader.Node.ChangeVoters(gone.Status.Name, votes: true, Limit, Cancelled));
         await leader.Until(s => s.LastError is null);

@@ -62,7 +62,7 @@ public sealed class NodeTests : FolderTest
         }
 
         await using var node = await WebNode.Start("n1", Folder, voters);
-        await node.Until(status => status.Warnings.Any(warning => warning.Names("3 hours ahead")));
+        await node.Until(status => status.Warnings.Any(warning => warning.ContainsAll("3 hours ahead")));
         await Forward(node, TimeSpan.Zero);
 
         static async Task Forward(WebNode node, TimeSpan ahead) =>
@@ -152,8 +152,8 @@ public sealed class NodeTests : FolderTest
             append => append,
             _ => { });
 
-        await first.Until(status => status.LastError.Names("n2 ", "another cluster"));
-        await second.Until(status => status.LastError.Names("n1 ", "another cluster"));
+        await first.Until(status => status.LastError.ContainsAll("n2 ", "another cluster"));
+        await second.Until(status => status.LastError.ContainsAll("n1 ", "another cluster"));
     }
 
     [Fact]

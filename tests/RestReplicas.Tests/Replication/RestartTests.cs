@@ -48,7 +48,7 @@ public sealed class RestartTests : FolderTest
 
         node.Node.Post(() => node.Node.OnStoreFailed(isFound ? new InvariantBrokenException("a rule") : new SqliteException("The disk fails.", SQLitePCL.raw.SQLITE_IOERR)));
 
-        await Eventually.Holds(() => node.Status.LastError.Names("broken", broken) && !node.Status.Leads);
+        await Eventually.Holds(() => node.Status.LastError.ContainsAll("broken", broken) && !node.Status.Leads);
         Assert.Equal((true, 70), (ended.IsCancellationRequested, Environment.ExitCode));
         Environment.ExitCode = 0;
         Assert.IsType<WriteResult.NotLeader>(await node.Write("a"));

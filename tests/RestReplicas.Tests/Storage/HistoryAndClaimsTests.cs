@@ -50,7 +50,7 @@ public sealed class HistoryAndClaimsTests : FolderTest
         {
             await world.Save(entries);
             await world.ApplyThrough(entries[entries.Length / 2].Index);
-            world = Own(new StoreWorld(options, root: world.Crash()));
+            world = Own(new StoreWorld(options, root: world.CopyAsIfCrashed()));
         }
 
         await world.ApplyThrough(log.Length);
@@ -98,7 +98,7 @@ public sealed class HistoryAndClaimsTests : FolderTest
     public async Task Damage_rolls_back_the_history_and_claims_of_its_transaction_and_a_snapshot_repairs_it(int seed)
     {
         var mixed = new MixedLog(seed).Add(PutOther("a", "1")).AddRandom(200);
-        var log = mixed.Add(RuleCommands.Of(new Change.Delete("others", "a", new Condition.Present()))).AddRandom(100).Entries;
+        var log = mixed.Add(RuleCommands.CommandOf(new Change.Delete("others", "a", new Condition.Present()))).AddRandom(100).Entries;
         var world = Own(new StoreWorld(isChecked: false, level: ClusterLevel.First));
         await world.Save(log);
         await world.ApplyThrough(100);
@@ -155,7 +155,7 @@ public sealed class HistoryAndClaimsTests : FolderTest
     }
 
     private static Command PutOther(string id, string body) =>
-        RuleCommands.Of(new Change.Put("others", id, null, Encoding.UTF8.GetBytes(body)));
+        RuleCommands.CommandOf(new Change.Put("others", id, null, Encoding.UTF8.GetBytes(body)));
 
     private static List<string> ReadRows(StoreWorld world)
     {

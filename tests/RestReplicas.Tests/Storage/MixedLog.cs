@@ -24,7 +24,7 @@ internal sealed class MixedLog
     public MixedLog Add(Command command)
     {
         _time += _random.Next(3_000);
-        _entries.Add(Written(1, _entries.Count + 1, command, _time));
+        _entries.Add(CommandEntry(1, _entries.Count + 1, command, _time));
         return this;
     }
 
@@ -44,12 +44,12 @@ internal sealed class MixedLog
         var id = $"d{_random.Next(12)}";
         return _random.Next(100) switch
         {
-            0 => Of(new Change.DeleteAll("things", KeepsIndexes: true)) with { Kind = CommandKind.Selection },
-            < 4 => Of(new Change.Forget("things", id)),
+            0 => CommandOf(new Change.DeleteAll("things", KeepsIndexes: true)) with { Kind = CommandKind.Selection },
+            < 4 => CommandOf(new Change.Forget("things", id)),
             < 20 => Delete(id),
-            < 30 => Of(DrawPut(id) with { Expiry = Expiry.At(_time + _random.Next(30_000)) }),
-            < 45 => Of(DrawPut(id), DrawPut($"e{_random.Next(4)}")) with { Kind = CommandKind.Batch },
-            _ => Of(DrawPut(id)),
+            < 30 => CommandOf(DrawPut(id) with { Expiry = Expiry.At(_time + _random.Next(30_000)) }),
+            < 45 => CommandOf(DrawPut(id), DrawPut($"e{_random.Next(4)}")) with { Kind = CommandKind.Batch },
+            _ => CommandOf(DrawPut(id)),
         };
     }
 

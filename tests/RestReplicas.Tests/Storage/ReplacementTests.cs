@@ -81,14 +81,14 @@ public sealed class ReplacementTests : FolderTest
     public async Task A_corrupt_applied_log_entry_does_not_prevent_a_start_but_reading_it_throws()
     {
         using var world = new StoreWorld();
-        await world.SaveAndApply(Written(1, 1, Put("a")), Written(1, 2, Put("b"), 77), Written(1, 3, Put("c"), 99));
+        await world.SaveAndApply(CommandEntry(1, 1, Put("a")), CommandEntry(1, 2, Put("b"), 77), CommandEntry(1, 3, Put("c"), 99));
         world.Tamper("UPDATE log SET payload = x'00' WHERE idx = 3");
         world.Reopen();
         Assert.Equal((3L, 77L, false), (world.State.Applied.Index, world.State.LastTimestamp, world.State.Replacement));
         Assert.Throws<DamagedEntryException>(() => world.Store.ReadEntries(3, 3, 1));
         Assert.Throws<DamagedEntryException>(() => world.Store.ReadEntries(2, 3, 1 << 20));
         Assert.Single(world.Store.ReadEntries(2, 2, 1));
-        await world.SaveAndApply(Written(2, 4, Put("d")));
+        await world.SaveAndApply(CommandEntry(2, 4, Put("d")));
     }
 
     /// <summary>A crash may come after every step of setting aside; what it leaves is never an empty directory.</summary>

@@ -52,7 +52,7 @@ internal sealed class StoreWorld : IDisposable
         int level = ClusterLevel.Newest)
     {
         _isChecked = isChecked;
-        _root = root ?? Leftovers.CreateFolder().FullName;
+        _root = root ?? TemporaryFolders.CreateFolder().FullName;
         _digestEvery = digestEvery;
         _options = options ?? new StorageOptions();
         // However slow the machine is, what was asked for together is one transaction.
@@ -88,16 +88,16 @@ internal sealed class StoreWorld : IDisposable
     public IReadOnlyList<string> Damage => Locked(() => _damage.ToArray());
 
     /// <summary>All that the store has said of the disk's room: whether it is low.</summary>
-    public IReadOnlyList<bool> Space => Locked(() => _space.ToArray());
+    public IReadOnlyList<bool> LowSpaceReports => Locked(() => _space.ToArray());
 
     /// <summary>Whether the disk is low, as far as the store has said.</summary>
-    public bool IsLow => Locked(() => _space.LastOrDefault());
+    public bool IsLowOnSpace => Locked(() => _space.LastOrDefault());
 
     /// <summary>Whether entries wait for space, as far as the store has said.</summary>
     public bool IsOutOfSpace => Locked(() => _isOutOfSpace);
 
     /// <summary>Whether saves wait for space instead of failing, as those of a follower do.</summary>
-    public bool SavesWait { get; set; }
+    public bool SavesWaitForSpace { get; set; }
 
     public Exception? Failure => Locked(() => _failure);
 
@@ -125,12 +125,12 @@ internal sealed class StoreWorld : IDisposable
     public static async Task<StoreWorld> AtLevel(int level, StorageOptions? options = null)
     {
         var world = new StoreWorld(options, level: ClusterLevel.First);
-        await world.Raise(level);
+        await world.RaiseLevel(level);
         world.Reopen();
         return world;
     }
 
-    public async Task Raise(int level)
+    public async Task RaiseLevel(int level)
     {
         Assert.True(level >= Level, "A level never falls. Pass the older level to the constructor.");
         var configuration = new ClusterConfiguration(_cluster, [new(new("n1"), State.Disk)]) { Level = level };
@@ -146,7 +146,7 @@ internal sealed class StoreWorld : IDisposable
     public static IdempotencyKey Key(string value, byte fingerprint = 1, string owner = "owner") => new(owner, value, () => new[] { fingerprint });
 
     /// <param name="level">The level of the leader's cluster, which decides whether the entry has a key or only its hash.</param>
-    public static Entry Written(long term, long index, Command command, long? timestamp = null, int level = ClusterLevel.Newest)
+    public static Entry CommandEntry(long term, long index, Command command, long? timestamp = null, int level = ClusterLevel.Newest)
     {
         var payload = CommandCodec.Encode(command, hashesKey: level >= ClusterLevel.KeysInMemory);
         return Entry.Create(new(new(term), index), EntryKind.Command, timestamp ?? index, payload);
@@ -205,7 +205,7 @@ internal sealed class StoreWorld : IDisposable
     }
 
     /// <summary>What the next start will find.</summary>
-    public StartState Reload()
+    public StartState ReopenAndGetState()
     {
         Reopen();
         return State;
@@ -214,16 +214,17 @@ internal sealed class StoreWorld : IDisposable
     public long Enqueue(HardState? hard, long? removeFrom, params Entry[] entries)
     {
         Locked(() => _asked.Add(++_ticket));
-        Store.Enqueue(new Save(_ticket, hard, removeFrom, entries), SavesWait);
+        Store.Enqueue(new Save(_ticket, hard, removeFrom, entries), SavesWaitForSpace);
         return _ticket;
     }
 
     /// <summary>Work that takes a processor all the time: on a thread of its own, because waiting tests need those of the pool.</summary>
-    public static Task Beside(Action work) => Task.Factory.StartNew(work, Cancelled, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+    public static Task RunOnOwnThread(Action work) =>
+        Task.Factory.StartNew(work, Cancelled, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
-    public async Task Save(params Entry[] entries) => await Saves(Enqueue(null, null, entries));
+    public async Task Save(params Entry[] entries) => await WaitUntilSaved(Enqueue(null, null, entries));
 
-    public Task Saves(long ticket) => Eventually.Holds(() => ThrowFailure() && Saved.Contains(ticket));
+    public Task WaitUntilSaved(long ticket) => Eventually.Holds(() => ThrowFailure() && Saved.Contains(ticket));
 
     public async Task ApplyThrough(long index)
     {
@@ -258,20 +259,20 @@ internal sealed class StoreWorld : IDisposable
     }
 
     /// <summary>Null: it could not be taken.</summary>
-    public static async Task<Snapshot?> Take(SnapshotCreator files)
+    public static async Task<Snapshot?> CreateSnapshot(SnapshotCreator files)
     {
         var answer = new TaskCompletionSource<Input>(TaskCreationOptions.RunContinuationsAsynchronously);
         files.Take(answer.SetResult);
         return (await answer.Task.WaitAsync(Eventually.Limit, Cancelled) as SnapshotTaken)?.Snapshot;
     }
 
-    public SnapshotCreator Files() => new(Data, _options, NullLogger<SnapshotCreator>.Instance);
+    public SnapshotCreator NewSnapshotCreator() => new(Data, _options, NullLogger<SnapshotCreator>.Instance);
 
     /// <summary>A snapshot of this world, as if fetched by another.</summary>
     public async Task<Snapshot> SendSnapshot(StoreWorld to)
     {
-        using var files = Files();
-        var snapshot = await Take(files);
+        using var files = NewSnapshotCreator();
+        var snapshot = await CreateSnapshot(files);
         Assert.NotNull(snapshot);
         File.Copy(System.IO.Path.Combine(Data.Snapshots, $"{snapshot.Id:N}.db"), to.Data.IncomingFile(snapshot.Id));
         return snapshot;
@@ -335,7 +336,7 @@ internal sealed class StoreWorld : IDisposable
     }
 
     /// <summary>What a crash of the process at this moment leaves: the root of another world.</summary>
-    public string Crash(string name = "crashed")
+    public string CopyAsIfCrashed(string name = "crashed")
     {
         var root = System.IO.Path.Combine(_root, name);
         var copy = System.IO.Path.Combine(root, "data");
@@ -356,7 +357,7 @@ internal sealed class StoreWorld : IDisposable
     public void Dispose()
     {
         Close();
-        Leftovers.Delete(_root);
+        TemporaryFolders.Delete(_root);
     }
 
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_writer")]

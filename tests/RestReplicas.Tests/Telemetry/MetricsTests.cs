@@ -6,7 +6,7 @@ public class MetricsTests
     [Fact]
     public async Task Each_node_exports_its_own_role_request_and_storage_metrics()
     {
-        await using var cluster = await WebCluster.Start(3, WebCluster.Patient);
+        await using var cluster = await WebCluster.Start(3, WebCluster.LongTimeouts);
         var (leader, follower) = (await cluster.Leader(), await cluster.Follower());
         Assert.Equal(1, (await Scrape(leader))["restreplicas_serving"]);
         Assert.Equal(0, (await Scrape(follower))["restreplicas_serving"]);

@@ -9,7 +9,8 @@ public sealed class FailoverWarmupTests : FolderTest
     /// <summary>However slow the machine is, Redis is waited for, and the leader that was asked for is elected.</summary>
     private static readonly (string Key, string Value)[] Patient =
     [
-        .. WebCluster.Patient, ("Lease:Ttl", "00:01:00"), ("Lease:RenewEvery", "00:00:10"), ("Lease:CallLimit", "00:00:10"), ("Lease:GiveUpAfter", "00:00:20"),
+        .. WebCluster.LongTimeouts, ("Lease:Ttl", "00:01:00"), ("Lease:RenewEvery", "00:00:10"), ("Lease:CallLimit", "00:00:10"),
+        ("Lease:GiveUpAfter", "00:00:20"),
     ];
 
     private string Stage => Path.Combine(Folder, "rehearsal");
@@ -29,7 +30,7 @@ public sealed class FailoverWarmupTests : FolderTest
     public async Task A_warmup_stays_within_the_Redis_ACL_of_its_cluster()
     {
         await using var redis = await RedisProcess.StartNew();
-        await redis.Ask("ACL SETUSER replica on >secret resetkeys resetchannels ~main:lease* &main:lease* +@all");
+        await redis.Execute("ACL SETUSER replica on >secret resetkeys resetchannels ~main:lease* &main:lease* +@all");
         await Run(new() { Redis = [$"{redis.Address},user=replica,password=secret"] });
         using var connection = await ConnectionMultiplexer.ConnectAsync(redis.Address);
         Assert.Empty((RedisResult[])(await connection.GetDatabase().ExecuteAsync("ACL", "LOG"))!);

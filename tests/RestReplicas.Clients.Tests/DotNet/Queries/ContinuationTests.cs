@@ -19,7 +19,7 @@ public sealed class ContinuationTests
         Assert.Equal((3, "c3"), (page.Items.Count, page.ContinuationToken));
         Assert.Equal(
             ["cursor=c0&limit=3&count[gt]=0", "cursor=c1&limit=2&count[gt]=0", "cursor=c2&limit=2&count[gt]=0"],
-            nodes.Got.Select(got => got.Target["/v1/counters?".Length..]));
+            nodes.Received.Select(got => got.Target["/v1/counters?".Length..]));
     }
 
     [Fact]
@@ -40,7 +40,7 @@ public sealed class ContinuationTests
                 "GET /v1/counters/_summary?count[gt]=0 ", "GET /v1/counters/_summary?cursor=x&count[gt]=0 ",
                 "DELETE /v1/counters?count[gt]=0 mine", "DELETE /v1/counters?cursor=x&count[gt]=0 mine",
             ],
-            nodes.Got.Select(got => $"{got.Method} {got.Target} {got.Key}"));
+            nodes.Received.Select(got => $"{got.Method} {got.Target} {got.Key}"));
     }
 
     [Fact]
@@ -50,7 +50,7 @@ public sealed class ContinuationTests
 
         await nodes.Counters().PutIndexAsync("owner", counter => counter.Owner, unique: true, cancellationToken: Cancelled);
 
-        Assert.Equal(3, nodes.Got.Count);
-        Assert.Single(nodes.Got.DistinctBy(got => got.Key));
+        Assert.Equal(3, nodes.Received.Count);
+        Assert.Single(nodes.Received.DistinctBy(got => got.Key));
     }
 }

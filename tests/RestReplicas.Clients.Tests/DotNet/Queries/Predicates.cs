@@ -4,7 +4,7 @@ using Predicate = System.Linq.Expressions.Expression<System.Func<RestReplicas.Cl
 namespace RestReplicas.Clients.Tests.DotNet.Queries;
 
 /// <summary>Generates predicates. Their parts are written in C#, so that they have the conversions that the compiler adds.</summary>
-internal sealed class Predicates(Draws draw)
+internal sealed class Predicates(RandomValues draw)
 {
     private static readonly ExpressionType[] Equalities = [ExpressionType.Equal, ExpressionType.NotEqual];
 

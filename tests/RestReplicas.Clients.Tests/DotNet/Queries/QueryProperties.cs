@@ -23,7 +23,7 @@ public sealed class QueryProperties(ServedCluster cluster, ITestOutputHelper out
     {
         CultureInfo.CurrentCulture = format == "default" ? CultureInfo.InvariantCulture : OtherCulture.Create();
         var random = new Random(Seed + format.Length);
-        var draw = new Draws(random) { HasLocalTimes = format == "source-generated" };
+        var draw = new RandomValues(random) { HasLocalTimes = format == "source-generated" };
         using var store = new ReplicaStore(OptionsOf(format));
         var name = $"linq-{format}";
         var articles = format == "source-generated" ? store.Collection(name, ArticleJson.Default.Article) : store.Collection<Article>(name);
@@ -71,7 +71,7 @@ public sealed class QueryProperties(ServedCluster cluster, ITestOutputHelper out
     }
 
     /// <summary>Stores articles, and defines some indexes. Returns the articles in the order of their ids.</summary>
-    private static async Task<List<Document<Article>>> Fill(ReplicaStore store, ReplicaCollection<Article> articles, Draws draw)
+    private static async Task<List<Document<Article>>> Fill(ReplicaStore store, ReplicaCollection<Article> articles, RandomValues draw)
     {
         await articles.PutIndexAsync("made", a => a.MadeAt, cancellationToken: Cancelled);
         await articles.PutIndexAsync("note", a => a.Note, cancellationToken: Cancelled);
@@ -85,7 +85,7 @@ public sealed class QueryProperties(ServedCluster cluster, ITestOutputHelper out
     }
 
     /// <summary>Sorts some queries by one or two keys, and the expected documents in the same way.</summary>
-    private static ReplicaQuery<Article> Sorted(ReplicaQuery<Article> query, List<Document<Article>> expected, Draws draw)
+    private static ReplicaQuery<Article> Sorted(ReplicaQuery<Article> query, List<Document<Article>> expected, RandomValues draw)
     {
         Expression<Func<Article, object?>>[] keys =
         [
@@ -115,7 +115,7 @@ public sealed class QueryProperties(ServedCluster cluster, ITestOutputHelper out
         return query;
     }
 
-    private static async Task AssertSame(List<Document<Article>> expected, ReplicaQuery<Article> query, string predicate, Draws draw)
+    private static async Task AssertSame(List<Document<Article>> expected, ReplicaQuery<Article> query, string predicate, RandomValues draw)
     {
         var context = $"Seed {Seed}: {predicate}, sent as {query}";
         var isPaged = draw.Of(true, false, false, false, false, false);

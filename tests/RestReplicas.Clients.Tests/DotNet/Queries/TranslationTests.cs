@@ -159,7 +159,7 @@ public sealed class TranslationTests : IDisposable
         foreach (var predicate in predicates)
         {
             var refusal = Assert.Throws<NotSupportedException>(() => Articles.Where(predicate));
-            Assert.True(refusal.Message.Names(time, "DateTimeOffset"), refusal.Message);
+            Assert.True(refusal.Message.ContainsAll(time, "DateTimeOffset"), refusal.Message);
         }
 
         Assert.StartsWith("name[contains]=", Sent(Articles.Where(a => a.Name.Contains(time))), StringComparison.Ordinal);
@@ -179,7 +179,7 @@ public sealed class TranslationTests : IDisposable
         var refusal = Assert.Throws<NotSupportedException>(() =>
             Articles.Where(a => a.Name.Equals("a", StringComparison.OrdinalIgnoreCase)));
 
-        Assert.True(refusal.Message.Names("lower case", "matches parts"), refusal.Message);
+        Assert.True(refusal.Message.ContainsAll("lower case", "matches parts"), refusal.Message);
     }
 
     [Fact]
@@ -205,7 +205,7 @@ public sealed class TranslationTests : IDisposable
         await Assert.ThrowsAsync<ArgumentException>(() => Patch(patch => patch.Increment(a => a.Limit, 1.0m)));
         await Assert.ThrowsAsync<NotSupportedException>(() => Patch(patch => patch.Remove(a => a.Name)));
         await Assert.ThrowsAsync<NotSupportedException>(() => Patch(patch => patch.Set(a => a.Secret, "")));
-        Assert.Empty(_nodes.Got);
+        Assert.Empty(_nodes.Received);
 
         Task Patch(Action<PatchBuilder<Article>> patch) => Articles.PatchAsync("a", patch, cancellationToken: Cancelled);
     }
@@ -219,7 +219,7 @@ public sealed class TranslationTests : IDisposable
         await Assert.ThrowsAsync<ArgumentException>(() =>
             Articles.PutIndexAsync("i", a => a.Name, where: a => a.IsActive, cancellationToken: Cancelled));
         await Assert.ThrowsAsync<NotSupportedException>(() => _nodes.Store().Collection<JsonElement>("raw").PutSchemaAsync(Cancelled));
-        Assert.Empty(_nodes.Got);
+        Assert.Empty(_nodes.Received);
     }
 
     private static string Sent<T>(ReplicaQuery<T> query)

@@ -62,11 +62,13 @@ public sealed class AccessGateTests(AccessGateTests.Nodes nodes) : IClassFixture
     [Fact]
     public async Task A_403_for_a_foreign_host_or_origin_names_the_header_its_value_and_the_setting()
     {
-        var host = (await nodes.Local.Get("/v1/books", ("Host", "evil.example:8081"))).IsProblem(403, "foreign-host").Names("'evil.example:8081'", "Access:Hosts", nodes.Local.Url);
-        Assert.Equal("Host", host.Member("parameter"));
+        var host = (await nodes.Local.Get("/v1/books", ("Host", "evil.example:8081"))).IsProblem(403, "foreign-host")
+            .AssertDetailContains("'evil.example:8081'", "Access:Hosts", nodes.Local.Url);
+        Assert.Equal("Host", host.Field("parameter"));
 
-        var page = (await nodes.Open.Send("POST", "/cluster/transfer", ("Origin", Evil))).IsProblem(403, "foreign-page").Names(Evil, "Access:Origins");
-        Assert.Equal("Origin", page.Member("parameter"));
+        var page = (await nodes.Open.Send("POST", "/cluster/transfer", ("Origin", Evil))).IsProblem(403, "foreign-page")
+            .AssertDetailContains(Evil, "Access:Origins");
+        Assert.Equal("Origin", page.Field("parameter"));
     }
 
     /// <summary>Whatever routing takes for the path of a backup.</summary>

@@ -12,7 +12,7 @@ public sealed class AccessOfNodesTests : FolderTest
     [Fact]
     public async Task Cluster_changes_are_allowed_from_the_origin_of_any_node_even_after_that_node_stops()
     {
-        await using var cluster = await WebCluster.Start(3, [.. WebCluster.Patient, ("Access:Origins:0", Shop)]);
+        await using var cluster = await WebCluster.Start(3, [.. WebCluster.LongTimeouts, ("Access:Origins:0", Shop)]);
         var (leader, follower) = (await cluster.Leader(), await cluster.Follower());
 
         var redirect = (await follower.Send("POST", Transfer, ("Origin", follower.Url), ("Sec-Fetch-Site", "same-origin"))).Is(307);
@@ -31,7 +31,7 @@ public sealed class AccessOfNodesTests : FolderTest
     [Fact]
     public async Task A_follower_forwards_requests_from_a_configured_origin_instead_of_redirecting_them()
     {
-        await using var cluster = await WebCluster.Start(3, [.. WebCluster.Patient, ("Access:Origins:0", Shop)]);
+        await using var cluster = await WebCluster.Start(3, [.. WebCluster.LongTimeouts, ("Access:Origins:0", Shop)]);
         var follower = await cluster.Follower();
         (string, string)[] page = [("Origin", Shop), ("Sec-Fetch-Site", "cross-site")];
 
@@ -45,7 +45,7 @@ public sealed class AccessOfNodesTests : FolderTest
     [Fact]
     public async Task By_default_a_follower_redirects_writes_from_any_origin_but_refuses_its_cluster_changes()
     {
-        await using var cluster = await WebCluster.Start(3, WebCluster.Patient);
+        await using var cluster = await WebCluster.Start(3, WebCluster.LongTimeouts);
         var follower = await cluster.Follower();
 
         Assert.Equal("*", (await follower.Put("/v1/books/edda", "{}", ("Origin", Shop))).Is(307)["Access-Control-Allow-Origin"]);
@@ -56,7 +56,7 @@ public sealed class AccessOfNodesTests : FolderTest
     [Fact]
     public async Task Cluster_changes_are_allowed_from_a_nodes_own_origin_under_another_host_name()
     {
-        await using var cluster = await WebCluster.Start(3, WebCluster.Patient);
+        await using var cluster = await WebCluster.Start(3, WebCluster.LongTimeouts);
         var follower = await cluster.Follower();
         var alias = new UriBuilder(follower.Url) { Host = "localhost" }.Uri;
 
@@ -73,6 +73,6 @@ public sealed class AccessOfNodesTests : FolderTest
         await using var node = await WebNode.StartAlone(
             Folder,
             ("Node:PublicListen", string.Format(CultureInfo.InvariantCulture, listen, Ports.Free(), Ports.Free())));
-        Assert.Equal(warns, node.Node.Warnings.Messages.Any(message => message.Names("Access:KeysFile", "Node:PublicListen")));
+        Assert.Equal(warns, node.Node.Warnings.Messages.Any(message => message.ContainsAll("Access:KeysFile", "Node:PublicListen")));
     }
 }

@@ -75,10 +75,10 @@ public sealed class KeyLifetimeTests : FolderTest
     }
 
     /// <summary>Revokes the key while the requests wait. If one was not waiting yet, its response differs, and all are sent again with a longer delay.</summary>
-    private static async Task EndWithTheKey(WebNode node, Func<Task<Answer>[]> ask)
+    private static async Task EndWithTheKey(WebNode node, Func<Task<TestResponse>[]> ask)
     {
         var (ring, keys) = (node.Services.GetRequiredService<KeyRing>(), node.Services.GetRequiredService<AccessOptions>().Keys);
-        var answers = Array.Empty<Answer>();
+        var answers = Array.Empty<TestResponse>();
         for (var pause = 50; pause < 20_000 && (answers.Length == 0 || answers.Any(answer => !HasWaited(answer))); pause *= 2)
         {
             ring.Replace(keys);
@@ -91,6 +91,6 @@ public sealed class KeyLifetimeTests : FolderTest
 
         Assert.All(answers, answer => Assert.True(HasWaited(answer.IsProblem(401, "key-required")), answer.Text));
 
-        static bool HasWaited(Answer answer) => answer.Member("detail") == Problems.KeyEnded().Detail;
+        static bool HasWaited(TestResponse answer) => answer.Field("detail") == Problems.KeyEnded().Detail;
     }
 }

@@ -74,7 +74,8 @@ public sealed class KeyTableTests : IDisposable
     public async Task Every_route_accepts_only_API_keys_with_the_required_scope_and_collection()
     {
         await using var cluster = await WebCluster.Start(
-            3, [.. WebCluster.Patient, .. Scopes.SelectMany(scope => Keys.Setting(scope, scope)), .. Keys.Setting("others", "read,write", "others,book")]);
+            3, [.. WebCluster.LongTimeouts, .. Scopes.SelectMany(scope => Keys.Setting(scope, scope)),
+                .. Keys.Setting("others", "read,write", "others,book")]);
         var (leader, follower) = (await cluster.Leader(), await cluster.Follower());
         Assert.Empty(Routes(leader).Except(Table.Select(row => row.Route)).Select(route => $"{route} needs a row in {nameof(Table)}."));
 
@@ -111,7 +112,8 @@ public sealed class KeyTableTests : IDisposable
 
     private async Task<bool> AskWhileOneLeads()
     {
-        await using var cluster = await WebCluster.Start(3, [.. WebCluster.Patient, .. Scopes.SelectMany(scope => Keys.Setting(scope, scope))]);
+        await using var cluster = await WebCluster.Start(
+            3, [.. WebCluster.LongTimeouts, .. Scopes.SelectMany(scope => Keys.Setting(scope, scope))]);
         var (leader, follower) = (await cluster.Leader(), await cluster.Follower());
         leader.Services.GetRequiredService<KeyRing>().Replace([]);
         var before = leader.Node.Status.View.Last;

@@ -16,16 +16,16 @@ public sealed class KeyTests(KeyTests.KeyNode fixture) : IClassFixture<KeyTests.
     [Fact]
     public async Task A_401_or_403_names_the_missing_key_scope_or_collection()
     {
-        var none = (await Node.Get("/v1/orders")).IsProblem(401, "key-required").Names("'X-Api-Key: rr_…'");
+        var none = (await Node.Get("/v1/orders")).IsProblem(401, "key-required").AssertDetailContains("'X-Api-Key: rr_…'");
         Assert.Equal("Bearer", none["WWW-Authenticate"]);
         (await Node.Get("/not-there")).IsProblem(401, "key-required");
         var wrong = (await Node.Get("/v1/orders", ("X-Api-Key", Keys.Of("shop", "b")))).IsProblem(401, "key-required");
         Assert.Equal("Bearer error=\"invalid_token\"", wrong["WWW-Authenticate"]);
 
-        var scope = (await Node.Get("/metrics", Shop)).IsProblem(403, "key-refused").Names("'shop'", "monitor");
+        var scope = (await Node.Get("/metrics", Shop)).IsProblem(403, "key-refused").AssertDetailContains("'shop'", "monitor");
         Assert.Equal("Bearer error=\"insufficient_scope\", scope=\"monitor\"", scope["WWW-Authenticate"]);
-        var collection = (await Node.Get("/v1/books", Shop)).IsProblem(403, "key-refused").Names("'shop'", "'books'");
-        Assert.Equal("collection", collection.Member("parameter"));
+        var collection = (await Node.Get("/v1/books", Shop)).IsProblem(403, "key-refused").AssertDetailContains("'shop'", "'books'");
+        Assert.Equal("collection", collection.Field("parameter"));
         foreach (var neighbour in (string[])["shopping", "shop", "Shop-is", "order", "orders-1"])
         {
             (await Node.Get($"/v1/{neighbour}", Shop)).IsProblem(403, "key-refused");
@@ -69,7 +69,7 @@ public sealed class KeyTests(KeyTests.KeyNode fixture) : IClassFixture<KeyTests.
     {
         var before = (await Node.Put("/v1/books/hidden", "{}", All)).Is(201)["Replica-Position"];
         var batch = """{"operations":[{"op":"put","collection":"orders","id":"a","document":{}},{"op":"put","collection":"books","id":"b","document":{}}]}""";
-        var at = (await Node.Post("/v1/_batch", batch, All)).Is(200).Member("position");
+        var at = (await Node.Post("/v1/_batch", batch, All)).Is(200).Field("position");
         (await Node.Put("/v1/books/hidden", "{}", All)).Is(200);
         (await Node.Put("/v1/shop-is/c", "{}", Shop)).Is(201);
 
@@ -123,7 +123,7 @@ public sealed class KeyTests(KeyTests.KeyNode fixture) : IClassFixture<KeyTests.
         }
 
         answer.IsProblem(403, "key-refused");
-        Assert.Equal(($"{refused}", $"/operations/{refused}"), (answer.Member("operation"), answer.Member("path")));
+        Assert.Equal(($"{refused}", $"/operations/{refused}"), (answer.Field("operation"), answer.Field("path")));
         Assert.Empty((await Node.Get($"/v1/{collection}", All)).Is(200).Json.GetProperty("items").EnumerateArray());
     }
 
@@ -131,7 +131,7 @@ public sealed class KeyTests(KeyTests.KeyNode fixture) : IClassFixture<KeyTests.
     [Fact]
     public async Task A_batch_of_checks_with_a_read_only_key_is_evaluated_without_a_log_entry()
     {
-        var version = (await Node.Put("/v1/orders/checked", "{}", All)).Is(201).Member("version");
+        var version = (await Node.Put("/v1/orders/checked", "{}", All)).Is(201).Field("version");
         var before = Node.Node.Status.View.Last;
         foreach (var (condition, status) in new[] { ($"\"ifMatch\":\"\\\"{version}\\\"\"", 200), ("\"ifNoneMatch\":\"*\"", 412), ("\"ifMatch\":\"\\\"1.1\\\"\"", 412) })
         {
@@ -140,8 +140,8 @@ public sealed class KeyTests(KeyTests.KeyNode fixture) : IClassFixture<KeyTests.
             Assert.Equal(before, Node.Node.Status.View.Last);
 
             var writer = (await Node.Post("/v1/_batch", batch, All)).Is(status);
-            Assert.Equal((status == 412 ? "1" : null, status == 412 ? version : null), (reader.Member("operation"), reader.Member("current")));
-            Assert.Equal((writer.Member("operation"), writer.Member("current")), (reader.Member("operation"), reader.Member("current")));
+            Assert.Equal((status == 412 ? "1" : null, status == 412 ? version : null), (reader.Field("operation"), reader.Field("current")));
+            Assert.Equal((writer.Field("operation"), writer.Field("current")), (reader.Field("operation"), reader.Field("current")));
             before = Node.Node.Status.View.Last;
         }
     }
@@ -207,10 +207,10 @@ public sealed class KeyTests(KeyTests.KeyNode fixture) : IClassFixture<KeyTests.
     public async Task Idempotency_keys_are_scoped_to_the_name_of_the_API_key()
     {
         var request = ("Idempotency-Key", "the-same");
-        var first = (await Node.Post("/v1/orders", "{}", Shop, request)).Is(201).Member("id");
+        var first = (await Node.Post("/v1/orders", "{}", Shop, request)).Is(201).Field("id");
 
-        Assert.Equal(first, (await Node.Post("/v1/orders", "{}", ("X-Api-Key", Keys.Of("shop", "p")), request)).Is(201).Member("id")); // its successor
-        Assert.NotEqual(first, (await Node.Post("/v1/orders", "{}", All, request)).Is(201).Member("id"));
+        Assert.Equal(first, (await Node.Post("/v1/orders", "{}", ("X-Api-Key", Keys.Of("shop", "p")), request)).Is(201).Field("id")); // its successor
+        Assert.NotEqual(first, (await Node.Post("/v1/orders", "{}", All, request)).Is(201).Field("id"));
     }
 
     [Fact]
@@ -247,7 +247,7 @@ public sealed class KeyTests(KeyTests.KeyNode fixture) : IClassFixture<KeyTests.
         foreach (var (route, operation) in description.Operations.Where(o => !o.Key.Contains("/health", StringComparison.Ordinal)))
         {
             Assert.Equal(["ApiKey", "Bearer"], operation.GetProperty("security").EnumerateArray().SelectMany(s => s.EnumerateObject().Select(scheme => scheme.Name)));
-            var answers = description.Answers(operation).ToDictionary(a => a.Status, a => a.Answer);
+            var answers = description.Responses(operation).ToDictionary(a => a.Status, a => a.Answer);
             Assert.Contains("`key-required`", answers["401"].GetProperty("description").GetString(), StringComparison.Ordinal);
             Assert.True(answers["403"].GetProperty("description").GetString()!.Contains("`key-refused`", StringComparison.Ordinal), route);
             Assert.Contains("WWW-Authenticate", description.Headers(answers["401"]).Keys);

@@ -35,7 +35,7 @@ public sealed class KeysFileTests : FolderTest, IAsyncLifetime
         await Answers(200, ("X-Api-Key", Keys.Of("shop", "b")));
         await Eventually.Holds(
             () => _node.Services.GetRequiredService<EventJournal>().Latest(EventJournal.Access, 1) is [var told]
-                && JsonDocument.Parse(told.Json).RootElement.GetProperty("changed")[0].GetString().Names("'shop'", "changed"));
+                && JsonDocument.Parse(told.Json).RootElement.GetProperty("changed")[0].GetString().ContainsAll("'shop'", "changed"));
 
         await System.IO.File.WriteAllTextAsync(File, "{\"shop\": {", Cancelled); // in place
         await Warns("JSON");
@@ -52,7 +52,8 @@ public sealed class KeysFileTests : FolderTest, IAsyncLifetime
         await Answers(401, ("X-Api-Key", Keys.Of("shop", "b")));
         await Eventually.Holds(() => !_node.Node.Warnings.Messages.Any(w => w.Contains("KeysFile", StringComparison.Ordinal)));
 
-        Task Warns(string why) => Eventually.Holds(() => _node.Node.Warnings.Messages.Any(warning => warning.Names(why, "still valid")));
+        Task Warns(string why) =>
+            Eventually.Holds(() => _node.Node.Warnings.Messages.Any(warning => warning.ContainsAll(why, "still valid")));
     }
 
     [Fact]
@@ -93,7 +94,7 @@ public sealed class KeysFileTests : FolderTest, IAsyncLifetime
     {
         var content = Encoding.UTF8.GetBytes(text.Replace("HASH", Keys.Hash("x"), StringComparison.Ordinal));
         var thrown = Assert.Throws<StartupException>(() => KeysFile.Parse("keys.json", content, new Dictionary<string, KeyOptions> { ["twice"] = new() }));
-        Assert.True(thrown.Message.Names(["keys.json", .. places]), thrown.Message);
+        Assert.True(thrown.Message.ContainsAll(["keys.json", .. places]), thrown.Message);
     }
 
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_clients")]

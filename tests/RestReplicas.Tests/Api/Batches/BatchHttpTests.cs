@@ -11,7 +11,7 @@ public class BatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
     [Fact]
     public async Task A_batch_applies_all_operations_at_one_log_position_and_returns_a_result_for_each()
     {
-        var old = (await Node.Put("/v1/all/replaced", "{}")).Member("version")!;
+        var old = (await Node.Put("/v1/all/replaced", "{}")).Field("version")!;
         await Node.Put("/v1/all/gone", "{}");
         await Node.Put("/v1/all/merged", """{"n":1.10,"m":1}""");
         await Node.Put("/v1/all/patched", """{"list":[1]}""");
@@ -29,7 +29,7 @@ public class BatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
             """)).Is(200);
 
         var position = answer["Replica-Position"];
-        Assert.Equal(position, answer.Member("position"));
+        Assert.Equal(position, answer.Field("position"));
         var results = answer.Json.GetProperty("results").EnumerateArray().ToList();
         Assert.Equal([201, 200, 201, 200, 200, 204, 200], results.Select(r => r.GetProperty("status").GetInt32()));
         Assert.Equal([position, position, position, position, position, null, null], results.Select(r => r.GetProperty("version").GetString()));
@@ -64,9 +64,9 @@ public class BatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
             {"operations":[{"op":"put","collection":"none","id":"first","document":{}},{{{failing}}},{"op":"delete","collection":"none","id":"never"}]}
             """)).IsProblem(status, type);
 
-        Assert.Equal(("1", path, target), (problem.Member("operation"), problem.Member("path"), problem.Member("target")));
-        Assert.Equal(failing.Contains("ifNoneMatch", StringComparison.Ordinal), problem.Member("detail") == Problems.AlreadyThere);
-        Assert.NotNull(problem.Member("position"));
+        Assert.Equal(("1", path, target), (problem.Field("operation"), problem.Field("path"), problem.Field("target")));
+        Assert.Equal(failing.Contains("ifNoneMatch", StringComparison.Ordinal), problem.Field("detail") == Problems.AlreadyThere);
+        Assert.NotNull(problem.Field("position"));
         (await Node.Get("/v1/none/first")).Is(404);
         Assert.Equal("""{"n":1}""", (await Node.Get("/v1/none/there")).Text);
     }
@@ -106,7 +106,7 @@ public class BatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
             outcome.GetProperty("results").EnumerateArray().Select(r => (r.GetProperty("status").GetInt32(), r.GetProperty("id").GetString())));
 
         var refused = (await Batch("""{"operations":[{"op":"put","collection":"told","id":"y","document":{}},{"op":"delete","collection":"told","id":"none"}]}""")).IsProblem(404, "not-found");
-        outcome = (await Node.Get($"/v1/_positions/{refused.Member("position")}")).Is(200).Json.GetProperty("outcome");
+        outcome = (await Node.Get($"/v1/_positions/{refused.Field("position")}")).Is(200).Json.GetProperty("outcome");
         Assert.Equal((1, JsonValueKind.Null), (outcome.GetProperty("operation").GetInt32(), outcome.GetProperty("results").ValueKind));
     }
 
@@ -171,9 +171,9 @@ public class BatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
     public async Task A_malformed_batch_gets_400_invalid_batch_with_the_path_of_the_error(string body, string path)
     {
         var problem = (await Batch(body)).IsProblem(400, "invalid-batch");
-        Assert.Equal(path, problem.Member("path"));
+        Assert.Equal(path, problem.Field("path"));
         Assert.InRange(problem.Json.GetProperty("offset").GetInt32(), 0, body.Length);
-        Assert.Null(problem.Member("position"));
+        Assert.Null(problem.Field("position"));
     }
 
     [Fact]
@@ -205,12 +205,12 @@ public class BatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
         string query, string operation, string parameter, string? headerValue = null)
     {
         var answer = await Node.Post($"/v1/_batch{query}", $$"""{"operations":[{{operation}}]}""", headerValue is null ? [] : [(parameter, headerValue)]);
-        Assert.Equal(parameter, answer.IsProblem(400, "invalid-request").Member("parameter"));
+        Assert.Equal(parameter, answer.IsProblem(400, "invalid-request").Field("parameter"));
     }
 
     [Fact]
     public async Task A_batch_that_is_not_sent_as_JSON_gets_415() =>
         (await Node.Send("POST", "/v1/_batch", new StringContent("{}"))).IsProblem(415, "unsupported-media-type");
 
-    private Task<Answer> Batch(string body) => Node.Post("/v1/_batch", body);
+    private Task<TestResponse> Batch(string body) => Node.Post("/v1/_batch", body);
 }

@@ -19,7 +19,7 @@ public class ChangeClusterTests
 
     private static async Task GoesOnAnywhere(WebCluster cluster, WebNode leader)
     {
-        var position = (await leader.Get("/v1/_changes")).Is(200).Member("next")!;
+        var position = (await leader.Get("/v1/_changes")).Is(200).Field("next")!;
         Assert.True(Position.TryParse(position, out var last));
         var written = new List<string>();
         var seen = new List<string>();
@@ -85,7 +85,7 @@ public class ChangeClusterTests
                 Assert.InRange((await leader.Put("/v1/old/x?acks=all", body)).Status, 200, 201);
                 return (await follower.Get("/v1/_changes?since=0")).Status == 307 && (await leader.Get("/v1/_changes?since=0")).Status == 410;
             });
-        Assert.True(Position.TryParse((await leader.Get("/v1/_changes?since=0")).Member("oldest"), out var oldest) && oldest.Index > 0);
+        Assert.True(Position.TryParse((await leader.Get("/v1/_changes?since=0")).Field("oldest"), out var oldest) && oldest.Index > 0);
         Assert.Equal($"{leader.Url}/v1/_changes?since=0", (await follower.Get("/v1/_changes?since=0", Stream))["Location"]);
         await using var stream = await Subscription.Open(follower, "/v1/_changes?since=0", ("Authorization", "Bearer x"));
         Assert.Equal("reset", (await stream.Next()).EventType);

@@ -36,15 +36,15 @@ public class ChangePageTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixt
         (await Node.Put("/v1/emptied/b", "{}")).Is(201);
 
         var before = (await Node.Get($"/v1/emptied/_changes?since={since}")).Is(200);
-        Assert.Equal((written, written, "True", "[]"), (Events(before).Single().GetProperty("position").GetString(), before.Member("next"), before.Member("more"), before.Member("emptied")));
+        Assert.Equal((written, written, "True", "[]"), (Events(before).Single().GetProperty("position").GetString(), before.Field("next"), before.Field("more"), before.Field("emptied")));
         var after = (await Node.Get($"/v1/emptied/_changes?since={written}&limit=1")).Is(200);
-        Assert.Equal("""["emptied"]""", after.Member("emptied"));
+        Assert.Equal("""["emptied"]""", after.Field("emptied"));
         Assert.Single(Events(after));
-        Assert.Equal("[]", (await Node.Get($"/v1/kinds/_changes?since={written}")).Is(200).Member("emptied"));
+        Assert.Equal("[]", (await Node.Get($"/v1/kinds/_changes?since={written}")).Is(200).Field("emptied"));
         using var stream = await Node.Open($"/v1/emptied/_changes?since={written}&limit=1", ("Accept", "text/event-stream"));
         Assert.EndsWith($"id: {emptied}\nevent: emptied\ndata: {{\"position\":\"{emptied}\",\"collection\":\"emptied\"}}\n\n", await stream.Content.ReadAsStringAsync(TestContext.Current.CancellationToken), StringComparison.Ordinal);
 
-        await Eventually.Holds(async () => (await Node.Get("/v1/emptied/_changes")).Member("emptied") == "[]");
+        await Eventually.Holds(async () => (await Node.Get("/v1/emptied/_changes")).Field("emptied") == "[]");
         var gone = Events((await Node.Get($"/v1/emptied/_changes?since={emptied}")).Is(200)).SelectMany(e => e.GetProperty("changes").EnumerateArray()).Where(c => c.GetProperty("kind").GetString() == "deleted");
         Assert.Contains("a", gone.Select(c => c.GetProperty("id").GetString()));
     }
@@ -66,7 +66,7 @@ public class ChangePageTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixt
         poll = Node.Get($"/v1/polled/_changes?since={position}&wait=60000");
         (await Node.Put("/v1/notpolled/x", "{}")).Is(200);
         (await Node.Send("DELETE", "/v1/polled?all=true")).Is(200);
-        Assert.Equal("""["polled"]""", (await poll).Is(200).Member("emptied"));
+        Assert.Equal("""["polled"]""", (await poll).Is(200).Field("emptied"));
     }
 
     [Fact]
@@ -75,7 +75,7 @@ public class ChangePageTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixt
         var page = (await Node.Get("/v1/nothing/_changes?wait=200")).Is(200);
 
         Assert.Empty(Events(page));
-        Assert.True(Position.TryParse(page.Member("next"), out var next) && next.Index > 0);
+        Assert.True(Position.TryParse(page.Field("next"), out var next) && next.Index > 0);
     }
 
     [Fact]
@@ -112,8 +112,9 @@ public class ChangePageTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixt
     [InlineData("999.999999999")] // as of a cluster that was restored once more, from an older backup
     public async Task A_since_position_from_another_cluster_history_gets_409_write_lost(string position)
     {
-        var problem = (await Node.Get($"/v1/_changes?since={position}")).IsProblem(409, "write-lost").Names("GET /v1/_changes"); // and not only the documents
-        Assert.Equal(position, problem.Member("position"));
+        var problem = (await Node.Get($"/v1/_changes?since={position}")).IsProblem(409, "write-lost")
+            .AssertDetailContains("GET /v1/_changes"); // and not only the documents
+        Assert.Equal(position, problem.Field("position"));
     }
 
     [Theory]
@@ -148,18 +149,18 @@ public class ChangePageTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixt
     [InlineData("/v1/_changes?consistency=leader", "consistency")]
     public async Task An_invalid_feed_parameter_gets_400_naming_the_parameter(string url, string parameter)
     {
-        Assert.Equal(parameter, (await Node.Get(url)).IsProblem(400, "invalid-request").Member("parameter"));
+        Assert.Equal(parameter, (await Node.Get(url)).IsProblem(400, "invalid-request").Field("parameter"));
     }
 
     [Fact]
     public async Task Wait_on_an_event_stream_or_a_malformed_Last_Event_ID_gets_400()
     {
-        (await Node.Get("/v1/_changes?since=first")).Names("0: from the beginning");
-        Assert.Equal("wait", (await Node.Get("/v1/_changes?wait=1", ("Accept", "text/event-stream"))).IsProblem(400, "invalid-request").Member("parameter"));
+        (await Node.Get("/v1/_changes?since=first")).AssertDetailContains("0: from the beginning");
+        Assert.Equal("wait", (await Node.Get("/v1/_changes?wait=1", ("Accept", "text/event-stream"))).IsProblem(400, "invalid-request").Field("parameter"));
         foreach (var id in new[] { "", "now", "1.0", "x", "1.1, 1.2", new string('1', 4000) })
         {
             var problem = (await Node.Get("/v1/_changes", ("Last-Event-ID", id))).IsProblem(400, "invalid-request");
-            Assert.Equal("Last-Event-ID", problem.Member("parameter"));
+            Assert.Equal("Last-Event-ID", problem.Field("parameter"));
         }
     }
 
@@ -183,11 +184,11 @@ public class ChangePageTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixt
         Assert.Equal((type is null ? 406 : 200, type ?? "application/problem+json"), (answer.Status, answer["Content-Type"]));
         if (type is null)
         {
-            Assert.Equal("Accept", (await Node.Get("/v1/_changes", ("Accept", accept))).IsProblem(406, "not-acceptable").Member("parameter"));
+            Assert.Equal("Accept", (await Node.Get("/v1/_changes", ("Accept", accept))).IsProblem(406, "not-acceptable").Field("parameter"));
         }
     }
 
-    private static List<JsonElement> Events(Answer page) => [.. page.Json.GetProperty("events").EnumerateArray()];
+    private static List<JsonElement> Events(TestResponse page) => [.. page.Json.GetProperty("events").EnumerateArray()];
 
-    private async Task<string> Now() => (await Node.Get("/v1/_changes")).Is(200).Member("next")!;
+    private async Task<string> Now() => (await Node.Get("/v1/_changes")).Is(200).Field("next")!;
 }

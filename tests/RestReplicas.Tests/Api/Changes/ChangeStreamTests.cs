@@ -90,13 +90,13 @@ public sealed class ChangeStreamTests : FolderTest
             });
 
         var oldest = "";
-        Answer page = null!;
+        TestResponse page = null!;
         await Eventually.Holds( // what the last write pushed out may go between the two questions
             async () =>
             {
                 var gone = (await node.Get("/v1/old/_changes?since=0")).IsProblem(410, "history-gone");
-                oldest = gone.Member("oldest")!;
-                gone.Names(oldest, "GET /v1/_changes");
+                oldest = gone.Field("oldest")!;
+                gone.AssertDetailContains(oldest, "GET /v1/_changes");
                 return (page = await node.Get($"/v1/old/_changes?since={oldest}&limit=1")).Status == 200;
             });
         var next = Parse(page.Json.GetProperty("events")[0].GetProperty("position").GetString()!);
@@ -209,9 +209,9 @@ public sealed class ChangeStreamTests : FolderTest
         }
     }
 
-    private Task<WebNode> Start(params (string Key, string Value)[] settings) => PatientNode.Start(Folder, settings);
+    private Task<WebNode> Start(params (string Key, string Value)[] settings) => LongTimeoutNode.Start(Folder, settings);
 
-    private static async Task<string> Now(WebNode node) => (await node.Get("/v1/books/_changes")).Is(200).Member("next")!;
+    private static async Task<string> Now(WebNode node) => (await node.Get("/v1/books/_changes")).Is(200).Field("next")!;
 
     private static Position Parse(string text) => Position.TryParse(text, out var position) ? position : throw new FormatException(text);
 }

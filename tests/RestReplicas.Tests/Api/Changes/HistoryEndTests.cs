@@ -8,7 +8,7 @@ public sealed class HistoryEndTests : FolderTest
     [Fact]
     public async Task The_feed_is_readable_from_exactly_the_oldest_position_and_earlier_positions_get_410()
     {
-        await using var node = await PatientNode.Start(Folder, ("Storage:LogWindowBytes", "65536"), ("Storage:LogBytes", "65536"));
+        await using var node = await LongTimeoutNode.Start(Folder, ("Storage:LogWindowBytes", "65536"), ("Storage:LogBytes", "65536"));
         var positions = new List<string>();
         var large = $$"""{"a":"{{new string('x', 4000)}}"}""";
         for (var i = 0; i < 60; i++)
@@ -51,7 +51,7 @@ public sealed class HistoryEndTests : FolderTest
             foreach (var accept in new[] { "application/json", "text/event-stream" })
             {
                 var answer = await node.Get($"/v1/_changes?since={since}&limit=1", ("Accept", accept));
-                answers.Add(answer.Status != 200 ? $"{answer.Status} {answer.Member("oldest")}" : answer.Text.Contains("event: reset", StringComparison.Ordinal) ? "reset" : "200");
+                answers.Add(answer.Status != 200 ? $"{answer.Status} {answer.Field("oldest")}" : answer.Text.Contains("event: reset", StringComparison.Ordinal) ? "reset" : "200");
             }
         }
 
@@ -59,5 +59,5 @@ public sealed class HistoryEndTests : FolderTest
     }
 
     private static async Task<string?> Oldest(WebNode node) =>
-        await node.Get("/v1/_changes?since=0") is { Status: 410 } gone ? gone.Member("oldest") : null;
+        await node.Get("/v1/_changes?since=0") is { Status: 410 } gone ? gone.Field("oldest") : null;
 }

@@ -33,7 +33,7 @@ public sealed class SlowReaderTests : FolderTest
     public async Task A_stalled_reader_is_disconnected_after_SendLimit_and_resumes_from_its_last_id_without_a_gap()
     {
         await using var node = await Start(("Changes:Readers", "1"), ("Changes:SendLimit", "00:00:00.500"), ("Storage:LogWindowBytes", $"{1 << 30}"));
-        var log = node.Record();
+        var log = node.CaptureLog();
         await using var slow = await Open(node);
         var seen = new List<SseItem<string>> { await slow.Next() };
         (await node.Get("/v1/_changes")).IsProblem(429, "overloaded"); // it has the only place
@@ -43,7 +43,7 @@ public sealed class SlowReaderTests : FolderTest
             async () =>
             {
                 written.Add(await Write(node));
-                return log.Text.Names("/v1/_changes (127.0.0.1)", "Changes:SendLimit");
+                return log.Text.ContainsAll("/v1/_changes (127.0.0.1)", "Changes:SendLimit");
             });
         await Eventually.Holds(async () => (await node.Get("/v1/_changes")).Status == 200);
 
@@ -72,7 +72,7 @@ public sealed class SlowReaderTests : FolderTest
     public async Task A_reader_that_falls_behind_the_trimmed_log_gets_a_dropped_event_with_the_reason()
     {
         await using var node = await Start(("Changes:SendLimit", "00:10:00"), ("Changes:TailBytes", "65536"), ("Storage:LogWindowBytes", "65536"), ("Storage:LogBytes", "65536"));
-        var log = node.Record();
+        var log = node.CaptureLog();
         await using var slow = await Open(node);
         var last = (await slow.Next()).EventId!;
 
@@ -94,7 +94,7 @@ public sealed class SlowReaderTests : FolderTest
         await slow.Ends();
         Assert.Equal(written.Take(seen.Count), seen); // no gap before it
         var why = JsonDocument.Parse(next.Data).RootElement.GetProperty("reason").GetString();
-        Assert.True(why.Names(last) && log.Text.Names(why!), why);
+        Assert.True(why.ContainsAll(last) && log.Text.ContainsAll(why!), why);
         await using var again = await Subscription.Open(node, "/v1/_changes", ("Last-Event-ID", last));
         Assert.Equal("reset", (await again.Next()).EventType);
     }
@@ -177,7 +177,7 @@ public sealed class SlowReaderTests : FolderTest
         }
     }
 
-    private Task<WebNode> Start(params (string Key, string Value)[] settings) => PatientNode.Start(
+    private Task<WebNode> Start(params (string Key, string Value)[] settings) => LongTimeoutNode.Start(
         Folder, [("Logging:LogLevel:RestReplicas.Documents.Feeds", "Warning"), ("Logging:Console:LogLevel:Default", "None"), .. settings]);
 
     /// <summary>Somebody who reads from the socket only what is asked for.</summary>

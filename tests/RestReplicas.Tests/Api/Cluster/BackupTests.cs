@@ -27,11 +27,11 @@ public sealed class BackupTests : FolderTest
     public async Task A_backup_refused_for_lack_of_disk_space_gets_507_and_is_logged()
     {
         await using var node = await WebNode.StartAlone(Folder, ("Logging:LogLevel:RestReplicas", "Warning"), ("Logging:Console:LogLevel:Default", "None"));
-        var log = node.Record();
+        var log = node.CaptureLog();
         node.Data.FreeBytes = () => 0;
 
         var refused = (await node.Get("/cluster/backup")).IsProblem(507, "storage-full");
 
-        Assert.Contains(refused.Member("detail")!, log.Text, StringComparison.Ordinal);
+        Assert.Contains(refused.Field("detail")!, log.Text, StringComparison.Ordinal);
     }
 }

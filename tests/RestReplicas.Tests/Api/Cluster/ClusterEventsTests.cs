@@ -15,7 +15,7 @@ public class ClusterEventsTests
         await using var there = await Subscription.Open(leader, "/cluster/events");
         await using var here = await Subscription.Open(follower, "/cluster/events");
 
-        Assert.Equal("since", (await leader.Get("/cluster/events?since=1.1")).IsProblem(400, "invalid-request").Member("parameter"));
+        Assert.Equal("since", (await leader.Get("/cluster/events?since=1.1")).IsProblem(400, "invalid-request").Field("parameter"));
 
         var first = await here.Next("message");
         Assert.Equal(0, first.GetProperty("changed").GetArrayLength());

@@ -18,7 +18,7 @@ public sealed class CollectionWriteTests : FolderTest, IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        _node = Own(await PatientNode.Start(Folder, ("Documents:MaxPatchWork", "1048576")));
+        _node = Own(await LongTimeoutNode.Start(Folder, ("Documents:MaxPatchWork", "1048576")));
         var operations = Enumerable.Range(0, Books).Select(i =>
             $$$"""{"op":"put","collection":"books","id":"b{{{i:000}}}","document":{"n":{{{i}}},"even":{{{(i % 2 == 0 ? "true" : "false")}}}}}""");
         (await _node.Post("/v1/_batch", $$"""{"operations":[{{string.Join(',', operations)}}]}""")).Is(200);
@@ -31,10 +31,10 @@ public sealed class CollectionWriteTests : FolderTest, IAsyncLifetime
         const string Append = """[{"op":"add","path":"/log/-","value":1}]""";
         (await _node.Merge("/v1/books?n[gte]=0", """{"log":[]}""")).Is(200);
         await Meet("""{"patched":500,"unfit":0,"next":null}""", () => _node.Patch("/v1/books?n[gte]=0", Append, ("Idempotency-Key", "once")));
-        Assert.Equal("500", (await _node.Get("/v1/books?log.0=1&log.1[exists]=false&limit=1", ("Prefer", "count=exact"))).Member("count"));
+        Assert.Equal("500", (await _node.Get("/v1/books?log.0=1&log.1[exists]=false&limit=1", ("Prefer", "count=exact"))).Field("count"));
         await Meet("""{"deleted":500,"next":null}""", () => _node.Send("DELETE", "/v1/books?n[gte]=0", ("Idempotency-Key", "other")));
 
-        async Task Meet(string expected, Func<Task<Answer>> attempt)
+        async Task Meet(string expected, Func<Task<TestResponse>> attempt)
         {
             var before = _node.Status.Applied.Index;
             using var turn = new DocumentLock(_node.Services.GetRequiredService<DocumentLocks>(), [new("books", "")]);
@@ -51,8 +51,8 @@ public sealed class CollectionWriteTests : FolderTest, IAsyncLifetime
     {
         var key = ("Idempotency-Key", "once");
         var first = (await _node.Send("DELETE", "/v1/books?even=true&limit=240", key)).Is(200);
-        var rest = $"/v1/books?even=true&cursor={first.Member("next")}";
-        Assert.Equal("240", first.Member("deleted"));
+        var rest = $"/v1/books?even=true&cursor={first.Field("next")}";
+        Assert.Equal("240", first.Field("deleted"));
         Assert.Equal("""{"deleted":10,"next":null}""", (await _node.Send("DELETE", rest, key)).Is(200).Text);
         foreach (var id in (string[])["b000", "b300", "b500", "b600"])
         {
@@ -62,7 +62,7 @@ public sealed class CollectionWriteTests : FolderTest, IAsyncLifetime
         Assert.Equal(first.Text, (await _node.Send("DELETE", "/v1/books?even=true&limit=240", key)).Text);
         Assert.Equal("""{"deleted":10,"next":null}""", (await _node.Send("DELETE", rest, key)).Text);
         Assert.Equal(254, await Count());
-        Assert.Equal("1", (await _node.Send("DELETE", "/v1/books?even=true&limit=1", key)).Member("deleted")); // with another limit it is another part
+        Assert.Equal("1", (await _node.Send("DELETE", "/v1/books?even=true&limit=1", key)).Field("deleted")); // with another limit it is another part
         (await _node.Get("/v1/books/b000")).Is(404);
     }
 
@@ -73,12 +73,12 @@ public sealed class CollectionWriteTests : FolderTest, IAsyncLifetime
         var numbers = $$"""{"op":"add","path":"/log","value":[{{string.Join(',', Enumerable.Repeat(1, 8000))}}]},{"op":"remove","path":"/log/0"}""";
         var costly = $$"""[{{string.Join(',', Enumerable.Repeat(numbers, 8))}},{"op":"replace","path":"/log","value":1},{"op":"add","path":"/n","value":-1}]""";
         var first = (await _node.Patch("/v1/books?n[lt]=40&n[gte]=0", costly, key)).Is(200);
-        Assert.InRange(int.Parse(first.Member("patched")!, CultureInfo.InvariantCulture), 1, 19); // so it takes three requests or more
-        Assert.NotNull(first.Member("next"));
+        Assert.InRange(int.Parse(first.Field("patched")!, CultureInfo.InvariantCulture), 1, 19); // so it takes three requests or more
+        Assert.NotNull(first.Field("next"));
         (await _node.Put("/v1/books/b500", """{"n":1}""")).Is(201);
 
         var answer = first;
-        for (var tries = 0; tries < 40 && answer.Member("next") is not null; tries++)
+        for (var tries = 0; tries < 40 && answer.Field("next") is not null; tries++)
         {
             answer = (await _node.Patch("/v1/books?n[lt]=40&n[gte]=0", costly, key)).Is(200);
         }
@@ -88,7 +88,7 @@ public sealed class CollectionWriteTests : FolderTest, IAsyncLifetime
 
         // Where it was in vain, too, the next part comes after what was looked at.
         var (vain, unfit, next) = ($$"""[{{numbers}},{"op":"test","path":"/n","value":-2}]""", 0, "");
-        for (; next is not null; next = answer.Member("next") is { } cursor ? $"&cursor={cursor}" : null)
+        for (; next is not null; next = answer.Field("next") is { } cursor ? $"&cursor={cursor}" : null)
         {
             answer = (await _node.Patch($"/v1/books?n[gte]=0{next}", vain)).Is(200);
             unfit += answer.Json.GetProperty("unfit").GetInt32();
@@ -112,7 +112,8 @@ public sealed class CollectionWriteTests : FolderTest, IAsyncLifetime
         (await _node.Patch("/v1/books?even[exists]=true", """[{"op":"remove","path":"/evn"}]""")).Is(200);
         Assert.Equal("""{"deleted":500,"next":null}""", (await _node.Send("DELETE", $"/v1/books?{filter}&all=true")).Is(200).Text);
 
-        static void IsUnclear(Answer answer) => answer.IsProblem(400, "invalid-request").Names("500", "'evn'", "'even'");
+        static void IsUnclear(TestResponse answer) =>
+            answer.IsProblem(400, "invalid-request").AssertDetailContains("500", "'evn'", "'even'");
     }
 
     [Fact]
@@ -120,7 +121,7 @@ public sealed class CollectionWriteTests : FolderTest, IAsyncLifetime
     {
         (await _node.Put("/v1/books/b000", """{"evn":false}""")).Is(200);
         var first = (await _node.Send("DELETE", "/v1/books?evn[ne]=true&limit=1")).Is(200);
-        Assert.Equal("1", (await _node.Send("DELETE", $"/v1/books?evn[ne]=true&limit=1&cursor={first.Member("next")}")).Is(200).Member("deleted"));
+        Assert.Equal("1", (await _node.Send("DELETE", $"/v1/books?evn[ne]=true&limit=1&cursor={first.Field("next")}")).Is(200).Field("deleted"));
         (await _node.Put("/v1/books/b000", """{"evn":false}""")).Is(201);
         Assert.Equal("""{"deleted":499,"next":null}""", (await _node.Send("DELETE", "/v1/books?evn[ne]=true")).Text);
     }
@@ -153,7 +154,7 @@ public sealed class CollectionWriteTests : FolderTest, IAsyncLifetime
             var answer = await _node.Send("DELETE", $"/v1/books?n[gte]=0&timeout={timeout}");
             Assert.True(answer.Status is 200 or 429 or 504, answer.Text);
             var isToldSo = answer.Status == 200 && answer.Json.GetProperty("next").GetString() is null;
-            Assert.True(answer.Member("outcome") == "unknown" || isToldSo == (await Count() == 0), answer.Text);
+            Assert.True(answer.Field("outcome") == "unknown" || isToldSo == (await Count() == 0), answer.Text);
         }
 
         Assert.Equal(0, await Count());
@@ -174,7 +175,7 @@ public sealed class CollectionWriteTests : FolderTest, IAsyncLifetime
         string method, string rest, string fault, string header = "X-Other")
     {
         var refusal = (await _node.Send(method, $"/v1/books{rest}", WebNode.Json("{}"u8.ToArray()), (header, "*"))).IsProblem(400, "invalid-request");
-        Assert.Matches($"^{fault}", $"{refusal.Member("parameter")}: {refusal.Member("detail")}");
+        Assert.Matches($"^{fault}", $"{refusal.Field("parameter")}: {refusal.Field("detail")}");
         Assert.Equal(Books, await Count());
     }
 

@@ -63,8 +63,8 @@ public sealed class RemovalClusterTests : FolderTest
         await leader.Until(status => status.Applied.Index > before);
         (await leader.Send("POST", "/cluster/transfer")).Is(200);
 
-        var answers = new List<Answer> { (await patching).Is(200) };
-        while (answers[^1].Member("next") is { } cursor)
+        var answers = new List<TestResponse> { (await patching).Is(200) };
+        while (answers[^1].Field("next") is { } cursor)
         {
             answers.Add((await Patch(leader, $"&cursor={cursor}")).Is(200));
         }
@@ -85,7 +85,8 @@ public sealed class RemovalClusterTests : FolderTest
         return cluster;
     }
 
-    private static Task<Answer> Patch(WebNode node, string rest = "") => node.Patch($"/v1/logs?n[exists]=true{rest}", """[{"op":"add","path":"/n/-","value":1}]""");
+    private static Task<TestResponse> Patch(WebNode node, string rest = "") =>
+        node.Patch($"/v1/logs?n[exists]=true{rest}", """[{"op":"add","path":"/n/-","value":1}]""");
 
     private static async Task<int> CountPatchedOnce(WebNode node) =>
         (await node.Get("/v1/logs?n.0=1&n.1[exists]=false&limit=1&consistency=linearizable", ("Prefer", "count=exact"))).Json.GetProperty("count").GetInt32();
@@ -98,7 +99,7 @@ public sealed class RemovalClusterTests : FolderTest
         {
             var page = (await node.Get($"/v1/_changes?since={since}&limit=1000")).Is(200);
             deletions += page.Text.Split("\"kind\":\"deleted\"").Length - 1;
-            (since, more) = (page.Member("next"), page.Json.GetProperty("more").GetBoolean());
+            (since, more) = (page.Field("next"), page.Json.GetProperty("more").GetBoolean());
         }
 
         return deletions;

@@ -172,12 +172,12 @@ public sealed class FollowerTests(WebClusterFixture fixture) : IClassFixture<Web
         if (never.Term.Value > 0)
         {
             (await _leader.Get($"/v1/reads/x?minPosition={never}")).IsProblem(409, "write-lost");
-            Assert.Equal("lost", (await _leader.Get($"/v1/_positions/{never}")).Member("state"));
+            Assert.Equal("lost", (await _leader.Get($"/v1/_positions/{never}")).Field("state"));
         }
 
         (await _follower.Get($"/v1/_positions/{future}")).Is(307);
-        Assert.Equal("unknown", (await _leader.Get($"/v1/_positions/{future}")).Member("state"));
-        Assert.Equal("unknown", (await _follower.Get($"/v1/_positions/{future}", ("Cache-Control", "only-if-cached"))).Member("state"));
+        Assert.Equal("unknown", (await _leader.Get($"/v1/_positions/{future}")).Field("state"));
+        Assert.Equal("unknown", (await _follower.Get($"/v1/_positions/{future}", ("Cache-Control", "only-if-cached"))).Field("state"));
     }
 
     [Theory]
@@ -265,7 +265,7 @@ public sealed class FollowerTests(WebClusterFixture fixture) : IClassFixture<Web
     {
         foreach (var node in Cluster.Nodes)
         {
-            var cluster = await ClusterPicture.Of(node);
+            var cluster = await ReachableClusterStatus.Of(node);
             Assert.Equal([node.Name, _leader.Name, _leader.Url], ((string[])["node", "leader", "leaderUrl"]).Select(name => cluster.GetProperty(name).GetString()));
             Assert.Equal((3, true, 1), (cluster.GetProperty("voters").GetInt32(), cluster.GetProperty("quorum").GetBoolean(), cluster.GetProperty("tolerates").GetInt32()));
             var nodes = cluster.GetProperty("nodes").EnumerateArray().ToList();
@@ -295,14 +295,14 @@ public sealed class FollowerTests(WebClusterFixture fixture) : IClassFixture<Web
     }
 
     /// <summary>A follower names no leader while heartbeats are overdue. Its answers have that status all the same.</summary>
-    private static Task<Answer> WhileItHearsItsLeader(int status, Func<Task<Answer>> ask) => Eventually.Gives(
+    private static Task<TestResponse> WhileItHearsItsLeader(int status, Func<Task<TestResponse>> ask) => Eventually.NotNull(
         async () => (await ask()).Is(status) is var answer && answer["Replica-Leader"] is not null ? answer : null,
         () => "the follower names its leader");
 
     /// <summary>The node's own answer. While the machine is so busy that it hears nothing within Reads:CatchUp, it sends its readers on.</summary>
-    private static async Task<Answer> Here(WebNode node, string path, params (string Name, string Value)[] headers)
+    private static async Task<TestResponse> Here(WebNode node, string path, params (string Name, string Value)[] headers)
     {
-        Answer? answer = null;
+        TestResponse? answer = null;
         await Eventually.Holds(async () => (answer = await node.Get(path, headers)).Status != 307);
         return answer!;
     }

@@ -63,7 +63,7 @@ public class CompatibilityTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
     {
         var problem = (await Node.Send(method, url)).IsProblem(status, type);
 
-        Assert.Equal((parameter, "no-store"), (problem.Member("parameter"), problem["Cache-Control"]));
+        Assert.Equal((parameter, "no-store"), (problem.Field("parameter"), problem["Cache-Control"]));
     }
 
     [Fact]
@@ -83,7 +83,7 @@ public class CompatibilityTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
         Assert.Equal(["id", "version"], JsonNode.Parse(posted.Text)!.AsObject().Select(member => member.Key));
         var own = (await Node.Post("/v1/written", """{"id":"njala"}""")).Is(201);
         Assert.Equal(["id", "version"], JsonNode.Parse(own.Text)!.AsObject().Select(member => member.Key).Take(2));
-        Assert.NotEqual("njala", own.Member("id"));
+        Assert.NotEqual("njala", own.Field("id"));
         Assert.Equal("""{"id":"njala"}""", (await Node.Get(own["Location"]!)).Text);
     }
 

@@ -29,7 +29,7 @@ public class DamagedStateTests
         (await follower.Get("/health/ready")).Is(503);
         (await follower.Get("/health/live")).Is(200);
 
-        var picture = await ClusterPicture.Of(leader);
+        var picture = await ReachableClusterStatus.Of(leader);
         var nodes = picture.GetProperty("nodes").EnumerateArray().ToDictionary(n => n.GetProperty("name").GetString()!);
         Assert.Contains("books/edda", nodes[follower.Name].GetProperty("damage").GetString(), StringComparison.Ordinal);
         Assert.Null(nodes[leader.Name].GetProperty("damage").GetString());

@@ -7,7 +7,8 @@ namespace RestReplicas.Tests.Api.Documents;
 public class DocumentBytesTests
 {
     /// <summary>All of Unicode, written as escapes, has 13 MiB.</summary>
-    private static readonly (string, string)[] Large = [.. WebCluster.Patient, ("Documents:MaxBytes", "16777216"), ("Reads:TimeLimit", "00:01:00"), ("Writes:TimeLimit", "00:01:00")];
+    private static readonly (string, string)[] Large = [.. WebCluster.LongTimeouts, ("Documents:MaxBytes", "16777216"),
+        ("Reads:TimeLimit", "00:01:00"), ("Writes:TimeLimit", "00:01:00")];
 
     private static readonly Dictionary<string, byte[]> Documents = new()
     {

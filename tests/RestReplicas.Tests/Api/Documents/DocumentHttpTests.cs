@@ -23,11 +23,11 @@ public class DocumentHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFi
         var first = (await Node.Post("/v1/posts", """{"n":1}""")).Is(201);
         var second = (await Node.Post("/v1/posts", """{"n":2}""")).Is(201);
 
-        var id = Guid.Parse(first.Member("id")!, CultureInfo.InvariantCulture);
+        var id = Guid.Parse(first.Field("id")!, CultureInfo.InvariantCulture);
         Assert.Equal(7, id.Version);
         Assert.Equal($"/v1/posts/{id}", first["Location"]);
         Assert.Equal("""{"n":1}""", (await Node.Get(first["Location"]!)).Text);
-        Assert.True(string.CompareOrdinal(first.Member("id"), second.Member("id")) < 0);
+        Assert.True(string.CompareOrdinal(first.Field("id"), second.Field("id")) < 0);
     }
 
     [Theory]
@@ -85,15 +85,15 @@ public class DocumentHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFi
     [Fact]
     public async Task Looking_up_a_position_returns_its_state_and_the_outcome_of_its_write()
     {
-        Assert.NotEqual(Problems.AlreadyThere, (await Node.Send("DELETE", "/v1/told/x", ("If-None-Match", "*"))).Is(404).Member("detail"));
+        Assert.NotEqual(Problems.AlreadyThere, (await Node.Send("DELETE", "/v1/told/x", ("If-None-Match", "*"))).Is(404).Field("detail"));
         var refused = await Node.Put("/v1/told/x", "{}", ("If-Match", "*"));
-        var outcome = (await Node.Get($"/v1/_positions/{refused.Member("position")}")).Is(200).Json.GetProperty("outcome");
+        var outcome = (await Node.Get($"/v1/_positions/{refused.Field("position")}")).Is(200).Json.GetProperty("outcome");
         Assert.Equal((412, "precondition-failed"), (outcome.GetProperty("status").GetInt32(), outcome.GetProperty("type").GetString()));
 
         var terms = Enumerable.Range(1, (int)Node.Node.Status.View.Term.Value); // a busy machine may need several elections
         var own = await Task.WhenAll(terms.Select(term => Node.Get($"/v1/_positions/{term}.1")));
-        Assert.Null(Assert.Single(own, answer => answer.Member("state") == "committed").Member("outcome"));
-        Assert.Equal("unknown", (await Node.Get($"/v1/_positions/{terms.Last()}.999999")).Member("state"));
-        Assert.Equal("lost", (await Node.Get("/v1/_positions/9999.1")).Member("state"));
+        Assert.Null(Assert.Single(own, answer => answer.Field("state") == "committed").Field("outcome"));
+        Assert.Equal("unknown", (await Node.Get($"/v1/_positions/{terms.Last()}.999999")).Field("state"));
+        Assert.Equal("lost", (await Node.Get("/v1/_positions/9999.1")).Field("state"));
     }
 }

@@ -6,7 +6,7 @@ public sealed class ExpiryTests : FolderTest, IAsyncLifetime
 {
     private WebNode _node = null!;
 
-    public async ValueTask InitializeAsync() => _node = Own(await PatientNode.Start(Folder));
+    public async ValueTask InitializeAsync() => _node = Own(await LongTimeoutNode.Start(Folder));
 
     [Fact]
     public async Task A_document_expires_and_is_deleted_without_further_writes()
@@ -58,8 +58,8 @@ public sealed class ExpiryTests : FolderTest, IAsyncLifetime
     [InlineData("12 h", "a space")]
     public async Task An_invalid_expires_value_gets_400_with_the_reason(string text, string fault)
     {
-        var refused = (await _node.Put($"/v1/a/a?expires={text}", "{}")).IsProblem(400, "invalid-request").Names(fault);
-        Assert.Equal("expires", refused.Member("parameter"));
+        var refused = (await _node.Put($"/v1/a/a?expires={text}", "{}")).IsProblem(400, "invalid-request").AssertDetailContains(fault);
+        Assert.Equal("expires", refused.Field("parameter"));
         (await _node.Post("/v1/_batch", $$"""{"operations":[{"op":"put","collection":"a","id":"a","document":{},"expires":"{{text}}"}]}""")).IsProblem(400, "invalid-batch");
         (await _node.Get("/v1/a/a")).Is(404);
     }

@@ -43,9 +43,9 @@ public class IdTests(WebNodeFixture fixture) : FolderTest, IClassFixture<WebNode
     {
         var answer = (await Node.Post("/v1/own", document)).Is(201);
 
-        Assert.Equal($"/v1/own/{answer.Member("id")}", answer["Location"]);
-        Assert.True(hint is null ? answer.Member("hint") is null : answer.Member("hint")!.Contains(hint, StringComparison.Ordinal), answer.Text);
-        Assert.Null((await Node.Put("/v1/own/put", document)).Member("hint"));
+        Assert.Equal($"/v1/own/{answer.Field("id")}", answer["Location"]);
+        Assert.True(hint is null ? answer.Field("hint") is null : answer.Field("hint")!.Contains(hint, StringComparison.Ordinal), answer.Text);
+        Assert.Null((await Node.Put("/v1/own/put", document)).Field("hint"));
     }
 
     [Fact]
@@ -56,8 +56,8 @@ public class IdTests(WebNodeFixture fixture) : FolderTest, IClassFixture<WebNode
         var stored = (await node.Post("/v1/deep", Nested(levels: 200))).Is(201);
 
         Assert.Equal(Nested(levels: 200), (await node.Get(stored["Location"]!)).Is(200).Text);
-        Assert.Contains("PUT /v1/deep/njala ", stored.Member("hint"), StringComparison.Ordinal);
-        (await node.Post("/v1/deep", Nested(levels: 201))).Is(400).Names("more than 200 levels");
+        Assert.Contains("PUT /v1/deep/njala ", stored.Field("hint"), StringComparison.Ordinal);
+        (await node.Post("/v1/deep", Nested(levels: 201))).Is(400).AssertDetailContains("more than 200 levels");
 
         // The object is the first level. Its id comes last, so the search for it passes all levels.
         static string Nested(int levels) => $$"""{"a":{{new string('[', levels - 1)}}{{new string(']', levels - 1)}},"id":"njala"}""";
@@ -65,5 +65,5 @@ public class IdTests(WebNodeFixture fixture) : FolderTest, IClassFixture<WebNode
 
     [Fact]
     public async Task POST_of_a_large_document_with_an_id_field_returns_no_hint() => Assert.Null(
-        (await Node.Send("POST", "/v1/own", WebNode.Json(Encoding.UTF8.GetBytes($$"""{"text":"{{new string('x', 20_000)}}","id":"njala"}""")))).Is(201).Member("hint"));
+        (await Node.Send("POST", "/v1/own", WebNode.Json(Encoding.UTF8.GetBytes($$"""{"text":"{{new string('x', 20_000)}}","id":"njala"}""")))).Is(201).Field("hint"));
 }

@@ -20,7 +20,7 @@ public class StorageFullTests
         var body = $$"""{"x":"{{new string('x', 100_000)}}"}""";
         (await (await cluster.Leader()).Put("/v1/books/_indexes/by-y", """{"path":"y"}""")).Is(201);
         var written = 0;
-        Answer last;
+        TestResponse last;
         while ((last = await (await cluster.Leader()).Put($"/v1/books/b{written}", body)).Status == 201 && written <= 100)
         {
             written++;
@@ -35,7 +35,7 @@ public class StorageFullTests
         (await leader.Send("DELETE", "/v1/books/_indexes/by-y")).Is(204);
         (await leader.Get($"/v1/books/b{written}")).Is(404);
         (await leader.Get("/v1/books/b0?consistency=linearizable")).Is(200);
-        var picture = await ClusterPicture.Of(leader);
+        var picture = await ReachableClusterStatus.Of(leader);
         var low = picture.GetProperty("nodes").EnumerateArray().First(n => n.GetProperty("storageLow").ValueKind == JsonValueKind.True);
         Assert.Contains("Storage:Reserve", low.GetProperty("warnings").ToString(), StringComparison.Ordinal);
         Assert.Equal(0, picture.GetProperty("tolerates").GetInt32());
@@ -61,7 +61,7 @@ public class StorageFullTests
         node.Data.FreeBytes = () => long.MaxValue;
         disk.Fill();
 
-        (await node.Get("/cluster/backup")).IsProblem(507, "storage-full").Names("another node");
+        (await node.Get("/cluster/backup")).IsProblem(507, "storage-full").AssertDetailContains("another node");
         Assert.Empty(Directory.GetFiles(node.Data.Snapshots));
         (await node.Get("/v1/books/a")).Is(200);
     }

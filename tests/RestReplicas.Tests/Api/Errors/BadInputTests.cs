@@ -16,7 +16,7 @@ public class BadInputTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtur
         foreach (var (method, url) in new[] { ("PUT", "/v1/bad/x"), ("POST", "/v1/bad") })
         {
             var problem = (await Node.Send(method, url, WebNode.Json(Encoding.Latin1.GetBytes(body)))).IsProblem(400, "invalid-document");
-            Assert.Equal((offset, path), (problem.Member("offset"), problem.Member("path")));
+            Assert.Equal((offset, path), (problem.Field("offset"), problem.Field("path")));
         }
     }
 
@@ -39,7 +39,7 @@ public class BadInputTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtur
     [InlineData("/v1/bad/x?consistency=local", "consistency")]
     public async Task A_write_with_an_invalid_name_or_parameter_gets_400_naming_the_parameter(string url, string parameter)
     {
-        Assert.Equal(parameter, (await Node.Put(url, "{}")).IsProblem(400, "invalid-request").Member("parameter"));
+        Assert.Equal(parameter, (await Node.Put(url, "{}")).IsProblem(400, "invalid-request").Field("parameter"));
     }
 
     [Theory]
@@ -95,7 +95,7 @@ public class BadInputTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtur
     [InlineData("/health/follower?maxStaleness=x", "maxStaleness")]
     public async Task A_read_with_an_invalid_parameter_gets_400_naming_the_parameter(string url, string parameter)
     {
-        Assert.Equal(parameter, (await Node.Get(url)).IsProblem(400, "invalid-request").Member("parameter"));
+        Assert.Equal(parameter, (await Node.Get(url)).IsProblem(400, "invalid-request").Field("parameter"));
     }
 
     [Theory]
@@ -108,7 +108,7 @@ public class BadInputTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtur
     [InlineData("Content-Range", "bytes 0-1/20")] // a part of a document is not taken for the whole
     public async Task A_write_with_a_malformed_or_unsupported_header_gets_400_naming_the_header(string name, string value)
     {
-        Assert.Equal(name, (await Node.Put("/v1/bad/x", "{}", (name, value))).IsProblem(400, "invalid-request").Member("parameter"));
+        Assert.Equal(name, (await Node.Put("/v1/bad/x", "{}", (name, value))).IsProblem(400, "invalid-request").Field("parameter"));
     }
 
     [Theory]
@@ -117,7 +117,7 @@ public class BadInputTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtur
     [InlineData("Idempotency-Key", "k")]
     public async Task Acks_leader_with_a_precondition_or_an_idempotency_key_gets_400(string name, string value)
     {
-        Assert.Equal("acks", (await Node.Put("/v1/bad/x?acks=leader", "{}", (name, value))).IsProblem(400, "invalid-request").Member("parameter"));
+        Assert.Equal("acks", (await Node.Put("/v1/bad/x?acks=leader", "{}", (name, value))).IsProblem(400, "invalid-request").Field("parameter"));
     }
 
     [Fact]
@@ -125,8 +125,8 @@ public class BadInputTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtur
     {
         foreach (var header in new[] { "If-Match", "If-None-Match" })
         {
-            Assert.Equal(header, (await Node.Post("/v1/bad", "{}", (header, "*"))).IsProblem(400, "invalid-request").Member("parameter"));
-            Assert.Equal(header, (await Node.Put("/v1/bad/_indexes/i", """{"path":"a"}""", (header, "*"))).IsProblem(400, "invalid-request").Member("parameter"));
+            Assert.Equal(header, (await Node.Post("/v1/bad", "{}", (header, "*"))).IsProblem(400, "invalid-request").Field("parameter"));
+            Assert.Equal(header, (await Node.Put("/v1/bad/_indexes/i", """{"path":"a"}""", (header, "*"))).IsProblem(400, "invalid-request").Field("parameter"));
         }
     }
 
@@ -219,10 +219,10 @@ public class BadInputTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtur
     [InlineData("")]
     public async Task A_malformed_or_non_canonical_position_gets_400(string position)
     {
-        Assert.Equal("minPosition", (await Node.Get($"/v1/bad/x?minPosition={position}")).IsProblem(400, "invalid-request").Member("parameter"));
+        Assert.Equal("minPosition", (await Node.Get($"/v1/bad/x?minPosition={position}")).IsProblem(400, "invalid-request").Field("parameter"));
         if (position is not ("" or "1.1&minPosition=1.1" or "1.1%00"))
         {
-            Assert.Equal("position", (await Node.Get($"/v1/_positions/{position}")).IsProblem(400, "invalid-request").Member("parameter"));
+            Assert.Equal("position", (await Node.Get($"/v1/_positions/{position}")).IsProblem(400, "invalid-request").Field("parameter"));
         }
     }
 
@@ -237,7 +237,7 @@ public class BadInputTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtur
         {
             Assert.Equal(("n1", "leader", Node.Url), (answer["Replica-Node"], answer["Replica-Role"], answer["Replica-Leader"]));
             Assert.NotNull(answer["Replica-Staleness"]);
-            Assert.Equal(Node.Url, answer.Member("leader"));
+            Assert.Equal(Node.Url, answer.Field("leader"));
         }
 
         // What was refused has no position, and must not seem to have one.

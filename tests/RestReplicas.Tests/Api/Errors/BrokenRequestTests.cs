@@ -31,7 +31,7 @@ public class BrokenRequestTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
         var answer = await Raw($"PUT /v1/bad/body {JsonHeaders}{rest}", closes);
 
         Assert.StartsWith($"HTTP/1.1 {status} ", answer, StringComparison.Ordinal);
-        Assert.True(answer.Names("application/problem+json", $"\"type\":\"{type}\""), answer);
+        Assert.True(answer.ContainsAll("application/problem+json", $"\"type\":\"{type}\""), answer);
         (await Node.Get("/v1/bad/body")).Is(404);
     }
 

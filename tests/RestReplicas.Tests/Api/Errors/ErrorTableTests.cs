@@ -79,10 +79,10 @@ public partial class ErrorTableTests
         Assert.True(Position.TryParse(answer.Headers.GetValues("Replica-Position").Single(), out var position) && position.Term > new Term(1));
     }
 
-    private static Task<Answer[]> WriteThree(WebNode node, string query) => Task.WhenAll(
+    private static Task<TestResponse[]> WriteThree(WebNode node, string query) => Task.WhenAll(
         node.Put("/v1/books/x" + query, "{}"), node.Send("DELETE", "/v1/books/x" + query), node.Post("/v1/books" + query, "{}"));
 
-    private static void AssertUnknown(Answer answer)
+    private static void AssertUnknown(TestResponse answer)
     {
         answer.IsProblem(504, "outcome-unknown", "unknown");
         Assert.Null(answer["Replica-Position"]);

@@ -14,7 +14,7 @@ public sealed class LostWriteTests : FolderTest
         await Task.WhenAll(others.Select(cluster.Kill));
         var accepted = (await old.Put("/v1/books/x?acks=leader", "{\"n\":1.0}")).Is(202);
         var position = accepted["Replica-Position"]!;
-        Assert.Equal("pending", (await old.Get($"/v1/_positions/{position}")).Member("state"));
+        Assert.Equal("pending", (await old.Get($"/v1/_positions/{position}")).Field("state"));
         await cluster.Kill(name);
 
         await Task.WhenAll(others.Select(other => cluster.Start(other)));
@@ -26,8 +26,8 @@ public sealed class LostWriteTests : FolderTest
         {
             await node.CatchesUpWith(leader);
             var lost = (await node.Get($"/v1/books/x?minPosition={position}")).IsProblem(409, "write-lost");
-            Assert.Equal(position, lost.Member("position"));
-            Assert.Equal("lost", (await node.Get($"/v1/_positions/{position}")).Member("state"));
+            Assert.Equal(position, lost.Field("position"));
+            Assert.Equal("lost", (await node.Get($"/v1/_positions/{position}")).Field("state"));
 
             // A browser would send its cookie again for ever.
             var without = (await node.Get("/v1/books/x", ("Cookie", SessionCookieTests.Cookie(accepted)))).IsProblem(404, "not-found");

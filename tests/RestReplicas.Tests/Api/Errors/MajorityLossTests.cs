@@ -22,7 +22,7 @@ public sealed class MajorityLossTests
         (await node.Get("/v1/books/x?timeout=50&maxStaleness=1000")).IsProblem(504, "too-stale");
         (await node.Get("/v1/books/x?timeout=50&minPosition=1.5")).IsProblem(504, "too-stale");
         (await node.Get("/v1/books/x")).IsProblem(404, "not-found");
-        Assert.Equal("unknown", (await node.Get("/v1/_positions/1.5")).Is(200).Member("state"));
+        Assert.Equal("unknown", (await node.Get("/v1/_positions/1.5")).Is(200).Field("state"));
         (await node.Get("/health/live")).Is(200);
         (await node.Get("/health/ready")).IsProblem(503, "not-ready");
         (await node.Get("/health/leader")).Is(503);
@@ -56,17 +56,17 @@ public sealed class MajorityLossTests
         var others = cluster.Nodes.Where(node => node != leader).Select(node => node.Name).ToArray();
         await Task.WhenAll(others.Select(cluster.Kill));
 
-        var write = Eventually.Gives( // 429: its time was over before it was in the log, and nothing happened
+        var write = Eventually.NotNull( // 429: its time was over before it was in the log, and nothing happened
             async () => await leader.Put("/v1/books/x?timeout=400", "{}") is { Status: not 429 } answer ? answer : null,
             () => "the write enters the log");
         var read = leader.Get("/v1/books/x?timeout=400&consistency=linearizable");
 
         var unknown = (await write).IsProblem(504, "outcome-unknown", "unknown");
-        Assert.Equal(unknown.Member("position"), unknown["Replica-Position"]);
-        unknown.Names($"/v1/_positions/{unknown.Member("position")}");
+        Assert.Equal(unknown.Field("position"), unknown["Replica-Position"]);
+        unknown.AssertDetailContains($"/v1/_positions/{unknown.Field("position")}");
         (await read).IsProblem(503, "no-quorum");
         (await leader.Get("/v1/books/x?maxStaleness=10&timeout=300")).IsProblem(504, "too-stale");
-        Assert.Equal("pending", (await leader.Get($"/v1/_positions/{unknown.Member("position")}")).Member("state"));
+        Assert.Equal("pending", (await leader.Get($"/v1/_positions/{unknown.Field("position")}")).Field("state"));
 
         foreach (var name in others)
         {
@@ -75,7 +75,7 @@ public sealed class MajorityLossTests
 
         await cluster.Leader();
         await Eventually.Holds(
-            async () => (await leader.Get($"/v1/_positions/{unknown.Member("position")}")).Member("state") is "committed" or "lost");
+            async () => (await leader.Get($"/v1/_positions/{unknown.Field("position")}")).Field("state") is "committed" or "lost");
     }
 
     [Fact]
@@ -85,13 +85,13 @@ public sealed class MajorityLossTests
         var leader = await cluster.Leader();
         await cluster.Stop(cluster.Nodes.First(node => node != leader).Name);
 
-        Task<Answer> Put(int limit) => leader.Put($"/v1/books/x?acks=all&timeout={limit}", "{\"n\":1}", ("Idempotency-Key", "once"));
+        Task<TestResponse> Put(int limit) => leader.Put($"/v1/books/x?acks=all&timeout={limit}", "{\"n\":1}", ("Idempotency-Key", "once"));
         var incomplete = (await Ask(Put)).IsProblem(504, "acks-incomplete", "committed");
 
         Assert.Equal("2/3", incomplete["Replica-Acks"]);
-        Assert.Equal(incomplete.Member("position"), incomplete["Replica-Position"]);
+        Assert.Equal(incomplete.Field("position"), incomplete["Replica-Position"]);
         Assert.Equal("{\"n\":1}", (await leader.Get("/v1/books/x")).Text);
-        Assert.Equal("committed", (await leader.Get($"/v1/_positions/{incomplete.Member("position")}")).Member("state"));
+        Assert.Equal("committed", (await leader.Get($"/v1/_positions/{incomplete.Field("position")}")).Field("state"));
 
         // However it is written, and also if it is repeated.
         Assert.Equal("true", (await Ask(Put)).IsProblem(504, "acks-incomplete", "committed")["Idempotency-Replayed"]);
@@ -108,19 +108,19 @@ public sealed class MajorityLossTests
         (await Ask(limit => leader.Put($"/v1/books/x?acks=all&timeout={limit}", "{}", ("If-None-Match", "*")))).IsProblem(412, "precondition-failed");
 
         // Each attempt has a document of its own: one whose outcome is unknown deletes it all the same.
-        async Task<Answer> Delete(int limit)
+        async Task<TestResponse> Delete(int limit)
         {
             (await leader.Put($"/v1/books/y{limit}", "{}")).Is(201);
             return await leader.Send("DELETE", $"/v1/books/y{limit}?acks=all&timeout={limit}");
         }
 
         // On a busy machine, a majority may have nothing on disk in half a second, or the write is not even in the log by then.
-        static async Task<Answer> Ask(Func<int, Task<Answer>> write)
+        static async Task<TestResponse> Ask(Func<int, Task<TestResponse>> write)
         {
             for (var limit = 500; ; limit *= 2)
             {
                 var answer = await write(limit);
-                if (limit > 10_000 || answer.Member("type") is not ("outcome-unknown" or "overloaded"))
+                if (limit > 10_000 || answer.Field("type") is not ("outcome-unknown" or "overloaded"))
                 {
                     return answer;
                 }

@@ -4,7 +4,9 @@ namespace RestReplicas.Tests.Api.Errors;
 
 public class ProblemCoverageTests
 {
-    /// <summary><see cref="Answer.IsProblem"/> is asked of answers that came over HTTP, and looks at status, type and outcome.</summary>
+    /// <summary>
+    /// <see cref="TestResponse.IsProblem"/> is asked of answers that came over HTTP, and looks at status, type and outcome.
+    /// </summary>
     [Fact]
     public void Every_problem_type_in_the_source_is_asserted_by_a_test()
     {

@@ -41,7 +41,7 @@ public sealed class ProblemPagesTests : FolderTest
         {
             using var request = new HttpRequestMessage(method, "/v1/books/x");
             using var response = await http.SendAsync(request, TestContext.Current.CancellationToken);
-            var answer = new Answer(response, await response.Content.ReadAsByteArrayAsync(TestContext.Current.CancellationToken));
+            var answer = new TestResponse(response, await response.Content.ReadAsByteArrayAsync(TestContext.Current.CancellationToken));
 
             answer.IsProblem(500, "internal-error", outcome);
             Assert.DoesNotContain("secret", answer.Text, StringComparison.Ordinal);

@@ -68,7 +68,7 @@ public sealed class DrainingTests : FolderTest
         await stopping.Node.Drain();
 
         Assert.Null(await waiting.WaitAsync(Patience, Cancelled));
-        var answer = await Eventually.Gives( // 503 while heartbeats are overdue
+        var answer = await Eventually.NotNull( // 503 while heartbeats are overdue
             async () => await stopping.Get("/v1/books/x?consistency=linearizable") is { Status: not 503 } other ? other : null,
             () => "the node names its leader");
         Assert.StartsWith(leader.Url, answer.Is(307)["Location"], StringComparison.Ordinal);

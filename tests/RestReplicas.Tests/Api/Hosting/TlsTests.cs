@@ -42,7 +42,7 @@ public sealed class TlsTests : FolderTest
         await Task.WhenAll(Names.Select(name => Start(name)));
         await Following();
         await using var client = new WritingClient(_authority, Keys.Of("shop"), [.. Names.Select(name => Url(name, "https"))]);
-        await client.WritesMore();
+        await client.WaitForMoreWrites();
 
         // Both keys are valid while the client changes from one to the other.
         var (key, next) = (Keys.Of("shop"), Keys.Of("shop", "b"));
@@ -54,7 +54,7 @@ public sealed class TlsTests : FolderTest
         await Replace(SecondSecret, FirstSecret, "n2", "n3");
         await Answers(next, HttpStatusCode.OK);
         client.Key = next;
-        await client.WritesMore();
+        await client.WaitForMoreWrites();
 
         await File.WriteAllTextAsync(_keysFile, Keys.Entry("shop", "read,write", "b"), Cancelled);
         await Replace(SecondSecret, "", "n1");
@@ -63,11 +63,11 @@ public sealed class TlsTests : FolderTest
 
         // New connections between the nodes, with the new certificates and secret: a node that starts finds the others.
         await _nodes["n1"].Stop();
-        await client.WritesMore();
+        await client.WaitForMoreWrites();
         await Start("n1");
         await Following();
-        await client.WritesMore();
-        client.SucceededAlways();
+        await client.WaitForMoreWrites();
+        client.AssertNoFailures();
 
         // Ends when all nodes do.
         async Task Answers(string shown, HttpStatusCode status)
@@ -97,7 +97,7 @@ public sealed class TlsTests : FolderTest
                 await Eventually.Holds(
                     async () => (credentials.ClusterSecret, credentials.PreviousClusterSecret) == (secret, previous) && await Shown(_ports[name][1]) == issued);
             }));
-            await client.WritesMore();
+            await client.WaitForMoreWrites();
         }
     }
 
@@ -107,14 +107,14 @@ public sealed class TlsTests : FolderTest
         await Task.WhenAll(Names.Select(name => Start(name, "http", "http", "http")));
         await Following();
         await using var client = new WritingClient(_authority, key: null, [.. Names.Select(name => Url(name, "http"))]);
-        await client.WritesMore();
+        await client.WaitForMoreWrites();
 
         await RestartEach("http;https", "http", "http"); // all listen on both,
         await RestartEach("http;https", "https", "https"); // all are told to use https,
         client.Urls = [.. Names.Select(name => Url(name, "https"))]; // clients as well,
-        await client.WritesMore();
+        await client.WaitForMoreWrites();
         await RestartEach("https", "https", "https"); // and http closes
-        client.SucceededAlways();
+        client.AssertNoFailures();
 
         async Task RestartEach(string listens, string url, string voters)
         {
@@ -123,7 +123,7 @@ public sealed class TlsTests : FolderTest
                 await _nodes[name].Stop();
                 await Start(name, listens, url, voters);
                 await Following();
-                await client.WritesMore();
+                await client.WaitForMoreWrites();
             }
         }
     }
@@ -161,7 +161,7 @@ public sealed class TlsTests : FolderTest
         await Ask("n1");
         await Eventually.Holds(() => !Warns());
 
-        bool Warns() => _nodes["n1"].Node.Warnings.Messages.Any(message => message.Names("forwarded to 127.0.0.1", "Tls:Authority"));
+        bool Warns() => _nodes["n1"].Node.Warnings.Messages.Any(message => message.ContainsAll("forwarded to 127.0.0.1", "Tls:Authority"));
 
         async Task Ask(string name)
         {
@@ -187,7 +187,7 @@ public sealed class TlsTests : FolderTest
         await Eventually.Holds(() => _nodes["n1"].Node.Warnings.Messages.All(m => !m.StartsWith("n2 at", StringComparison.Ordinal)));
 
         Task IsTold(params string[] reason) => Eventually.Holds(
-            () => _nodes["n1"].Node.Warnings.Messages.Any(message => message.Names([$"n2 at {Url("n2", "https", 2)} ", .. reason])),
+            () => _nodes["n1"].Node.Warnings.Messages.Any(message => message.ContainsAll([$"n2 at {Url("n2", "https", 2)} ", .. reason])),
             () => string.Join('\n', _nodes["n1"].Node.Warnings.Messages));
     }
 

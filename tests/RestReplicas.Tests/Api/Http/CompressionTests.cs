@@ -31,7 +31,7 @@ public class CompressionTests(WebNodeFixture fixture) : IClassFixture<WebNodeFix
     public async Task A_response_is_compressed_with_the_encoding_that_Accept_Encoding_prefers(string? accepted, string? coding)
     {
         (string, string)[] headers = accepted is null ? [] : [("Accept-Encoding", accepted)];
-        var version = (await Node.Put("/v1/coded/x", Large)).Member("version");
+        var version = (await Node.Put("/v1/coded/x", Large)).Field("version");
 
         var answer = (await Node.Get("/v1/coded/x", headers)).Is(200);
 
@@ -75,7 +75,7 @@ public class CompressionTests(WebNodeFixture fixture) : IClassFixture<WebNodeFix
         foreach (var url in new[] { "/v1/refused/x", "/v1/refused" })
         {
             var refused = (await Node.Get(url, ("Accept-Encoding", accepted))).IsProblem(406, "not-acceptable");
-            Assert.Equal(("Accept-Encoding", "Accept-Encoding"), (refused.Member("parameter"), refused["Vary"]));
+            Assert.Equal(("Accept-Encoding", "Accept-Encoding"), (refused.Field("parameter"), refused["Vary"]));
         }
     }
 
@@ -191,7 +191,7 @@ public class CompressionTests(WebNodeFixture fixture) : IClassFixture<WebNodeFix
     internal static HttpContent Coded(ContentEncoding coding, string json, string? name = null) =>
         Named(name ?? ContentEncodings.NameOf(coding), ContentEncodings.Encode(coding, Encoding.UTF8.GetBytes(json)).ToArray());
 
-    internal static string Decoded(Answer answer)
+    internal static string Decoded(TestResponse answer)
     {
         using Stream stream = answer["Content-Encoding"] switch
         {

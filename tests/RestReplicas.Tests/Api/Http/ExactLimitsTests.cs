@@ -35,7 +35,7 @@ public sealed class ExactLimitsTests(ExactLimitsTests.Small fixture) : IClassFix
         (await Put(MaxBytes + 1)).IsProblem(413, "too-large");
         Assert.Equal(Document(MaxBytes), (await _node.Get(url)).Text);
 
-        Task<Answer> Put(int bytes) => coding == ContentEncoding.Identity
+        Task<TestResponse> Put(int bytes) => coding == ContentEncoding.Identity
             ? _node.Put(url, Document(bytes), withoutLength ? [("Transfer-Encoding", "chunked")] : [])
             : _node.Send("PUT", url, CompressionTests.Coded(coding, Document(bytes)));
     }
@@ -58,7 +58,7 @@ public sealed class ExactLimitsTests(ExactLimitsTests.Small fixture) : IClassFix
         (await _node.Put("/v1/deep/x", Nested(MaxDepth))).Is(201);
         (await _node.Put("/v1/deep/y", Nested(MaxDepth + 1))).IsProblem(400, "invalid-document");
         (await Batch([Nested(MaxDepth)])).Is(200);
-        Assert.Equal("/operations/0/document", (await Batch([Nested(MaxDepth + 1)])).IsProblem(400, "invalid-batch").Member("path"));
+        Assert.Equal("/operations/0/document", (await Batch([Nested(MaxDepth + 1)])).IsProblem(400, "invalid-batch").Field("path"));
     }
 
     [Fact]
@@ -87,7 +87,7 @@ public sealed class ExactLimitsTests(ExactLimitsTests.Small fixture) : IClassFix
         (await Send(largest.PadRight(MaxBatchBytes + 1))).IsProblem(413, "too-large");
         (await Send(tooLarge)).IsProblem(400, "invalid-batch");
 
-        Task<Answer> Send(string batch) => _node.Send("POST", "/v1/_batch", CompressionTests.Coded(coding, batch));
+        Task<TestResponse> Send(string batch) => _node.Send("POST", "/v1/_batch", CompressionTests.Coded(coding, batch));
     }
 
     [Fact]
@@ -102,9 +102,10 @@ public sealed class ExactLimitsTests(ExactLimitsTests.Small fixture) : IClassFix
         (await Run(Change("x", 10), Change("y", 10), Change("z", 10))).Is(200);
         (await Run(Change("x", 9), Change("y", 10), Change("z", 9), """{"op":"put","collection":"joined","id":"w","document":{}}""")).Is(200);
         var refused = (await Run(Change("x", 9), Change("y", 10), Change("z", 10), """{"op":"put","collection":"joined","id":"w","document":{}}""")).IsProblem(422, "patch-unprocessable");
-        Assert.Equal(("2", "/operations/2"), (refused.Member("operation"), refused.Member("path")![..13]));
+        Assert.Equal(("2", "/operations/2"), (refused.Field("operation"), refused.Field("path")![..13]));
 
-        Task<Answer> Run(params string[] operations) => _node.Post("/v1/_batch", $"{{\"operations\":[{string.Join(',', operations)}]}}");
+        Task<TestResponse> Run(params string[] operations) =>
+            _node.Post("/v1/_batch", $"{{\"operations\":[{string.Join(',', operations)}]}}");
 
         // Whatever was there, b has so many bytes afterwards.
         static string Change(string id, int bytes) =>
@@ -114,16 +115,16 @@ public sealed class ExactLimitsTests(ExactLimitsTests.Small fixture) : IClassFix
     [Fact]
     public async Task List_and_feed_pages_obey_the_page_size_and_report_whether_more_items_follow()
     {
-        var since = (await _node.Get("/v1/_changes")).Member("next");
+        var since = (await _node.Get("/v1/_changes")).Field("next");
         for (var i = 1; i <= 6; i++)
         {
             (await _node.Put($"/v1/pages/d{i}", "{}")).Is(201);
             foreach (var (query, most) in new[] { ("", 3), ("&limit=5", 5), ("&limit=1", 1) })
             {
                 var page = (await _node.Get($"/v1/pages?{query.TrimStart('&')}")).Is(200);
-                Assert.Equal((Math.Min(i, most), i > most), (page.Json.GetProperty("items").GetArrayLength(), page.Member("next") is not null));
+                Assert.Equal((Math.Min(i, most), i > most), (page.Json.GetProperty("items").GetArrayLength(), page.Field("next") is not null));
                 var sorted = (await _node.Get($"/v1/pages?sort=n{query}")).Is(200);
-                Assert.Equal((Math.Min(i, most), i > most), (sorted.Json.GetProperty("items").GetArrayLength(), sorted.Member("next") is not null));
+                Assert.Equal((Math.Min(i, most), i > most), (sorted.Json.GetProperty("items").GetArrayLength(), sorted.Field("next") is not null));
                 var feed = (await _node.Get($"/v1/pages/_changes?since={since}{query}")).Is(200);
                 Assert.Equal((Math.Min(i, most), i > most), (feed.Json.GetProperty("events").GetArrayLength(), feed.Json.GetProperty("more").GetBoolean()));
             }
@@ -169,7 +170,7 @@ public sealed class ExactLimitsTests(ExactLimitsTests.Small fixture) : IClassFix
         var first = (await _node.Get("/v1/scanned?n[exists]=false")).Is(200);
         Assert.Equal(0, first.Json.GetProperty("items").GetArrayLength());
         var next = (await _node.Get(first["Link"]!.Split('<', '>')[1])).Is(200);
-        Assert.Equal((1, null), (next.Json.GetProperty("items").GetArrayLength(), next.Member("next")));
+        Assert.Equal((1, null), (next.Json.GetProperty("items").GetArrayLength(), next.Field("next")));
     }
 
     [Theory]
@@ -196,5 +197,5 @@ public sealed class ExactLimitsTests(ExactLimitsTests.Small fixture) : IClassFix
     private static string BatchOf(params string[] documents) =>
         $$"""{"operations":[{{string.Join(',', documents.Select((document, i) => $$"""{"op":"put","collection":"batched","id":"d{{i}}","document":{{document}}}"""))}}]}""";
 
-    private Task<Answer> Batch(string[] documents) => _node.Post("/v1/_batch", BatchOf(documents));
+    private Task<TestResponse> Batch(string[] documents) => _node.Post("/v1/_batch", BatchOf(documents));
 }

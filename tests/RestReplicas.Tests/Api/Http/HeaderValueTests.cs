@@ -12,7 +12,7 @@ public sealed class HeaderValueTests(WebNodeFixture fixture) : FolderTest, IClas
     [Fact]
     public async Task The_update_time_is_the_same_UTC_instant_in_lists_the_feed_and_Last_Modified()
     {
-        Assert.Equal(FarFromGreenwich.Offset, TimeZoneInfo.Local.BaseUtcOffset);
+        Assert.Equal(NonUtcTimeZone.Offset, TimeZoneInfo.Local.BaseUtcOffset);
         var before = DateTimeOffset.UtcNow.AddSeconds(-1);
         var position = (await Node.Put("/v1/times/x", "{}")).Is(201)["Replica-Position"];
         var after = DateTimeOffset.UtcNow.AddSeconds(1);
@@ -68,7 +68,7 @@ public sealed class HeaderValueTests(WebNodeFixture fixture) : FolderTest, IClas
 
         // Half of the memory for bodies is taken as soon as the first has arrived, unless the second was faster. Small bodies still have room.
         TcpClient? first = null;
-        Answer? large = null;
+        TestResponse? large = null;
         await Eventually.Holds(
             async () =>
             {
@@ -76,7 +76,7 @@ public sealed class HeaderValueTests(WebNodeFixture fixture) : FolderTest, IClas
                 first = await Begin(node, 1048576);
                 return (large = await node.Put("/v1/books/x", $$"""{"a":"{{new string('a', 1_000_000)}}"}""")).Status == 429;
             });
-        Assert.Equal("1", large!.IsProblem(429, "overloaded").Names("Writes:BodyBytes")["Retry-After"]);
+        Assert.Equal("1", large!.IsProblem(429, "overloaded").AssertDetailContains("Writes:BodyBytes")["Retry-After"]);
         Assert.InRange((await node.Put("/v1/books/x", "{}")).Status, 200, 201);
         first!.Dispose();
     }

@@ -61,7 +61,7 @@ public sealed class Http2Tests : FolderTest, IAsyncLifetime
         using var body = WebNode.Content($$"""{"x":"{{new string('x', 1_000_000)}}"}""");
         (await _http.PutAsync("/v1/large/x", body, Cancelled)).EnsureSuccessStatusCode().Dispose();
         var backups = _node.Services.GetRequiredService<BackupHandler>();
-        var (log, limit) = (_node.Record(), backups.PieceLimit);
+        var (log, limit) = (_node.CaptureLog(), backups.PieceLimit);
         backups.PieceLimit = TimeSpan.FromSeconds(1);
         var slow = _http.GetAsync("/cluster/backup", HttpCompletionOption.ResponseHeadersRead, Cancelled);
         await Eventually.Holds(() => log.Text.Contains("/cluster/backup (127.0.0.1)", StringComparison.Ordinal));

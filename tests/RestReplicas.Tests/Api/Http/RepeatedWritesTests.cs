@@ -12,7 +12,7 @@ public sealed class RepeatedWritesTests : FolderTest
     [Fact]
     public async Task A_refused_retry_from_a_load_balancer_gets_502_if_an_earlier_attempt_may_have_written()
     {
-        var node = await PatientNode.Start(Folder);
+        var node = await LongTimeoutNode.Start(Folder);
         var relayed = node.Services.GetRequiredService<RepeatedWrites>();
         var (done, other) = (IdempotencyKey.ForRelay(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()), IdempotencyKey.ForRelay(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()));
         Assert.Equal(429, Refused(done));
@@ -27,7 +27,7 @@ public sealed class RepeatedWritesTests : FolderTest
         Assert.Equal(429, Refused(other));
 
         await node.DisposeAsync();
-        await using var restarted = await PatientNode.Start(Folder);
+        await using var restarted = await LongTimeoutNode.Start(Folder);
         relayed = restarted.Services.GetRequiredService<RepeatedWrites>();
         Assert.Equal((502, 429), (Refused(done), Refused(other)));
 

@@ -12,7 +12,7 @@ public sealed class SessionCookieTests : FolderTest
     [Fact]
     public async Task No_session_cookie_is_set_by_default()
     {
-        await using var node = await PatientNode.Start(Folder);
+        await using var node = await LongTimeoutNode.Start(Folder);
 
         Assert.Null((await node.Put("/v1/books/x", "{}")).Is(201)["Set-Cookie"]);
         Assert.Null((await node.Get("/v1/books/x", ("Cookie", "replica-position=9.9.9"))).Is(200)["Set-Cookie"]);
@@ -21,7 +21,7 @@ public sealed class SessionCookieTests : FolderTest
     [Fact]
     public async Task A_malformed_or_foreign_session_cookie_is_replaced()
     {
-        await using var node = await PatientNode.Start(Folder, On);
+        await using var node = await LongTimeoutNode.Start(Folder, On);
         var own = Cookie(await node.Put("/v1/books/x", "{}"));
         var (position, cluster) = (own[(own.IndexOf('=', StringComparison.Ordinal) + 1)..own.LastIndexOf('.')], own[(own.LastIndexOf('.') + 1)..]);
         foreach (var value in new[]
@@ -41,7 +41,7 @@ public sealed class SessionCookieTests : FolderTest
     {
         var backup = Path.Combine(Folder, "backup.db");
         string cookie, position;
-        await using (var node = await PatientNode.Start(Folder, On))
+        await using (var node = await LongTimeoutNode.Start(Folder, On))
         {
             await node.Put("/v1/books/x", "{\"n\":1}");
             await File.WriteAllBytesAsync(backup, (await node.Get("/cluster/backup")).Is(200).Bytes, TestContext.Current.CancellationToken);
@@ -56,11 +56,11 @@ public sealed class SessionCookieTests : FolderTest
 
         var restored = Path.Combine(Folder, "restored");
         await RecoverCommand.Run(["--from", backup, "--data", Path.Combine(restored, "n1"), "--name", "n1", "--force"]);
-        await using var again = await PatientNode.Start(restored, On);
+        await using var again = await LongTimeoutNode.Start(restored, On);
         Assert.True(Position.TryParse(position, out var old) && old.Index > again.Node.Status.Applied.Index);
 
         (await again.Get($"/v1/books/x?minPosition={position}")).IsProblem(409, "write-lost");
-        Assert.Equal("lost", (await again.Get($"/v1/_positions/{position}")).Member("state"));
+        Assert.Equal("lost", (await again.Get($"/v1/_positions/{position}")).Field("state"));
         var read = (await again.Get("/v1/books/x", ("Cookie", cookie))).Is(200);
         Assert.Equal("{\"n\":1}", read.Text);
         Assert.StartsWith($"replica-position={again.Node.Status.Applied}.", read["Set-Cookie"], StringComparison.Ordinal);
@@ -98,5 +98,5 @@ public sealed class SessionCookieTests : FolderTest
         Assert.Equal(own, Cookie(await leader.Get("/v1/books/x?timeout=300", ahead)));
     }
 
-    internal static string Cookie(Answer answer) => answer["Set-Cookie"]!.Split(';')[0];
+    internal static string Cookie(TestResponse answer) => answer["Set-Cookie"]!.Split(';')[0];
 }

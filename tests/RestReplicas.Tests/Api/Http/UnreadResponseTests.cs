@@ -27,7 +27,7 @@ public sealed class UnreadResponseTests : FolderTest
     public async Task An_unread_response_that_fills_the_memory_limit_causes_429_until_SendLimit_disconnects_it()
     {
         await using var node = await Start(("Reads:ResponseBytes", $"{OnPage * Size}"), ("Reads:SendLimit", "00:00:02"), ("Logging:LogLevel:RestReplicas", "Warning"));
-        var log = node.Record();
+        var log = node.CaptureLog();
         using var slow = new SlowClient(node);
         while (!await AskWhileItIsConnected())
         {
@@ -38,7 +38,8 @@ public sealed class UnreadResponseTests : FolderTest
         {
             var disconnected = Disconnected();
             using var page = await slow.Open("/v1/large", Cancelled);
-            Answer[] others = [await node.Get("/v1/large"), await node.Get("/v1/large?x[ne]=1"), await node.Get("/v1/large/d0"), await node.Get("/v1/small/d")];
+            TestResponse[] others = [await node.Get("/v1/large"), await node.Get("/v1/large?x[ne]=1"), await node.Get("/v1/large/d0"),
+                await node.Get("/v1/small/d")];
             if (Disconnected() > disconnected)
             {
                 return false;

@@ -7,7 +7,7 @@ public sealed class CompoundIndexHttpTests
     [Fact]
     public async Task The_index_suggested_by_a_422_needs_index_serves_the_refused_query()
     {
-        await using var cluster = await PastRequests.StartExact(1, ("Documents:MaxScan", "100"));
+        await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1, ("Documents:MaxScan", "100"));
         var node = await cluster.Leader();
         await node.Fill("orders", 150, """{"status":"open","tags":["a"],"total":1,"at":2}""");
 
@@ -20,21 +20,21 @@ public sealed class CompoundIndexHttpTests
         })
         {
             var url = $"/v1/orders/_indexes/{name}";
-            (await node.Get($"/v1/orders?{query}&limit=5")).IsProblem(422, "needs-index").Names($"PUT {url} ", definition);
+            (await node.Get($"/v1/orders?{query}&limit=5")).IsProblem(422, "needs-index").AssertDetailContains($"PUT {url} ", definition);
             (await node.Put(url, definition)).Is(201);
-            await Eventually.Holds(async () => (await node.Get(url)).Member("state") == "ready");
+            await Eventually.Holds(async () => (await node.Get(url)).Field("state") == "ready");
 
             Assert.Contains($"5 documents read, index {name}", (await node.Get($"/v1/orders?{query}&limit=5")).Is(200)["Server-Timing"]);
         }
 
         var index = (await node.Get("/v1/orders/_indexes/by-status-at")).Is(200);
-        Assert.Equal(("status", """["status","at"]"""), (index.Member("path"), index.Member("paths")));
+        Assert.Equal(("status", """["status","at"]"""), (index.Field("path"), index.Field("paths")));
     }
 
     [Fact]
     public async Task An_invalid_index_definition_gets_400_and_a_likely_mistake_gets_a_hint()
     {
-        await using var cluster = await PastRequests.StartExact(1);
+        await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1);
         var node = await cluster.Leader();
 
         foreach (var (definition, path, detail) in new[]
@@ -51,41 +51,41 @@ public sealed class CompoundIndexHttpTests
             ("""{"path":"a[],b"}""", "/path", "Several paths are written"),
         })
         {
-            var refusal = (await node.Put("/v1/things/_indexes/i", definition)).Is(400).Names(detail);
-            Assert.Equal(path, refusal.Member("path"));
+            var refusal = (await node.Put("/v1/things/_indexes/i", definition)).Is(400).AssertDetailContains(detail);
+            Assert.Equal(path, refusal.Field("path"));
         }
 
-        Assert.Contains("Several paths", (await node.Put("/v1/things/_indexes/i", """{"path":"a,b"}""")).Is(201).Member("hint"));
-        Assert.Equal("""["a\\,b"]""", (await node.Get("/v1/things/_indexes/i")).Member("paths"));
-        Assert.Contains("no direction", (await node.Put("/v1/things/_indexes/j", """{"paths":["a","-b"]}""")).Is(201).Member("hint"));
-        Assert.Null((await node.Put("/v1/things/_indexes/k", """{"path":null,"paths":["a\\,b"]}""")).Is(201).Member("hint"));
+        Assert.Contains("Several paths", (await node.Put("/v1/things/_indexes/i", """{"path":"a,b"}""")).Is(201).Field("hint"));
+        Assert.Equal("""["a\\,b"]""", (await node.Get("/v1/things/_indexes/i")).Field("paths"));
+        Assert.Contains("no direction", (await node.Put("/v1/things/_indexes/j", """{"paths":["a","-b"]}""")).Is(201).Field("hint"));
+        Assert.Null((await node.Put("/v1/things/_indexes/k", """{"path":null,"paths":["a\\,b"]}""")).Is(201).Field("hint"));
     }
 
     [Fact]
     public async Task A_restore_recreates_a_compound_index_with_all_its_paths()
     {
-        await using var cluster = await PastRequests.StartExact(1);
+        await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1);
         var node = await cluster.Leader();
         (await node.Put("/v1/things/_indexes/i", """{"paths":["a\\,b","c[]"]}""")).Is(201);
         await node.Fill("things", 1);
 
         (await node.Undo("things", (await node.Send("DELETE", "/v1/things?all=true")).Is(200))).Is(200);
 
-        Assert.Equal("""["a\\,b","c[]"]""", (await node.Get("/v1/things/_indexes/i")).Is(200).Member("paths"));
+        Assert.Equal("""["a\\,b","c[]"]""", (await node.Get("/v1/things/_indexes/i")).Is(200).Field("paths"));
     }
 
     [Fact]
     public async Task PostgreSQL_style_timestamps_are_compared_as_instants_in_deletes_filters_and_sorts()
     {
-        await using var cluster = await PastRequests.StartExact(1);
+        await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1);
         var node = await cluster.Leader();
         await node.Put("/v1/events/before", """{"at":"2026-12-22 00:30:00+01"}""");
         await node.Put("/v1/events/later", """{"at":"2026-12-22 10:30:00+01"}""");
         await node.Put("/v1/events/west", """{"at":"2026-12-21T20:00:00.5-0500"}""");
 
-        Assert.Equal("1", (await node.Send("DELETE", "/v1/events?at[lt]=2026-12-22T00:00:00Z")).Is(200).Member("deleted"));
+        Assert.Equal("1", (await node.Send("DELETE", "/v1/events?at[lt]=2026-12-22T00:00:00Z")).Is(200).Field("deleted"));
 
-        Assert.Equal("west,later", (await node.Get("/v1/events?sort=at")).Each("id"));
-        Assert.Equal("later", (await node.Get("/v1/events?at=2026-12-22+11:30:00+02")).Each("id"));
+        Assert.Equal("west,later", (await node.Get("/v1/events?sort=at")).JoinItemField("id"));
+        Assert.Equal("later", (await node.Get("/v1/events?at=2026-12-22+11:30:00+02")).JoinItemField("id"));
     }
 }

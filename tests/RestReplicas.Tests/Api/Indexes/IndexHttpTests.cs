@@ -13,11 +13,11 @@ public class IndexHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
         }
 
         var made = (await Node.Put("/v1/indexed/_indexes/by-country", """{"path":"customer.country"}""")).Is(201);
-        Assert.Equal(("/v1/indexed/_indexes/by-country", "by-country"), (made["Location"], made.Member("id")));
+        Assert.Equal(("/v1/indexed/_indexes/by-country", "by-country"), (made["Location"], made.Field("id")));
         await Ready(Node, "indexed/_indexes/by-country");
 
         var index = (await Node.Get("/v1/indexed/_indexes")).Is(200).Json.GetProperty("indexes")[0];
-        Assert.Equal($$"""{"name":"by-country","path":"customer.country","version":"{{made.Member("version")}}","state":"ready","progress":1,"paths":["customer.country"],"unique":false}""", index.GetRawText());
+        Assert.Equal($$"""{"name":"by-country","path":"customer.country","version":"{{made.Field("version")}}","state":"ready","progress":1,"paths":["customer.country"],"unique":false}""", index.GetRawText());
         var list = (await Node.Get("/v1/indexed?customer.country=IS")).Is(200);
         Assert.Equal(["d00", "d10"], list.Json.GetProperty("items").EnumerateArray().Select(item => item.GetProperty("id").GetString()));
         Assert.Matches("desc=\"2 documents read, index by-country\"$", list["Server-Timing"]);
@@ -28,7 +28,7 @@ public class IndexHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
         Assert.Matches("desc=\"3 documents read, index by-country\"$", (await Node.Get("/v1/indexed?sort=n&limit=3"))["Server-Timing"]);
 
         (await Node.Send("DELETE", "/v1/indexed/_indexes/by-country")).Is(204);
-        (await Node.Send("DELETE", "/v1/indexed/_indexes/by-country")).IsProblem(404, "not-found").Names("index");
+        (await Node.Send("DELETE", "/v1/indexed/_indexes/by-country")).IsProblem(404, "not-found").AssertDetailContains("index");
         (await Node.Get("/v1/indexed/_indexes/by-country")).IsProblem(404, "not-found");
         Assert.Empty((await Node.Get("/v1/indexed/_indexes")).Json.GetProperty("indexes").EnumerateArray());
     }
@@ -64,7 +64,7 @@ public class IndexHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
         var first = (await Node.Put("/v1/keyed/_indexes/i", """{"path":"a"}""", ("Idempotency-Key", "index-1"))).Is(201);
         var again = (await Node.Put("/v1/keyed/_indexes/i", """{"path":"a"}""", ("Idempotency-Key", "index-1"))).Is(201);
 
-        Assert.Equal((first.Member("version"), "true"), (again.Member("version"), again["Idempotency-Replayed"]));
+        Assert.Equal((first.Field("version"), "true"), (again.Field("version"), again["Idempotency-Replayed"]));
         (await Node.Put("/v1/keyed/_indexes/i", """{"path":"b"}""", ("Idempotency-Key", "index-1"))).IsProblem(422, "idempotency-mismatch");
     }
 
@@ -122,8 +122,9 @@ public class IndexHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
             (await leader.Put($"/v1/big/d{i:D3}", $$"""{"n":{{i}}}""")).Is(201);
         }
 
-        var refused = (await leader.Get("/v1/big?sort=-n")).IsProblem(422, "needs-index").Names("PUT /v1/big/_indexes/by-n", "Content-Type: application/json", """{"path":"n"}""");
-        Assert.Equal("sort", refused.Member("parameter"));
+        var refused = (await leader.Get("/v1/big?sort=-n")).IsProblem(422, "needs-index")
+            .AssertDetailContains("PUT /v1/big/_indexes/by-n", "Content-Type: application/json", """{"path":"n"}""");
+        Assert.Equal("sort", refused.Field("parameter"));
         var filtered = (await leader.Get("/v1/big?n[gte]=110")).Is(200);
         Assert.Empty(filtered.Json.GetProperty("items").EnumerateArray());
         Assert.Equal(10, (await leader.Get(filtered["Link"]!.Split('<', '>')[1])).Json.GetProperty("items").GetArrayLength());
@@ -163,7 +164,7 @@ public class IndexHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
             var list = (await Node.Get("/v1/filled?n[lt]=0&sort=n")).Is(200);
             Assert.Matches("desc=\"2 documents read, index over", list["Server-Timing"]);
             Assert.Equal(["a", "z"], list.Json.GetProperty("items").EnumerateArray().Select(item => item.GetProperty("id").GetString()));
-            if (before.Member("state") == "building" && after.Member("state") == "building")
+            if (before.Field("state") == "building" && after.Field("state") == "building")
             {
                 var (from, to) = (before.Json.GetProperty("progress").GetDouble(), after.Json.GetProperty("progress").GetDouble());
                 Assert.True(from is > 0 and < 1 && to >= from && to < 1, $"{before.Text}, then {after.Text}");
@@ -177,9 +178,9 @@ public class IndexHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
     }
 
     /// <summary>As soon as some of it is filled.</summary>
-    private async Task<Answer> Begun(string index)
+    private async Task<TestResponse> Begun(string index)
     {
-        Answer answer = null!;
+        TestResponse answer = null!;
         await Eventually.Holds(async () => (answer = (await Node.Get(index)).Is(200)).Json.GetProperty("progress").GetDouble() > 0);
         return answer;
     }
@@ -194,5 +195,5 @@ public class IndexHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
     }
 
     private static Task Ready(WebNode node, string index) => Eventually.Holds(
-        async () => await node.Get($"/v1/{index}") is { Status: 200 } answer && answer.Member("state") == "ready");
+        async () => await node.Get($"/v1/{index}") is { Status: 200 } answer && answer.Field("state") == "ready");
 }

@@ -6,7 +6,7 @@ namespace RestReplicas.Tests.Api.LeaderRouting;
 
 /// <summary>Followers that forward, before leaders that end, freeze, or do not lead any more.</summary>
 [Collection(WebClusters.Name)]
-public sealed class ForwardingTests(ForwardingTests.Behind fixture) : IClassFixture<ForwardingTests.Behind>
+public sealed class ForwardingTests(ForwardingTests.TrustedProxyCluster fixture) : IClassFixture<ForwardingTests.TrustedProxyCluster>
 {
     private const int Writers = 20;
     private const int AppendsOfEach = 10;
@@ -43,7 +43,7 @@ public sealed class ForwardingTests(ForwardingTests.Behind fixture) : IClassFixt
     [Fact]
     public async Task A_write_without_an_idempotency_key_is_applied_once_if_its_forwarding_follower_becomes_leader()
     {
-        await using var cluster = await WebCluster.Start(3, [.. WebCluster.Patient, .. Forwards]);
+        await using var cluster = await WebCluster.Start(3, [.. WebCluster.LongTimeouts, .. Forwards]);
         var leader = await cluster.Leader();
         var (first, follower, third) = (leader.Name, cluster.Nodes.First(node => node != leader), cluster.Nodes.Last(node => node != leader).Name);
         (await leader.Put("/v1/arrays/x?acks=all", """{"items":[]}""")).Is(201);
@@ -173,7 +173,7 @@ public sealed class ForwardingTests(ForwardingTests.Behind fixture) : IClassFixt
     }
 
     /// <summary>Nodes that redirect, and trust a proxy on this machine.</summary>
-    public sealed class Behind : IAsyncLifetime
+    public sealed class TrustedProxyCluster : IAsyncLifetime
     {
         internal WebCluster Cluster { get; private set; } = null!;
 

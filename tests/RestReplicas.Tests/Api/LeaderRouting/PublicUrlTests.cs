@@ -11,6 +11,6 @@ public sealed class PublicUrlTests : FolderTest
         var url = $"http://{host}:{Ports.Free()}";
         await using var node = await WebNode.StartAlone(Folder, ("Node:PublicUrl", url), ("Node:PublicListen", $"http://127.0.0.1:{Ports.Free()}"));
 
-        Assert.Equal(warns, node.Node.Warnings.Messages.Any(message => message.Names(url, "Node:PublicUrl")));
+        Assert.Equal(warns, node.Node.Warnings.Messages.Any(message => message.ContainsAll(url, "Node:PublicUrl")));
     }
 }

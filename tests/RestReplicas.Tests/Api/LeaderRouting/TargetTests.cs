@@ -5,7 +5,7 @@ namespace RestReplicas.Tests.Api.LeaderRouting;
 /// same as if the leader had been asked.
 /// </summary>
 [Collection(WebClusters.Name)]
-public sealed class TargetTests(ForwardingTests.Behind fixture) : IClassFixture<ForwardingTests.Behind>
+public sealed class TargetTests(ForwardingTests.TrustedProxyCluster fixture) : IClassFixture<ForwardingTests.TrustedProxyCluster>
 {
     private const int Targets = 300;
 
@@ -60,12 +60,12 @@ public sealed class TargetTests(ForwardingTests.Behind fixture) : IClassFixture<
         var before = leader.Node.Status.Applied;
         var answer = await Send(node, method, target, headers);
         var type = answer["Content-Type"];
-        var problem = type == "application/problem+json" ? answer.Member("type") : null;
+        var problem = type == "application/problem+json" ? answer.Field("type") : null;
         var changes = (await leader.Get($"/v1/_changes?since={before}")).Is(200).Json.GetProperty("events").EnumerateArray()
             .SelectMany(e => e.GetProperty("changes").EnumerateArray()).Select(change => $"{change.GetProperty("collection")} {change.GetProperty("id")}");
         return $"{(answer.Status is >= 200 and < 300 ? 200 : answer.Status)} {type} {problem} [{string.Join(", ", changes)}]";
     }
 
-    private static Task<Answer> Send(WebNode node, string method, string target, params (string Name, string Value)[] headers) =>
+    private static Task<TestResponse> Send(WebNode node, string method, string target, params (string Name, string Value)[] headers) =>
         node.SendRaw(method, target, method == "PUT" ? WebNode.Content("{}") : null, headers);
 }

@@ -17,7 +17,7 @@ public sealed class LargeResultTests : FolderTest
     [InlineData(3)]
     public async Task Small_requests_with_large_results_produce_log_entries_within_the_replication_message_limit(int seed)
     {
-        await using var node = await PatientNode.Start(
+        await using var node = await LongTimeoutNode.Start(
             Folder, ("Documents:MaxBytes", $"{MaxBytes}"), ("Documents:MaxBatchBytes", "120000"), ("Replication:BatchBytes", "800000"), ("Replication:MessageBytes", "1048576"));
         var random = new Random(seed);
         var term = node.Node.Status.View.Term;
@@ -36,8 +36,8 @@ public sealed class LargeResultTests : FolderTest
                     do
                     {
                         var answer = (await node.Send("PATCH", $"/v1/c?n[gte]=0{cursor}", WebNode.Json(System.Text.Encoding.UTF8.GetBytes(patch)))).Is(200);
-                        changed += int.Parse(answer.Member("patched")!, CultureInfo.InvariantCulture) + int.Parse(answer.Member("unfit")!, CultureInfo.InvariantCulture);
-                        cursor = answer.Member("next") is { } next ? $"&cursor={next}" : "";
+                        changed += int.Parse(answer.Field("patched")!, CultureInfo.InvariantCulture) + int.Parse(answer.Field("unfit")!, CultureInfo.InvariantCulture);
+                        cursor = answer.Field("next") is { } next ? $"&cursor={next}" : "";
                     }
                     while (cursor.Length > 0);
                     Assert.True(changed == Documents, name);
@@ -71,6 +71,6 @@ public sealed class LargeResultTests : FolderTest
     }
 
     /// <summary>Done, or refused because of the documents: none of them was too much for the log.</summary>
-    private static void IsBounded(Answer answer, string name) =>
+    private static void IsBounded(TestResponse answer, string name) =>
         Assert.True(answer.Status is 200 or 201 || answer.IsProblem(422, "patch-unprocessable").Status == 422, $"{name}: {answer.Text}");
 }

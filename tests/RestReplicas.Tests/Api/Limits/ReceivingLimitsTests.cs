@@ -55,7 +55,8 @@ public sealed class ReceivingLimitsTests(ReceivingLimitsTests.SmallNode small) :
     {
         var content = WebNode.Content(body ?? $"[{new string(' ', 2 << 20)}]", type);
 
-        (await small.Node.Send("POST", "/v1/books", content)).Is(status).Names($"restreplicas import FILE --to {small.Node.Url} --collection books");
+        (await small.Node.Send("POST", "/v1/books", content)).Is(status)
+            .AssertDetailContains($"restreplicas import FILE --to {small.Node.Url} --collection books");
     }
 
     [Theory]
@@ -78,7 +79,7 @@ public sealed class ReceivingLimitsTests(ReceivingLimitsTests.SmallNode small) :
         await small.Node.Put("/v1/arrays/x", $$"""{"a":[1{{string.Concat(Enumerable.Repeat(",1", 10_000))}}]}""");
         var patch = $"[{string.Join(',', Enumerable.Repeat("""{"op":"add","path":"/a/0","value":1},{"op":"copy","from":"/a","path":"/b"}""", 100))}]";
 
-        (await small.Node.Patch("/v1/arrays/x", patch)).IsProblem(413, "too-large").Names("Documents:MaxPatchWork");
+        (await small.Node.Patch("/v1/arrays/x", patch)).IsProblem(413, "too-large").AssertDetailContains("Documents:MaxPatchWork");
     }
 
     [Fact]
@@ -91,9 +92,9 @@ public sealed class ReceivingLimitsTests(ReceivingLimitsTests.SmallNode small) :
         }
 
         (await Patch(1)).Is(200);
-        (await Patch(10)).IsProblem(413, "too-large").Names("Documents:MaxPatchWork");
+        (await Patch(10)).IsProblem(413, "too-large").AssertDetailContains("Documents:MaxPatchWork");
 
-        Task<Answer> Patch(int many) => small.Node.Post("/v1/_batch", $$"""
+        Task<TestResponse> Patch(int many) => small.Node.Post("/v1/_batch", $$"""
             {"operations":[{{string.Join(',', Enumerable.Range(0, many).Select(i => $$"""{"op":"patch","collection":"together","id":"d{{i}}","patch":{{changes}}}"""))}}]}
             """);
     }

@@ -71,14 +71,14 @@ public class CommonListTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixt
         foreach (var (query, count) in new[] { ("limit=5", "30"), ("n[lt]=20&limit=5", "20"), ("n[lt]=20&sort=-n&limit=5", "20"), ("n=5", "1"), ("n=99", "0"), (".id[prefix]=d1&limit=1", "10") })
         {
             var page = (await Node.Get($"/v1/counted?{query}", ("Prefer", "count=exact"))).Is(200);
-            Assert.Equal((count, "True", "count=exact"), (page.Member("count"), page.Member("countIsExact"), page["Preference-Applied"]));
+            Assert.Equal((count, "True", "count=exact"), (page.Field("count"), page.Field("countIsExact"), page["Preference-Applied"]));
             if (page["Link"] is { } link)
             {
-                Assert.Equal(count, (await Node.Get(link.Split('<', '>')[1], ("Prefer", "respond-async, count=exact"))).Member("count"));
+                Assert.Equal(count, (await Node.Get(link.Split('<', '>')[1], ("Prefer", "respond-async, count=exact"))).Field("count"));
             }
         }
 
-        Assert.Null((await Node.Get("/v1/counted?limit=5")).Member("count"));
+        Assert.Null((await Node.Get("/v1/counted?limit=5")).Field("count"));
         Assert.Equal("20", (await Node.Send("HEAD", "/v1/counted?n[lt]=20&limit=1", ("Prefer", "count=exact"))).Is(200)["X-Total-Count"]);
     }
 

@@ -94,7 +94,7 @@ public class HintTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
         var page = (await Node.Get($"/v1/hinted?{query}")).Is(200);
 
         Assert.Equal(2, page.Json.GetProperty("items").GetArrayLength());
-        Assert.Matches(" 2 documents .*" + hint, page.Member("hint"));
+        Assert.Matches(" 2 documents .*" + hint, page.Field("hint"));
     }
 
     [Theory]
@@ -115,7 +115,7 @@ public class HintTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
     [InlineData("address[zip]=0123", @"address\.zip")]
     [InlineData("tags[0]=red", @"tags\.0")]
     public async Task Query_syntax_from_another_API_gets_400_with_the_correct_syntax(string query, string hint) =>
-        Assert.Matches(hint, (await Node.Get($"/v1/hinted?{query}")).IsProblem(400, "invalid-request").Member("detail"));
+        Assert.Matches(hint, (await Node.Get($"/v1/hinted?{query}")).IsProblem(400, "invalid-request").Field("detail"));
 
     [Theory]
     [InlineData("_=1718000000000")]
@@ -143,7 +143,7 @@ public class HintTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
 
         var page = (await Node.Get($"/v1/hinted{query}")).Is(200);
 
-        Assert.True(page.Member("hint") is null || query.Contains("_ts", StringComparison.Ordinal), page.Text);
+        Assert.True(page.Field("hint") is null || query.Contains("_ts", StringComparison.Ordinal), page.Text);
     }
 
     [Theory]
@@ -156,7 +156,7 @@ public class HintTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
 
         var page = (await Node.Get(url)).Is(200);
 
-        Assert.True(hint is null ? page.Member("hint") is null : page.Member("hint")!.Contains(hint, StringComparison.Ordinal), page.Text);
+        Assert.True(hint is null ? page.Field("hint") is null : page.Field("hint")!.Contains(hint, StringComparison.Ordinal), page.Text);
     }
 
     [Theory]
@@ -173,7 +173,7 @@ public class HintTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
     {
         var answer = method == "GET" ? await Node.Get(url) : await Node.Send(method, url, WebNode.Json("{}"u8.ToArray()));
 
-        answer.Is(status).Names(said);
+        answer.Is(status).AssertDetailContains(said);
     }
 
     [Fact]
@@ -182,7 +182,7 @@ public class HintTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
         await Node.Put("/v1/sparse/a", "{}");
         await Node.Put("/v1/sparse/b", """{"n":1}""");
 
-        Assert.Null((await Node.Get("/v1/sparse?sort=n&limit=1")).Is(200).Member("hint"));
+        Assert.Null((await Node.Get("/v1/sparse?sort=n&limit=1")).Is(200).Field("hint"));
     }
 
     [Fact]
@@ -193,7 +193,7 @@ public class HintTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
         foreach (var query in new[] { "page=2", "_type=book", "_=5", "order.id=7", "sort=page", "fields=_type" })
         {
             var page = (await Node.Get($"/v1/paged?{query}")).Is(200);
-            Assert.Equal((1, null), (page.Json.GetProperty("items").GetArrayLength(), page.Member("hint")));
+            Assert.Equal((1, null), (page.Json.GetProperty("items").GetArrayLength(), page.Field("hint")));
         }
     }
 
@@ -202,7 +202,7 @@ public class HintTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
         await Store();
         var page = (await Node.Get($"/v1/hinted?{query}")).Is(200);
         Assert.Equal("[]", page.Json.GetProperty("items").GetRawText());
-        return page.Member("hint") ?? "";
+        return page.Field("hint") ?? "";
     }
 
     private async Task Store()

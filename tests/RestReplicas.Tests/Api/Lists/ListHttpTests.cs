@@ -38,12 +38,12 @@ public class ListHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtur
     {
         await Store("asked", "{}", "{}", "{}");
         const string Filters = "b[exists]=false&a[exists]=false";
-        var next = (await Node.Get($"/v1/asked?limit=1&sort=n&{Filters}")).Member("next");
+        var next = (await Node.Get($"/v1/asked?limit=1&sort=n&{Filters}")).Field("next");
 
         (await Node.Get($"/v1/asked?a[exists]=false&limit=2&fields=n&b[exists]=false&sort=n&cursor={next}")).Is(200);
         foreach (var other in new[] { "asked?", "asked?sort=-n&", "asked?sort=n&c=1&", "others?sort=n&" })
         {
-            Assert.Equal("cursor", (await Node.Get($"/v1/{other}{Filters}&cursor={next}")).IsProblem(400, "invalid-request").Member("parameter"));
+            Assert.Equal("cursor", (await Node.Get($"/v1/{other}{Filters}&cursor={next}")).IsProblem(400, "invalid-request").Field("parameter"));
         }
     }
 

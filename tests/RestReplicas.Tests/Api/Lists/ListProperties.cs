@@ -68,7 +68,7 @@ public class ListProperties
             (from document in Documents from filter in Filters select (document, filter)).ToArbitrary(),
             tried => Parse(tried.filter).Holds(new ListedDocument("x", default, 0, System.Text.Encoding.UTF8.GetBytes(tried.document)))
                 == NaiveList.Holds(tried.document, tried.filter.Path, tried.filter.Relation, tried.filter.Value))
-        .Holds(5000);
+        .CheckWithSeed(5000);
 
     [Theory]
     [InlineData]
@@ -152,10 +152,10 @@ public class ListProperties
         Compare(world, documents, FiltersOf(times), before);
 
         OpenWith(room: 0); // indexes wait for it
-        await Eventually.Holds(() => world.IsLow);
+        await Eventually.Holds(() => world.IsLowOnSpace);
         var cursor = before == ClusterLevel.First ? "2026-12-31T12:00:00Z" : "2026-12-31T12:00:00\0";
         Assert.IsType<ListPage>(After(cursor));
-        await world.Raise(level);
+        await world.RaiseLevel(level);
         Assert.IsType<ListResult.OtherOrder>(After(cursor));
         Assert.IsType<ListPage>(After("2026-12-31T12:00:00\0", hasShortOffsets: level >= ClusterLevel.ShortOffsets));
         Assert.IsType<ListPage>(After("text"));
@@ -219,7 +219,7 @@ public class ListProperties
                 found.Sort((a, b) => NaiveList.Compare(a, b, tried.Sort));
                 Assert.Equal(found.Select(d => d.Id), Walk(world, tried.Filters, tried.Sort, tried.Limits));
             })
-        .Holds(tries);
+        .CheckWithSeed(tries);
     }
 
     /// <summary>
@@ -286,7 +286,7 @@ public class ListProperties
                 var list = ListRequest.Read(query, "things", new());
                 Assert.NotEqual(list is null, query.Finish() is null);
             })
-        .Holds(3000);
+        .CheckWithSeed(3000);
     }
 
     private static Filter Parse((string Path, string Relation, string Value) filter) =>

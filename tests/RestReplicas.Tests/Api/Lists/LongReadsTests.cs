@@ -73,9 +73,10 @@ public class LongReadsTests
         try
         {
             await Eventually.Holds(() => taken.IsSet);
-            (await node.Get("/v1/things?name[like]=ida&timeout=50")).IsProblem(429, "overloaded").Names("timeout expired");
-            (await node.Get("/v1/things/_summary?timeout=50")).IsProblem(429, "overloaded").Names("timeout expired");
-            (await node.Send("DELETE", "/v1/things?name=Ida&timeout=50")).IsProblem(429, "overloaded").Names("nothing was written");
+            (await node.Get("/v1/things?name[like]=ida&timeout=50")).IsProblem(429, "overloaded").AssertDetailContains("timeout expired");
+            (await node.Get("/v1/things/_summary?timeout=50")).IsProblem(429, "overloaded").AssertDetailContains("timeout expired");
+            (await node.Send("DELETE", "/v1/things?name=Ida&timeout=50")).IsProblem(429, "overloaded")
+                .AssertDetailContains("nothing was written");
             Assert.Contains("Ida", (await node.Get("/v1/things?name=Ida")).Is(200).Text, StringComparison.Ordinal);
         }
         finally

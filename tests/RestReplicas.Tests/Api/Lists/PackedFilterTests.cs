@@ -18,7 +18,7 @@ public sealed class PackedFilterTests(WebNodeFixture fixture) : IClassFixture<We
     {
         await Fill("listed");
 
-        Assert.Equal(ids, (await Node.Get($"/v1/listed?{Packed(filters)}")).Each("id"));
+        Assert.Equal(ids, (await Node.Get($"/v1/listed?{Packed(filters)}")).JoinItemField("id"));
     }
 
     [Fact]
@@ -30,8 +30,8 @@ public sealed class PackedFilterTests(WebNodeFixture fixture) : IClassFixture<We
         var first = await Node.Get($"/v1/paged?{query}&limit=1");
         var second = await Node.Get(first["Link"]!.Split('<', '>')[1]);
 
-        Assert.Equal(("b", "c"), (first.Each("id"), second.Each("id")));
-        Assert.Equal("2", (await Node.Get($"/v1/paged/_summary?{query}")).Each("count"));
+        Assert.Equal(("b", "c"), (first.JoinItemField("id"), second.JoinItemField("id")));
+        Assert.Equal("2", (await Node.Get($"/v1/paged/_summary?{query}")).JoinItemField("count"));
     }
 
     [Fact]
@@ -40,13 +40,13 @@ public sealed class PackedFilterTests(WebNodeFixture fixture) : IClassFixture<We
         await Fill("changed");
 
         (await Node.Merge($"/v1/changed?{Packed("pages[lt]=200")}", """{"thin":true}""")).Is(200);
-        Assert.Equal("a", (await Node.Get("/v1/changed?thin=true")).Each("id"));
+        Assert.Equal("a", (await Node.Get("/v1/changed?thin=true")).JoinItemField("id"));
 
         var deleted = (await Node.Send("DELETE", $"/v1/changed?{Packed("pages[gte]=200")}")).Is(200);
-        Assert.Equal("a", (await Node.Get("/v1/changed")).Each("id"));
+        Assert.Equal("a", (await Node.Get("/v1/changed")).JoinItemField("id"));
 
         (await Node.Send("POST", $"/v1/changed/_restore?.at={deleted["Replica-At"]}&{Packed("pages=300")}")).Is(200);
-        Assert.Equal("a,c", (await Node.Get("/v1/changed")).Each("id"));
+        Assert.Equal("a,c", (await Node.Get("/v1/changed")).JoinItemField("id"));
     }
 
     [Theory]
@@ -61,7 +61,7 @@ public sealed class PackedFilterTests(WebNodeFixture fixture) : IClassFixture<We
 
         (await Node.Send("DELETE", $"/v1/{collection}?{others}{Packed(filters)}")).Is(status);
 
-        Assert.Equal(remaining, (await Node.Get($"/v1/{collection}")).Each("id"));
+        Assert.Equal(remaining, (await Node.Get($"/v1/{collection}")).JoinItemField("id"));
     }
 
     [Theory]
@@ -74,7 +74,7 @@ public sealed class PackedFilterTests(WebNodeFixture fixture) : IClassFixture<We
     {
         var answer = await Node.Send("POST", $"/v1/refused/_restore?.at=2026-01-01&{Packed(filters)}");
 
-        Assert.Equal(parameter, answer.IsProblem(400, "invalid-request").Member("parameter"));
+        Assert.Equal(parameter, answer.IsProblem(400, "invalid-request").Field("parameter"));
     }
 
     [Fact]
@@ -84,8 +84,8 @@ public sealed class PackedFilterTests(WebNodeFixture fixture) : IClassFixture<We
         await Node.Put("/v1/searches/saved", """{"filters":"pages=100"}""");
         await Node.Put("/v1/searches/other", """{"pages":100}""");
 
-        Assert.Equal("saved", (await Node.Get("/v1/searches?filters=pages%3D100")).Each("id"));
-        Assert.Contains(".filters", (await Node.Get("/v1/hinted?filters=pages%3D100")).Member("hint"), StringComparison.Ordinal);
+        Assert.Equal("saved", (await Node.Get("/v1/searches?filters=pages%3D100")).JoinItemField("id"));
+        Assert.Contains(".filters", (await Node.Get("/v1/hinted?filters=pages%3D100")).Field("hint"), StringComparison.Ordinal);
     }
 
     private static string Packed(string filters) => $".filters={Uri.EscapeDataString(filters)}";

@@ -72,7 +72,7 @@ public class SummaryOptionTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
     [Fact]
     public async Task A_multi_page_aggregation_omits_averages_and_its_cursor_requires_the_same_time_zone()
     {
-        var directory = Leftovers.CreateFolder();
+        var directory = TemporaryFolders.CreateFolder();
         await using (var node = await WebNode.StartAlone(directory.FullName, ("Documents:MaxScan", "1000")))
         {
             foreach (var part in Enumerable.Range(0, 1001).Chunk(1000))
@@ -83,8 +83,8 @@ public class SummaryOptionTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
 
             const string Url = "/v1/c/_summary?group=.updatedAt[year]&.avg=n";
             var first = (await node.Get($"{Url}&.zone=UTC")).Is(200);
-            List<Answer> pages = [first];
-            while (pages[^1].Member("next") is { } next)
+            List<TestResponse> pages = [first];
+            while (pages[^1].Field("next") is { } next)
             {
                 pages.Add((await node.Get($"{Url}&.zone=UTC&cursor={next}")).Is(200));
             }
@@ -92,9 +92,9 @@ public class SummaryOptionTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
             var items = pages.SelectMany(page => page.Json.GetProperty("items").EnumerateArray()).ToList();
             Assert.Equal(2002, items.Sum(item => item.GetProperty("sum").GetProperty("n").GetInt32()));
             Assert.DoesNotContain(items, item => item.TryGetProperty("avg", out _));
-            Assert.All(pages, page => Assert.Contains("several pages", page.Member("hint"), StringComparison.Ordinal));
-            Assert.Equal("cursor", (await node.Get($"{Url}&cursor={first.Member("next")}")).IsProblem(400, "invalid-request")
-                .Member("parameter"));
+            Assert.All(pages, page => Assert.Contains("several pages", page.Field("hint"), StringComparison.Ordinal));
+            Assert.Equal("cursor", (await node.Get($"{Url}&cursor={first.Field("next")}")).IsProblem(400, "invalid-request")
+                .Field("parameter"));
         }
 
         directory.Delete(recursive: true);
@@ -111,8 +111,8 @@ public class SummaryOptionTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
     [InlineData("group=at[day]&.tz=UTC", ".tz", ".zone=")]
     [InlineData(".sum=price", ".sum", "sum=price")]
     public async Task An_invalid_aggregation_option_gets_400_with_advice(string query, string parameter, string advice) =>
-        Assert.Equal(parameter, (await Node.Get($"/v1/c/_summary?{query}")).IsProblem(400, "invalid-request").Names(advice)
-            .Member("parameter"));
+        Assert.Equal(parameter, (await Node.Get($"/v1/c/_summary?{query}")).IsProblem(400, "invalid-request").AssertDetailContains(advice)
+            .Field("parameter"));
 
     [Theory]
     [InlineData("sales/_summary?avg=price", ".avg=price")]
@@ -133,7 +133,7 @@ public class SummaryOptionTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
     public async Task An_aggregation_that_finds_no_groups_or_numbers_gets_a_hint(string request, string? hint)
     {
         await Node.Put("/v1/sales/a", """{"at":"2026-12-22","price":1,"text":"19.90","zone":"north","tags":["a"]}""");
-        var found = (await Node.Get($"/v1/{request}")).Is(200).Member("hint");
+        var found = (await Node.Get($"/v1/{request}")).Is(200).Field("hint");
         Assert.True(hint is null ? found is null : found?.Contains(hint, StringComparison.Ordinal) == true, found);
     }
 

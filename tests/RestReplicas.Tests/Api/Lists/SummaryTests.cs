@@ -46,7 +46,7 @@ public class SummaryTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
 
                 Assert.Equal(expected, Walk(world, tried.groups, tried.filter, tried.rows));
             })
-        .Holds(200);
+        .CheckWithSeed(200);
     }
 
     [Fact]
@@ -82,7 +82,7 @@ public class SummaryTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
         var first = (await Node.Get("/v1/groups/_summary?group=n")).Is(200);
 
         Assert.Equal(10_000, first.Json.GetProperty("items").GetArrayLength());
-        Assert.Equal("""{"items":[{"by":{"n":10000},"count":1}],"next":null}""", (await Node.Get($"/v1/groups/_summary?group=n&cursor={first.Member("next")}")).Text);
+        Assert.Equal("""{"items":[{"by":{"n":10000},"count":1}],"next":null}""", (await Node.Get($"/v1/groups/_summary?group=n&cursor={first.Field("next")}")).Text);
     }
 
     [Theory]
@@ -96,7 +96,7 @@ public class SummaryTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
     [InlineData("limit=5", "limit")]
     [InlineData("cursor=AAAA", "cursor")]
     public async Task An_invalid_aggregation_parameter_gets_400_naming_the_parameter(string query, string parameter) =>
-        Assert.Equal(parameter, (await Node.Get($"/v1/nights/_summary?{query}")).IsProblem(400, "invalid-request").Member("parameter"));
+        Assert.Equal(parameter, (await Node.Get($"/v1/nights/_summary?{query}")).IsProblem(400, "invalid-request").Field("parameter"));
 
     [Fact]
     public async Task A_document_id_may_differ_from_the_summary_route_only_in_case()

@@ -62,7 +62,9 @@ public sealed class LeaderSpreaderTests : FolderTest, IAsyncLifetime
         var next = (await _cluster.Leader()).Name;
         Assert.NotEqual("n1", next);
         var told = (await _cluster["n1"].Get("/cluster/history?event=transfer")).Json.GetProperty("items")[0];
-        Assert.Equal((next, true), (told.GetProperty("to").GetString(), told.GetProperty("why").GetString().Names("n1 leads 2 ", $"{next} none")));
+        Assert.Equal(
+            (next, true),
+            (told.GetProperty("to").GetString(), told.GetProperty("why").GetString().ContainsAll("n1 leads 2 ", $"{next} none")));
 
         // Who asked n1 for its leader finds it without n1, too, and after a while in which nobody answered.
         using var others = new NeighbourClusters(new() { Neighbours = { ["restreplicas"] = _cluster["n1"].Url } }, _cluster["n1"].Services.GetRequiredService<NodeCredentials>());

@@ -18,8 +18,8 @@ public sealed class AuthorTests
         await follower.CatchesUpWith(leader);
 
         Assert.Equal("shop/J%C3%B6rg%2Fa%2Bb", (await follower.Get("/v1/orders/a", Shop)).Is(200)["Replica-Updated-By"]);
-        Assert.Equal("shop/Jörg/a+b,office", (await follower.Get("/v1/orders", Shop)).Each("updatedBy"));
-        Assert.Equal("shop", (await follower.Get("/v1/orders/c/_versions", Shop)).Each("deletedBy"));
+        Assert.Equal("shop/Jörg/a+b,office", (await follower.Get("/v1/orders", Shop)).JoinItemField("updatedBy"));
+        Assert.Equal("shop", (await follower.Get("/v1/orders/c/_versions", Shop)).JoinItemField("deletedBy"));
         var feed = (await follower.Get("/v1/orders/_changes?since=0", Shop)).Is(200).Json.GetProperty("events");
         Assert.Equal("office", feed[1].GetProperty("changes")[0].GetProperty("updatedBy").GetString());
         Assert.Equal("shop", feed[3].GetProperty("changes")[0].GetProperty("deletedBy").GetString());
@@ -42,9 +42,9 @@ public sealed class AuthorTests
         await Eventually.Holds(() => node.Reader.Indexes("orders").Indexes is [{ Progress: null }]);
         (await node.Put("/v1/orders/a", "{}", Shop, ("Replica-Actor", "ann"))).Is(200);
 
-        Assert.Equal(ids, (await node.Get($"/v1/orders?{query}", Shop)).Each("id"));
+        Assert.Equal(ids, (await node.Get($"/v1/orders?{query}", Shop)).JoinItemField("id"));
         (await node.Send("DELETE", "/v1/orders/_indexes/by", Office)).Is(204);
-        Assert.Equal(ids, (await node.Get($"/v1/orders?{query}", Shop)).Each("id"));
+        Assert.Equal(ids, (await node.Get($"/v1/orders?{query}", Shop)).JoinItemField("id"));
     }
 
     [Fact]
@@ -58,12 +58,12 @@ public sealed class AuthorTests
         (await node.Send("DELETE", "/v1/orders?all=true", Office, ("Replica-Actor", "bo"))).Is(200);
         (await node.Put("/v1/orders/b", "{}", Shop)).Is(201);
 
-        Assert.Equal("office/bo", (await node.Get("/v1/orders/a/_versions", Shop)).Each("deletedBy"));
+        Assert.Equal("office/bo", (await node.Get("/v1/orders/a/_versions", Shop)).JoinItemField("deletedBy"));
         await Eventually.Holds(() => !node.Reader.Emptied().Collections.Any());
-        Assert.Equal("office/bo", (await node.Get("/v1/orders/a/_versions", Shop)).Each("deletedBy"));
-        Assert.Equal("-,office/bo", (await node.Get("/v1/orders/b/_versions", Shop)).Each("deletedBy"));
+        Assert.Equal("office/bo", (await node.Get("/v1/orders/a/_versions", Shop)).JoinItemField("deletedBy"));
+        Assert.Equal("-,office/bo", (await node.Get("/v1/orders/b/_versions", Shop)).JoinItemField("deletedBy"));
         var page = (await node.Get($"/v1/orders/_changes?since={since}", Shop)).Is(200);
-        Assert.Equal("""{"orders":"office/bo"}""", page.Member("emptiedBy"));
+        Assert.Equal("""{"orders":"office/bo"}""", page.Field("emptiedBy"));
         var changes = page.Json.GetProperty("events").EnumerateArray().SelectMany(told => told.GetProperty("changes").EnumerateArray());
         var removal = changes.Single(change => change.GetProperty("id").GetString() == "a");
         Assert.Equal("office/bo", removal.GetProperty("deletedBy").GetString());
@@ -82,7 +82,7 @@ public sealed class AuthorTests
         foreach (var actor in (string[])["100%", "%zz", "%ff", "a%00b", "a%0Ab", new string('a', 129), $"{longest}a"])
         {
             var refusal = await node.Put("/v1/orders/a", "{}", Shop, ("Replica-Actor", actor));
-            Assert.Equal("Replica-Actor", refusal.IsProblem(400, "invalid-request").Member("parameter"));
+            Assert.Equal("Replica-Actor", refusal.IsProblem(400, "invalid-request").Field("parameter"));
         }
 
         (await node.Put("/v1/orders/a", "{}", Shop, ("Replica-Actor", longest))).Is(201);
@@ -99,7 +99,7 @@ public sealed class AuthorTests
 
         (await node.Send("DELETE", "/v1/orders/a/_versions", Office)).Is(204);
 
-        Assert.Equal("shop/ann", (await node.Get("/v1/orders/a/_versions", Shop)).Each("updatedBy"));
+        Assert.Equal("shop/ann", (await node.Get("/v1/orders/a/_versions", Shop)).JoinItemField("updatedBy"));
         var events = await node.Get("/cluster/history?event=access", Office);
         Assert.Contains("""
             "key":"office","request":"DELETE /v1/orders/a/_versions","status":204
@@ -110,6 +110,6 @@ public sealed class AuthorTests
     {
         var keys = ApiKeys.Settings("shop", "read,write").Concat(ApiKeys.Settings("office", "read,write,monitor,admin"));
         var settings = keys.Select(setting => (setting.Key.Replace("__", ":", StringComparison.Ordinal), setting.Value));
-        return PastRequests.StartExact(voters, [("Writes:OnFollower", "Forward"), .. settings]);
+        return HistoryRequests.StartAtExactUndoLevel(voters, [("Writes:OnFollower", "Forward"), .. settings]);
     }
 }

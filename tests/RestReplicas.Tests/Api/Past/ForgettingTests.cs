@@ -10,7 +10,7 @@ public sealed class ForgettingTests
     [Fact]
     public async Task After_its_history_is_erased_no_node_returns_the_content_of_a_deleted_document()
     {
-        await using var cluster = await PastRequests.StartExact(3);
+        await using var cluster = await HistoryRequests.StartAtExactUndoLevel(3);
         var leader = await cluster.Leader();
         var follower = await cluster.Follower();
         var since = (await leader.Put("/v1/guests/other", """{"name":"Stays"}""")).Is(201)["Replica-Position"];
@@ -46,7 +46,7 @@ public sealed class ForgettingTests
     [Fact]
     public async Task Erasing_a_documents_history_keeps_its_current_and_later_versions_in_the_feed()
     {
-        await using var cluster = await PastRequests.StartExact(1);
+        await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1);
         var node = await cluster.Leader();
         (await node.Put("/v1/guests/g", $$"""{"name":"{{Name}}"}""")).Is(201);
         (await node.Put("/v1/guests/g", "{}")).Is(200);
@@ -63,7 +63,7 @@ public sealed class ForgettingTests
     [InlineData(200, 100)]
     public async Task A_backup_after_erasing_a_document_has_none_of_its_content_but_keeps_recent_idempotency_keys(int versions, int bytes)
     {
-        await using var cluster = await PastRequests.StartExact(1);
+        await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1);
         var node = await cluster.Leader();
         for (var i = 0; i < versions; i++)
         {
@@ -83,11 +83,11 @@ public sealed class ForgettingTests
         await File.WriteAllBytesAsync(file, backup, Cancelled);
         DataDirectory.Recover(Path.Combine(folder, "n1"), file, "restored", new("n1"), _ => { }, force: false);
         await using var restored = await WebNode.StartAlone(folder, ("Cluster:Name", "restored"));
-        Assert.Equal(created.Member("id"), (await restored.Post("/v1/orders", "{}", key)).Is(201).Member("id"));
-        Assert.Equal("/ann", (await restored.Get("/v1/orders")).Each("updatedBy"));
+        Assert.Equal(created.Field("id"), (await restored.Post("/v1/orders", "{}", key)).Is(201).Field("id"));
+        Assert.Equal("/ann", (await restored.Get("/v1/orders")).JoinItemField("updatedBy"));
     }
 
-    private static string Changes(Answer page) => string.Join(
+    private static string Changes(TestResponse page) => string.Join(
         ',',
         from told in page.Is(200).Json.GetProperty("events").EnumerateArray()
         from change in told.GetProperty("changes").EnumerateArray()

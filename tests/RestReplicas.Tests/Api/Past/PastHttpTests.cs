@@ -17,7 +17,7 @@ public sealed class PastHttpTests
         (await leader.Put("/v1/bookings/_indexes/rooms", """{"path":"room"}""")).Is(201);
 
         var accident = (await leader.Send("DELETE", $"/v1/bookings?{August}")).Is(200);
-        Assert.Equal("40", accident.Member("deleted"));
+        Assert.Equal("40", accident.Field("deleted"));
         var before = accident["Replica-At"]!;
         (await leader.Put("/v1/bookings/b07", """{"arrival":"2027-08-07","guest":"new"}""")).Is(201);
         (await leader.Put("/v1/bookings/later", """{"arrival":"2027-08-30"}""")).Is(201);
@@ -25,7 +25,7 @@ public sealed class PastHttpTests
         {
             await node.CatchesUpWith(leader);
             var then = (await node.Get($"/v1/bookings?.at={before}&{August}&sort=-room&limit=3", ("Prefer", "count=exact"))).Is(200);
-            Assert.Equal(("40", "b40,b39,b38"), (then.Member("count"), Ids(then)));
+            Assert.Equal(("40", "b40,b39,b38"), (then.Field("count"), Ids(then)));
             Assert.Equal(then.Text, (await node.Get($"/v1/bookings?.at={then["Replica-At"]}&{August}&sort=-room&limit=3", ("Prefer", "count=exact"))).Is(200).Text);
             Assert.Equal("""{"arrival":"2027-08-07","room":7}""", (await node.Get($"/v1/bookings/b07?.at={before}")).Is(200).Text);
             (await node.Get($"/v1/bookings/later?.at={before}")).IsProblem(404, "not-found");
@@ -34,7 +34,7 @@ public sealed class PastHttpTests
 
         var restore = $"/v1/bookings/_restore?.at={before}&{August}";
         var preview = (await leader.Send("POST", $"{restore}&preview=true&limit=1000")).Is(200);
-        Assert.Equal((39, "39"), (preview.Json.GetProperty("items").GetArrayLength(), preview.Member("count")));
+        Assert.Equal((39, "39"), (preview.Json.GetProperty("items").GetArrayLength(), preview.Field("count")));
         var key = ("Idempotency-Key", "cure");
         Assert.Equal(
             """{"restored":39,"changed":1,"conflicts":0,"conflicting":[],"invalid":0,"next":null}""",
@@ -45,8 +45,8 @@ public sealed class PastHttpTests
         Assert.Equal(
             """{"restored":0,"changed":1,"conflicts":0,"conflicting":[],"invalid":0,"next":null}""",
             (await leader.Send("POST", restore)).Is(200).Text);
-        Assert.Equal("new", (await leader.Get("/v1/bookings/b07")).Member("guest"));
-        Assert.Equal("41", (await leader.Get("/v1/bookings", ("Prefer", "count=exact"))).Member("count"));
+        Assert.Equal("new", (await leader.Get("/v1/bookings/b07")).Field("guest"));
+        Assert.Equal("41", (await leader.Get("/v1/bookings", ("Prefer", "count=exact"))).Field("count"));
     }
 
     [Fact]
@@ -57,7 +57,7 @@ public sealed class PastHttpTests
         await Book(node, "rooms", 1, 20);
         (await node.Put("/v1/rooms/_indexes/rooms", """{"path":"room"}""")).Is(201);
         var wrong = (await node.Send("PATCH", $"/v1/rooms?{August}", WebNode.Json("""{"room":0}"""u8.ToArray()))).Is(200);
-        Assert.Equal("20", wrong.Member("patched"));
+        Assert.Equal("20", wrong.Field("patched"));
         await Task.Delay(10, TestContext.Current.CancellationToken); // times have milliseconds
         var until = DateTimeOffset.UtcNow;
         await Task.Delay(10, TestContext.Current.CancellationToken);
@@ -69,7 +69,7 @@ public sealed class PastHttpTests
         Assert.Equal(
             """{"restored":18,"changed":1,"conflicts":0,"conflicting":[],"invalid":0,"next":null}""",
             (await node.Send("POST", restore)).Is(200).Text);
-        Assert.Equal(("33", "2"), ((await node.Get("/v1/rooms/b03")).Member("room"), (await node.Get("/v1/rooms/b02")).Member("room")));
+        Assert.Equal(("33", "2"), ((await node.Get("/v1/rooms/b03")).Field("room"), (await node.Get("/v1/rooms/b02")).Field("room")));
         (await node.Get("/v1/rooms/b04")).IsProblem(404, "not-found");
 
         var versions = (await node.Get("/v1/rooms/b02/_versions")).Is(200).Json.GetProperty("items").EnumerateArray().ToList();
@@ -106,8 +106,8 @@ public sealed class PastHttpTests
         var restore = $"/v1/rooms/_restore?.at={accident["Replica-At"]}";
         (string, string)[] headers = hasKey ? [("Idempotency-Key", "cure")] : [];
         var first = (await node.Send("POST", restore, headers)).Is(200);
-        Assert.Equal($"{documents}", first.Member("restored"));
-        Assert.NotNull(first.Member("next"));
+        Assert.Equal($"{documents}", first.Field("restored"));
+        Assert.NotNull(first.Field("next"));
         if (hasKey)
         {
             (await node.Send("DELETE", "/v1/rooms/kept")).Is(204);
@@ -115,10 +115,10 @@ public sealed class PastHttpTests
             (await node.Get("/v1/rooms/kept")).Is(404);
         }
 
-        var rest = $"{restore}&cursor={first.Member("next")}";
+        var rest = $"{restore}&cursor={first.Field("next")}";
         var refusal = await node.Send("POST", rest, headers);
-        refusal.IsProblem(409, "refused").Names($"index '{deleted[freeIndexes]}'", "16 indexes");
-        Assert.Equal("none", refusal.Member("outcome"));
+        refusal.IsProblem(409, "refused").AssertDetailContains($"index '{deleted[freeIndexes]}'", "16 indexes");
+        Assert.Equal("none", refusal.Field("outcome"));
 
         (await node.Send("DELETE", "/v1/rooms/_indexes/new0")).Is(204);
         (await node.Send("DELETE", "/v1/rooms/_indexes/new1")).Is(204);
@@ -140,7 +140,7 @@ public sealed class PastHttpTests
     [Fact]
     public async Task An_idle_cluster_serves_a_point_in_time_read_as_soon_as_that_time_has_passed()
     {
-        await using var cluster = await WebCluster.Start(3, WebNode.KeepsLeading, PastRequests.PatientReads);
+        await using var cluster = await WebCluster.Start(3, WebNode.KeepsLeading, HistoryRequests.LongReadTimeout);
         var leader = await cluster.Leader();
         await Book(leader, "quiet", 1, 2);
         await Task.Delay(5, TestContext.Current.CancellationToken);
@@ -168,7 +168,7 @@ public sealed class PastHttpTests
         }
 
         var accident = (await leader.Send("DELETE", "/v1/bookings?room[gt]=0")).Is(200);
-        Assert.Equal("3000", accident.Member("deleted"));
+        Assert.Equal("3000", accident.Field("deleted"));
         var (new_, done) = (new Dictionary<string, string>(), false);
         var writing = Stopwatch.StartNew(); // if the test fails, nothing else ends the loop
         var others = Task.Run(async () =>
@@ -201,17 +201,17 @@ public sealed class PastHttpTests
         await midway;
         await node.StopAsync(Cancelled); // The host would wait for the frozen thread before it stops the node.
         await cluster.Kill(leader.Name);
-        await Assert.ThrowsAnyAsync<Exception>(async () => Assert.Null((await first).Is(200).Member("next")));
-        var again = await Eventually.Gives(
+        await Assert.ThrowsAnyAsync<Exception>(async () => Assert.Null((await first).Is(200).Field("next")));
+        var again = await Eventually.NotNull(
             async () => await (await cluster.AnyLeader()).Send("POST", path, ("Idempotency-Key", "once")) is { Status: 200 } ok ? ok : null,
             () => "the repeated restore succeeds");
 
         Volatile.Write(ref done, true);
         await others;
         leader = await cluster.AnyLeader();
-        Assert.Null(again.Member("next"));
+        Assert.Null(again.Field("next"));
         Assert.Equal(again.Text, (await leader.Send("POST", path, ("Idempotency-Key", "once"))).Is(200).Text);
-        Assert.Equal("3000", (await leader.Get("/v1/bookings", ("Prefer", "count=exact"))).Member("count"));
+        Assert.Equal("3000", (await leader.Get("/v1/bookings", ("Prefer", "count=exact"))).Field("count"));
         foreach (var (id, version) in new_)
         {
             Assert.Equal(version, (await leader.Get($"/v1/bookings/{id}"))["ETag"]);
@@ -224,5 +224,6 @@ public sealed class PastHttpTests
         (await node.Post("/v1/_batch", $$"""{"operations":[{{string.Join(',', operations)}}]}""")).Is(200);
     }
 
-    private static string Ids(Answer page) => string.Join(',', page.Json.GetProperty("items").EnumerateArray().Select(item => item.GetProperty("id").GetString()));
+    private static string Ids(TestResponse page) =>
+        string.Join(',', page.Json.GetProperty("items").EnumerateArray().Select(item => item.GetProperty("id").GetString()));
 }

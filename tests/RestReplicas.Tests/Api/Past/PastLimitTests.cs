@@ -22,7 +22,7 @@ public sealed partial class PastLimitTests
         var blocking = threads.Run(client: null, Deadline.After(Eventually.Limit), () => release.Wait(Eventually.Limit));
         try
         {
-            Assert.Equal("d0000,d0001,d0002", (await node.Get("/v1/few")).Each("id"));
+            Assert.Equal("d0000,d0001,d0002", (await node.Get("/v1/few")).JoinItemField("id"));
             (await node.Get($"/v1/few?.at={at}")).IsProblem(429, "overloaded");
             (await node.Get("/v1/emptied?limit=5")).IsProblem(429, "overloaded");
         }
@@ -39,16 +39,16 @@ public sealed partial class PastLimitTests
         await using var cluster = await WebCluster.Start(1, ("Storage:MaxPageBytes", "4096"));
         var node = await cluster.Leader();
         await node.Fill("large", 10, $$"""{"s":"{{new string('x', 1000)}}"}""");
-        await cluster.Pass(TimeSpan.FromSeconds(20));
-        await cluster.Pass(TimeSpan.FromSeconds(20));
+        await cluster.AdvanceClocks(TimeSpan.FromSeconds(20));
+        await cluster.AdvanceClocks(TimeSpan.FromSeconds(20));
         var at = (await node.Send("DELETE", "/v1/large?all=true")).Is(200)["Replica-At"];
 
         var pages = new List<string>();
         for (var cursor = ""; cursor is not null;)
         {
             var page = await node.Send("POST", $"/v1/large/_restore?.at={at}&preview=true{cursor}");
-            pages.Add(page.Each("id"));
-            cursor = page.Member("next") is { } next ? $"&cursor={next}" : null;
+            pages.Add(page.JoinItemField("id"));
+            cursor = page.Field("next") is { } next ? $"&cursor={next}" : null;
         }
 
         Assert.Equal(["d0000,d0001,d0002,d0003", "d0004,d0005,d0006,d0007", "d0008,d0009"], pages);
@@ -65,7 +65,7 @@ public sealed partial class PastLimitTests
 
         var refusal = await node.Send("POST", $"/v1/rooms/_restore?.at={at}&.until={localTime}{preview}");
 
-        Assert.Equal(".until", refusal.IsProblem(400, "invalid-request").Names("in the future", "UTC").Member("parameter"));
+        Assert.Equal(".until", refusal.IsProblem(400, "invalid-request").AssertDetailContains("in the future", "UTC").Field("parameter"));
         Assert.Equal("""{"room":0}""", (await node.Get("/v1/rooms/d0000")).Text);
     }
 
@@ -76,9 +76,9 @@ public sealed partial class PastLimitTests
         var (node, at) = await PatchRooms(cluster);
         var restore = $"/v1/rooms/_restore?.at={at}&.until={Rfc3339.Of(node.Reader.Time + 1)}&romm[ne]=2";
 
-        (await node.Send("POST", restore)).IsProblem(400, "invalid-request").Names("'romm'", "They have 'room'", "all=true");
-        (await node.Send("POST", $"{restore}&preview=true")).IsProblem(400, "invalid-request").Names("'romm'");
-        Assert.Equal("3", (await node.Send("POST", $"{restore}&all=true")).Is(200).Member("restored"));
+        (await node.Send("POST", restore)).IsProblem(400, "invalid-request").AssertDetailContains("'romm'", "They have 'room'", "all=true");
+        (await node.Send("POST", $"{restore}&preview=true")).IsProblem(400, "invalid-request").AssertDetailContains("'romm'");
+        Assert.Equal("3", (await node.Send("POST", $"{restore}&all=true")).Is(200).Field("restored"));
     }
 
     [Fact]
@@ -89,9 +89,9 @@ public sealed partial class PastLimitTests
         var restore = $"/v1/rooms/_restore?.at={at}";
         var earlier = Rfc3339.Of(node.Reader.Time - 3_600_000);
 
-        (await node.Post(restore, """{"preview":true}""")).IsProblem(400, "invalid-request").Names("no body");
+        (await node.Post(restore, """{"preview":true}""")).IsProblem(400, "invalid-request").AssertDetailContains("no body");
         (await node.Post(restore, "{}")).Is(200);
-        (await node.Send("POST", $"{restore}&.until={earlier}")).IsProblem(400, "invalid-request").Names("later than .at");
+        (await node.Send("POST", $"{restore}&.until={earlier}")).IsProblem(400, "invalid-request").AssertDetailContains("later than .at");
     }
 
     [Fact]
@@ -100,34 +100,35 @@ public sealed partial class PastLimitTests
         await using var cluster = await WebCluster.Start(1);
         var node = await cluster.Leader();
         (await node.Put("/v1/passes/a", "{}")).Is(201);
-        await cluster.Pass(TimeSpan.FromSeconds(20));
+        await cluster.AdvanceClocks(TimeSpan.FromSeconds(20));
         var wrong = (await node.Put("/v1/passes/a?expires=1h", "{}")).Is(200)["Replica-Position"];
 
         var undone = await node.Send("POST", $"/v1/passes/_restore?.at={wrong}&.until={Rfc3339.Of(node.Reader.Time + 1)}");
 
-        Assert.Equal("1", undone.Is(200).Member("restored"));
+        Assert.Equal("1", undone.Is(200).Field("restored"));
         Assert.Equal("never", (await node.Get("/v1/passes/a"))["Replica-Expires"]);
     }
 
     [Fact]
     public async Task After_clocks_jump_back_an_ambiguous_point_in_time_gets_400_with_times_to_use_instead()
     {
-        await using var cluster = await PastRequests.StartExact(3);
+        await using var cluster = await HistoryRequests.StartAtExactUndoLevel(3);
         var leader = await cluster.Leader();
         var follower = await cluster.Follower();
         (await leader.Put("/v1/rooms/a", """{"n":1}""")).Is(201);
         var beforeJump = Rfc3339.Of(leader.Reader.Time + 1);
-        await cluster.Pass(TimeSpan.FromHours(5));
-        await cluster.Pass(TimeSpan.FromHours(-5));
+        await cluster.AdvanceClocks(TimeSpan.FromHours(5));
+        await cluster.AdvanceClocks(TimeSpan.FromHours(-5));
         await leader.Until(status => status.View.Ahead > TimeSpan.FromHours(4));
         (await leader.Put("/v1/rooms/a", """{"n":2}""")).Is(200);
-        await cluster.Pass(TimeSpan.FromSeconds(1));
+        await cluster.AdvanceClocks(TimeSpan.FromSeconds(1));
         await Task.Delay(100, Cancelled); // a gap between the write and the time that is asked for
         await follower.CatchesUpWith(leader);
         var trueTime = Rfc3339.Of(leader.Node.Now.Wall);
 
         (await follower.Get($"/v1/rooms/a?.at={trueTime}")).Is(307);
-        (await leader.Send("POST", $"/v1/rooms/_restore?.at={trueTime}")).IsProblem(400, "invalid-request").Names("two meanings");
+        (await leader.Send("POST", $"/v1/rooms/_restore?.at={trueTime}")).IsProblem(400, "invalid-request")
+            .AssertDetailContains("two meanings");
         var ofTrueTime = Advised(await leader.Get($"/v1/rooms/a?.at={trueTime}"))[0];
         var ofEarlierTime = Advised(await leader.Get($"/v1/rooms/a?.at={beforeJump}"))[1];
 
@@ -138,7 +139,7 @@ public sealed partial class PastLimitTests
     [Fact]
     public async Task Concurrent_reads_that_wait_for_a_point_in_time_add_at_most_one_log_entry_per_100_ms()
     {
-        await using var cluster = await PastRequests.StartExact(1);
+        await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1);
         var node = await cluster.Leader();
         (await node.Put("/v1/rooms/a", "{}")).Is(201);
         var before = node.Reader.Applied.Index;
@@ -157,10 +158,10 @@ public sealed partial class PastLimitTests
         await using var cluster = await WebCluster.Start(1, ("Documents:MaxScan", "100"), ("Documents:PageSize", "20"));
         var node = await cluster.Leader();
         await node.Fill("rooms", 150, """{"n":1}""");
-        await cluster.Pass(TimeSpan.FromSeconds(20));
+        await cluster.AdvanceClocks(TimeSpan.FromSeconds(20));
         var sorted = $"/v1/rooms?.at={node.Reader.Applied}&sort=n";
 
-        var refusal = (await node.Get(sorted)).IsProblem(422, "needs-index").Names("range of ids");
+        var refusal = (await node.Get(sorted)).IsProblem(422, "needs-index").AssertDetailContains("range of ids");
 
         Assert.DoesNotContain("_indexes", refusal.Text, StringComparison.Ordinal);
         (await node.Get($"{sorted}&.id[gte]=d0000&.id[lt]=d0050")).Is(200);
@@ -172,10 +173,10 @@ public sealed partial class PastLimitTests
         await using var cluster = await WebCluster.Start(1);
         var node = await cluster.Leader();
         (await node.Put("/v1/rooms/a", """{"n":1}""")).Is(201);
-        await cluster.Pass(TimeSpan.FromSeconds(20));
+        await cluster.AdvanceClocks(TimeSpan.FromSeconds(20));
         (await node.Put("/v1/rooms/a", """{"n":2}""")).Is(200);
         var changedAt = node.Reader.Get("rooms", "a").Document!.UpdatedAt;
-        await cluster.Pass(TimeSpan.FromSeconds(20));
+        await cluster.AdvanceClocks(TimeSpan.FromSeconds(20));
         (await node.Put("/v1/rooms/a", """{"n":3}""")).Is(200);
 
         Assert.Equal("""{"n":1}""", await ReadBefore(changedAt));
@@ -190,13 +191,13 @@ public sealed partial class PastLimitTests
     {
         var node = await cluster.Leader();
         await node.Fill("rooms", 3, """{"room":1}""");
-        await cluster.Pass(TimeSpan.FromSeconds(20));
+        await cluster.AdvanceClocks(TimeSpan.FromSeconds(20));
         var wrong = await node.Send("PATCH", "/v1/rooms?room=1", WebNode.Json("""{"room":0}"""u8.ToArray()));
         return (node, wrong.Is(200)["Replica-At"]!);
     }
 
-    private static List<string> Advised(Answer refusal) =>
-        [.. Advice().Matches(refusal.IsProblem(400, "invalid-request").Member("detail")!).Select(match => match.Groups[1].Value)];
+    private static List<string> Advised(TestResponse refusal) =>
+        [.. Advice().Matches(refusal.IsProblem(400, "invalid-request").Field("detail")!).Select(match => match.Groups[1].Value)];
 
     [GeneratedRegex(@"use \.at=(\S+)\.( |$)")]
     private static partial Regex Advice();

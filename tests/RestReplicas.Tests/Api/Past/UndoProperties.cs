@@ -137,11 +137,11 @@ public sealed class UndoProperties
             .Where(then => _lastChange[then.Key] < IndexOf(until) && _present.GetValueOrDefault(then.Key)?.Content != then.Value.Content)
             .ToDictionary(then => then.Key, then => (Content?)then.Value.Content);
         var answer = await Send("POST", $"/v1/things/_restore?.at={at}&.until={until}");
-        Assert.Equal($"{changes.Count}", answer.Member("restored"));
+        Assert.Equal($"{changes.Count}", answer.Field("restored"));
         await Record(answer, changes);
     }
 
-    private async Task<Answer> Send(string method, string path, string? json = null)
+    private async Task<TestResponse> Send(string method, string path, string? json = null)
     {
         (string, string)[] headers = _actor is null ? [] : [("Replica-Actor", _actor)];
         var answer = await _node.Send(method, path, json is null ? null : WebNode.Json(Encoding.UTF8.GetBytes(json)), headers);
@@ -150,7 +150,7 @@ public sealed class UndoProperties
     }
 
     /// <param name="changes">The new content of each document; null if it is deleted.</param>
-    private async Task Record(Answer answer, Dictionary<string, Content?> changes)
+    private async Task Record(TestResponse answer, Dictionary<string, Content?> changes)
     {
         if (changes.Count == 0)
         {

@@ -30,8 +30,8 @@ public class CounterTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
         for (var time = 0; time < 2; time++)
         {
             var refusal = (await Node.Patch("/v1/texts/x", PlusOne, ("Idempotency-Key", "texts"))).IsProblem(409, "patch-conflict")
-                .Names("number", "replace");
-            Assert.Equal(("0", "/n"), (refusal.Member("operation"), refusal.Member("target")));
+                .AssertDetailContains("number", "replace");
+            Assert.Equal(("0", "/n"), (refusal.Field("operation"), refusal.Field("target")));
         }
     }
 
@@ -46,7 +46,7 @@ public class CounterTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
             var ofBatch = (await Node.Post("/v1/_batch", batch, ("Idempotency-Key", "batch"), WantsResult)).Is(200);
             var ofFilter = (await Node.Patch("/v1/several?k=1", PlusOne, ("Idempotency-Key", "filter"))).Is(200);
             Assert.Equal("""{"k":1,"n":1.5}""", ofBatch.Json.GetProperty("results")[0].GetProperty("document").GetRawText());
-            Assert.Equal(("1", "1"), (ofFilter.Member("patched"), ofFilter.Member("unfit")));
+            Assert.Equal(("1", "1"), (ofFilter.Field("patched"), ofFilter.Field("unfit")));
         }
 
         Assert.Equal("""{"k":1,"n":2.5}""", (await Node.Get("/v1/several/a")).Text);
@@ -130,7 +130,7 @@ public class CounterClusterTests
             for (var i = 0; i < 20; i++)
             {
                 (string, string)[] headers = [("Prefer", "return=representation"), ("Idempotency-Key", $"{client}-{i}")];
-                Answer? answer = null;
+                TestResponse? answer = null;
                 await Eventually.Holds(async () => (answer = await follower.Patch(Url, """[{"op":"increment","path":"/n","value":1}]""",
                     headers)).Status is < 500 and not 429);
                 numbers.Add(CounterTests.NumberIn(answer!.Is(200).Json));

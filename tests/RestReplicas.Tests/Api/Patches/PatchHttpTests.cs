@@ -18,8 +18,8 @@ public class PatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
     {
         await Node.Put("/v1/misfits/x", """{"a":[]}""");
         var problem = (await Patch("/v1/misfits/x", patch, Operations)).IsProblem(status, type);
-        Assert.Equal((operation, target), (problem.Member("operation"), problem.Member("target")));
-        Assert.NotNull(problem.Member("current"));
+        Assert.Equal((operation, target), (problem.Field("operation"), problem.Field("target")));
+        Assert.NotNull(problem.Field("current"));
         Assert.Equal("""{"a":[]}""", (await Node.Get("/v1/misfits/x")).Text);
     }
 
@@ -39,7 +39,7 @@ public class PatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
         var document = $$"""{"a":[{{string.Join(',', Enumerable.Repeat("1", 500_000))}}]}""";
         var patch = $"[{string.Join(',', Enumerable.Repeat("""{"op":"add","path":"/a/0","value":1}""", 1000))}]";
         await Node.Put("/v1/long/x", document);
-        (await Patch("/v1/long/x?timeout=1", patch, Operations)).IsProblem(429, "overloaded").Names("timeout");
+        (await Patch("/v1/long/x?timeout=1", patch, Operations)).IsProblem(429, "overloaded").AssertDetailContains("timeout");
         Assert.Equal(document, (await Node.Get("/v1/long/x")).Text);
 
         (await Patch("/v1/long/x?timeout=60000", patch, Operations)).Is(200);
@@ -101,9 +101,9 @@ public class PatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
     public async Task A_malformed_patch_gets_400_invalid_patch_with_the_path_of_the_error(string type, string body, string path)
     {
         var problem = (await Patch("/v1/bad/x", body, type)).IsProblem(400, "invalid-patch");
-        Assert.Equal(path, problem.Member("path"));
-        Assert.NotNull(problem.Member("offset"));
-        Assert.Null(problem.Member("position"));
+        Assert.Equal(path, problem.Field("path"));
+        Assert.NotNull(problem.Field("offset"));
+        Assert.Null(problem.Field("position"));
     }
 
     [Theory]
@@ -122,7 +122,7 @@ public class PatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
         string url, string? header, string? value, string parameter)
     {
         (string, string)[] headers = header is null ? [] : [(header, value!)];
-        Assert.Equal(parameter, (await Patch(url, "{}", Merge, headers)).IsProblem(400, "invalid-request").Member("parameter"));
+        Assert.Equal(parameter, (await Patch(url, "{}", Merge, headers)).IsProblem(400, "invalid-request").Field("parameter"));
     }
 
     [Theory]
@@ -148,7 +148,7 @@ public class PatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
         Assert.Equal("""{"b":2,"c":3}""", (await Node.Get("/v1/called/x")).Text);
     }
 
-    private Task<Answer> Patch(string path, string patch, string type = Merge, params (string Name, string Value)[] headers)
+    private Task<TestResponse> Patch(string path, string patch, string type = Merge, params (string Name, string Value)[] headers)
     {
         var content = new ByteArrayContent(Encoding.UTF8.GetBytes(patch));
         content.Headers.TryAddWithoutValidation("Content-Type", type);

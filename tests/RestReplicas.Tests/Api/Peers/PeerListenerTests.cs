@@ -47,7 +47,7 @@ public sealed class PeerListenerTests : FolderTest, IAsyncLifetime
             Assert.Equal(HttpStatusCode.Unauthorized, other.StatusCode);
         }
 
-        await _node.Until(status => status.LastError.Names(" n2", "127.0.0.1", "Cluster:Secret"));
+        await _node.Until(status => status.LastError.ContainsAll(" n2", "127.0.0.1", "Cluster:Secret"));
     }
 
     [Fact]

@@ -56,7 +56,7 @@ public sealed class PeerNodeTests : FolderTest
 
         Assert.Null(await node.Node.HandlePeerRequest(append, Cancelled).WaitAsync(Limit, Cancelled));
 
-        await node.Until(status => status.LastError.Names("save"));
+        await node.Until(status => status.LastError.ContainsAll("save"));
     }
 
     [Fact]

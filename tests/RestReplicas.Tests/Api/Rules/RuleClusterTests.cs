@@ -15,7 +15,7 @@ public sealed class RuleClusterTests
     {
         await using var cluster = await WebCluster.Start(3, WebNode.KeepsLeading, ("Writes:LongestTimeLimit", "00:05:00"));
         var leader = await cluster.Leader();
-        (await leader.Define("stays", UniqueEach)).Is(201);
+        (await leader.DefineIndex("stays", UniqueElementsOfN)).Is(201);
         await cluster.Kill((await cluster.Follower()).Name);
         var puts = Enumerable.Range(0, 10).Select(i => PutOf("stays", $"d{i}", N($"[{i}]")));
         var waiting = leader.Post("/v1/_batch?acks=all&timeout=300000", BatchOf(puts));
@@ -29,7 +29,7 @@ public sealed class RuleClusterTests
     [Fact]
     public async Task A_write_obeys_uncommitted_constraints_earlier_in_the_log_even_with_acks_leader()
     {
-        await using var cluster = await PastRequests.StartExact(2);
+        await using var cluster = await HistoryRequests.StartAtExactUndoLevel(2);
         var leader = await cluster.Leader();
         var follower = (await cluster.Follower()).Name;
         (await leader.Put("/v1/dropped/_schema", NeedsN)).Is(201);
@@ -46,7 +46,7 @@ public sealed class RuleClusterTests
             new RuleChange.PutUniqueIndex("unique", "one", "n\n\n"),
         ];
         var queued = Array.ConvertAll(rules, Queue);
-        Task<Answer>[] writes =
+        Task<TestResponse>[] writes =
         [
             leader.Put("/v1/added/a?acks=leader", "{}"),
             leader.Put("/v1/dropped/a?acks=leader", "{}"),
@@ -66,9 +66,9 @@ public sealed class RuleClusterTests
     [Fact]
     public async Task A_new_leader_finishes_checking_unique_indexes_and_enforces_all_constraints()
     {
-        await using var cluster = await PastRequests.StartExact(2);
+        await using var cluster = await HistoryRequests.StartAtExactUndoLevel(2);
         var (first, second) = (await cluster.Leader(), await cluster.Follower());
-        await first.Keeper().StopAsync(Cancelled);
+        await first.UniqueCheckService().StopAsync(Cancelled);
         await first.FillNumbered("good", 450);
         await first.FillWith("bad", 450, i => N(i % 449));
         (await first.Put("/v1/good/_schema", NeedsN)).Is(201);
@@ -78,9 +78,9 @@ public sealed class RuleClusterTests
         await Eventually.Holds(async () => second.Status.Leads || (await first.Send("POST", "/cluster/transfer")).Status == 200);
 
         await second.Until(status => status.Leads);
-        await Eventually.Holds(async () => (await first.Get("/v1/good/_indexes/one")).Member("state") == "ready");
-        await Eventually.Holds(async () => (await first.Get("/v1/bad/_indexes/one")).Member("ids") == """["d0000","d0449"]""");
-        (await second.PutN("good", "new", 449)).IsHeldBy("d0449");
+        await Eventually.Holds(async () => (await first.Get("/v1/good/_indexes/one")).Field("state") == "ready");
+        await Eventually.Holds(async () => (await first.Get("/v1/bad/_indexes/one")).Field("ids") == """["d0000","d0449"]""");
+        (await second.PutN("good", "new", 449)).IsUniqueConflictWith("d0449");
         (await second.Put("/v1/good/new", "{}")).IsProblem(422, "schema-violation");
         Assert.Equal(NeedsN, (await first.Get("/v1/good/_schema")).Text);
     }

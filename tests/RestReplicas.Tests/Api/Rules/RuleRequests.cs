@@ -10,28 +10,29 @@ namespace RestReplicas.Tests.Api.Rules;
 internal static class RuleRequests
 {
     public const string UniqueN = """{"path":"n","unique":true}""";
-    public const string UniqueEach = """{"path":"n[]","unique":true}""";
+    public const string UniqueElementsOfN = """{"path":"n[]","unique":true}""";
 
     /// <summary>Defines the index <c>one</c>.</summary>
-    public static Task<Answer> Define(this WebNode node, string collection, string json = UniqueN, params (string, string)[] headers) =>
+    public static Task<TestResponse> DefineIndex(
+        this WebNode node, string collection, string json = UniqueN, params (string, string)[] headers) =>
         node.Put($"/v1/{collection}/_indexes/one", json, headers);
 
     /// <summary>Returns the index <c>one</c> with all entries applied that any client has heard of.</summary>
-    public static Task<Answer> Index(this WebNode node, string collection) =>
+    public static Task<TestResponse> Index(this WebNode node, string collection) =>
         node.Get($"/v1/{collection}/_indexes/one?consistency=linearizable");
 
     /// <summary>Asks for the index <c>one</c> with a short timeout, until the answer is that it is being checked.</summary>
-    public static Task<Answer> DefineWithoutWaiting(this WebNode node, string collection) => Eventually.Gives(
+    public static Task<TestResponse> DefineWithoutWaiting(this WebNode node, string collection) => Eventually.NotNull(
         async () => await node.Put($"/v1/{collection}/_indexes/one?timeout=200", UniqueN) is { Status: 202 } answer ? answer : null,
         () => "the request was never accepted");
 
-    public static Task<Answer> PutN(this WebNode node, string collection, string id, object n, params (string, string)[] headers) =>
+    public static Task<TestResponse> PutN(this WebNode node, string collection, string id, object n, params (string, string)[] headers) =>
         node.Put($"/v1/{collection}/{id}", N(n), headers);
 
-    public static Task<Answer> Delete(this WebNode node, string path, params (string, string)[] headers) =>
+    public static Task<TestResponse> Delete(this WebNode node, string path, params (string, string)[] headers) =>
         node.Send("DELETE", path, headers);
 
-    public static Task<Answer> Batch(this WebNode node, params IEnumerable<string> operations) =>
+    public static Task<TestResponse> Batch(this WebNode node, params IEnumerable<string> operations) =>
         node.Post("/v1/_batch", BatchOf(operations));
 
     public static string BatchOf(params IEnumerable<string> operations) => $$"""{"operations":[{{string.Join(',', operations)}}]}""";
@@ -61,38 +62,38 @@ internal static class RuleRequests
     }
 
     /// <summary>Reads a short list until it comes as one page: with <c>.valid</c>, time can end a page after any document.</summary>
-    public static async Task<Answer> ReadWhole(this WebNode node, string url, params (string, string)[] headers)
+    public static async Task<TestResponse> ReadAsSinglePage(this WebNode node, string url, params (string, string)[] headers)
     {
-        Answer? page = null;
+        TestResponse? page = null;
         await Eventually.Holds(async () =>
         {
             page = await node.Get(url, headers);
-            return page.Status != 422 && page.Is(200).Member("next") is null && page.Member("countIsExact") != "False";
+            return page.Status != 422 && page.Is(200).Field("next") is null && page.Field("countIsExact") != "False";
         });
         return page!;
     }
 
     /// <summary>Restores the documents that are missing since just before a change.</summary>
-    public static Task<Answer> Restore(
-        this WebNode node, string collection, Answer change, string more = "", params (string, string)[] headers) =>
+    public static Task<TestResponse> Restore(
+        this WebNode node, string collection, TestResponse change, string more = "", params (string, string)[] headers) =>
         node.Send("POST", $"/v1/{collection}/_restore?.at={change["Replica-At"]}{more}", headers);
 
-    public static Answer IsHeldBy(this Answer answer, string? holder, string index = "one")
+    public static TestResponse IsUniqueConflictWith(this TestResponse answer, string? holder, string index = "one")
     {
         answer.IsProblem(409, "not-unique");
-        Assert.Equal((index, holder), (answer.Member("index"), answer.Member("holder")));
+        Assert.Equal((index, holder), (answer.Field("index"), answer.Field("holder")));
         return answer;
     }
 
     /// <param name="ids">The JSON array of the documents that break the index; null if it must not be shown.</param>
-    public static Answer HasFailed(this Answer answer, string? ids)
+    public static TestResponse IsFailedUniqueIndex(this TestResponse answer, string? ids)
     {
         answer.Is(409);
-        Assert.Equal(("not-unique", "committed", ids), (answer.Member("type"), answer.Member("outcome"), answer.Member("ids")));
+        Assert.Equal(("not-unique", "committed", ids), (answer.Field("type"), answer.Field("outcome"), answer.Field("ids")));
         return answer;
     }
 
-    public static Answer Violates(this Answer answer, params string[] pointers)
+    public static TestResponse Violates(this TestResponse answer, params string[] pointers)
     {
         var errors = answer.IsProblem(422, "schema-violation").Json.GetProperty("errors").EnumerateArray().ToList();
         Assert.Equal(pointers, errors.Select(error => error.GetProperty("pointer").GetString()));
@@ -101,7 +102,8 @@ internal static class RuleRequests
     }
 
     /// <summary>Returns the service that proposes the steps of checks. While it is stopped, an index stays in its state.</summary>
-    public static IHostedService Keeper(this WebNode node) => node.Services.GetServices<IHostedService>().OfType<ClaimKeeper>().Single();
+    public static IHostedService UniqueCheckService(this WebNode node) =>
+        node.Services.GetServices<IHostedService>().OfType<ClaimKeeper>().Single();
 
     /// <summary>Counts the stored claims of the index that a request has defined.</summary>
     public static long CountClaims(this WebNode node, string version)
@@ -115,5 +117,5 @@ internal static class RuleRequests
 /// <summary>A node whose reads wait as long as its writes.</summary>
 public sealed class RuleNode : WebNodeFixture
 {
-    protected override (string Key, string Value)[] Settings => [PastRequests.PatientReads];
+    protected override (string Key, string Value)[] Settings => [HistoryRequests.LongReadTimeout];
 }

@@ -23,7 +23,7 @@ public sealed class RuleSelectionTests(RuleNode fixture) : IClassFixture<RuleNod
     [Fact]
     public async Task A_patch_by_filter_skips_documents_that_would_violate_a_unique_index_and_the_lowest_id_wins()
     {
-        (await Node.Define(_c)).Is(201);
+        (await Node.DefineIndex(_c)).Is(201);
         await Node.FillNumbered(_c, 3);
 
         Assert.Equal("""{"patched":1,"unfit":2,"next":null}""", (await Node.Merge(All, N(7))).Text);
@@ -36,7 +36,7 @@ public sealed class RuleSelectionTests(RuleNode fixture) : IClassFixture<RuleNod
     [Fact]
     public async Task A_document_skipped_by_a_patch_by_filter_keeps_its_unique_value_reserved()
     {
-        (await Node.Define(_c)).Is(201);
+        (await Node.DefineIndex(_c)).Is(201);
         await Node.FillNumbered(_c, 4);
 
         Assert.Equal("""{"patched":0,"unfit":3,"next":null}""", (await Node.Patch($"/v1/{_c}?n[lt]=3", Increment)).Text);
@@ -56,7 +56,7 @@ public sealed class RuleSelectionTests(RuleNode fixture) : IClassFixture<RuleNod
     public async Task A_patch_by_filter_may_cover_more_unique_values_than_fit_in_one_log_entry()
     {
         await Node.FillWith(_c, 11, i => N(Numbers(i * 1000, 1000)));
-        (await Node.Define(_c, UniqueEach)).Is(201);
+        (await Node.DefineIndex(_c, UniqueElementsOfN)).Is(201);
 
         Assert.Equal("""{"patched":11,"unfit":0,"next":null}""", (await Node.Merge(All, """{"m":1}""")).Text);
         var tooMany = await Node.Patch($"/v1/{_c}?.id=d0000", """[{"op":"add","path":"/n/-","value":-1}]""");
@@ -67,7 +67,7 @@ public sealed class RuleSelectionTests(RuleNode fixture) : IClassFixture<RuleNod
     public async Task A_restore_and_its_preview_list_the_documents_whose_unique_values_are_taken()
     {
         const string Conflicting = """[{"id":"d0001","index":"one","holder":"new"}]""";
-        (await Node.Define(_c)).Is(201);
+        (await Node.DefineIndex(_c)).Is(201);
         await Node.FillNumbered(_c, 3);
         var mistake = (await Node.Delete($"/v1/{_c}?all=true")).Is(200);
         (await Node.PutN(_c, "new", 1)).Is(201);
@@ -75,12 +75,13 @@ public sealed class RuleSelectionTests(RuleNode fixture) : IClassFixture<RuleNod
         var preview = await Node.Restore(_c, mistake, "&preview=true");
         var restore = await Node.Restore(_c, mistake);
 
-        Assert.Equal(("d0000,d0002", "1", Conflicting), (preview.Each("id"), preview.Member("conflicts"), preview.Member("conflicting")));
+        Assert.Equal(
+            ("d0000,d0002", "1", Conflicting), (preview.JoinItemField("id"), preview.Field("conflicts"), preview.Field("conflicting")));
         Assert.Equal($$"""{"restored":2,"changed":0,"conflicts":1,"conflicting":{{Conflicting}},"invalid":0,"next":null}""", restore.Text);
-        (await Node.PutN(_c, "other", 2)).IsHeldBy("d0002");
+        (await Node.PutN(_c, "other", 2)).IsUniqueConflictWith("d0002");
 
         (await Node.Delete($"/v1/{_c}/new")).Is(204);
-        Assert.Equal("1", (await Node.Restore(_c, mistake)).Member("restored"));
+        Assert.Equal("1", (await Node.Restore(_c, mistake)).Field("restored"));
     }
 
     [Fact]
@@ -100,14 +101,14 @@ public sealed class RuleSelectionTests(RuleNode fixture) : IClassFixture<RuleNod
     [Fact]
     public async Task An_undo_skips_a_document_whose_former_unique_value_is_taken()
     {
-        (await Node.Define(_c)).Is(201);
+        (await Node.DefineIndex(_c)).Is(201);
         await Node.FillWith(_c, 2, i => N(i * 10));
         var mistake = (await Node.Patch(All, Increment)).Is(200);
         (await Node.PutN(_c, "new", 10)).Is(201);
 
         var undo = (await Node.Undo(_c, mistake)).Is(200);
 
-        Assert.Equal("""[{"id":"d0001","index":"one","holder":"new"}]""", undo.Member("conflicting"));
+        Assert.Equal("""[{"id":"d0001","index":"one","holder":"new"}]""", undo.Field("conflicting"));
         Assert.Equal("d0000=0 d0001=11 new=10", await Node.Values(_c));
     }
 
@@ -116,14 +117,14 @@ public sealed class RuleSelectionTests(RuleNode fixture) : IClassFixture<RuleNod
     {
         await Node.FillWith(_c, 202, i => i == 1 ? N(Numbers(1000, 1001)) : N($"[{(i == 3 ? 2 : i % 201)}]"));
         var mistake = (await Node.Delete($"/v1/{_c}?all=true")).Is(200);
-        (await Node.Define(_c, UniqueEach)).Is(201);
+        (await Node.DefineIndex(_c, UniqueElementsOfN)).Is(201);
 
         var preview = (await Node.Restore(_c, mistake, "&preview=true&limit=1000")).Is(200);
         var restore = (await Node.Restore(_c, mistake)).Is(200);
 
         Assert.Equal(["d0001 ", "d0003 d0002", "d0201 d0000"], Conflicts(restore));
         Assert.Equal(Conflicts(restore), Conflicts(preview));
-        Assert.Equal(("199", "199"), (restore.Member("restored"), preview.Member("count")));
+        Assert.Equal(("199", "199"), (restore.Field("restored"), preview.Field("count")));
     }
 
     [Fact]
@@ -131,14 +132,14 @@ public sealed class RuleSelectionTests(RuleNode fixture) : IClassFixture<RuleNod
     {
         await Node.FillNumbered(_c, 4);
         var mistake = (await Node.Delete($"/v1/{_c}?all=true")).Is(200);
-        (await Node.Define(_c)).Is(201);
+        (await Node.DefineIndex(_c)).Is(201);
         (await Node.PutN(_c, "new", 3)).Is(201);
         (await Node.Put($"/v1/{_c}/_schema", """{"properties":{"n":{"maximum":0}}}""")).Is(201);
 
         var preview = (await Node.Restore(_c, mistake, "&preview=true")).Is(200);
         var restore = (await Node.Restore(_c, mistake)).Is(200);
 
-        Assert.Equal(("2", "2", "1"), (preview.Member("invalid"), restore.Member("invalid"), restore.Member("conflicts")));
+        Assert.Equal(("2", "2", "1"), (preview.Field("invalid"), restore.Field("invalid"), restore.Field("conflicts")));
         Assert.Equal("d0000=0 d0001=1 d0002=2 new=3", await Node.Values(_c));
     }
 
@@ -146,7 +147,7 @@ public sealed class RuleSelectionTests(RuleNode fixture) : IClassFixture<RuleNod
     public async Task A_restore_retried_with_its_idempotency_key_reports_the_same_conflicts_after_a_value_is_freed()
     {
         var key = ("Idempotency-Key", _c);
-        (await Node.Define(_c)).Is(201);
+        (await Node.DefineIndex(_c)).Is(201);
         await Node.FillNumbered(_c, 450);
         var mistake = (await Node.Delete($"/v1/{_c}?all=true")).Is(200);
         (await Node.Batch(Enumerable.Range(0, 150).Select(i => PutOf(_c, $"new{i}", N(i * 3))))).Is(200);
@@ -155,7 +156,7 @@ public sealed class RuleSelectionTests(RuleNode fixture) : IClassFixture<RuleNod
         (await Node.Delete($"/v1/{_c}/new0")).Is(204);
         var again = (await Node.Restore(_c, mistake, "", key)).Is(200);
 
-        Assert.Equal(("300", "150"), (first.Member("restored"), first.Member("conflicts")));
+        Assert.Equal(("300", "150"), (first.Field("restored"), first.Field("conflicts")));
         Assert.Equal(Enumerable.Range(0, 100).Select(i => $"d{i * 3:D4} new{i}"), Conflicts(first));
         Assert.Equal(first.Text, again.Text);
         (await Node.Get($"/v1/{_c}/d0000")).Is(404);
@@ -167,7 +168,7 @@ public sealed class RuleSelectionTests(RuleNode fixture) : IClassFixture<RuleNod
     {
         await Node.FillWith(_c, 650, i => N(i < 200 || i % 100 == 50 ? -1 : i)); // the first 200 make a step without an entry
         var mistake = (await Node.Delete($"/v1/{_c}?all=true")).Is(200);
-        (await Node.Define(_c)).Is(201);
+        (await Node.DefineIndex(_c)).Is(201);
         (await Node.PutN(_c, "new", -1)).Is(201);
         (await Node.Put($"/v1/{_c}/_schema", """{"properties":{"n":{"minimum":210}}}""")).Is(201);
         var steps = 0;
@@ -183,7 +184,7 @@ public sealed class RuleSelectionTests(RuleNode fixture) : IClassFixture<RuleNod
     [Fact]
     public async Task The_pages_of_a_restore_count_each_conflict_once()
     {
-        (await Node.Define(_c)).Is(201);
+        (await Node.DefineIndex(_c)).Is(201);
         await Node.FillNumbered(_c, 7);
         var mistake = (await Node.Delete($"/v1/{_c}?all=true")).Is(200);
         (await Node.Batch(PutOf(_c, "x", N(0)), PutOf(_c, "y", N(3)), PutOf(_c, "z", N(6)))).Is(200);
@@ -195,7 +196,7 @@ public sealed class RuleSelectionTests(RuleNode fixture) : IClassFixture<RuleNod
             {
                 var page = (await Node.Restore(_c, mistake, $"{mode}&limit=2{cursor}")).Is(200);
                 conflicts.AddRange(Conflicts(page));
-                cursor = page.Member("next") is { } next ? $"&cursor={next}" : null;
+                cursor = page.Field("next") is { } next ? $"&cursor={next}" : null;
             }
 
             Assert.Equal(["d0000 x", "d0003 y", "d0006 z"], conflicts);
@@ -205,7 +206,7 @@ public sealed class RuleSelectionTests(RuleNode fixture) : IClassFixture<RuleNod
     [Fact]
     public async Task A_restore_recreates_plain_indexes_but_no_unique_index_or_schema()
     {
-        (await Node.Define(_c)).Is(201);
+        (await Node.DefineIndex(_c)).Is(201);
         (await Node.Put($"/v1/{_c}/_indexes/plain", """{"paths":["a","b[]"]}""")).Is(201);
         (await Node.Put($"/v1/{_c}/_indexes/reused", """{"path":"c"}""")).Is(201);
         (await Node.Put($"/v1/{_c}/_schema", "{}")).Is(201);
@@ -218,12 +219,12 @@ public sealed class RuleSelectionTests(RuleNode fixture) : IClassFixture<RuleNod
         var restore = (await Node.Restore(_c, mistake)).Is(200);
 
         var indexes = (await Node.Get($"/v1/{_c}/_indexes")).Json.GetProperty("indexes").EnumerateArray();
-        Assert.Equal(("1", null), (restore.Member("restored"), restore.Member("next")));
+        Assert.Equal(("1", null), (restore.Field("restored"), restore.Field("next")));
         Assert.Equal(["""["a","b[]"]""", """["d"]"""], indexes.Select(index => index.GetProperty("paths").ToString()));
         (await Node.Get($"/v1/{_c}/_schema")).Is(404);
     }
 
-    private async Task<SelectionProgress> RestoreWithKey(Answer mistake, MemoryReserver reserve)
+    private async Task<SelectionProgress> RestoreWithKey(TestResponse mistake, MemoryReserver reserve)
     {
         var at = PastBound.Parse(mistake["Replica-At"]!, isTerm: _ => true)!;
         var query = new ListQuery(_c, [], new([]), After: null) { At = at, Limits = new(1000, 1000, long.MaxValue) };
@@ -235,7 +236,7 @@ public sealed class RuleSelectionTests(RuleNode fixture) : IClassFixture<RuleNod
     }
 
     /// <summary>Returns the id and the holder of each conflict.</summary>
-    private static List<string> Conflicts(Answer answer) =>
+    private static List<string> Conflicts(TestResponse answer) =>
     [
         .. answer.Json.GetProperty("conflicting").EnumerateArray().Select(one => $"{one.GetProperty("id")} {one.GetProperty("holder")}"),
     ];

@@ -20,17 +20,17 @@ public sealed class RuleSettingTests : FolderTest
         (await node.Get("/v1/c/_schema", reader)).Is(200);
         (await node.Delete("/v1/c/_schema", reader)).IsProblem(403, "key-refused");
 
-        (await node.Define("c", UniqueN, writer)).Is(201);
+        (await node.DefineIndex("c", UniqueN, writer)).Is(201);
         (await node.PutN("c", "secret", 1, writer)).Is(201);
-        (await node.PutN("c", "b", 1, all)).IsHeldBy("secret");
+        (await node.PutN("c", "b", 1, all)).IsUniqueConflictWith("secret");
         (await node.Post("/v1/_batch", BatchOf(PutOf("d", "secret", N(1)), PutOf("d", "b", N(1))), writer)).Is(200);
-        (await node.Define("d", UniqueN, all)).HasFailed("""["b","secret"]""");
-        Answer[] hidden =
+        (await node.DefineIndex("d", UniqueN, all)).IsFailedUniqueIndex("""["b","secret"]""");
+        TestResponse[] hidden =
         [
-            (await node.PutN("c", "b", 1, writer, ("Idempotency-Key", "k"))).IsHeldBy(null),
-            (await node.PutN("c", "b", 1, writer, ("Idempotency-Key", "k"))).IsHeldBy(null),
-            (await node.Post("/v1/_batch", BatchOf(PutOf("c", "b", N(1))), writer)).IsHeldBy(null),
-            (await node.Define("d", UniqueN, writer)).HasFailed(null),
+            (await node.PutN("c", "b", 1, writer, ("Idempotency-Key", "k"))).IsUniqueConflictWith(null),
+            (await node.PutN("c", "b", 1, writer, ("Idempotency-Key", "k"))).IsUniqueConflictWith(null),
+            (await node.Post("/v1/_batch", BatchOf(PutOf("c", "b", N(1))), writer)).IsUniqueConflictWith(null),
+            (await node.DefineIndex("d", UniqueN, writer)).IsFailedUniqueIndex(null),
         ];
         Assert.All(hidden, answer => Assert.DoesNotContain("secret", answer.Text, StringComparison.Ordinal));
     }
@@ -38,18 +38,18 @@ public sealed class RuleSettingTests : FolderTest
     [Fact]
     public async Task The_unique_value_of_an_expired_document_can_be_reused()
     {
-        await using var cluster = await PastRequests.StartExact(1);
+        await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1);
         var node = await cluster.Leader();
-        var version = (await node.Define("c")).Is(201).Member("version")!;
+        var version = (await node.DefineIndex("c")).Is(201).Field("version")!;
         (await node.PutN("c", "a?expires=1h", 1)).Is(201);
         (await node.PutN("c", "unused?expires=1h", 2)).Is(201);
-        (await node.PutN("c", "b", 1)).IsHeldBy("a");
+        (await node.PutN("c", "b", 1)).IsUniqueConflictWith("a");
 
-        await cluster.Pass(TimeSpan.FromHours(2));
+        await cluster.AdvanceClocks(TimeSpan.FromHours(2));
 
         (await node.PutN("c", "b", 1)).Is(201);
         await Eventually.Holds(() => node.CountClaims(version) == 1);
-        (await node.PutN("c", "a", 1)).IsHeldBy("b");
+        (await node.PutN("c", "a", 1)).IsUniqueConflictWith("b");
     }
 
     [Fact]
@@ -58,11 +58,11 @@ public sealed class RuleSettingTests : FolderTest
         await using var node = await WebNode.StartAlone(Folder, WebNode.StaysAtLevel4);
         (await node.PutN("c", "a", 1)).Is(201);
 
-        Answer[] refusals = [await node.Define("c"), await node.Put("/v1/c/_schema", "{}"), await node.Delete("/v1/c/_schema")];
+        TestResponse[] refusals = [await node.DefineIndex("c"), await node.Put("/v1/c/_schema", "{}"), await node.Delete("/v1/c/_schema")];
 
-        Assert.All(refusals, refusal => refusal.IsProblem(409, "refused").Names("POST /cluster/level", "5"));
+        Assert.All(refusals, refusal => refusal.IsProblem(409, "refused").AssertDetailContains("POST /cluster/level", "5"));
         (await node.Get("/v1/c/_schema")).IsProblem(404, "not-found");
-        Assert.Equal("[]", (await node.Get("/v1/c/_indexes")).Member("indexes"));
-        Assert.Equal("a", (await node.ReadWhole("/v1/c?.valid=true")).Each("id"));
+        Assert.Equal("[]", (await node.Get("/v1/c/_indexes")).Field("indexes"));
+        Assert.Equal("a", (await node.ReadAsSinglePage("/v1/c?.valid=true")).JoinItemField("id"));
     }
 }

@@ -18,22 +18,22 @@ public sealed class SchemaHttpTests(RuleNode fixture) : IClassFixture<RuleNode>
     [Fact]
     public async Task A_schema_is_read_and_written_like_a_document()
     {
-        (await Node.Get(Url)).IsProblem(404, "not-found").Names("schema");
+        (await Node.Get(Url)).IsProblem(404, "not-found").AssertDetailContains("schema");
         var created = (await Node.Put(Url, UpToTen, ("If-None-Match", "*"))).Is(201);
         var read = (await Node.Get(Url)).Is(200);
         Assert.Equal((Url, created["ETag"], UpToTen), (created["Location"], read["ETag"], read.Text));
         (await Node.Get(Url, ("If-None-Match", read["ETag"]!))).Is(304);
         Assert.Contains($$"""{"name":"{{_c}}","count":0}""", (await Node.Get("/v1")).Text, StringComparison.Ordinal);
-        Assert.Equal("[]", (await Node.Get($"/v1/{_c}")).Member("items"));
+        Assert.Equal("[]", (await Node.Get($"/v1/{_c}")).Field("items"));
 
-        (await Node.Put(Url, "{}", ("If-None-Match", "*"))).IsProblem(412, "precondition-failed").Names("schema");
+        (await Node.Put(Url, "{}", ("If-None-Match", "*"))).IsProblem(412, "precondition-failed").AssertDetailContains("schema");
         var replaced = await Node.Send("PUT", Url, WebNode.Content("{}", "application/schema+json"), ("If-Match", read["ETag"]!));
         replaced.Is(200);
         (await Node.PutN(_c, "a", 11)).Is(201);
 
         (await Node.Delete(Url, ("If-Match", read["ETag"]!))).IsProblem(412, "precondition-failed");
         (await Node.Delete(Url, ("If-Match", replaced["ETag"]!))).Is(204);
-        (await Node.Delete(Url)).IsProblem(404, "not-found").Names("schema");
+        (await Node.Delete(Url)).IsProblem(404, "not-found").AssertDetailContains("schema");
     }
 
     [Fact]
@@ -52,7 +52,7 @@ public sealed class SchemaHttpTests(RuleNode fixture) : IClassFixture<RuleNode>
         var patch = $$"""{"op":"patch","collection":"{{_c}}","id":"a","patch":{{Increment}}}""";
         var ofPatch = (await Node.Batch(PutOf(_c, "b", N(1)), PutOf(_c, "c", N(1)), patch)).Violates("#/n");
 
-        Assert.Equal(("1", "2"), (ofPut.Member("operation"), ofPatch.Member("operation")));
+        Assert.Equal(("1", "2"), (ofPut.Field("operation"), ofPatch.Field("operation")));
         Assert.Equal(("a=10", ""), (await Node.Values(_c), await Node.Values($"{_c}-other")));
     }
 
@@ -131,7 +131,7 @@ public sealed class SchemaHttpTests(RuleNode fixture) : IClassFixture<RuleNode>
 
         var refusal = (await Node.Put(Url, schema)).IsProblem(400, "invalid-schema");
 
-        Assert.Contains(named, refusal.Member("detail"), StringComparison.Ordinal);
+        Assert.Contains(named, refusal.Field("detail"), StringComparison.Ordinal);
         Assert.Equal(UpToTen, (await Node.Get(Url)).Text);
     }
 
@@ -141,30 +141,30 @@ public sealed class SchemaHttpTests(RuleNode fixture) : IClassFixture<RuleNode>
         var misspelt = (await Node.Put(Url, """{"requierd":["n"],"title":"Known"}""")).Is(201);
         var correct = (await Node.Put(Url, """{"required":["n"],"title":"Known"}""")).Is(200);
 
-        Assert.Equal(("These keywords have no effect: requierd.", null), (misspelt.Member("hint"), correct.Member("hint")));
+        Assert.Equal(("These keywords have no effect: requierd.", null), (misspelt.Field("hint"), correct.Field("hint")));
     }
 
     [Fact]
     public async Task The_valid_filter_selects_documents_that_violate_the_schema_for_lists_aggregations_and_patches()
     {
         await Node.FillWith(_c, 4, i => N(9 + i));
-        Assert.Equal("", (await ReadWhole("?.valid=false")).Each("id"));
-        var hint = await Eventually.Gives(async () => (await ReadWhole("?.valid=false")).Member("hint"), () => "there is no hint");
+        Assert.Equal("", (await ReadWhole("?.valid=false")).JoinItemField("id"));
+        var hint = await Eventually.NotNull(async () => (await ReadWhole("?.valid=false")).Field("hint"), () => "there is no hint");
         Assert.Contains("no schema", hint, StringComparison.Ordinal);
         (await Node.Put(Url, UpToTen)).Is(201);
         (await Node.Put($"/v1/{_c}/_indexes/by-n", """{"path":"n"}""")).Is(201);
 
-        Assert.Equal("d0002,d0003", (await ReadWhole("?.valid=false")).Each("id"));
-        Assert.Equal("d0001,d0000", (await ReadWhole("?.valid=true&sort=-n")).Each("id"));
-        Assert.Equal("d0002", (await ReadWhole("?.valid=false&n[lt]=12&fields=m")).Each("id"));
-        Assert.Equal("2", (await ReadWhole("?.valid=false", ("Prefer", "count=exact"))).Member("count"));
-        Assert.Equal("2", (await ReadWhole("/_summary?.valid=false")).Each("count"));
-        Assert.Equal("""{"n":23}""", (await ReadWhole("/_summary?.valid=false&sum=n")).Each("sum"));
+        Assert.Equal("d0002,d0003", (await ReadWhole("?.valid=false")).JoinItemField("id"));
+        Assert.Equal("d0001,d0000", (await ReadWhole("?.valid=true&sort=-n")).JoinItemField("id"));
+        Assert.Equal("d0002", (await ReadWhole("?.valid=false&n[lt]=12&fields=m")).JoinItemField("id"));
+        Assert.Equal("2", (await ReadWhole("?.valid=false", ("Prefer", "count=exact"))).Field("count"));
+        Assert.Equal("2", (await ReadWhole("/_summary?.valid=false")).JoinItemField("count"));
+        Assert.Equal("""{"n":23}""", (await ReadWhole("/_summary?.valid=false&sum=n")).JoinItemField("sum"));
 
         var migration = (await Node.Merge($"/v1/{_c}?.valid=false", N(0))).Is(200);
         Assert.Equal("""{"patched":2,"unfit":0,"next":null}""", migration.Text);
         Assert.Equal("d0000=9 d0001=10 d0002=0 d0003=0", await Node.Values(_c));
-        Assert.Equal("d0002,d0003", (await ReadWhole($"?.valid=false&.at={migration["Replica-At"]}")).Each("id"));
+        Assert.Equal("d0002,d0003", (await ReadWhole($"?.valid=false&.at={migration["Replica-At"]}")).JoinItemField("id"));
     }
 
     [Fact]
@@ -175,7 +175,7 @@ public sealed class SchemaHttpTests(RuleNode fixture) : IClassFixture<RuleNode>
 
         (await Node.Merge($"/v1/{_c}/d0001", """{"m":1}""")).Violates("#/n");
         (await Node.Delete($"/v1/{_c}/d0001")).Is(204);
-        Assert.Equal("1", (await Node.Delete($"/v1/{_c}?.valid=false")).Is(200).Member("deleted"));
+        Assert.Equal("1", (await Node.Delete($"/v1/{_c}?.valid=false")).Is(200).Field("deleted"));
 
         Assert.Equal("d0000=10", await Node.Values(_c));
     }
@@ -192,7 +192,7 @@ public sealed class SchemaHttpTests(RuleNode fixture) : IClassFixture<RuleNode>
     {
         (await Node.Put(Url, """{"properties":{"n":{"pattern":"a.{5000}b"}}}""")).Is(201);
 
-        (await Node.PutN(_c, "a", $"\"{new string('a', 200_000)}\"")).IsProblem(413, "too-large").Names("schema");
+        (await Node.PutN(_c, "a", $"\"{new string('a', 200_000)}\"")).IsProblem(413, "too-large").AssertDetailContains("schema");
     }
 
     [Fact]
@@ -204,7 +204,7 @@ public sealed class SchemaHttpTests(RuleNode fixture) : IClassFixture<RuleNode>
         (await Node.PutN(_c, "a", Numbers(1, 50_000))).Violates("#/n/49999");
         var batch = await Node.Batch(Enumerable.Range(0, 100).Select(i => PutOf(_c, $"d{i}", N($"[{49_901 + i}]"))));
 
-        Assert.Equal("99", batch.Violates("#/n/0").Member("operation"));
+        Assert.Equal("99", batch.Violates("#/n/0").Field("operation"));
     }
 
     [Fact]
@@ -256,7 +256,7 @@ public sealed class SchemaHttpTests(RuleNode fixture) : IClassFixture<RuleNode>
     {
         (await Node.Put(Url, UpToTen)).Is(201);
 
-        Answer[] answers =
+        TestResponse[] answers =
         [
             await Node.Batch(PutOf(_c, "_schema", "{}")),
             await Node.Merge(Url, "{}"),
@@ -268,5 +268,6 @@ public sealed class SchemaHttpTests(RuleNode fixture) : IClassFixture<RuleNode>
         Assert.Equal(UpToTen, (await Node.Get(Url)).Text);
     }
 
-    private Task<Answer> ReadWhole(string query, params (string, string)[] headers) => Node.ReadWhole($"/v1/{_c}{query}", headers);
+    private Task<TestResponse> ReadWhole(string query, params (string, string)[] headers) =>
+        Node.ReadAsSinglePage($"/v1/{_c}{query}", headers);
 }

@@ -32,33 +32,33 @@ public sealed class UniqueDefinitionTests(RuleNode fixture) : IClassFixture<Rule
     [InlineData("""{"path":"n","unique":true,"where":"[a,b]=1"}""", "/where", "one member")]
     public async Task An_invalid_unique_index_definition_gets_400_with_the_path_of_the_error(string definition, string path, string advice)
     {
-        var refusal = (await Node.Define(_c, definition)).Is(400);
+        var refusal = (await Node.DefineIndex(_c, definition)).Is(400);
 
-        Assert.Equal(path, refusal.Member("path"));
-        Assert.Contains(advice, refusal.Member("detail"), StringComparison.Ordinal);
+        Assert.Equal(path, refusal.Field("path"));
+        Assert.Contains(advice, refusal.Field("detail"), StringComparison.Ordinal);
         (await Node.Index(_c)).Is(404);
     }
 
     [Fact]
     public async Task A_unique_index_is_returned_with_its_paths_where_and_ignoreCase()
     {
-        var created = (await Node.Define(_c, """{"paths":["a","b[]"],"unique":true,"ignoreCase":true,"where":"s[ne]=x"}""")).Is(201);
+        var created = (await Node.DefineIndex(_c, """{"paths":["a","b[]"],"unique":true,"ignoreCase":true,"where":"s[ne]=x"}""")).Is(201);
 
         var index = (await Node.Index(_c)).Is(200);
 
         Assert.Equal($"/v1/{_c}/_indexes/one", created["Location"]);
-        Assert.Equal(("""["a","b[]"]""", "s[ne]=x"), (index.Member("paths"), index.Member("where")));
-        Assert.Equal(("True", "True"), (index.Member("unique"), index.Member("ignoreCase")));
+        Assert.Equal(("""["a","b[]"]""", "s[ne]=x"), (index.Field("paths"), index.Field("where")));
+        Assert.Equal(("True", "True"), (index.Field("unique"), index.Field("ignoreCase")));
     }
 
     [Fact]
     public async Task An_equivalent_unique_index_definition_keeps_the_existing_version()
     {
-        var first = (await Node.Define(_c, """{"path":"n","unique":true,"where":"a[ne]=1&b=x+y"}""")).Is(201);
+        var first = (await Node.DefineIndex(_c, """{"path":"n","unique":true,"where":"a[ne]=1&b=x+y"}""")).Is(201);
 
-        (await Node.Define(_c, """{"paths":["n"],"unique":true,"ignoreCase":null,"where":"b[eq]=x%20y&a[ne]=1"}""")).Is(200);
+        (await Node.DefineIndex(_c, """{"paths":["n"],"unique":true,"ignoreCase":null,"where":"b[eq]=x%20y&a[ne]=1"}""")).Is(200);
 
-        Assert.Equal(first.Member("version"), (await Node.Index(_c)).Member("version"));
+        Assert.Equal(first.Field("version"), (await Node.Index(_c)).Field("version"));
     }
 
     [Theory]
@@ -70,7 +70,7 @@ public sealed class UniqueDefinitionTests(RuleNode fixture) : IClassFixture<Rule
     {
         (await Node.Put($"/v1/{_c}/a", """{"email":"a@example.org","tags":["x"]}""")).Is(201);
 
-        Assert.Equal(hasHint, (await Node.Define(_c, definition)).Is(201).Member("hint") is not null);
+        Assert.Equal(hasHint, (await Node.DefineIndex(_c, definition)).Is(201).Field("hint") is not null);
     }
 
     [Fact]
@@ -78,17 +78,17 @@ public sealed class UniqueDefinitionTests(RuleNode fixture) : IClassFixture<Rule
     {
         (await Node.Put($"/v1/{_c}/a", """{"n":1}""")).Is(201);
         (await Node.Put($"/v1/{_c}/b", """{"n":1,"old":true}""")).Is(201);
-        (await Node.Define(_c)).HasFailed("""["a","b"]""");
+        (await Node.DefineIndex(_c)).IsFailedUniqueIndex("""["a","b"]""");
 
-        (await Node.Define(_c, """{"path":"n","unique":true,"where":"old[exists]=false"}""")).Is(201);
+        (await Node.DefineIndex(_c, """{"path":"n","unique":true,"where":"old[exists]=false"}""")).Is(201);
 
-        (await Node.PutN(_c, "c", 1)).IsHeldBy("a");
+        (await Node.PutN(_c, "c", 1)).IsUniqueConflictWith("a");
     }
 
     [Fact]
     public async Task A_batch_may_replace_or_delete_documents_with_at_most_30000_unique_values_in_total()
     {
-        (await Node.Define(_c, RuleRequests.UniqueEach)).Is(201);
+        (await Node.DefineIndex(_c, RuleRequests.UniqueElementsOfN)).Is(201);
         for (var i = 0; i < 31; i++)
         {
             (await Node.PutN(_c, $"d{i}", RuleRequests.Numbers(i * 1000, 1000))).Is(201);
@@ -97,8 +97,8 @@ public sealed class UniqueDefinitionTests(RuleNode fixture) : IClassFixture<Rule
         var changes = Enumerable.Range(0, 31)
             .Select(i => i % 2 == 0 ? RuleRequests.DeleteOf(_c, $"d{i}") : RuleRequests.PutOf(_c, $"d{i}", "{}"))
             .ToList();
-        Assert.Equal("30", (await Node.Batch(changes)).IsProblem(422, "too-many-values").Member("operation"));
-        (await Node.PutN(_c, "other", 0)).IsHeldBy("d0");
+        Assert.Equal("30", (await Node.Batch(changes)).IsProblem(422, "too-many-values").Field("operation"));
+        (await Node.PutN(_c, "other", 0)).IsUniqueConflictWith("d0");
 
         (await Node.Batch(changes.Take(30))).Is(200);
         (await Node.PutN(_c, "other", "[0,1000]")).Is(201);
@@ -112,25 +112,25 @@ public sealed class UniqueDefinitionTests(RuleNode fixture) : IClassFixture<Rule
     [InlineData("""{"paths":["n","m"]}""")]
     public async Task Redefining_an_existing_unique_index_differently_gets_409(string other)
     {
-        (await Node.Define(_c)).Is(201);
+        (await Node.DefineIndex(_c)).Is(201);
         (await Node.PutN(_c, "a", 1)).Is(201);
 
-        (await Node.Define(_c, other)).IsProblem(409, "refused").Names("another name");
+        (await Node.DefineIndex(_c, other)).IsProblem(409, "refused").AssertDetailContains("another name");
 
-        (await Node.PutN(_c, "b", 1)).IsHeldBy("a");
+        (await Node.PutN(_c, "b", 1)).IsUniqueConflictWith("a");
     }
 
     [Fact]
     public async Task A_plain_index_can_be_made_unique_but_a_unique_index_stays_unique()
     {
-        (await Node.Define(_c, """{"path":"n"}""")).Is(201);
+        (await Node.DefineIndex(_c, """{"path":"n"}""")).Is(201);
         (await Node.PutN(_c, "a", 1)).Is(201);
-        (await Node.Define(_c)).Is(201);
+        (await Node.DefineIndex(_c)).Is(201);
 
-        var plain = (await Node.Define(_c, """{"path":"n"}""")).Is(200);
+        var plain = (await Node.DefineIndex(_c, """{"path":"n"}""")).Is(200);
 
-        Assert.Contains("unique", plain.Member("hint"), StringComparison.Ordinal);
-        (await Node.PutN(_c, "b", 1)).IsHeldBy("a");
+        Assert.Contains("unique", plain.Field("hint"), StringComparison.Ordinal);
+        (await Node.PutN(_c, "b", 1)).IsUniqueConflictWith("a");
     }
 
     [Fact]
@@ -141,7 +141,7 @@ public sealed class UniqueDefinitionTests(RuleNode fixture) : IClassFixture<Rule
             (await Node.Put($"/v1/{_c}/_indexes/i{i}", $$"""{"path":"p{{i}}","unique":true}""")).Is(201);
         }
 
-        (await Node.Define(_c)).IsProblem(409, "refused").Names("16");
+        (await Node.DefineIndex(_c)).IsProblem(409, "refused").AssertDetailContains("16");
         (await Node.Batch(PutOf(_c, "a", N(1)), PutOf(_c, "b", N(1)))).Is(200);
     }
 
@@ -150,11 +150,11 @@ public sealed class UniqueDefinitionTests(RuleNode fixture) : IClassFixture<Rule
     {
         await Node.FillNumbered(_c, Many);
 
-        (await Node.Define(_c)).Is(201);
+        (await Node.DefineIndex(_c)).Is(201);
 
         foreach (var number in (int[])[0, 199, 200, Many - 1])
         {
-            (await Node.PutN(_c, "new", number)).IsHeldBy($"d{number:D4}");
+            (await Node.PutN(_c, "new", number)).IsUniqueConflictWith($"d{number:D4}");
         }
     }
 
@@ -167,17 +167,17 @@ public sealed class UniqueDefinitionTests(RuleNode fixture) : IClassFixture<Rule
         await Node.FillNumbered(_c, documents);
         (await Node.PutN(_c, "last", 1)).Is(201);
 
-        (await Node.Define(_c)).HasFailed(Ids);
+        (await Node.DefineIndex(_c)).IsFailedUniqueIndex(Ids);
 
         var failed = await Node.Index(_c);
-        Assert.Equal(("failed", Ids), (failed.Member("state"), failed.Member("ids")));
+        Assert.Equal(("failed", Ids), (failed.Field("state"), failed.Field("ids")));
         (await Node.PutN(_c, "early?acks=leader", 0)).Is(202);
         (await Node.Delete($"/v1/{_c}/early")).Is(204);
-        (await Node.Define(_c)).HasFailed(Ids);
+        (await Node.DefineIndex(_c)).IsFailedUniqueIndex(Ids);
 
         (await Node.Batch(DeleteOf(_c, "d0001"), PutOf(_c, "d0000", N(-1)))).Is(200);
-        (await Node.Define(_c)).Is(201);
-        (await Node.PutN(_c, "new", 1)).IsHeldBy("last");
+        (await Node.DefineIndex(_c)).Is(201);
+        (await Node.PutN(_c, "new", 1)).IsUniqueConflictWith("last");
         (await Node.PutN(_c, "new", 0)).Is(201);
     }
 
@@ -186,7 +186,7 @@ public sealed class UniqueDefinitionTests(RuleNode fixture) : IClassFixture<Rule
     {
         (await Node.PutN(_c, "a", Numbers(0, 1001))).Is(201);
 
-        (await Node.Define(_c, UniqueEach)).HasFailed("""["a"]""").Names("1000");
+        (await Node.DefineIndex(_c, UniqueElementsOfN)).IsFailedUniqueIndex("""["a"]""").AssertDetailContains("1000");
     }
 
     [Fact]
@@ -194,14 +194,14 @@ public sealed class UniqueDefinitionTests(RuleNode fixture) : IClassFixture<Rule
     {
         var key = ("Idempotency-Key", _c);
         await Node.FillWith(_c, 2, _ => N(1));
-        (await Node.Define(_c, UniqueN, key)).HasFailed("""["d0000","d0001"]""");
+        (await Node.DefineIndex(_c, UniqueN, key)).IsFailedUniqueIndex("""["d0000","d0001"]""");
         (await Node.Delete($"/v1/{_c}/d0001")).Is(204);
 
-        var stillFailed = (await Node.Define(_c, UniqueN, key)).HasFailed("""["d0000","d0001"]""");
-        (await Node.Define(_c)).Is(201);
-        var ready = (await Node.Define(_c, UniqueN, key)).Is(201);
+        var stillFailed = (await Node.DefineIndex(_c, UniqueN, key)).IsFailedUniqueIndex("""["d0000","d0001"]""");
+        (await Node.DefineIndex(_c)).Is(201);
+        var ready = (await Node.DefineIndex(_c, UniqueN, key)).Is(201);
         (await Node.Delete($"/v1/{_c}/_indexes/one")).Is(204);
-        var deleted = (await Node.Define(_c, UniqueN, key)).Is(404);
+        var deleted = (await Node.DefineIndex(_c, UniqueN, key)).Is(404);
 
         Assert.All([stillFailed, ready, deleted], answer => Assert.Equal("true", answer["Idempotency-Replayed"]));
         (await Node.Index(_c)).Is(404);
@@ -216,16 +216,16 @@ public sealed class UniqueDefinitionTests(RuleNode fixture) : IClassFixture<Rule
             var accepted = await Node.DefineWithoutWaiting(_c);
             var index = await Node.Index(_c);
             Assert.Equal(($"/v1/{_c}/_indexes/one", null), (accepted["Location"], accepted["ETag"]));
-            Assert.Equal(("checking", "0.5"), (index.Member("state"), index.Member("progress")));
+            Assert.Equal(("checking", "0.5"), (index.Field("state"), index.Field("progress")));
 
-            (await Node.PutN(_c, "a", 0)).IsHeldBy("d0000");
+            (await Node.PutN(_c, "a", 0)).IsUniqueConflictWith("d0000");
             (await Node.PutN(_c, "a", -1)).Is(201);
-            (await Node.PutN(_c, "d0399", -1)).IsHeldBy("a");
+            (await Node.PutN(_c, "d0399", -1)).IsUniqueConflictWith("a");
             (await Node.PutN(_c, "d0399", -2)).Is(200);
         });
 
-        Assert.InRange((await Node.Define(_c)).Status, 200, 201);
-        (await Node.PutN(_c, "b", -2)).IsHeldBy("d0399");
+        Assert.InRange((await Node.DefineIndex(_c)).Status, 200, 201);
+        (await Node.PutN(_c, "b", -2)).IsUniqueConflictWith("d0399");
         (await Node.PutN(_c, "b", 399)).Is(201);
     }
 
@@ -239,26 +239,26 @@ public sealed class UniqueDefinitionTests(RuleNode fixture) : IClassFixture<Rule
             (await Node.PutN(_c, "a", 300)).Is(201);
         });
 
-        await Eventually.Holds(async () => (await Node.Index(_c)).Member("state") == "failed");
-        Assert.Equal("""["a","d0300"]""", (await Node.Index(_c)).Member("ids"));
+        await Eventually.Holds(async () => (await Node.Index(_c)).Field("state") == "failed");
+        Assert.Equal("""["a","d0300"]""", (await Node.Index(_c)).Field("ids"));
     }
 
     [Fact]
     public async Task The_stored_values_of_a_deleted_unique_index_cause_no_conflicts_and_are_cleaned_up()
     {
         await Node.FillWith(_c, 3, i => N(Numbers(i * 400, 400)));
-        var version = (await Node.Define(_c, UniqueEach)).Is(201).Member("version")!;
+        var version = (await Node.DefineIndex(_c, UniqueElementsOfN)).Is(201).Field("version")!;
         await WithoutSteps(async () =>
         {
             (await Node.Delete($"/v1/{_c}/_indexes/one")).Is(204);
             (await Node.Delete($"/v1/{_c}/d0000")).Is(204);
-            (await Node.Define(_c, UniqueEach)).Is(201);
+            (await Node.DefineIndex(_c, UniqueElementsOfN)).Is(201);
             (await Node.PutN(_c, "a", "[0]")).Is(201);
             Assert.Equal(1200, Node.CountClaims(version));
         });
 
         await Eventually.Holds(() => Node.CountClaims(version) == 0);
-        (await Node.PutN(_c, "b", "[400]")).IsHeldBy("d0001");
+        (await Node.PutN(_c, "b", "[400]")).IsUniqueConflictWith("d0001");
     }
 
     [Fact]
@@ -266,21 +266,21 @@ public sealed class UniqueDefinitionTests(RuleNode fixture) : IClassFixture<Rule
     {
         await Node.FillWith(_c, Many, i => N(i % 400));
 
-        var version = (await Node.Define(_c)).HasFailed("""["d0000","d0400"]""").Member("position")!;
+        var version = (await Node.DefineIndex(_c)).IsFailedUniqueIndex("""["d0000","d0400"]""").Field("position")!;
 
         await Eventually.Holds(() => Node.CountClaims(version) == 0);
     }
 
     private async Task WithoutSteps(Func<Task> action)
     {
-        await Node.Keeper().StopAsync(Cancelled);
+        await Node.UniqueCheckService().StopAsync(Cancelled);
         try
         {
             await action();
         }
         finally
         {
-            await Node.Keeper().StartAsync(CancellationToken.None);
+            await Node.UniqueCheckService().StartAsync(CancellationToken.None);
         }
     }
 }

@@ -15,18 +15,18 @@ public sealed class UniqueWriteTests(RuleNode fixture) : IClassFixture<RuleNode>
     [Fact]
     public async Task Every_kind_of_write_gets_409_for_a_duplicate_unique_value()
     {
-        (await Node.Define(_c)).Is(201);
+        (await Node.DefineIndex(_c)).Is(201);
         (await Node.PutN(_c, "a", 1)).Is(201);
         (await Node.PutN(_c, "b", 0)).Is(201);
 
-        (await Node.PutN(_c, "c", 1)).IsHeldBy("a");
-        (await Node.PutN(_c, "b", 1)).IsHeldBy("a");
-        (await Node.Post($"/v1/{_c}", N(1))).IsHeldBy("a");
-        (await Node.Merge($"/v1/{_c}/b", N(1))).IsHeldBy("a");
-        (await Node.Patch($"/v1/{_c}/b", Increment)).IsHeldBy("a");
-        var batch = (await Node.Batch(DeleteOf(_c, "b"), PutOf(_c, "c", N(7)), PutOf(_c, "d", N(1)))).IsHeldBy("a");
+        (await Node.PutN(_c, "c", 1)).IsUniqueConflictWith("a");
+        (await Node.PutN(_c, "b", 1)).IsUniqueConflictWith("a");
+        (await Node.Post($"/v1/{_c}", N(1))).IsUniqueConflictWith("a");
+        (await Node.Merge($"/v1/{_c}/b", N(1))).IsUniqueConflictWith("a");
+        (await Node.Patch($"/v1/{_c}/b", Increment)).IsUniqueConflictWith("a");
+        var batch = (await Node.Batch(DeleteOf(_c, "b"), PutOf(_c, "c", N(7)), PutOf(_c, "d", N(1)))).IsUniqueConflictWith("a");
 
-        Assert.Equal("2", batch.Member("operation"));
+        Assert.Equal("2", batch.Field("operation"));
         Assert.Equal("a=1 b=0", await Node.Values(_c));
         (await Node.PutN(_c, "e", 7)).Is(201);
         (await Node.PutN($"{_c}-other", "c", 1)).Is(201);
@@ -35,10 +35,10 @@ public sealed class UniqueWriteTests(RuleNode fixture) : IClassFixture<RuleNode>
     [Fact]
     public async Task A_unique_value_can_be_reused_once_its_document_is_changed_or_deleted()
     {
-        (await Node.Define(_c)).Is(201);
+        (await Node.DefineIndex(_c)).Is(201);
         (await Node.PutN(_c, "a", 1)).Is(201);
         (await Node.PutN(_c, "a", 1)).Is(200);
-        (await Node.PutN(_c, "b", 1)).IsHeldBy("a");
+        (await Node.PutN(_c, "b", 1)).IsUniqueConflictWith("a");
 
         (await Node.PutN(_c, "a", 2)).Is(200);
         (await Node.PutN(_c, "b", 1)).Is(201);
@@ -59,7 +59,7 @@ public sealed class UniqueWriteTests(RuleNode fixture) : IClassFixture<RuleNode>
     [InlineData("""{"n":[1]}""", false)]
     public async Task Missing_null_object_and_array_values_never_conflict_in_a_unique_index(string document, bool hasValue)
     {
-        (await Node.Define(_c)).Is(201);
+        (await Node.DefineIndex(_c)).Is(201);
         (await Node.PutN(_c, "one", 1)).Is(201);
         (await Node.Put($"/v1/{_c}/a", document)).Is(201);
 
@@ -68,7 +68,7 @@ public sealed class UniqueWriteTests(RuleNode fixture) : IClassFixture<RuleNode>
         second.Is(hasValue ? 409 : 201);
         if (hasValue)
         {
-            second.IsHeldBy("a");
+            second.IsUniqueConflictWith("a");
         }
     }
 
@@ -86,7 +86,7 @@ public sealed class UniqueWriteTests(RuleNode fixture) : IClassFixture<RuleNode>
     [InlineData("\"2027-01-01T00:00:00Z\"", "\"2027-01-01T00:00:00\"", 201)]
     public async Task Unique_values_conflict_exactly_if_they_sort_as_equal(string first, string second, int status)
     {
-        (await Node.Define(_c)).Is(201);
+        (await Node.DefineIndex(_c)).Is(201);
         (await Node.PutN(_c, "a", first)).Is(201);
         (await Node.PutN(_c, "b", second)).Is(status);
     }
@@ -95,42 +95,43 @@ public sealed class UniqueWriteTests(RuleNode fixture) : IClassFixture<RuleNode>
     public async Task A_unique_index_compares_long_strings_in_full()
     {
         var start = new string('x', 5000);
-        (await Node.Define(_c)).Is(201);
+        (await Node.DefineIndex(_c)).Is(201);
         (await Node.PutN(_c, "a", $"\"{start}a\"")).Is(201);
         (await Node.PutN(_c, "b", $"\"{start}b\"")).Is(201);
-        (await Node.PutN(_c, "c", $"\"{start}b\"")).IsHeldBy("b");
+        (await Node.PutN(_c, "c", $"\"{start}b\"")).IsUniqueConflictWith("b");
     }
 
     [Fact]
     public async Task IgnoreCase_folds_only_ASCII_letters_and_does_not_affect_filters()
     {
-        (await Node.Define(_c, """{"path":"n","unique":true,"ignoreCase":true}""")).Is(201);
+        (await Node.DefineIndex(_c, """{"path":"n","unique":true,"ignoreCase":true}""")).Is(201);
         (await Node.PutN(_c, "a", "\"Ärz@example.com\"")).Is(201);
-        (await Node.PutN(_c, "b", "\"ÄRZ@EXAMPLE.COM\"")).IsHeldBy("a");
+        (await Node.PutN(_c, "b", "\"ÄRZ@EXAMPLE.COM\"")).IsUniqueConflictWith("a");
         (await Node.PutN(_c, "c", "\"ärz@example.com\"")).Is(201);
 
-        Assert.Equal("[]", (await Node.Get($"/v1/{_c}?n=ÄRZ@EXAMPLE.COM")).Is(200).Member("items"));
+        Assert.Equal("[]", (await Node.Get($"/v1/{_c}?n=ÄRZ@EXAMPLE.COM")).Is(200).Field("items"));
     }
 
     [Fact]
     public async Task A_partial_compound_unique_index_over_an_array_prevents_double_bookings()
     {
-        (await Node.Define(_c, Night)).Is(201);
+        (await Node.DefineIndex(_c, Night)).Is(201);
         (await Book("a", room: 1, "[1,2,2,3]")).Is(201);
         (await Book("b", room: 2, "[1,2,3]")).Is(201);
         (await Book("c", room: 1, "[4,5]")).Is(201);
-        (await Book("d", room: 1, "[0,3]")).IsHeldBy("a");
+        (await Book("d", room: 1, "[0,3]")).IsUniqueConflictWith("a");
         (await Book("d", room: 1, "[0]")).Is(201);
 
         (await Node.Merge($"/v1/{_c}/a", """{"status":"cancelled"}""")).Is(200);
         (await Book("d", room: 1, "[0,3]")).Is(200);
-        (await Node.Merge($"/v1/{_c}/a", """{"status":"paid"}""")).IsHeldBy("d");
+        (await Node.Merge($"/v1/{_c}/a", """{"status":"paid"}""")).IsUniqueConflictWith("d");
 
         (await Book("c", room: 1, "[4]")).Is(200);
         (await Book("e", room: 1, "[5]")).Is(201);
-        (await Book("f", room: 1, "[4]")).IsHeldBy("c");
+        (await Book("f", room: 1, "[4]")).IsUniqueConflictWith("c");
 
-        Task<Answer> Book(string id, int room, string nights) => Node.Put($"/v1/{_c}/{id}", $$"""{"room":{{room}},"nights":{{nights}}}""");
+        Task<TestResponse> Book(string id, int room, string nights) =>
+            Node.Put($"/v1/{_c}/{id}", $$"""{"room":{{room}},"nights":{{nights}}}""");
     }
 
     [Theory]
@@ -143,69 +144,69 @@ public sealed class UniqueWriteTests(RuleNode fixture) : IClassFixture<RuleNode>
     [InlineData("s=2027-01-01T00:00:00Z", "\"2027-01-01T01:00:00+01\"", "\"2027-01-01T01:00:00Z\"")]
     public async Task The_where_of_a_unique_index_selects_the_same_documents_as_a_list_filter(string where, string inside, string outside)
     {
-        (await Node.Define(_c, $$"""{"path":"n","unique":true,"where":"{{where}}"}""")).Is(201);
+        (await Node.DefineIndex(_c, $$"""{"path":"n","unique":true,"where":"{{where}}"}""")).Is(201);
         (await Node.Put($"/v1/{_c}/a", $$"""{"n":1,"s":{{inside}}}""")).Is(201);
         (await Node.Put($"/v1/{_c}/b", $$"""{"n":1,"s":{{outside}}}""")).Is(201);
-        (await Node.Put($"/v1/{_c}/c", $$"""{"n":1,"s":{{inside}}}""")).IsHeldBy("a");
+        (await Node.Put($"/v1/{_c}/c", $$"""{"n":1,"s":{{inside}}}""")).IsUniqueConflictWith("a");
 
-        Assert.Equal("a", Past.PastRequests.Each(await Node.Get($"/v1/{_c}?{where}"), "id"));
+        Assert.Equal("a", Past.HistoryRequests.JoinItemField(await Node.Get($"/v1/{_c}?{where}"), "id"));
     }
 
     [Fact]
     public async Task A_document_may_have_at_most_1000_distinct_values_in_a_unique_index()
     {
-        (await Node.Define(_c, UniqueEach)).Is(201);
+        (await Node.DefineIndex(_c, UniqueElementsOfN)).Is(201);
         (await Node.PutN(_c, "a", $"{Numbers(0, 1000)[..^1]},0,null]")).Is(201);
 
-        var refusal = (await Node.PutN(_c, "b", Numbers(1000, 1001))).IsProblem(422, "too-many-values").Names("1000");
+        var refusal = (await Node.PutN(_c, "b", Numbers(1000, 1001))).IsProblem(422, "too-many-values").AssertDetailContains("1000");
 
-        Assert.Equal("one", refusal.Member("index"));
+        Assert.Equal("one", refusal.Field("index"));
         (await Node.PutN(_c, "b", "[1000]")).Is(201);
     }
 
     [Fact]
     public async Task A_batch_may_write_at_most_10000_unique_values()
     {
-        (await Node.Define(_c, UniqueEach)).Is(201);
+        (await Node.DefineIndex(_c, UniqueElementsOfN)).Is(201);
         var puts = Enumerable.Range(0, 10).Select(i => PutOf(_c, $"d{i}", N(Numbers(i * 1000, 1000)))).ToList();
 
         var refusal = (await Node.Batch([.. puts, PutOf(_c, "last", N("[-1]"))])).IsProblem(422, "too-many-values");
 
-        Assert.Equal("10", refusal.Member("operation"));
+        Assert.Equal("10", refusal.Field("operation"));
         (await Node.Batch(puts)).Is(200);
     }
 
     [Fact]
     public async Task Uniqueness_is_checked_against_the_final_state_of_a_batch()
     {
-        (await Node.Define(_c)).Is(201);
+        (await Node.DefineIndex(_c)).Is(201);
         (await Node.Batch(PutOf(_c, "a", N(1)), PutOf(_c, "b", N(2)))).Is(200);
 
         (await Node.Batch(PutOf(_c, "a", N(2)), PutOf(_c, "b", N(1)))).Is(200);
         (await Node.Batch(PutOf(_c, "c", N(1)), DeleteOf(_c, "b"))).Is(200);
-        var amongNew = (await Node.Batch(PutOf(_c, "x", N(9)), PutOf(_c, "y", N(9)))).IsHeldBy("x");
-        var keptByHolder = (await Node.Batch(PutOf(_c, "x", N(2)), PutOf(_c, "a", N(2)))).IsHeldBy("a");
+        var amongNew = (await Node.Batch(PutOf(_c, "x", N(9)), PutOf(_c, "y", N(9)))).IsUniqueConflictWith("x");
+        var keptByHolder = (await Node.Batch(PutOf(_c, "x", N(2)), PutOf(_c, "a", N(2)))).IsUniqueConflictWith("a");
 
-        Assert.Equal(("1", "0"), (amongNew.Member("operation"), keptByHolder.Member("operation")));
-        (await Node.PutN(_c, "z", 1)).IsHeldBy("c");
-        (await Node.PutN(_c, "z", 2)).IsHeldBy("a");
+        Assert.Equal(("1", "0"), (amongNew.Field("operation"), keptByHolder.Field("operation")));
+        (await Node.PutN(_c, "z", 1)).IsUniqueConflictWith("c");
+        (await Node.PutN(_c, "z", 2)).IsUniqueConflictWith("a");
     }
 
     [Fact]
     public async Task A_write_refused_by_one_unique_index_reserves_no_value_in_another()
     {
-        (await Node.Define(_c)).Is(201);
+        (await Node.DefineIndex(_c)).Is(201);
         (await Node.Put($"/v1/{_c}/_indexes/two", """{"path":"m","unique":true}""")).Is(201);
         (await Node.Put($"/v1/{_c}/a", """{"n":1,"m":2}""")).Is(201);
 
-        (await Node.Put($"/v1/{_c}/b", """{"n":2,"m":2}""")).IsHeldBy("a", index: "two");
+        (await Node.Put($"/v1/{_c}/b", """{"n":2,"m":2}""")).IsUniqueConflictWith("a", index: "two");
         (await Node.Put($"/v1/{_c}/c", """{"n":2,"m":1}""")).Is(201);
     }
 
     [Fact]
     public async Task Emptying_a_collection_frees_its_unique_values_and_keeps_its_constraints()
     {
-        (await Node.Define(_c)).Is(201);
+        (await Node.DefineIndex(_c)).Is(201);
         (await Node.Put($"/v1/{_c}/_indexes/plain", """{"path":"m"}""")).Is(201);
         (await Node.Put($"/v1/{_c}/_schema", """{"required":["n"]}""")).Is(201);
         await Node.FillNumbered(_c, 3);
@@ -213,7 +214,7 @@ public sealed class UniqueWriteTests(RuleNode fixture) : IClassFixture<RuleNode>
         (await Node.Delete($"/v1/{_c}?all=true")).Is(200);
 
         (await Node.PutN(_c, "a", 2)).Is(201);
-        (await Node.PutN(_c, "d0002", 2)).IsHeldBy("a");
+        (await Node.PutN(_c, "d0002", 2)).IsUniqueConflictWith("a");
         (await Node.Put($"/v1/{_c}/b", "{}")).IsProblem(422, "schema-violation");
         (await Node.Get($"/v1/{_c}/_indexes/plain")).Is(404);
     }
@@ -221,12 +222,12 @@ public sealed class UniqueWriteTests(RuleNode fixture) : IClassFixture<RuleNode>
     [Fact]
     public async Task A_retry_with_an_idempotency_key_replays_its_first_outcome_after_a_unique_value_is_freed_or_taken()
     {
-        (await Node.Define(_c)).Is(201);
+        (await Node.DefineIndex(_c)).Is(201);
         (await Node.PutN(_c, "a", 1, ("Idempotency-Key", $"{_c}-a"))).Is(201);
-        (await Node.PutN(_c, "b", 1, ("Idempotency-Key", $"{_c}-b"))).IsHeldBy("a");
+        (await Node.PutN(_c, "b", 1, ("Idempotency-Key", $"{_c}-b"))).IsUniqueConflictWith("a");
         (await Node.Delete($"/v1/{_c}/a")).Is(204);
 
-        var refused = (await Node.PutN(_c, "b", 1, ("Idempotency-Key", $"{_c}-b"))).IsHeldBy("a");
+        var refused = (await Node.PutN(_c, "b", 1, ("Idempotency-Key", $"{_c}-b"))).IsUniqueConflictWith("a");
         (await Node.PutN(_c, "c", 1)).Is(201);
         var written = (await Node.PutN(_c, "a", 1, ("Idempotency-Key", $"{_c}-a"))).Is(201);
 
@@ -237,11 +238,11 @@ public sealed class UniqueWriteTests(RuleNode fixture) : IClassFixture<RuleNode>
     [Fact]
     public async Task Acks_leader_waits_for_the_outcome_while_the_collection_has_a_unique_index()
     {
-        (await Node.Define(_c)).Is(201);
+        (await Node.DefineIndex(_c)).Is(201);
         (await Node.PutN(_c, "a?acks=leader", 1)).Is(201);
-        (await Node.PutN(_c, "b?acks=leader", 1)).IsHeldBy("a");
+        (await Node.PutN(_c, "b?acks=leader", 1)).IsUniqueConflictWith("a");
         var batch = BatchOf(PutOf($"{_c}-other", "a", "{}"), PutOf(_c, "b", N(1)));
-        (await Node.Post("/v1/_batch?acks=leader", batch)).IsHeldBy("a");
+        (await Node.Post("/v1/_batch?acks=leader", batch)).IsUniqueConflictWith("a");
         (await Node.PutN($"{_c}-other", "a?acks=leader", 1)).Is(202);
 
         (await Node.Delete($"/v1/{_c}/_indexes/one")).Is(204);
@@ -251,24 +252,24 @@ public sealed class UniqueWriteTests(RuleNode fixture) : IClassFixture<RuleNode>
     [Fact]
     public async Task Exactly_one_of_many_concurrent_writes_of_the_same_unique_value_succeeds()
     {
-        (await Node.Define(_c)).Is(201);
+        (await Node.DefineIndex(_c)).Is(201);
 
         var answers = await Task.WhenAll(Enumerable.Range(0, 20).Select(i => Node.PutN(_c, $"d{i}", 1)));
 
-        var winner = Assert.Single(answers, answer => answer.Status == 201).Member("id");
-        Assert.All(answers.Where(answer => answer.Status != 201), answer => answer.IsHeldBy(winner));
+        var winner = Assert.Single(answers, answer => answer.Status == 201).Field("id");
+        Assert.All(answers.Where(answer => answer.Status != 201), answer => answer.IsUniqueConflictWith(winner));
     }
 
     [Fact]
     public async Task Concurrent_increments_stop_before_the_unique_value_of_another_document()
     {
-        (await Node.Define(_c)).Is(201);
+        (await Node.DefineIndex(_c)).Is(201);
         (await Node.Batch(PutOf(_c, "counter", N(0)), PutOf(_c, "limit", N(11)))).Is(200);
 
         var answers = await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => Node.Patch($"/v1/{_c}/counter", Increment)));
 
         Assert.Equal(10, answers.Count(answer => answer.Status == 200));
-        Assert.All(answers.Where(answer => answer.Status != 200), answer => answer.IsHeldBy("limit"));
+        Assert.All(answers.Where(answer => answer.Status != 200), answer => answer.IsUniqueConflictWith("limit"));
         Assert.Equal("counter=10 limit=11", await Node.Values(_c));
         (await Node.PutN(_c, "passed", 9)).Is(201);
     }

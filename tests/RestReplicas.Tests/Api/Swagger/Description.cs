@@ -10,7 +10,7 @@ internal sealed class Description(JsonElement document)
 
     public static async Task<Description> Of(WebNode node) => new((await node.Get("/swagger/v1/swagger.json")).Is(200).Json);
 
-    public IEnumerable<(string Status, JsonElement Answer)> Answers(JsonElement operation) =>
+    public IEnumerable<(string Status, JsonElement Answer)> Responses(JsonElement operation) =>
         operation.GetProperty("responses").EnumerateObject().Select(answer => (answer.Name, Follow(answer.Value)));
 
     public Dictionary<string, JsonElement> Headers(JsonElement answer) => answer.TryGetProperty("headers", out var headers)
@@ -27,7 +27,7 @@ internal sealed class Description(JsonElement document)
     public JsonElement Schema(string name) => document.GetProperty("components").GetProperty("schemas").GetProperty(name);
 
     /// <summary>The operation that a request is for: of several paths, the one with the fewest parameters.</summary>
-    public string Named(string method, string path) => Operations.Keys
+    public string FindOperation(string method, string path) => Operations.Keys
         .Where(key => key.StartsWith($"{method} ", StringComparison.Ordinal) && Fits(key[(method.Length + 1)..].Split('/'), path.Split('?')[0].Split('/')))
         .MinBy(key => key.Count(c => c == '{'))!;
 

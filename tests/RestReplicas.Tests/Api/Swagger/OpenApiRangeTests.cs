@@ -92,7 +92,7 @@ public sealed class OpenApiRangeTests(WebNodeFixture fixture) : FolderTest, ICla
         && Regex.IsMatch(value, schema.GetProperty("pattern").GetString()!, RegexOptions.ECMAScript);
 
     /// <summary>With the document's own examples, but for the path parameter that is named.</summary>
-    private Task<Answer> Ask(string route, JsonElement operation, string query, (string Name, string Value) chosen = default)
+    private Task<TestResponse> Ask(string route, JsonElement operation, string query, (string Name, string Value) chosen = default)
     {
         var (method, path) = (route.Split(' ')[0], route.Split(' ')[1]);
         foreach (var parameter in Description.Parameters(operation).Where(p => p.GetProperty("in").GetString() == "path"))

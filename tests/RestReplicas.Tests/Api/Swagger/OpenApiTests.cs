@@ -89,7 +89,7 @@ public class OpenApiTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
         foreach (var (route, operation) in description.Operations.Where(o => o.Key.Contains("/v1", StringComparison.Ordinal)))
         {
             var isRead = route.StartsWith("GET ", StringComparison.Ordinal) || route.StartsWith("HEAD ", StringComparison.Ordinal);
-            foreach (var (status, answer) in description.Answers(operation).Where(a => !Unread.Contains(a.Status)))
+            foreach (var (status, answer) in description.Responses(operation).Where(a => !Unread.Contains(a.Status)))
             {
                 var expected = isRead || status[0] == '2' ? Everywhere.Append(ReplicaHeaders.Position) : Everywhere;
                 Assert.Empty(expected.Except(description.Headers(answer).Keys).Select(missing => $"{route} {status} {missing}"));
@@ -158,7 +158,7 @@ public class OpenApiTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
                 name => Assert.Contains(name, answer["Access-Control-Expose-Headers"]!.Split(',')));
         }
 
-        Task<Answer> Ask(string path) => fixture.Node.Get(path, ("Origin", "http://localhost:3000"));
+        Task<TestResponse> Ask(string path) => fixture.Node.Get(path, ("Origin", "http://localhost:3000"));
     }
 
     private async Task<IReadOnlyDictionary<string, JsonElement>> Operations() => (await Description.Of(fixture.Node)).Operations;

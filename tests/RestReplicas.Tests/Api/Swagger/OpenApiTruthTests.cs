@@ -27,7 +27,7 @@ public class OpenApiTruthTests
                 ("Logging:LogLevel:RestReplicas.Cluster", "Information"), ("Logging:Console:LogLevel:Default", "None"),
             ]);
         var (leader, follower) = (await cluster.Leader(), await cluster.Follower());
-        var logs = cluster.Nodes.Select(node => node.Record()).ToList();
+        var logs = cluster.Nodes.Select(node => node.CaptureLog()).ToList();
         _description = await Description.Of(leader);
         foreach (var node in new[] { leader, follower })
         {
@@ -160,24 +160,27 @@ public class OpenApiTruthTests
         }
     }
 
-    private Task<Answer> Ask(WebNode node, string method, string path, string body = "", params (string Name, string Value)[] headers) =>
+    private Task<TestResponse> Ask(
+        WebNode node, string method, string path, string body = "", params (string Name, string Value)[] headers) =>
         Ask(node, method, path, "application/json", body, headers);
 
-    private async Task<Answer> Ask(WebNode node, string method, string path, string type, string body, params (string Name, string Value)[] headers)
+    private async Task<TestResponse> Ask(
+        WebNode node, string method, string path, string type, string body, params (string Name, string Value)[] headers)
     {
         var answer = await node.Send(method, path, body.Length == 0 ? null : WebNode.Content(body, type), headers);
         lock (_seen)
         {
-            Compare(_description.Named(method, path), answer);
+            Compare(_description.FindOperation(method, path), answer);
         }
 
         return answer;
     }
 
-    private void Compare(string operation, Answer answer)
+    private void Compare(string operation, TestResponse answer)
     {
         var name = $"{operation} {answer.Status}";
-        var declared = _description.Answers(_description.Operations[operation]).FirstOrDefault(a => a.Status == $"{answer.Status}").Answer;
+        var declared = _description.Responses(_description.Operations[operation]).FirstOrDefault(a =>
+            a.Status == $"{answer.Status}").Answer;
         if (declared.ValueKind == default)
         {
             _undeclared.Add($"{name}: {answer.Text}");

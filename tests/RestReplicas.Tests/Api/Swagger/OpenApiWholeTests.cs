@@ -31,7 +31,7 @@ public class OpenApiWholeTests(WebNodeFixture fixture) : IClassFixture<WebNodeFi
                 Assert.All(Description.Contents(body), content => Has(content.Value, $"{route} {content.Name}", "schema", "example"));
             }
 
-            var answers = description.Answers(operation).ToList();
+            var answers = description.Responses(operation).ToList();
             Assert.Empty(Common.Except(answers.Select(a => a.Status)).Select(status => $"{route} {status}"));
             foreach (var (status, answer) in answers)
             {

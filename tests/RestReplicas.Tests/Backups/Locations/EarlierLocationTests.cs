@@ -70,7 +70,7 @@ public sealed class EarlierLocationTests : BackupTest
     {
         await Extract("1.0.1210-created-again");
         var refusal = await Assert.ThrowsAsync<StartupException>(() => Recover(options));
-        Assert.True(refusal.Message.Names(FirstCluster, "--line", "Nothing was changed."), refusal.Message);
+        Assert.True(refusal.Message.ContainsAll(FirstCluster, "--line", "Nothing was changed."), refusal.Message);
 
         Assert.Equal(0, await Recover("--line", FirstCluster));
         Assert.Equal("a b", await RestoredIds());

@@ -86,7 +86,7 @@ internal sealed class SimRestoreChecks(SimSite site, Accidents accidents)
     public async Task Interrupt(int requests, bool isKilled)
     {
         var expected = await FromLocation(RestoreTarget.Newest);
-        var root = Leftovers.CreateFolder().FullName;
+        var root = TemporaryFolders.CreateFolder().FullName;
         var data = Path.Combine(root, "data");
         using (var directory = DataDirectory.Recovery.IntoEmpty(Path.Combine(root, "running")))
         {
@@ -111,7 +111,7 @@ internal sealed class SimRestoreChecks(SimSite site, Accidents accidents)
             Assert.True(again.ExitCode == expected.ExitCode && again.History.SequenceEqual(expected.History), "the next run restores all");
         }
 
-        Leftovers.Delete(root);
+        TemporaryFolders.Delete(root);
     }
 
     private static bool HasBackup(string data) => Directory.GetFiles(data, "backup.db", SearchOption.AllDirectories).Length > 0;

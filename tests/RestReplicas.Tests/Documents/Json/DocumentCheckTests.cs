@@ -61,7 +61,7 @@ public class DocumentCheckTests
 
         var fault = DocumentValidator.FindFault(body, MaxDepth);
 
-        Assert.Equal((true, 12, "/a/0"), (fault!.Detail.Names("UTF-8"), (int)fault.Offset, fault.Path));
+        Assert.Equal((true, 12, "/a/0"), (fault!.Detail.ContainsAll("UTF-8"), (int)fault.Offset, fault.Path));
     }
 
     [Fact]

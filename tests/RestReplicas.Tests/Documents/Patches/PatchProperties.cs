@@ -104,17 +104,17 @@ public class PatchProperties
         var pointer = JsonPointer.Parse(text ?? "");
         return pointer is null || string.Concat(pointer.Tokens.Select(
             t => "/" + t.Replace("~", "~0", StringComparison.Ordinal).Replace("/", "~1", StringComparison.Ordinal))) == pointer.Text;
-    }).Holds(100);
+    }).CheckWithSeed(100);
 
     [Fact]
     public void Parsing_arbitrary_bytes_as_a_patch_gives_a_patch_or_an_error() => Prop.ForAll(ArbMap.Default.ArbFor<byte[]>(), bytes =>
     {
         byte[] body = [(byte)'[', .. bytes ?? [], (byte)']'];
         return DocumentValidator.FindFault(body, 66, anyRoot: true) is not null || Patch.Read(RawJsonValue.Parse(body), "", Small) is ({ }, _) or (_, { });
-    }).Holds(100);
+    }).CheckWithSeed(100);
 
     private static void Check(Gen<string> ones, Gen<string> others, Func<string, string, bool> holds) =>
-        Prop.ForAll(Arb.From(ones), Arb.From(others), holds).Holds(1000);
+        Prop.ForAll(Arb.From(ones), Arb.From(others), holds).CheckWithSeed(1000);
 
     private static Gen<string> Values(int depth) => depth == 0
         ? Scalars

@@ -17,8 +17,8 @@ public sealed class DiskNameTests : FolderTest
 
         foreach (var called in (string[])["n4", name]) // a new node, or the same one on another machine
         {
-            var refused = await Eventually.Gives(() => Refusal(cluster, called), () => "the copy is refused");
-            Assert.True(refused.Names("copy'", $" {name}", "empty directory"), refused);
+            var refused = await Eventually.NotNull(() => Refusal(cluster, called), () => "the copy is refused");
+            Assert.True(refused.ContainsAll("copy'", $" {name}", "empty directory"), refused);
         }
 
         using var free = DataDirectory.Open(Path.Combine(Folder, "copy"), "restreplicas"); // nothing holds it any more, and it is as it was
@@ -39,7 +39,7 @@ public sealed class DiskNameTests : FolderTest
 
         for (var i = 1; i <= 3; i++)
         {
-            var status = await nodes[i - 1].Until(s => s.Warnings.Any(warning => warning.Names($"Node:Name=n{i}")));
+            var status = await nodes[i - 1].Until(s => s.Warnings.Any(warning => warning.ContainsAll($"Node:Name=n{i}")));
             Assert.Single(status.WarningsExceptSlowness());
             Assert.NotEqual(Role.Leader, status.View.Role);
             await nodes[i - 1].DisposeAsync();
@@ -53,7 +53,7 @@ public sealed class DiskNameTests : FolderTest
         await using var node = await WebNode.Start("n1", Folder, voters, ("Node:PeerUrl", voters["N1"]));
         var status = await node.Until(s => s.WarningsExceptSlowness().Count > 0);
         var warning = Assert.Single(status.WarningsExceptSlowness());
-        Assert.True(warning.Names("N1", "n1", "Node:Name", "Cluster:Voters"), warning);
+        Assert.True(warning.ContainsAll("N1", "n1", "Node:Name", "Cluster:Voters"), warning);
     }
 
     /// <summary>Null: the copy has started, because the original did not answer within a second, and was stopped again.</summary>

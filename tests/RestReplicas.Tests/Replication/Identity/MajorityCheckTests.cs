@@ -11,7 +11,7 @@ public sealed class MajorityCheckTests
     [Fact]
     public async Task After_two_disks_are_lost_all_nodes_name_the_command_and_the_others_vote_again_without_a_request()
     {
-        await using var cluster = await WebCluster.Start(3, WebCluster.Patient);
+        await using var cluster = await WebCluster.Start(3, WebCluster.LongTimeouts);
         await (await cluster.Leader()).Write("kept", "1", Acks.All);
         await Task.WhenAll(cluster.Voters.Keys.Select(cluster.Kill));
         Empty("n1", "n2");
@@ -50,7 +50,7 @@ public sealed class MajorityCheckTests
 
         Assert.Null(MajorityCheck.Describe(own, [], "/data", countsAbsent: false));
         var warning = MajorityCheck.Describe(own, [], "/data", countsAbsent: true)!;
-        Assert.True(warning.Names("Start n1 and n2", "Only if", "'restreplicas recover --data /data --name n3' on n3"), warning);
+        Assert.True(warning.ContainsAll("Start n1 and n2", "Only if", "'restreplicas recover --data /data --name n3' on n3"), warning);
     }
 
     [Fact]
@@ -76,5 +76,6 @@ public sealed class MajorityCheckTests
         new(name) { Disk = disk, Last = last, Cluster = "shop", Voters = [new("n1", "a"), new("n2", "b"), new("n3", "c")] };
 
     private static Task Warns(WebNode node, params string[] facts) =>
-        Eventually.Holds(() => node.Status.Warnings.Any(warning => warning.Names(facts)), () => string.Join('\n', node.Status.Warnings));
+        Eventually.Holds(
+            () => node.Status.Warnings.Any(warning => warning.ContainsAll(facts)), () => string.Join('\n', node.Status.Warnings));
 }

@@ -16,13 +16,13 @@ public sealed class RelatedClustersTests
         await world.Start(Restored);
         await world.Until(() => world.RestoredLeads);
         await world.Start("n2", "n3");
-        await world.SettlesWith(restored: true);
-        await world.Yields("n2", "Cluster:Yield");
-        await world.Yields("n3", "Cluster:Yield"); // each of them must have written it down
+        await world.WaitForStableLeader(restored: true);
+        await world.WaitUntilYields("n2", "Cluster:Yield");
+        await world.WaitUntilYields("n3", "Cluster:Yield"); // each of them must have written it down
 
-        world.LoseSight();
+        world.Partition();
         await StaysWithout(world);
-        world.SeeAgain();
+        world.HealPartition();
         await world.Stop(Restored);
         await StaysWithout(world);
         await world.Stop("n2"); // What they have written down holds after a restart. Both restart: one that remembers would refuse the other its vote.
@@ -31,11 +31,11 @@ public sealed class RelatedClustersTests
         await world.Until(() => world["n2"].Status.Yields is not null && world["n3"].Status.Yields is not null);
         await StaysWithout(world);
         await world.Start(Restored);
-        await world.SettlesWith(restored: true);
+        await world.WaitForStableLeader(restored: true);
 
         // As its warning said: it joins the restored cluster, and knows and tells from then on what that one descends from.
         await world.Stop("n2");
-        world.Empty("n2");
+        world.DeleteDataDirectory("n2");
         await world.Start("n2");
         await world.Until(() => world["n2"].Body("old") is not null && world["n2"].Node.Report.RestoredFrom.Count == 1
             && world["n2"].Peers.RestoredFrom is not null && world["n2"].Status.WarningsExceptSlowness().Count == 0);
@@ -45,12 +45,12 @@ public sealed class RelatedClustersTests
     public async Task The_restored_cluster_leads_when_it_starts_together_with_the_original_nodes()
     {
         await using var world = await Make(inPlace: true);
-        world.LoseSight();
+        world.Partition();
         await world.Start("n2");
         await world.Start(Restored);
-        world.SeeAgain();
+        world.HealPartition();
         await world.Start("n3");
-        await world.SettlesWith(restored: true);
+        await world.WaitForStableLeader(restored: true);
     }
 
     [Fact]
@@ -60,11 +60,11 @@ public sealed class RelatedClustersTests
         await world.Start("n2", "n3");
         await world.Until(() => world.OriginalLeads);
         await world.Start(Restored);
-        await world.SettlesWith(restored: false);
-        await world.Yields(Restored, "Cluster:Name");
+        await world.WaitForStableLeader(restored: false);
+        await world.WaitUntilYields(Restored, "Cluster:Name");
         Assert.DoesNotContain("n1'", world[Restored].Status.Yields, StringComparison.Ordinal); // nobody is told to empty the restored one
         var refused = (await world[Restored].Put("/v1/things/a?timeout=60000", "{}").WaitAsync(TimeSpan.FromSeconds(30), Cancelled)).IsProblem(503, "no-leader");
-        refused.Names(world[Restored].Status.Yields!);
+        refused.AssertDetailContains(world[Restored].Status.Yields!);
     }
 
     [Fact]
@@ -87,7 +87,7 @@ public sealed class RelatedClustersTests
         await world.Start(Restored);
         await world.Until(() => world.RestoredLeads);
         await world.Start("n2");
-        await world.Yields("n2", "Cluster:Yield");
+        await world.WaitUntilYields("n2", "Cluster:Yield");
         await world.Until(Warns);
 
         obstacle.Delete();
@@ -103,10 +103,10 @@ public sealed class RelatedClustersTests
         await using var world = await Make(inPlace: false);
         await world.Start([("Lease:Redis:0", redis.Address)], Restored);
         await world.Until(() => world.RestoredLeads && world[Restored].Status.View.Lease.State == LeaseState.Held);
-        Assert.Empty(await redis.Ask("GET restreplicas:lease")); // that one is the original's
+        Assert.Empty(await redis.Execute("GET restreplicas:lease")); // that one is the original's
         await world.Start("n1", "n2");
-        await world.SettlesWith(restored: false);
-        await world.Yields(Restored, "Cluster:Name");
+        await world.WaitForStableLeader(restored: false);
+        await world.WaitUntilYields(Restored, "Cluster:Name");
     }
 
     [Fact]
@@ -115,11 +115,11 @@ public sealed class RelatedClustersTests
         await using var world = await Make(inPlace: false);
         await world.Start("n1", "n2");
         await world.Until(() => world.OriginalLeads);
-        world.LoseSight();
+        world.Partition();
         await world.Start(Restored);
         await world.Until(() => world.RestoredLeads && world.OriginalLeads);
-        world.SeeAgain();
-        await world.SettlesWith(restored: false);
+        world.HealPartition();
+        await world.WaitForStableLeader(restored: false);
     }
 
     [Fact]
@@ -129,7 +129,7 @@ public sealed class RelatedClustersTests
         await world.Start(Restored);
         await world.Until(() => world.RestoredLeads);
         await world.Start("n2", "n3");
-        await world.SettlesWith(restored: true);
+        await world.WaitForStableLeader(restored: true);
         await world.Stop("n2");
         await world.Stop("n3");
         await world.Stop(Restored);

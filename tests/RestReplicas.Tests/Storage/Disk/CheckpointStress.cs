@@ -24,7 +24,7 @@ public sealed class CheckpointStress : IDisposable
     /// <summary>In memory where there is such a place: what is looked for is a race, which needs many commits and no disk.</summary>
     private readonly string _folder = Directory.Exists("/dev/shm")
         ? Directory.CreateDirectory($"/dev/shm/restreplicas-{Guid.NewGuid():N}").FullName
-        : Leftovers.CreateFolder().FullName;
+        : TemporaryFolders.CreateFolder().FullName;
 
     private readonly SemaphoreSlim _told = new(0);
     private readonly Dictionary<string, string> _documents = [];
@@ -92,7 +92,7 @@ public sealed class CheckpointStress : IDisposable
             _promised = new(new(1 + (_index / 100)), new(Guid.NewGuid()));
             var (id, body) = ($"d{_index * 7919 % Documents}", $$"""{"n":{{_index}},"x":"{{new string('x', (int)(_index % 3000))}}"}""");
             _documents[id] = body;
-            store.Enqueue(new Save(_index, _promised, null, [Written(_promised.Term.Value, _index, Put(id, body))]));
+            store.Enqueue(new Save(_index, _promised, null, [CommandEntry(_promised.Term.Value, _index, Put(id, body))]));
             Assert.True(_told.Wait(TimeSpan.FromSeconds(60)), "a commit takes more than a minute");
             Assert.Null(_failure);
             store.Apply(_index);

@@ -28,13 +28,13 @@ public sealed class CheckpointTests
         var wal = new FileInfo(world.Data.Database + "-wal");
         for (var i = 1; i <= 200; i++)
         {
-            await world.Save(Written(1, i, Put($"d{i}", new string('x', 100_000))));
+            await world.Save(CommandEntry(1, i, Put($"d{i}", new string('x', 100_000))));
             wal.Refresh();
             Assert.InRange(wal.Length, 0, MaxWal + (1 << 20));
         }
 
         Assert.InRange(PagesWritten(ConnectionOf(world.Store)), 1, 1_000_000);
-        Assert.Equal(200, world.Reload().Log.LastIndex);
+        Assert.Equal(200, world.ReopenAndGetState().Log.LastIndex);
     }
 
     /// <summary>Without room, commits stay in the WAL, and a later checkpoint tries again. After any other failure the node has to start from its file.</summary>
@@ -47,7 +47,7 @@ public sealed class CheckpointTests
         BreakWrites(BackgroundOf(CheckpointerOf(world.Store)), error);
         for (var i = 1; i <= 100 && world.Failure is null; i++)
         {
-            await world.TrySave(Written(1, i, Put($"d{i}", new string('x', 100_000))));
+            await world.TrySave(CommandEntry(1, i, Put($"d{i}", new string('x', 100_000))));
         }
 
         Assert.Equal(isReported, world.Failure is IOException);

@@ -18,7 +18,7 @@ public sealed class LibraryTests : FolderTest
     public void A_SQLite_version_older_than_3_51_3_is_refused_at_startup(int version, string name)
     {
         var refusal = Assert.Throws<StartupException>(() => SqliteConnections.CheckLibrary(version)).Message;
-        Assert.True(refusal.Names($" {name}", "3.51.3"), refusal);
+        Assert.True(refusal.ContainsAll($" {name}", "3.51.3"), refusal);
         SqliteConnections.CheckLibrary(3_051_003);
     }
 

@@ -16,11 +16,11 @@ public sealed class OutOfSpaceTests
     {
         using var world = new StoreWorld(_small);
         await world.Run(Put("a", _large));
-        await world.Save(Written(1, 2, Put("b", _large)));
+        await world.Save(CommandEntry(1, 2, Put("b", _large)));
         world.Store.Apply(2);
         await Eventually.Holds(() => world.IsOutOfSpace || world.Failure is not null);
 
-        await world.Saves(world.Enqueue(new(new(2), world.State.Disk), null));
+        await world.WaitUntilSaved(world.Enqueue(new(new(2), world.State.Disk), null));
         Assert.Null(world.Body("b"));
 
         await world.Trim(1);
@@ -33,18 +33,18 @@ public sealed class OutOfSpaceTests
     [Fact]
     public async Task Saves_waiting_for_disk_space_complete_in_order_and_write_one_rolled_back_file()
     {
-        using var world = new StoreWorld(_small) { SavesWait = true };
+        using var world = new StoreWorld(_small) { SavesWaitForSpace = true };
         await world.Run(Put("a", _large));
-        await world.Save(Written(1, 2, Put("rolled-back")));
-        world.Enqueue(null, removeFrom: 2, Written(2, 2, Put("b", _large + _large)));
+        await world.Save(CommandEntry(1, 2, Put("rolled-back")));
+        world.Enqueue(null, removeFrom: 2, CommandEntry(2, 2, Put("b", _large + _large)));
         var last = world.Enqueue(null, null, Noop(2, 3));
         await Eventually.Holds(() => world.IsOutOfSpace || world.Failure is not null);
         Assert.Equal(2, world.Saved.Count);
 
         await world.Trim(1);
-        await world.Saves(last);
+        await world.WaitUntilSaved(last);
         Assert.Single(Directory.GetFiles(world.Data.RolledBack));
-        Assert.Equal(new Position(new(2), 3), world.Reload().Log.Last);
+        Assert.Equal(new Position(new(2), 3), world.ReopenAndGetState().Log.Last);
     }
 
     /// <summary>At the newest level, a trim also saves the keys. They need more space than one short transaction frees.</summary>
@@ -54,37 +54,37 @@ public sealed class OutOfSpaceTests
     public async Task Trimming_frees_space_in_a_full_database_whose_entries_have_idempotency_keys(int level)
     {
         const int Keys = 2000;
-        using var world = new StoreWorld(new() { MaxDatabaseBytes = 1 << 20, Reserve = 0 }, new SlowTime(), level: level);
-        world.SavesWait = true;
-        await world.SaveAndApply([.. Enumerable.Range(1, Keys).Select(i => Written(1, i, Put("a", key: Key($"k{i}")), level: level))]);
+        using var world = new StoreWorld(new() { MaxDatabaseBytes = 1 << 20, Reserve = 0 }, new AutoAdvancingClock(), level: level);
+        world.SavesWaitForSpace = true;
+        await world.SaveAndApply([.. Enumerable.Range(1, Keys).Select(i => CommandEntry(1, i, Put("a", key: Key($"k{i}")), level: level))]);
         long ticket = 0;
         for (var index = Keys + 1; !world.IsOutOfSpace; index++)
         {
-            ticket = world.Enqueue(null, null, Written(1, index, Put("b", new string('x', 20_000))));
+            ticket = world.Enqueue(null, null, CommandEntry(1, index, Put("b", new string('x', 20_000))));
             await Eventually.Holds(() => world.Saved.Contains(ticket) || world.IsOutOfSpace);
         }
 
         await world.Trim(Keys);
 
-        await world.Saves(ticket);
+        await world.WaitUntilSaved(ticket);
         world.Close();
-        using var restarted = new StoreWorld(root: world.Crash()); // without the limit
+        using var restarted = new StoreWorld(root: world.CopyAsIfCrashed()); // without the limit
         Assert.IsType<Outcome.Replayed>(await restarted.Run(Put("a", key: Key("k1"))));
     }
 
     [Fact]
     public async Task The_store_fails_if_a_save_that_cannot_wait_is_queued_behind_a_save_waiting_for_disk_space()
     {
-        using var world = new StoreWorld(_small) { SavesWait = true };
+        using var world = new StoreWorld(_small) { SavesWaitForSpace = true };
         await world.Run(Put("a", _large));
-        world.Enqueue(null, null, Written(1, 2, Put("b", _large + _large)));
+        world.Enqueue(null, null, CommandEntry(1, 2, Put("b", _large + _large)));
         await Eventually.Holds(() => world.IsOutOfSpace);
 
-        world.SavesWait = false;
+        world.SavesWaitForSpace = false;
         world.Enqueue(new(new(2), world.State.Disk), null);
 
         await Eventually.Holds(() => world.Failure is SqliteException);
-        Assert.Equal(1, world.Reload().Log.LastIndex);
+        Assert.Equal(1, world.ReopenAndGetState().Log.LastIndex);
     }
 
     [Fact]
@@ -92,7 +92,7 @@ public sealed class OutOfSpaceTests
     {
         using var world = new StoreWorld(new() { MaxDatabaseBytes = 3_600_000, Reserve = 1_000_000 });
 
-        await world.Save(Written(1, 1, Put("a", _large + _large + _large)));
+        await world.Save(CommandEntry(1, 1, Put("a", _large + _large + _large)));
 
         Assert.False(world.IsOutOfSpace);
     }
@@ -103,21 +103,21 @@ public sealed class OutOfSpaceTests
         using var disk = SmallDisk.TryMount(megabytes: 32);
         Needs.Root(disk is not null, "mount a file system");
         var root = Directory.CreateDirectory(Path.Combine(disk.Path, "store")).FullName;
-        using var world = new StoreWorld(new() { Reserve = 1 << 20 }, root: root) { SavesWait = true };
+        using var world = new StoreWorld(new() { Reserve = 1 << 20 }, root: root) { SavesWaitForSpace = true };
         await world.Run(Put("a", "1"));
         disk.Fill();
         var body = new string('x', 4_000_000);
-        world.Enqueue(null, null, Written(1, 2, Put("b", body)));
+        world.Enqueue(null, null, CommandEntry(1, 2, Put("b", body)));
         await Eventually.Holds(() => world.IsOutOfSpace || world.Failure is not null);
         world.Store.Apply(2);
         world.Store.Trim(1);
         Assert.Equal("1", world.Body("a"));
 
-        disk.MakeRoom();
+        disk.FreeSpace();
 
         await world.ApplyThrough(2);
         await world.Trim(1);
-        await Eventually.Holds(() => !world.IsOutOfSpace && !world.IsLow);
+        await Eventually.Holds(() => !world.IsOutOfSpace && !world.IsLowOnSpace);
         Assert.Equal(body, world.Body("b"));
     }
 }

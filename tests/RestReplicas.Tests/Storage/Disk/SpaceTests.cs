@@ -16,7 +16,7 @@ public sealed class SpaceTests
         var file = Path.Combine(world.Path, "reserve");
         Assert.Equal(Reserve, new FileInfo(file).Length);
         Assert.True(AllocatedBytes(file) >= Reserve);
-        Assert.False(world.IsLow);
+        Assert.False(world.IsLowOnSpace);
     }
 
     [Fact]
@@ -24,7 +24,7 @@ public sealed class SpaceTests
     {
         using var world = new StoreWorld(new() { Reserve = Reserve });
         File.Delete(Path.Combine(world.Path, "reserve"));
-        await Eventually.Holds(() => world.Space is [.., true, false] && File.Exists(Path.Combine(world.Path, "reserve")));
+        await Eventually.Holds(() => world.LowSpaceReports is [.., true, false] && File.Exists(Path.Combine(world.Path, "reserve")));
     }
 
     [Fact]
@@ -37,17 +37,17 @@ public sealed class SpaceTests
         Assert.Equal(entries, world.Saved.Count);
 
         // What the reserve is for: votes, deletes, trimming. An index is defined, and filled when there is room again.
-        await world.Saves(world.Enqueue(new(new(2), world.State.Disk), null));
+        await world.WaitUntilSaved(world.Enqueue(new(new(2), world.State.Disk), null));
         world.Store.Trim(entries);
         var last = entries;
-        await world.Save(Written(2, ++last, _index));
+        await world.Save(CommandEntry(2, ++last, _index));
         for (var i = 1; i <= entries; i++)
         {
-            await world.SaveAndApply(Written(2, ++last, Delete($"d{i}")));
+            await world.SaveAndApply(CommandEntry(2, ++last, Delete($"d{i}")));
         }
 
         world.Store.Trim(last);
-        await Eventually.Holds(() => !world.IsLow);
+        await Eventually.Holds(() => !world.IsLowOnSpace);
         Assert.True(File.Exists(Path.Combine(world.Path, "reserve")));
         await Eventually.Holds(() => IsFilled(world));
         Assert.Null(world.Failure);
@@ -65,7 +65,7 @@ public sealed class SpaceTests
         }
 
         await world.Run(_index);
-        await world.Saves(world.Enqueue(new(new(2), world.State.Disk), null)); // by then it was tried
+        await world.WaitUntilSaved(world.Enqueue(new(new(2), world.State.Disk), null)); // by then it was tried
         Assert.False(IsFilled(world));
 
         world.Store.Trim(documents);
@@ -83,14 +83,14 @@ public sealed class SpaceTests
         var entries = await FillUntilLow(world);
         while (world.Failure is null && entries < 2000)
         {
-            await world.TrySave(Written(1, ++entries, Put("more", new string('x', 100_000))));
+            await world.TrySave(CommandEntry(1, ++entries, Put("more", new string('x', 100_000))));
         }
 
         Assert.IsType<SqliteException>(world.Failure);
         var saved = world.Saved.Count;
         world.Reopen();
         Assert.Equal(saved, world.State.Log.LastIndex);
-        await Eventually.Holds(() => world.IsLow);
+        await Eventually.Holds(() => world.IsLowOnSpace);
     }
 
     /// <summary>The same on a file system that is full, where the machine lets the test mount one.</summary>
@@ -102,18 +102,18 @@ public sealed class SpaceTests
         using var world = new StoreWorld(new() { Reserve = 2 << 20 }, root: Directory.CreateDirectory(Path.Combine(disk.Path, "store")).FullName);
         await world.Run(Put("a", "1"));
         disk.Fill();
-        await Eventually.Holds(() => world.IsLow);
-        await world.SaveAndApply([.. Enumerable.Range(2, 10).Select(i => Written(1, i, Put($"d{i}", new string('x', 50_000))))]);
-        await world.Saves(world.Enqueue(new(new(7), world.State.Disk), null));
+        await Eventually.Holds(() => world.IsLowOnSpace);
+        await world.SaveAndApply([.. Enumerable.Range(2, 10).Select(i => CommandEntry(1, i, Put($"d{i}", new string('x', 50_000))))]);
+        await world.WaitUntilSaved(world.Enqueue(new(new(7), world.State.Disk), null));
         Assert.Equal((null, "1"), (world.Failure, world.Body("a")));
         Assert.False(File.Exists(Path.Combine(world.Path, "reserve")));
 
         // A start on the full disk, too.
         world.Reopen();
         Assert.Equal((new Term(7), 11L), (world.State.Term, world.State.Applied.Index));
-        await Eventually.Holds(() => world.IsLow);
-        disk.MakeRoom();
-        await Eventually.Holds(() => !world.IsLow && File.Exists(Path.Combine(world.Path, "reserve")));
+        await Eventually.Holds(() => world.IsLowOnSpace);
+        disk.FreeSpace();
+        await Eventually.Holds(() => !world.IsLowOnSpace && File.Exists(Path.Combine(world.Path, "reserve")));
     }
 
     /// <summary>The disk says that there is room, and takes nothing.</summary>
@@ -130,20 +130,20 @@ public sealed class SpaceTests
         world.Data.FreeBytes = () => long.MaxValue;
         world.OpenStore();
         disk.Fill();
-        await world.SaveAndApply([.. Enumerable.Range(1, 10).Select(i => Written(1, i, Put($"d{i}", new string('x', 50_000))))]);
-        await Eventually.Holds(() => world.IsLow);
+        await world.SaveAndApply([.. Enumerable.Range(1, 10).Select(i => CommandEntry(1, i, Put($"d{i}", new string('x', 50_000))))]);
+        await Eventually.Holds(() => world.IsLowOnSpace);
 
         // Looked at every second, and each time the room is tried.
         var reserve = Path.Combine(world.Path, "reserve");
         for (var (watch, term) = (Stopwatch.StartNew(), 2); term < 200 || watch.Elapsed < TimeSpan.FromSeconds(1); term++)
         {
-            await world.Saves(world.Enqueue(new(new(term), world.State.Disk), null));
-            Assert.True(world.IsLow);
+            await world.WaitUntilSaved(world.Enqueue(new(new(term), world.State.Disk), null));
+            Assert.True(world.IsLowOnSpace);
         }
 
         Assert.Equal((null, 10L), (world.Failure, world.Applied[^1].Position.Index));
-        disk.MakeRoom();
-        await Eventually.Holds(() => !world.IsLow && new FileInfo(reserve) is { Exists: true, Length: 4 << 20 });
+        disk.FreeSpace();
+        await Eventually.Holds(() => !world.IsLowOnSpace && new FileInfo(reserve) is { Exists: true, Length: 4 << 20 });
     }
 
     /// <summary>Nothing is kept in reserve, and all that was written is in the WAL: its room in the file was taken before.</summary>
@@ -154,7 +154,7 @@ public sealed class SpaceTests
         using var world = new StoreWorld(
             new() { Reserve = 0, CheckpointBytes = 64 << 20, MaxWalBytes = 128 << 20 },
             root: disk is null ? null : Directory.CreateDirectory(Path.Combine(disk.Path, "store")).FullName);
-        await world.SaveAndApply([.. Enumerable.Range(1, 100).Select(i => Written(1, i, Put($"d{i}", new string('x', 50_000))))]);
+        await world.SaveAndApply([.. Enumerable.Range(1, 100).Select(i => CommandEntry(1, i, Put($"d{i}", new string('x', 50_000))))]);
         Assert.True(new FileInfo(world.Data.Database).Length < 1 << 20);
         Assert.True(AllocatedBytes(world.Data.Database) > 9 << 20);
         Needs.Root(disk is not null, "mount a file system");
@@ -163,7 +163,7 @@ public sealed class SpaceTests
         world.Reopen();
         Assert.Equal(100, world.State.Applied.Index);
         Assert.True(new FileInfo(world.Data.Database).Length > 9 << 20);
-        await world.SaveAndApply(Written(1, 101, Delete("d1")));
+        await world.SaveAndApply(CommandEntry(1, 101, Delete("d1")));
         Assert.Null(world.Failure);
     }
 
@@ -172,9 +172,9 @@ public sealed class SpaceTests
     private static async Task<int> FillUntilLow(StoreWorld world)
     {
         var entries = 0;
-        while (!world.IsLow && entries < 1000)
+        while (!world.IsLowOnSpace && entries < 1000)
         {
-            await world.SaveAndApply(Written(1, ++entries, Put($"d{entries}", new string('x', 20_000))));
+            await world.SaveAndApply(CommandEntry(1, ++entries, Put($"d{entries}", new string('x', 20_000))));
         }
 
         Assert.InRange(entries, 50, 999);

@@ -100,7 +100,7 @@ public sealed class FormatTests : FolderTest
         await using var node = await WebNode.StartAlone(restored, Patient);
         var (index, applied) = ($$"""{"path":"{{path}}"}""", node.Node.Status.Applied);
 
-        (await node.Put("/v1/books/_indexes/later", index)).IsProblem(409, "refused").Names("POST /cluster/level");
+        (await node.Put("/v1/books/_indexes/later", index)).IsProblem(409, "refused").AssertDetailContains("POST /cluster/level");
         Assert.Matches("without an index\"$", (await node.Get($"/v1/books?{query}")).Is(200)["Server-Timing"]);
         Assert.Equal(applied, node.Node.Status.Applied);
         (await node.Put("/v1/books/_indexes/old", """{"path":"title"}""")).Is(201);
@@ -170,12 +170,12 @@ public sealed class FormatTests : FolderTest
 
         var collections = (await node.Get("/v1")).Json.GetProperty("collections").EnumerateArray();
         Assert.Equal(expected.GetProperty("count").GetInt32(), collections.Sum(collection => collection.GetProperty("count").GetInt32()));
-        Assert.Equal("ready", (await node.Get("/v1/books/_indexes/pages")).Member("state"));
+        Assert.Equal("ready", (await node.Get("/v1/books/_indexes/pages")).Field("state"));
         Assert.Equal("egil", (await node.Get("/v1/books?pages[lt]=100&fields=pages")).Json.GetProperty("items")[0].GetProperty("id").GetString());
 
         var replay = expected.GetProperty("replay");
         var again = await node.Post("/v1/orders", """{"item":"hat"}""", ("Idempotency-Key", replay.GetProperty("key").GetString()!));
-        Assert.Equal(("true", replay.GetProperty("position").GetString()), (again["Idempotency-Replayed"], again.Member("version")));
+        Assert.Equal(("true", replay.GetProperty("position").GetString()), (again["Idempotency-Replayed"], again.Field("version")));
 
         (await node.Get("/v1/books?.at=2026-01-01")).IsProblem(409, "refused"); // until the upgrade is ended
         var status = node.Node.Status;

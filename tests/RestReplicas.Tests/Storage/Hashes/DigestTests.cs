@@ -36,8 +36,9 @@ public sealed class DigestTests
         const int Level = ClusterLevel.HashedVotes;
         using var world = new StoreWorld(digestEvery: 1, level: Level);
         Assert.Equal(new Digest(3, UInt128.Zero), world.State.Digest);
-        await world.SaveAndApply(Written(1, 1, Put("a"), 9), Written(1, 2, Put("b", key: Key("k")), 9, Level));
-        await world.SaveAndApply(Written(1, 3, Delete("a"), 9), Written(1, 4, Delete("b"), 9), Written(1, 5, Delete("zz"), _day + 9));
+        await world.SaveAndApply(CommandEntry(1, 1, Put("a"), 9), CommandEntry(1, 2, Put("b", key: Key("k")), 9, Level));
+        await world.SaveAndApply(
+            CommandEntry(1, 3, Delete("a"), 9), CommandEntry(1, 4, Delete("b"), 9), CommandEntry(1, 5, Delete("zz"), _day + 9));
         Assert.Equal(5, world.Digests.Select(d => d.Digest.Sum).Append(UInt128.One).Distinct().Count() - 1);
         Assert.Equal(new StateDigest(5, new(3, UInt128.Zero)), world.Digests[^1]);
     }
@@ -55,7 +56,7 @@ public sealed class DigestTests
         var ofIndex = world.Digests[0].Digest.Sum;
         Assert.NotEqual(ofIndex + withoutIndex.Digests[2].Digest.Sum, world.Digests[2].Digest.Sum);
         Assert.Equal([2, 1], world.Query("SELECT count(*) FROM versions UNION ALL SELECT count(*) FROM client_keys"));
-        Assert.Equal(ofIndex, world.Reload().Digest!.Value.Sum);
+        Assert.Equal(ofIndex, world.ReopenAndGetState().Digest!.Value.Sum);
         Assert.Equal(UInt128.Zero, withoutIndex.Digests[^1].Digest.Sum);
     }
 
@@ -95,16 +96,16 @@ public sealed class DigestTests
         return
         [
             Noop(1, 1),
-            Written(1, 2, Put("a", "1"), 2),
-            Written(1, 3, Put("b", "2", key: Key("k1")), 3, level),
-            Written(1, 4, Put("a", "3"), 4),
-            Written(1, 5, Put("c", "", key: Key("k2")), 5, level),
-            Written(1, 6, Delete("b"), 6),
-            Written(1, 7, Delete("zz"), 7),
-            Written(1, 8, batch, 8, level),
-            Written(1, 9, Put("d", key: Key("k2")), _day + 100, level),
-            Written(1, 10, Put("b", "5", key: Key("k1", fingerprint: 3)), _day + 100, level),
-            Written(1, 11, Put("b", "6"), _day + 100),
+            CommandEntry(1, 2, Put("a", "1"), 2),
+            CommandEntry(1, 3, Put("b", "2", key: Key("k1")), 3, level),
+            CommandEntry(1, 4, Put("a", "3"), 4),
+            CommandEntry(1, 5, Put("c", "", key: Key("k2")), 5, level),
+            CommandEntry(1, 6, Delete("b"), 6),
+            CommandEntry(1, 7, Delete("zz"), 7),
+            CommandEntry(1, 8, batch, 8, level),
+            CommandEntry(1, 9, Put("d", key: Key("k2")), _day + 100, level),
+            CommandEntry(1, 10, Put("b", "5", key: Key("k1", fingerprint: 3)), _day + 100, level),
+            CommandEntry(1, 11, Put("b", "6"), _day + 100),
         ];
     }
 }

@@ -54,7 +54,7 @@ public sealed partial class IndexTests : StoreTest
 
         Assert.NotEqual(World.Digests[0].Digest, with);
         Assert.Equal(World.Digests[0].Digest, World.Digests[^1].Digest);
-        Assert.Equal(World.Digests[^1].Digest, World.Reload().Digest);
+        Assert.Equal(World.Digests[^1].Digest, World.ReopenAndGetState().Digest);
     }
 
     [Fact]

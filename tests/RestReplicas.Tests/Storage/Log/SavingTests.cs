@@ -18,7 +18,7 @@ public sealed class SavingTests : StoreTest
         Assert.Equal(
             (null, Term.Zero, null, Position.Zero, Position.Zero, 0L),
             (World.State.Cluster, World.State.Term, World.State.VotedFor, World.State.Log.Last, World.State.Applied, World.State.LastTimestamp));
-        Assert.Equal(disk, World.Reload().Disk);
+        Assert.Equal(disk, World.ReopenAndGetState().Disk);
     }
 
     [Fact]
@@ -28,7 +28,7 @@ public sealed class SavingTests : StoreTest
         var configuration = new ClusterConfiguration(cluster, [new(new("n1"), World.State.Disk)]) { Level = ClusterLevel.Newest };
         var bootstrap = Entry.Create(new(new(2), 1), EntryKind.Configuration, 5, configuration.Encode());
         World.Enqueue(new(new(2), World.State.Disk), null, bootstrap);
-        await World.Saves(World.Enqueue(new(new(7), null), null, Noop(7, 2), Written(7, 3, Put("a"), 99)));
+        await World.WaitUntilSaved(World.Enqueue(new(new(7), null), null, Noop(7, 2), CommandEntry(7, 3, Put("a"), 99)));
         World.Reopen();
         var state = World.State;
         Assert.Equal((new Term(7), null, cluster), (state.Term, state.VotedFor, state.Cluster));
@@ -44,11 +44,11 @@ public sealed class SavingTests : StoreTest
     public async Task State_reported_as_saved_survives_a_crash(int level)
     {
         World = new(new() { Reserve = 0 }, level: level);
-        await World.Saves(World.Enqueue(new(new(3), _someDisk), null, Noop(3, 1), Written(3, 2, Put("a", """{"n":1}"""))));
+        await World.WaitUntilSaved(World.Enqueue(new(new(3), _someDisk), null, Noop(3, 1), CommandEntry(3, 2, Put("a", """{"n":1}"""))));
         await World.ApplyThrough(2);
-        await World.Save(Written(3, 3, Put("b")));
+        await World.Save(CommandEntry(3, 3, Put("b")));
 
-        using var crashed = new StoreWorld(root: World.Crash());
+        using var crashed = new StoreWorld(root: World.CopyAsIfCrashed());
         Assert.Equal((new Term(3), _someDisk), (crashed.State.Term, crashed.State.VotedFor));
         Assert.Equal((3L, 2L), (crashed.State.Log.LastIndex, crashed.State.Applied.Index));
         Assert.Equal(("""{"n":1}""", null), (crashed.Body("a"), crashed.Body("b")));
@@ -62,7 +62,7 @@ public sealed class SavingTests : StoreTest
         for (var index = 1; index <= 2000; index++)
         {
             var body = new byte[index];
-            World.Enqueue(null, null, Written(1, index, new(null, [
+            World.Enqueue(null, null, CommandEntry(1, index, new(null, [
                 .. Enumerable.Range(0, documents).Select(i => new Change.Put("things", $"d{i}", null, body))])));
             World.Store.Apply(index);
         }
@@ -71,7 +71,7 @@ public sealed class SavingTests : StoreTest
         var (saved, applied) = (World.Saved.Count, World.Applied.Count);
 
         // No checkpoint comes between the copies of the two files.
-        using var crashed = new StoreWorld(root: World.Crash());
+        using var crashed = new StoreWorld(root: World.CopyAsIfCrashed());
         Assert.InRange(crashed.State.Log.LastIndex, saved, 2000);
         Assert.InRange(crashed.State.Applied.Index, applied, crashed.State.Log.LastIndex);
         var (at, items, _) = crashed.List("things", null, 10);
@@ -89,7 +89,7 @@ public sealed class SavingTests : StoreTest
             World.Enqueue(null, null, Noop(1, index));
         }
 
-        await World.Saves(500);
+        await World.WaitUntilSaved(500);
         Assert.Equal(Enumerable.Range(1, 500).Select(i => (long)i), World.Saved);
     }
 
@@ -116,9 +116,9 @@ public sealed class SavingTests : StoreTest
     public async Task A_conflicting_log_suffix_is_replaced_and_its_commands_go_to_a_rolled_back_file(int level, string? key)
     {
         World = new(level: level);
-        var lost = Written(2, 4, Put("lost", "{\n\"n\": 1.0}", key: Key("k")), level: level);
-        await World.Save(Noop(1, 1), Written(1, 2, Put("kept")), Noop(2, 3), lost, Written(3, 5, Delete("gone")));
-        await World.Saves(World.Enqueue(new(new(4), null), removeFrom: 3, Noop(4, 3)));
+        var lost = CommandEntry(2, 4, Put("lost", "{\n\"n\": 1.0}", key: Key("k")), level: level);
+        await World.Save(Noop(1, 1), CommandEntry(1, 2, Put("kept")), Noop(2, 3), lost, CommandEntry(3, 5, Delete("gone")));
+        await World.WaitUntilSaved(World.Enqueue(new(new(4), null), removeFrom: 3, Noop(4, 3)));
         var lines = await File.ReadAllLinesAsync(Path.Combine(World.Data.RolledBack, "2.4.jsonl"), TestContext.Current.CancellationToken);
         Assert.Equal(2, lines.Length);
         using var first = JsonDocument.Parse(lines[0]);
@@ -129,15 +129,15 @@ public sealed class SavingTests : StoreTest
         Assert.Equal("delete", second.RootElement.GetProperty("changes")[0].GetProperty("change").GetString());
 
         Assert.Equal([new(new(1), 2), new(new(4), 3)], World.Store.ReadEntries(2, 9, 1 << 20).Select(e => e.Position));
-        Assert.Equal([(1, new Term(1)), (3, new Term(4))], World.Reload().Log.Runs);
+        Assert.Equal([(1, new Term(1)), (3, new Term(4))], World.ReopenAndGetState().Log.Runs);
     }
 
     [Fact]
     public async Task Log_truncation_succeeds_even_if_the_rolled_back_file_cannot_be_written()
     {
         Directory.Delete(World.Data.RolledBack);
-        await World.Save(Written(1, 1, Put("a")));
-        await World.Saves(World.Enqueue(null, removeFrom: 1, Noop(2, 1)));
+        await World.Save(CommandEntry(1, 1, Put("a")));
+        await World.WaitUntilSaved(World.Enqueue(null, removeFrom: 1, Noop(2, 1)));
         Assert.Null(World.Failure);
         Assert.Equal(new Position(new(2), 1), Assert.Single(World.Store.ReadEntries(1, 9, 1)).Position);
     }
@@ -149,7 +149,7 @@ public sealed class SavingTests : StoreTest
         var entries = 0;
         while (World.Failure is null && entries < 1000)
         {
-            await World.TrySave(Written(1, ++entries, Put("a", new string('x', 10_000))));
+            await World.TrySave(CommandEntry(1, ++entries, Put("a", new string('x', 10_000))));
         }
 
         const int full = 13;
@@ -166,7 +166,7 @@ public sealed class SavingTests : StoreTest
     [Fact]
     public async Task Saving_a_lower_term_fails_the_store_and_keeps_the_stored_term_and_vote()
     {
-        await World.Saves(World.Enqueue(new(new(5), _someDisk), null));
+        await World.WaitUntilSaved(World.Enqueue(new(new(5), _someDisk), null));
         World.Enqueue(new(new(4), null), null);
         await Eventually.Holds(() => World.Failure is InvariantBrokenException);
         World.Reopen();
@@ -185,7 +185,7 @@ public sealed class SavingTests : StoreTest
     [Fact]
     public async Task ReadEntries_returns_whole_entries_within_the_byte_limit_but_at_least_one()
     {
-        var entries = Enumerable.Range(1, 10).Select(i => Written(1, i, Put("a", new string('x', 1000)))).ToArray();
+        var entries = Enumerable.Range(1, 10).Select(i => CommandEntry(1, i, Put("a", new string('x', 1000)))).ToArray();
         await World.Save(entries);
         var size = entries[0].Payload.Length;
         Assert.Equal([2, 3, 4], World.Store.ReadEntries(2, 10, (3 * size) + 1).Select(e => e.Index));
@@ -202,10 +202,10 @@ public sealed class SavingTests : StoreTest
         World = new(new() { CheckpointBytes = 1 << 20, MaxWalBytes = 2 << 20 }, isChecked: false);
         for (var index = 1; index <= 2000; index++)
         {
-            World.Enqueue(null, null, Written(1, index, Put($"d{index % 50}", new string('x', 20_000))));
+            World.Enqueue(null, null, CommandEntry(1, index, Put($"d{index % 50}", new string('x', 20_000))));
             if (index % 20 == 0)
             {
-                await World.Saves(index);
+                await World.WaitUntilSaved(index);
                 World.Store.Apply(index);
             }
         }

@@ -13,12 +13,13 @@ public sealed class TrimmingTests : StoreTest
     public async Task Trimming_removes_entries_and_their_outcomes_but_keeps_their_terms(int level)
     {
         World = new(level: level);
-        await World.SaveAndApply(Noop(1, 1), Written(1, 2, Put("a"), 70), Noop(3, 3), Written(3, 4, Put("b"), 80), Written(3, 5, Put("c"), 90));
+        await World.SaveAndApply(
+            Noop(1, 1), CommandEntry(1, 2, Put("a"), 70), Noop(3, 3), CommandEntry(3, 4, Put("b"), 80), CommandEntry(3, 5, Put("c"), 90));
         await World.Trim(3);
 
         Assert.Equal([4, 5], World.Query("SELECT idx FROM log"));
         Assert.Equal([5], World.Query("SELECT last FROM outcomes"));
-        Assert.Equal([(1, new Term(1)), (3, new Term(3))], World.Reload().Log.Runs);
+        Assert.Equal([(1, new Term(1)), (3, new Term(3))], World.ReopenAndGetState().Log.Runs);
         Assert.Equal((3L, 5L, 90L), (World.State.Log.Base, World.State.Log.LastIndex, World.State.LastTimestamp));
         Assert.Empty(World.Store.ReadEntries(3, 5, 1 << 20));
         Assert.Equal([4, 5], World.Store.ReadEntries(4, 5, 1 << 20).Select(e => e.Index));
@@ -27,14 +28,14 @@ public sealed class TrimmingTests : StoreTest
     [Fact]
     public async Task A_fully_trimmed_log_keeps_its_last_position_and_accepts_new_entries()
     {
-        await World.SaveAndApply(Noop(1, 1), Written(4, 2, Put("a"), 70));
+        await World.SaveAndApply(Noop(1, 1), CommandEntry(4, 2, Put("a"), 70));
         await World.Trim(2);
 
         Assert.Empty(World.Query("SELECT idx FROM log"));
         Assert.Equal(
-            (2L, new Position(new(4), 2), 70L), (World.Reload().Log.Base, World.State.Log.Last, World.State.LastTimestamp));
-        await World.SaveAndApply(Written(4, 3, Put("b")), Noop(5, 4));
-        Assert.Equal([(1, new Term(1)), (2, new Term(4)), (4, new Term(5))], World.Reload().Log.Runs);
+            (2L, new Position(new(4), 2), 70L), (World.ReopenAndGetState().Log.Base, World.State.Log.Last, World.State.LastTimestamp));
+        await World.SaveAndApply(CommandEntry(4, 3, Put("b")), Noop(5, 4));
+        Assert.Equal([(1, new Term(1)), (2, new Term(4)), (4, new Term(5))], World.ReopenAndGetState().Log.Runs);
         Assert.Equal("{}", World.Body("b"));
     }
 
@@ -64,9 +65,9 @@ public sealed class TrimmingTests : StoreTest
             }.Encode());
         await World.SaveAndApply(Configured(1, "n1"), Configured(2, "n1", "n2"), Noop(1, 3), Configured(4, "n1", "n2", "n3"), Noop(1, 5));
         await World.Trim(3);
-        Assert.Equal([(2L, 2), (4, 3)], Voters(World.Reload()));
+        Assert.Equal([(2L, 2), (4, 3)], Voters(World.ReopenAndGetState()));
         await World.Trim(5);
-        Assert.Equal([(4L, 3)], Voters(World.Reload()));
+        Assert.Equal([(4L, 3)], Voters(World.ReopenAndGetState()));
         Assert.Equal(cluster, World.State.Cluster);
 
         static IEnumerable<(long, int)> Voters(StartState state) => state.Configurations.Select(c => (c.Index, c.Configuration.Voters.Count));
@@ -75,7 +76,8 @@ public sealed class TrimmingTests : StoreTest
     [Fact]
     public async Task A_trimmed_position_is_reported_as_Forgotten_if_its_term_matches_and_as_Lost_otherwise()
     {
-        await World.SaveAndApply(Noop(2, 1), Written(2, 2, Put("a")), Written(2, 3, Put("a", "{}", new Condition.Absent())), Noop(3, 4));
+        await World.SaveAndApply(
+            Noop(2, 1), CommandEntry(2, 2, Put("a")), CommandEntry(2, 3, Put("a", "{}", new Condition.Absent())), Noop(3, 4));
         await World.Trim(3);
         Assert.IsType<PositionState.Forgotten>(Fate(2, 3));
         Assert.IsType<PositionState.Lost>(Fate(1, 3));
@@ -89,7 +91,7 @@ public sealed class TrimmingTests : StoreTest
     [Fact]
     public async Task A_save_does_not_wait_for_a_long_trim_to_finish()
     {
-        var time = new SlowTime();
+        var time = new AutoAdvancingClock();
         World = new(time: time);
         await World.SaveAndApply([.. Enumerable.Range(1, 200).Select(index => Noop(1, index))]);
         World.WaitUntilHistoryIsTrimmed(); // that reads the clock, too
@@ -191,7 +193,7 @@ public sealed class TrimmingTests : StoreTest
     private async Task Write(long first, int count, string? body = null)
     {
         // The same few documents over and over: only the log grows.
-        await World.Save([.. Enumerable.Range(0, count).Select(i => Written(1, first + i, Put($"d{i % 10}", body ?? _body)))]);
+        await World.Save([.. Enumerable.Range(0, count).Select(i => CommandEntry(1, first + i, Put($"d{i % 10}", body ?? _body)))]);
         await World.ApplyThrough(first + count - 1);
     }
 }

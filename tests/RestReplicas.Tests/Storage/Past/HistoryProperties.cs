@@ -74,7 +74,7 @@ public sealed class HistoryProperties
     {
         using var world = await StoreWorld.AtLevel(level);
         var indexes = Enumerable.Range(2, 300).ToList();
-        await world.Save([.. indexes.Select(i => StoreWorld.Written(1, i, StoreWorld.Put("a", $"{i}"), i * 10_000L))]);
+        await world.Save([.. indexes.Select(i => StoreWorld.CommandEntry(1, i, StoreWorld.Put("a", $"{i}"), i * 10_000L))]);
         await world.ApplyThrough(indexes[^1]);
         Assert.All(indexes[1..], i => Assert.Equal($"{i - 1}", Encoding.UTF8.GetString(world.Reader.Get("things", "a", PastBound.Parse($"1.{i}")!, Cancelled).Document!.Body)));
         var versions = new ListQuery("things", [], new([new(MemberPath.Version, Descending: true)]), null) { VersionsOf = "a", Limits = new(1000, 1000, 1 << 30) };
@@ -101,7 +101,7 @@ public sealed class HistoryProperties
             }
         }
 
-        Assert.DoesNotContain(true, world.Space);
+        Assert.DoesNotContain(true, world.LowSpaceReports);
         var gone = Assert.Throws<HistoryGoneException>(() => world.Reader.Get("things", "d1", PastBound.Parse("1.5")!, TestContext.Current.CancellationToken));
         Assert.True(gone.First is null || world.Reader.Get("things", "d1", PastBound.Parse($"{gone.First.Before}")!, TestContext.Current.CancellationToken).Document is not null);
     }

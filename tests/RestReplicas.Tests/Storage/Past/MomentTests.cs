@@ -43,7 +43,7 @@ public sealed class MomentTests
                 }
 
                 time += step;
-                entries.Add(StoreWorld.Written(1, index, command, time));
+                entries.Add(StoreWorld.CommandEntry(1, index, command, time));
             }
 
             await world.SaveAndApply([.. entries]);

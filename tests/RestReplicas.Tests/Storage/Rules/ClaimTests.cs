@@ -17,14 +17,14 @@ public sealed class ClaimTests : StoreTest
     public async Task An_expired_or_deleted_document_neither_blocks_a_unique_value_nor_releases_it_once_reused(string how)
     {
         var expiry = how == "expired" ? Expiry.At(Later) : null;
-        await World.RunAll(Unique(), Of(PutOf("a", 1) with { Expiry = expiry }, PutOf("b", 2) with { Expiry = expiry }));
+        await World.RunAll(Unique(), CommandOf(PutOf("a", 1) with { Expiry = expiry }, PutOf("b", 2) with { Expiry = expiry }));
         var version = World.Applied[^1].Position;
-        await World.RunAll(how == "emptied" ? [Of(new Change.DeleteAll("things", KeepsIndexes: false))] : []);
+        await World.RunAll(how == "emptied" ? [CommandOf(new Change.DeleteAll("things", KeepsIndexes: false))] : []);
 
-        Assert.IsType<Outcome.Done>(await World.Run(Of(PutOf("x", 1), PutOf("y", 2)), Later));
+        Assert.IsType<Outcome.Done>(await World.Run(CommandOf(PutOf("x", 1), PutOf("y", 2)), Later));
         Assert.Equal(new Outcome.NotUnique(0, "one", "x"), await World.Run(PutN("a", 1), Later));
         Assert.IsType<Outcome.Done>(await World.Run(PutN("a", 3), Later));
-        await World.Run(Of(new Change.RemoveHidden("things", "b", version)), Later);
+        await World.Run(CommandOf(new Change.RemoveHidden("things", "b", version)), Later);
 
         Assert.Equal(new Outcome.NotUnique(0, "one", "x"), await World.Run(PutN("z", 1), Later));
         Assert.Equal(new Outcome.NotUnique(0, "one", "y"), await World.Run(PutN("z", 2), Later));
@@ -35,9 +35,9 @@ public sealed class ClaimTests : StoreTest
     [Fact]
     public async Task Forget_releases_the_unique_values_of_a_document_in_an_emptied_collection()
     {
-        await World.RunAll(Unique(), PutN("a", 1), Of(new Change.DeleteAll("things", KeepsIndexes: true)));
+        await World.RunAll(Unique(), PutN("a", 1), CommandOf(new Change.DeleteAll("things", KeepsIndexes: true)));
 
-        await World.Run(Of(new Change.Forget("things", "a")));
+        await World.Run(CommandOf(new Change.Forget("things", "a")));
 
         Assert.Equal(0, World.CountClaims());
     }
@@ -45,8 +45,8 @@ public sealed class ClaimTests : StoreTest
     [Fact]
     public async Task A_unique_index_build_skips_expired_and_deleted_documents()
     {
-        await World.RunAll(PutN("a", 1), Of(new Change.DeleteAll("things", KeepsIndexes: true)), PutN("c", 1));
-        await World.Run(Of(PutOf("b", 1) with { Expiry = Expiry.At(Later) }));
+        await World.RunAll(PutN("a", 1), CommandOf(new Change.DeleteAll("things", KeepsIndexes: true)), PutN("c", 1));
+        await World.Run(CommandOf(PutOf("b", 1) with { Expiry = Expiry.At(Later) }));
 
         await World.Run(Unique(), Later);
 
@@ -62,26 +62,27 @@ public sealed class ClaimTests : StoreTest
         int documents, int values, int bytes, string last)
     {
         var padding = $"\"{new string('x', bytes)}\"";
-        await World.Run(Fill(documents, i => $"[{string.Join(',', Enumerable.Range(i * values, values))}],\"m\":{padding}"));
+        await World.Run(PutDocuments(documents, i => $"[{string.Join(',', Enumerable.Range(i * values, values))}],\"m\":{padding}"));
 
         await World.Run(Unique("n[]"));
         Assert.Equal((RuleState.Checking, last), (Rule.State, Rule.Reached));
 
-        await World.Run(Step(Rule.Number));
+        await World.Run(UniqueIndexBuildStep(Rule.Number));
         Assert.Equal((RuleState.Ready, documents * values), (Rule.State, World.CountClaims()));
     }
 
     [Fact]
     public async Task Outdated_build_and_cleanup_steps_do_not_affect_a_recreated_unique_index()
     {
-        await World.RunAll(Fill(201, i => i), Unique());
+        await World.RunAll(PutDocuments(201, i => i), Unique());
         var deleted = Rule.Number;
-        await World.RunAll(Of(new Change.DeleteIndex("things", "one")), Unique());
+        await World.RunAll(CommandOf(new Change.DeleteIndex("things", "one")), Unique());
 
-        await World.RunAll(Step(deleted), Of(new RuleChange.RemoveClaims(Rule.Number)));
+        await World.RunAll(UniqueIndexBuildStep(deleted), CommandOf(new RuleChange.RemoveClaims(Rule.Number)));
         Assert.Equal((RuleState.Checking, 400), (Rule.State, World.CountClaims()));
 
-        await World.RunAll(Of(new RuleChange.RemoveClaims(deleted)), Step(Rule.Number), Step(Rule.Number));
+        await World.RunAll(
+            CommandOf(new RuleChange.RemoveClaims(deleted)), UniqueIndexBuildStep(Rule.Number), UniqueIndexBuildStep(Rule.Number));
         Assert.Equal((RuleState.Ready, 201), (Rule.State, World.CountClaims()));
         World.CheckRows();
     }
@@ -108,27 +109,28 @@ public sealed class ClaimTests : StoreTest
         var refusal = new Change.Invalid("things", "a", null, old, [new("#", "Wrong.")]);
 
         Assert.IsType<Outcome.Stale>(await World.Run(PutN("a", 1)));
-        Assert.IsType<Outcome.Stale>(await World.Run(Of(PutOf("a", 1) with { Schema = old })));
-        Assert.IsType<Outcome.Stale>(await World.Run(Of(refusal)));
-        Assert.IsType<Outcome.SchemaViolation>(await World.Run(Of(refusal with { Schema = present })));
-        Assert.IsType<Outcome.Done>(await World.Run(Of(PutOf("a", 1) with { Schema = present }))); // only the leader validates
+        Assert.IsType<Outcome.Stale>(await World.Run(CommandOf(PutOf("a", 1) with { Schema = old })));
+        Assert.IsType<Outcome.Stale>(await World.Run(CommandOf(refusal)));
+        Assert.IsType<Outcome.SchemaViolation>(await World.Run(CommandOf(refusal with { Schema = present })));
+        Assert.IsType<Outcome.Done>(await World.Run(CommandOf(PutOf("a", 1) with { Schema = present }))); // only the leader validates
 
-        await World.Run(Of(new RuleChange.DeleteSchema("things", null)));
-        Assert.IsType<Outcome.Stale>(await World.Run(Of(PutOf("a", 1) with { Schema = present })));
+        await World.Run(CommandOf(new RuleChange.DeleteSchema("things", null)));
+        Assert.IsType<Outcome.Stale>(await World.Run(CommandOf(PutOf("a", 1) with { Schema = present })));
     }
 
     [Fact]
     public async Task Constraints_give_the_same_outcomes_and_digest_after_a_snapshot_install_and_a_restart()
     {
-        await World.RunAll(Fill(300, i => i), Unique());
+        await World.RunAll(PutDocuments(300, i => i), Unique());
         var rule = Rule.Number;
-        await World.Run(Of(new RuleChange.PutSchema("others", null, "{}"u8.ToArray())));
+        await World.Run(CommandOf(new RuleChange.PutSchema("others", null, "{}"u8.ToArray())));
         using var other = new StoreWorld();
         other.Install(await World.SendSnapshot(other), new HardState(new(1), null));
         Command[] commands =
         [
-            PutN("x", 0), Of(PutOf("d000", 1), PutOf("d001", 0)), Step(rule), PutN("x", 299), Delete("d299"), PutN("x", 299),
-            Of(new Change.Put("others", "a", null, "{}"u8.ToArray())),
+            PutN("x", 0), CommandOf(PutOf("d000", 1), PutOf("d001", 0)), UniqueIndexBuildStep(rule), PutN("x", 299), Delete("d299"),
+            PutN("x", 299),
+            CommandOf(new Change.Put("others", "a", null, "{}"u8.ToArray())),
         ];
 
         await World.RunAll(commands);
@@ -162,10 +164,10 @@ public sealed class ClaimTests : StoreTest
     {
         const int Documents = 500;
         var random = new Random(seed);
-        await World.RunAll(Fill(Documents, i => $"[{i}]"), Unique("n[]"));
+        await World.RunAll(PutDocuments(Documents, i => $"[{i}]"), Unique("n[]"));
         for (var step = 0; step < 5; step++)
         {
-            await World.RunAll([.. Enumerable.Range(0, 80).Select(_ => Draw()), Step(Rule.Number)]);
+            await World.RunAll([.. Enumerable.Range(0, 80).Select(_ => Draw()), UniqueIndexBuildStep(Rule.Number)]);
         }
 
         var values = World.List("things", null, Documents).Items

@@ -20,7 +20,7 @@ public sealed class ConflictTests : StoreTest
     public async Task FindConflicts_excludes_a_document_only_if_another_holds_its_unique_value_after_the_write(
         string stored, string changed, string conflicts)
     {
-        await World.RunAll([Unique("n[]"), .. Parse(stored).Select(put => Of(put))]);
+        await World.RunAll([Unique("n[]"), .. Parse(stored).Select(put => CommandOf(put))]);
         var indexes = World.Reader.Rules["things"].Enforced;
         var claimants = Parse(changed).Select(put => Claimant.Of(put.Collection, put.Id, put.Body.Span, indexes.AsSpan()));
 
@@ -30,7 +30,7 @@ public sealed class ConflictTests : StoreTest
         Change[] rest = [.. Parse(changed).Where(put => !found.Exists(conflict => conflict.Id == put.Id))];
         if (rest.Length > 0)
         {
-            Assert.IsType<Outcome.Done>(await World.Run(Of(rest)));
+            Assert.IsType<Outcome.Done>(await World.Run(CommandOf(rest)));
         }
     }
 

@@ -6,21 +6,22 @@ namespace RestReplicas.Tests.Storage.Rules;
 /// <summary>Commands for the rules of the collection <c>things</c>.</summary>
 internal static class RuleCommands
 {
-    public static Command Of(params Change[] changes) => new(Key: null, changes);
+    public static Command CommandOf(params Change[] changes) => new(Key: null, changes);
 
     /// <summary>Defines the unique index <c>one</c>.</summary>
-    public static Command Unique(string path = "n") => Of(new RuleChange.PutUniqueIndex("things", "one", $"{path}\n\n"));
+    public static Command Unique(string path = "n") => CommandOf(new RuleChange.PutUniqueIndex("things", "one", $"{path}\n\n"));
 
-    public static Command Step(long rule) => Of(new RuleChange.CheckUniqueIndex("things", "one", rule));
+    public static Command UniqueIndexBuildStep(long rule) => CommandOf(new RuleChange.CheckUniqueIndex("things", "one", rule));
 
-    public static Command Schema(string json = "{}") => Of(new RuleChange.PutSchema("things", null, Encoding.UTF8.GetBytes(json)));
+    public static Command Schema(string json = "{}") => CommandOf(new RuleChange.PutSchema("things", null, Encoding.UTF8.GetBytes(json)));
 
     public static Change.Put PutOf(string id, object n) => new("things", id, null, Encoding.UTF8.GetBytes($$"""{"n":{{n}}}"""));
 
-    public static Command PutN(string id, object n) => Of(PutOf(id, n));
+    public static Command PutN(string id, object n) => CommandOf(PutOf(id, n));
 
     /// <summary>Writes the documents d000, d001 and so on.</summary>
-    public static Command Fill(int count, Func<int, object> n) => Of([.. Enumerable.Range(0, count).Select(i => PutOf($"d{i:D3}", n(i)))]);
+    public static Command PutDocuments(int count, Func<int, object> n) =>
+        CommandOf([.. Enumerable.Range(0, count).Select(i => PutOf($"d{i:D3}", n(i)))]);
 
     public static long LastIndex(this StoreWorld world) => world.Applied[^1].Position.Index;
 

@@ -14,8 +14,8 @@ public sealed class RuleDamageTests : StoreTest, IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         World = new(isChecked: false);
-        await World.Raise(ClusterLevel.Newest);
-        await World.RunAll(Unique(), PutN("a", 1), PutN("b", 2), Of(new RuleChange.PutSchema("others", null, "{}"u8.ToArray())));
+        await World.RaiseLevel(ClusterLevel.Newest);
+        await World.RunAll(Unique(), PutN("a", 1), PutN("b", 2), CommandOf(new RuleChange.PutSchema("others", null, "{}"u8.ToArray())));
     }
 
     [Theory]
@@ -51,7 +51,7 @@ public sealed class RuleDamageTests : StoreTest, IAsyncLifetime
         World.Tamper(damage);
         World.Reopen();
 
-        await World.Save(Written(1, last + 1, id == "a" ? PutN("a", 3) : PutN(id, 1)));
+        await World.Save(CommandEntry(1, last + 1, id == "a" ? PutN("a", 3) : PutN(id, 1)));
         World.Store.Apply(last + 1);
 
         await Eventually.Holds(() => World.Damage.Count > 0 || World.Failure is not null);
@@ -80,7 +80,7 @@ public sealed class RuleDamageTests : StoreTest, IAsyncLifetime
         World.Tamper("UPDATE claims SET id = 'nobody' WHERE id = 'b'");
 
         await Recover();
-        await Apply(Step(rule));
+        await Apply(UniqueIndexBuildStep(rule));
 
         Assert.Equal(state, World.Reader.Rules["things"].Find("one")!.Row.State);
         Assert.IsType<Outcome.Done>(await Apply(PutN("c", 1)));
@@ -106,8 +106,8 @@ public sealed class RuleDamageTests : StoreTest, IAsyncLifetime
     public async Task A_running_state_check_reports_no_damage_when_a_level_upgrade_adds_constraint_tables()
     {
         using var world = new StoreWorld(isChecked: false, level: ClusterLevel.First);
-        await world.Raise(ClusterLevel.History);
-        await world.Run(Fill(20, i => i));
+        await world.RaiseLevel(ClusterLevel.History);
+        await world.Run(PutDocuments(20, i => i));
         world.Store.Dispose();
         using var writer = SqliteConnections.OpenWriter(world.Data.Database, create: false);
         using var reader = SqliteConnections.OpenReader(world.Data.Database);
@@ -119,11 +119,11 @@ public sealed class RuleDamageTests : StoreTest, IAsyncLifetime
 
         var raised = new ClusterConfiguration(new(Guid.NewGuid()), [new(new("n1"), world.State.Disk)]) { Level = ClusterLevel.Rules };
         Commit(Entry.Create(new(new(1), 3), EntryKind.Configuration, 3, raised.Encode()));
-        Commit(Written(1, 4, Unique()));
+        Commit(CommandEntry(1, 4, Unique()));
         var random = new Random(1);
         while (!pass.IsDone)
         {
-            Commit(Written(1, state.LastIndex + 1, PutN($"d{random.Next(20):D3}", random.Next(40))));
+            Commit(CommandEntry(1, state.LastIndex + 1, PutN($"d{random.Next(20):D3}", random.Next(40))));
             pass.Advance(1000, changes.Take);
         }
 
@@ -149,7 +149,7 @@ public sealed class RuleDamageTests : StoreTest, IAsyncLifetime
     /// <summary>Applies a command in the term of the recovered cluster.</summary>
     private async Task<Outcome?> Apply(Command command)
     {
-        await World.SaveAndApply(Written(World.State.Term.Value, World.LastIndex() + 1, command, World.State.LastTimestamp));
+        await World.SaveAndApply(CommandEntry(World.State.Term.Value, World.LastIndex() + 1, command, World.State.LastTimestamp));
         return World.Applied[^1].Outcome;
     }
 }

@@ -39,7 +39,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
             _target.Reopen();
         }
 
-        await _target.SaveAndApply(Written(7, 7, Put("c", "C")));
+        await _target.SaveAndApply(CommandEntry(7, 7, Put("c", "C")));
         Assert.Equal("C", _target.Body("c"));
     }
 
@@ -66,7 +66,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
     {
         await Fill(_target);
         _target.Tamper("UPDATE documents SET body = x'00'");
-        var (tail, last) = (Written(4, 8, Put("late", "L"), 99), Written(5, 9, Put("later"), 100));
+        var (tail, last) = (CommandEntry(4, 8, Put("late", "L"), 99), CommandEntry(5, 9, Put("later"), 100));
         await _target.Save(Noop(4, 7), tail, last);
         Assert.Equal(0, _target.Install(await _source.SendSnapshot(_target), _hard, keepsLog: true));
 
@@ -83,7 +83,8 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
     public async Task Installing_a_snapshot_writes_discarded_commands_to_a_rolled_back_file()
     {
         var same = _source.Store.ReadEntries(3, 3, 1 << 20);
-        await _target.Save(Configured(), Noop(1, 2), same[0], Written(2, 4, Put("x", "lost")), Noop(2, 5), Written(2, 6, Put("y")));
+        await _target.Save(
+            Configured(), Noop(1, 2), same[0], CommandEntry(2, 4, Put("x", "lost")), Noop(2, 5), CommandEntry(2, 6, Put("y")));
         await _target.ApplyThrough(2);
         Assert.Equal(2, _target.Install(await _source.SendSnapshot(_target), _hard));
 
@@ -97,7 +98,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
     [Fact]
     public async Task A_snapshot_is_installed_even_if_the_rolled_back_file_cannot_be_written()
     {
-        await _target.Save(Configured(), Noop(1, 2), Written(2, 3, Put("x")));
+        await _target.Save(Configured(), Noop(1, 2), CommandEntry(2, 3, Put("x")));
         var snapshot = await _source.SendSnapshot(_target);
         Directory.Delete(_target.Data.RolledBack);
         await File.WriteAllTextAsync(_target.Data.RolledBack, "in the way", Cancelled);
@@ -109,10 +110,10 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
     [Fact]
     public async Task A_crash_at_any_step_of_a_snapshot_install_leaves_the_old_or_the_new_state()
     {
-        await _target.SaveAndApply(Configured(), Written(1, 2, Put("mine", "M")));
+        await _target.SaveAndApply(Configured(), CommandEntry(1, 2, Put("mine", "M")));
         var (disk, snapshot) = (_target.State.Disk, await _source.SendSnapshot(_target));
         var crashes = new List<(string Step, string Root)>();
-        _target.Data.Passed = step => crashes.Add((step, _target.Crash(step)));
+        _target.Data.Passed = step => crashes.Add((step, _target.CopyAsIfCrashed(step)));
         _target.Install(snapshot, _hard);
 
         Assert.Equal(["begun", "moved", "filled", "switched", "removed"], crashes.Select(c => c.Step));
@@ -201,7 +202,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
     [Fact]
     public async Task Installing_a_snapshot_with_a_lower_term_throws_and_keeps_the_stored_term()
     {
-        await _target.Saves(_target.Enqueue(new(new(9), null), null));
+        await _target.WaitUntilSaved(_target.Enqueue(new(new(9), null), null));
         var snapshot = await _source.SendSnapshot(_target);
         Assert.Throws<InvariantBrokenException>(() => _target.Install(snapshot, _hard));
         Assert.Equal(new Term(9), _target.State.Term);
@@ -242,7 +243,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
     [Fact]
     public async Task A_rebuilt_database_keeps_the_disk_id_term_vote_log_and_documents()
     {
-        await _source.Saves(_source.Enqueue(_hard, null, Written(4, 7, Put("late"))));
+        await _source.WaitUntilSaved(_source.Enqueue(_hard, null, CommandEntry(4, 7, Put("late"))));
         var before = _source.State;
         _source.Store.Dispose();
         _source.Data.Rebuild();
@@ -261,7 +262,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
     [Fact]
     public async Task Rebuilding_a_database_with_a_corrupt_log_entry_fails_and_keeps_the_old_database()
     {
-        await _source.Save(Written(4, 7, Put("late")));
+        await _source.Save(CommandEntry(4, 7, Put("late")));
         _source.Tamper("UPDATE log SET payload = x'00' WHERE idx = 7");
         _source.Store.Dispose();
         Assert.Contains("damaged", Assert.Throws<StartupException>(_source.Data.Rebuild).Message, StringComparison.Ordinal);
@@ -300,8 +301,8 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
     /// <summary>A log of six entries in terms 1 and 3, applied, and trimmed through the second.</summary>
     private static async Task Fill(StoreWorld world)
     {
-        await world.Save(Configured(), Noop(1, 2), Written(1, 3, Put("a", "A")));
-        await world.SaveAndApply(Noop(3, 4), Written(3, 5, Put("b", "B")), Noop(3, 6));
+        await world.Save(Configured(), Noop(1, 2), CommandEntry(1, 3, Put("a", "A")));
+        await world.SaveAndApply(Noop(3, 4), CommandEntry(3, 5, Put("b", "B")), Noop(3, 6));
         await world.Trim(2);
         world.Reopen();
     }

@@ -54,7 +54,7 @@ public sealed class LogReplayTests : FolderTest
         var restored = OpenRestored();
         Assert.True(restored.State.Log.Base > 2);
 
-        var again = Written(recovered.Term.Value, recovered.Last.Index + 2, request, recovered.LastTimestamp);
+        var again = CommandEntry(recovered.Term.Value, recovered.Last.Index + 2, request, recovered.LastTimestamp);
         await restored.SaveAndApply(again);
 
         Assert.Equal(new Position(new(1), 2), Assert.IsType<Outcome.Replayed>(restored.Applied[^1].Outcome).At);
@@ -103,13 +103,13 @@ public sealed class LogReplayTests : FolderTest
     private async Task<RecoveryResult> Restore(IEnumerable<Command> commands, string data, string clusterName = "test")
     {
         using var original = await AtLevel(ClusterLevel.Newest);
-        using var snapshots = original.Files();
-        var backup = Path.Combine(original.Data.Snapshots, $"{(await Take(snapshots))!.Id:N}.db");
+        using var snapshots = original.NewSnapshotCreator();
+        var backup = Path.Combine(original.Data.Snapshots, $"{(await CreateSnapshot(snapshots))!.Id:N}.db");
         return DataDirectory.Recover(data, backup, clusterName, new("n1"), _ => { }, force: false, Files());
 
         IEnumerable<IReadOnlyList<Entry>> Files()
         {
-            foreach (var file in commands.Select((command, i) => Written(1, i + 2, command, _start + (i * 100))).Chunk(100))
+            foreach (var file in commands.Select((command, i) => CommandEntry(1, i + 2, command, _start + (i * 100))).Chunk(100))
             {
                 yield return file;
                 _peakBytes = Math.Max(_peakBytes, BytesIn(data));

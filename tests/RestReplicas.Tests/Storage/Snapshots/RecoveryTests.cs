@@ -176,9 +176,9 @@ public sealed class RecoveryTests : StoreTest, IAsyncLifetime
         };
         await world.Save(
             Entry.Create(new(new(1), 1), EntryKind.Configuration, 1, configuration.Encode()),
-            Written(1, 2, Put("a", "1", key: Key("k")), level: world.Level),
+            CommandEntry(1, 2, Put("a", "1", key: Key("k")), level: world.Level),
             Noop(3, 3),
-            Written(3, 4, Put("b", "2")));
+            CommandEntry(3, 4, Put("b", "2")));
         await world.ApplyThrough(3);
     }
 }

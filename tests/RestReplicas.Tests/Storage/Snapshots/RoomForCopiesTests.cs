@@ -69,7 +69,7 @@ public sealed class RoomForCopiesTests : FolderTest
         var world = Own(await AtLevel(ClusterLevel.Newest, new() { Reserve = Reserve }));
         await Rewrite(world, rounds: 10);
         var used = SizeOf(world.Data.Database).Used;
-        using var snapshots = world.Files();
+        using var snapshots = world.NewSnapshotCreator();
 
         Assert.InRange(await SnapshotBytes(room: used + RoomForOne), 10_000_000, used);
         Assert.InRange(await SnapshotBytes(room: used), RoomForOne / 2, RoomForOne);
@@ -86,7 +86,7 @@ public sealed class RoomForCopiesTests : FolderTest
         async Task<long> SnapshotBytes(long room)
         {
             world.Data.FreeBytes = () => Reserve + room;
-            return (await Take(snapshots))?.Bytes ?? 0;
+            return (await CreateSnapshot(snapshots))?.Bytes ?? 0;
         }
     }
 
@@ -142,7 +142,7 @@ public sealed class RoomForCopiesTests : FolderTest
     {
         var world = Own(await AtLevel(ClusterLevel.Newest));
         await Rewrite(world, rounds: 10);
-        await world.Saves(world.Enqueue(new(new(1), null), null));
+        await world.WaitUntilSaved(world.Enqueue(new(new(1), null), null));
         world.Close();
         Directory.Move(world.Path, Path.Combine(Folder, "n1"));
         return await WebNode.StartAlone(Folder, ("Cluster:Name", "test"), ("Storage:Reserve", $"{Reserve}"), ("History:Keep", keep));

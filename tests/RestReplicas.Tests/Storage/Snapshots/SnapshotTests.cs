@@ -12,12 +12,13 @@ public sealed class SnapshotTests : StoreTest
     public async Task A_snapshot_contains_the_applied_state_and_log_but_no_disk_id_term_or_vote(int level)
     {
         World = new(level: level);
-        await World.Saves(World.Enqueue(new(new(2), World.State.Disk), null, Noop(1, 1), Written(1, 2, Put("a")), Noop(2, 3)));
-        await World.Save(Written(2, 4, Put("b")), Noop(3, 5), Written(3, 6, Put("c")));
+        await World.WaitUntilSaved(
+            World.Enqueue(new(new(2), World.State.Disk), null, Noop(1, 1), CommandEntry(1, 2, Put("a")), Noop(2, 3)));
+        await World.Save(CommandEntry(2, 4, Put("b")), Noop(3, 5), CommandEntry(3, 6, Put("c")));
         await World.ApplyThrough(4);
         await World.Trim(1);
-        using var files = World.Files();
-        var snapshot = await Take(files);
+        using var files = World.NewSnapshotCreator();
+        var snapshot = await CreateSnapshot(files);
 
         Assert.Equal(new Position(new(2), 4), snapshot!.At);
         using var stream = files.Open(snapshot.Id)!;
@@ -41,16 +42,16 @@ public sealed class SnapshotTests : StoreTest
         for (var index = 1; index <= entries; index++)
         {
             var body = BitConverter.GetBytes(index);
-            World.Enqueue(null, null, Written(1, index, new(null, [
+            World.Enqueue(null, null, CommandEntry(1, index, new(null, [
                 new Change.Put("things", "a", null, body), new Change.Put("things", "b", null, body), new Change.Put("things", $"n{index}", null, body)])));
             World.Store.Apply(index);
         }
 
         await Eventually.Holds(() => World.Applied.Count > 50);
-        using var files = World.Files();
+        using var files = World.NewSnapshotCreator();
         for (var i = 0; i < 3; i++)
         {
-            var snapshot = await Take(files);
+            var snapshot = await CreateSnapshot(files);
             var file = File(snapshot!);
             Assert.Equal([snapshot!.At.Index, snapshot.At.Index], Sql(file, "SELECT idx FROM documents WHERE id IN ('a', 'b')"));
             Assert.Equal([snapshot.At.Index + 2], Sql(file, "SELECT count(*) FROM documents"));
@@ -65,11 +66,11 @@ public sealed class SnapshotTests : StoreTest
     public async Task A_new_snapshot_replaces_the_previous_snapshot_without_breaking_its_open_stream()
     {
         await World.Run(Put("a"));
-        using var files = World.Files();
-        var first = await Take(files);
+        using var files = World.NewSnapshotCreator();
+        var first = await CreateSnapshot(files);
         using var stream = files.Open(first!.Id)!;
         await World.Run(Put("b"));
-        var second = await Take(files);
+        var second = await CreateSnapshot(files);
 
         Assert.Null(files.Open(first.Id));
         Assert.Equal([File(second!)], Directory.EnumerateFiles(World.Data.Snapshots));
@@ -81,20 +82,20 @@ public sealed class SnapshotTests : StoreTest
     {
         await World.Run(Put("a"));
         await World.Run(Put("b"));
-        using var files = World.Files();
-        var kept = File((await Take(files))!);
+        using var files = World.NewSnapshotCreator();
+        var kept = File((await CreateSnapshot(files))!);
 
         var free = World.Data.FreeBytes;
         World.Data.FreeBytes = () => 1 << 20;
-        Assert.Null(await Take(files));
+        Assert.Null(await CreateSnapshot(files));
         var looks = 0;
         World.Data.FreeBytes = () => looks++ == 0 ? long.MaxValue : 0;
         await World.Run(new(null, [.. Enumerable.Range(0, 20_000).Select(i => new Change.Put("things", $"n{i}", null, default))]));
-        Assert.Null(await Take(files));
+        Assert.Null(await CreateSnapshot(files));
         Assert.True(looks > 1);
         World.Data.FreeBytes = free;
         World.Tamper("UPDATE log SET payload = x'00' WHERE idx = 2");
-        Assert.Null(await Take(files));
+        Assert.Null(await CreateSnapshot(files));
 
         Assert.Equal([kept], Directory.EnumerateFiles(World.Data.Snapshots));
         Assert.Null(World.Failure);
@@ -105,9 +106,9 @@ public sealed class SnapshotTests : StoreTest
     public async Task A_restart_removes_the_snapshot_files_of_the_previous_process()
     {
         await World.Run(Put("a"));
-        using (var files = World.Files())
+        using (var files = World.NewSnapshotCreator())
         {
-            await Take(files);
+            await CreateSnapshot(files);
             await System.IO.File.WriteAllTextAsync(Path.Combine(World.Data.Snapshots, "half.db"), "?", Cancelled);
         }
 
@@ -119,8 +120,8 @@ public sealed class SnapshotTests : StoreTest
     public async Task Concurrent_snapshot_requests_all_complete_and_leave_one_snapshot_file()
     {
         await World.Run(Put("a"));
-        using var files = World.Files();
-        var answers = await Task.WhenAll(Enumerable.Range(0, 5).Select(_ => Take(files)));
+        using var files = World.NewSnapshotCreator();
+        var answers = await Task.WhenAll(Enumerable.Range(0, 5).Select(_ => CreateSnapshot(files)));
         Assert.NotNull(answers[^1]);
         Assert.Single(Directory.EnumerateFiles(World.Data.Snapshots));
     }

@@ -32,7 +32,7 @@ public sealed class ApplyingTests : StoreTest
         await World.Save(Noop(1, 1));
         World.Store.Apply(3);
         await Eventually.Holds(() => World.Applied.Count == 1);
-        await World.Save(Written(1, 2, Put("a")));
+        await World.Save(CommandEntry(1, 2, Put("a")));
         await Eventually.Holds(() => World.Applied.Count == 2);
         Assert.Equal(2, World.Reader.Get("things", "a").Applied.Index);
     }
@@ -45,18 +45,18 @@ public sealed class ApplyingTests : StoreTest
             Level = ClusterLevel.Newest,
         };
         await World.SaveAndApply(
-            Entry.Create(new(new(1), 1), EntryKind.Configuration, 1, configuration.Encode()), Noop(2, 2), Written(2, 3, Put("a")));
+            Entry.Create(new(new(1), 1), EntryKind.Configuration, 1, configuration.Encode()), Noop(2, 2), CommandEntry(2, 3, Put("a")));
         Assert.Equal([true, true, false], World.Applied.Select(a => a.Outcome is null));
-        Assert.Equal(new Position(new(2), 3), World.Reload().Applied);
+        Assert.Equal(new Position(new(2), 3), World.ReopenAndGetState().Applied);
     }
 
     [Fact]
     public async Task Applying_resumes_at_the_last_applied_entry_after_a_restart()
     {
         World = new(new() { UnappliedBytes = 0 });
-        await World.Save([.. Enumerable.Range(1, 3000).Select(i => Written(1, i, Put($"d{i}", new string('x', 1000))))]);
+        await World.Save([.. Enumerable.Range(1, 3000).Select(i => CommandEntry(1, i, Put($"d{i}", new string('x', 1000))))]);
         await World.ApplyThrough(1000);
-        Assert.Equal(1000, World.Reload().Applied.Index);
+        Assert.Equal(1000, World.ReopenAndGetState().Applied.Index);
         await World.ApplyThrough(3000);
         Assert.Equal(Enumerable.Range(1, 3000).Select(i => (long)i), World.Applied.Select(a => a.Position.Index));
         Assert.Equal(3000, World.Reader.Collections().Collections.Single().Count);
@@ -66,8 +66,8 @@ public sealed class ApplyingTests : StoreTest
     public async Task Entries_that_take_long_to_apply_are_split_into_several_transactions()
     {
         // The clock is read when a transaction begins, and after each entry; each time 10 ms have passed, of the 20 that it may take.
-        World = new(time: new SlowTime());
-        await World.SaveAndApply([.. Enumerable.Range(1, 6).Select(i => Written(1, i, Put($"d{i}")))]);
+        World = new(time: new AutoAdvancingClock());
+        await World.SaveAndApply([.. Enumerable.Range(1, 6).Select(i => CommandEntry(1, i, Put($"d{i}")))]);
         Assert.Equal([1, 2, 3, 4, 5, 6], World.Applied.Select(a => a.Position.Index));
         Assert.Equal([2, 4, 6], World.Digests.Select(d => d.Index)); // of the state that each of them left
     }
@@ -77,11 +77,11 @@ public sealed class ApplyingTests : StoreTest
     [InlineData((byte)9)]
     public async Task An_entry_of_an_unknown_kind_or_format_stops_the_node(byte kind)
     {
-        await World.Save(Written(1, 1, Put("a")), Entry.Create(new(new(1), 2), (EntryKind)kind, 2, new byte[] { 200, 1, 2 }));
+        await World.Save(CommandEntry(1, 1, Put("a")), Entry.Create(new(new(1), 2), (EntryKind)kind, 2, new byte[] { 200, 1, 2 }));
         World.Store.Apply(2);
         await Eventually.Holds(() => World.Failure is InvariantBrokenException);
         Assert.Empty(World.Applied);
-        Assert.Equal(0, World.Reload().Applied.Index);
+        Assert.Equal(0, World.ReopenAndGetState().Applied.Index);
     }
 
     [Theory]
@@ -131,7 +131,7 @@ public sealed class ApplyingTests : StoreTest
     {
         World = new(level: level);
         await World.SaveAndApply(
-            Written(1, 1, Put("a", "1", key: Key("k")), level: level), Written(1, 2, Put("b", "2", key: Key("k")), level: level));
+            CommandEntry(1, 1, Put("a", "1", key: Key("k")), level: level), CommandEntry(1, 2, Put("b", "2", key: Key("k")), level: level));
         Assert.IsType<Outcome.Replayed>(World.Applied[1].Outcome);
         Assert.Null(World.Body("b"));
     }
@@ -140,8 +140,9 @@ public sealed class ApplyingTests : StoreTest
     public async Task An_expired_idempotency_key_can_be_reused_before_its_row_is_deleted()
     {
         World = new(level: KeysInTable);
-        await World.Save([.. Enumerable.Range(1, 6).Select(i => Written(1, i, Put("a", key: Key($"k{i}")), timestamp: i, KeysInTable))]);
-        await World.SaveAndApply(Written(1, 7, Put("b", key: Key("k6", fingerprint: 2)), timestamp: Day + 1000, KeysInTable));
+        await World.Save(
+            [.. Enumerable.Range(1, 6).Select(i => CommandEntry(1, i, Put("a", key: Key($"k{i}")), timestamp: i, KeysInTable))]);
+        await World.SaveAndApply(CommandEntry(1, 7, Put("b", key: Key("k6", fingerprint: 2)), timestamp: Day + 1000, KeysInTable));
         Assert.IsType<Outcome.Done>(World.Applied[6].Outcome);
         Assert.Equal([3L, 4L, 5L, 7L], Keys());
     }
@@ -154,8 +155,8 @@ public sealed class ApplyingTests : StoreTest
     {
         World = new(level: KeysInTable);
         await World.RunAll([.. Enumerable.Range(1, 10).Select(i => Put($"d{i}", key: Key($"k{i}")))]);
-        await World.Raise(level);
-        await World.SaveAndApply([.. Enumerable.Range(12, 4).Select(i => Written(1, i, Put("e"), Day + 1000))]);
+        await World.RaiseLevel(level);
+        await World.SaveAndApply([.. Enumerable.Range(12, 4).Select(i => CommandEntry(1, i, Put("e"), Day + 1000))]);
         Assert.Equal([9L, 10L], Keys());
     }
 

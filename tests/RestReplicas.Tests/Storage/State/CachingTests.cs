@@ -56,11 +56,11 @@ public sealed class CachingTests
         const int documents = 8;
         for (var i = 1; i <= entries; i++)
         {
-            world.Enqueue(null, null, Written(1, i, Put($"d{i % documents}", $"{i}")));
+            world.Enqueue(null, null, CommandEntry(1, i, Put($"d{i % documents}", $"{i}")));
             world.Store.Apply(i);
         }
 
-        await Task.WhenAll(Enumerable.Range(0, 3).Select(reader => Beside(() =>
+        await Task.WhenAll(Enumerable.Range(0, 3).Select(reader => RunOnOwnThread(() =>
         {
             var (random, seen) = (new Random(reader), 0L);
             while (seen < entries)

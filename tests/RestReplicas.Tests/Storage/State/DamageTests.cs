@@ -40,12 +40,13 @@ public sealed class DamageTests : StoreTest
         World = new(isChecked: false);
         await World.RunAll(Put("a"), Put("b"));
         World.Tamper("UPDATE documents SET idx = 7 WHERE id = 'a'");
-        await World.Save(Written(1, 3, Put("c")), Written(1, 4, Put("a", "2", new Condition.Present())), Written(1, 5, Put("d")));
+        await World.Save(
+            CommandEntry(1, 3, Put("c")), CommandEntry(1, 4, Put("a", "2", new Condition.Present())), CommandEntry(1, 5, Put("d")));
         World.Store.Apply(5);
         await Eventually.Holds(() => World.Damage.Count == 1);
         Assert.Contains("things/a", World.Damage[0], StringComparison.Ordinal);
 
-        await World.Saves(World.Enqueue(new(new(3), World.State.Disk), null, Noop(3, 6)));
+        await World.WaitUntilSaved(World.Enqueue(new(new(3), World.State.Disk), null, Noop(3, 6)));
         Assert.Equal((null, 2L), (World.Failure, World.Reader.Get("things", "b").Applied.Index));
         Assert.Null(World.Body("c"));
         World.Reopen();
@@ -60,12 +61,13 @@ public sealed class DamageTests : StoreTest
         World.Tamper("UPDATE documents SET idx = 7 WHERE id = 'a'");
         World.Close();
         World.Open(start: false);
-        var ticket = World.Enqueue(new(new(3), World.State.Disk), null, Written(3, 3, Put("c")), Written(3, 4, Put("a", "2", new Condition.Present())));
+        var ticket = World.Enqueue(
+            new(new(3), World.State.Disk), null, CommandEntry(3, 3, Put("c")), CommandEntry(3, 4, Put("a", "2", new Condition.Present())));
         World.Store.Apply(4);
         World.Start();
-        await World.Saves(ticket);
+        await World.WaitUntilSaved(ticket);
         await Eventually.Holds(() => World.Damage.Count == 1);
-        await World.Saves(World.Enqueue(null, null, Noop(3, 5)));
+        await World.WaitUntilSaved(World.Enqueue(null, null, Noop(3, 5)));
         Assert.Equal((null, 2L), (World.Failure, World.Reader.Get("things", "b").Applied.Index));
         World.Reopen();
         Assert.Equal((new Term(3), 5L, 2L), (World.State.Term, World.State.Log.LastIndex, World.State.Applied.Index));
@@ -84,20 +86,20 @@ public sealed class DamageTests : StoreTest
     {
         World = new(isChecked: false, level: recordedAt);
         await World.Run(Put("a", "1", key: Key(key)));
-        await World.Raise(repeatedAt);
+        await World.RaiseLevel(repeatedAt);
         await World.Trim(2); // saves the keys that are in memory
         var repeated = Put("a", "2", key: Key(key));
         Assert.IsType<Outcome.Replayed>(await World.Run(repeated));
         World.Tamper(damage);
 
-        await World.Save(Written(1, 4, repeated, level: recordedAt));
+        await World.Save(CommandEntry(1, 4, repeated, level: recordedAt));
         World.Store.Apply(4);
 
         await Eventually.Holds(() => World.Damage.Count > 0 || World.Applied.Count > 3 || World.Failure is not null);
         Assert.Equal([1, 2, 3], World.Applied.Select(applied => applied.Position.Index));
         Assert.Contains("idempotency record", Assert.Single(World.Damage), StringComparison.Ordinal);
         Assert.Null(World.Failure);
-        Assert.Equal((3L, "1"), (World.Reload().Applied.Index, World.Body("a")));
+        Assert.Equal((3L, "1"), (World.ReopenAndGetState().Applied.Index, World.Body("a")));
     }
 
     [Theory]
@@ -156,7 +158,7 @@ public sealed class DamageTests : StoreTest
                 state.Begin();
                 for (var i = random.Next(5); i >= 0; i--)
                 {
-                    state.Apply(Written(1, state.LastIndex + 1, Draw(random, level), timestamp: state.LastIndex * 900_000, level));
+                    state.Apply(CommandEntry(1, state.LastIndex + 1, Draw(random, level), timestamp: state.LastIndex * 900_000, level));
                 }
 
                 var bytes = random.Next(8000);
@@ -202,7 +204,7 @@ public sealed class DamageTests : StoreTest
         Assert.Null(World.State.Damaged);
         World.Store.MarkDamaged("for a reason");
         await Eventually.Holds(() => File.Exists(Path.Combine(World.Data.Generation, "damaged")));
-        Assert.Equal("for a reason", World.Reload().Damaged);
+        Assert.Equal("for a reason", World.ReopenAndGetState().Damaged);
     }
 
     [Fact]
@@ -211,6 +213,6 @@ public sealed class DamageTests : StoreTest
         World.Close();
         World.Open(start: false);
         World.Store.MarkDamaged("for a reason");
-        Assert.Equal("for a reason", World.Reload().Damaged);
+        Assert.Equal("for a reason", World.ReopenAndGetState().Damaged);
     }
 }

@@ -67,7 +67,7 @@ public sealed class IdempotencyKeysTests : FolderTest
         await IsKnown(world);
         world.Reopen();
         await IsKnown(world);
-        await world.Raise(ClusterLevel.Newest);
+        await world.RaiseLevel(ClusterLevel.Newest);
         await IsKnown(world);
 
         using var other = new StoreWorld();
@@ -78,7 +78,8 @@ public sealed class IdempotencyKeysTests : FolderTest
         DataDirectory.Recover(world.Path, null, "test", new("n1"), _ => { }, force: false);
         world.Open();
         await world.ApplyThrough(world.State.Log.LastIndex);
-        await world.SaveAndApply(Written(world.State.Term.Value, world.State.Log.LastIndex + 1, Put("a", key: Key(key)), timestamp: 10));
+        await world.SaveAndApply(
+            CommandEntry(world.State.Term.Value, world.State.Log.LastIndex + 1, Put("a", key: Key(key)), timestamp: 10));
         Assert.Equal(2, Assert.IsType<Outcome.Replayed>(world.Applied[^1].Outcome).At.Index);
 
         async Task IsKnown(StoreWorld node) => Assert.Equal(2, Assert.IsType<Outcome.Replayed>(await node.Run(Put("a", key: Key(key)))).At.Index);

@@ -10,8 +10,8 @@ public sealed class ReadingTests : StoreTest
     {
         byte[] odd = [0, 255, 10, 13, 34, .. Enumerable.Range(0, 70_000).Select(i => (byte)i)];
         await World.SaveAndApply(
-            Written(1, 1, new(null, [new Change.Put("things", "odd", null, odd)])),
-            Written(1, 2, new(null, [new Change.Put("things", "none", null, default)])));
+            CommandEntry(1, 1, new(null, [new Change.Put("things", "odd", null, odd)])),
+            CommandEntry(1, 2, new(null, [new Change.Put("things", "none", null, default)])));
         Assert.Equal(odd, World.Reader.Get("things", "odd").Document!.Body);
         Assert.Empty(World.Reader.Get("things", "none").Document!.Body);
         Assert.Null(World.Reader.Get("Things", "odd").Document);
@@ -21,7 +21,8 @@ public sealed class ReadingTests : StoreTest
     public async Task A_page_respects_the_byte_limit_but_has_at_least_one_document()
     {
         World = new(new() { MaxPageBytes = 2500 });
-        await World.SaveAndApply([.. Enumerable.Range(1, 5).Select(i => Written(1, i, Put($"d{i}", new string('x', i == 4 ? 9000 : 1000))))]);
+        await World.SaveAndApply(
+            [.. Enumerable.Range(1, 5).Select(i => CommandEntry(1, i, Put($"d{i}", new string('x', i == 4 ? 9000 : 1000))))]);
         var (_, items, more) = World.List("things", null, 100);
         Assert.Equal(("d1 d2", true), (string.Join(' ', items.Select(d => d.Id)), more));
         (_, items, more) = World.List("things", "d3", 100);
@@ -33,7 +34,7 @@ public sealed class ReadingTests : StoreTest
     [Fact]
     public async Task A_position_is_reported_as_Committed_Lost_Pending_or_Unknown_by_the_terms_in_the_log()
     {
-        await World.Save(Noop(1, 1), Written(1, 2, Put("a")), Noop(4, 3), Written(4, 4, Delete("zz")), Noop(4, 5));
+        await World.Save(Noop(1, 1), CommandEntry(1, 2, Put("a")), Noop(4, 3), CommandEntry(4, 4, Delete("zz")), Noop(4, 5));
         await World.ApplyThrough(4);
         Assert.Equal(new PositionState.Committed(null), Fate(1, 1));
         Assert.IsType<Outcome.Done>(Assert.IsType<PositionState.Committed>(Fate(1, 2)).Outcome);
