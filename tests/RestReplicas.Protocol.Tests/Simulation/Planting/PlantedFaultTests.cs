@@ -17,7 +17,7 @@ public sealed class PlantedFaultTests
     public void The_code_pattern_of_every_planted_fault_matches_the_source_exactly_once() =>
         Assert.All(PlantedFault.All, fault => FaultCompiler.Plant(fault));
 
-    /// <summary>Explicit, because it takes minutes: <c>tests/release</c> runs it.</summary>
+    /// <summary>Explicit, because it takes minutes: <c>tests/release planted-faults</c> runs it.</summary>
     [Fact(Explicit = true)]
     public void The_simulator_finds_every_planted_fault()
     {

@@ -49,7 +49,7 @@ public class IdTests(WebNodeFixture fixture) : FolderTest, IClassFixture<WebNode
     }
 
     [Fact]
-    public async Task POST_accepts_a_document_deeper_than_the_default_when_MaxDepth_is_raised()
+    public async Task POST_accepts_a_document_as_deep_as_MaxDepth_and_refuses_a_deeper_one()
     {
         await using var node = await WebNode.StartAlone(Folder, ("Documents:MaxDepth", "200"));
 

@@ -168,7 +168,7 @@ public sealed partial class PastLimitTests
     }
 
     [Fact]
-    public async Task The_at_parameter_accepts_Unix_time_with_decimals()
+    public async Task The_at_parameter_reads_at_a_Unix_time_with_decimals_to_the_millisecond()
     {
         await using var cluster = await WebCluster.Start(1);
         var node = await cluster.Leader();

@@ -57,7 +57,7 @@ public sealed class UniqueWriteTests(RuleNode fixture) : IClassFixture<RuleNode>
     [InlineData("""{"n":null}""", false)]
     [InlineData("""{"n":{"a":1}}""", false)]
     [InlineData("""{"n":[1]}""", false)]
-    public async Task Missing_null_object_and_array_values_never_conflict_in_a_unique_index(string document, bool hasValue)
+    public async Task Only_strings_numbers_and_Booleans_conflict_in_a_unique_index(string document, bool hasValue)
     {
         (await Node.DefineIndex(_c)).Is(201);
         (await Node.PutN(_c, "one", 1)).Is(201);

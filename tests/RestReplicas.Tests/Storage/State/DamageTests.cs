@@ -73,7 +73,6 @@ public sealed class DamageTests : StoreTest
         Assert.Equal((new Term(3), 5L, 2L), (World.State.Term, World.State.Log.LastIndex, World.State.Applied.Index));
     }
 
-    /// <summary>The request is neither answered from the record nor applied a second time.</summary>
     [Theory]
     [InlineData(ClusterLevel.HashedVotes, ClusterLevel.HashedVotes, "k", "UPDATE idempotency SET fingerprint = x'07'")]
     [InlineData(ClusterLevel.HashedVotes, ClusterLevel.Newest, "k", "UPDATE idempotency SET term = 7")]
@@ -81,7 +80,7 @@ public sealed class DamageTests : StoreTest
     [InlineData(ClusterLevel.Newest, ClusterLevel.Newest, "k", "UPDATE client_keys SET hash = zeroblob(16)")]
     [InlineData(ClusterLevel.Newest, ClusterLevel.Newest, "k", "DELETE FROM client_keys")]
     [InlineData(ClusterLevel.Newest, ClusterLevel.Newest, "relay:1-k", "UPDATE relay_keys SET hash = zeroblob(16)")]
-    public async Task A_damaged_idempotency_record_is_reported_as_damage_when_its_key_is_reused(
+    public async Task A_damaged_idempotency_record_is_reported_and_its_request_is_neither_replayed_nor_applied_again(
         int recordedAt, int repeatedAt, string key, string damage)
     {
         World = new(isChecked: false, level: recordedAt);
