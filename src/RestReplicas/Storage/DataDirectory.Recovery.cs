@@ -6,20 +6,41 @@ namespace RestReplicas.Storage;
 // Recovers one disk or a backup as a new cluster. The result is a new generation, so nothing changes until it becomes current.
 public sealed partial class DataDirectory
 {
-    /// <summary>The file that exists from the start of a recovery until it has ended. It stays after an interruption.</summary>
+    /// <summary>
+    /// The file that exists from the start of a recovery until it has ended, and names the new generation. It stays after an interruption.
+    /// </summary>
     private const string RecoveringMark = "recovering";
+
+    /// <summary>The folder into which a recovery unpacks a backup. Nothing else uses it.</summary>
+    private const string ScratchName = "recovering-scratch";
 
     /// <exception cref="StartupException">The directory has data. The remains of an interrupted recovery do not count.</exception>
     internal static void RefuseData(string path)
     {
-        var isInterrupted = File.Exists(Path.Combine(path, RecoveringMark));
-        var generations = Directory.Exists(path) && !isInterrupted ? Directory.GetDirectories(path, "gen-*") : [];
-        if (File.Exists(Path.Combine(path, Current)) || generations.Any(generation => !File.Exists(Path.Combine(generation, Unfinished))))
+        if (File.Exists(Path.Combine(path, Current)) || FindUsedGeneration(path) is not null)
         {
             throw new StartupException(
                 $"'{path}' already contains data: a backup can only be recovered into an empty directory. Move it aside first. "
                 + "Nothing was changed.");
         }
+    }
+
+    /// <summary>Returns the name of a generation that a node may have used; null if there is none.</summary>
+    private static string? FindUsedGeneration(string path)
+    {
+        var interrupted = InterruptedGeneration(path);
+        return (Directory.Exists(path) ? Directory.GetDirectories(path, "gen-*") : [])
+            .Where(generation => !File.Exists(Path.Combine(generation, Unfinished)))
+            .Select(Path.GetFileName)
+            .Where(name => name != interrupted)
+            .Max(StringComparer.Ordinal);
+    }
+
+    /// <summary>The name of the generation that an interrupted recovery was creating; null if none was interrupted.</summary>
+    private static string? InterruptedGeneration(string path)
+    {
+        var mark = Path.Combine(path, RecoveringMark);
+        return File.Exists(mark) ? File.ReadAllText(mark).TrimEnd('\n') : null;
     }
 
     private static void RefuseUnfinishedRecovery(string path)
@@ -44,6 +65,9 @@ public sealed partial class DataDirectory
         private readonly string? _current;
         private State _state;
 
+        /// <summary>Whether this recovery, or an interrupted one, has begun to create <see cref="Generation"/>.</summary>
+        private volatile bool _ownsGeneration;
+
         private Recovery(string root, FileStream lockFile, string? current)
         {
             Root = root;
@@ -59,6 +83,9 @@ public sealed partial class DataDirectory
             /// <summary>Begun after an interrupted recovery, whose mark must stay until one succeeds.</summary>
             BegunAgain,
             Interrupted,
+
+            /// <summary>The new generation may be current, even if the rename has failed. So it is not removed any more.</summary>
+            Committing,
             Finished,
         }
 
@@ -77,8 +104,9 @@ public sealed partial class DataDirectory
         private string Generation => _current is null ? "gen-1" : Next(_current);
 
         /// <summary>Locks the directory of a stopped node, to recover its own data.</summary>
-        public static Recovery OfDisk(string path) =>
-            Directory.Exists(path) ? Open(path, ReadCurrent) : throw new StartupException($"There is no '{Path.GetFullPath(path)}'.");
+        public static Recovery OfDisk(string path) => Directory.Exists(path)
+            ? Open(path, ReadCurrentOfDisk)
+            : throw new StartupException($"There is no '{Path.GetFullPath(path)}'.");
 
         /// <summary>Creates or locks a directory without data, to recover a backup.</summary>
         public static Recovery IntoEmpty(string path) => Open(path, root =>
@@ -93,7 +121,8 @@ public sealed partial class DataDirectory
             lock (_ending)
             {
                 _state = File.Exists(Mark) ? State.BegunAgain : State.Begun;
-                DurableFiles.Replace(Mark, "'recover' has not finished here.\n"u8);
+                _ownsGeneration = InterruptedGeneration(Root) == Generation;
+                DurableFiles.Replace(Mark, Encoding.UTF8.GetBytes(Generation + "\n"));
                 RemoveUnfinishedData();
             }
 
@@ -103,7 +132,7 @@ public sealed partial class DataDirectory
         /// <summary>Creates the folder into which a backup is unpacked.</summary>
         public string CreateScratch()
         {
-            var scratch = Path.Combine(Root, SnapshotsName);
+            var scratch = Path.Combine(Root, ScratchName);
             DataFolders.Create(scratch);
             return scratch;
         }
@@ -115,6 +144,7 @@ public sealed partial class DataDirectory
         public RecoveryResult Run(string source, RecoveryOptions options, IEnumerable<Entry> log, Func<RecoveryResult, string?> origin)
         {
             RecoveryResult recovered = null!;
+            _ownsGeneration = true;
             var pointer = CreateGeneration(Root, Generation, created =>
             {
                 recovered = ClusterRecovery.Recover(source, Path.Combine(created, DatabaseName), options, log);
@@ -127,15 +157,15 @@ public sealed partial class DataDirectory
                     throw new IOException("It was interrupted.");
                 }
 
+                RemoveFolder(ScratchName);
                 WriteLineage(recovered, origin);
                 DataDirectoryOwner.GiveAll(Root);
 
                 // The mark itself becomes the pointer, so that one rename ends the recovery.
                 DurableFiles.Commit(pointer, Mark);
-                _state = State.Interrupted; // a failed rename may have happened, so nothing is removed after it
+                _state = State.Committing;
                 DurableFiles.Commit(Mark, Path.Combine(Root, Current));
                 _state = State.Finished;
-                RemoveFolder(SnapshotsName);
             }
 
             return recovered;
@@ -173,6 +203,20 @@ public sealed partial class DataDirectory
                     File.Delete(Mark);
                 }
             }
+        }
+
+        private static string? ReadCurrentOfDisk(string root)
+        {
+            var current = ReadCurrent(root);
+            if (current is null && FindUsedGeneration(root) is { } generation)
+            {
+                throw new StartupException(
+                    $"The data directory '{root}' has '{generation}', but no file 'current' that says whether it is in use. Recover the "
+                    + $"disk of another node, or a backup. If neither is left, write the line '{generation}' to "
+                    + $"'{Path.Combine(root, Current)}', and run this again. Nothing was changed.");
+            }
+
+            return current;
         }
 
         private static Recovery Open(string path, Func<string, string?> readCurrent)
@@ -228,9 +272,13 @@ public sealed partial class DataDirectory
 
         private void RemoveUnfinishedData()
         {
-            RemoveFolder(Generation);
-            RemoveFolder(Nameless);
-            RemoveFolder(SnapshotsName);
+            if (_ownsGeneration)
+            {
+                RemoveFolder(Generation);
+                RemoveFolder(Nameless);
+            }
+
+            RemoveFolder(ScratchName);
         }
 
         private void RemoveFolder(string name)

@@ -15,7 +15,7 @@ namespace RestReplicas.Storage;
 /// <item><c>reserve</c>, disk space to release when the disk is full;</item>
 /// <item><c>cluster</c>, which names the cluster of this data;</item>
 /// <item><c>lineage</c>, the clusters that share data with this cluster;</item>
-/// <item><c>recovering</c>, while <c>recover</c> runs and after it was interrupted;</item>
+/// <item><c>recovering</c> and <c>recovering-scratch/</c>, while <c>recover</c> runs and after it was interrupted;</item>
 /// <item><c>rolled-back/</c>, writes that were removed from the log;</item>
 /// <item><c>snapshots/</c>, created for other nodes;</item>
 /// <item><c>incoming/</c>, snapshots fetched from other nodes;</item>
