@@ -17,7 +17,9 @@ internal sealed class MajorityCheck(PeerClient peers, string root)
 
     private readonly TimeSpan _startedAt = NodeClock.Elapsed;
 
-    public static string RecoverCommand(string data, string name) => $"restreplicas recover --data {data} --name {name}";
+    /// <param name="data">The node's data directory; null for another node, whose directory is unknown here.</param>
+    public static string RecoverCommand(string? data, string name) =>
+        $"restreplicas recover --data {data ?? "ITS_DATA_DIRECTORY"} --name {name}";
 
     /// <summary>Returns the warning; null if there is a leader, or if a majority of the voters can elect one.</summary>
     public async Task<string?> FindProblem(NodeStatus status, PeerStatus own, CancellationToken stopping)
@@ -40,7 +42,12 @@ internal sealed class MajorityCheck(PeerClient peers, string root)
     {
         var nodes = others.Prepend(own).ToList();
         var ofCluster = nodes.FindAll(node => node.Cluster is not null && node.Cluster == (own.Cluster ?? node.Cluster));
-        var newest = ofCluster.OrderBy(node => node.Name, StringComparer.Ordinal).MaxBy(LastPosition);
+
+        // A leader copies its log to emptied nodes until it notices that they do not count. Their disks are then as new as its own.
+        var newest = ofCluster.OrderByDescending(LastPosition)
+            .ThenByDescending(HasDiskOfVoter)
+            .ThenBy(node => node.Name, StringComparer.Ordinal)
+            .FirstOrDefault();
         if (newest?.Voters is not { } voters || ofCluster.Exists(node => node.LeaderHeard))
         {
             return null;
@@ -49,7 +56,7 @@ internal sealed class MajorityCheck(PeerClient peers, string root)
         var absent = voters.Where(voter => !nodes.Exists(node => node.Name == voter.Name)).ToList();
         var lost = voters.Where(voter => nodes.Exists(node => node.Name == voter.Name && node.Disk != voter.Disk)).ToList();
         var majority = (voters.Count / 2) + 1;
-        var command = RecoverCommand(newest == own ? data : "ITS_DATA_DIRECTORY", newest.Name);
+        var command = RecoverCommand(newest == own ? data : null, newest.Name);
         var advice = $"stop all nodes, and run '{command}' on {newest.Name}, which has the newest data of the nodes that answer. "
             + "Then move the other nodes' data directories aside, and start all.";
         if (voters.Count - lost.Count < majority)
@@ -62,6 +69,9 @@ internal sealed class MajorityCheck(PeerClient peers, string root)
                 + $"Only if those disks are lost for good, {advice}"
             : null;
     }
+
+    private static bool HasDiskOfVoter(PeerStatus node) =>
+        node.Voters?.Any(voter => voter.Name == node.Name && voter.Disk == node.Disk) ?? false;
 
     private static Position LastPosition(PeerStatus node) => Position.TryParse(node.Last, out var last) ? last : Position.Zero;
 

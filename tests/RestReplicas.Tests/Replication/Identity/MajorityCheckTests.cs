@@ -72,6 +72,16 @@ public sealed class MajorityCheckTests
         Assert.Contains("--name n1' on n1", warning, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void The_warning_names_the_disk_of_a_voter_and_not_an_emptied_one_that_has_copied_its_log()
+    {
+        PeerStatus[] others = [Node("n2", "new2", "2.7"), Node("n3", "c", "2.7")];
+
+        var warning = MajorityCheck.Describe(Node("n1", "new1", "2.7"), others, "/data", countsAbsent: false);
+
+        Assert.Contains("--name n3' on n3", warning, StringComparison.Ordinal);
+    }
+
     private static PeerStatus Node(string name, string disk, string last) =>
         new(name) { Disk = disk, Last = last, Cluster = "shop", Voters = [new("n1", "a"), new("n2", "b"), new("n3", "c")] };
 
