@@ -1,5 +1,6 @@
 using RestReplicas.Backups.Planning;
 using RestReplicas.Replication;
+using RestReplicas.Replication.Identity;
 using RestReplicas.Replication.Status;
 using RestReplicas.Storage;
 using RestReplicas.Storage.Disk;
@@ -43,7 +44,20 @@ internal sealed class BackupNode(BackupOptions options, Node node, BackupCreator
         }
     }
 
-    public string RecoverCommand => node.RecoverCommand;
+    public NodeCommand? RecoverLeader
+    {
+        get
+        {
+            var status = node.Status;
+            if ((status.Leads ? status.Name : status.View.Leader) is not { } leader)
+            {
+                return null;
+            }
+
+            var data = status.Leads ? ShellWord.Of(directory.Root) : null;
+            return new(leader.Value, MajorityCheck.RecoverCommand(data, leader.Value));
+        }
+    }
 
     public DateTime? LastCheck
     {

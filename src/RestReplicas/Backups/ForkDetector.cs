@@ -10,53 +10,73 @@ internal sealed class ForkDetector(BackupOptions options, IBackupNode node, Loca
 {
     public const string Topic = "fork";
 
+    private enum History
+    {
+        Same,
+        Other,
+
+        /// <summary>The node cannot tell at the moment.</summary>
+        Unknown,
+    }
+
     /// <returns>Whether the known files are certainly of this node's history.</returns>
     public async Task<bool> Check(IBackupStore store, BackupNodeState state, CancellationToken cancellation)
     {
         var archived = location.OwnCluster(state.Id);
-        var isSame = location.IsForked || archived.IsForked ? false : await Compare(archived, state, cancellation);
-        if (isSame is not false)
+        var history = location.IsForked || archived.IsForked ? History.Other : await Compare(archived, state, cancellation);
+        if (history != History.Other)
         {
-            return isSame is true;
+            return history == History.Same;
         }
 
         location.IsForked = true;
         node.Warn(
             Topic,
             $"{options.To} has writes under this cluster's id that this node never had: the disks were put back to an earlier state, or "
-            + "a copy of them has run. No restore is complete until the cluster has a new id. Stop all nodes, this one last, and run "
-            + $"'{node.RecoverCommand}' on this machine. Then move the other nodes' data directories aside, and start all.");
+            + "a copy of them has run. No restore is complete until the cluster has a new id. "
+            + Advice());
         await Record(store, archived, state, cancellation);
         return false;
     }
 
+    /// <summary>All nodes name the leader, because a follower may lack acknowledged writes.</summary>
+    private string Advice() => node.RecoverLeader is var (leader, command)
+        ? $"Stop all nodes, the leader {leader} last, and run '{command}' on {leader}. Then move the other nodes' data directories "
+            + "aside, and start all."
+        : "When the cluster has a leader, this warning has the command for that.";
+
     /// <summary>Compares the ends of the newest backup, the last log file, and the last log file that this node has applied.</summary>
-    /// <returns>Null if the node cannot tell at the moment.</returns>
-    private async Task<bool?> Compare(ArchivedCluster archived, BackupNodeState state, CancellationToken cancellation)
+    private async Task<History> Compare(ArchivedCluster archived, BackupNodeState state, CancellationToken cancellation)
     {
         var ends = archived.Logs.Select(file => file.LastEntry).OrderBy(end => end.Index).ToList();
         var applied = ends.Where(end => end.Index <= state.Applied);
         var backups = archived.Backups.Select(backup => backup.Last);
         foreach (var end in applied.TakeLast(1).Concat(ends.TakeLast(1)).Concat(backups.Take(1)).Distinct())
         {
-            if (await Has(end, cancellation) is not true and var result)
+            var history = await Compare(end, cancellation);
+            if (history != History.Same)
             {
-                return result;
+                return history;
             }
         }
 
-        return true;
+        return History.Same;
     }
 
-    private async Task<bool?> Has(EntryStamp archived, CancellationToken cancellation)
+    private async Task<History> Compare(EntryStamp archived, CancellationToken cancellation)
     {
         // Only committed entries are archived. The file was listed before the majority confirms this index.
         if (node.EntryAt(archived.Index) is null && await node.ConfirmCommitIndex(cancellation) < archived.Index)
         {
-            return false;
+            return History.Other;
         }
 
-        return node.EntryAt(archived.Index) is { } own ? own.Position == archived.Position && (own.At ?? archived.At) == archived.At : null;
+        if (node.EntryAt(archived.Index) is not { } own)
+        {
+            return History.Unknown;
+        }
+
+        return own.Position == archived.Position && (own.At ?? archived.At) == archived.At ? History.Same : History.Other;
     }
 
     private async Task Record(IBackupStore store, ArchivedCluster archived, BackupNodeState state, CancellationToken cancellation)

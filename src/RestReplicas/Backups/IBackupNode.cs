@@ -14,8 +14,8 @@ internal interface IBackupNode
     /// <summary>When this node last read a backup back and found that it can be restored; null if it never did with this disk.</summary>
     DateTime? LastCheck { get; set; }
 
-    /// <summary>The command that makes a new cluster of this node's disk.</summary>
-    string RecoverCommand { get; }
+    /// <summary>The command that makes a new cluster of the leader's disk; null while no leader is known.</summary>
+    NodeCommand? RecoverLeader { get; }
 
     IBackupStore OpenStore();
 
@@ -56,6 +56,9 @@ internal interface IBackupNode
 /// <param name="RestoredAt">The index of the entry that <c>recover</c> has added to this disk; 0 if it has added none.</param>
 internal sealed record BackupNodeState(
     ClusterId Id, long Applied, bool Leads, bool HasLeader, TimeSpan? Staleness, int Turn, string? Origin, long RestoredAt);
+
+/// <param name="Node">The name of the node on whose machine the operator runs the command.</param>
+internal sealed record NodeCommand(string Node, string Command);
 
 /// <param name="At">When the entry was written; null if it is trimmed.</param>
 internal sealed record KnownEntry(Position Position, DateTime? At);

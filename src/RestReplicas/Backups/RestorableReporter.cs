@@ -37,7 +37,7 @@ internal sealed class RestorableReporter(BackupOptions options, IBackupNode node
     /// <summary>After a failure, files may be known to be lost that could not be written again, or the key may be new.</summary>
     public void WithdrawIfUnreached(ClusterId id, BackupKey key)
     {
-        if (!(location.Plan(id, key)?.Reached.Index >= _restorable.Applied))
+        if (location.Plan(id, key) is not { } plan || plan.Reached.Index < _restorable.Applied)
         {
             _restorable = default;
             node.ReportRestorable(null);

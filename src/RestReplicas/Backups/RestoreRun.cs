@@ -125,7 +125,7 @@ internal sealed class RestoreRun(RestoreSource source, RestoreRequest request, I
 
         var fork = new ForkRecord(file.Cluster, file.Id, file.LastEntry);
         var marked = Listing with { Records = [.. Listing.Records, fork] };
-        Listing = marked.WithUnreadable(file, $"It does not continue the entry {last}.");
+        Listing = marked.WithUnreadable(file, Refusals.OfOtherHistory);
         return false;
     }
 
@@ -169,7 +169,7 @@ internal sealed class RestoreRun(RestoreSource source, RestoreRequest request, I
         Listing = Listing with { OpenedBackups = Listing.OpenedBackups.SetItem(name, content) };
         if (content.Damage is { } damage)
         {
-            Listing = Listing.WithUnreadable(name, $"{damage} {Refusals.ForceAdvice}");
+            Listing = Listing.WithUnreadable(name, damage);
         }
     }
 

@@ -98,6 +98,12 @@ internal static class BackupsCommand
             yield return ("backup", $"{backup.Name}{(backup.Record.HasDocuments ? "" : "  no documents")}{damage}");
         }
 
+        if (cluster.IsForked)
+        {
+            yield return ("two histories", "its disks were put back, or a copy has run. 'recover --at TIME --dry-run' checks a time");
+            yield break;
+        }
+
         foreach (var (first, last) in RestorableTimes.Of(catalog, cluster))
         {
             var times = first == last ? Times.Argument(first.At) : $"{Times.Argument(first.At)} to {Times.Argument(last.At)}";

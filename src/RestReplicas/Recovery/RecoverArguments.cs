@@ -56,7 +56,7 @@ internal sealed record RecoverArguments(string Data, string? From, NodeName Name
     /// <summary>The key files on the command line. <see cref="Backups"/> has that of the settings file or the environment.</summary>
     public IReadOnlyList<string> KeyFiles { get; init; } = [];
 
-    /// <summary>The command without the options that choose a source, for advice.</summary>
+    /// <summary>The command without the options that choose a source, and without <c>--force</c>, for advice.</summary>
     public string Command { get; init; } = "recover";
 
     /// <summary>The scheduled backup that <see cref="From"/> names; null if it names none.</summary>
@@ -95,6 +95,7 @@ internal sealed record RecoverArguments(string Data, string? From, NodeName Name
             throw new StartupException("--from needs a backup, or the directory or bucket with the backups. --at and --of need --from.");
         }
 
+        var repeated = given.Without("--from", "--line", "--at", "--dry-run", "--force");
         return new(data, given["--from"], new NodeName(name), given.ReadCluster(), given.ReadBackups())
         {
             Force = given["--force"] is not null,
@@ -103,7 +104,7 @@ internal sealed record RecoverArguments(string Data, string? From, NodeName Name
             ClusterId = given["--line"] is { } id ? ReadId(id) : null,
             Of = given.ReadOf(),
             KeyFiles = given.KeyFiles,
-            Command = string.Join(' ', [invocation.Program, "recover", .. given.Without("--from", "--line", "--at", "--dry-run")]),
+            Command = string.Join(' ', [invocation.Program, "recover", .. repeated]),
         };
     }
 

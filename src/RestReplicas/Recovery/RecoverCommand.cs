@@ -39,7 +39,7 @@ internal static class RecoverCommand
         {
             await Console.Error.WriteLineAsync(
                 $"The restore is incomplete: it ends at {data.Last}. {missing.TrimEnd()}\nStart the node only if that state will do. "
-                + $"Otherwise fix the cause, move '{arguments.Data}' aside, and recover again.");
+                + $"Otherwise move '{arguments.Data}' aside before you recover again.");
         }
 
         return plan.ExitCode;

@@ -11,7 +11,7 @@ internal static class RecoveryReport
         yield return $"Recovered into '{arguments.Data}': {arguments.Name} is the only voter of a new cluster ({recovered.Cluster}), "
             + $"at term {recovered.Term}.";
         yield return DescribeLog(recovered);
-        yield return DescribeLastEntry(recovered);
+        yield return DescribeLastEntry(arguments, recovered);
         if (recovered.Expired > 0)
         {
             yield return $"Documents that have expired since then, and so are deleted when it starts: {recovered.Expired}.";
@@ -57,11 +57,12 @@ internal static class RecoveryReport
         return $"{positions} The {unapplied} entries in between were not known here to be committed; they are kept, and will be committed.";
     }
 
-    private static string DescribeLastEntry(RecoveryResult recovered)
+    private static string DescribeLastEntry(RecoverArguments arguments, RecoveryResult recovered)
     {
         var time = DateTimeOffset.FromUnixTimeMilliseconds(recovered.LastTimestamp);
         var age = DateTimeOffset.UtcNow - time;
-        var when = string.Create(CultureInfo.InvariantCulture, $"{time:yyyy-MM-dd HH:mm:ss} UTC, {age.TotalHours:F1} hours ago");
-        return $"Its last entry is of {when}. Whatever was acknowledged after it, by other disks, is lost.";
+        var when = string.Create(CultureInfo.InvariantCulture, $"{time:yyyy-MM-dd HH:mm:ss.fff} UTC, {age.TotalHours:F1} hours ago");
+        var loss = arguments is { IsCopy: false, At: null } ? " Whatever was acknowledged after it, by other disks, is lost." : "";
+        return $"Its last entry is of {when}.{loss}";
     }
 }

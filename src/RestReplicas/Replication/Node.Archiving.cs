@@ -1,4 +1,3 @@
-using RestReplicas.Replication.Identity;
 using RestReplicas.Storage;
 using RestReplicas.Storage.Disk;
 
@@ -14,9 +13,6 @@ public sealed partial class Node
 
     /// <summary>The origin of a restored cluster; null if the cluster was not restored, or that is not known here.</summary>
     internal ClusterLineage? Lineage => _related.LineageOf(Status.View.Configuration?.Cluster);
-
-    /// <summary>The command that makes a new cluster of this node's disk.</summary>
-    internal string RecoverCommand => MajorityCheck.RecoverCommand(ShellWord.Of(_directory.Root), _name.Value);
 
     /// <summary>Keeps the log after this index, as far as <c>Storage:LogBytes</c> and the disk allow.</summary>
     internal void KeepLogAfter(long index)

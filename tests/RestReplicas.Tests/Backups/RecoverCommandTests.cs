@@ -71,6 +71,7 @@ public sealed class RecoverCommandTests() : RestoreTest(ceph: null!)
         var data = Path.Combine(LastFolder, "n1");
         Assert.Contains($".dll --Cluster:Name=drill --Node:Name=d1 --Node:DataDirectory={data} ", output, StringComparison.Ordinal);
         Assert.DoesNotContain("aside", output, StringComparison.Ordinal);
+        Assert.DoesNotContain("is lost", output, StringComparison.Ordinal);
         (string, string)[] asCopy = [("Cluster:Name", "drill"), ("Node:DataDirectory", data)];
         var alone = new Dictionary<string, string> { ["d1"] = WebNode.Voters(1)["n1"] };
         await using var copy = await WebNode.Start("d1", LastFolder, alone, asCopy);
@@ -87,6 +88,7 @@ public sealed class RecoverCommandTests() : RestoreTest(ceph: null!)
         var incomplete = await Cli.Output([.. Server, "recover", .. Arguments(settings, "--dry-run")], code: 3);
 
         Assert.True(complete.ContainsAll(".db.gpg, and the log after it", "would end at 1.", "The plan is complete."), complete);
+        Assert.Matches(@"would end at \S+, of \S+ \d\d:\d\d:\d\d\.\d{3} UTC", complete);
         Assert.True(incomplete.ContainsAll("The plan is incomplete.", ".log.gpg cannot be read"), incomplete);
         Assert.False(Directory.Exists(LastFolder));
     }
@@ -121,6 +123,22 @@ public sealed class RecoverCommandTests() : RestoreTest(ceph: null!)
         Assert.Equal([Path.Combine(data, "gen-1", "replica.db")], Directory.GetFiles(data, "*.db", SearchOption.AllDirectories));
         await using var node = await WebNode.StartAlone(LastFolder);
         Assert.Equal("a b", await Ids(node));
+    }
+
+    [Fact]
+    public async Task Neither_a_refused_nor_a_complete_restore_removes_files_that_it_did_not_create()
+    {
+        var settings = await LocationWithLog();
+        var data = NewFolder("data");
+        var backup = Directory.GetFiles(settings[0].Value, "*.db.gpg").Single();
+        var source = Path.Combine(NewFolder("data/snapshots"), "backup.db");
+        File.Copy(backup, source);
+
+        await Assert.ThrowsAsync<StartupException>(() => Recover(settings, "--data", data, "--from", Path.Combine(Folder, "typo")));
+        await Recover(settings, "--data", data, "--from", source);
+
+        Assert.Equal(await File.ReadAllBytesAsync(backup, Cancelled), await File.ReadAllBytesAsync(source, Cancelled));
+        Assert.Equal(["gen-1", "snapshots"], Directory.GetDirectories(data).Select(Path.GetFileName).Order(StringComparer.Ordinal));
     }
 
     [Fact]

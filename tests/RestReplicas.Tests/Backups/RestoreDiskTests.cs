@@ -23,12 +23,16 @@ public sealed class RestoreDiskTests() : RestoreTest(ceph: null!)
         {
             await using var node = await WebNode.StartAlone(Folder, settings);
             await node.Write(id);
-            await Warns(node, "put back", $"'restreplicas recover --data {Disk} --name n1'");
+            await Warns(node, "put back", $"'restreplicas recover --data {Disk} --name n1' on n1");
             Assert.Null(node.Node.Report.Backup?.RestorableUntil);
             await node.Shutdown();
         }
 
         Assert.Contains("two histories", (await Recover(settings)).Plan.Missing, StringComparison.Ordinal);
+        using var listing = new StringWriter();
+        await BackupsCommand.Run(["--from", settings[0].Value], Invocation.Direct, listing);
+        Assert.Contains("two histories", listing.ToString(), StringComparison.Ordinal);
+        Assert.DoesNotContain("restorable", listing.ToString(), StringComparison.Ordinal);
 
         Assert.Equal(0, (await RecoverDisk(Disk, settings)).Plan.ExitCode);
         await using (var node = await WebNode.StartAlone(Folder, settings))
@@ -38,6 +42,47 @@ public sealed class RestoreDiskTests() : RestoreTest(ceph: null!)
         }
 
         Assert.Equal("base real1 real2 real3", await RestoredIds(settings));
+    }
+
+    [Fact]
+    public async Task All_nodes_of_a_cluster_with_two_histories_name_the_leader()
+    {
+        var settings = Settings();
+        await using var cluster = await WebCluster.Start(3, [.. WebCluster.LongTimeouts, .. settings]);
+        var id = (await cluster.Leader()).Status.View.Configuration!.Cluster;
+        var fork = Path.Combine(settings[0].Value, new ForkRecord("restreplicas", id, new(new(new(1), 1), DateTime.UnixEpoch)).ToString());
+        await Task.WhenAll(cluster.Voters.Keys.Select(cluster.Kill));
+        Directory.CreateDirectory(Path.GetDirectoryName(fork)!);
+        await File.WriteAllTextAsync(fork, "", Cancelled);
+
+        foreach (var name in cluster.Voters.Keys)
+        {
+            await cluster.Start(name, settings);
+        }
+
+        await Eventually.Holds(() => cluster.Nodes.Any(leader => leader.Status.Leads && cluster.Nodes.All(node => Names(node, leader))));
+
+        static bool Names(WebNode node, WebNode leader) =>
+            node.Status.Warnings.Any(warning => warning.ContainsAll("put back", $"--name {leader.Status.Name}' on {leader.Status.Name}."));
+    }
+
+    [Fact]
+    public async Task A_disk_that_has_lost_only_its_file_current_is_refused_and_keeps_its_data()
+    {
+        await Run(Folder, Settings(), "kept");
+        var current = Path.Combine(Disk, "current");
+        File.Delete(current);
+
+        var refusal = await Assert.ThrowsAsync<StartupException>(() => RecoverDisk(Disk, settings: []));
+
+        Assert.Contains($"write the line 'gen-1' to '{current}'", refusal.Message, StringComparison.Ordinal);
+        Assert.False(File.Exists(Path.Combine(Disk, "recovering")));
+        await File.WriteAllTextAsync(Path.Combine(Disk, "recovering"), "gen-2\n", Cancelled);
+        await Assert.ThrowsAsync<StartupException>(() => RecoverDisk(Disk, settings: []));
+        await File.WriteAllTextAsync(current, "gen-1\n", Cancelled);
+        await RecoverDisk(Disk, settings: []);
+        await using var node = await WebNode.StartAlone(Folder);
+        Assert.Equal("kept", await Ids(node));
     }
 
     [Fact]
@@ -91,9 +136,10 @@ public sealed class RestoreDiskTests() : RestoreTest(ceph: null!)
         Directory.Delete(Disk, recursive: true);
         Directory.Move(behind, Disk);
 
-        var plan = (await RecoverDisk(Disk, settings)).Plan;
+        var plan = (await RecoverDisk(Disk, settings, "--force")).Plan;
 
         Assert.Equal(3, plan.ExitCode);
+        Assert.DoesNotContain("--force", plan.Missing, StringComparison.Ordinal);
         Directory.Move(Disk, behind);
         var command = plan.Missing!.Split("dotnet RestReplicas.dll recover ")[1].Trim().Split(' ');
         Assert.Equal(0, await RecoverCommand.Run(command));

@@ -88,7 +88,8 @@ internal static class ArchivePlanner
             return Refusals.FutureTime(request, candidates);
         }
 
-        var existing = candidates.FindAll(cluster => !(cluster.ProbablyCreated >= at)) is { Count: > 0 } then ? then : candidates;
+        var createdBefore = candidates.FindAll(cluster => Times.MayBeBefore(cluster.ProbablyCreated, at));
+        var existing = createdBefore.Count > 0 ? createdBefore : candidates;
         if (existing.FindAll(cluster => HasReplacedAll(catalog, cluster, existing, at)) is not [var chosen])
         {
             return Refusals.SeveralClusters(existing, request);
@@ -138,6 +139,6 @@ internal static class ArchivePlanner
         }
 
         var predecessors = Succession.Predecessors(catalog, cluster);
-        return candidates.TrueForAll(other => other == cluster || (predecessors.Contains(other) && !(other.LastWrite >= at)));
+        return candidates.TrueForAll(other => other == cluster || (predecessors.Contains(other) && Times.MayBeBefore(other.LastWrite, at)));
     }
 }

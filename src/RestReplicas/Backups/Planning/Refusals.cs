@@ -3,7 +3,10 @@ namespace RestReplicas.Backups.Planning;
 /// <summary>The words with which <see cref="RestorePlanner"/> refuses.</summary>
 internal static class Refusals
 {
-    public const string ForceAdvice = "(--force recovers the damaged state.)";
+    /// <summary>Why an intact log file is left out. The plan names the two histories instead of the file.</summary>
+    public const string OfOtherHistory = "It belongs to the other history.";
+
+    private const string ForceAdvice = "(--force recovers the damaged state.)";
 
     public static string TwoHistories(ClusterId id) =>
         $"The cluster {id} has two histories: its disks were put back to an earlier state, or a copy of them has run.";
@@ -17,8 +20,15 @@ internal static class Refusals
             + $"  {request.Command} --from {ShellWord.Of(location)}{cluster}{at}\n";
     }
 
-    public static RestoreRefusal Damaged(string damage) =>
-        new($"It is damaged: {damage} Recover the disk of another node, or a backup. {ForceAdvice}");
+    public static RestoreRefusal Damaged(string damage, RestoreSource source, RestoreRequest request)
+    {
+        var location = source.Compared is { Listing.Backups.Count: > 0 } compared ? compared.Path : "BACKUP";
+        var command = ToRestore(request, location, id: null);
+        return new($"It is damaged: {damage} Recover the disk of another node, or an intact backup. {command}{ForceAdvice}");
+    }
+
+    public static RestoreRefusal WithForceAdvice(RestoreRefusal refusal) =>
+        new(refusal.Reason.EndsWith('\n') ? refusal.Reason + ForceAdvice : $"{refusal.Reason} {ForceAdvice}");
 
     public static RestoreRefusal DiskWithoutCluster(DiskSource disk, RestoreRequest request)
     {

@@ -5,7 +5,10 @@ internal sealed record RestorableRange(EntryStamp First, EntryStamp Last);
 
 internal static class RestorableTimes
 {
-    /// <summary>The ranges that a cluster's own backups and their log restore, the oldest first, by the names of the files.</summary>
+    /// <summary>
+    /// The ranges that a cluster's own backups and their log restore, the oldest first, by the names of the files. The names do not show
+    /// where two histories part, so the cluster must have only one.
+    /// </summary>
     public static List<RestorableRange> Of(Catalog catalog, ArchivedCluster cluster)
     {
         var ranges = new List<RestorableRange>();

@@ -52,6 +52,10 @@ internal static class RestorePath
         .Select(catalog.Find)
         .FirstOrDefault(cluster => cluster is { IsForked: true });
 
+    /// <summary>The cluster, and those from which it was restored.</summary>
+    public static IEnumerable<ArchivedCluster> WithAncestors(Catalog catalog, ArchivedCluster cluster) =>
+        Timeline(catalog, cluster).Select(part => part.Cluster);
+
     /// <summary>The cluster and its ancestors, each with the last of its positions that the cluster has.</summary>
     private static List<TimelineSegment> Timeline(Catalog catalog, ArchivedCluster cluster)
     {
@@ -97,13 +101,23 @@ internal static class RestorePath
             return plan;
         }
 
-        var missing = FindMissing(catalog, cluster, plan, parts, request);
-        return (ArchivePlan)plan.WithMissing(DescribeFork(catalog, plan)).WithMissing(missing);
+        return plan with { Missing = DescribeFork(catalog, plan) ?? FindMissing(catalog, cluster, plan, parts, request) };
     }
 
-    private static string? DescribeFork(Catalog catalog, ArchivePlan plan) => FindForked(catalog, plan) is { } forked
-        ? $"{Refusals.TwoHistories(forked.Id)} So this state may have writes that were undone, and lack later ones."
-        : null;
+    private static string? DescribeFork(Catalog catalog, ArchivePlan plan)
+    {
+        if (FindForked(catalog, plan) is not { } forked)
+        {
+            return null;
+        }
+
+        // A fork is recorded with an entry of the later history.
+        var laterEntry = forked.Records.OfType<ForkRecord>().Min(fork => (DateTime?)fork.Entry.At) ?? forked.LastWrite;
+        var history = plan.Reached.At < laterEntry
+            ? $"This state is of the earlier history: it can have writes that were undone, and lacks those until {forked.Newest}."
+            : "This state is of the later history, and may lack its last writes.";
+        return $"{Refusals.TwoHistories(forked.Id)} {history} If a disk of that cluster is left, recover that disk, without --from.";
+    }
 
     /// <summary>Looks for evidence that the cluster wrote more, before the target, than the plan restores.</summary>
     private static string? FindMissing(
@@ -161,7 +175,7 @@ internal static class RestorePath
         cluster.Last.Index > plan.Reached.Index ? $" The cluster went on until {cluster.Last}, of {Times.Text(cluster.LastWrite)}." : "";
 
     private static bool MayBeNewer(BackupName name, ArchivePlan plan, RestoreRequest request) =>
-        name.At >= plan.Backup.Name.At && !(name.At > request.Target.Time)
+        name.At >= plan.Backup.Name.At && name.At <= (request.Target.Time ?? DateTime.MaxValue)
         && (name.Position > plan.Reached.Position || (name.Position < plan.Reached.Position && name.At > plan.Reached.At));
 
     private static Position Earlier(Position one, Position other) => one.Index <= other.Index ? one : other;

@@ -12,7 +12,7 @@ namespace RestReplicas.Backups.Planning;
 ///           --at the time of entry 15                                backup 10 and the log to 14: complete
 ///           backup 20 is damaged                                     backup 10 and the log: complete
 ///           the log file with 23 is gone, or has another history     backup 20 and the log to 22: incomplete
-///           the cluster has two histories                            incomplete, unless the log of one reaches --at
+///           the cluster has two histories                            incomplete, unless the log of one reaches the time of --at
 ///           B was restored from A, and A has written nothing since   B; with --at before B's first write, A
 ///           A and B both have written since then                     refused, until --line names one
 /// file      backup 10, while the location has writes to 25           backup 10: complete, and the later writes are mentioned
@@ -47,7 +47,7 @@ internal static class RestorePlanner
 
         if (ContentOf(source, plan)?.Damage is { } damage && !request.AcceptsDamage)
         {
-            return Refusals.Damaged(damage);
+            return Refusals.Damaged(damage, source, request);
         }
 
         return (RestoreDecision?)LocationComparison.RefuseReplaced(source, plan, request) ?? Review(source, plan, request);
@@ -63,7 +63,9 @@ internal static class RestorePlanner
 
         if (source is LocationSource location)
         {
-            plan = plan.WithNotes(DescribeRest(new(location.Listing, request.Now), plan));
+            var catalog = new Catalog(location.Listing, request.Now);
+            plan = plan.WithMissing(FindAmbiguousPosition(catalog, plan, request));
+            plan = plan.WithNotes(DescribeRest(catalog, plan, request));
         }
 
         return LocationComparison.AddLaterWrites(source, plan, request);
@@ -82,13 +84,19 @@ internal static class RestorePlanner
     {
         var listing = location.Listing;
         var decision = ArchivePlanner.Plan(new(listing, request.Now), request);
-        if (decision is not RestoreRefusal || !request.AcceptsDamage)
+        var damaged = listing.OpenedBackups.Where(opened => opened.Value.Damage is not null).Select(opened => opened.Key).ToList();
+        if (decision is not RestoreRefusal refusal || damaged.Count == 0)
         {
             return decision;
         }
 
-        var damaged = listing.OpenedBackups.Where(opened => opened.Value.Damage is not null).Select(opened => opened.Key);
-        return ArchivePlanner.Plan(new(listing with { Unreadable = listing.Unreadable.RemoveRange(damaged) }, request.Now), request);
+        var forced = ArchivePlanner.Plan(new(listing with { Unreadable = listing.Unreadable.RemoveRange(damaged) }, request.Now), request);
+        if (request.AcceptsDamage)
+        {
+            return forced;
+        }
+
+        return forced is RestoreRefusal ? refusal : Refusals.WithForceAdvice(refusal);
     }
 
     private static RestoreDecision PlanDisk(DiskSource disk, RestoreRequest request)
@@ -106,11 +114,26 @@ internal static class RestorePlanner
         return new RestorePlan(content.Id, content.Last);
     }
 
-    /// <summary>Names the files that were passed over, and the clusters that were not chosen.</summary>
-    private static IEnumerable<string> DescribeRest(Catalog catalog, RestorePlan plan)
+    /// <summary>Two histories give the same positions to different writes, and the files do not show where they part.</summary>
+    private static string? FindAmbiguousPosition(Catalog catalog, RestorePlan plan, RestoreRequest request)
+    {
+        if (request.Target.Position is not { } position || plan is not ArchivePlan { HasReachedTarget: true } archive)
+        {
+            return null;
+        }
+
+        return RestorePath.FindForked(catalog, archive) is { } forked && forked.MayHave(position.Term)
+            ? $"{Refusals.TwoHistories(forked.Id)} Both can have the position {position}, so this state may have writes that were "
+                + "undone. Give --at the time of that write instead."
+            : null;
+    }
+
+    /// <summary>Names the files that were passed over, and the clusters that the operator may have meant.</summary>
+    private static IEnumerable<string> DescribeRest(Catalog catalog, RestorePlan plan, RestoreRequest request)
     {
         var taken = (plan as ArchivePlan)?.Backup.Name;
-        var reasons = catalog.Listing.Unreadable.Keys.Where(file => file != taken).Select(file => Refusals.CannotRead(catalog, file))
+        var reasons = catalog.Listing.Unreadable.Where(file => file.Key != taken && file.Value != Refusals.OfOtherHistory)
+            .Select(file => Refusals.CannotRead(catalog, file.Key))
             .Where(reason => plan.Missing?.Contains(reason, StringComparison.Ordinal) != true);
         foreach (var reason in reasons.Order(StringComparer.Ordinal).TakeLast(MaxNamed))
         {
@@ -125,10 +148,13 @@ internal static class RestorePlanner
 
         if (plan.Missing is null && cluster.IsForked)
         {
-            yield return $"{Refusals.TwoHistories(cluster.Id)} This state belongs to one of them.";
+            yield return $"{Refusals.TwoHistories(cluster.Id)} This state is of the one whose log has that time.";
         }
 
-        foreach (var other in catalog.Clusters.Where(other => other != cluster).OrderBy(other => other.LastWrite).TakeLast(MaxNamed))
+        DateTime? until = request.Target == RestoreTarget.Newest ? null : request.Target.Time ?? plan.Reached.At;
+        var others = catalog.Clusters.Except(RestorePath.WithAncestors(catalog, cluster))
+            .Where(other => Times.MayBeBefore(other.ProbablyCreated, until));
+        foreach (var other in others.OrderBy(other => other.LastWrite).TakeLast(MaxNamed))
         {
             yield return $"There is also the cluster {other.Id}, until {Times.Text(other.LastWrite)}. To use that one: --line {other.Id}";
         }

@@ -21,7 +21,7 @@ internal sealed record RestoreTarget
     public static RestoreTarget Before(Position position) => new() { Position = position };
 
     /// <summary>Whether the entry belongs to the state that is asked for.</summary>
-    public bool Includes(EntryStamp entry) => !(entry.At >= Time) && !(entry.Index >= Position?.Index);
+    public bool Includes(EntryStamp entry) => Times.MayBeBefore(entry.At, Time) && entry.Index < (Position?.Index ?? long.MaxValue);
 
-    public override string ToString() => Time is { } time ? Times.Text(time) : $"{Position}";
+    public override string ToString() => Time is { } time ? Times.ExactText(time) : $"{Position}";
 }

@@ -12,9 +12,15 @@ internal static class Times
     /// <summary>Drops what a name cannot hold, so that a time equals the one that is read from the name.</summary>
     public static DateTime Truncate(DateTime time, long unitTicks) => time.AddTicks(-(time.Ticks % unitTicks));
 
+    /// <summary>Whether a time is before a limit. Also true if the time is unknown, or there is no limit.</summary>
+    public static bool MayBeBefore(DateTime? time, DateTime? limit) => time is null || limit is null || time < limit;
+
     public static DateTime Latest(IEnumerable<DateTime> times) => times.DefaultIfEmpty(DateTime.UnixEpoch).Max();
 
     public static string Text(DateTime time) => time.ToString("yyyy-MM-dd HH:mm:ss 'UTC'", CultureInfo.InvariantCulture);
+
+    /// <summary>The time of a write, with its milliseconds.</summary>
+    public static string ExactText(DateTime time) => time.ToString("yyyy-MM-dd HH:mm:ss.fff 'UTC'", CultureInfo.InvariantCulture);
 
     /// <summary>The time as <c>--at</c> takes it.</summary>
     public static string Argument(DateTime time) => time.ToString("yyyy-MM-dd'T'HH:mm:ss.FFF'Z'", CultureInfo.InvariantCulture);

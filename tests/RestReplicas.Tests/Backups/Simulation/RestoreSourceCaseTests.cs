@@ -136,12 +136,14 @@ public sealed class RestoreSourceCaseTests
         var intact = await _site.Recover();
         AssertResult(0, 2, intact);
         Assert.False(intact.HasWrongDocuments);
+        Assert.DoesNotContain("--force", Assert.Single(intact.Notes), StringComparison.Ordinal);
 
         backups[0].IsDamaged = true;
         AssertResult(3, 2, await _site.Recover(), "The data is damaged", "does not match its hash");
 
         Operator.Force = false;
         AssertResult(1, 0, await _site.Recover(), "does not match its hash", "--force");
+        AssertResult(1, 0, await Operator.FromFile(backups[0]), "does not match its hash", "recover --from location\n", "--force");
     }
 
     [Fact]
@@ -186,7 +188,7 @@ public sealed class RestoreSourceCaseTests
 
         Assert.All(cluster.Nodes, node => Assert.Contains("recover --data", node.Warnings[ForkDetector.Topic], StringComparison.Ordinal));
         Assert.All(cluster.Nodes, node => Assert.Null(node.RestorableUntil));
-        AssertResult(3, 1 + writes, await _site.Recover(), "two histories");
+        AssertResult(3, 1 + writes, await _site.Recover(), "two histories", "of the later history");
 
         await cluster.Stop();
         var recovered = await Operator.FromDisk(cluster.CopyDisk());
@@ -202,7 +204,52 @@ public sealed class RestoreSourceCaseTests
         await RolledBack(nodes: 1, writes: 30);
         Assert.True(Location.Files.Remove(Location.Files.Values.Single(file => file.Name is ForkRecord).Name));
 
-        AssertResult(3, 11, await _site.Recover(), "two histories", "It does not continue the entry");
+        AssertResult(3, 11, await _site.Recover(), "two histories", "of the earlier history", "recover that disk");
+    }
+
+    [Fact]
+    public async Task A_log_file_of_the_other_history_is_not_called_unreadable()
+    {
+        await RolledBack(nodes: 1, writes: 30);
+
+        var restore = await _site.Recover();
+
+        AssertResult(3, 11, restore, "of the earlier history");
+        Assert.DoesNotContain("cannot be read", restore.Message, StringComparison.Ordinal);
+        Assert.Empty(restore.Notes);
+    }
+
+    [Fact]
+    public async Task A_position_that_two_histories_can_have_is_incomplete()
+    {
+        var cluster = await RolledBack(nodes: 1, writes: 30);
+
+        AssertResult(3, 4, await Operator.FromLocation(RestoreTarget.Before(cluster.History[5].Position)), "Both can have the position");
+    }
+
+    [Fact]
+    public async Task A_time_after_disks_were_put_back_is_complete_only_from_the_next_backup_on()
+    {
+        var cluster = await RolledBack(nodes: 1, writes: 30);
+        await _site.PassDays(1);
+        await Written(cluster, 2);
+
+        AssertResult(3, 11, await _site.Recover(EntryStamp.Of(cluster.History[20]).At), "of the earlier history");
+        AssertResult(0, 32, await _site.Recover(EntryStamp.Of(cluster.History[^1]).At));
+    }
+
+    [Fact]
+    public async Task Ancestors_and_clusters_that_began_after_the_time_are_not_offered()
+    {
+        var parent = await Written(_site.Create(), 0);
+        await Written(parent, 5);
+        parent.Kill();
+        var child = await Written(_site.Start(await _site.Recover()), 5);
+
+        Assert.Empty((await _site.Recover()).Notes);
+        Assert.Empty((await _site.Recover(EntryStamp.Of(parent.History[3]).At)).Notes);
+        Assert.Empty((await Operator.FromLocation(RestoreTarget.Before(parent.History[3].Position))).Notes);
+        Assert.EndsWith($"--line {child.Id}", Assert.Single((await _site.Recover(line: parent)).Notes), StringComparison.Ordinal);
     }
 
     [Fact]

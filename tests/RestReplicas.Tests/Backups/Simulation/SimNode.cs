@@ -49,7 +49,7 @@ internal sealed class SimNode : TimeProvider, IBackupNode
 
     public DateTime? LastCheck { get; set; }
 
-    public string RecoverCommand => "recover --data disk";
+    public NodeCommand? RecoverLeader => new($"n{_cluster.Leader + 1}", "recover --data disk");
 
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 

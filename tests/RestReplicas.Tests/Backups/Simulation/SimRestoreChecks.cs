@@ -38,6 +38,7 @@ internal sealed class SimRestoreChecks(SimSite site, Accidents accidents)
         if (target.Position is { } position)
         {
             Assert.True(restore.History.Count == position.Index - 1, $"--at {position} gives {restore.History.Count} entries");
+            Assert.True(IsPrefix(restore.History, cluster.History) || !IsLocationReliable, $"--at {position} gives undone writes");
         }
 
         if (target == RestoreTarget.Newest && IsLocationReliable)
