@@ -50,7 +50,11 @@ internal sealed class SimOperator(SimLocation location, List<SimCluster> cluster
             Origin = disk is null ? [] : CatalogRecord.ParseAll(SimNode.Name, disk.Cluster.Id, disk.Cluster.Origin),
             Compared = await Compare(),
         };
-        return await Finish(new(source, Request("disk", line), reader: null), _ => new(disk!.Cluster, content, disk.Copied, null!));
+        return await Finish(new(source, Request("disk", line), reader: null), _ =>
+        {
+            Assert.True(disk is not null, "a disk without a cluster is taken");
+            return new(disk.Cluster, content, disk.Copied, null!);
+        });
     }
 
     /// <summary>Restores a backup that was copied out of the location.</summary>
