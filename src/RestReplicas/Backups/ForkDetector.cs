@@ -81,14 +81,23 @@ internal sealed class ForkDetector(BackupOptions options, IBackupNode node, Loca
 
     private async Task Record(IBackupStore store, ArchivedCluster archived, BackupNodeState state, CancellationToken cancellation)
     {
-        if (archived.Records.OfType<ForkRecord>().Any() || node.EntryAt(state.Applied) is not { At: { } at } last)
+        if (node.EntryAt(state.Applied) is not { At: { } at } last)
+        {
+            return;
+        }
+
+        // Just after its start, a node's last entry can be one that both histories share. A second record then shows the later history.
+        var own = new EntryStamp(last.Position, at);
+        var recorded = archived.Records.OfType<ForkRecord>().Select(fork => fork.Entry).ToList();
+        var addsEvidence = archived.Contradicts(own) && !recorded.Exists(archived.Contradicts);
+        if (recorded.Count > 0 && !addsEvidence)
         {
             return;
         }
 
         try
         {
-            await location.Add(store, new ForkRecord(location.Name, state.Id, new(last.Position, at)), cancellation);
+            await location.Add(store, new ForkRecord(location.Name, state.Id, own), cancellation);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -112,6 +112,9 @@ internal sealed class ArchivedCluster
     private DateTime? FirstOwnWrite =>
         _ends.Where(end => end.Position.Term.Value - Origin?.Shared.Term.Value >= TermJump).Min(end => (DateTime?)end.At);
 
+    /// <summary>Whether a file reaches the entry's index, and cannot be of the entry's history.</summary>
+    public bool Contradicts(EntryStamp entry) => _ends.Any(end => end.Index >= entry.Index && !entry.CanPrecede(end));
+
     /// <summary>Whether a term can be one of the cluster's own, also one that its files do not have yet.</summary>
     public bool MayHave(Term term) => Math.Abs(Last.Term.Value - term.Value) < TermJump;
 

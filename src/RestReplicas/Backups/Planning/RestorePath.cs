@@ -104,19 +104,20 @@ internal static class RestorePath
         return plan with { Missing = DescribeFork(catalog, plan) ?? FindMissing(catalog, cluster, plan, parts, request) };
     }
 
-    private static string? DescribeFork(Catalog catalog, ArchivePlan plan)
+    private static string? DescribeFork(Catalog catalog, ArchivePlan plan) => FindForked(catalog, plan) is { } forked
+        ? $"{Refusals.TwoHistories(forked.Id)} {WhichHistory(forked, plan.Reached)} "
+            + "If a disk of that cluster is left, recover that disk, without --from."
+        : null;
+
+    private static string WhichHistory(ArchivedCluster forked, EntryStamp reached)
     {
-        if (FindForked(catalog, plan) is not { } forked)
+        if (reached.At >= forked.Newest?.At)
         {
-            return null;
+            return "This state is of the later history, and may lack its last writes.";
         }
 
-        // A fork is recorded with an entry of the later history.
-        var laterEntry = forked.Records.OfType<ForkRecord>().Min(fork => (DateTime?)fork.Entry.At) ?? forked.LastWrite;
-        var history = plan.Reached.At < laterEntry
-            ? $"This state is of the earlier history: it can have writes that were undone, and lacks those until {forked.Newest}."
-            : "This state is of the later history, and may lack its last writes.";
-        return $"{Refusals.TwoHistories(forked.Id)} {history} If a disk of that cluster is left, recover that disk, without --from.";
+        var verb = forked.Records.OfType<ForkRecord>().Any(fork => fork.Entry.At > reached.At) ? "is" : "may be";
+        return $"This state {verb} of the earlier history, with writes that were undone. It lacks the writes until {forked.Newest}.";
     }
 
     /// <summary>Looks for evidence that the cluster wrote more, before the target, than the plan restores.</summary>

@@ -219,6 +219,22 @@ public sealed class RestoreSourceCaseTests
         Assert.Empty(restore.Notes);
     }
 
+    [Theory]
+    [InlineData(3)]
+    [InlineData(30)]
+    public async Task A_fork_that_was_recorded_with_a_shared_entry_still_tells_the_histories_apart(int writes)
+    {
+        var cluster = await Written(_site.Create(), 1);
+        var snapshot = cluster.CopyDisk();
+        await Written(cluster, 10);
+        cluster.RollBack(snapshot, keepsTerm: true);
+        Location.Put(cluster, new ForkRecord(SimNode.Name, cluster.Id, EntryStamp.Of(snapshot.History[^1])), content: null);
+        await Written(cluster, writes);
+
+        AssertResult(3, 11, await _site.Recover(), "is of the earlier history");
+        AssertResult(0, 1 + writes, await Operator.FromDisk(cluster.CopyDisk()));
+    }
+
     [Fact]
     public async Task A_position_that_two_histories_can_have_is_incomplete()
     {

@@ -117,7 +117,7 @@ internal sealed class SimRestoreChecks(SimSite site, Accidents accidents)
 
     private static bool HasBackup(string data) => Directory.GetFiles(data, "backup.db", SearchOption.AllDirectories).Length > 0;
 
-    private static bool IsPrefix(IReadOnlyList<Entry> prefix, IReadOnlyList<Entry> history) =>
+    private static bool IsPrefix(IReadOnlyList<Entry> prefix, ArraySegment<Entry> history) =>
         prefix.Count <= history.Count && history.Take(prefix.Count).SequenceEqual(prefix, ReferenceEqualityComparer.Instance);
 
     /// <summary>Whether a state has the last entry of each of the cluster's files, apart from those that were undone.</summary>
