@@ -52,6 +52,10 @@ internal static class RestorePath
         .Select(catalog.Find)
         .FirstOrDefault(cluster => cluster is { IsForked: true });
 
+    /// <summary>The cluster, and those from which it was restored.</summary>
+    public static IEnumerable<ArchivedCluster> WithAncestors(Catalog catalog, ArchivedCluster cluster) =>
+        Timeline(catalog, cluster).Select(part => part.Cluster);
+
     /// <summary>The cluster and its ancestors, each with the last of its positions that the cluster has.</summary>
     private static List<TimelineSegment> Timeline(Catalog catalog, ArchivedCluster cluster)
     {
@@ -97,13 +101,24 @@ internal static class RestorePath
             return plan;
         }
 
-        var missing = FindMissing(catalog, cluster, plan, parts, request);
-        return (ArchivePlan)plan.WithMissing(DescribeFork(catalog, plan)).WithMissing(missing);
+        return plan with { Missing = DescribeFork(catalog, plan) ?? FindMissing(catalog, cluster, plan, parts, request) };
     }
 
     private static string? DescribeFork(Catalog catalog, ArchivePlan plan) => FindForked(catalog, plan) is { } forked
-        ? $"{Refusals.TwoHistories(forked.Id)} So this state may have writes that were undone, and lack later ones."
+        ? $"{Refusals.TwoHistories(forked.Id)} {WhichHistory(forked, plan.Reached)} "
+            + "If a disk of that cluster is left, recover that disk, without --from."
         : null;
+
+    private static string WhichHistory(ArchivedCluster forked, EntryStamp reached)
+    {
+        if (reached.At >= forked.Newest?.At)
+        {
+            return "This state is of the later history, and may lack its last writes.";
+        }
+
+        var verb = forked.Records.OfType<ForkRecord>().Any(fork => fork.Entry.At > reached.At) ? "is" : "may be";
+        return $"This state {verb} of the earlier history, with writes that were undone. It lacks the writes until {forked.Newest}.";
+    }
 
     /// <summary>Looks for evidence that the cluster wrote more, before the target, than the plan restores.</summary>
     private static string? FindMissing(
@@ -161,7 +176,7 @@ internal static class RestorePath
         cluster.Last.Index > plan.Reached.Index ? $" The cluster went on until {cluster.Last}, of {Times.Text(cluster.LastWrite)}." : "";
 
     private static bool MayBeNewer(BackupName name, ArchivePlan plan, RestoreRequest request) =>
-        name.At >= plan.Backup.Name.At && !(name.At > request.Target.Time)
+        name.At >= plan.Backup.Name.At && name.At <= (request.Target.Time ?? DateTime.MaxValue)
         && (name.Position > plan.Reached.Position || (name.Position < plan.Reached.Position && name.At > plan.Reached.At));
 
     private static Position Earlier(Position one, Position other) => one.Index <= other.Index ? one : other;
