@@ -12,6 +12,15 @@ namespace RestReplicas.Tests.Common;
 /// <param name="cleanupLimit">The time that a cancelled test has to end.</param>
 internal sealed class TimeLimitRunner(Func<IXunitTest, TimeSpan> limitOf, TimeSpan cleanupLimit) : XunitTestRunner
 {
+    /// <summary>The environment variable that replaces every limit, in seconds.</summary>
+    public const string Variable = "TEST_TIME_LIMIT";
+
+    /// <summary>In the quick run, which takes about as long as a whole.</summary>
+    public static readonly TimeSpan Quick = TimeSpan.FromMinutes(2);
+
+    /// <summary><see cref="LowPriority"/> in the quick run.</summary>
+    public static readonly TimeSpan QuickLowPriority = TimeSpan.FromMinutes(5);
+
     /// <summary>Four times the limit of a wait for a condition, whose failure says more.</summary>
     public static readonly TimeSpan Usual = TimeSpan.FromMinutes(20);
 
@@ -30,10 +39,25 @@ internal sealed class TimeLimitRunner(Func<IXunitTest, TimeSpan> limitOf, TimeSp
     internal static void Install()
     {
         var isCampaign = CampaignVariables.Any(name => Environment.GetEnvironmentVariable(name) is { Length: > 0 });
-        Instance = new TimeLimitRunner(test => LimitOf(test, isCampaign), cleanupLimit: TimeSpan.FromMinutes(1));
+        var chosen = ParseLimit(Environment.GetEnvironmentVariable(Variable));
+        Instance = new TimeLimitRunner(test => chosen ?? LimitOf(test, isCampaign, QuickRun.IsOn), cleanupLimit: TimeSpan.FromMinutes(1));
     }
 
-    internal static TimeSpan LimitOf(IXunitTest test, bool isCampaign)
+    /// <returns>Null if <see cref="Variable"/> is not set.</returns>
+    internal static TimeSpan? ParseLimit(string? value)
+    {
+        const int MaxSeconds = 1_000_000;
+        if (string.IsNullOrEmpty(value))
+        {
+            return null;
+        }
+
+        return int.TryParse(value, CultureInfo.InvariantCulture, out var seconds) && seconds is > 0 and <= MaxSeconds
+            ? TimeSpan.FromSeconds(seconds)
+            : throw new FormatException($"{Variable} must be a number of seconds from 1 to {MaxSeconds}, not '{value}'.");
+    }
+
+    internal static TimeSpan LimitOf(IXunitTest test, bool isCampaign, bool isQuickRun)
     {
         if (isCampaign || Debugger.IsAttached)
         {
@@ -42,7 +66,12 @@ internal sealed class TimeLimitRunner(Func<IXunitTest, TimeSpan> limitOf, TimeSp
 
         if (test.TestMethod.TestClass.Class.Assembly.GetName().Name == "RestReplicas.Protocol.Tests")
         {
-            return LowPriority;
+            return isQuickRun ? QuickLowPriority : LowPriority;
+        }
+
+        if (isQuickRun)
+        {
+            return Quick;
         }
 
         var isSlow = test.Traits.TryGetValue("Speed", out var speeds) && speeds.Contains("Slow");
@@ -61,7 +90,8 @@ internal sealed class TimeLimitRunner(Func<IXunitTest, TimeSpan> limitOf, TimeSp
             return await running;
         }
 
-        ctxt.Aggregator.Add(new TimeoutException($"{ctxt.Test.TestDisplayName} has not ended within its time limit of {limit}."));
+        ctxt.Aggregator.Add(new TimeoutException(
+            $"{ctxt.Test.TestDisplayName} has not ended within its time limit of {limit}. {Variable} sets another, in seconds."));
 
         // Cancellation may continue the test on the cancelling thread, which the test could keep, too.
         _ = Task.Run(TestContext.Current.CancelCurrentTest);

@@ -20,7 +20,8 @@ public sealed class TimeLimitTests
         {
             var failure = await RunUntilFailed(TestOf(method, [release]), cleanupLimit: TimeSpan.Zero);
 
-            Assert.Contains($"{method} has not ended within its time limit of 00:00:01.", failure.Messages);
+            var expected = $"{method} has not ended within its time limit of 00:00:01. TEST_TIME_LIMIT sets another, in seconds.";
+            Assert.Contains(expected, failure.Messages);
         }
         finally
         {
@@ -43,12 +44,43 @@ public sealed class TimeLimitTests
     {
         const string Method = nameof(Endless.NeverAwaits);
 
-        Assert.Equal(TimeLimitRunner.Usual, TimeLimitRunner.LimitOf(TestOf(Method, []), isCampaign: false));
-        Assert.Equal(TimeLimitRunner.Slow, TimeLimitRunner.LimitOf(TestOf(Method, [], speed: "Slow"), isCampaign: false));
-        Assert.Equal(TimeLimitRunner.Slow, TimeLimitRunner.LimitOf(TestOf(Method, [], isExplicit: true), isCampaign: false));
-        Assert.Equal(TimeLimitRunner.Campaign, TimeLimitRunner.LimitOf(TestOf(Method, []), isCampaign: true));
+        Assert.Equal(TimeLimitRunner.Usual, LimitOf(TestOf(Method, [])));
+        Assert.Equal(TimeLimitRunner.Slow, LimitOf(TestOf(Method, [], speed: "Slow")));
+        Assert.Equal(TimeLimitRunner.Slow, LimitOf(TestOf(Method, [], isExplicit: true)));
+        Assert.Equal(TimeLimitRunner.Campaign, LimitOf(TestOf(Method, []), isCampaign: true));
         Assert.True(TimeLimitRunner.Usual > Eventually.Limit);
     }
+
+    [Fact]
+    public void The_quick_run_has_a_shorter_time_limit_unless_it_is_a_campaign()
+    {
+        var test = TestOf(nameof(Endless.NeverAwaits), []);
+
+        Assert.Equal(TimeSpan.FromMinutes(2), LimitOf(test, isQuickRun: true));
+        Assert.Equal(TimeLimitRunner.Campaign, LimitOf(test, isCampaign: true, isQuickRun: true));
+    }
+
+    [Fact]
+    public void The_time_limit_variable_is_read_as_seconds_and_ignored_if_empty()
+    {
+        Assert.Equal(TimeSpan.FromSeconds(90), TimeLimitRunner.ParseLimit("90"));
+        Assert.Null(TimeLimitRunner.ParseLimit(""));
+        Assert.Null(TimeLimitRunner.ParseLimit(null));
+    }
+
+    [Theory]
+    [InlineData("0")]
+    [InlineData("5m")]
+    [InlineData("1000001")]
+    public void An_invalid_time_limit_is_refused_with_the_name_of_the_variable(string value)
+    {
+        var error = Assert.Throws<FormatException>(() => TimeLimitRunner.ParseLimit(value));
+
+        Assert.Equal($"TEST_TIME_LIMIT must be a number of seconds from 1 to 1000000, not '{value}'.", error.Message);
+    }
+
+    private static TimeSpan LimitOf(XunitTest test, bool isCampaign = false, bool isQuickRun = false) =>
+        TimeLimitRunner.LimitOf(test, isCampaign, isQuickRun);
 
     private static XunitTest TestOf(string name, object[] arguments, string speed = "Quick", bool isExplicit = false)
     {
