@@ -7,8 +7,8 @@ public sealed class QuickRunTests
 {
     /// <summary>A notice. <c>dotnet test</c> shows nothing that a project prints, but it shows the reason for a skip.</summary>
     [Fact]
-    public void The_rest_of_this_project() =>
-        Assert.SkipWhen(QuickRun.IsOn, "`dotnet test` without a filter is the quick run. `tests/run` has the rest.");
+    public void NOTICE_this_quick_run_leaves_out_many_tests() =>
+        Assert.SkipWhen(QuickRun.IsOn, "*** `dotnet test` without a filter is only the quick run. Run `tests/run` for the rest. ***");
 
     [Fact]
     public void The_quick_run_names_only_classes_that_exist()
