@@ -10,6 +10,9 @@ internal sealed class JavaScriptSuite(string file, string nodes)
     /// <summary>A page has no modules of Node.js, so it gets a stand-in for <c>node:test</c>.</summary>
     private const string ImportMap = """{ "imports": { "node:test": "/support/page.mjs" } }""";
 
+    /// <summary>The line with which <c>javascript/support/reporter.mjs</c> ends.</summary>
+    private const string End = "ALL TESTS HAVE RUN";
+
     private const string RunInPage = """
         async ([file, CLIENT, NODES]) => {
           globalThis.environment = { CLIENT, NODES };
@@ -28,6 +31,7 @@ internal sealed class JavaScriptSuite(string file, string nodes)
     {
         var title = $"{file} in Chromium";
         var lines = new ConcurrentQueue<string>();
+        page.PageError += (_, error) => lines.Enqueue($"FAILED: an uncaught error in the page\n  {error}");
         await page.ExposeFunctionAsync<string>("printResult", lines.Enqueue);
         await JavaScript.OpenSite(page, site);
         await page.AddScriptTagAsync(new() { Type = "importmap", Content = ImportMap });
@@ -47,6 +51,13 @@ internal sealed class JavaScriptSuite(string file, string nodes)
         var reporter = Path.Combine(JavaScript.Folder, "support", "reporter.mjs");
         var environment = new Dictionary<string, string?> { ["CLIENT"] = client, ["NODES"] = nodes };
         var (code, output) = await Cli.Run(["node", "--test-reporter", reporter, Path.Combine(JavaScript.Folder, file)], environment);
-        return new($"{file} in {runtime}", output.Split('\n'), HasEndedNormally: code == 0);
+        var lines = output.Split('\n').ToList();
+        var isComplete = lines.Remove(End);
+        if (!isComplete)
+        {
+            lines.Add($"Node.js exited with code {code} before it had reported all tests.");
+        }
+
+        return new($"{file} in {runtime}", lines, HasEndedNormally: isComplete && code == 0);
     }
 }

@@ -1,3 +1,5 @@
+using Xunit.Sdk;
+
 namespace RestReplicas.Clients.Tests;
 
 /// <summary>Runs each file of the JavaScript client's own tests. Its folder decides where it runs.</summary>
@@ -22,6 +24,29 @@ public sealed class JavaScriptSuiteTests(ServedCluster served) : BrowserTest
             _ => throw new ArgumentException($"Move {file} to the folder node, stubbed or cluster.", nameof(file)),
         };
         await JavaScriptResults.AssertPassed(runs);
+    }
+
+    [Fact]
+    public async Task A_JavaScript_test_file_fails_if_Node_exits_with_code_0_before_the_last_test()
+    {
+        var run = new JavaScriptSuite("faulty/exit.mjs", nodes: "").OnFetch();
+
+        Assert.Contains("Node.js exited with code 0 before it had reported all tests.", await FailureOf(run), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_JavaScript_test_file_fails_on_an_unhandled_rejection_in_Node_and_in_Chromium()
+    {
+        var suite = new JavaScriptSuite("faulty/rejection.mjs", nodes: "");
+
+        Assert.Contains("Nobody awaits this.", await FailureOf(suite.OnFetch()), StringComparison.Ordinal);
+        Assert.Contains("Nobody awaits this.", await FailureOf(InPage(suite)), StringComparison.Ordinal);
+    }
+
+    private static async Task<string> FailureOf(Task<JavaScriptResults> run)
+    {
+        await run; // a skip for a missing program is not the expected failure
+        return (await Assert.ThrowsAsync<TrueException>(() => JavaScriptResults.AssertPassed(run))).Message;
     }
 
     private Task<JavaScriptResults> InPage(JavaScriptSuite suite) =>

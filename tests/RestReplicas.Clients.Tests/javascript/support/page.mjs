@@ -22,4 +22,7 @@ export async function run(url) {
     const result = await body().then(() => describePass(name), error => describeFailure(name, error));
     await Object(globalThis).printResult(result);
   }
+
+  // The browser reports an unhandled rejection of the last test in a later task.
+  await new Promise(resolve => setTimeout(resolve));
 }

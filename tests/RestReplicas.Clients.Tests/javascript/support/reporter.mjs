@@ -1,5 +1,5 @@
 // A reporter for node:test, because the formats of the built-in ones differ between versions of Node.js.
-import { describeFailure, describePass } from './results.mjs';
+import { describeFailure, describePass, END } from './results.mjs';
 
 /** @param {AsyncIterable<import('node:test/reporters').TestEvent>} events */
 export default async function* report(events) {
@@ -9,6 +9,8 @@ export default async function* report(events) {
     } else if (type === 'test:fail') {
       const { error } = data.details;
       yield `${describeFailure(data.name, error.cause ?? error)}\n`;
+    } else if (type === 'test:plan' && data.nesting === 0) {
+      yield `${END}\n`;
     } else if (type === 'test:diagnostic' && /^(Warning|Error)/.test(data.message)) {
       yield `${data.message}\n`; // an error that was thrown after its test had ended
     }

@@ -1,5 +1,8 @@
 // The lines that JavaScriptSuite.cs reads, from Node.js and from a page.
 
+/** Follows the last result in Node.js. It is missing if the process has exited early, which may be with code 0. */
+export const END = 'ALL TESTS HAVE RUN';
+
 /** @param {string} name */
 export function describePass(name) {
   return `PASSED: ${name}`;
