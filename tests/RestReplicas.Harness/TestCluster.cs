@@ -5,9 +5,6 @@ namespace RestReplicas.Harness;
 /// <summary>What a test wants to differ from three replicas and one Redis.</summary>
 internal sealed record ClusterShape
 {
-    /// <summary>The time limits of a <see cref="HasLongTimeouts"/> cluster, but a slow leader hands over, as it does by default.</summary>
-    public static ClusterShape PatientFailover => new() { HasLongTimeouts = true, Settings = { [TestCluster.KeepSlowLeader] = "false" } };
-
     public int Replicas { get; init; } = 3;
 
     /// <summary>Independent servers; none: elections without a lease.</summary>
@@ -27,7 +24,7 @@ internal sealed record ClusterShape
 
     /// <summary>
     /// A machine that is busy for seconds deposes no healthy leader, and ends no write and no read. For tests in which one leader is to stay;
-    /// those of failovers run with the timing that users get, or with <see cref="PatientFailover"/>.
+    /// those of failovers run with the timing that users get, or add <see cref="ReplacesSlowLeader"/>.
     /// </summary>
     public bool HasLongTimeouts { get; init; }
 
@@ -37,6 +34,9 @@ internal sealed record ClusterShape
     /// as long. So does one in the first 15 s, or after a leader that falls silent.
     /// </summary>
     public bool HasStableLeader { get; init; }
+
+    /// <summary>Leaves <c>Replication:KeepSlowLeader</c> at its default despite long timeouts. For tests of failovers.</summary>
+    public bool ReplacesSlowLeader { get; init; }
 
     /// <summary>Words before the command of every replica: <c>prlimit --nofile=1024</c>.</summary>
     public IReadOnlyList<string> CommandPrefix { get; init; } = [];
@@ -79,6 +79,7 @@ internal sealed class TestCluster
         (Testbed, _hasDiskFaults) = (shape.Testbed, shape.HasDiskFaults);
         HasLongTimeouts = shape.HasLongTimeouts || shape.HasStableLeader;
         var timing = shape.HasStableLeader ? LongTimeouts.Concat(StableLeaderTimeouts) : LongTimeouts;
+        timing = timing.Where(setting => setting.Key != KeepSlowLeader || !shape.ReplacesSlowLeader);
         var ports = new Queue<int>(Ports.Free((shape.Replicas * 2) + shape.RedisServers));
         Redis = [.. Enumerable.Range(0, shape.RedisServers)
             .Select(_ => new RedisProcess(Spaces?.HostAddress ?? "127.0.0.1", ports.Dequeue(), _folder))];

@@ -28,7 +28,8 @@ public sealed class BalancedCluster : SkippingFixture
 
     protected override async Task StartAsync()
     {
-        Cluster = new(BalancerCampaign.Shape(testbed: null) with { HasSeparateAddresses = true, HasLongTimeouts = _isPatient });
+        var shape = BalancerCampaign.Shape(testbed: null);
+        Cluster = new(shape with { HasSeparateAddresses = true, HasLongTimeouts = _isPatient, ReplacesSlowLeader = true });
         await Cluster.Start();
         Names = await NameServer.Start(Hosts);
         Haproxy = await HaproxyProcess.Start(Cluster, names: Names);

@@ -48,7 +48,7 @@ public sealed class RedisOutageTests : ClusterTest
     [Fact]
     public async Task When_Redis_and_the_leader_die_together_writes_go_on_without_a_lease()
     {
-        var cluster = await StartCluster(ClusterShape.PatientFailover);
+        var cluster = await StartCluster(new() { HasLongTimeouts = true, ReplacesSlowLeader = true });
         await using var load = await Workload.Start(cluster);
         await load.WaitForProgress();
         var leader = await cluster.Leader();

@@ -16,7 +16,12 @@ public sealed class SilentNameServerTests : ClusterTest
     [InlineData("nobody")] // and the silence is about the leader
     public async Task A_hanging_DNS_lookup_for_one_host_fails_no_request_and_does_not_depose_the_leader(string process)
     {
-        var cluster = PrepareCluster(new() { HasLongTimeouts = true, Settings = { ["Writes__OnFollower"] = "Forward" } });
+        var cluster = PrepareCluster(new()
+        {
+            HasLongTimeouts = true,
+            ReplacesSlowLeader = process == "leader",
+            Settings = { ["Writes__OnFollower"] = "Forward" },
+        });
         var names = await HostNameFaults.Prepare(cluster);
         await cluster.Start();
         var leader = await cluster.Leader();

@@ -140,6 +140,10 @@ public sealed class HaproxyTests(HaproxyTests.ForwardingCluster shared) : IClass
             () => $"reads are answered by {expected}, not {actual}");
     }
 
-    public sealed class ForwardingCluster()
-        : SharedCluster(new() { HasStableLeader = true, Settings = { ["Writes__OnFollower"] = "Forward", ["Sessions__Cookie"] = "true" } });
+    public sealed class ForwardingCluster() : SharedCluster(new()
+    {
+        HasStableLeader = true,
+        ReplacesSlowLeader = true,
+        Settings = { ["Writes__OnFollower"] = "Forward", ["Sessions__Cookie"] = "true" },
+    });
 }

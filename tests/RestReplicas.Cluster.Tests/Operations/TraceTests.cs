@@ -16,6 +16,7 @@ public sealed class TraceTests : ClusterTest
         var cluster = await StartCluster(new()
         {
             HasLongTimeouts = true,
+            ReplacesSlowLeader = true,
             Settings =
             {
                 ["Traces__To"] = collector.Url,

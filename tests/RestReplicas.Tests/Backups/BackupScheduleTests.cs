@@ -19,7 +19,7 @@ public sealed class BackupScheduleTests : BackupTest
         (string, string)[] settings =
         [
             .. WebCluster.LongTimeouts, ("Writes:TimeLimit", "00:00:50"), ("Backups:To", backups), ("Backups:KeyFile", WriteKey("\n")),
-            ("Backups:Every", $"{every}"), ("Backups:Keep", $"{Kept}"),
+            ("Backups:Every", $"{every}"), ("Backups:Keep", $"{Kept}"), WebNode.ReplacesSlowLeader,
             ("Replication:ReplaceAfter", "00:00:01"), ("Storage:LogWindowBytes", "65536"), ("Storage:LogBytes", "65536"),
             ("Logging:LogLevel:RestReplicas.Backups", "Information"), ("Logging:Console:LogLevel:Default", "None"),
         ];

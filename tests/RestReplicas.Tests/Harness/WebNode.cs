@@ -23,6 +23,9 @@ internal sealed class WebNode : IAsyncDisposable
     /// <summary>Keeps the cluster at level 4, where it is until its upgrade from an earlier release is ended. No setting can.</summary>
     public static readonly (string Key, string Value) StaysAtLevel4 = (nameof(StaysAtLevel4), "");
 
+    /// <summary>Restores the default, for tests of failovers.</summary>
+    public static readonly (string Key, string Value) ReplacesSlowLeader = ("Replication:KeepSlowLeader", "false");
+
     /// <summary>For every node that is not told otherwise: a machine that is busy for seconds fails no write and moves no leader.</summary>
     private static readonly string[] Patience =
         ["--Writes:TimeLimit=00:00:50", "--Replication:SaveLimit=00:00:30", "--Replication:KeepSlowLeader=true"];

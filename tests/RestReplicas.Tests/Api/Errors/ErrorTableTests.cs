@@ -64,7 +64,7 @@ public partial class ErrorTableTests
     [Fact]
     public async Task A_write_sent_to_a_follower_reaches_the_new_leader_after_the_old_leader_stops()
     {
-        await using var cluster = await WebCluster.Start(3);
+        await using var cluster = await WebCluster.Start(3, WebNode.ReplacesSlowLeader);
         var leader = await cluster.Leader();
         using var http = new HttpClient { Timeout = TimeSpan.FromSeconds(60) };
         var follower = cluster.Nodes.First(node => node != leader);

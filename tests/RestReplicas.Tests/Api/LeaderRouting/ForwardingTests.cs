@@ -16,7 +16,7 @@ public sealed class ForwardingTests(ForwardingTests.TrustedProxyCluster fixture)
     [Fact]
     public async Task A_forwarded_write_with_an_idempotency_key_survives_a_failover_and_is_applied_once()
     {
-        await using var cluster = await WebCluster.Start(3, Forwards);
+        await using var cluster = await WebCluster.Start(3, [WebNode.ReplacesSlowLeader, .. Forwards]);
         var (leader, follower) = (await cluster.Leader(), await cluster.Follower());
         (await leader.Put("/v1/arrays/x?acks=all", """{"items":[]}""")).Is(201);
         var done = 0;

@@ -112,7 +112,7 @@ public class CounterClusterTests
     [Fact]
     public async Task Forwarded_increments_return_each_number_once_across_a_failover()
     {
-        await using var cluster = await WebCluster.Start(3, ("Writes:OnFollower", "Forward"));
+        await using var cluster = await WebCluster.Start(3, WebNode.ReplacesSlowLeader, ("Writes:OnFollower", "Forward"));
         var leader = await cluster.Leader();
         var follower = cluster.Nodes.First(node => node != leader);
         (await follower.Put(Url, "{}")).Is(201);
