@@ -3,7 +3,7 @@ namespace RestReplicas.Harness;
 internal sealed partial class HaproxyProcess : Balancer
 {
     private readonly string _resolvers = Path.GetTempFileName();
-    private readonly string _patient = Path.GetTempFileName();
+    private readonly string _configurationCopy = Path.GetTempFileName();
 
     /// <summary>The variables of its file, which scripts take, too.</summary>
     public IReadOnlyDictionary<string, string?> Environment { get; private set; } = new Dictionary<string, string?>();
@@ -23,7 +23,9 @@ internal sealed partial class HaproxyProcess : Balancer
                 : url.Host == "127.0.0.1" ? string.Create(CultureInfo.InvariantCulture, $"ipv4@localhost:{url.Port}")
                 : url.Authority);
         proxy.Environment = variables = variables.Concat(others ?? new Dictionary<string, string?>()).ToDictionary();
-        var file = cluster.HasLongTimeouts ? await proxy.CopyWithPatientChecks(Configuration(configuration)) : Configuration(configuration);
+        var file = cluster.HasLongTimeouts
+            ? await proxy.CopyWithLongCheckTimeout(Configuration(configuration))
+            : Configuration(configuration);
         await proxy.Start(new ChildProcess(Needs.Program("haproxy"), ["-db", "-f", file, "-f", proxy._resolvers], variables));
         return proxy;
     }
@@ -32,17 +34,17 @@ internal sealed partial class HaproxyProcess : Balancer
     {
         await base.DisposeAsync();
         File.Delete(_resolvers);
-        File.Delete(_patient);
+        File.Delete(_configurationCopy);
     }
 
     /// <summary>
     /// While all nodes are late to answer a health check, HAProxy refuses requests. With this copy it waits for nodes that stall, and
     /// still finds dead ones immediately.
     /// </summary>
-    private async Task<string> CopyWithPatientChecks(string file)
+    private async Task<string> CopyWithLongCheckTimeout(string file)
     {
-        await File.WriteAllTextAsync(_patient, CheckTimeout().Replace(await File.ReadAllTextAsync(file), "timeout check 30s"));
-        return _patient;
+        await File.WriteAllTextAsync(_configurationCopy, CheckTimeout().Replace(await File.ReadAllTextAsync(file), "timeout check 30s"));
+        return _configurationCopy;
     }
 
     [GeneratedRegex("timeout check .*")]

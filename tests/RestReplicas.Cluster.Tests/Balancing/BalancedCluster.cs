@@ -3,15 +3,15 @@ namespace RestReplicas.Cluster.Tests.Balancing;
 /// <summary>One cluster behind all balancers that compose/ has files for. HAProxy knows its nodes by name, as in containers.</summary>
 public sealed class BalancedCluster : SkippingFixture
 {
-    private readonly bool _isPatient;
+    private readonly bool _hasLongTimeouts;
 
     public BalancedCluster()
-        : this(isPatient: true)
+        : this(hasLongTimeouts: true)
     {
     }
 
-    /// <param name="isPatient">False: nodes and health checks have the timing that users get.</param>
-    internal BalancedCluster(bool isPatient) => _isPatient = isPatient;
+    /// <param name="hasLongTimeouts">False: nodes and health checks have the timing that users get.</param>
+    internal BalancedCluster(bool hasLongTimeouts) => _hasLongTimeouts = hasLongTimeouts;
 
     internal TestCluster Cluster { get => Started(field); private set; }
 
@@ -29,7 +29,7 @@ public sealed class BalancedCluster : SkippingFixture
     protected override async Task StartAsync()
     {
         var shape = BalancerCampaign.Shape(testbed: null);
-        Cluster = new(shape with { HasSeparateAddresses = true, HasLongTimeouts = _isPatient, ReplacesSlowLeader = true });
+        Cluster = new(shape with { HasSeparateAddresses = true, HasLongTimeouts = _hasLongTimeouts, ReplacesSlowLeader = true });
         await Cluster.Start();
         Names = await NameServer.Start(Hosts);
         Haproxy = await HaproxyProcess.Start(Cluster, names: Names);

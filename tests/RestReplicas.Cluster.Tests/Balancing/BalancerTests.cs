@@ -18,7 +18,7 @@ public sealed partial class BalancerTests(BalancedCluster balanced) : IClassFixt
     [Fact, Trait("Speed", "Slow")]
     public async Task A_killed_or_frozen_node_behind_a_balancer_fails_no_request_and_loses_no_stream_event()
     {
-        await using var real = new BalancedCluster(isPatient: false);
+        await using var real = new BalancedCluster(hasLongTimeouts: false);
         await real.InitializeAsync();
         await using var browser = await Browser.Start();
         var page = await browser.NewPage();

@@ -86,7 +86,7 @@ public sealed class MoveCollectionTests(RoutedClusters clusters) : IClassFixture
         // The script itself freezes the target, so that it cannot end before this test runs again.
         var target = clusters.Second.Nodes[0].Process;
         var freeze = $"! grep -q ^held: '{clusters.Map}' || kill -STOP {target.Id}";
-        await using (var failing = clusters.Move(Sessions, "restreplicas-2", freeze, isPatient: false))
+        await using (var failing = clusters.Move(Sessions, "restreplicas-2", freeze, hasLongTimeout: false))
         {
             await failing.WaitForLine("Holding its writes", Limit);
             Assert.NotEqual(0, await failing.WaitForExit(TimeSpan.FromMinutes(1)));

@@ -38,13 +38,13 @@ public sealed class RoutedClusters : SkippingFixture
 
     /// <summary>The script of compose/, with the command that this build has.</summary>
     /// <param name="before">What the shell does first, each time that the script runs the command.</param>
-    /// <param name="isPatient">Whether it may hold writes for minutes: a busy machine does not start its commands in 20 s.</param>
+    /// <param name="hasLongTimeout">Whether it may hold writes for minutes: a busy machine does not start its commands in 20 s.</param>
     [UnsupportedOSPlatform("windows")]
-    internal ChildProcess Move(string collection, string cluster, string before = "", bool isPatient = true)
+    internal ChildProcess Move(string collection, string cluster, string before = "", bool hasLongTimeout = true)
     {
         Needs.Programs("bash", "curl", "socat");
         WriteCommand("restreplicas", $"{before}\nexec '{Programs.DotNet}' '{Programs.Local}' \"$@\"");
-        WriteCommand("sleep", $"[ \"$1\" != 20 ] || set -- {(isPatient ? 240 : 20)}\nexec '{Needs.Program("sleep")}' \"$@\"");
+        WriteCommand("sleep", $"[ \"$1\" != 20 ] || set -- {(hasLongTimeout ? 240 : 20)}\nexec '{Needs.Program("sleep")}' \"$@\"");
         return new(
             Path.Combine(Programs.Repository, "compose", "move-collection.sh"),
             [collection, cluster],

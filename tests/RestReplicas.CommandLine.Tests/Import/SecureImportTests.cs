@@ -18,14 +18,14 @@ public sealed class SecureImportTests : ClusterTest
         var cluster = await StartWithTls(authority);
         var (leader, follower) = (await cluster.Leader(), (await cluster.Followers())[0]);
 
-        await Ten_forms_of_a_table_are_one(authority, leader.Settings["Node__PublicUrl"]!, follower.Settings["Node__PublicUrl"]!);
+        await AssertCsvDialectsRoundTrip(authority, leader.Settings["Node__PublicUrl"]!, follower.Settings["Node__PublicUrl"]!);
         var trusted = new X509Certificate2Collection();
         trusted.ImportFromPemFile(authority.File);
-        await Faults_of_connections_say_what_to_do(new(leader.Settings["Node__PublicUrl"]!), new(leader.Url), new(Key, trusted));
-        await Real_files_are_equal(new(Key, trusted), new(leader.Settings["Node__PublicUrl"]!), new(follower.Settings["Node__PublicUrl"]!));
+        await AssertConnectionErrorsGiveAdvice(new(leader.Settings["Node__PublicUrl"]!), new(leader.Url), new(Key, trusted));
+        await AssertIsoCodeFilesRoundTrip(new(Key, trusted), new(leader.Settings["Node__PublicUrl"]!), new(follower.Settings["Node__PublicUrl"]!));
     }
 
-    private static async Task Faults_of_connections_say_what_to_do(Uri node, Uri plain, ClusterConnection connection)
+    private static async Task AssertConnectionErrorsGiveAdvice(Uri node, Uri plain, ClusterConnection connection)
     {
         Assert.Contains("--authority FILE", await Fault(node, connection with { Authorities = null }), StringComparison.Ordinal);
         Assert.Contains("try https://", await Fault(new($"http://{node.Authority}"), connection), StringComparison.Ordinal);
@@ -36,7 +36,7 @@ public sealed class SecureImportTests : ClusterTest
             (await Assert.ThrowsAsync<UserErrorException>(() => connection.Open(node, Cancelled))).Message;
     }
 
-    private async Task Ten_forms_of_a_table_are_one(TestAuthority authority, string leader, string follower)
+    private async Task AssertCsvDialectsRoundTrip(TestAuthority authority, string leader, string follower)
     {
         var files = TableTests.Forms.Select((form, i) => (Name: $"form{i}.csv", Text: form.Data.Item2)).ToList();
         Assert.Equal(10, files.Count);
@@ -59,7 +59,7 @@ public sealed class SecureImportTests : ClusterTest
             ImportReader.Documents("x.csv", await File.ReadAllBytesAsync(exported, Cancelled)).Order(StringComparer.Ordinal));
     }
 
-    private async Task Real_files_are_equal(ClusterConnection connection, Uri leader, Uri follower)
+    private async Task AssertIsoCodeFilesRoundTrip(ClusterConnection connection, Uri leader, Uri follower)
     {
         var files = Directory.GetFiles(Needs.Installed("/usr/share/iso-codes/json", "iso-codes"), "iso_*.json");
         Assert.Equal(8, files.Length);

@@ -27,7 +27,7 @@ internal sealed class WebNode : IAsyncDisposable
     public static readonly (string Key, string Value) ReplacesSlowLeader = ("Replication:KeepSlowLeader", "false");
 
     /// <summary>For every node that is not told otherwise: a machine that is busy for seconds fails no write and moves no leader.</summary>
-    private static readonly string[] Patience =
+    private static readonly string[] DefaultArguments =
         ["--Writes:TimeLimit=00:00:50", "--Replication:SaveLimit=00:00:30", "--Replication:KeepSlowLeader=true"];
 
     private readonly WebApplication _app;
@@ -74,7 +74,7 @@ internal sealed class WebNode : IAsyncDisposable
         [
             $"--Node:Name={name}", $"--Node:PublicUrl={url}", $"--Node:PeerUrl={voters.GetValueOrDefault(name) ?? $"http://127.0.0.1:{Ports.Free()}"}", $"--Node:DataDirectory={Path.Combine(directory, name)}",
             "--Logging:LogLevel:Default=None",
-            .. Patience,
+            .. DefaultArguments,
             .. voters.Select(v => $"--Cluster:Voters:{v.Key}={v.Value}"),
             .. (voters.Count > 1 ? WebCluster.LongTimeouts : []).Select(s => $"--{s.Key}={s.Value}"),
             .. settings.Where(s => s != KeepsLeading && s != StaysAtLevel4).Select(s => $"--{s.Key}={s.Value}"),
