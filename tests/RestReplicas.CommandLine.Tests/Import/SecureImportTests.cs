@@ -22,7 +22,8 @@ public sealed class SecureImportTests : ClusterTest
         var trusted = new X509Certificate2Collection();
         trusted.ImportFromPemFile(authority.File);
         await AssertConnectionErrorsGiveAdvice(new(leader.Settings["Node__PublicUrl"]!), new(leader.Url), new(Key, trusted));
-        await AssertIsoCodeFilesRoundTrip(new(Key, trusted), new(leader.Settings["Node__PublicUrl"]!), new(follower.Settings["Node__PublicUrl"]!));
+        await AssertIsoCodeFilesRoundTrip(
+            new(Key, trusted), new(leader.Settings["Node__PublicUrl"]!), new(follower.Settings["Node__PublicUrl"]!));
     }
 
     private static async Task AssertConnectionErrorsGiveAdvice(Uri node, Uri plain, ClusterConnection connection)

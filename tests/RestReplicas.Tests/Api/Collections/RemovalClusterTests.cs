@@ -76,7 +76,8 @@ public sealed class RemovalClusterTests : FolderTest
     private static async Task<WebCluster> StartWithLogs(int parts)
     {
         var cluster = await WebCluster.Start(
-            3, WebNode.ReplacesSlowLeader, ("Writes:OnFollower", "Forward"), ("Writes:TimeLimit", "00:00:50"), ("Reads:TimeLimit", "00:00:50"));
+            3, WebNode.ReplacesSlowLeader, ("Writes:OnFollower", "Forward"),
+            ("Writes:TimeLimit", "00:00:50"), ("Reads:TimeLimit", "00:00:50"));
         for (var part = 0; part < parts; part++)
         {
             var logs = Enumerable.Range(0, Books).Select(i => $$$"""{"op":"put","collection":"logs","id":"l{{{part}}}-{{{i}}}","document":{"n":[]}}""");
