@@ -29,7 +29,7 @@ public sealed partial class CurlLineTests
     [InlineData("curl --retry 9 http://127.0.0.1:8081/v1/books", false)]
     [InlineData("curl http://127.0.0.1:8081/v1/books -d '{}'", false)]
     [InlineData("curl --retry 9 -X PUT http://127.0.0.1:8081/cluster/voters/n2", false)]
-    public void A_retrying_curl_command_without_a_key_is_flagged_if_it_sends_data_or_has_no_URL(string text, bool twice) =>
+    public void A_curl_command_with_retries_and_no_idempotency_key_is_flagged_if_it_may_be_a_write(string text, bool twice) =>
         Assert.Equal(twice, Lines(text).Any(MayWriteTwice));
 
     private static bool IsText(string file) =>

@@ -19,7 +19,7 @@ public sealed class FailoverTests : ClusterTest
     private static readonly int Failovers = int.Parse(Environment.GetEnvironmentVariable("FAILOVERS") ?? "4", CultureInfo.InvariantCulture);
 
     [Fact, Trait("Speed", "Slow")]
-    public async Task Failovers_lose_no_acknowledged_write_no_update_and_no_change()
+    public async Task Failovers_lose_no_acknowledged_write_or_update_and_no_change_feed_event()
     {
         var cluster = await StartCluster();
         using var store = new ReplicaStore(new ReplicaStoreOptions { Nodes = cluster.Nodes[0].Url, Timeout = Eventually.Limit }); // it learns of the others

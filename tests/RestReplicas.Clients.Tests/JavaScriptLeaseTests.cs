@@ -6,7 +6,7 @@ namespace RestReplicas.Clients.Tests;
 public sealed class JavaScriptLeaseTests : ClusterTest
 {
     [Fact, Trait("Speed", "Slow")]
-    public async Task No_fenced_write_of_a_former_holder_is_applied()
+    public async Task Writes_of_a_JavaScript_client_that_has_lost_its_lease_are_not_applied()
     {
         var cluster = await StartCluster();
         var nodes = string.Join(',', cluster.Nodes.Select(node => node.Url));

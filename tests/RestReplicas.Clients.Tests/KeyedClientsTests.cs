@@ -9,7 +9,7 @@ public sealed class KeyedClientsTests(KeyedClientsTests.KeyedCluster keyed) : Br
     private static readonly string Key = ApiKeys.Of("ops");
 
     [Fact]
-    public async Task Swagger_ui_of_a_follower_sends_the_authorized_key_to_the_leader_too()
+    public async Task Swagger_UI_on_a_follower_also_sends_the_entered_API_key_to_the_leader()
     {
         var (leader, follower) = await keyed.Roles();
         var answers = new ConcurrentQueue<(int Status, string Url)>();
@@ -60,7 +60,7 @@ public sealed class KeyedClientsTests(KeyedClientsTests.KeyedCluster keyed) : Br
     }
 
     [Fact]
-    public Task The_http_files_work_with_a_key() => HttpFileTests.Succeed(keyed, Key, "documents.http", "cluster.http");
+    public Task The_example_http_files_work_with_an_API_key() => HttpFileTests.Succeed(keyed, Key, "documents.http", "cluster.http");
 
     private async Task<ILocator> Execute(string operation)
     {

@@ -47,7 +47,8 @@ public sealed partial class ArchitectureTests
     [InlineData("RestReplicas.Storage.Disk.DurableFiles", "RestReplicas.Storage.DataDirectory", false)]
     [InlineData("RestReplicas.Api.Errors.Problem", "RestReplicas.Program", true)]
     [InlineData("RestReplicas.Api.Errors.Problem", "RestReplicas.New.Type", true)]
-    public void The_layer_check_compares_the_first_folders_in_which_two_type_names_differ(string from, string to, bool isViolation) =>
+    public void The_layer_check_flags_a_dependency_on_a_higher_layer_also_between_nested_folders(
+        string from, string to, bool isViolation) =>
         Assert.Equal(isViolation, FindViolation(from, to) is not null);
 
     private static IEnumerable<(string From, string To)> CompiledUses() =>

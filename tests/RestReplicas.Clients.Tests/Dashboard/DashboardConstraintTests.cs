@@ -36,7 +36,7 @@ public sealed class DashboardConstraintTests(ServedCluster served) : DashboardTe
     }
 
     [Fact]
-    public async Task A_document_that_violates_a_constraint_stays_in_the_editor_with_the_error()
+    public async Task A_document_that_violates_a_constraint_is_not_saved_and_the_editor_stays_open_with_the_error()
     {
         await DefineIndex("ruled", "room", Unique);
         await Served.Put("/v1/ruled/_schema", """{"properties":{"room":{"type":"integer"},"guests":{"minimum":1}}}""");
@@ -88,7 +88,7 @@ public sealed class DashboardConstraintTests(ServedCluster served) : DashboardTe
     }
 
     [Fact]
-    public async Task A_list_that_needs_an_index_offers_to_create_it()
+    public async Task The_dashboard_offers_to_create_the_index_that_a_refused_list_query_needs()
     {
         var cluster = await StartCluster(new() { Replicas = 1, HasLongTimeouts = true, Settings = { ["Documents__MaxScan"] = "1000" } });
         var leader = await cluster.Leader();

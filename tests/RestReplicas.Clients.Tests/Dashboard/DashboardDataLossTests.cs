@@ -64,7 +64,7 @@ public sealed class DashboardDataLossTests(ServedCluster served) : DashboardTest
     }
 
     [Fact]
-    public async Task The_form_keeps_empty_values_distinguishes_enum_types_and_is_read_only_while_saving()
+    public async Task The_edit_form_preserves_empty_and_null_values_and_is_read_only_while_saving()
     {
         await Served.Put(
             "/v1/erased/_schema",
@@ -101,7 +101,7 @@ public sealed class DashboardDataLossTests(ServedCluster served) : DashboardTest
     }
 
     [Fact]
-    public async Task The_schema_editor_keeps_large_numbers_exact_and_detects_a_concurrent_change()
+    public async Task The_schema_editor_keeps_large_numbers_exact_and_detects_a_concurrent_edit_of_the_schema()
     {
         await Served.Put("/v1/contested/_schema", """{"properties":{"n":{"maximum":9007199254740993}}}""");
         await Open("data/contested/_schema");

@@ -179,7 +179,7 @@ public sealed class DashboardDataTests(ServedCluster served) : DashboardTest(ser
 
     /// <summary>Without the header Replica-Expires, as from an earlier release, a poll makes a second request before it shows.</summary>
     [Fact]
-    public async Task A_poll_does_not_replace_an_editor_that_was_just_opened()
+    public async Task A_background_refresh_does_not_close_or_reset_an_editor_that_was_just_opened()
     {
         await Served.Put("/v1/polled/a", """{"n":1}""");
         var hasPolled = false;

@@ -16,7 +16,7 @@ public sealed partial class DashboardLinkTests(ServedCluster served) : BrowserTe
     ];
 
     [Fact]
-    public async Task A_crafted_link_requests_only_the_documents_that_it_names_or_shows_an_error()
+    public async Task A_crafted_dashboard_link_cannot_make_the_page_request_other_routes()
     {
         var seed = int.TryParse(Environment.GetEnvironmentVariable("SEED"), out var given) ? given : 1;
         TestContext.Current.TestOutputHelper?.WriteLine($"SEED={seed}");

@@ -8,7 +8,7 @@ namespace RestReplicas.Clients.Tests.Dashboard;
 public sealed class DashboardRemovalTests(ServedCluster served) : DashboardTest(served)
 {
     [Fact]
-    public async Task The_delete_button_states_its_document_count_and_is_hidden_while_a_filter_is_being_entered()
+    public async Task The_delete_button_shows_how_many_documents_it_deletes_and_is_hidden_while_a_filter_is_typed()
     {
         string[] all = ["1", "2", "3", "4"];
         foreach (var id in all)

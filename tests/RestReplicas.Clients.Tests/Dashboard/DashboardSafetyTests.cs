@@ -81,7 +81,7 @@ public sealed class DashboardSafetyTests(ServedCluster served) : DashboardTest(s
     }
 
     [Fact]
-    public async Task The_restore_confirmation_recounts_the_missing_documents()
+    public async Task The_restore_confirmation_shows_the_current_number_of_documents_to_restore()
     {
         await Store("recounted", [("a", """{"n":1}"""), ("b", """{"n":2}""")]);
         var before = await TimeOf(() => Send("DELETE", "recounted?n=1"), "recounted/a");
@@ -111,7 +111,7 @@ public sealed class DashboardSafetyTests(ServedCluster served) : DashboardTest(s
     }
 
     [Fact]
-    public async Task Aggregation_columns_keep_their_order_when_group_fields_have_unusual_names()
+    public async Task Aggregation_columns_keep_their_order_when_grouping_by_fields_with_unusual_names()
     {
         await Store("ordered", [("a", """{"a-b":"first","2024":"second","constructor":"third"}""")]);
 

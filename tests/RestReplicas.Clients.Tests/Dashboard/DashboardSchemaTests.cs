@@ -144,7 +144,7 @@ public sealed class DashboardSchemaTests(ServedCluster served) : DashboardTest(s
     }
 
     [Fact]
-    public async Task A_new_nested_object_gets_empty_values_for_its_cleared_required_fields()
+    public async Task The_form_saves_a_cleared_required_field_of_a_nested_object_as_null_or_an_empty_array()
     {
         await Served.Put(
             "/v1/addressed/_schema",

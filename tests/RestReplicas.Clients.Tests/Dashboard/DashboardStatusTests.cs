@@ -8,7 +8,7 @@ namespace RestReplicas.Clients.Tests.Dashboard;
 public sealed class DashboardStatusTests(ServedCluster served) : BrowserTest
 {
     [Fact]
-    public async Task The_card_of_a_node_with_a_wrong_cluster_secret_names_that_setting()
+    public async Task The_dashboard_names_the_secret_setting_when_a_node_has_the_wrong_cluster_secret()
     {
         var cluster = await StartCluster(
             new() { HasLongTimeouts = true, Settings = { ["Cluster__Secret"] = "the secret of this cluster" } });
@@ -27,7 +27,7 @@ public sealed class DashboardStatusTests(ServedCluster served) : BrowserTest
     }
 
     [Fact]
-    public async Task A_save_that_waits_for_a_majority_shows_the_reason()
+    public async Task The_dashboard_shows_why_a_save_is_waiting_when_the_cluster_has_no_majority()
     {
         var cluster = await StartCluster(new() { HasLongTimeouts = true });
         var leader = await cluster.Leader();
@@ -42,7 +42,7 @@ public sealed class DashboardStatusTests(ServedCluster served) : BrowserTest
     }
 
     [Fact]
-    public async Task The_end_upgrade_button_appears_only_when_the_next_level_is_available()
+    public async Task The_button_that_finishes_an_upgrade_appears_only_when_the_next_cluster_level_is_available()
     {
         var (leader, _) = await served.Roles();
         await Page.GotoAsync(leader.Url);
@@ -110,7 +110,7 @@ public sealed class DashboardStatusTests(ServedCluster served) : BrowserTest
 
     /// <summary>A leader knows all voters, but no learner that was gone before it led. In a planned hand-over nobody leads for a moment.</summary>
     [Fact]
-    public async Task The_event_log_reports_no_false_node_recovery_and_no_outage_for_a_leadership_transfer()
+    public async Task The_event_log_of_the_dashboard_shows_no_false_outage_or_recovery_during_a_leadership_transfer()
     {
         const string History =
             """

@@ -78,7 +78,7 @@ public sealed class DashboardTests(ServedCluster served) : DashboardTest(served)
     }
 
     [Fact]
-    public async Task Documents_are_found_edited_and_deleted_by_keyboard_and_keep_every_digit()
+    public async Task Documents_can_be_found_edited_and_deleted_by_keyboard_and_their_long_numbers_stay_exact()
     {
         const string Document = """{"title":"<b>Edda</b>","isbn":12345678901234567890.10,"pages":300}""";
         var (leader, follower) = await Served.Roles();

@@ -172,7 +172,7 @@ public sealed class CallTests
     }
 
     [Fact]
-    public async Task Only_the_last_change_of_a_batch_advances_the_resume_position()
+    public async Task The_resume_position_of_the_change_feed_advances_only_at_the_last_change_of_a_batch()
     {
         static string Change(string id, string kind, string document) =>
             $$"""{"collection":"counters","id":"{{id}}","kind":"{{kind}}","version":"1.5","updatedAt":"2026-12-22T12:00:00Z"{{document}}}""";

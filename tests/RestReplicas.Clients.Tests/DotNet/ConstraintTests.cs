@@ -21,7 +21,7 @@ public sealed class ConstraintTests
     }
 
     [Fact]
-    public async Task A_restore_counts_the_conflicts_of_all_its_requests()
+    public async Task A_restore_that_takes_several_requests_reports_the_sum_of_their_conflicts()
     {
         using var nodes = new ScriptedNodes(got => Answer(
             HttpStatusCode.OK,

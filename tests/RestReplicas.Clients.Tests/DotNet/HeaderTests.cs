@@ -19,7 +19,7 @@ public sealed class HeaderTests
     [InlineData("ETag: \"1.1\"", 400, "GET/a GET?.id=%22a%22 PUT/a GET/a")]
     [InlineData("ETag: \"5f3a-61b\"; Replica-Expires: never", 200, "GET/a GET?.id=%22a%22 PUT/a?expires=2099-12-31T12:00:00.250Z GET/a GET?.id=%22a%22")] // a proxy's own
     [InlineData("ETag: \"1234\"; Replica-Expires: never", 200, "GET/a GET?.id=%22a%22 PUT/a?expires=2099-12-31T12:00:00.250Z GET/a GET?.id=%22a%22")]
-    public async Task UpdateAsync_keeps_the_expiry_and_falls_back_to_a_list_request_if_headers_are_unusable(
+    public async Task UpdateAsync_keeps_a_documents_expiry_even_if_the_response_headers_are_unusable(
         string headers, int list, string requests)
     {
         var nodes = new ScriptedNodes(got => got.Method == "PUT" ? Answer(HttpStatusCode.OK, """{"id":"a","version":"1.8"}""", version: null)
@@ -53,7 +53,7 @@ public sealed class HeaderTests
     [Theory]
     [InlineData(true, "idempotency key")]
     [InlineData(false, "did not happen")]
-    public void A_refused_connection_does_not_resolve_the_unknown_outcome_of_an_earlier_attempt(bool wasSent, string outcome)
+    public void A_writes_outcome_stays_unknown_if_one_attempt_timed_out_and_the_retry_could_not_connect(bool wasSent, string outcome)
     {
         var failures = new Failures(Write);
         failures.Add(new("http://n1"), new OperationCanceledException(), wasSent, TimeSpan.FromSeconds(7));
@@ -87,7 +87,8 @@ public sealed class HeaderTests
     [InlineData(10, 8000)]
     [InlineData(1000, 60_000)]
     [InlineData(0, 1)]
-    public void The_timeout_parameter_is_four_fifths_of_the_time_limit_of_an_attempt_and_at_most_a_minute(int seconds, int milliseconds)
+    public void The_client_sends_80_percent_of_its_own_time_limit_as_the_timeout_parameter_but_at_most_a_minute(
+        int seconds, int milliseconds)
     {
         using var message = Write.CreateMessage(new("http://n1"), apiKey: null, minPosition: null, TimeSpan.FromSeconds(seconds));
 

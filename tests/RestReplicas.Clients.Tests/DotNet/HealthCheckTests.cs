@@ -8,7 +8,7 @@ namespace RestReplicas.Clients.Tests.DotNet;
 public sealed class HealthCheckTests(KeyedNode node)
 {
     [Fact]
-    public async Task A_store_is_healthy_only_with_a_valid_key()
+    public async Task The_health_check_of_the_store_is_healthy_only_with_a_valid_API_key()
     {
         var services = new ServiceCollection().AddLogging();
         services.AddRestReplicas(store => store.Nodes = $"{node.Urls[0]}");
@@ -24,7 +24,7 @@ public sealed class HealthCheckTests(KeyedNode node)
     }
 
     [Fact]
-    public async Task Without_a_majority_the_health_check_times_out_with_the_configured_failure_status()
+    public async Task The_health_check_reports_the_configured_failure_status_when_the_cluster_has_no_majority()
     {
         using var nodes = new ScriptedNodes(_ => Refusal(HttpStatusCode.ServiceUnavailable, "no-quorum"));
         var services = new ServiceCollection().AddLogging();

@@ -20,7 +20,7 @@ public sealed class HostingTests
     [InlineData("""{"ConnectionStrings:RestReplicas":"Nodes=http://n9;Key=k","RestReplicas:Nodes":"http://n1"}""", "http://n1  30")]
     [InlineData("""{"ConnectionStrings:RestReplicas":"Server=own;Format=1","RestReplicas:Nodes":"http://n1"}""", "http://n1  30")]
     [InlineData("""{"ConnectionStrings:RestReplicas":"","RestReplicas":{"Nodes":"http://n1"}}""", "http://n1  30")]
-    public async Task Settings_come_from_the_section_or_from_the_connection_string_if_the_section_has_no_nodes(string json, string expected)
+    public async Task The_connection_string_is_used_only_if_the_configuration_section_lists_no_nodes(string json, string expected)
     {
         var builder = Builder(json);
         builder.Services.AddRestReplicas(builder.Configuration);
@@ -105,7 +105,7 @@ public sealed class HostingTests
     }
 
     [Fact]
-    public async Task A_second_registration_overrides_the_first()
+    public async Task Registering_the_store_twice_uses_the_second_registration()
     {
         using var nodes = new ScriptedNodes(_ => Written());
         var builder = Builder("""{"RestReplicas":{"Nodes":"set by the deployment","ApiKey":"rr_key"}}""");
@@ -165,7 +165,7 @@ public sealed class HostingTests
     }
 
     [Fact]
-    public async Task The_key_is_sent_but_never_logged()
+    public async Task The_API_key_is_sent_but_never_logged()
     {
         using var logs = new RecordingLogs();
         using var nodes = new ScriptedNodes(_ => Written()); // it checks that each request has the key

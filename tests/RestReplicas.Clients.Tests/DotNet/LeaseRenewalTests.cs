@@ -22,7 +22,7 @@ public sealed class LeaseRenewalTests
     [InlineData(0, 15, 48)]
     [InlineData(20, 0, 28)]
     [InlineData(48, 0, 0)]
-    public void A_lease_is_renewed_after_a_quarter_of_its_lifetime_and_lost_after_four_fifths(
+    public void A_lease_is_renewed_after_a_quarter_of_its_lifetime_and_is_lost_if_not_renewed_by_four_fifths(
         int minutesAgo, int untilRenewal, int untilLoss)
     {
         var term = new LeaseTerm(Stopwatch.GetTimestamp() - (minutesAgo * 60 * Stopwatch.Frequency), Hour);
@@ -31,7 +31,7 @@ public sealed class LeaseRenewalTests
     }
 
     [Fact]
-    public async Task The_lease_lifetime_starts_before_the_first_acquisition_attempt()
+    public async Task The_lifetime_of_a_lease_is_measured_from_before_the_first_attempt_to_acquire_it()
     {
         var firstArrival = 0L;
         using var nodes = Nodes(got =>
@@ -46,7 +46,7 @@ public sealed class LeaseRenewalTests
     }
 
     [Fact]
-    public async Task A_renewal_extends_the_lease_from_when_it_was_sent()
+    public async Task A_renewed_lease_is_valid_from_the_time_the_renewal_request_was_sent()
     {
         var arrivals = new ConcurrentQueue<long>();
         using var nodes = Nodes(got =>

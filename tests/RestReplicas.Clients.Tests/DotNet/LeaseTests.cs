@@ -18,7 +18,7 @@ public sealed class LeaseTests(KeyedNode node) : IDisposable
     public void Dispose() => _store.Dispose();
 
     [Fact]
-    public async Task The_next_instance_gets_a_released_lease_and_the_former_holder_is_fenced_off()
+    public async Task A_released_lease_goes_to_the_next_instance_and_writes_of_the_former_holder_are_refused()
     {
         var first = await _store.AcquireLeaseAsync("turns", Hour, Cancelled);
         var waiting = _store.AcquireLeaseAsync("turns", Hour, Cancelled);
@@ -53,7 +53,7 @@ public sealed class LeaseTests(KeyedNode node) : IDisposable
     }
 
     [Fact]
-    public async Task A_failed_operation_in_a_fenced_batch_reports_its_own_index_and_does_not_end_the_lease()
+    public async Task A_failed_operation_in_a_batch_under_a_lease_reports_its_own_index_and_does_not_end_the_lease()
     {
         await using var lease = await _store.AcquireLeaseAsync("numbers", Hour, Cancelled);
 
@@ -63,7 +63,7 @@ public sealed class LeaseTests(KeyedNode node) : IDisposable
     }
 
     [Fact]
-    public async Task A_batch_with_two_leases_reports_and_ends_only_the_expired_lease()
+    public async Task A_batch_that_checks_two_leases_reports_only_the_expired_lease_as_lost()
     {
         await using var kept = await _store.AcquireLeaseAsync("kept", Hour, Cancelled);
         await using var expired = await _store.AcquireLeaseAsync("expired", Hour, Cancelled);
@@ -76,7 +76,7 @@ public sealed class LeaseTests(KeyedNode node) : IDisposable
     }
 
     [Fact]
-    public async Task A_conflict_with_the_work_of_the_next_holder_is_reported_as_the_loss_of_the_lease()
+    public async Task A_batch_with_both_a_lost_lease_and_a_document_conflict_reports_the_lost_lease()
     {
         var former = await _store.AcquireLeaseAsync("conflict", Hour, Cancelled);
         await former.DisposeAsync();

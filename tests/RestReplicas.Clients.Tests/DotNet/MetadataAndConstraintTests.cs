@@ -17,7 +17,7 @@ public sealed class MetadataAndConstraintTests(KeyedNode node) : IDisposable
     public void Dispose() => _store.Dispose();
 
     [Fact]
-    public async Task Documents_versions_and_changes_name_their_authors()
+    public async Task The_client_returns_the_author_of_documents_and_of_versions_and_of_changes()
     {
         const string Actor = "Åsa 100% a/b+c";
         var counters = _store.Collection<Counter>("authors");
@@ -59,7 +59,7 @@ public sealed class MetadataAndConstraintTests(KeyedNode node) : IDisposable
     [InlineData(""" "op":"put","document":{} """)]
     [InlineData(""" "op":"patch","patch":{} """)]
     [InlineData(""" "op":"delete" """)]
-    public async Task A_null_ifMatch_in_a_batch_is_refused_unless_ifNoneMatch_is_null_too(string members)
+    public async Task A_batch_operation_with_a_null_ifMatch_is_refused_unless_its_ifNoneMatch_is_also_null(string members)
     {
         var counters = _store.Collection<Counter>("null-versions");
         var stored = await counters.PutAsync("a", One, cancellationToken: Cancelled);
@@ -78,7 +78,7 @@ public sealed class MetadataAndConstraintTests(KeyedNode node) : IDisposable
     }
 
     [Fact]
-    public async Task The_actor_in_the_options_is_used_unless_WithActor_overrides_it()
+    public async Task Writes_name_the_actor_from_the_options_as_their_author_unless_WithActor_overrides_it()
     {
         var options = new ReplicaStoreOptions { Nodes = $"{node.Urls[0]}", ApiKey = ApiKeys.Of("shop"), Actor = "job" };
         options.Timeout = Eventually.Limit;
@@ -131,7 +131,7 @@ public sealed class MetadataAndConstraintTests(KeyedNode node) : IDisposable
     }
 
     [Fact]
-    public async Task A_restore_names_its_conflicts_and_counts_invalid_documents()
+    public async Task A_restore_result_lists_the_conflicting_documents_and_the_number_of_invalid_documents()
     {
         var counters = _store.Collection<Counter>("restores");
         await Define("restores/_indexes/owner", UniqueOwner);

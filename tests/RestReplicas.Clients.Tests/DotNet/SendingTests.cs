@@ -131,7 +131,7 @@ public sealed class SendingTests
     [InlineData(HttpStatusCode.GatewayTimeout, "none", null, false)]
     [InlineData(HttpStatusCode.BadGateway, null, null, true)]
     [InlineData(HttpStatusCode.ServiceUnavailable, null, null, false)]
-    public async Task A_412_after_an_uncertain_attempt_leaves_the_outcome_unknown_unless_it_has_a_log_position(
+    public async Task A_412_on_the_retry_of_a_write_with_unknown_outcome_is_conclusive_only_if_it_has_a_log_position(
         HttpStatusCode first, string? outcome, string? position, bool isInDoubt)
     {
         var nodes = new ScriptedNodes(got => got.Number % 2 == 1 ? Refusal(first, "first", outcome) : Refusal(HttpStatusCode.PreconditionFailed, "precondition-failed", "none", position));
@@ -146,7 +146,7 @@ public sealed class SendingTests
     }
 
     [Fact]
-    public Task A_read_older_than_the_last_seen_position_is_repeated_with_minPosition() => Play(
+    public Task The_client_repeats_a_read_with_minPosition_if_the_response_is_older_than_an_earlier_response() => Play(
         [
             "get: n1 → 200 2.10",
             "get: n1 → 200 2.9, n1?minPosition=2.10 → 200", // the node was restarted, and is behind
@@ -156,7 +156,7 @@ public sealed class SendingTests
         ]);
 
     [Fact]
-    public Task Behind_a_load_balancer_the_client_tracks_positions_and_nodes_per_cluster() => Play(
+    public Task Behind_a_load_balancer_the_client_tracks_the_last_seen_log_position_separately_for_each_cluster() => Play(
         [
             "get: n1 → 200 9.1", // before there was a second one
             "get: n1 → 200 2.9 two",

@@ -9,7 +9,7 @@ namespace RestReplicas.Clients.Tests.DotNet;
 public sealed class SharedLeaseTests : ClusterTest
 {
     [Fact, Trait("Speed", "Slow")]
-    public async Task Fenced_writes_of_holders_in_two_languages_never_interleave()
+    public async Task Writes_under_a_shared_lease_never_interleave_between_DotNet_and_JavaScript_clients()
     {
         var cluster = await StartCluster();
         var nodes = string.Join(',', cluster.Nodes.Select(node => node.Url));

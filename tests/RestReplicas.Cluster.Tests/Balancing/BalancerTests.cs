@@ -134,7 +134,7 @@ public sealed partial class BalancerTests(BalancedCluster balanced) : IClassFixt
 
     /// <summary>acks=leader takes no Idempotency-Key.</summary>
     [Fact]
-    public async Task Balancers_add_no_idempotency_key_to_acks_leader_writes_and_keep_the_key_of_a_client()
+    public async Task Balancers_keep_a_clients_idempotency_key_and_add_none_to_a_write_with_acks_leader()
     {
         foreach (var url in All)
         {

@@ -76,7 +76,7 @@ public sealed class MoveCollectionTests(RoutedClusters clusters) : IClassFixture
 
     /// <summary>Ten documents expire a second, and a program writes batches for as long as they go to the old cluster.</summary>
     [Fact(Explicit = true)]
-    public async Task A_collection_with_expiring_documents_moves_and_batches_get_503_during_the_switch()
+    public async Task Moving_a_collection_works_with_expiring_documents_and_batches_get_503_during_the_switch()
     {
         const string Sessions = "sessions";
         var now = DateTimeOffset.UtcNow;
@@ -134,7 +134,7 @@ public sealed class MoveCollectionTests(RoutedClusters clusters) : IClassFixture
 
     /// <summary>They are made each time that the script looks at what it has written to the copy.</summary>
     [Fact(Explicit = true)]
-    public async Task The_move_script_reports_writes_that_bypass_HAProxy_and_drops_stray_writes_to_the_copy()
+    public async Task The_move_script_detects_writes_that_bypass_HAProxy_to_the_source_or_target_cluster()
     {
         var (first, second) = (await clusters.First.Leader(), clusters.Second.Nodes[0]);
         await Import(first, "past", ["""{"id":"a","document":{}}""", """{"id":"b","document":{}}"""]);
@@ -155,7 +155,7 @@ public sealed class MoveCollectionTests(RoutedClusters clusters) : IClassFixture
 
     /// <summary>While the copy is compared, all values move on in one circle, and a rule is deleted. No document fits the schema.</summary>
     [Fact(Explicit = true)]
-    public async Task Constraints_move_with_a_collection_even_while_values_and_constraints_change()
+    public async Task Moving_a_collection_carries_over_its_constraints_even_if_they_change_during_the_move()
     {
         const int Seats = 1500; // more than a batch has
         const string Seat = """{"index":{"name":"seat","paths":["seat"],"unique":true}}""";

@@ -8,7 +8,7 @@ public sealed class KeepSlowLeaderTests : ClusterTest
     private const int SyncMilliseconds = 500;
 
     [Fact]
-    public async Task With_KeepSlowLeader_a_leader_with_a_slow_disk_warns_and_stays()
+    public async Task With_KeepSlowLeader_a_leader_with_a_slow_disk_warns_but_keeps_leading()
     {
         var shape =
             new ClusterShape { HasDiskFaults = true, HasLongTimeouts = true, Settings = { ["Replication__KeepSlowLeader"] = "true" } };

@@ -50,7 +50,7 @@ public sealed class PartitionTests(ProxiedCluster shared) : ClusterTest, IClassF
     }
 
     [Fact]
-    public async Task A_flapping_link_to_a_follower_changes_no_leader_and_fails_no_request_to_other_nodes()
+    public async Task A_flapping_link_to_a_follower_causes_no_leader_change_and_no_failed_request_on_other_nodes()
     {
         var cluster = await StartCluster(new() { HasProxies = true, HasLongTimeouts = true });
         await using var load = await Workload.Start(cluster);

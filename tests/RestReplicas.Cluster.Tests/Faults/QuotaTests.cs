@@ -6,7 +6,7 @@ public sealed class QuotaTests : ClusterTest
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_write_that_exceeds_the_disk_quota_succeeds_by_releasing_the_reserve(bool joins)
+    public async Task A_write_succeeds_at_the_disk_quota_because_the_node_frees_its_reserved_disk_space(bool joins)
     {
         var cluster = await StartCluster(new() { HasDiskFaults = true, Replicas = 1, RedisServers = 0, Settings = { ["Storage__JoinWalWrites"] = $"{joins}" } });
         var node = cluster.Nodes[0];

@@ -6,7 +6,7 @@ public sealed class SlowSyncTests : ClusterTest
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_write_is_not_acknowledged_until_the_follower_in_its_majority_has_synced(bool joins)
+    public async Task A_write_is_not_acknowledged_until_a_follower_has_synced_it_to_disk(bool joins)
     {
         var cluster = await StartCluster(
             new() { HasDiskFaults = true, HasLongTimeouts = true, Settings = { ["Storage__JoinWalWrites"] = $"{joins}" } });

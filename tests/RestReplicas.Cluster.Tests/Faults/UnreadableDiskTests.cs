@@ -7,7 +7,7 @@ public sealed class UnreadableDiskTests : ClusterTest
     [Theory, Trait("Speed", "Slow")]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Startup_with_disk_read_errors_exits_with_1_and_the_next_start_has_all_data(bool stopped)
+    public async Task A_start_with_disk_read_errors_exits_with_code_1_and_loses_no_data(bool stopped)
     {
         var cluster = await StartCluster(new() { HasDiskFaults = true, Replicas = 1, RedisServers = 0 });
         var node = cluster.Nodes[0];

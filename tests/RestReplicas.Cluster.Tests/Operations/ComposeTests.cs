@@ -3,7 +3,8 @@ namespace RestReplicas.Cluster.Tests.Operations;
 public sealed class ComposeTests : FolderTest
 {
     [Theory, InlineData("compose.yaml"), InlineData("compose.secure.yaml")]
-    public async Task Docker_compose_accepts_the_file(string name) => Assert.NotEmpty(await ComposeFile.Read(name));
+    public async Task Docker_compose_accepts_the_compose_file_of_the_repository(string name) =>
+        Assert.NotEmpty(await ComposeFile.Read(name));
 
     [Fact]
     public async Task A_clone_with_autocrlf_keeps_LF_line_endings()

@@ -94,7 +94,7 @@ public sealed class PrometheusTests : ClusterTest
     [InlineData(5)]
     [InlineData(60)]
     [InlineData(120)]
-    public async Task The_LogOverdue_alert_fires_only_when_log_backups_stop_at_any_scrape_interval(int scrapeSeconds)
+    public async Task The_LogOverdue_alert_fires_only_when_log_backups_stop_regardless_of_the_scrape_interval(int scrapeSeconds)
     {
         const string Metric = "restreplicas_backup_restorable_timestamp_seconds";
         var scrapes = 1200 / scrapeSeconds;

@@ -16,7 +16,7 @@ public sealed class UpgradeTests : ClusterTest
 
     /// <summary>The leader goes first, and the new release does not prove itself.</summary>
     [Fact(Explicit = true)]
-    public async Task Nodes_can_roll_back_to_the_earlier_release_until_the_level_is_raised()
+    public async Task Nodes_can_be_downgraded_to_the_earlier_release_until_the_cluster_level_is_raised()
     {
         await using var load = await Upgrade.Start(PrepareCluster(new() { RedisServers = 3, HasStableLeader = true }));
         var leader = await load.Cluster.Leader();
@@ -33,7 +33,7 @@ public sealed class UpgradeTests : ClusterTest
 
     /// <summary>The leader goes last, and the level rises.</summary>
     [Fact(Explicit = true)]
-    public async Task Finishing_an_upgrade_raises_the_level_and_the_earlier_release_no_longer_starts()
+    public async Task Finishing_an_upgrade_raises_the_cluster_level_and_the_earlier_release_then_refuses_to_start()
     {
         await using var load = await Upgrade.Start(PrepareCluster(new() { RedisServers = 1, HasStableLeader = true }));
         var cluster = load.Cluster;

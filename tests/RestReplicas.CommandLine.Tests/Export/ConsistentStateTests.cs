@@ -5,7 +5,7 @@ namespace RestReplicas.CommandLine.Tests.Export;
 public sealed class ConsistentStateTests
 {
     [Fact]
-    public void The_export_state_has_each_document_as_of_its_last_change()
+    public void An_export_has_the_latest_version_of_each_changed_document()
     {
         var seed = int.TryParse(Environment.GetEnvironmentVariable("SEED"), out var given) ? given : 1;
         var random = new Random(seed);
@@ -41,7 +41,7 @@ public sealed class ConsistentStateTests
     }
 
     [Fact]
-    public void The_export_state_drops_documents_that_expired_before_the_last_change()
+    public void An_export_omits_documents_that_expired_before_its_last_change()
     {
         using var state = new ConsistentState();
         var now = DateTimeOffset.UnixEpoch.AddDays(1);

@@ -58,7 +58,7 @@ public sealed class DefinitionFormatTests
     [InlineData("""{"name":"a","deleted":false}""")]
     [InlineData("""{"name":"a"}""")]
     [InlineData("""{"path":"a"}""")]
-    public void An_invalid_or_unknown_index_definition_is_reported_as_a_broken_line(string definition)
+    public void Import_reports_an_invalid_or_unknown_index_definition_as_a_broken_line(string definition)
     {
         var entries = ImportReader.Entries("export.ndjson", Encoding.UTF8.GetBytes($"{{\"index\":{definition}}}\n"));
         Assert.IsType<InputEntry.Broken>(Assert.Single(entries));

@@ -115,7 +115,7 @@ public sealed class ExportRoundTripTests : FolderTest
     [InlineData("A-17", false)]
     [InlineData("May", false)]
     [InlineData("room 12", false)]
-    public void Strings_that_spreadsheets_would_convert_to_dates_are_quoted(string text, bool isProtected) =>
+    public void Export_quotes_strings_that_a_spreadsheet_would_convert_to_dates(string text, bool isProtected) =>
         Assert.Equal(isProtected ? $"\"{text}\"" : text, ExportedCell.OfText(text));
 
     [Fact]

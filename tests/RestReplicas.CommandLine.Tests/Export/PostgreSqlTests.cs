@@ -83,7 +83,7 @@ public sealed class PostgreSqlTests(PostgreSqlProcess database) : IClassFixture<
     }
 
     [Fact]
-    public async Task A_compound_index_keeps_all_paths_and_constraints_are_reported_as_not_carried_over()
+    public async Task A_PostgreSQL_export_keeps_compound_indexes_and_reports_the_constraints_that_it_omits()
     {
         Definition[] definitions =
         [

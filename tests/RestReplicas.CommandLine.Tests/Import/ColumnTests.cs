@@ -6,7 +6,7 @@ namespace RestReplicas.CommandLine.Tests.Import;
 public sealed class ColumnTests : FolderTest
 {
     [Fact]
-    public void Different_strings_are_escaped_to_different_ids()
+    public void Escaping_never_turns_two_different_strings_into_the_same_document_id()
     {
         // With the characters of which escapes consist.
         List<string> texts = [""];
@@ -28,19 +28,19 @@ public sealed class ColumnTests : FolderTest
     [InlineData("_x", "~5Fx")]
     [InlineData("..", "~2E.")]
     [InlineData(".a_.-(!*')", "~2Ea_.-~28~21~2A~27~29")]
-    public void The_escaping_of_strings_to_ids_is_stable(string text, string id) =>
+    public void Known_strings_are_always_escaped_to_the_same_document_ids(string text, string id) =>
         Assert.Equal(id, Assert.IsType<InputEntry.Document>(Assert.Single(ImportReader.Entries("x.ndjson",
             Encoding.UTF8.GetBytes($$"""{"id":"{{text}}"}"""), new() { Id = "id" }))).Id);
 
     [Fact]
-    public void Empty_rows_are_skipped_but_empty_documents_in_an_export_are_kept()
+    public void Import_skips_empty_CSV_rows_but_keeps_the_empty_documents_of_an_export()
     {
         Assert.Equal(["""{"n":1}"""], ImportReader.Documents("x.csv", "id,n\n,1\n,\n"));
         Assert.Equal(["""{"n":1}""", "{}"], ImportReader.Documents("x.csv", "_id,n\na,1\nb,\n"));
     }
 
     [Fact]
-    public void An_unnamed_empty_column_is_omitted_even_if_the_file_grows_during_the_import()
+    public void An_unnamed_empty_CSV_column_stays_omitted_if_values_are_appended_to_the_file_during_the_import()
     {
         var path = Path.Combine(Folder, "x.csv");
         File.WriteAllText(path, "a,,b\n1,,x\n");
@@ -63,7 +63,7 @@ public sealed class ColumnTests : FolderTest
     }
 
     [Fact]
-    public void Lines_with_one_cell_are_records_only_with_AllowShortLines()
+    public void A_CSV_row_with_only_one_cell_is_imported_only_with_AllowShortLines()
     {
         const string Text = "a,b\n1,x\n2\n";
         Assert.IsType<InputEntry.Broken>(ImportReader.Entries("x.csv", Encoding.UTF8.GetBytes(Text))[1]);
@@ -71,7 +71,7 @@ public sealed class ColumnTests : FolderTest
     }
 
     [Fact]
-    public void A_last_row_with_id_3_is_not_mistaken_for_the_total_of_rows_1_and_2() =>
+    public void A_last_row_with_id_3_is_imported_and_not_mistaken_for_a_totals_row() =>
         Assert.Equal(
             ["""{"id":1,"a":"x"}""", """{"id":2,"a":"y"}""", """{"id":3}"""], ImportReader.Documents("x.csv", "id,a\n1,x\n2,y\n3,\n"));
 

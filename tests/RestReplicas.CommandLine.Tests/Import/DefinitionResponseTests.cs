@@ -56,7 +56,7 @@ public sealed class DefinitionResponseTests : FolderTest
     }
 
     [Fact]
-    public async Task A_node_of_an_earlier_release_is_exported_with_its_indexes()
+    public async Task Export_includes_the_indexes_when_the_server_runs_an_earlier_release()
     {
         await using var node = Node((_, path) => path switch
         {

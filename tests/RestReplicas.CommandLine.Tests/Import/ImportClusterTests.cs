@@ -160,7 +160,7 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
     }
 
     [Fact]
-    public async Task A_wrong_address_is_noticed_before_the_file_is_read()
+    public async Task Import_reports_a_wrong_server_address_before_reading_the_file()
     {
         var https = new Uri(served.Urls[0].ToString().Replace("http:", "https:", StringComparison.Ordinal));
         Assert.Contains("try http://", await Refused(https), StringComparison.Ordinal);
@@ -194,7 +194,7 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
     }
 
     [Fact]
-    public async Task An_import_rerun_after_a_leader_change_and_a_kill_stores_each_record_once()
+    public async Task Rerunning_a_killed_import_after_a_leader_change_stores_each_record_once()
     {
         const int Records = 60_000;
         var file = Path.Combine(Folder, "log.ndjson");

@@ -67,7 +67,7 @@ public sealed class ImportConstraintTests(ServedCluster served) : FolderTest
     }
 
     [Fact]
-    public async Task A_batch_with_too_many_unique_values_is_split_and_only_an_oversized_document_is_refused()
+    public async Task Import_splits_a_batch_with_too_many_unique_values_and_refuses_only_a_document_over_the_limit()
     {
         const string Each = """{"index":{"name":"n","paths":["n[]"],"unique":true}}""";
         await Import([Each]);
@@ -82,7 +82,7 @@ public sealed class ImportConstraintTests(ServedCluster served) : FolderTest
     }
 
     [Fact]
-    public async Task A_failed_unique_index_is_reported_and_the_other_definitions_are_still_created()
+    public async Task Import_reports_a_unique_index_that_fails_and_still_creates_the_other_indexes_and_schemas()
     {
         var said = await Import([Unique, NeedsN, Line("a", 1), Line("b", 1)], code: 2);
         Assert.Matches("unique index n .* has failed.* a and b", said);
@@ -95,7 +95,7 @@ public sealed class ImportConstraintTests(ServedCluster served) : FolderTest
     }
 
     [Fact]
-    public async Task A_different_schema_or_unique_index_is_replaced_only_with_the_replace_option()
+    public async Task Import_overwrites_an_existing_schema_or_unique_index_only_with_the_replace_option()
     {
         const string OtherUnique = """{"index":{"name":"n","paths":["m"],"unique":true}}""";
         const string Removal = """{"index":{"name":"n","deleted":true}}""";
@@ -127,7 +127,7 @@ public sealed class ImportConstraintTests(ServedCluster served) : FolderTest
     }
 
     [Fact]
-    public async Task A_refused_line_leaves_its_document_unchanged_and_never_overwrites_a_later_line()
+    public async Task An_import_line_that_violates_a_unique_index_changes_nothing_and_later_lines_still_apply()
     {
         await Import([Unique, Line("a", 1), Line("b", 2), Line("c", 3), Line("d", 4), Line("e", 5)]);
 

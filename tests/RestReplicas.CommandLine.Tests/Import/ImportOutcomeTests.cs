@@ -72,7 +72,7 @@ public sealed class ImportOutcomeTests(ServedCluster served) : IDisposable
     }
 
     [Fact]
-    public async Task A_rerun_of_a_partial_import_stores_the_rest_and_keeps_duplicate_records()
+    public async Task Rerunning_a_partial_import_adds_the_missing_records_including_identical_duplicates()
     {
         var random = new Random(_seed);
         var lines = Enumerable.Range(0, Records).Select(_ => $$"""{"n":{{random.Next(Records / 4)}}}""").ToList();
@@ -117,7 +117,7 @@ public sealed class ImportOutcomeTests(ServedCluster served) : IDisposable
     [InlineData(';')]
     [InlineData('\t')]
     [InlineData('|')]
-    public async Task A_line_in_the_rejected_file_can_be_corrected_and_read_again(char separator)
+    public async Task A_record_that_import_saved_as_rejected_can_be_corrected_and_imported_again(char separator)
     {
         string[] lines = ["name,town,street", "Anna,Bonn,Kai", "Otto", "Ida,Ulm,Ufer"];
         var kept = await Write(Path.Combine(Environment.CurrentDirectory, _name + ".rejected.csv"), ["an earlier one, which all may read"]);

@@ -54,7 +54,7 @@ public sealed class InputFileTests
     }
 
     [Fact]
-    public void A_table_without_separators_is_read_as_one_column_with_a_hint_about_the_separator_option()
+    public void A_CSV_file_without_separators_is_read_as_one_column_with_a_hint_about_the_separator_option()
     {
         Assert.Matches("one column.*--separator", ImportReader.Description("some.txt", "name   n\nlamp   3\n"));
         Assert.Contains("'|'", ImportReader.Description("some.txt", "name|n\nlamp|3\n"), StringComparison.Ordinal);
@@ -64,9 +64,10 @@ public sealed class InputFileTests
     [InlineData("windows-1252", "Müller")]
     [InlineData("windows-1250", "Müller, Öhm, Weiß")]
     [InlineData("windows-1252", "20 °C, 5 €, „Zoë“")]
-    public void A_file_is_read_without_a_question_if_the_likely_code_pages_agree(string encoding, string text) => Assert.Equal(
-        [$$"""{"a":"{{text}}","b":1}"""],
-        ImportReader.Documents("some.csv", CodePagesEncodingProvider.Instance.GetEncoding(encoding)!.GetBytes($"a;b\n{text};1\n")));
+    public void A_file_needs_no_encoding_option_if_all_likely_code_pages_decode_it_the_same_way(string encoding, string text) =>
+        Assert.Equal(
+            [$$"""{"a":"{{text}}","b":1}"""],
+            ImportReader.Documents("some.csv", CodePagesEncodingProvider.Instance.GetEncoding(encoding)!.GetBytes($"a;b\n{text};1\n")));
 
     [Theory]
     [InlineData("windows-1252", West, "Peña")]
@@ -76,7 +77,8 @@ public sealed class InputFileTests
     [InlineData("ibm850", West, "Peña")]
     [InlineData("macintosh", West, "Peña")]
     [InlineData("shift_jis", "名前;市\n山田太郎;東京\nタナカ;大阪\n", "名前")]
-    public void The_correct_code_page_is_detected_or_suggested_first(string encoding, string text, string expected)
+    public void The_code_page_of_a_file_is_either_detected_or_is_the_first_suggestion_in_the_error(
+        string encoding, string text, string expected)
     {
         var content = CodePagesEncodingProvider.Instance.GetEncoding(encoding)!.GetBytes(text);
         try

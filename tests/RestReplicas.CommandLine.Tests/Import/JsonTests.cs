@@ -36,7 +36,7 @@ public sealed class JsonTests
     }
 
     [Fact]
-    public void JSON_with_several_arrays_requires_the_records_option()
+    public void Importing_a_JSON_file_with_several_arrays_requires_the_records_option()
     {
         var text = """{"count":1,"items":[{"a":1}],"more":[{"b":2}]}"""u8.ToArray();
         Assert.Contains("--records items", ImportReader.ErrorMessage("x.json", text), StringComparison.Ordinal);
@@ -90,7 +90,7 @@ public sealed class JsonTests
             "m.ndjson", """{"a":{"$date":{"$numberLong":"0"}}}""".Replace("0", milliseconds, StringComparison.Ordinal)));
 
     [Fact]
-    public void Records_keyed_by_id_are_selected_with_the_records_option()
+    public void The_records_option_imports_a_JSON_object_whose_keys_are_the_record_ids()
     {
         var database = """{"people":{"-N1":{"a":1},"-N2":{"a":2}},"orders":{"7":{"b":1}}}"""u8.ToArray();
         Assert.Contains("--records people  has 2", ImportReader.ErrorMessage("x.json", database), StringComparison.Ordinal);
@@ -110,7 +110,7 @@ public sealed class JsonTests
     [InlineData("x.ndjson", "{0}\n{1}\n")]
     [InlineData("x.json", "[{0},{1}]")]
     [InlineData("x.json", "{0} {1}")]
-    public void A_file_is_treated_as_an_export_only_if_no_field_would_be_lost(string name, string format)
+    public void JSON_records_with_fields_besides_id_and_document_are_not_mistaken_for_the_export_format(string name, string format)
     {
         string[] records = ["""{"id":"1","document":{"t":"a"}}""", """{"id":"2","document":{"t":"b"},"tags":["x"]}"""];
         Assert.Equal(records, ImportReader.Documents(name, string.Format(CultureInfo.InvariantCulture, format, records)));
@@ -124,7 +124,7 @@ public sealed class JsonTests
     [InlineData("x.ndjson")]
     [InlineData("x.json")]
     [InlineData("x")]
-    public void An_export_of_one_document_gives_that_document(string name)
+    public void An_export_file_with_a_single_document_is_imported_with_that_documents_id_and_content(string name)
     {
         var export = """{"id":"a","document":{"n":1}}""" + "\n";
         Assert.Equal(["""{"n":1}"""], ImportReader.Documents(name, export));
@@ -150,7 +150,7 @@ public sealed class JsonTests
     }
 
     [Fact]
-    public void A_field_of_words_that_are_unique_across_many_records_is_suggested_as_the_id()
+    public void A_text_field_whose_values_are_unique_across_many_records_is_suggested_as_the_id()
     {
         var suggestion = new IdSuggestion();
         foreach (var word in from a in "abcdefghijk" from b in "abcdefghijk" select $"{a}{b}")
@@ -177,7 +177,7 @@ public sealed class JsonTests
             StringComparison.Ordinal);
 
     [Fact]
-    public void Equal_content_gets_the_same_id_and_duplicates_get_a_numeric_suffix()
+    public void Generated_ids_depend_on_the_content_and_duplicate_records_get_a_numeric_suffix()
     {
         var (first, second) = (new ContentIds(), new ContentIds());
         var id = first.Next("""{"a":1,"b":{"c":"é","d":[]}}"""u8.ToArray());

@@ -61,7 +61,7 @@ public sealed class TableTests
     [InlineData("a,b,a\n1,2,3\n", "2 columns")]
     [InlineData("what,price\nlamp,3\ndesk,4\nTotal,7\n", "--skip 4")]
     [InlineData("what,price\n,EUR\nlamp,3\ndesk,4\n", "--skip 2")]
-    public void An_ambiguous_table_is_refused_with_a_hint_on_how_to_resolve_it(string text, string expected) =>
+    public void A_CSV_file_that_can_be_read_in_several_ways_is_refused_with_a_hint_on_which_option_to_set(string text, string expected) =>
         Assert.Contains(expected, ImportReader.ErrorMessage("some.csv", Encoding.UTF8.GetBytes(text)), StringComparison.Ordinal);
 
     /// <summary>As numbers, they look like prices and counts, whatever the column is called.</summary>
@@ -148,15 +148,15 @@ public sealed class TableTests
         ImportReader.Documents("some.tsv", "x\tn\n" + string.Concat(cells.Split('|').Select(cell => cell + "\ty\n"))));
 
     [Fact]
-    public void A_row_of_group_headings_above_the_column_names_is_skipped() =>
+    public void A_CSV_row_of_group_headings_above_the_column_names_is_skipped() =>
         Assert.Equal(["""{"w":3,"h":4,"net":5,"gross":6}"""], ImportReader.Documents("some.csv", "size,,price,\nw,h,net,gross\n3,4,5,6\n"));
 
     [Fact]
-    public void A_row_without_values_is_skipped() =>
+    public void A_CSV_row_without_values_is_skipped() =>
         Assert.Equal(["""{"a":1,"b":true}""", """{"a":2,"b":false}"""], ImportReader.Documents("some.csv", "a,b\n-,\n1,true\n2,false\n"));
 
     [Fact]
-    public void Backslashes_may_escape_quotes() => Assert.Equal(
+    public void Quotes_in_a_CSV_cell_may_be_escaped_with_backslashes() => Assert.Equal(
         ["""{"a":"<p class=\"x\">1, 2</p>","b":"y"}""", """{"a":"ends with \"","b":"z"}"""],
         ImportReader.Documents("some.csv", """
             a,b
@@ -166,11 +166,11 @@ public sealed class TableTests
             """));
 
     [Fact]
-    public void A_line_may_lack_empty_cells_at_its_end() =>
+    public void A_CSV_row_with_fewer_cells_than_the_header_is_imported_without_those_fields() =>
         Assert.Equal(["""{"a":"x","b":1,"c":"y"}""", """{"a":"z","b":2}"""], ImportReader.Documents("some.csv", "a,b,c\nx,1,y\nz,2\n"));
 
     [Fact]
-    public void Explicit_date_decimal_type_and_missing_options_override_detection()
+    public void Import_options_for_dates_and_decimals_and_types_and_missing_values_override_auto_detection()
     {
         var options = new InputOptions { Dates = DateReader.MonthFirst, Decimal = NumberReader.Comma, Types = new Dictionary<string, ColumnKind> { ["C"] = ColumnKind.Text }, Missing = new HashSet<string> { "-" } };
         Assert.Equal(
@@ -185,7 +185,7 @@ public sealed class TableTests
     [InlineData("Rooms,2024,\nno,no,name\n101,Ja,x\n102,Nein,y\n", 0, 2)]
     [InlineData("101,Ja,\n102,Nein,y\n")]
     [InlineData("101,Ja,x\n102,Nein,y\n")]
-    public void A_table_is_read_without_a_question_when_column_names_and_types_are_given(
+    public void A_CSV_file_without_a_header_is_imported_when_column_names_and_types_are_given(
         string text, long skip = 0, int header = 0) => Assert.Equal(
         [$$"""{"no":101,"balcony":true{{(text.Contains('x', StringComparison.Ordinal) ? ",\"c\":\"x\"" : "")}}}""", """{"no":102,"balcony":false,"c":"y"}"""],
         ImportReader.Documents("some.csv", text, new() { Columns = ["no", "balcony", "c"], Types = new Dictionary<string, ColumnKind> { ["balcony"] = ColumnKind.Boolean }, Skip = skip == 0 ? null : new HashSet<long> { skip }, Header = header == 0 ? null : header }));
@@ -213,7 +213,7 @@ public sealed class TableTests
     }
 
     [Fact]
-    public void Ids_from_a_column_are_escaped_and_an_empty_id_is_a_broken_line()
+    public void Ids_from_a_CSV_column_are_escaped_and_a_row_with_an_empty_id_is_reported_as_broken()
     {
         var entries = ImportReader.Entries("some.csv", "SKU,n\nA/7,1\n_x,2\n,5\n"u8.ToArray(), new() { Id = "sku" });
         Assert.Equal(["A~2F7", "~5Fx"], entries.OfType<InputEntry.Document>().Select(d => d.Id));

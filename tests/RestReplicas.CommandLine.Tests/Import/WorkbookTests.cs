@@ -13,7 +13,7 @@ public sealed class WorkbookTests
     private const string Names = """<row r="1"><c r="A1" t="inlineStr"><is><t>name</t></is></c><c r="B1" t="inlineStr"><is><t>n</t></is></c></row>""";
 
     [Fact]
-    public void Each_cell_keeps_its_type()
+    public void Workbook_cells_are_imported_as_JSON_values_of_the_matching_type()
     {
         using var workbook = new MemoryStream();
         workbook.SaveAs(new[]
@@ -46,7 +46,7 @@ public sealed class WorkbookTests
     [InlineData("<c><f>A1</f><v>0</v></c>", "<c><f>A1</f><v>7</v></c>", "1", "0 7")]
     [InlineData("<c><f>A1</f><v>0</v></c>", "<c><f>A1</f><v>0</v></c>", "0", "0 0")]
     [InlineData("<c><v>0</v></c>", "<c><v>0</v></c>", "1", "0 0")]
-    public void A_workbook_with_uncalculated_formulas_is_refused_unless_they_are_declared_missing(
+    public void A_workbook_with_uncalculated_formulas_is_refused_unless_the_missing_option_omits_them(
         string first, string second, string calculateOnLoad, string? values)
     {
         foreach (var id in new[] { "id", "_id" })
@@ -87,7 +87,7 @@ public sealed class WorkbookTests
             "some.xlsx", Sheet(Names + """<row r="2"><c r="A2" t="str"><v>a</v></c><c r="B2" s="1"><v>45322</v></c></row>""", date1904)));
 
     [Fact]
-    public void Title_rows_total_rows_and_line_numbers_are_handled_as_in_CSV()
+    public void A_title_row_of_a_workbook_is_skipped_and_a_totals_row_needs_the_skip_option_as_in_CSV()
     {
         var rows = """<row r="1"><c r="A1" t="str"><v>Stock of 2024</v></c></row>""" + Names.Replace("1\"", "3\"", StringComparison.Ordinal)
             + string.Concat(new[] { ("lamp", 3), ("desk", 4), ("sofa", 5), ("Total", 12) }.Select((r, i) => $"""<row r="{i + 4}"><c r="A{i + 4}" t="str"><v>{r.Item1}</v></c><c r="B{i + 4}"><v>{r.Item2}</v></c></row>"""));
@@ -171,7 +171,7 @@ public sealed class WorkbookTests
             Sheet(Names + $"""<row r="2"><c r="A2" t="str"><v>a</v></c><c r="B2" s="3"><v>{number}</v></c></row>""", format: format)));
 
     [Fact]
-    public void Columns_are_counted_beyond_Z()
+    public void Excel_column_letters_after_Z_map_to_the_right_column_numbers()
     {
         string[] columns = ["A", "Z", "AA", "AZ", "BA", "ZZ", "AAA"];
         string Row(int row, string mark) => $"""<row r="{row}">{string.Concat(columns.Select(c => $"""<c r="{c}{row}" t="str"><v>{mark}{c}</v></c>"""))}</row>""";
@@ -190,7 +190,7 @@ public sealed class WorkbookTests
         Assert.Equal(["""{"name":"a","n":1}"""], ImportReader.Documents("some.xlsx", Sheet(Names + """<row><c t="inlineStr"><is><r><rPr><b/></rPr><t>a</t></r><rPh sb="0" eb="1"><t>b</t></rPh></is></c><c><v>1</v></c></row>""", sheets: chart, workbook: workbook, target: target)));
 
     [Fact]
-    public void Merged_cells_fill_their_rows_and_hidden_rows_and_columns_are_reported()
+    public void A_merged_cell_gives_its_value_to_each_of_its_rows_and_hidden_rows_and_columns_are_reported()
     {
         const string Hidden = """<cols><col min="1" max="2" hidden="1"/></cols>""";
         var content = Sheet(
@@ -207,7 +207,7 @@ public sealed class WorkbookTests
 
     /// <summary>Whatever is damaged, the answer is documents or a sentence for people.</summary>
     [Fact]
-    public void Damaged_sheets_are_read_or_refused()
+    public void A_randomly_corrupted_sheet_yields_documents_or_a_user_error_but_never_a_crash()
     {
         var seed = int.TryParse(Environment.GetEnvironmentVariable("SEED"), out var given) ? given : 1;
         var random = new Random(seed);

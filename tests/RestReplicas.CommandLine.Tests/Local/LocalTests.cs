@@ -39,7 +39,7 @@ public sealed class LocalTests : FolderTest
     }
 
     [Fact, Trait("Speed", "Slow")]
-    public async Task SIGKILL_leaves_no_replica_process_and_data_persists_until_a_fresh_start()
+    public async Task Killing_the_local_cluster_leaves_no_replica_running_and_keeps_its_data_until_a_fresh_start()
     {
         var mine = Directory.CreateDirectory(Path.Combine(Folder, "n9")).FullName; // named like a replica's, but not one
         await using (var first = Start())
@@ -90,7 +90,7 @@ public sealed class LocalTests : FolderTest
     }
 
     [Fact]
-    public async Task The_local_cluster_ignores_http_proxy_and_stops_cleanly_after_its_replica_has_died()
+    public async Task The_local_cluster_ignores_the_HTTP_proxy_variable_and_stops_cleanly_after_a_replica_has_died()
     {
         using var silentProxy = new TcpListener(IPAddress.Loopback, 0);
         silentProxy.Start();

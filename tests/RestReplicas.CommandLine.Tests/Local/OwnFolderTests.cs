@@ -7,7 +7,7 @@ namespace RestReplicas.CommandLine.Tests.Local;
 public sealed class OwnFolderTests : FolderTest
 {
     [Fact]
-    public void A_fresh_start_removes_all_replicas_of_larger_clusters_and_nothing_else()
+    public void A_fresh_start_deletes_the_data_of_all_replicas_of_an_earlier_larger_cluster_and_no_other_files()
     {
         foreach (var (directory, file) in new[] { ("n1", "lock"), ("n2", "lock"), ("n3", "lock"), ("n4", "lock"), ("n9", "lock"), ("n5", "mine"), ("notes", "lock"), ("n10", "lock"), ("restreplicas-2/n1", "lock") })
         {

@@ -3,7 +3,7 @@ namespace RestReplicas.CommandLine.Tests.Local;
 public sealed class ServiceTests : FolderTest
 {
     [Fact]
-    public async Task Systemd_accepts_the_unit()
+    public async Task Systemd_accepts_the_service_unit_file()
     {
         // It also checks that the program exists, and here it need not be installed.
         var unit = await File.ReadAllTextAsync(Path.Combine(Programs.Repository, "compose", "restreplicas.service"), TestContext.Current.CancellationToken);

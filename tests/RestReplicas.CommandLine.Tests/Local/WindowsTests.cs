@@ -17,7 +17,7 @@ public sealed class WindowsTests
     }
 
     [Fact]
-    public void Commands_for_PowerShell_use_no_alias_and_pass_no_JSON_to_a_program()
+    public void Documented_PowerShell_commands_use_no_aliases_and_pass_no_JSON_arguments_to_programs()
     {
         var shell = ShellSyntax.PowerShell;
         Assert.Equal("curl.exe", shell.Curl);

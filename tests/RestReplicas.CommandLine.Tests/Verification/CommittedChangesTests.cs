@@ -8,7 +8,7 @@ public sealed class CommittedChangesTests
     private const int Seeds = 200;
 
     [Fact]
-    public void Valid_histories_have_no_violations_against_the_committed_changes()
+    public void The_verifier_finds_no_violation_when_all_responses_agree_with_the_committed_changes()
     {
         for (var seed = 0; seed < Seeds; seed++)
         {
@@ -67,7 +67,7 @@ public sealed class CommittedChangesTests
     }
 
     [Fact]
-    public void A_wrongly_declined_write_or_a_wrongly_reported_current_state_is_a_violation()
+    public void A_write_refused_without_cause_or_with_a_wrong_current_state_is_a_violation()
     {
         var put = new Operation { Client = "c", Key = "k", Kind = OperationKind.Put, Value = "a", Sent = TimeSpan.Zero, Ended = TimeSpan.Zero, At = new(1, 1) };
         var declined = put with { Value = "b", IfValue = "x", At = new(1, 2), Outcome = OperationOutcome.Declined, Existed = true, Current = new(1, 1) };
@@ -82,7 +82,7 @@ public sealed class CommittedChangesTests
     }
 
     [Fact]
-    public async Task The_feed_reader_alternates_between_nodes_and_reports_a_change_out_of_order()
+    public async Task The_verifiers_feed_reader_alternates_between_nodes_and_reports_a_change_that_is_out_of_order()
     {
         using var feed = new HttpClient(new Feed("1.5", "1.7", "1.6"));
         var reader = new FeedReader([new("http://n1"), new("http://n2")], "c", feed);
@@ -94,7 +94,7 @@ public sealed class CommittedChangesTests
     }
 
     [Fact]
-    public async Task A_trimmed_change_feed_is_incomplete_but_not_a_violation()
+    public async Task A_trimmed_change_feed_makes_the_verification_incomplete_but_is_not_a_violation()
     {
         using var trimmed = new HttpClient(new Feed());
         var reader = new FeedReader([new("http://n1"), new("http://n2")], "c", trimmed);

@@ -8,7 +8,7 @@ public sealed class NodeContentTests
     [Theory]
     [InlineData(HttpStatusCode.NotFound)]
     [InlineData(HttpStatusCode.Conflict)] // write-lost
-    public async Task A_lost_final_write_is_missing_from_the_node_content_without_being_waited_for(HttpStatusCode told)
+    public async Task The_verifier_does_not_wait_for_a_final_write_that_a_node_reports_as_lost(HttpStatusCode told)
     {
         using var node = new HttpClient(new Losing(told)) { BaseAddress = new("http://n1") };
         var (_, contents) = await NodeContent.OfAll([new("n1", node)], "c");

@@ -8,7 +8,7 @@ public sealed class ReadGuaranteeTests
     private static readonly HashSet<Position> NoneLost = [];
 
     [Fact]
-    public void Valid_histories_violate_no_read_guarantee()
+    public void The_verifier_finds_no_violation_in_reads_that_meet_all_guarantees()
     {
         for (var seed = 0; seed < 200; seed++)
         {
@@ -17,7 +17,7 @@ public sealed class ReadGuaranteeTests
     }
 
     [Fact]
-    public void A_read_that_is_staler_than_its_reported_staleness_is_a_violation()
+    public void A_read_that_is_older_than_the_staleness_it_reports_is_a_violation()
     {
         var write = Put("a", 5, sent: 0, ended: 10);
         var read = Read(at: 4, sent: 30, ended: 31) with { Staleness = Moment(20.5) };

@@ -11,7 +11,7 @@ public sealed class ResponseParserTests
     private static readonly Operation Read = Put with { Kind = OperationKind.Read, Value = null };
 
     [Fact]
-    public async Task A_successful_write_response_is_parsed_into_its_position_and_prior_existence()
+    public async Task The_log_position_and_whether_the_document_existed_are_parsed_from_a_successful_write_response()
     {
         Assert.Equal((OperationOutcome.Done, true, false, new Position(7, 9)), Told(await ResponseParser.OfWrite(Put, Answer(201, tag: "7.9"))));
         Assert.Equal((OperationOutcome.Done, true, true, new Position(7, 9)), Told(await ResponseParser.OfWrite(Put, Answer(200, tag: "7.9"))));
@@ -20,7 +20,7 @@ public sealed class ResponseParserTests
     }
 
     [Fact]
-    public async Task An_unacknowledged_write_response_is_classified_as_Declined_Never_or_Unknown()
+    public async Task A_failed_write_response_is_classified_as_declined_or_never_applied_or_of_unknown_outcome()
     {
         Assert.Equal((OperationOutcome.Declined, false, true, null), Told(await ResponseParser.OfWrite(Put, Answer(412, """{"outcome":"none","current":"7.8"}"""))));
         Assert.Equal((OperationOutcome.Declined, false, false, null), Told(await ResponseParser.OfWrite(Put, Answer(412, """{"outcome":"none"}"""))));

@@ -38,7 +38,7 @@ public sealed partial class VerifyTests(ServedCluster served) : ClusterTest
         await Finds(Tampering.DenyWrites, "certainly did not");
 
     [Fact, Trait("Speed", "Slow")]
-    public async Task A_cluster_without_a_majority_is_not_verified()
+    public async Task Verify_fails_on_a_cluster_without_a_majority()
     {
         var cluster = await StartCluster(new() { Replicas = 2, RedisServers = 0 });
         await (await cluster.Followers())[0].Kill();

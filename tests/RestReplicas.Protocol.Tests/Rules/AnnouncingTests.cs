@@ -4,7 +4,7 @@ namespace RestReplicas.Protocol.Tests.Rules;
 public sealed class AnnouncingTests : ReplicaTestBase
 {
     [Fact]
-    public void A_node_without_a_leader_announces_itself_to_one_voter_after_another_every_one_to_two_seconds()
+    public void A_node_without_a_leader_announces_itself_to_the_voters_in_turn_every_one_to_two_seconds()
     {
         Driver = new(with: o => o with { Name = Peers.Name(4), Address = Address });
         Assert.Empty(Driver.TickFor(990).OfType<Send>());
@@ -89,7 +89,7 @@ public sealed class AnnouncingTests : ReplicaTestBase
     [Theory]
     [InlineData(2)] // the answering node itself: it knows now
     [InlineData(1)] // this node, as far as that one knows
-    public void A_node_sends_no_further_announcement_if_the_response_names_the_responder_or_itself_as_leader(int leader)
+    public void A_node_does_not_announce_itself_again_if_the_response_names_the_responder_or_the_node_as_leader(int leader)
     {
         Announce();
         Assert.Empty(Driver.Respond(Driver.LastSent(2), NamesLeader(2, leader)));
@@ -123,7 +123,7 @@ public sealed class AnnouncingTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_leader_does_not_replicate_to_a_node_that_announces_itself_under_the_leaders_name()
+    public void A_leader_ignores_an_announcement_from_another_node_that_uses_the_leaders_own_name()
     {
         Driver.ElectAndServe();
         Driver.Receive(Peers.Announce(1, disk: 11));

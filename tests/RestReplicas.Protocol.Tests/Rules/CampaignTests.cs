@@ -123,7 +123,7 @@ public sealed class CampaignTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_candidate_refused_because_voters_hear_a_leader_retries_once_their_election_timeouts_can_expire()
+    public void A_candidate_refused_because_voters_still_have_a_leader_retries_after_their_election_timeout()
     {
         Driver.StartCampaign();
         Driver.Respond(Driver.LastSent(2), Peers.Refuse(2, Driver.LastSent(2), VoteRefusal.HeardLeader, silence: 700));
@@ -153,7 +153,7 @@ public sealed class CampaignTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_heartbeat_resets_a_refused_candidates_backoff_to_the_election_timeout()
+    public void A_leaders_heartbeat_resets_the_campaign_backoff_of_a_refused_candidate()
     {
         Driver.StartCampaign();
         Driver.BothRefuse(VoteRefusal.HeardLeader, silence: 9000);
@@ -163,7 +163,7 @@ public sealed class CampaignTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_voter_that_is_told_of_its_removal_does_not_campaign_until_it_hears_a_leader_again()
+    public void A_voter_that_learns_of_its_removal_does_not_campaign_until_a_leader_contacts_it_again()
     {
         Driver.StartCampaign();
         var omitted = Peers.Refuse(2, Driver.LastSent(2), VoteRefusal.LogBehind) with { OmitsCandidate = true };
@@ -208,7 +208,7 @@ public sealed class CampaignTests : ReplicaTestBase
 
     /// <summary>On a starved machine all takes longer; where answers come, the limit is what it was.</summary>
     [Fact]
-    public void The_campaign_timeout_doubles_after_each_unanswered_campaign_until_a_leader_is_heard()
+    public void The_campaign_timeout_doubles_after_each_unanswered_campaign_until_the_node_finds_a_leader()
     {
         foreach (var length in new[] { 1000, 2000, 4000, 8000, 8000 })
         {
@@ -222,7 +222,7 @@ public sealed class CampaignTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_candidate_asks_a_silent_voter_again_and_still_counts_its_response_to_the_first_request()
+    public void A_candidate_repeats_a_vote_request_and_still_accepts_a_late_response_to_the_first_request()
     {
         Driver = new(terms: [1], voters: 5);
         Driver.StartCampaign();

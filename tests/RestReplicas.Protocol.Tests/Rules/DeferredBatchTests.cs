@@ -77,7 +77,7 @@ public sealed class DeferredBatchTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_leader_of_five_sends_a_new_entry_immediately_to_only_the_two_fastest_followers()
+    public void A_leader_of_five_voters_sends_a_new_entry_immediately_to_only_the_two_fastest_followers()
     {
         BecomeLeader(first: 5, voters: 5);
         Assert.Equal([Peers.Name(2), Peers.Name(5)], Write());

@@ -6,7 +6,7 @@ public sealed class DigestMismatchTests : ReplicaTestBase
     private static readonly Digest LeaderDigest = new(1, 7);
 
     [Fact]
-    public void A_digest_mismatch_is_cleared_when_the_follower_restarts_and_reports_the_leaders_digest()
+    public void A_digest_mismatch_is_cleared_when_the_restarted_follower_reports_the_same_digest_as_the_leader()
     {
         Driver.Elect();
         Driver.Commit();

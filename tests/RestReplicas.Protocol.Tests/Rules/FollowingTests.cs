@@ -24,7 +24,7 @@ public sealed class FollowingTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_heartbeat_response_acknowledges_no_entry_beyond_the_heartbeats_previous_index()
+    public void A_follower_acknowledges_only_entries_up_to_the_previous_index_named_in_the_heartbeat()
     {
         Driver = new(terms: [1, 1, 1]);
         Assert.Equal((true, Peers.At(1, 2)), Acknowledged(Driver.Receive(Peers.Heartbeat(2, 1, Peers.At(1, 2)))));
@@ -149,7 +149,7 @@ public sealed class FollowingTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_follower_commits_no_further_than_the_last_index_that_the_append_verified()
+    public void A_follower_does_not_commit_beyond_the_last_entry_known_to_match_the_leaders_log()
     {
         Driver = new(terms: [1, 1, 1, 1]);
         Driver.Receive(Peers.Heartbeat(2, 1, Peers.At(1, 2), commit: 4));

@@ -19,7 +19,7 @@ public sealed class FullDiskTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_leader_low_on_disk_space_accepts_proposals_again_when_the_other_voters_are_low_too()
+    public void A_leader_low_on_disk_space_accepts_writes_again_when_the_other_voters_are_also_low_on_space()
     {
         Driver.ElectAndServe();
         Driver.RunFor(500);
@@ -45,7 +45,7 @@ public sealed class FullDiskTests : ReplicaTestBase
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_leader_with_a_full_disk_sends_a_transfer_request_and_steps_down(bool serves)
+    public void A_leader_with_a_full_disk_asks_another_voter_to_take_over_and_steps_down(bool serves)
     {
         Driver.Elect();
         Driver.Commit();
@@ -74,7 +74,7 @@ public sealed class FullDiskTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_follower_with_a_full_disk_and_unsaved_entries_saves_its_term_once_after_losing_its_leader()
+    public void A_follower_with_a_full_disk_tries_to_save_its_term_only_once_after_losing_its_leader()
     {
         Driver.Receive(Peers.Append(2, 1, Peers.At(1, 1), [1]));
         Driver.Step(new OutOfSpace(true));

@@ -7,7 +7,7 @@ public sealed class IdleHeartbeatTests : ReplicaTestBase
     private int _passed;
 
     [Fact]
-    public void An_idle_leader_doubles_its_heartbeat_interval_and_marks_the_heartbeats_as_quiet()
+    public void An_idle_leader_doubles_its_heartbeat_interval_and_tells_its_followers_so()
     {
         Driver.ElectAndServe();
         TickFor(5000);
@@ -54,7 +54,7 @@ public sealed class IdleHeartbeatTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_follower_waits_twice_as_long_before_probing_the_leader_after_a_quiet_heartbeat()
+    public void A_follower_waits_twice_as_long_before_probing_a_leader_that_has_said_it_is_idle()
     {
         Driver.Receive(Peers.Heartbeat(2, term: 1));
         Assert.Equal(250, Driver.TickUntil<Probe>());

@@ -23,7 +23,7 @@ public sealed class LeaseTakeoverTests : ReplicaTestBase
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_campaign_ends_if_replacing_the_lease_fails_or_has_an_unknown_outcome(bool unknown)
+    public void A_campaign_ends_if_taking_over_the_old_leaders_lease_fails_or_has_an_unknown_outcome(bool unknown)
     {
         LoseLeader();
         Driver.Grant(2);
@@ -42,7 +42,7 @@ public sealed class LeaseTakeoverTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_node_releases_a_replaced_lease_that_is_granted_after_its_campaign_ended()
+    public void A_candidate_releases_a_lease_that_it_took_over_after_its_campaign_had_already_ended()
     {
         LoseLeader();
         Driver.Grant(2);
@@ -92,7 +92,7 @@ public sealed class LeaseTakeoverTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_follower_probes_the_leader_when_its_connection_closes_and_seeks_the_lease_if_the_probe_is_refused()
+    public void A_follower_tries_to_acquire_the_lease_when_the_leader_disconnects_and_refuses_a_new_connection()
     {
         Driver.ReceiveHeartbeat();
         Driver.AdvanceClock(20);
@@ -112,7 +112,7 @@ public sealed class LeaseTakeoverTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_voter_ends_its_backoff_when_a_candidate_with_an_older_log_requests_a_pre_vote()
+    public void A_voter_stops_delaying_its_campaign_when_a_candidate_with_an_older_log_requests_a_pre_vote()
     {
         Driver = new(terms: [1, 1]);
         Driver.StartCampaign();
@@ -123,7 +123,7 @@ public sealed class LeaseTakeoverTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_follower_ignores_a_closed_connection_if_the_leader_is_heard_again_or_the_peer_is_not_the_leader()
+    public void A_closed_connection_triggers_no_probe_if_the_peer_is_not_the_leader_or_the_leader_is_heard_again()
     {
         Driver.ReceiveHeartbeat();
         Assert.Empty(Driver.Step(new ConnectionEnded(Peers.Name(3))));
@@ -135,7 +135,7 @@ public sealed class LeaseTakeoverTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_follower_ignores_a_refused_probe_if_it_has_heard_the_leader_since()
+    public void A_follower_ignores_a_failed_probe_of_the_leader_if_a_newer_message_from_the_leader_has_arrived()
     {
         Driver.ReceiveHeartbeat();
         Driver.TickFor(250);

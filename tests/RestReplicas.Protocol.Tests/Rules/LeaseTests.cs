@@ -32,7 +32,7 @@ public sealed class LeaseTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_voter_releases_a_lease_that_is_granted_after_it_heard_a_leader()
+    public void A_voter_releases_a_lease_that_is_granted_after_the_voter_has_found_a_leader()
     {
         Driver.Tick();
         Driver.ReceiveHeartbeat();
@@ -64,7 +64,7 @@ public sealed class LeaseTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_leader_that_loses_its_lease_keeps_serving_in_failsafe_state_and_reacquires_the_lease()
+    public void A_leader_that_loses_its_lease_keeps_serving_and_reacquires_the_lease()
     {
         Driver.ElectAndServe();
         Driver.TickUntil<LeaseCall.Renew>();

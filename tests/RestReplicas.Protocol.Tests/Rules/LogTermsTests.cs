@@ -53,14 +53,14 @@ public sealed class LogTermsTests
     [InlineData(4, 9, 4, 5)] // beyond the end
     [InlineData(9, 2, 1, 2)] // the index limits too
     [InlineData(0, 5, 0, 0)]
-    public void LastAtOrBelow_returns_the_last_position_within_both_the_given_term_and_the_given_index(
+    public void LastAtOrBelow_returns_the_last_log_position_that_exceeds_neither_the_given_term_nor_the_index(
         long term, long index, long sharedTerm, long sharedIndex)
     {
         Assert.Equal(Peers.At(sharedTerm, sharedIndex), Peers.Log(1, 1, 1, 4, 4).LastAtOrBelow(Peers.At(term, index)));
     }
 
     [Fact]
-    public void Mismatch_hints_find_a_common_position_of_two_logs_in_at_most_one_round_per_term()
+    public void Leader_and_follower_find_where_their_logs_match_in_at_most_one_round_trip_per_term()
     {
         // Leader and follower exchange "you may share this with me" until they do: in as many rounds as they differ in terms.
         var random = new Random(5);

@@ -38,7 +38,7 @@ public sealed class ReadingTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_leader_of_three_confirms_a_read_by_asking_only_the_voter_that_responded_last()
+    public void A_leader_of_three_voters_confirms_a_read_by_asking_only_the_voter_that_responded_last()
     {
         Driver.ElectAndServe();
         Driver.AdvanceClock(5);
@@ -84,7 +84,7 @@ public sealed class ReadingTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_leader_of_three_answers_a_voters_ReadIndex_request_without_a_heartbeat_round()
+    public void A_leader_of_three_voters_answers_a_voters_ReadIndex_request_without_a_heartbeat_round()
     {
         Driver.ElectAndServe();
         Assert.Equal(2, Assert.IsType<ReadIndexResponse>(Driver.Receive(new ReadIndexRequest(Peers.Header(3, 2)))).Index);
@@ -107,7 +107,7 @@ public sealed class ReadingTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_leader_of_five_needs_a_heartbeat_round_to_answer_a_voters_ReadIndex_request()
+    public void A_leader_of_five_voters_needs_a_heartbeat_round_to_answer_a_voters_ReadIndex_request()
     {
         Driver = new(terms: [1], voters: 5);
         Driver.ElectAndServe();
@@ -160,7 +160,7 @@ public sealed class ReadingTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_follower_answers_a_ReadIndex_request_without_an_index()
+    public void A_follower_that_receives_a_ReadIndex_request_returns_no_read_index()
     {
         Driver.ReceiveHeartbeat();
         Assert.Null(Assert.IsType<ReadIndexResponse>(Driver.Receive(new ReadIndexRequest(Peers.Header(3, 1)))).Index);

@@ -27,7 +27,7 @@ public sealed class ReplicatingTests : ReplicaTestBase
     }
 
     [Fact]
-    public void An_entry_saved_by_both_followers_commits_but_the_leader_applies_it_only_after_its_own_save()
+    public void A_leader_applies_an_entry_committed_by_both_followers_only_after_saving_the_entry_itself()
     {
         Driver.Propose();
         Driver.AckLastBatches();
@@ -54,7 +54,7 @@ public sealed class ReplicatingTests : ReplicaTestBase
     }
 
     [Fact]
-    public void Acknowledgements_from_disk_ids_that_are_not_in_the_configuration_do_not_commit_an_entry()
+    public void Acknowledgements_from_nodes_with_unknown_disk_ids_do_not_commit_an_entry()
     {
         Driver.Propose();
         Driver.Save();
@@ -134,7 +134,7 @@ public sealed class ReplicatingTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_heartbeats_previous_position_is_zero_until_the_follower_acknowledges_an_entry_in_this_term()
+    public void Heartbeats_name_previous_position_zero_until_the_follower_acknowledges_an_entry_in_this_term()
     {
         Driver = new(terms: [1, 1]);
         Driver.Elect();

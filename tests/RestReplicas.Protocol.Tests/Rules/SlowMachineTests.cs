@@ -31,7 +31,7 @@ public sealed class SlowMachineTests : ReplicaTestBase
     [InlineData(-1, "full old", 0)]
     [InlineData(-1, "back back", 2)]
     [InlineData(-1, "old old", 2)]
-    public void A_slow_or_full_leader_transfers_leadership_only_if_another_voter_would_serve_writes_much_better(
+    public void A_leader_that_is_slow_or_low_on_disk_space_hands_over_only_to_a_much_healthier_voter(
         int own, string machines, int successor)
     {
         var others = machines.Split(' ');
@@ -107,7 +107,7 @@ public sealed class SlowMachineTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_slow_leader_that_transferred_leadership_is_deprioritized_for_10_minutes_and_next_time_for_20()
+    public void A_slow_leader_that_handed_over_is_avoided_as_leader_for_10_minutes_and_the_next_time_for_20()
     {
         List<int> minutes = [];
         for (var time = 0; time < 2; time++)
@@ -164,7 +164,7 @@ public sealed class SlowMachineTests : ReplicaTestBase
     [Theory]
     [InlineData("300")]
     [InlineData("full")]
-    public void A_leadership_transfer_prefers_a_formerly_slow_voter_to_a_currently_slow_or_full_voter(string degraded)
+    public void A_leader_prefers_a_formerly_slow_successor_to_a_successor_that_is_now_slow_or_out_of_disk_space(string degraded)
     {
         SetMachine(2, degraded);
         SetMachine(3, "back");

@@ -13,7 +13,7 @@ public sealed class SlowNetworkTests : ReplicaTestBase
     [InlineData(false, 0, -1)]
     [InlineData(true, 300, 300, 300, 0)]
     [InlineData(false, 300, 300, 0, 0)]
-    public void The_network_is_slow_if_no_majority_replies_quickly(bool isSlow, params int[] roundTrips)
+    public void A_leader_reports_a_slow_network_if_no_majority_replies_quickly(bool isSlow, params int[] roundTrips)
     {
         BecomeLeader(roundTrips);
 
@@ -23,7 +23,7 @@ public sealed class SlowNetworkTests : ReplicaTestBase
     }
 
     [Fact]
-    public void The_network_counts_as_slow_after_ten_seconds_and_until_it_is_quick_again()
+    public void A_slow_network_is_reported_after_ten_seconds_and_cleared_when_replies_are_quick_again()
     {
         BecomeLeader(300, 300);
         Driver.RunFor(9000);

@@ -6,14 +6,14 @@ public sealed class StalenessTests : ReplicaTestBase
     private const ulong OwnNonce = 77;
 
     [Fact]
-    public void A_followers_staleness_is_unknown_until_the_leader_echoes_its_clock_stamp()
+    public void A_followers_staleness_is_unknown_until_the_leader_echoes_a_clock_reading_of_that_follower()
     {
         Driver.ReceiveHeartbeat();
         Assert.Null(Driver.View.Freshness);
     }
 
     [Fact]
-    public void A_followers_staleness_is_the_age_of_its_echoed_clock_stamp_plus_the_leaders_quorum_age()
+    public void A_followers_staleness_is_the_age_of_its_echoed_clock_reading_plus_the_leaders_own_staleness()
     {
         Driver = new(terms: [1], applied: 1);
         var stamp = CurrentStamp();
@@ -24,7 +24,7 @@ public sealed class StalenessTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_heartbeat_bounds_staleness_only_after_its_commit_index_is_applied()
+    public void A_heartbeat_lowers_a_followers_staleness_only_after_the_follower_has_applied_its_commit_index()
     {
         Driver = new(terms: [1, 1], applied: 1);
         Driver.Receive(Peers.Heartbeat(2, 1, Peers.At(1, 2), commit: 2, echo: new(CurrentStamp(), TimeSpan.Zero)));
@@ -42,7 +42,7 @@ public sealed class StalenessTests : ReplicaTestBase
     }
 
     [Fact]
-    public void An_echoed_clock_stamp_of_another_process_gives_no_staleness_bound()
+    public void A_follower_ignores_an_echoed_clock_reading_from_another_process_when_computing_staleness()
     {
         Driver = new(terms: [1], applied: 1);
         Driver.Receive(Peers.Heartbeat(2, 1, Peers.At(1, 1), commit: 1, echo: new(new(OwnNonce + 1, Driver.Now), TimeSpan.Zero)));
@@ -50,7 +50,7 @@ public sealed class StalenessTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_delayed_heartbeat_does_not_replace_a_tighter_staleness_bound()
+    public void A_delayed_heartbeat_does_not_increase_a_followers_staleness()
     {
         Driver = new(terms: [1], applied: 1);
         var early = CurrentStamp();
@@ -124,7 +124,7 @@ public sealed class StalenessTests : ReplicaTestBase
     }
 
     [Fact]
-    public void An_append_echoes_the_followers_latest_clock_stamp_with_the_leaders_current_quorum_age()
+    public void An_append_carries_the_followers_latest_clock_reading_and_the_time_since_the_leader_had_a_quorum()
     {
         Driver.ElectAndServe();
         Driver.TickUntil<Send>();

@@ -17,7 +17,7 @@ public sealed class StayingLeaderTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_leader_of_three_keeps_serving_while_one_follower_responds()
+    public void A_leader_of_three_voters_keeps_serving_while_one_follower_responds()
     {
         for (var i = 0; i < 50; i++)
         {
@@ -59,7 +59,7 @@ public sealed class StayingLeaderTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_leader_steps_down_if_only_disk_ids_that_are_not_in_the_configuration_respond()
+    public void A_leader_steps_down_if_it_gets_responses_only_from_nodes_with_unknown_disk_ids()
     {
         for (var i = 0; i < 8; i++)
         {
@@ -121,7 +121,7 @@ public sealed class StayingLeaderTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_leader_resuming_from_a_long_pause_answers_a_ReadIndex_request_without_an_index()
+    public void A_leader_resuming_from_a_long_pause_returns_no_read_index_to_a_follower()
     {
         Driver.AdvanceClock(5000);
         Assert.Null(Assert.IsType<ReadIndexResponse>(Driver.Receive(new ReadIndexRequest(Peers.Header(2, 2)))).Index);
@@ -156,7 +156,7 @@ public sealed class StayingLeaderTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_leader_whose_save_hangs_sends_a_transfer_request_to_the_most_caught_up_voter_and_steps_down()
+    public void A_leader_whose_save_hangs_asks_the_most_caught_up_voter_to_take_over_and_steps_down()
     {
         Driver.Propose();
         Driver.Ack(3, Driver.LastBatch(3));

@@ -29,7 +29,7 @@ public sealed class TimestampTests : ReplicaTestBase
     [Theory]
     [InlineData(-40, 0)] // the replies were under way for that long
     [InlineData(-60, -60)] // they cannot have been
-    public void A_reported_clock_that_lags_by_less_than_the_round_trip_does_not_lower_entry_timestamps(long error, long expected)
+    public void A_voters_clock_that_lags_by_less_than_one_round_trip_does_not_lower_entry_timestamps(long error, long expected)
     {
         BecomeLeader(0, 0);
         Driver.Propose();
@@ -63,7 +63,7 @@ public sealed class TimestampTests : ReplicaTestBase
     }
 
     [Fact]
-    public void Timestamps_advance_2_percent_slower_after_clocks_are_set_back_until_the_clocks_catch_up()
+    public void After_clocks_are_set_back_entry_timestamps_run_2_percent_slow_until_the_clocks_catch_up()
     {
         BecomeLeader(0, 0);
         var first = NextTimestamp();
@@ -82,7 +82,7 @@ public sealed class TimestampTests : ReplicaTestBase
     }
 
     [Fact]
-    public void Log_time_equals_the_wall_clock_after_all_clocks_are_set_forward()
+    public void Entry_timestamps_follow_the_wall_clock_after_all_clocks_are_set_forward()
     {
         BecomeLeader(0, 0);
         Driver.Propose();
@@ -107,7 +107,7 @@ public sealed class TimestampTests : ReplicaTestBase
     }
 
     [Fact]
-    public void Clocks_of_nodes_whose_disk_ids_are_not_in_the_configuration_do_not_affect_entry_timestamps()
+    public void Clocks_of_nodes_with_unknown_disk_ids_do_not_affect_entry_timestamps()
     {
         BecomeLeader(0, 0);
         foreach (var follower in (int[])[2, 3])

@@ -124,7 +124,7 @@ public sealed class TransferTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_transfer_request_with_the_wrong_sender_last_position_or_process_nonce_is_rejected()
+    public void A_transfer_request_is_rejected_if_its_sender_or_log_position_or_process_nonce_is_wrong()
     {
         Driver.ReceiveHeartbeat(token: "t9");
         AssertRejected(NewTransferRequest() with { Header = Peers.Header(3, 1) });
@@ -146,7 +146,7 @@ public sealed class TransferTests : ReplicaTestBase
     [Theory]
     [InlineData(new long[] { 1 }, null)]
     [InlineData(new long[] { 1, 1 }, VoteRefusal.LogBehind)]
-    public void A_voter_that_hears_a_leader_still_votes_for_a_transfer_target_unless_the_targets_log_is_behind(
+    public void A_voter_with_a_live_leader_still_votes_for_a_transfer_target_whose_log_is_up_to_date(
         long[] ownLog, VoteRefusal? refusal)
     {
         Driver = new(terms: ownLog);
@@ -156,7 +156,7 @@ public sealed class TransferTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_leader_elected_by_transfer_replaces_the_previous_leaders_lease_before_it_expires()
+    public void A_leader_elected_by_transfer_takes_over_the_previous_leaders_lease_without_waiting_for_expiry()
     {
         Driver.ReceiveHeartbeat(token: "t9");
         Driver.Receive(NewTransferRequest());

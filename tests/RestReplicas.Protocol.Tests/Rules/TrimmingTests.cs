@@ -18,7 +18,7 @@ public sealed class TrimmingTests : ReplicaTestBase
 
     /// <summary>Else a node that comes back while clients write would need one snapshot after another.</summary>
     [Fact]
-    public void A_leader_does_not_trim_entries_after_a_snapshot_that_a_follower_still_needs()
+    public void A_leader_keeps_the_log_entries_that_a_follower_needs_after_installing_a_snapshot()
     {
         Driver.ElectAndServe();
         Driver.AdvanceClock(25);

@@ -88,7 +88,7 @@ public sealed class VoteTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_voter_that_hears_a_leader_refuses_pre_votes_and_reports_its_remaining_election_timeout()
+    public void A_voter_with_a_live_leader_refuses_pre_votes_and_reports_its_remaining_election_timeout()
     {
         Driver.ReceiveHeartbeat();
         Driver.AdvanceClock(50);
@@ -101,7 +101,7 @@ public sealed class VoteTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_voter_that_hears_a_leader_refuses_a_vote_request_without_raising_its_term()
+    public void A_voter_with_a_live_leader_refuses_a_vote_request_without_raising_its_term()
     {
         Driver.ReceiveHeartbeat();
         Assert.Equal(VoteRefusal.HeardLeader, Vote(Driver.Receive(Peers.RequestVote(3, term: 9, last: Peers.At(1, 9)))).Refusal);
@@ -137,7 +137,7 @@ public sealed class VoteTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_voter_grants_a_vote_to_a_candidate_that_is_not_in_the_voters_configuration()
+    public void A_voter_grants_its_vote_even_to_a_candidate_missing_from_its_own_configuration()
     {
         Assert.Null(Vote(Driver.ReceiveAndSave(Peers.RequestVote(9, term: 2, last: Peers.At(1, 1)))).Refusal);
     }
@@ -147,7 +147,7 @@ public sealed class VoteTests : ReplicaTestBase
     [InlineData(9, 0, 2, true)]
     [InlineData(9, 1, 2, false)] // it has that configuration itself
     [InlineData(9, 0, 0, false)] // not committed
-    public void A_vote_refusal_tells_an_outdated_candidate_whether_a_committed_configuration_excludes_it(
+    public void A_vote_refusal_tells_an_outdated_candidate_whether_it_has_been_removed_from_the_cluster(
         int from, long last, long applied, bool omits)
     {
         Driver = new(terms: [1, 2], applied: applied);

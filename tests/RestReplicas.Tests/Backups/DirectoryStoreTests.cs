@@ -160,7 +160,7 @@ public sealed class DirectoryStoreTests : BackupTest
     [Theory]
     [InlineData("log/shop/a")]
     [InlineData("records/shop")]
-    public async Task Old_unfinished_small_files_are_removed(string folder)
+    public async Task Old_partial_files_of_interrupted_small_writes_are_removed_from_the_backup_directory(string folder)
     {
         var path = Directory.CreateDirectory(Path.Combine(Folder, folder)).FullName;
         File.SetLastWriteTimeUtc(Write($"{folder}/left.part", ""), DateTime.UtcNow.AddDays(-2));
@@ -173,7 +173,7 @@ public sealed class DirectoryStoreTests : BackupTest
     }
 
     [Fact]
-    public async Task A_full_disk_is_reported_as_full_and_keeps_nothing_of_a_small_file()
+    public async Task Writing_a_small_file_to_a_full_backup_directory_reports_a_full_disk_and_leaves_no_partial_file()
     {
         using var disk = SmallDisk.TryMount(megabytes: 1);
         Needs.Root(disk is not null, "mount a file system");

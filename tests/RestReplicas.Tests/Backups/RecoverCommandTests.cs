@@ -9,7 +9,7 @@ public sealed class RecoverCommandTests() : RestoreTest(ceph: null!)
     private static string[] Server => [Programs.DotNet, typeof(Program).Assembly.Location];
 
     [Fact]
-    public async Task The_time_or_position_of_a_mistake_restores_the_state_that_at_reads()
+    public async Task Recovering_to_the_time_or_position_of_a_deletion_restores_the_documents_from_just_before_it()
     {
         var settings = Settings();
         string time;
@@ -33,7 +33,7 @@ public sealed class RecoverCommandTests() : RestoreTest(ceph: null!)
     }
 
     [Fact]
-    public async Task Force_takes_a_changed_document_only_if_no_intact_backup_is_left_and_then_names_it()
+    public async Task Recover_with_force_uses_a_corrupted_backup_only_if_none_is_intact_and_names_the_damaged_document()
     {
         (string Key, string Value)[] settings = [Settings()[0], ("Backups:LogEvery", "00:00:00.2"), ("Backups:Every", "00:00:01")];
         await using (var node = await WebNode.StartAlone(Folder, [.. settings, ("Backups:Keep", "1000")]))
@@ -58,7 +58,7 @@ public sealed class RecoverCommandTests() : RestoreTest(ceph: null!)
     }
 
     [Fact]
-    public async Task A_drill_needs_no_force_beside_a_running_voter_and_prints_the_command_that_serves_it()
+    public async Task A_test_restore_under_another_cluster_name_needs_no_force_and_prints_the_command_to_start_its_node()
     {
         var settings = Settings();
         await using var real = await WebNode.StartAlone(Folder, settings);
@@ -97,7 +97,7 @@ public sealed class RecoverCommandTests() : RestoreTest(ceph: null!)
     [InlineData(Posix.SigInt)]
     [InlineData(Posix.SigHup)]
     [InlineData(Posix.SigKill)]
-    public async Task After_an_interruption_no_node_starts_and_the_same_command_restores_everything(int signal)
+    public async Task An_interrupted_recover_leaves_no_startable_node_and_rerunning_it_restores_everything(int signal)
     {
         var settings = await LocationWithLog();
         var log = LastLogFile(settings);
@@ -126,7 +126,7 @@ public sealed class RecoverCommandTests() : RestoreTest(ceph: null!)
     }
 
     [Fact]
-    public async Task Neither_a_refused_nor_a_complete_restore_removes_files_that_it_did_not_create()
+    public async Task Recover_never_deletes_files_that_were_already_in_the_data_directory()
     {
         var settings = await LocationWithLog();
         var data = NewFolder("data");
@@ -142,7 +142,7 @@ public sealed class RecoverCommandTests() : RestoreTest(ceph: null!)
     }
 
     [Fact]
-    public async Task An_older_copy_of_the_location_exits_with_3_if_the_configured_location_has_later_writes()
+    public async Task Recover_from_an_outdated_copy_of_the_backups_exits_with_3_if_the_original_has_later_writes()
     {
         var settings = await LocationWithLog();
         var copy = Path.Combine(Folder, "copy");
@@ -156,7 +156,7 @@ public sealed class RecoverCommandTests() : RestoreTest(ceph: null!)
     }
 
     [Fact]
-    public async Task Backups_lists_each_cluster_with_its_backups_and_restorable_times_without_a_key()
+    public async Task The_backups_command_lists_each_clusters_backups_and_restorable_times_without_the_encryption_key()
     {
         var settings = await LocationWithLog();
         var restored = await Recover(settings);

@@ -28,7 +28,7 @@ public sealed class RestoreAccidentTests(CephServer ceph) : RestoreTest(ceph)
     }
 
     [Fact]
-    public async Task A_restored_copy_neither_deletes_the_backups_of_its_idle_original_nor_replaces_it()
+    public async Task A_restored_copy_of_a_cluster_does_not_delete_or_supersede_the_backups_of_the_original_cluster()
     {
         (string Key, string Value)[] settings = [.. Settings(), ("Backups:Every", "00:00:01"), ("Backups:Keep", "1")];
         string real;
@@ -156,7 +156,7 @@ public sealed class RestoreAccidentTests(CephServer ceph) : RestoreTest(ceph)
     }
 
     [Fact]
-    public async Task A_node_joining_a_restored_cluster_records_the_clusters_origin_in_its_own_backup_location()
+    public async Task A_node_joining_a_restored_cluster_writes_to_its_backup_location_which_cluster_was_restored()
     {
         var settings = Settings();
         await using (var node = await WebNode.StartAlone(Folder, settings))

@@ -11,7 +11,7 @@ public sealed class RestoreDiskTests() : RestoreTest(ceph: null!)
     private string Disk => Path.Combine(Folder, "n1");
 
     [Fact]
-    public async Task After_a_disk_was_put_back_the_node_warns_and_restores_exit_with_3_until_the_command_in_the_warning_has_run()
+    public async Task A_node_rolled_back_to_an_old_disk_copy_warns_and_restores_are_incomplete_until_recover_is_run()
     {
         var settings = Settings();
         await Run(Folder, settings, "base");
@@ -45,7 +45,7 @@ public sealed class RestoreDiskTests() : RestoreTest(ceph: null!)
     }
 
     [Fact]
-    public async Task All_nodes_of_a_cluster_with_two_histories_name_the_leader()
+    public async Task After_a_disk_rollback_every_node_warns_that_recover_must_be_run_on_the_leader()
     {
         var settings = Settings();
         await using var cluster = await WebCluster.Start(3, [.. WebCluster.LongTimeouts, .. settings]);
@@ -67,7 +67,7 @@ public sealed class RestoreDiskTests() : RestoreTest(ceph: null!)
     }
 
     [Fact]
-    public async Task A_disk_that_has_lost_only_its_file_current_is_refused_and_keeps_its_data()
+    public async Task Recover_refuses_a_data_directory_without_its_pointer_file_and_keeps_the_data()
     {
         await Run(Folder, Settings(), "kept");
         var current = Path.Combine(Disk, "current");
@@ -86,7 +86,7 @@ public sealed class RestoreDiskTests() : RestoreTest(ceph: null!)
     }
 
     [Fact]
-    public async Task A_disk_whose_node_restarted_empty_is_refused_and_stays_as_it_is()
+    public async Task Recover_refuses_a_data_directory_without_cluster_data_and_leaves_it_unchanged()
     {
         await (await WebNode.Start("n1", Folder, WebNode.Voters(3))).DisposeAsync();
 
@@ -98,7 +98,7 @@ public sealed class RestoreDiskTests() : RestoreTest(ceph: null!)
     }
 
     [Fact]
-    public async Task A_disk_of_a_replaced_cluster_is_refused_with_the_command_for_the_successor_and_line_overrides_that()
+    public async Task Recover_refuses_the_disk_of_a_replaced_cluster_unless_its_cluster_id_is_given()
     {
         var settings = Settings();
         var old = await Run(Folder, settings, "old");
@@ -115,7 +115,7 @@ public sealed class RestoreDiskTests() : RestoreTest(ceph: null!)
     }
 
     [Fact]
-    public async Task A_disk_that_has_yielded_to_a_restored_cluster_is_refused_without_a_backup_location()
+    public async Task Recover_refuses_a_disk_marked_as_replaced_by_a_restored_cluster_even_without_a_backup_location()
     {
         var id = new ClusterId(Guid.Parse(await Run(Folder, Settings(), "old")));
         var successor = new ClusterId(Guid.NewGuid());
@@ -127,7 +127,7 @@ public sealed class RestoreDiskTests() : RestoreTest(ceph: null!)
     }
 
     [Fact]
-    public async Task A_disk_that_is_behind_the_archive_exits_with_3_and_the_printed_command_restores_the_later_writes()
+    public async Task Recovering_a_disk_older_than_the_backups_exits_with_3_and_prints_a_command_for_the_later_writes()
     {
         var settings = Settings();
         await Run(Folder, settings, "early");
@@ -148,7 +148,7 @@ public sealed class RestoreDiskTests() : RestoreTest(ceph: null!)
     }
 
     [Fact]
-    public async Task An_unreachable_location_is_named_and_does_not_block_the_recovery_of_a_disk()
+    public async Task Recovering_a_disk_succeeds_with_a_warning_if_the_backup_location_is_unreachable()
     {
         var settings = Settings();
         await Run(Folder, settings, "kept");
@@ -161,7 +161,7 @@ public sealed class RestoreDiskTests() : RestoreTest(ceph: null!)
     }
 
     [Fact]
-    public async Task A_disk_that_its_node_marked_as_damaged_needs_force_and_then_exits_with_3()
+    public async Task Recovering_a_disk_marked_as_damaged_needs_force_and_then_exits_with_3()
     {
         await using (var node = await WebNode.StartAlone(Folder))
         {
@@ -177,7 +177,7 @@ public sealed class RestoreDiskTests() : RestoreTest(ceph: null!)
     }
 
     [Fact]
-    public async Task The_origin_of_a_restored_cluster_has_the_time_of_its_first_entry_although_the_clock_of_recover_was_ahead()
+    public async Task A_restored_cluster_records_its_first_entry_as_its_start_time_even_if_recover_ran_with_a_fast_clock()
     {
         var settings = Settings();
         await Run(Folder, settings, "old");

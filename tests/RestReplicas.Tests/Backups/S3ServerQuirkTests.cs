@@ -72,7 +72,7 @@ public sealed class S3ServerQuirkTests : BackupTest
     [Theory]
     [InlineData("NoSuchKey", true)]
     [InlineData("NoSuchBucket", false)]
-    public async Task A_DELETE_that_gets_404_is_done_unless_the_bucket_is_missing(string code, bool isDone)
+    public async Task An_S3_DELETE_that_gets_404_succeeds_unless_the_bucket_is_missing(string code, bool isDone)
     {
         using var server = new S3Answers(_ => Error(404, code));
         using var store = StoreOf(server);

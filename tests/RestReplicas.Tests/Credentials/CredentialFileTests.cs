@@ -204,7 +204,7 @@ public sealed class CredentialFileTests : FolderTest
     [InlineData(365, 13, true)]
     [InlineData(20, 5, false)] // of those that are replaced every few weeks
     [InlineData(20, 3, true)]
-    public void The_expiry_warning_starts_when_under_two_weeks_and_a_fifth_of_the_certificate_lifetime_remain(
+    public void A_certificate_expiry_warning_starts_two_weeks_ahead_or_later_for_a_short_lived_certificate(
         int lifetime, int left, bool warns) =>
         Assert.Equal(warns, CredentialMonitor.WarningOf("clients", DateTime.UtcNow.AddDays(left), TimeSpan.FromDays(lifetime)) is not null);
 

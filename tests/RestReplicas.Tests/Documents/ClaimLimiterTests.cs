@@ -31,7 +31,7 @@ public sealed class ClaimLimiterTests : StoreTest
     }
 
     [Fact]
-    public async Task Revoking_the_API_key_cancels_a_write_that_waits_in_the_limiter()
+    public async Task Revoking_the_API_key_cancels_an_expensive_write_that_is_waiting_for_its_turn()
     {
         await World.RunAll(Unique("n[]"));
         using var limiter = new ClaimLimiter(World.Reader);
@@ -47,7 +47,8 @@ public sealed class ClaimLimiterTests : StoreTest
     [Theory]
     [InlineData("n", 0, 0, 0)]
     [InlineData("n[]", 500, 1000, 10_000)]
-    public async Task Only_values_of_unique_indexes_on_arrays_count_towards_the_limiter(string path, int ofPut, int ofDelete, int ofBatch)
+    public async Task Only_values_of_unique_indexes_on_arrays_count_toward_the_limit_for_expensive_writes(
+        string path, int ofPut, int ofDelete, int ofBatch)
     {
         await World.RunAll(Unique(path));
         var rules = World.Reader.Rules;

@@ -26,7 +26,7 @@ public class DocumentLockTests
     }
 
     [Fact]
-    public async Task A_waiter_that_times_out_or_is_cancelled_is_skipped_and_releases_its_other_locks()
+    public async Task A_write_that_times_out_or_is_cancelled_while_waiting_for_a_lock_releases_its_other_locks()
     {
         var turns = new DocumentLocks();
         var first = await Take(turns, B);

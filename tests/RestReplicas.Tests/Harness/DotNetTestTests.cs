@@ -10,7 +10,7 @@ public sealed class DotNetTestTests : FolderTest
     [InlineData("--filter-not-class *Foo", false)]
     [InlineData("--filter-class *Foo", true)]
     [InlineData("--filter-not-class *Foo --filter-trait Speed=Slow", true)]
-    public void Slow_tests_run_only_if_a_filter_selects_tests(string arguments, bool withSlow)
+    public void Slow_tests_run_only_if_dotnet_test_is_given_a_filter(string arguments, bool withSlow)
     {
         var selection = string.Join(' ', DotNetTest.Selection(arguments.Split(' ')));
 
@@ -22,11 +22,11 @@ public sealed class DotNetTestTests : FolderTest
     [InlineData("--server dotnettestcli --filter-class *Foo", false)]
     [InlineData("--server dotnettestcli --filter-not-trait Speed=Slow", false)] // tests/run
     [InlineData("--server --client-port 1", false)] // an editor
-    public void Only_dotnet_test_without_a_filter_is_the_quick_run(string arguments, bool isQuick) =>
+    public void The_quick_run_is_selected_only_by_dotnet_test_without_a_filter(string arguments, bool isQuick) =>
         Assert.Equal(isQuick, QuickRun.IsAskedFor(arguments.Split(' ')));
 
     [Fact]
-    public void Only_the_folders_of_test_processes_that_have_ended_are_deleted()
+    public void Cleanup_deletes_the_temporary_folders_of_ended_test_processes_but_not_of_running_ones()
     {
         var running = Path.GetFileName(Folder);
         var ended = running.Replace($"-{Environment.ProcessId}-", $"-{int.MaxValue}-", StringComparison.Ordinal);

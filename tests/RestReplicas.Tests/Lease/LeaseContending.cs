@@ -19,7 +19,7 @@ public sealed class LeaseContending
     }
 
     [Fact]
-    public async Task Releasing_the_lease_notifies_other_nodes_and_gives_the_caller_no_response()
+    public async Task Releasing_the_lease_notifies_the_other_nodes_and_sends_no_result_to_the_releasing_node()
     {
         await using var redis = await RedisProcess.StartNew();
         await using var a = new Contender("a", redis);
@@ -48,7 +48,7 @@ public sealed class LeaseContending
     }
 
     [Fact]
-    public async Task Stopping_runs_queued_calls_and_releases_a_lease_granted_during_the_stop()
+    public async Task Stopping_a_node_completes_its_queued_lease_calls_and_releases_a_lease_granted_meanwhile()
     {
         await using var redis = await RedisProcess.StartNew();
         var node = new Contender("a", redis);

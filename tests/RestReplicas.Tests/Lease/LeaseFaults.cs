@@ -24,7 +24,7 @@ public sealed class LeaseFaults
     }
 
     [Fact]
-    public async Task Of_two_tokens_on_equally_many_servers_the_token_that_expires_first_is_the_holder()
+    public async Task If_two_nodes_hold_the_lease_on_equally_many_Redis_servers_the_first_to_expire_is_the_holder()
     {
         await using var world = await LeaseWorld.Start(3);
         var a = await world.Node("a");
@@ -178,7 +178,7 @@ public sealed class LeaseFaults
     }
 
     [Fact]
-    public async Task A_server_is_found_through_a_Sentinel_that_starts_later()
+    public async Task A_Redis_server_is_found_through_a_Sentinel_that_starts_after_the_node()
     {
         await using var world = await LeaseWorld.Start(1);
         var (port, file) = (Ports.Free(), Path.GetTempFileName());

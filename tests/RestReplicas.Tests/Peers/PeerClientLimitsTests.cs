@@ -31,7 +31,7 @@ public sealed class PeerClientLimitsTests : IDisposable
     }
 
     [Fact]
-    public void The_in_flight_message_limit_is_fully_available_again_after_responses_and_failures()
+    public void Every_peer_request_frees_its_in_flight_slot_after_a_response_or_a_failure()
     {
         var most = 0;
         foreach (var answer in (Func<HttpResponseMessage>[])[Ok, () => throw new HttpRequestException("cut"), () => new(HttpStatusCode.ServiceUnavailable), Ok])

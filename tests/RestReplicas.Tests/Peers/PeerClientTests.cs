@@ -140,7 +140,7 @@ public sealed class PeerClientTests : IDisposable
     }
 
     [Fact]
-    public void A_peer_that_refuses_the_cluster_secret_is_reported_once_and_not_retried()
+    public void A_peers_refusal_of_the_cluster_secret_is_reported_once_and_the_request_is_not_retried()
     {
         _wire.Answer = _ => new(HttpStatusCode.Unauthorized);
 
@@ -152,7 +152,7 @@ public sealed class PeerClientTests : IDisposable
     }
 
     [Fact]
-    public void A_refusal_by_a_peer_of_another_cluster_is_delivered_and_reported_once()
+    public void A_refusal_from_a_peer_of_another_cluster_is_passed_to_the_caller_and_reported_once()
     {
         _wire.Answer = _ => Ok(Messages.Responses["refused"]);
 

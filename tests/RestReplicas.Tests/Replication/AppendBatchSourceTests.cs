@@ -7,7 +7,7 @@ namespace RestReplicas.Tests.Replication;
 public sealed class AppendBatchSourceTests
 {
     [Fact]
-    public void A_batch_requested_before_the_log_was_truncated_is_not_sent()
+    public void A_batch_of_entries_is_not_sent_if_the_log_was_truncated_after_the_batch_was_requested()
     {
         using var world = new StoreWorld();
         var tail = new LogTail(maxBytes: 1000, lastIndex: 7);

@@ -7,7 +7,7 @@ public sealed class LogTailTests
     private readonly LogTail _tail = new(maxBytes: 1000, lastIndex: 4);
 
     [Fact]
-    public void Unsaved_entries_stay_in_the_log_tail_even_beyond_its_size_limit()
+    public void Unsaved_entries_stay_in_the_in_memory_log_even_beyond_its_size_limit()
     {
         for (var index = 5; index < 105; index++)
         {
@@ -24,7 +24,7 @@ public sealed class LogTailTests
     }
 
     [Fact]
-    public void Truncating_the_log_increments_Era_and_appending_does_not()
+    public void The_Era_counter_increases_when_the_log_is_truncated_but_not_when_entries_are_appended()
     {
         Save(1, 5, 6);
         var era = _tail.Era;
@@ -38,7 +38,7 @@ public sealed class LogTailTests
     }
 
     [Fact]
-    public void Truncating_before_the_first_cached_entry_restarts_the_log_tail_at_that_index()
+    public void Truncating_before_the_first_cached_entry_empties_the_cache_and_continues_at_that_index()
     {
         Remove(3);
         Save(2, 3);
@@ -48,7 +48,7 @@ public sealed class LogTailTests
     }
 
     [Fact]
-    public void A_read_returns_the_entries_that_fit_the_byte_limit_but_at_least_one()
+    public void Reading_the_log_returns_the_entries_that_fit_the_byte_limit_but_at_least_one_entry()
     {
         Save(1, 5, 6, 7);
 

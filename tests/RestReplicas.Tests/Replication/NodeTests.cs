@@ -50,7 +50,7 @@ public sealed class NodeTests : FolderTest
 
     /// <summary>Keys that balancers made in that time are forgotten, and let later ones seem forgotten too.</summary>
     [Fact]
-    public async Task A_cluster_time_ahead_of_the_clock_causes_a_warning_and_load_balancer_writes_still_succeed()
+    public async Task If_log_timestamps_are_ahead_of_the_clock_the_node_warns_and_writes_through_a_balancer_still_succeed()
     {
         var voters = WebNode.Voters(1);
         foreach (var ahead in (TimeSpan[])[TimeSpan.FromHours(2.7), TimeSpan.FromHours(3)])

@@ -76,7 +76,7 @@ public class SchemaCostTests
     }
 
     [Fact]
-    public void Thousands_of_ordinary_patterns_are_compiled()
+    public void A_schema_with_thousands_of_ordinary_regex_patterns_compiles()
     {
         var schema = Compile($$"""{"properties":{{{Join(3_000, n => $$""" "m{{n}}":{"pattern":"^{{n}}-[a-z]{2,20}$"}""")}}} }""");
 
@@ -88,7 +88,7 @@ public class SchemaCostTests
         Assert.False(Compile("""{"pattern":"^(?=a)(a+)+$"}""").Accepts($"\"{Repeat("a", 50_000)}!\""));
 
     [Fact]
-    public void A_hundred_thousand_items_are_checked_for_uniqueness() =>
+    public void UniqueItems_validates_an_array_of_a_hundred_thousand_items() =>
         Assert.False(Compile("""{"uniqueItems":true}""").Accepts($"[{Join(100_000, n => $"[{n % 99_999}]")}]"));
 
     [Fact]
@@ -100,7 +100,7 @@ public class SchemaCostTests
     }
 
     [Fact]
-    public void A_typical_document_validates_within_the_quick_budget_on_many_threads_concurrently()
+    public void A_typical_document_validates_within_the_small_work_budget_on_many_threads_concurrently()
     {
         var schema = Compile(Booking);
 
@@ -108,7 +108,7 @@ public class SchemaCostTests
     }
 
     [Fact]
-    public void A_document_of_maximum_depth_validates_against_a_recursive_union_with_its_discriminator_last()
+    public void A_document_of_maximum_depth_validates_against_a_recursive_union_even_if_its_type_field_comes_last()
     {
         var alternatives = Join(3, kind => $$"""{"properties":{"child":{"$ref":"#"},"kind":{"const":{{kind}}} } }""");
         var document = Repeat("""{"child":""", 511) + "{}" + Repeat(""","kind":2}""", 511);

@@ -71,7 +71,7 @@ public class SchemaMessageTests
     }
 
     [Fact]
-    public void Validation_returns_all_errors_or_TooCostly_for_any_budget()
+    public void Validation_either_returns_all_errors_or_reports_TooCostly_whatever_its_work_budget()
     {
         var schema = Compile($$"""{"items":{{Shapes.Replace("#/", "#/items/", StringComparison.Ordinal)}},"not":{"uniqueItems":true} }""");
         const string Document = """[{"kind":"circle","radius":1},{"radius":1},{"kind":"line"}]""";

@@ -53,7 +53,7 @@ public class SchemaRefusalTests
     [InlineData("""{"dependentSchemas":{"a":{"$ref":"#"}}}""")]
     [InlineData("""{"dependencies":{"a":{"$ref":"#"}}}""")]
     [InlineData("""{"items":{"$ref":"#/$defs/a"},"$defs":{"a":{"$ref":"#/$defs/b"},"b":{"$ref":"#/$defs/a"}}}""")]
-    public void A_schema_that_refers_to_itself_without_descending_is_refused(string schema) =>
+    public void A_schema_whose_references_loop_without_entering_a_nested_value_is_refused(string schema) =>
         Assert.Contains("refers to itself", Refusal(schema).Detail, StringComparison.Ordinal);
 
     [Fact]
@@ -72,7 +72,7 @@ public class SchemaRefusalTests
     }
 
     [Fact]
-    public void Unchecked_formats_are_listed_as_unknown_keywords() =>
+    public void Schema_formats_that_are_not_validated_are_reported_as_unknown_keywords() =>
         Assert.Equal(["format datetime"], Compile("""{"format":"datetime","items":{"format":"date"}}""").UnknownKeywords);
 
     [Fact]
@@ -89,7 +89,7 @@ public class SchemaRefusalTests
             Compile($$"""{{{Draft7}},"items":{"$ref":"#","maxItems":1,"title":"x"} }""").UnknownKeywords);
 
     [Fact]
-    public void The_list_of_unknown_keywords_is_limited_to_20_truncated_names()
+    public void At_most_20_unknown_schema_keywords_are_listed_and_long_names_are_truncated()
     {
         var unknown = Compile($"{{{Join(100, number => $"\"{number}{Repeat("é", 1000)}\":1")}}}").UnknownKeywords;
 

@@ -39,7 +39,7 @@ public sealed class DirectoryTests : FolderTest
     }
 
     [Fact]
-    public void Another_clusters_directory_is_refused()
+    public void The_data_directory_of_another_cluster_is_refused()
     {
         DataDirectory.Open(Root, "other").Dispose();
         Assert.Contains("'other'", Refusal(), StringComparison.Ordinal);

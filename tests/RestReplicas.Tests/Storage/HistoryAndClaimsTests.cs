@@ -24,7 +24,7 @@ public sealed class HistoryAndClaimsTests : FolderTest
     public static TheoryData<int> Seeds => [1, 2, 3];
 
     [Theory, MemberData(nameof(Seeds))]
-    public async Task Trimming_the_log_and_restarting_change_nothing(int seed)
+    public async Task History_and_unique_index_entries_are_unchanged_by_log_trimming_and_restarts(int seed)
     {
         var log = new MixedLog(seed).AddRandom(300).Entries;
         var world = NewDisk();
@@ -39,7 +39,7 @@ public sealed class HistoryAndClaimsTests : FolderTest
     }
 
     [Theory, MemberData(nameof(Seeds))]
-    public async Task Crashes_between_saving_and_applying_change_nothing(int seed)
+    public async Task History_and_unique_index_entries_are_correct_after_crashes_between_saving_and_applying(int seed)
     {
         var log = new MixedLog(seed).AddRandom(300).Entries;
 
@@ -58,7 +58,7 @@ public sealed class HistoryAndClaimsTests : FolderTest
     }
 
     [Theory, MemberData(nameof(Seeds))]
-    public async Task A_new_disk_continues_from_a_snapshot_with_the_same_history_claims_and_keys(int seed)
+    public async Task Installing_a_snapshot_carries_over_history_and_unique_index_entries_and_idempotency_keys(int seed)
     {
         var log = new MixedLog(seed).AddRandom(300).Entries;
         var source = NewDisk();
@@ -79,7 +79,7 @@ public sealed class HistoryAndClaimsTests : FolderTest
     [InlineData("UPDATE rules SET state = 2")]
     [InlineData("UPDATE client_keys SET keys = x'00'")]
     [InlineData("UPDATE relay_keys SET keys = x'00'")]
-    public async Task A_snapshot_with_damaged_claims_rules_or_keys_is_refused(string damage)
+    public async Task A_snapshot_with_damaged_unique_index_entries_or_constraints_or_idempotency_keys_is_refused(string damage)
     {
         var source = NewDisk();
         await source.SaveAndApply(new MixedLog(seed: 1).AddRandom(100).Entries);
@@ -95,7 +95,7 @@ public sealed class HistoryAndClaimsTests : FolderTest
     }
 
     [Theory, MemberData(nameof(Seeds))]
-    public async Task Damage_rolls_back_the_history_and_claims_of_its_transaction_and_a_snapshot_repairs_it(int seed)
+    public async Task A_transaction_that_finds_a_damaged_row_is_rolled_back_completely_and_a_snapshot_repairs_the_node(int seed)
     {
         var mixed = new MixedLog(seed).Add(PutOther("a", "1")).AddRandom(200);
         var log = mixed.Add(RuleCommands.CommandOf(new Change.Delete("others", "a", new Condition.Present()))).AddRandom(100).Entries;
@@ -118,7 +118,7 @@ public sealed class HistoryAndClaimsTests : FolderTest
     }
 
     [Theory, MemberData(nameof(Seeds))]
-    public async Task A_rebuilt_database_has_the_same_history_claims_and_keys(int seed)
+    public async Task A_rebuilt_database_keeps_its_history_and_unique_index_entries_and_idempotency_keys(int seed)
     {
         var log = new MixedLog(seed).AddRandom(300).Entries;
         var world = NewDisk();
@@ -137,7 +137,7 @@ public sealed class HistoryAndClaimsTests : FolderTest
 
     /// <summary>The disk has space for three large documents or entries. The fourth comes after many other entries.</summary>
     [Theory, MemberData(nameof(Seeds))]
-    public async Task Entries_that_were_rolled_back_on_a_full_disk_are_applied_alike_once_there_is_space(int seed)
+    public async Task Entries_that_failed_to_apply_on_a_full_disk_give_the_correct_state_once_space_is_freed(int seed)
     {
         var large = new string('1', 1_000_000);
         var log = new MixedLog(seed).Add(PutOther("a", large)).AddRandom(200).Add(PutOther("b", large)).AddRandom(100).Entries;

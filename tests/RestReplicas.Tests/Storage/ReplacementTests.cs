@@ -10,7 +10,7 @@ public sealed class ReplacementTests : FolderTest
     private string Root => Path.Combine(Folder, "n1");
 
     [Fact]
-    public void An_empty_data_directory_is_not_marked_as_a_replacement_disk()
+    public void An_empty_data_directory_is_not_marked_as_replacing_a_damaged_disk()
     {
         var state = Open(out var note);
         Assert.Equal((false, null), (state.Replacement, note));
@@ -95,7 +95,7 @@ public sealed class ReplacementTests : FolderTest
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void An_interrupted_quarantine_still_marks_the_new_disk_as_a_replacement(bool begun)
+    public void After_an_interrupted_quarantine_the_new_data_directory_is_still_marked_as_replacing_a_damaged_disk(bool begun)
     {
         Directory.CreateDirectory(Root);
         File.WriteAllText(Path.Combine(Root, "current"), "damaged-\n");
@@ -109,7 +109,7 @@ public sealed class ReplacementTests : FolderTest
     }
 
     [Fact]
-    public void Only_the_newest_two_quarantined_directories_of_a_cluster_are_kept_once_the_node_votes_again()
+    public void Once_a_node_votes_again_only_its_two_newest_quarantined_data_directories_are_kept()
     {
         var (cluster, other) = (new ClusterId(Guid.NewGuid()), new ClusterId(Guid.NewGuid()));
         var notes = new List<string>();
@@ -131,7 +131,7 @@ public sealed class ReplacementTests : FolderTest
     }
 
     [Fact]
-    public void A_forced_bootstrap_permanently_clears_the_replacement_mark()
+    public void A_forced_bootstrap_permanently_clears_the_mark_that_the_disk_replaces_a_damaged_disk()
     {
         Open(out _);
         File.Delete(Path.Combine(Root, "current"));

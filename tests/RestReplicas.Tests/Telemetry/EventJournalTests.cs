@@ -14,7 +14,7 @@ public sealed class EventJournalTests : FolderTest
     private string StatusFile => Path.Combine(Folder, "events", "status.jsonl");
 
     [Fact]
-    public void The_journal_keeps_1000_events_per_kind_so_access_events_do_not_evict_status_events()
+    public void The_event_journal_keeps_1000_events_per_kind_so_access_events_do_not_evict_status_events()
     {
         using (var history = Open())
         {

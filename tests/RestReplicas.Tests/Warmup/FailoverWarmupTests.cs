@@ -16,7 +16,7 @@ public sealed class FailoverWarmupTests : FolderTest
     private string Stage => Path.Combine(Folder, "rehearsal");
 
     [Fact]
-    public async Task A_warmup_leaves_nothing_behind_on_disk_or_in_Redis()
+    public async Task The_startup_warmup_leaves_nothing_behind_on_disk_or_in_Redis()
     {
         await using var redis = await RedisProcess.StartNew();
         await Run(new() { Redis = [redis.Address] });
@@ -27,7 +27,7 @@ public sealed class FailoverWarmupTests : FolderTest
 
     /// <summary>Redis writes down what it refuses, and operators watch that for attacks.</summary>
     [Fact]
-    public async Task A_warmup_stays_within_the_Redis_ACL_of_its_cluster()
+    public async Task The_startup_warmup_needs_no_Redis_permissions_beyond_those_of_its_cluster()
     {
         await using var redis = await RedisProcess.StartNew();
         await redis.Execute("ACL SETUSER replica on >secret resetkeys resetchannels ~main:lease* &main:lease* +@all");
@@ -37,7 +37,7 @@ public sealed class FailoverWarmupTests : FolderTest
     }
 
     [Fact]
-    public async Task A_warmup_runs_without_Redis_and_deletes_the_files_of_an_interrupted_warmup()
+    public async Task The_startup_warmup_runs_without_Redis_and_deletes_the_files_of_an_interrupted_warmup()
     {
         Directory.CreateDirectory(Path.Combine(Stage, "r0"));
         await File.WriteAllTextAsync(Path.Combine(Stage, "r0", "current"), "half a pointer", TestContext.Current.CancellationToken);
@@ -46,7 +46,7 @@ public sealed class FailoverWarmupTests : FolderTest
     }
 
     [Fact]
-    public async Task A_warmup_write_is_retried_after_a_connection_error_or_a_503()
+    public async Task A_write_of_the_startup_warmup_is_retried_after_a_connection_error_or_a_503()
     {
         using var refuses = new RefusesTwice();
         using var http = new HttpClient(refuses);

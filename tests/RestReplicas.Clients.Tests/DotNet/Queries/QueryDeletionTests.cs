@@ -57,7 +57,7 @@ public sealed class QueryDeletionTests(ServedCluster cluster) : TypedCallTest(cl
     }
 
     [Fact]
-    public async Task A_selective_deletion_may_filter_on_a_missing_field_without_all_true()
+    public async Task A_deletion_that_combines_a_missing_field_filter_with_a_narrower_filter_does_not_require_all_true()
     {
         var articles = await Fill(
             "typed-narrow", [.. Enumerable.Range(0, 5).Select(number => new Article { Limit = number, Tags = ["a", "b"] })]);

@@ -22,7 +22,7 @@ public sealed class InvoicerTests(KeyedNode node) : IDisposable
     }
 
     [Fact]
-    public async Task Each_sale_gets_one_invoice_while_instances_stop_and_lose_the_lease()
+    public async Task The_invoicer_example_creates_one_invoice_per_sale_although_instances_stop_and_lose_the_lease()
     {
         var options = new ReplicaStoreOptions { Nodes = $"{node.Urls[0]}", ApiKey = ApiKeys.Of("shop"), Timeout = Eventually.Limit };
         using var trimmedLog = new HttpClient(new TrimmedLogHandler()) { Timeout = Timeout.InfiniteTimeSpan };

@@ -43,7 +43,7 @@ public sealed class BootstrapTests : ReplicaTestBase
     }
 
     [Fact]
-    public void Bootstrap_fails_if_the_votes_do_not_report_empty_disks()
+    public void Bootstrap_fails_unless_every_voter_reports_an_empty_disk()
     {
         Driver.WinPreVote();
         Driver.AllGrant(g => g with { EmptyDisk = false });
@@ -71,7 +71,7 @@ public sealed class BootstrapTests : ReplicaTestBase
     }
 
     [Fact]
-    public void Bootstrap_appends_a_configuration_with_the_voters_disk_ids_instead_of_a_noop()
+    public void The_first_entry_of_a_new_cluster_is_a_configuration_with_the_disk_ids_of_all_voters()
     {
         Driver.WinPreVote();
         Driver.Respond(Driver.LastSent(2), Peers.Grant(2, Driver.LastSent(2)) with { Header = Peers.Header(2, 1, disk: 22) with { Cluster = null } });
@@ -84,7 +84,7 @@ public sealed class BootstrapTests : ReplicaTestBase
     }
 
     [Fact]
-    public void After_bootstrap_appends_carry_the_cluster_id_and_a_majority_is_enough_to_commit()
+    public void Once_the_cluster_is_bootstrapped_appends_carry_its_id_and_a_majority_is_enough_to_commit()
     {
         Driver.Elect();
         var bootstrapped = Driver.View.Configuration!.Cluster;

@@ -98,7 +98,7 @@ public sealed class ChangingVotersTests : ReplicaTestBase
     }
 
     [Fact]
-    public void Adding_a_voter_again_before_its_entry_is_committed_names_that_entry()
+    public void A_repeated_request_to_add_a_voter_returns_the_same_uncommitted_configuration_entry()
     {
         Driver.Join(4);
         var first = Assert.Single(Change(4, votes: true).OfType<ConfigurationChanged>());
@@ -126,7 +126,7 @@ public sealed class ChangingVotersTests : ReplicaTestBase
     }
 
     [Fact]
-    public void Removing_a_live_voter_is_refused_if_too_few_of_the_rest_are_alive()
+    public void Removing_a_live_voter_is_refused_if_the_remaining_live_voters_would_not_form_a_majority()
     {
         Driver.Unresponsive.Add(3);
         Driver.RunFor(1000);
@@ -203,7 +203,7 @@ public sealed class ChangingVotersTests : ReplicaTestBase
     /// nobody else can win, and with two voters, one of them without the change, neither could.
     /// </summary>
     [Fact]
-    public void A_voter_whose_removal_is_uncommitted_can_be_elected_by_the_others_and_then_transfers_leadership()
+    public void A_voter_whose_removal_is_not_yet_committed_can_be_elected_and_then_hands_leadership_over()
     {
         RemoveFromVoters(commit: 0);
         Driver.StartCampaign();

@@ -55,7 +55,7 @@ public sealed class LevelTests : ReplicaTestBase
 
     /// <summary>Who learns from an earlier leader announces itself within that time.</summary>
     [Fact]
-    public void A_new_leader_refuses_to_raise_the_cluster_level_for_30_seconds_while_learners_may_be_unknown()
+    public void A_new_leader_waits_30_seconds_for_unknown_learners_before_it_allows_raising_the_cluster_level()
     {
         BecomeLeader(New, New, milliseconds: 29_000);
         Assert.Contains("all nodes", Refusal(), StringComparison.Ordinal);
@@ -94,7 +94,7 @@ public sealed class LevelTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_follower_reports_the_leaders_cluster_level_as_unreadable_if_it_is_too_new()
+    public void A_follower_reports_that_it_does_not_support_the_leaders_newer_cluster_level()
     {
         var heartbeat = Peers.Heartbeat(2, term: 1);
         Driver.Receive(heartbeat with { Header = heartbeat.Header with { Level = New } });

@@ -48,7 +48,7 @@ public sealed class LostDiskTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_voters_new_disk_does_not_replace_the_old_disk_until_it_has_caught_up()
+    public void A_voters_new_disk_replaces_the_old_disk_only_after_catching_up_with_the_log()
     {
         Driver = new(terms: [.. Enumerable.Repeat(1L, 3000)]);
         Driver.ElectAndServe();
@@ -60,7 +60,7 @@ public sealed class LostDiskTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_response_from_a_voters_old_disk_restarts_the_ReplaceAfter_timer()
+    public void The_wait_before_replacing_a_voters_disk_restarts_when_the_old_disk_responds()
     {
         Driver.Disks[3] = 33;
         Driver.RunFor(20_000);

@@ -14,12 +14,12 @@ public sealed class PlantedFaultTests
     private const long Steps = 10_000;
 
     [Fact]
-    public void The_code_pattern_of_every_planted_fault_matches_the_source_exactly_once() =>
+    public void Each_deliberately_injected_bug_has_a_pattern_that_matches_the_source_exactly_once() =>
         Assert.All(PlantedFault.All, fault => FaultCompiler.Plant(fault));
 
     /// <summary>Explicit, because it takes minutes: <c>tests/release planted-faults</c> runs it.</summary>
     [Fact(Explicit = true)]
-    public void The_simulator_finds_every_planted_fault()
+    public void The_simulator_finds_every_deliberately_injected_bug()
     {
         var missed = new List<string>();
         Parallel.ForEach(PlantedFault.All.Where(f => f.Name.Contains(Wanted, StringComparison.Ordinal)), new() { MaxDegreeOfParallelism = Environment.ProcessorCount }, fault =>

@@ -112,7 +112,7 @@ public sealed class AccessGateTests(AccessGateTests.Nodes nodes) : IClassFixture
     }
 
     [Fact]
-    public async Task A_403_has_Access_Control_Allow_Origin_only_for_origins_that_may_read()
+    public async Task A_403_has_a_CORS_header_only_if_the_origin_is_allowed_to_read()
     {
         Assert.Equal("*", (await nodes.Open.Send("POST", "/cluster/transfer", ("Origin", Evil))).IsProblem(403, "foreign-page")["Access-Control-Allow-Origin"]);
         Assert.Null((await nodes.Local.Send("POST", "/cluster/transfer", ("Origin", Evil))).IsProblem(403, "foreign-page")["Access-Control-Allow-Origin"]);

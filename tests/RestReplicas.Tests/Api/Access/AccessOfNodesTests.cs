@@ -10,7 +10,7 @@ public sealed class AccessOfNodesTests : FolderTest
     private const string Shop = "https://shop.example";
 
     [Fact]
-    public async Task Cluster_changes_are_allowed_from_the_origin_of_any_node_even_after_that_node_stops()
+    public async Task Admin_requests_are_allowed_from_the_origin_of_any_node_even_after_that_node_stops()
     {
         await using var cluster = await WebCluster.Start(3, [.. WebCluster.LongTimeouts, ("Access:Origins:0", Shop)]);
         var (leader, follower) = (await cluster.Leader(), await cluster.Follower());
@@ -43,7 +43,7 @@ public sealed class AccessOfNodesTests : FolderTest
     }
 
     [Fact]
-    public async Task By_default_a_follower_redirects_writes_from_any_origin_but_refuses_its_cluster_changes()
+    public async Task By_default_a_follower_redirects_cross_origin_writes_but_refuses_cross_origin_admin_requests()
     {
         await using var cluster = await WebCluster.Start(3, WebCluster.LongTimeouts);
         var follower = await cluster.Follower();
@@ -54,7 +54,7 @@ public sealed class AccessOfNodesTests : FolderTest
 
     /// <summary>A tunnel, or another name of the machine: the leader knows only the public URLs.</summary>
     [Fact]
-    public async Task Cluster_changes_are_allowed_from_a_nodes_own_origin_under_another_host_name()
+    public async Task Admin_requests_are_allowed_from_a_nodes_own_origin_under_another_host_name()
     {
         await using var cluster = await WebCluster.Start(3, WebCluster.LongTimeouts);
         var follower = await cluster.Follower();

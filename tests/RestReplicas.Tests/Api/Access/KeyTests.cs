@@ -56,7 +56,7 @@ public sealed class KeyTests(KeyTests.KeyNode fixture) : IClassFixture<KeyTests.
     }
 
     [Fact]
-    public async Task A_hint_names_no_collection_that_the_key_may_not_read()
+    public async Task A_spelling_hint_never_names_a_collection_that_the_API_key_may_not_read()
     {
         await Node.Put("/v1/shopcatalogue/x", "{}", All);
 
@@ -129,7 +129,7 @@ public sealed class KeyTests(KeyTests.KeyNode fixture) : IClassFixture<KeyTests.
 
     /// <summary>The log keeps the keys of writes: who may only read could push out those of others.</summary>
     [Fact]
-    public async Task A_batch_of_checks_with_a_read_only_key_is_evaluated_without_a_log_entry()
+    public async Task A_read_only_API_key_may_send_a_batch_of_only_checks_and_no_log_entry_is_written()
     {
         var version = (await Node.Put("/v1/orders/checked", "{}", All)).Is(201).Field("version");
         var before = Node.Node.Status.View.Last;
@@ -214,7 +214,7 @@ public sealed class KeyTests(KeyTests.KeyNode fixture) : IClassFixture<KeyTests.
     }
 
     [Fact]
-    public async Task The_access_log_records_admin_requests_by_key_name_and_aggregates_refusals()
+    public async Task The_access_log_names_the_API_key_of_each_admin_request_and_summarizes_repeated_refusals()
     {
         var history = Node.Services.GetRequiredService<EventJournal>();
         (await Node.Send("POST", "/cluster/transfer?to=n9", Keys.Header("ops"))).IsProblem(409, "refused");

@@ -19,7 +19,7 @@ public sealed class KeysFileSequenceTests : FolderTest
     ];
 
     [Fact]
-    public async Task Keys_follow_the_last_valid_keys_file_and_errors_are_reported_until_they_are_fixed()
+    public async Task An_invalid_keys_file_is_reported_until_fixed_and_the_last_valid_API_keys_stay_in_effect()
     {
         var seed = int.TryParse(Environment.GetEnvironmentVariable("SEED"), out var asked) ? asked : 1;
         TestContext.Current.TestOutputHelper?.WriteLine($"SEED={seed}");

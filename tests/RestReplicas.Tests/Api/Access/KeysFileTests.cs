@@ -57,7 +57,7 @@ public sealed class KeysFileTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task Revoking_a_key_ends_its_open_change_feeds_but_rotating_it_does_not()
+    public async Task Revoking_an_API_key_ends_its_open_change_feeds_but_rotating_the_key_does_not()
     {
         await System.IO.File.WriteAllTextAsync(File, Both("a"), Cancelled);
         await Answers(200, Keys.Header("ops"));

@@ -72,7 +72,7 @@ public class BatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
     }
 
     [Fact]
-    public async Task Null_fields_of_an_operation_count_as_missing_but_nulls_in_documents_and_patches_keep_their_meaning()
+    public async Task In_a_batch_a_null_operation_field_is_ignored_but_nulls_inside_documents_and_patches_are_kept()
     {
         await Node.Put("/v1/unset/merged?expires=12h", """{"n":1,"m":1}""");
         await Node.Put("/v1/unset/gone", "{}");

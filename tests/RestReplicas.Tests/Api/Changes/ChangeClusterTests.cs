@@ -7,7 +7,7 @@ public class ChangeClusterTests
     private static readonly (string, string) Stream = ("Accept", "text/event-stream");
 
     [Fact]
-    public async Task A_feed_resumes_on_any_node_and_a_follower_redirects_for_positions_that_it_lacks()
+    public async Task A_change_feed_resumes_on_any_node_and_a_follower_redirects_if_it_lacks_the_requested_position()
     {
         await using var cluster = await WebCluster.Start(
             3, ("Storage:LogWindowBytes", "65536"), ("Storage:LogBytes", "65536"), ("Changes:Heartbeat", "00:00:00.100"));

@@ -110,7 +110,7 @@ public class ChangePageTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixt
     [Theory]
     [InlineData("999.1")]
     [InlineData("999.999999999")] // as of a cluster that was restored once more, from an older backup
-    public async Task A_since_position_from_another_cluster_history_gets_409_write_lost(string position)
+    public async Task Reading_the_feed_from_a_position_that_the_cluster_never_committed_gets_409_write_lost(string position)
     {
         var problem = (await Node.Get($"/v1/_changes?since={position}")).IsProblem(409, "write-lost")
             .AssertDetailContains("GET /v1/_changes"); // and not only the documents
@@ -153,7 +153,7 @@ public class ChangePageTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixt
     }
 
     [Fact]
-    public async Task Wait_on_an_event_stream_or_a_malformed_Last_Event_ID_gets_400()
+    public async Task The_feed_answers_400_to_a_wait_parameter_on_an_event_stream_and_to_a_malformed_Last_Event_ID()
     {
         (await Node.Get("/v1/_changes?since=first")).AssertDetailContains("0: from the beginning");
         Assert.Equal("wait", (await Node.Get("/v1/_changes?wait=1", ("Accept", "text/event-stream"))).IsProblem(400, "invalid-request").Field("parameter"));

@@ -31,7 +31,7 @@ public sealed class ChangeStreamTests : FolderTest
     }
 
     [Fact]
-    public async Task A_stream_opened_without_a_position_starts_with_a_bookmark_of_the_current_position()
+    public async Task An_event_stream_opened_without_a_position_first_sends_the_current_position()
     {
         await using var node = await Start();
         (await node.Put("/v1/books/before", "{}")).Is(201);
@@ -46,7 +46,7 @@ public sealed class ChangeStreamTests : FolderTest
     }
 
     [Fact]
-    public async Task An_idle_collection_stream_sends_bookmarks_as_other_collections_change()
+    public async Task The_event_stream_of_an_idle_collection_sends_new_positions_as_other_collections_change()
     {
         await using var node = await Start(("Changes:Heartbeat", "00:00:00.050"));
         await using var stream = await Subscription.Open(node, "/v1/seldom/_changes");
@@ -77,7 +77,7 @@ public sealed class ChangeStreamTests : FolderTest
     }
 
     [Fact]
-    public async Task A_trimmed_position_gets_410_with_the_oldest_position_and_a_stream_gets_a_reset_event()
+    public async Task Reading_the_feed_from_a_trimmed_position_gets_410_or_a_reset_event_on_a_stream()
     {
         await using var node = await Start(("Storage:LogWindowBytes", "65536"), ("Storage:LogBytes", "65536"));
         var body = $$"""{"x":"{{new string('x', 10_000)}}"}""";
@@ -113,7 +113,7 @@ public sealed class ChangeStreamTests : FolderTest
     }
 
     [Fact]
-    public async Task A_future_position_that_is_not_reached_in_time_gets_504_and_a_stream_gets_a_reset_event()
+    public async Task Reading_the_feed_from_a_position_not_reached_in_time_gets_504_or_a_reset_event_on_a_stream()
     {
         await using var node = await Start(("Reads:TimeLimit", "00:00:00.300"), ("Changes:Heartbeat", "00:00:00.050"));
 
@@ -195,7 +195,7 @@ public sealed class ChangeStreamTests : FolderTest
     }
 
     [Fact]
-    public async Task Changes_acknowledged_before_a_stream_opens_are_sent_before_any_bookmark()
+    public async Task An_event_stream_sends_earlier_acknowledged_changes_before_any_position_update()
     {
         await using var node = await Start();
         using var other = await node.Open("/v1/_changes", ("Accept", "text/event-stream")); // so the latest changes are cached, a little late

@@ -69,7 +69,7 @@ public sealed class SlowReaderTests : FolderTest
     }
 
     [Fact]
-    public async Task A_reader_that_falls_behind_the_trimmed_log_gets_a_dropped_event_with_the_reason()
+    public async Task A_feed_reader_that_falls_behind_the_trimmed_log_is_told_why_it_is_disconnected()
     {
         await using var node = await Start(("Changes:SendLimit", "00:10:00"), ("Changes:TailBytes", "65536"), ("Storage:LogWindowBytes", "65536"), ("Storage:LogBytes", "65536"));
         var log = node.CaptureLog();

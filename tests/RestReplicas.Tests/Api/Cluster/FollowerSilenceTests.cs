@@ -30,7 +30,7 @@ public class FollowerSilenceTests
     }
 
     [Fact]
-    public void Tracking_of_silent_followers_restarts_when_a_node_becomes_leader_again()
+    public void A_reelected_leader_measures_the_silence_of_its_followers_from_its_new_election()
     {
         Assert.Null(At(0, ("n2", 0), ("n4", 0)));
         Assert.Equal(["n4"], At(9, ("n2", 0), ("n4", 9)));

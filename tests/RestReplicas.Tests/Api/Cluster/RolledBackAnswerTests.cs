@@ -10,7 +10,7 @@ public sealed class RolledBackAnswerTests : FolderTest
     [Theory]
     [InlineData(3, true)]
     [InlineData(6, false)]
-    public async Task Rolled_back_writes_are_listed_newest_first_up_to_the_limit(int limit, bool more)
+    public async Task Writes_discarded_after_a_leader_change_are_listed_newest_first_up_to_the_limit(int limit, bool more)
     {
         foreach (var part in Positions.Reverse().Chunk(2)) // each file has its writes in the order of the log
         {

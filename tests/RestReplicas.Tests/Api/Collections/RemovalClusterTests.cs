@@ -9,7 +9,7 @@ public sealed class RemovalClusterTests : FolderTest
     private const string Left = """{"collections":[{"name":"sessions","count":1}]}""";
 
     [Fact]
-    public async Task Emptied_and_expired_documents_stay_deleted_after_a_failover_a_restart_and_a_restore()
+    public async Task Bulk_deleted_and_expired_documents_stay_deleted_after_a_failover_a_restart_and_a_restore()
     {
         await using var cluster = await WebCluster.Start(3, WebNode.ReplacesSlowLeader, ("Writes:TimeLimit", "00:00:50"));
         var leader = await cluster.Leader();

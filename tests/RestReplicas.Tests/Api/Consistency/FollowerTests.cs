@@ -146,7 +146,7 @@ public sealed class FollowerTests(WebClusterFixture fixture) : IClassFixture<Web
     }
 
     [Fact]
-    public async Task A_follower_behind_minPosition_confirms_with_the_leader_and_serves_the_read_itself()
+    public async Task A_follower_asks_the_leader_before_it_serves_a_read_whose_minPosition_it_has_not_reached()
     {
         var stalenesses = new List<string?>();
         for (var i = 0; i < 20; i++)
@@ -161,7 +161,7 @@ public sealed class FollowerTests(WebClusterFixture fixture) : IClassFixture<Web
     }
 
     [Fact]
-    public async Task A_follower_redirects_a_future_position_and_the_leader_reports_it_as_unknown_or_lost()
+    public async Task A_read_at_a_future_position_is_redirected_to_the_leader_which_reports_it_as_unknown_or_lost()
     {
         var term = _leader.Node.Status.View.Term.Value;
         var future = new Position(new(term), 1_000_000);
@@ -185,7 +185,7 @@ public sealed class FollowerTests(WebClusterFixture fixture) : IClassFixture<Web
     [InlineData("&consistency=linearizable")]
     [InlineData("&maxStaleness=0")]
     [InlineData("&maxStaleness=20000")]
-    public async Task A_read_with_a_lost_minPosition_gets_409_write_lost_at_every_consistency_level(string level)
+    public async Task A_read_whose_minPosition_was_rolled_back_gets_409_write_lost_at_every_consistency_level(string level)
     {
         foreach (var node in Cluster.Nodes)
         {

@@ -44,7 +44,7 @@ public class DocumentHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFi
     [InlineData("/health/live")]
     [InlineData("/health/follower")]
     [InlineData("/nowhere")]
-    public async Task Head_answers_like_get_without_the_body(string url)
+    public async Task HEAD_returns_the_same_response_as_GET_without_the_body(string url)
     {
         await Node.Put("/v1/heads/x", $$"""{"x":"{{new string('x', 2000)}}"}""");
         await Node.Put("/v1/heads/y", "{}");
@@ -83,7 +83,7 @@ public class DocumentHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFi
     }
 
     [Fact]
-    public async Task Looking_up_a_position_returns_its_state_and_the_outcome_of_its_write()
+    public async Task Looking_up_a_log_position_returns_whether_it_is_committed_and_the_outcome_of_its_write()
     {
         Assert.NotEqual(Problems.AlreadyThere, (await Node.Send("DELETE", "/v1/told/x", ("If-None-Match", "*"))).Is(404).Field("detail"));
         var refused = await Node.Put("/v1/told/x", "{}", ("If-Match", "*"));

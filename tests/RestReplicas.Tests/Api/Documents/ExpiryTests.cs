@@ -24,7 +24,7 @@ public sealed class ExpiryTests : FolderTest, IAsyncLifetime
     [Theory]
     [InlineData("?expires=2099-12-31T12:00:00.25Z", "2099-12-31T12:00:00.250Z")]
     [InlineData("", "never")]
-    public async Task Replica_Expires_gives_the_expiry_to_the_millisecond_or_never(string query, string expected)
+    public async Task The_Replica_Expires_header_gives_the_expiry_time_in_milliseconds_or_says_never(string query, string expected)
     {
         (await _node.Put($"/v1/a/a{query}", $$"""{"text":"{{new string('x', 20_000)}}"}""", ("Idempotency-Key", "large"))).Is(201); // such a request is read on a thread of its own
         var read = (await _node.Get("/v1/a/a")).Is(200);

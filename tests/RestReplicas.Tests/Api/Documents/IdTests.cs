@@ -49,7 +49,7 @@ public class IdTests(WebNodeFixture fixture) : FolderTest, IClassFixture<WebNode
     }
 
     [Fact]
-    public async Task POST_accepts_a_document_as_deep_as_MaxDepth_and_refuses_a_deeper_one()
+    public async Task POST_accepts_a_document_nested_up_to_MaxDepth_and_refuses_a_deeper_document()
     {
         await using var node = await WebNode.StartAlone(Folder, ("Documents:MaxDepth", "200"));
 
@@ -64,6 +64,6 @@ public class IdTests(WebNodeFixture fixture) : FolderTest, IClassFixture<WebNode
     }
 
     [Fact]
-    public async Task POST_of_a_large_document_with_an_id_field_returns_no_hint() => Assert.Null(
+    public async Task POST_gives_no_hint_about_an_id_field_if_the_document_is_large() => Assert.Null(
         (await Node.Send("POST", "/v1/own", WebNode.Json(Encoding.UTF8.GetBytes($$"""{"text":"{{new string('x', 20_000)}}","id":"njala"}""")))).Is(201).Field("hint"));
 }

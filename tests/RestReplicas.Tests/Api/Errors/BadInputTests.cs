@@ -115,7 +115,7 @@ public class BadInputTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtur
     [InlineData("If-Match", "*")]
     [InlineData("If-None-Match", "*")]
     [InlineData("Idempotency-Key", "k")]
-    public async Task Acks_leader_with_a_precondition_or_an_idempotency_key_gets_400(string name, string value)
+    public async Task A_write_with_acks_leader_gets_400_if_it_has_a_precondition_or_an_idempotency_key(string name, string value)
     {
         Assert.Equal("acks", (await Node.Put("/v1/bad/x?acks=leader", "{}", (name, value))).IsProblem(400, "invalid-request").Field("parameter"));
     }

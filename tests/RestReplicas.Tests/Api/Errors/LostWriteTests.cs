@@ -43,7 +43,7 @@ public sealed class LostWriteTests : FolderTest
     }
 
     [Fact]
-    public async Task A_minPosition_that_an_earlier_term_never_reached_gets_409_write_lost()
+    public async Task A_read_gets_409_write_lost_if_its_minPosition_is_beyond_the_last_entry_of_an_earlier_term()
     {
         Term before;
         await using (var earlier = await WebNode.StartAlone(Folder))

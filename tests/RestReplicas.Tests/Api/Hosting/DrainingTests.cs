@@ -55,7 +55,7 @@ public sealed class DrainingTests : FolderTest
 
     /// <summary>Two of four voters are no majority, so the leader confirms nothing.</summary>
     [Fact]
-    public async Task A_draining_follower_ends_pending_read_confirmations_and_redirects_linearizable_reads()
+    public async Task A_follower_that_is_shutting_down_redirects_linearizable_reads_instead_of_confirming_them()
     {
         await using var cluster = await WebCluster.Start(4, WebNode.KeepsLeading);
         var leader = await cluster.Leader();
@@ -148,7 +148,7 @@ public sealed class DrainingTests : FolderTest
 
     /// <summary>On a busy machine, the time for draining may be over before the node gets to read.</summary>
     [Fact]
-    public async Task A_connection_with_unread_bytes_in_its_socket_counts_as_expecting_a_request()
+    public async Task A_draining_node_waits_for_a_connection_whose_request_bytes_have_not_been_read_yet()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();

@@ -54,7 +54,7 @@ public class CompressionTests(WebNodeFixture fixture) : IClassFixture<WebNodeFix
     }
 
     [Fact]
-    public async Task A_small_response_is_compressed_only_if_the_client_refuses_identity()
+    public async Task A_small_response_is_compressed_only_if_the_client_refuses_uncompressed_responses()
     {
         await Node.Put("/v1/small/x", "{\"n\":1.10}");
 

@@ -177,7 +177,7 @@ public sealed class ExactLimitsTests(ExactLimitsTests.Small fixture) : IClassFix
     [InlineData(99, null)]
     [InlineData(100, "gzip")]
     [InlineData(101, "gzip")]
-    public async Task A_response_is_compressed_from_exactly_CompressFrom_bytes(int bytes, string? coding)
+    public async Task A_response_is_compressed_only_if_it_has_at_least_CompressFrom_bytes(int bytes, string? coding)
     {
         (await _node.Put($"/v1/sized{bytes}/x", Document(bytes))).Is(201);
 

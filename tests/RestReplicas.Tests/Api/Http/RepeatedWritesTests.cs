@@ -10,7 +10,7 @@ namespace RestReplicas.Tests.Api.Http;
 public sealed class RepeatedWritesTests : FolderTest
 {
     [Fact]
-    public async Task A_refused_retry_from_a_load_balancer_gets_502_if_an_earlier_attempt_may_have_written()
+    public async Task A_load_balancers_retry_gets_502_instead_of_429_if_an_earlier_attempt_may_have_been_applied()
     {
         var node = await LongTimeoutNode.Start(Folder);
         var relayed = node.Services.GetRequiredService<RepeatedWrites>();

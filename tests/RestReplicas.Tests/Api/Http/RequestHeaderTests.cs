@@ -16,7 +16,7 @@ public class RequestHeaderTests
     }
 
     [Fact]
-    public void The_first_return_preference_is_used_from_any_Prefer_header_line() => Assert.Equal(
+    public void The_first_return_preference_wins_when_there_are_several_Prefer_headers() => Assert.Equal(
         ReturnPreference.Representation, PreferHeader.Read(Request(("Prefer", "respond-async"), ("Prefer", "return=representation"), ("Prefer", "return=minimal"))));
 
     /// <summary>nginx and Apache change our tags when they compress. A tag that is none of ours matches no version, so the write is refused.</summary>
@@ -35,7 +35,7 @@ public class RequestHeaderTests
 
     /// <summary>RFC 9110 §13.1.3 and §13.1.4.</summary>
     [Fact]
-    public void A_write_ignores_If_Modified_Since_and_with_If_Match_also_If_Unmodified_Since()
+    public void A_write_ignores_If_Modified_Since_and_If_Match_overrides_If_Unmodified_Since()
     {
         Assert.Null(Condition([("If-Modified-Since", "Sat, 21 Nov 2026 20:00:00 GMT")], out var none));
         Assert.Null(none);

@@ -67,7 +67,8 @@ public class RequestParsingTests
     [InlineData("", null, false)]
     [InlineData("no-cache; max-stale", null, false)]
     [InlineData("max-age=99999999999", 31_536_000_000L, false)]
-    public void Cache_Control_sets_the_staleness_bound_and_only_if_cached_of_a_read(string header, long? milliseconds, bool onlyIfCached)
+    public void Cache_Control_max_age_and_only_if_cached_are_parsed_into_the_requirements_of_a_read(
+        string header, long? milliseconds, bool onlyIfCached)
     {
         var levels = Levels("", out var fault, header);
 

@@ -37,7 +37,7 @@ public sealed class SessionCookieTests : FolderTest
     }
 
     [Fact]
-    public async Task After_a_restore_old_positions_are_lost_and_old_session_cookies_are_replaced()
+    public async Task After_a_restore_old_log_positions_are_reported_as_lost_and_old_session_cookies_are_replaced()
     {
         var backup = Path.Combine(Folder, "backup.db");
         string cookie, position;

@@ -7,7 +7,7 @@ public sealed class UnreadResponseTests : FolderTest
     private const int OnPage = 8; // by Storage:MaxPageBytes
 
     [Fact]
-    public async Task While_an_unread_response_holds_memory_other_clients_get_shorter_pages()
+    public async Task Other_clients_get_shorter_pages_while_a_response_that_its_client_does_not_read_uses_up_memory()
     {
         await using var node = await Start(("Reads:ResponseBytes", $"{12 << 20}"));
         using (var slow = new SlowClient(node))
@@ -24,7 +24,7 @@ public sealed class UnreadResponseTests : FolderTest
     }
 
     [Fact]
-    public async Task An_unread_response_that_fills_the_memory_limit_causes_429_until_SendLimit_disconnects_it()
+    public async Task A_client_that_does_not_read_its_response_causes_429_for_others_only_until_it_is_disconnected()
     {
         await using var node = await Start(("Reads:ResponseBytes", $"{OnPage * Size}"), ("Reads:SendLimit", "00:00:02"), ("Logging:LogLevel:RestReplicas", "Warning"));
         var log = node.CaptureLog();
@@ -56,7 +56,7 @@ public sealed class UnreadResponseTests : FolderTest
     }
 
     [Fact]
-    public async Task A_stalled_backup_download_blocks_no_other_backup_until_the_limit_is_reached()
+    public async Task A_stalled_backup_download_blocks_other_backups_only_at_the_limit_of_concurrent_downloads()
     {
         await using var node = await Start(("Reads:Backups", "2"));
         using var slow = new SlowClient(node);

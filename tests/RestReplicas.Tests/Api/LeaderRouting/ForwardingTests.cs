@@ -92,7 +92,7 @@ public sealed class ForwardingTests(ForwardingTests.TrustedProxyCluster fixture)
     [InlineData("500 X\r\nReplica-Node: n1", false, true, false, 500)]
     [InlineData("500 X", false, true, true, 504)]
     [InlineData("502 X\r\nReplica-Node: n1", false, true, true, 504)]
-    public async Task A_leaders_error_is_relayed_only_if_it_does_not_hide_that_an_attempt_may_have_written(
+    public async Task A_follower_relays_the_leaders_error_unless_an_earlier_attempt_of_the_write_may_have_been_applied(
         string response, bool mayHaveWritten, bool isAnswered, bool mayHaveWrittenThen, int status)
     {
         using var leader = new TcpListener(IPAddress.Loopback, 0);

@@ -57,7 +57,7 @@ public sealed class HttpForwarderTests(WebNodeFixture fixture) : IClassFixture<W
     [InlineData("PUT", 100_000, false)]
     [InlineData("GET", 65_536, false)]
     [InlineData("GET", 65_537, true)]
-    public async Task A_truncated_leader_response_is_discarded_unless_it_is_a_GET_response_over_64_KiB(
+    public async Task A_truncated_response_from_the_leader_is_not_relayed_unless_it_is_a_GET_response_over_64_KiB(
         string method, int length, bool isPassedOn)
     {
         _leader.Start();

@@ -6,7 +6,7 @@ public sealed class LeaderChangesTests
 {
     /// <summary>What was sent to it before it was cut off may be lost, or arrive after seconds.</summary>
     [Fact]
-    public async Task A_leader_that_restarts_and_is_reelected_counts_as_replaced()
+    public async Task A_follower_detects_a_leader_change_even_if_the_same_node_is_reelected_after_a_restart()
     {
         await using var cluster = await WebCluster.Start(1);
         var learner = await cluster.Start("n2");

@@ -25,7 +25,7 @@ public sealed class TargetTests(ForwardingTests.TrustedProxyCluster fixture) : I
     [InlineData("GET")]
     [InlineData("PUT")]
     [InlineData("DELETE")]
-    public async Task Unusual_paths_have_the_same_effect_forwarded_or_redirected_as_sent_directly_to_the_leader(string method)
+    public async Task A_request_with_an_unusual_path_has_the_same_effect_through_a_follower_as_on_the_leader(string method)
     {
         var (leader, follower) = (await fixture.Cluster.Leader(), await fixture.Cluster.Follower());
         await follower.CatchesUpWith(leader);

@@ -69,7 +69,7 @@ public class ClientSharesTests
     }
 
     [Fact]
-    public void A_queue_filled_by_several_clients_reports_the_total_limit_instead_of_the_per_client_limit()
+    public void A_429_names_the_total_limit_instead_of_the_per_client_limit_when_several_clients_fill_the_queue()
     {
         var writes = Writes();
         Assert.All(Enumerable.Range(0, 8), i => Assert.Null(Begin(writes, new Request($"client {i % 2}"), 1, patches: false)));
@@ -80,7 +80,7 @@ public class ClientSharesTests
     [InlineData(3)]
     [InlineData(4)]
     [InlineData(5)]
-    public async Task An_address_that_holds_all_feed_slots_loses_half_of_them_to_another_address(int most)
+    public async Task A_client_that_holds_all_change_feed_slots_must_give_up_half_of_them_to_a_second_client(int most)
     {
         var places = new StreamSlots(most, "readers", "Changes:Readers", Limits, Clients);
         var greedy = Enumerable.Range(0, most).Select(_ => new Request(null)).ToList();

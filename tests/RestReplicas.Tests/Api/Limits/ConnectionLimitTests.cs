@@ -4,7 +4,7 @@ namespace RestReplicas.Tests.Api.Limits;
 public sealed class ConnectionLimitTests : FolderTest
 {
     [Fact]
-    public async Task At_the_connection_limit_idle_connections_are_closed_and_if_all_are_busy_new_ones_get_429()
+    public async Task At_the_connection_limit_idle_connections_are_closed_and_a_new_connection_gets_429_if_none_is_idle()
     {
         await using var node = await WebNode.StartAlone(Folder, ("Limits:Connections", "4"));
         // All have come once all but four are closed. Before, a request could be taken for one of them.

@@ -8,7 +8,7 @@ public class FairSchedulerTests
 
     /// <summary>As it waits, the thread pool would keep many turns before it.</summary>
     [Fact]
-    public async Task Other_thread_pool_work_waits_behind_only_a_few_of_1000_busy_clients()
+    public async Task A_thousand_busy_clients_delay_other_thread_pool_work_by_only_a_few_work_items()
     {
         using var end = new CancellationTokenSource();
         var turns = 0;

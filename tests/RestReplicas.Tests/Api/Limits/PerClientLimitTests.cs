@@ -27,7 +27,7 @@ public class PerClientLimitTests
     }
 
     [Fact]
-    public void A_reservation_is_refused_if_it_would_not_leave_the_requested_spare_capacity()
+    public void A_reservation_is_refused_if_less_than_the_requested_spare_capacity_would_remain()
     {
         Assert.Null(_limit.Change(null, 0, 60));
         Assert.Contains("(Things:Most)", _limit.Change(null, 0, 30, spare: 20)!.Detail, StringComparison.Ordinal);
@@ -35,7 +35,7 @@ public class PerClientLimitTests
     }
 
     [Fact]
-    public void A_single_reservation_may_exceed_the_limit_while_nothing_else_is_reserved()
+    public void A_single_request_may_exceed_a_resource_limit_while_no_other_request_uses_the_resource()
     {
         Assert.Null(_limit.Change("a", 0, 200));
         Assert.Null(_limit.Change("a", 200, 300));

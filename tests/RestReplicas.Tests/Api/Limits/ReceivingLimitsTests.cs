@@ -62,7 +62,7 @@ public sealed class ReceivingLimitsTests(ReceivingLimitsTests.SmallNode small) :
     [Theory]
     [InlineData("""{"operations":[""", "]}")]
     [InlineData("""{"operations":[{"op":"patch","collection":"a","id":"b","patch":[""", "]}]}")]
-    public void A_batch_or_patch_with_too_many_operations_is_refused_without_allocating_them(string before, string after)
+    public void A_batch_or_patch_with_too_many_operations_is_refused_before_memory_is_allocated_for_them(string before, string after)
     {
         var body = Encoding.ASCII.GetBytes($"{before}1{string.Concat(Enumerable.Repeat(",1", 1_000_000))}{after}");
         var allocated = GC.GetAllocatedBytesForCurrentThread();

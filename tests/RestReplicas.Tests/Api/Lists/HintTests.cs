@@ -137,7 +137,7 @@ public class HintTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
     [InlineData("?status=open&title=Nj%C3%A1la")]
     [InlineData("?_ts=5&_ts=1718000000")]
     [InlineData("?title=none")]
-    public async Task There_is_no_hint_where_nothing_is_misspelt(string query)
+    public async Task A_list_query_without_misspellings_gets_no_hint(string query)
     {
         await Store();
 

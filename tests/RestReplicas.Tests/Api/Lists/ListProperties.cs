@@ -96,7 +96,7 @@ public class ListProperties
     }
 
     [Fact]
-    public void Text_folding_removes_all_combining_accents_and_keeps_the_adjacent_code_points() =>
+    public void Search_normalization_removes_all_combining_accents_and_keeps_the_adjacent_code_points() =>
         Assert.Equal("\u02ff\u0371", FoldedText.Of(string.Concat(Enumerable.Range(0x2FF, 0x72).Select(letter => (char)letter))));
 
     [Theory]

@@ -35,7 +35,7 @@ public sealed class PackedFilterTests(WebNodeFixture fixture) : IClassFixture<We
     }
 
     [Fact]
-    public async Task The_filters_parameter_limits_which_documents_are_patched_deleted_and_restored()
+    public async Task The_filters_parameter_limits_which_documents_a_patch_or_delete_or_restore_affects()
     {
         await Fill("changed");
 

@@ -26,7 +26,7 @@ public sealed class LeaderBalanceTests
     }
 
     [Fact]
-    public void Clusters_move_their_leaders_off_a_machine_in_reverse_order_of_name()
+    public void The_cluster_whose_name_sorts_last_moves_its_leader_off_an_overloaded_machine_first()
     {
         NeighbourCluster[] all = [Neighbour(0, "n1"), Neighbour(1, "n1"), Neighbour(2, "n2"), Neighbour(3, "n1")];
         int Before(int cluster) => LeaderBalance.Find(Name(cluster), "n1", [.. all.Where(other => other != all[cluster])], ["n1", "n2", "n3"])!.Before;

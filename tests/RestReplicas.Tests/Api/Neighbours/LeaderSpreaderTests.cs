@@ -24,7 +24,7 @@ public sealed class LeaderSpreaderTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_machine_that_leads_two_clusters_transfers_one_unless_an_operator_recently_chose_it()
+    public async Task Leaders_are_spread_across_machines_automatically_except_after_a_manual_leadership_transfer()
     {
         var leader = await _cluster.Leader();
         if (leader.Name == "n1")

@@ -48,7 +48,7 @@ public sealed class AuthorTests
     }
 
     [Fact]
-    public async Task Emptying_a_collection_reports_deletedBy_before_and_after_its_rows_are_removed()
+    public async Task Documents_of_an_emptied_collection_report_who_deleted_them_before_and_after_their_rows_are_purged()
     {
         await using var cluster = await Start(1);
         var node = await cluster.Leader();
@@ -90,7 +90,7 @@ public sealed class AuthorTests
     }
 
     [Fact]
-    public async Task Erasing_a_documents_history_keeps_its_author_and_is_logged_with_the_name_of_the_API_key()
+    public async Task Erasing_a_documents_history_keeps_the_current_author_and_logs_the_name_of_the_API_key()
     {
         await using var cluster = await Start(1);
         var node = await cluster.Leader();

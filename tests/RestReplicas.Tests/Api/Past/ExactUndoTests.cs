@@ -65,7 +65,7 @@ public sealed class ExactUndoTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task An_expired_document_is_restored_only_by_undoing_the_write_that_set_its_expiry(bool isRowRemoved)
+    public async Task An_expired_document_is_restored_only_by_an_undo_of_the_write_that_set_the_expiry(bool isRowRemoved)
     {
         await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1);
         var node = await cluster.Leader();
@@ -106,7 +106,7 @@ public sealed class ExactUndoTests
     }
 
     [Fact]
-    public async Task A_restore_to_a_position_that_history_skipped_gets_400_naming_the_closest_earlier_position()
+    public async Task A_restore_to_a_position_that_the_history_did_not_keep_gets_400_naming_the_closest_earlier_one()
     {
         await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1);
         var node = await cluster.Leader();
@@ -126,7 +126,7 @@ public sealed class ExactUndoTests
     }
 
     [Fact]
-    public async Task A_deleted_document_that_would_have_expired_is_readable_in_history_but_not_restored()
+    public async Task A_deleted_document_past_its_expiry_time_is_readable_in_the_history_but_is_not_restored()
     {
         await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1);
         var node = await cluster.Leader();
@@ -142,7 +142,7 @@ public sealed class ExactUndoTests
     }
 
     [Fact]
-    public async Task A_restore_with_until_far_beyond_the_end_of_the_log_gets_400()
+    public async Task A_restore_whose_until_parameter_is_far_beyond_the_end_of_the_log_gets_400()
     {
         await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1);
         var node = await cluster.Leader();
@@ -155,7 +155,7 @@ public sealed class ExactUndoTests
     }
 
     [Fact]
-    public async Task The_state_at_Replica_Until_is_readable_without_a_later_write()
+    public async Task The_position_in_the_Replica_Until_header_can_be_read_immediately_without_a_later_write()
     {
         await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1);
         var node = await cluster.Leader();
@@ -166,7 +166,7 @@ public sealed class ExactUndoTests
     }
 
     [Fact]
-    public async Task At_level_4_there_is_no_Replica_Until_and_no_author()
+    public async Task At_cluster_level_4_writes_record_no_author_and_return_no_Replica_Until_header()
     {
         await using var cluster = await WebCluster.Start(1, WebNode.StaysAtLevel4);
         var node = await cluster.Leader();

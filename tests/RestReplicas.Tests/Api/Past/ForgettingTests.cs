@@ -8,7 +8,7 @@ public sealed class ForgettingTests
     private const string Feed = "/v1/guests/_changes?since=0&include=document";
 
     [Fact]
-    public async Task After_its_history_is_erased_no_node_returns_the_content_of_a_deleted_document()
+    public async Task No_node_returns_a_deleted_documents_content_once_the_documents_history_is_erased()
     {
         await using var cluster = await HistoryRequests.StartAtExactUndoLevel(3);
         var leader = await cluster.Leader();

@@ -25,7 +25,7 @@ public sealed class HistoryLimitTests
     }
 
     [Fact]
-    public async Task A_leader_with_truncated_history_warns_and_its_410_names_a_node_that_can_restore()
+    public async Task A_leader_that_lacks_the_history_for_a_restore_answers_410_and_names_a_node_that_has_it()
     {
         await using var cluster = WebCluster.Empty(3);
         var cut = await cluster.Start("n1", ("History:Bytes", "1"));

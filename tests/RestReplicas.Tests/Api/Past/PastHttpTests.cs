@@ -50,7 +50,7 @@ public sealed class PastHttpTests
     }
 
     [Fact]
-    public async Task A_restore_with_until_reverts_a_patch_by_filter_and_keeps_later_writes()
+    public async Task A_restore_with_an_until_parameter_reverts_a_patch_by_filter_and_keeps_later_writes()
     {
         await using var cluster = await WebCluster.Start(1);
         var node = await cluster.Leader();

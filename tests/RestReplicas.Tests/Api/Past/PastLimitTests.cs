@@ -8,7 +8,7 @@ namespace RestReplicas.Tests.Api.Past;
 public sealed partial class PastLimitTests
 {
     [Fact]
-    public async Task Lists_of_history_or_of_a_just_emptied_collection_go_through_the_list_queue()
+    public async Task Listing_the_history_or_a_just_emptied_collection_waits_in_the_queue_for_slow_reads()
     {
         await using var cluster = await WebCluster.Start(1, ("Reads:ListQueue", "1"), ("Limits:ClientPercent", "100"));
         var node = await cluster.Leader();
@@ -57,7 +57,7 @@ public sealed partial class PastLimitTests
     [Theory]
     [InlineData("")]
     [InlineData("&preview=true")]
-    public async Task A_restore_with_until_in_the_future_gets_400(string preview)
+    public async Task A_restore_whose_until_parameter_is_in_the_future_gets_400(string preview)
     {
         await using var cluster = await WebCluster.Start(1);
         var (node, at) = await PatchRooms(cluster);
@@ -70,7 +70,7 @@ public sealed partial class PastLimitTests
     }
 
     [Fact]
-    public async Task A_restore_with_a_misspelt_filter_that_matches_everything_requires_all_true()
+    public async Task A_restore_is_refused_without_all_true_if_a_misspelt_filter_matches_everything()
     {
         await using var cluster = await WebCluster.Start(1);
         var (node, at) = await PatchRooms(cluster);
@@ -82,7 +82,7 @@ public sealed partial class PastLimitTests
     }
 
     [Fact]
-    public async Task A_restore_with_options_in_its_body_or_with_until_before_at_gets_400()
+    public async Task A_restore_gets_400_if_it_has_options_in_its_body_or_its_time_range_ends_before_it_starts()
     {
         await using var cluster = await WebCluster.Start(1);
         var (node, at) = await PatchRooms(cluster);
@@ -137,7 +137,7 @@ public sealed partial class PastLimitTests
     }
 
     [Fact]
-    public async Task Concurrent_reads_that_wait_for_a_point_in_time_add_at_most_one_log_entry_per_100_ms()
+    public async Task Concurrent_point_in_time_reads_append_at_most_one_log_entry_per_100_ms()
     {
         await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1);
         var node = await cluster.Leader();
@@ -168,7 +168,7 @@ public sealed partial class PastLimitTests
     }
 
     [Fact]
-    public async Task The_at_parameter_reads_at_a_Unix_time_with_decimals_to_the_millisecond()
+    public async Task The_at_parameter_accepts_a_fractional_Unix_time_with_millisecond_precision()
     {
         await using var cluster = await WebCluster.Start(1);
         var node = await cluster.Leader();

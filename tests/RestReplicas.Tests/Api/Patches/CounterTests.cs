@@ -54,7 +54,7 @@ public class CounterTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
 
     /// <summary>Patches are computed from queued ones, of which some then change nothing: twins of other requests, and refusals.</summary>
     [Fact]
-    public async Task Concurrent_increments_return_each_number_once_despite_retries_and_failing_patches()
+    public async Task Concurrent_increments_each_return_a_different_number_despite_retries_and_failing_patches()
     {
         const string Url = "/v1/busy/x" + Patiently;
         await Node.Put(Url, "{}");
@@ -86,7 +86,7 @@ public class CounterTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
     }
 
     [Fact]
-    public async Task Concurrent_increments_keep_the_expiry_that_one_of_them_sets()
+    public async Task An_expiry_set_by_one_of_several_concurrent_increments_is_kept()
     {
         const string Url = "/v1/expiring/x" + Patiently;
         var created = (await Node.Put(Url, "{}"))["Replica-Position"];
@@ -110,7 +110,7 @@ public class CounterClusterTests
     private const string Url = "/v1/counters/x?timeout=60000";
 
     [Fact]
-    public async Task Forwarded_increments_return_each_number_once_across_a_failover()
+    public async Task Forwarded_increments_each_return_a_different_number_across_a_failover()
     {
         await using var cluster = await WebCluster.Start(3, WebNode.ReplacesSlowLeader, ("Writes:OnFollower", "Forward"));
         var leader = await cluster.Leader();

@@ -136,7 +136,7 @@ public class PatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
     }
 
     [Fact]
-    public async Task A_patch_sent_as_application_json_is_a_merge_patch_if_an_object_and_a_JSON_Patch_if_an_array()
+    public async Task A_patch_sent_as_plain_JSON_is_a_merge_patch_if_it_is_an_object_and_a_JSON_Patch_if_an_array()
     {
         await Node.Put("/v1/called/x", """{"a":1,"b":2}""");
 

@@ -43,7 +43,7 @@ public sealed class PeerNodeTests : FolderTest
     }
 
     [Fact]
-    public async Task An_append_that_cannot_be_saved_gets_no_Raft_response_and_the_node_reports_the_error()
+    public async Task A_follower_that_cannot_save_an_append_does_not_acknowledge_it_and_reports_the_error()
     {
         await using var node = await WebNode.Start("n1", Folder, WebNode.Voters(2), ("Storage:MaxDatabaseBytes", "200000"), ("Storage:Reserve", "0"));
         var configuration = new ClusterConfiguration(Messages.Cluster, [new(new("n1"), node.Status.Disk), new(Leader, Messages.Disk)]);

@@ -11,7 +11,7 @@ public sealed class RuleClusterTests
     private const string NeedsN = """{"required":["n"]}""";
 
     [Fact]
-    public async Task An_acks_all_batch_waiting_for_a_dead_voter_does_not_block_other_writes_under_a_unique_index()
+    public async Task A_batch_that_waits_for_a_dead_voter_does_not_block_other_writes_to_a_collection_with_a_unique_index()
     {
         await using var cluster = await WebCluster.Start(3, WebNode.KeepsLeading, ("Writes:LongestTimeLimit", "00:05:00"));
         var leader = await cluster.Leader();
@@ -27,7 +27,7 @@ public sealed class RuleClusterTests
 
     /// <summary>Nothing commits while the only follower is away, so each document is checked before its rule is applied.</summary>
     [Fact]
-    public async Task A_write_obeys_uncommitted_constraints_earlier_in_the_log_even_with_acks_leader()
+    public async Task A_write_is_checked_against_a_constraint_that_precedes_it_in_the_log_but_is_not_yet_committed()
     {
         await using var cluster = await HistoryRequests.StartAtExactUndoLevel(2);
         var leader = await cluster.Leader();

@@ -21,7 +21,7 @@ public sealed class RuleSelectionTests(RuleNode fixture) : IClassFixture<RuleNod
     private string All => $"/v1/{_c}?n[exists]=true";
 
     [Fact]
-    public async Task A_patch_by_filter_skips_documents_that_would_violate_a_unique_index_and_the_lowest_id_wins()
+    public async Task When_a_patch_by_filter_would_create_duplicates_only_the_document_with_the_lowest_id_is_patched()
     {
         (await Node.DefineIndex(_c)).Is(201);
         await Node.FillNumbered(_c, 3);
@@ -43,7 +43,7 @@ public sealed class RuleSelectionTests(RuleNode fixture) : IClassFixture<RuleNod
     }
 
     [Fact]
-    public async Task A_patch_by_filter_skips_results_that_violate_the_schema_and_counts_them_as_unfit()
+    public async Task A_patch_by_filter_skips_documents_that_would_violate_the_schema_and_reports_their_number()
     {
         await Node.FillNumbered(_c, 3);
         (await Node.Put($"/v1/{_c}/_schema", """{"properties":{"n":{"maximum":2}}}""")).Is(201);
@@ -64,7 +64,7 @@ public sealed class RuleSelectionTests(RuleNode fixture) : IClassFixture<RuleNod
     }
 
     [Fact]
-    public async Task A_restore_and_its_preview_list_the_documents_whose_unique_values_are_taken()
+    public async Task A_restore_and_its_preview_list_the_documents_whose_unique_values_other_documents_now_hold()
     {
         const string Conflicting = """[{"id":"d0001","index":"one","holder":"new"}]""";
         (await Node.DefineIndex(_c)).Is(201);
@@ -99,7 +99,7 @@ public sealed class RuleSelectionTests(RuleNode fixture) : IClassFixture<RuleNod
     }
 
     [Fact]
-    public async Task An_undo_skips_a_document_whose_former_unique_value_is_taken()
+    public async Task An_undo_skips_a_document_whose_former_unique_value_another_document_now_holds()
     {
         (await Node.DefineIndex(_c)).Is(201);
         await Node.FillWith(_c, 2, i => N(i * 10));
@@ -113,7 +113,7 @@ public sealed class RuleSelectionTests(RuleNode fixture) : IClassFixture<RuleNod
     }
 
     [Fact]
-    public async Task A_restore_reports_conflicts_among_its_own_documents_under_a_newer_unique_index()
+    public async Task A_restore_reports_duplicates_among_the_restored_documents_if_a_unique_index_was_added_later()
     {
         await Node.FillWith(_c, 202, i => i == 1 ? N(Numbers(1000, 1001)) : N($"[{(i == 3 ? 2 : i % 201)}]"));
         var mistake = (await Node.Delete($"/v1/{_c}?all=true")).Is(200);
@@ -128,7 +128,7 @@ public sealed class RuleSelectionTests(RuleNode fixture) : IClassFixture<RuleNod
     }
 
     [Fact]
-    public async Task A_restore_brings_back_documents_that_violate_the_schema_and_counts_them_as_invalid()
+    public async Task A_restore_brings_back_documents_that_violate_the_schema_and_reports_their_number()
     {
         await Node.FillNumbered(_c, 4);
         var mistake = (await Node.Delete($"/v1/{_c}?all=true")).Is(200);
@@ -182,7 +182,7 @@ public sealed class RuleSelectionTests(RuleNode fixture) : IClassFixture<RuleNod
     }
 
     [Fact]
-    public async Task The_pages_of_a_restore_count_each_conflict_once()
+    public async Task A_paged_restore_reports_each_conflict_only_once()
     {
         (await Node.DefineIndex(_c)).Is(201);
         await Node.FillNumbered(_c, 7);

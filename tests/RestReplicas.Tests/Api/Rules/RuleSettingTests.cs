@@ -8,7 +8,7 @@ namespace RestReplicas.Tests.Api.Rules;
 public sealed class RuleSettingTests : FolderTest
 {
     [Fact]
-    public async Task Constraints_require_read_or_write_scope_and_conflicts_hide_other_ids_from_write_only_keys()
+    public async Task Constraint_routes_check_the_API_keys_scope_and_conflict_errors_hide_ids_from_write_only_keys()
     {
         var (all, reader, writer) = (Keys.Header("all"), Keys.Header("reader"), Keys.Header("writer"));
         await using var node = await WebNode.StartAlone(

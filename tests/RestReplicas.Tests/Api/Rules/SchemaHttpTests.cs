@@ -57,7 +57,7 @@ public sealed class SchemaHttpTests(RuleNode fixture) : IClassFixture<RuleNode>
     }
 
     [Fact]
-    public async Task Under_a_schema_a_write_with_acks_leader_gets_201_and_a_patch_keeps_the_expiry()
+    public async Task With_a_schema_a_write_with_acks_leader_waits_for_its_outcome_and_a_patch_keeps_the_expiry()
     {
         (await Node.Put(Url, UpToTen)).Is(201);
 
@@ -145,7 +145,7 @@ public sealed class SchemaHttpTests(RuleNode fixture) : IClassFixture<RuleNode>
     }
 
     [Fact]
-    public async Task The_valid_filter_selects_documents_that_violate_the_schema_for_lists_aggregations_and_patches()
+    public async Task The_valid_filter_selects_schema_violations_in_lists_and_aggregations_and_patches()
     {
         await Node.FillWith(_c, 4, i => N(9 + i));
         Assert.Equal("", (await ReadWhole("?.valid=false")).JoinItemField("id"));
@@ -184,7 +184,7 @@ public sealed class SchemaHttpTests(RuleNode fixture) : IClassFixture<RuleNode>
     [InlineData(".valid=no")]
     [InlineData(".valid[ne]=true")]
     [InlineData("sort=.valid")]
-    public async Task The_valid_filter_with_another_value_an_operator_or_in_a_sort_gets_400(string query) =>
+    public async Task The_valid_filter_gets_400_with_a_non_Boolean_value_or_an_operator_or_as_a_sort_field(string query) =>
         (await Node.Get($"/v1/{_c}?{query}")).IsProblem(400, "invalid-request");
 
     [Fact]
@@ -237,7 +237,7 @@ public sealed class SchemaHttpTests(RuleNode fixture) : IClassFixture<RuleNode>
     }
 
     [Fact]
-    public async Task A_document_id_may_differ_from_the_schema_route_only_in_case()
+    public async Task A_document_id_that_differs_from_the_schema_route_only_in_letter_case_is_allowed()
     {
         var url = $"/v1/{_c}/_Schema";
         (await Node.Put(Url, UpToTen)).Is(201);
@@ -252,7 +252,7 @@ public sealed class SchemaHttpTests(RuleNode fixture) : IClassFixture<RuleNode>
     }
 
     [Fact]
-    public async Task No_document_or_index_can_have_the_id_of_the_schema()
+    public async Task The_name_of_the_schema_route_is_refused_as_a_document_id_and_as_an_index_name()
     {
         (await Node.Put(Url, UpToTen)).Is(201);
 

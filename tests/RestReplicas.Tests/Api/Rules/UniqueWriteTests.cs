@@ -261,7 +261,7 @@ public sealed class UniqueWriteTests(RuleNode fixture) : IClassFixture<RuleNode>
     }
 
     [Fact]
-    public async Task Concurrent_increments_stop_before_the_unique_value_of_another_document()
+    public async Task Concurrent_increments_get_409_when_the_next_value_would_duplicate_a_unique_value()
     {
         (await Node.DefineIndex(_c)).Is(201);
         (await Node.Batch(PutOf(_c, "counter", N(0)), PutOf(_c, "limit", N(11)))).Is(200);

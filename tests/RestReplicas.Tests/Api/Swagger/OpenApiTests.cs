@@ -70,7 +70,7 @@ public class OpenApiTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
     [InlineData("DELETE /v1/{collection}")]
     [InlineData("PATCH /v1/{collection}")]
     [InlineData("POST /v1/{collection}/_restore")]
-    public async Task The_OpenAPI_example_filters_of_writes_by_filter_match_no_document(string route)
+    public async Task The_example_filters_for_bulk_writes_in_the_OpenAPI_document_match_no_stored_document(string route)
     {
         await fixture.Node.Put("/v1/prefilled/edda", "{}");
         var filters = Description.Parameters((await Operations())[route]).Single(p => p.GetProperty("name").GetString() == "filters");

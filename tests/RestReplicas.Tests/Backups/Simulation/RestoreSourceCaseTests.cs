@@ -13,7 +13,7 @@ public sealed class RestoreSourceCaseTests
     private SimOperator Operator => _site.Operator;
 
     [Fact]
-    public async Task A_disk_that_has_all_archived_writes_is_complete()
+    public async Task Recovery_from_a_disk_that_has_all_archived_writes_is_reported_as_complete()
     {
         var cluster = await Written(_site.Create(), 5);
         cluster.Write(2);
@@ -22,7 +22,7 @@ public sealed class RestoreSourceCaseTests
     }
 
     [Fact]
-    public async Task A_disk_that_is_behind_the_archive_is_incomplete_and_the_message_has_the_command_for_the_later_writes()
+    public async Task Recovery_from_a_disk_older_than_the_archive_is_incomplete_and_prints_a_command_for_the_rest()
     {
         var cluster = await Written(_site.Create(), 5);
         var disk = cluster.CopyDisk();
@@ -32,7 +32,7 @@ public sealed class RestoreSourceCaseTests
     }
 
     [Fact]
-    public async Task A_disk_that_is_behind_a_backup_of_an_earlier_release_is_incomplete()
+    public async Task Recovery_from_a_disk_older_than_a_backup_of_an_earlier_release_is_reported_as_incomplete()
     {
         var cluster = await Written(_site.Create(isEarlierRelease: true), 5);
         var disk = cluster.CopyDisk();
@@ -44,7 +44,7 @@ public sealed class RestoreSourceCaseTests
     }
 
     [Fact]
-    public async Task A_disk_of_a_replaced_cluster_is_refused_until_line_names_its_cluster()
+    public async Task Recovery_from_the_disk_of_a_replaced_cluster_is_refused_unless_its_cluster_id_is_given()
     {
         var old = await Written(_site.Create(), 5);
         old.Kill();
@@ -57,7 +57,7 @@ public sealed class RestoreSourceCaseTests
     }
 
     [Fact]
-    public async Task A_disk_of_a_replaced_cluster_is_refused_after_the_files_of_its_cluster_were_removed()
+    public async Task Recovery_from_the_disk_of_a_replaced_cluster_is_refused_even_after_its_backups_were_removed()
     {
         var old = await Written(_site.Create(), 5);
         old.Kill();
@@ -68,7 +68,7 @@ public sealed class RestoreSourceCaseTests
     }
 
     [Fact]
-    public async Task A_disk_of_a_restored_cluster_that_never_reached_the_location_is_complete()
+    public async Task Recovery_from_the_disk_of_a_restored_cluster_that_has_no_backups_yet_is_reported_as_complete()
     {
         var old = await Written(_site.Create(), 5);
         old.Kill();
@@ -79,7 +79,7 @@ public sealed class RestoreSourceCaseTests
     }
 
     [Fact]
-    public async Task A_disk_of_an_empty_cluster_that_began_after_a_disaster_is_refused_and_does_not_block_the_real_disk()
+    public async Task Recovery_refuses_the_disk_of_an_empty_cluster_started_after_a_disaster_and_accepts_the_original_disk()
     {
         var lost = await Written(_site.Create(), 20);
         lost.Kill();
@@ -90,7 +90,7 @@ public sealed class RestoreSourceCaseTests
     }
 
     [Fact]
-    public async Task A_disk_without_a_cluster_is_refused()
+    public async Task Recovery_from_a_disk_that_belongs_to_no_cluster_is_refused()
     {
         await Written(_site.Create(), 20);
 
@@ -98,7 +98,7 @@ public sealed class RestoreSourceCaseTests
     }
 
     [Fact]
-    public async Task An_unreachable_location_is_named_and_blocks_neither_a_disk_nor_a_file()
+    public async Task Recovery_from_a_disk_or_backup_file_succeeds_with_a_warning_if_the_backup_location_is_unreachable()
     {
         var cluster = await Written(_site.Create(), 5);
         var file = Location.Backups.Single();
@@ -112,7 +112,7 @@ public sealed class RestoreSourceCaseTests
     }
 
     [Fact]
-    public async Task A_single_backup_is_complete_and_later_writes_are_mentioned()
+    public async Task Restoring_a_single_backup_file_succeeds_and_mentions_that_the_archive_has_later_writes()
     {
         var cluster = await Written(_site.Create(), 5);
         await Written(cluster, 3);
@@ -124,7 +124,7 @@ public sealed class RestoreSourceCaseTests
     }
 
     [Fact]
-    public async Task Force_prefers_an_intact_backup_and_takes_a_damaged_one_only_if_none_is_left()
+    public async Task A_forced_restore_prefers_an_intact_backup_and_uses_a_damaged_backup_only_as_a_last_resort()
     {
         var cluster = await Written(_site.Create(), 1);
         cluster.Write();
@@ -147,7 +147,7 @@ public sealed class RestoreSourceCaseTests
     }
 
     [Fact]
-    public async Task The_time_or_position_of_an_entry_restores_the_state_before_it()
+    public async Task Restoring_to_the_time_or_position_of_a_log_entry_gives_the_state_just_before_that_entry()
     {
         var cluster = await Written(_site.Create(), 0);
         await Written(cluster, 5);
@@ -159,7 +159,7 @@ public sealed class RestoreSourceCaseTests
     }
 
     [Fact]
-    public async Task A_position_chooses_its_cluster_and_one_that_is_not_in_the_log_is_not_called_complete()
+    public async Task Restoring_to_a_position_finds_the_right_cluster_and_reports_a_position_missing_from_the_log()
     {
         var parent = await Written(_site.Create(), 0);
         await Written(parent, 5);
@@ -179,7 +179,7 @@ public sealed class RestoreSourceCaseTests
     [InlineData(3)]
     [InlineData(10)]
     [InlineData(30)]
-    public async Task After_disks_were_put_back_nodes_warn_and_restores_are_incomplete_until_the_cluster_has_a_new_id(int writes)
+    public async Task After_a_disk_rollback_nodes_warn_and_restores_are_incomplete_until_the_cluster_is_recovered(int writes)
     {
         var cluster = await RolledBack(nodes: 3, writes);
         await _site.PassDays(20);
@@ -199,7 +199,7 @@ public sealed class RestoreSourceCaseTests
     }
 
     [Fact]
-    public async Task Log_files_of_two_histories_are_not_joined_even_without_the_record_of_the_nodes()
+    public async Task A_restore_does_not_join_log_files_of_diverged_histories_even_if_no_node_recorded_the_divergence()
     {
         await RolledBack(nodes: 1, writes: 30);
         Assert.True(Location.Files.Remove(Location.Files.Values.Single(file => file.Name is ForkRecord).Name));
@@ -208,7 +208,7 @@ public sealed class RestoreSourceCaseTests
     }
 
     [Fact]
-    public async Task A_log_file_of_the_other_history_is_not_called_unreadable()
+    public async Task A_restore_does_not_report_a_log_file_of_a_diverged_history_as_unreadable()
     {
         await RolledBack(nodes: 1, writes: 30);
 
@@ -222,7 +222,7 @@ public sealed class RestoreSourceCaseTests
     [Theory]
     [InlineData(3)]
     [InlineData(30)]
-    public async Task A_fork_that_was_recorded_with_a_shared_entry_still_tells_the_histories_apart(int writes)
+    public async Task A_restore_separates_diverged_histories_even_if_the_divergence_was_recorded_at_a_shared_entry(int writes)
     {
         var cluster = await Written(_site.Create(), 1);
         var snapshot = cluster.CopyDisk();
@@ -236,7 +236,7 @@ public sealed class RestoreSourceCaseTests
     }
 
     [Fact]
-    public async Task A_position_that_two_histories_can_have_is_incomplete()
+    public async Task Restoring_to_a_position_that_exists_in_two_diverged_histories_is_reported_as_incomplete()
     {
         var cluster = await RolledBack(nodes: 1, writes: 30);
 
@@ -244,7 +244,7 @@ public sealed class RestoreSourceCaseTests
     }
 
     [Fact]
-    public async Task A_time_after_disks_were_put_back_is_complete_only_from_the_next_backup_on()
+    public async Task Restoring_a_time_after_a_disk_rollback_is_complete_only_if_a_backup_was_made_since_the_rollback()
     {
         var cluster = await RolledBack(nodes: 1, writes: 30);
         await _site.PassDays(1);
@@ -255,7 +255,7 @@ public sealed class RestoreSourceCaseTests
     }
 
     [Fact]
-    public async Task Ancestors_and_clusters_that_began_after_the_time_are_not_offered()
+    public async Task A_restore_suggests_neither_ancestor_clusters_nor_clusters_created_after_the_requested_time()
     {
         var parent = await Written(_site.Create(), 0);
         await Written(parent, 5);
@@ -269,7 +269,7 @@ public sealed class RestoreSourceCaseTests
     }
 
     [Fact]
-    public async Task A_time_before_disks_were_put_back_is_complete()
+    public async Task Restoring_a_time_before_the_disks_were_rolled_back_to_old_copies_is_reported_as_complete()
     {
         var cluster = await RolledBack(nodes: 1, writes: 30);
 
@@ -289,7 +289,7 @@ public sealed class RestoreSourceCaseTests
     }
 
     [Fact]
-    public async Task Eight_log_files_are_requested_before_the_first_is_applied()
+    public async Task A_restore_prefetches_eight_log_files_before_applying_the_first()
     {
         await Written(await Written(_site.Create(), 0), 400);
         using var store = Location.Open(user: null);
@@ -323,7 +323,7 @@ public sealed class RestoreSourceCaseTests
     }
 
     [Fact]
-    public async Task A_wrong_time_that_an_earlier_release_recorded_for_a_restore_is_overruled_or_asked_about()
+    public async Task If_an_earlier_release_recorded_a_wrong_restore_time_recover_corrects_it_or_asks_for_a_cluster_id()
     {
         var parent = await Written(_site.Create(), 3);
         parent.Kill();

@@ -15,7 +15,7 @@ public sealed class ScheduleCaseTests
     [InlineData(0, 0)]
     [InlineData(1, 30)]
     [InlineData(2, 60)]
-    public async Task Lagging_followers_leave_the_backup_to_the_next_node_and_the_leader_comes_last(int behind, int minutes)
+    public async Task A_lagging_follower_lets_the_next_node_make_the_backup_and_the_leader_is_the_last_choice(int behind, int minutes)
     {
         var cluster = _site.Create(nodes: 3);
         cluster.Nodes.Skip(1).Take(behind).ToList().ForEach(node => node.Staleness = TimeSpan.FromMinutes(1));
@@ -43,7 +43,7 @@ public sealed class ScheduleCaseTests
     }
 
     [Fact]
-    public async Task The_record_of_the_logs_encryption_key_is_kept_when_retention_removes_all_log_files()
+    public async Task Retention_keeps_the_metadata_about_the_logs_encryption_key_even_when_it_removes_all_log_files()
     {
         var node = _site.Create().Nodes[0];
         await node.Archiver.Poll(isLast: false, Cancelled);
@@ -112,7 +112,7 @@ public sealed class ScheduleCaseTests
     }
 
     [Fact]
-    public async Task A_backup_location_filled_by_the_parent_cluster_causes_a_warning_with_a_cleanup_command()
+    public async Task A_backup_location_filled_by_a_replaced_cluster_causes_a_warning_with_a_cleanup_command()
     {
         var parent = _site.Create();
         await WriteForDays(parent, 4);
@@ -151,7 +151,7 @@ public sealed class ScheduleCaseTests
     }
 
     [Fact]
-    public async Task Damaged_backups_neither_count_as_the_newest_backup_nor_displace_good_backups()
+    public async Task A_damaged_backup_is_not_taken_for_the_newest_backup_and_causes_no_good_backup_to_be_removed()
     {
         var cluster = _site.Create();
         await WriteForDays(cluster, 3);

@@ -6,7 +6,7 @@ namespace RestReplicas.Tests.Configuration.Loading;
 public sealed class InvocationTests : FolderTest
 {
     [Fact]
-    public void The_operators_settings_file_overrides_the_defaults_and_the_command_line_overrides_both()
+    public void A_settings_file_overrides_the_defaults_and_the_command_line_overrides_both()
     {
         var file = Path.Combine(Folder, "appsettings.json");
         File.WriteAllText(file, """{ "Documents": { "MaxBytes": 2048, "PageSize": 7 } }""");

@@ -40,7 +40,7 @@ public class IncrementTests
         Assert.Equal(new PatchError(kind, 0, path), Increment(document, path, "1e399").Fault);
 
     [Fact]
-    public void A_result_with_the_maximum_number_of_digits_can_be_incremented_again()
+    public void An_increment_result_with_the_maximum_number_of_digits_can_be_incremented_again()
     {
         var longest = Increment("""{"n":-9e399}""", "/n", "-1e-400").Result!;
         Assert.Equal($$"""{"n":-9{{new string('0', 399)}}.{{new string('0', 400)}}}""", Increment(longest, "/n", "1e-400").Result);
@@ -54,7 +54,7 @@ public class IncrementTests
     [InlineData(""","value":1e2147483647""")]
     [InlineData(""","value":0.1e-2147483648""")]
     [InlineData(""","value":1e99999999999999999999""")]
-    public void An_increment_amount_that_is_missing_not_a_number_or_too_long_is_refused(string value) =>
+    public void An_increment_is_refused_if_its_amount_is_missing_or_non_numeric_or_too_long(string value) =>
         Assert.Equal("/0/value", Patched.SyntaxFault($$"""[{"op":"increment","path":"/n"{{value}}}]""")?.Path);
 
     [Theory]

@@ -99,7 +99,7 @@ public class PatchProperties
     });
 
     [Fact]
-    public void Any_string_is_refused_or_round_trips_as_a_JSON_pointer() => Prop.ForAll(ArbMap.Default.ArbFor<string>(), text =>
+    public void Any_string_either_round_trips_as_a_JSON_pointer_or_is_refused() => Prop.ForAll(ArbMap.Default.ArbFor<string>(), text =>
     {
         var pointer = JsonPointer.Parse(text ?? "");
         return pointer is null || string.Concat(pointer.Tokens.Select(

@@ -9,7 +9,7 @@ namespace RestReplicas.Tests.Replication.Identity;
 public sealed class MajorityCheckTests
 {
     [Fact]
-    public async Task After_two_disks_are_lost_all_nodes_name_the_command_and_the_others_vote_again_without_a_request()
+    public async Task After_two_of_three_disks_are_lost_the_nodes_print_a_recover_command_that_brings_back_all_voters()
     {
         await using var cluster = await WebCluster.Start(3, WebCluster.LongTimeouts);
         await (await cluster.Leader()).Write("kept", "1", Acks.All);
@@ -44,7 +44,7 @@ public sealed class MajorityCheckTests
     }
 
     [Fact]
-    public void Voters_that_do_not_answer_are_named_only_after_a_while_and_starting_them_comes_before_recovering()
+    public void The_warning_about_unreachable_voters_is_delayed_and_advises_starting_them_before_recovering()
     {
         var own = Node("n3", "c", "2.7");
 
@@ -54,7 +54,7 @@ public sealed class MajorityCheckTests
     }
 
     [Fact]
-    public void No_warning_is_given_while_a_majority_has_its_disks_or_no_cluster_exists()
+    public void No_lost_majority_warning_is_given_while_a_majority_has_its_disks_or_no_cluster_exists()
     {
         var empty = new PeerStatus("n1") { Disk = "new" };
 
@@ -63,7 +63,7 @@ public sealed class MajorityCheckTests
     }
 
     [Fact]
-    public void The_warning_names_the_node_with_the_newest_log()
+    public void The_lost_majority_warning_names_the_node_with_the_newest_log()
     {
         PeerStatus[] others = [Node("n1", "learner", "2.9"), Node("n2", "new", "1.12")];
 
@@ -73,7 +73,7 @@ public sealed class MajorityCheckTests
     }
 
     [Fact]
-    public void The_warning_names_the_disk_of_a_voter_and_not_an_emptied_one_that_has_copied_its_log()
+    public void The_lost_majority_warning_advises_recovering_from_a_voters_disk_and_not_from_a_wiped_disk()
     {
         PeerStatus[] others = [Node("n2", "new2", "2.7"), Node("n3", "c", "2.7")];
 

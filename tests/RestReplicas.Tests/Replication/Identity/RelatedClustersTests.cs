@@ -10,7 +10,7 @@ namespace RestReplicas.Tests.Replication.Identity;
 public sealed class RelatedClustersTests
 {
     [Fact]
-    public async Task Replaced_nodes_elect_no_leader_while_the_restored_cluster_is_down_or_unreachable()
+    public async Task Nodes_of_a_replaced_cluster_elect_no_leader_while_the_restored_cluster_is_down_or_unreachable()
     {
         await using var world = await Make(inPlace: true);
         await world.Start(Restored);
@@ -80,7 +80,7 @@ public sealed class RelatedClustersTests
     }
 
     [Fact]
-    public async Task A_replaced_node_that_cannot_save_its_lineage_file_yields_warns_and_saves_it_later()
+    public async Task A_node_of_a_replaced_cluster_stops_leading_and_warns_even_if_it_cannot_save_the_replacement()
     {
         await using var world = await Make(inPlace: true);
         var obstacle = Directory.CreateDirectory(world.PathOf("n2", "lineage.new"));
@@ -97,7 +97,7 @@ public sealed class RelatedClustersTests
     }
 
     [Fact]
-    public async Task A_cluster_restored_at_another_address_yields_to_the_original_cluster()
+    public async Task A_copy_restored_at_another_address_stops_leading_when_the_original_cluster_returns()
     {
         await using var redis = await RedisProcess.StartNew();
         await using var world = await Make(inPlace: false);
@@ -110,7 +110,7 @@ public sealed class RelatedClustersTests
     }
 
     [Fact]
-    public async Task Only_the_original_cluster_keeps_leading_after_a_partition_from_its_restored_copy_heals()
+    public async Task When_the_original_cluster_and_its_restored_copy_reconnect_only_the_original_keeps_leading()
     {
         await using var world = await Make(inPlace: false);
         await world.Start("n1", "n2");
@@ -123,7 +123,7 @@ public sealed class RelatedClustersTests
     }
 
     [Fact]
-    public async Task Setting_Yield_to_Never_lets_replaced_nodes_elect_a_leader_again()
+    public async Task Setting_Yield_to_Never_lets_the_nodes_of_a_replaced_cluster_elect_a_leader_again()
     {
         await using var world = await Make(inPlace: true);
         await world.Start(Restored);
@@ -148,7 +148,7 @@ public sealed class RelatedClustersTests
     [InlineData(true, true, true, false, true)]
     [InlineData(true, false, false, false, true)]
     [InlineData(true, true, false, false, false)] // of an original that is down
-    public void The_cluster_that_yields_depends_on_which_has_had_a_leader_and_where_the_restore_runs(
+    public void Whether_the_original_or_the_restored_cluster_gives_way_depends_on_past_leaders_and_addresses(
         bool isRestored, bool hasLed, bool otherHasLed, bool inPlace, bool yields) =>
         Assert.Equal(yields, RelatedClusters.Yields(isRestored, hasLed, otherHasLed, inPlace));
 

@@ -11,7 +11,8 @@ public sealed class GroupCommitTests
     [Theory]
     [InlineData(1)]
     [InlineData(7)]
-    public void The_first_queued_writes_are_proposed_immediately(int queued) => Assert.Equal(TimeSpan.Zero, _groups.DueAt(queued));
+    public void The_first_queued_writes_are_proposed_without_a_batching_delay(int queued) =>
+        Assert.Equal(TimeSpan.Zero, _groups.DueAt(queued));
 
     [Fact]
     public void Writes_of_a_single_client_are_proposed_without_a_batching_delay()
@@ -36,7 +37,7 @@ public sealed class GroupCommitTests
     }
 
     [Fact]
-    public void A_proposal_waits_for_95_percent_of_recent_clients_at_most_as_long_as_the_previous_one_took()
+    public void Group_commit_waits_for_95_percent_of_recent_clients_but_no_longer_than_the_last_commit_took()
     {
         Propose(32, at: 100);
         Applied(queued: 32, at: 106);
@@ -46,7 +47,7 @@ public sealed class GroupCommitTests
     }
 
     [Fact]
-    public void With_two_clients_a_proposal_waits_for_the_second_write()
+    public void With_two_clients_group_commit_waits_for_the_second_write()
     {
         Propose(1, at: 0);
         Applied(queued: 1, at: 2);
@@ -63,7 +64,7 @@ public sealed class GroupCommitTests
     }
 
     [Fact]
-    public void Writes_that_overflow_a_batch_are_proposed_immediately_and_count_as_the_same_group()
+    public void Writes_that_do_not_fit_a_full_batch_are_proposed_immediately_as_part_of_the_same_group_commit()
     {
         Propose(5, at: 0, more: true);
         Assert.Equal(TimeSpan.Zero, _groups.DueAt(1));
@@ -76,7 +77,7 @@ public sealed class GroupCommitTests
     }
 
     [Fact]
-    public void A_new_term_ends_the_proposal_in_progress()
+    public void After_a_term_change_group_commit_stops_waiting_for_the_previous_proposal()
     {
         Propose(4, at: 0);
         _groups.Review(new(_term.Value + 1), applied: 0, queued: 1, Ms(50));
@@ -84,7 +85,7 @@ public sealed class GroupCommitTests
     }
 
     [Fact]
-    public void The_loop_is_not_woken_until_enough_writes_are_queued_or_the_batching_delay_ends()
+    public void The_replication_loop_is_not_woken_until_enough_writes_are_queued_or_the_batching_delay_ends()
     {
         Assert.Equal(0, _groups.MinPendingToWake(open: 0, Ms(0)));
         Propose(32, at: 100);
@@ -100,7 +101,7 @@ public sealed class GroupCommitTests
     }
 
     [Fact]
-    public void Overflow_writes_and_writes_of_a_single_client_wake_the_loop_immediately()
+    public void Writes_left_over_from_a_full_batch_and_writes_of_a_single_client_wake_the_replication_loop()
     {
         Propose(5, at: 0, more: true);
         Assert.Equal(0, _groups.MinPendingToWake(open: 5, Ms(1)));

@@ -28,7 +28,7 @@ public sealed class PendingWritesTests
     }
 
     [Fact]
-    public void A_deposed_leader_answers_a_committed_write_as_applied_on_a_majority()
+    public void A_deposed_leader_still_reports_success_for_a_write_that_was_committed()
     {
         var write = Proposed(Acks.Majority, At(2, 7));
 
@@ -60,7 +60,7 @@ public sealed class PendingWritesTests
     }
 
     [Fact]
-    public void Of_two_writes_at_one_index_the_write_of_the_applied_term_succeeds_and_the_other_is_Lost()
+    public void When_two_pending_writes_share_a_log_index_the_committed_write_succeeds_and_the_other_is_lost()
     {
         var first = Proposed(Acks.Majority, At(2, 7));
         var second = Proposed(Acks.Majority, At(4, 7));
@@ -146,7 +146,7 @@ public sealed class PendingWritesTests
     }
 
     [Fact]
-    public void Acks_leader_is_not_satisfied_by_entries_saved_in_a_later_term()
+    public void A_write_with_acks_leader_is_not_acknowledged_when_a_later_term_saves_other_entries()
     {
         var write = Proposed(Acks.Leader, At(2, 7));
 
@@ -196,7 +196,7 @@ public sealed class PendingWritesTests
     }
 
     [Fact]
-    public void A_batch_takes_the_writes_that_fit_the_byte_limit_but_at_least_one()
+    public void A_write_batch_takes_as_many_queued_writes_as_fit_the_byte_limit_but_at_least_one_write()
     {
         Queued(Acks.Majority, Soon, 600);
         Queued(Acks.Majority, Soon, 100);
@@ -279,7 +279,7 @@ public sealed class PendingWritesTests
     }
 
     [Fact]
-    public void A_copy_on_a_follower_that_cannot_vote_does_not_count_towards_acks_all()
+    public void A_follower_that_cannot_vote_does_not_help_to_satisfy_a_write_with_acks_all()
     {
         var write = Proposed(Acks.All, At(2, 7));
         var view = Views.Leading(2, 7, second: 7, third: 7);

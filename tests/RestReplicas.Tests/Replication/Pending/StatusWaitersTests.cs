@@ -12,7 +12,7 @@ public sealed class StatusWaitersTests
     private readonly StatusWaiters _waiters = new(capacity: 2);
 
     [Fact]
-    public async Task A_waiter_frees_its_slot_when_it_completes_times_out_or_is_cancelled()
+    public async Task A_request_waiting_for_a_status_change_frees_its_slot_on_completion_or_timeout_or_cancellation()
     {
         for (var round = 0; round < 3; round++)
         {
@@ -33,7 +33,7 @@ public sealed class StatusWaitersTests
     }
 
     [Fact]
-    public async Task Waiters_are_released_when_the_node_starts_draining()
+    public async Task Requests_waiting_for_a_status_change_are_released_when_the_node_starts_shutting_down()
     {
         var waiting = Wait(Long);
         _waiters.Complete(Now);
@@ -43,7 +43,7 @@ public sealed class StatusWaitersTests
     }
 
     [Fact]
-    public async Task Conditions_of_many_waiters_are_evaluated_without_blocking_the_thread_that_publishes_the_status()
+    public async Task Many_requests_waiting_for_a_status_change_do_not_block_the_thread_that_publishes_the_status()
     {
         var waiters = new StatusWaiters(capacity: 1000);
         using var told = new ManualResetEventSlim();

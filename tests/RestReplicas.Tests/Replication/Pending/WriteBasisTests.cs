@@ -11,7 +11,7 @@ public class WriteBasisTests
     private readonly PendingWrite _earlier = Unrelated();
 
     [Fact]
-    public void A_dependent_write_requires_the_version_that_its_predecessor_gets_in_the_same_batch()
+    public void A_write_that_depends_on_an_earlier_write_in_its_batch_expects_the_version_of_that_write()
     {
         var second = After(_earlier);
         var third = After(second);
@@ -21,7 +21,7 @@ public class WriteBasisTests
     }
 
     [Fact]
-    public void A_dependent_write_requires_the_version_that_its_predecessor_has_in_the_log()
+    public void A_write_that_depends_on_an_earlier_write_in_the_log_expects_the_version_of_that_write()
     {
         _earlier.Position = Logged;
         Assert.Equal(Logged, Resolve());
@@ -30,7 +30,7 @@ public class WriteBasisTests
     }
 
     [Fact]
-    public void A_dependent_write_gets_an_unsatisfiable_precondition_if_its_predecessor_failed()
+    public void A_write_that_depends_on_a_failed_write_gets_a_precondition_that_always_fails()
     {
         _earlier.Result = new WriteResult.TooSlow();
         Assert.Equal(NoVersion, Resolve());

@@ -7,7 +7,7 @@ public sealed class WriteInboxTests
     private readonly WriteInbox _inbox = new();
 
     [Fact]
-    public void By_default_the_first_queued_write_wakes_the_loop()
+    public void By_default_the_first_queued_write_wakes_the_replication_loop()
     {
         Assert.False(_inbox.AreDue);
         Come(Acks.Majority);
@@ -15,7 +15,7 @@ public sealed class WriteInboxTests
     }
 
     [Fact]
-    public void Queued_writes_wake_the_loop_from_MinPendingToWake_until_they_are_dequeued()
+    public void The_replication_loop_is_woken_once_MinPendingToWake_writes_are_queued()
     {
         _inbox.MinPendingToWake = 3;
         Come(Acks.Majority);
@@ -30,7 +30,7 @@ public sealed class WriteInboxTests
 
     /// <summary>Alone as well: its last write was answered before it was applied, and may never be.</summary>
     [Fact]
-    public void A_write_with_acks_leader_wakes_the_loop_regardless_of_MinPendingToWake()
+    public void A_write_with_acks_leader_wakes_the_replication_loop_even_if_few_writes_are_queued()
     {
         _inbox.MinPendingToWake = int.MaxValue;
         Come(Acks.Leader);
@@ -42,7 +42,7 @@ public sealed class WriteInboxTests
     }
 
     [Fact]
-    public void A_closed_inbox_refuses_new_writes_and_still_returns_earlier_writes()
+    public void A_closed_write_queue_refuses_new_writes_and_still_returns_the_queued_writes()
     {
         Come(Acks.Majority);
         _inbox.Close();

@@ -41,7 +41,7 @@ public sealed class CheckpointTests
     [Theory]
     [InlineData(SQLITE_FULL, false)]
     [InlineData(SQLITE_IOERR, true)]
-    public async Task A_failed_background_checkpoint_blocks_no_save_and_fails_the_store_unless_the_disk_is_full(int error, bool isReported)
+    public async Task A_failed_background_checkpoint_stops_the_store_unless_the_cause_is_a_full_disk(int error, bool isReported)
     {
         var world = new StoreWorld(new() { CheckpointBytes = MaxWal / 2, MaxWalBytes = MaxWal, Reserve = 0 });
         BreakWrites(BackgroundOf(CheckpointerOf(world.Store)), error);

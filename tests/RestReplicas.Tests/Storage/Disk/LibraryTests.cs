@@ -6,7 +6,7 @@ namespace RestReplicas.Tests.Storage.Disk;
 public sealed class LibraryTests : FolderTest
 {
     [Fact]
-    public void The_SQLite_that_is_loaded_is_3_51_3_or_newer()
+    public void The_loaded_SQLite_library_is_version_3_51_3_or_newer()
     {
         SqliteConnections.CheckLibrary();
         Assert.InRange(sqlite3_libversion_number(), 3_051_003, int.MaxValue);

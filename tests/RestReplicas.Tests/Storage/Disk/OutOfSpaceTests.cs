@@ -31,7 +31,7 @@ public sealed class OutOfSpaceTests
     }
 
     [Fact]
-    public async Task Saves_waiting_for_disk_space_complete_in_order_and_write_one_rolled_back_file()
+    public async Task Saves_waiting_for_disk_space_complete_in_order_and_archive_discarded_entries_only_once()
     {
         using var world = new StoreWorld(_small) { SavesWaitForSpace = true };
         await world.Run(Put("a", _large));
@@ -73,7 +73,7 @@ public sealed class OutOfSpaceTests
     }
 
     [Fact]
-    public async Task The_store_fails_if_a_save_that_cannot_wait_is_queued_behind_a_save_waiting_for_disk_space()
+    public async Task The_store_stops_with_an_error_if_a_save_that_must_not_wait_is_queued_behind_one_waiting_for_space()
     {
         using var world = new StoreWorld(_small) { SavesWaitForSpace = true };
         await world.Run(Put("a", _large));
@@ -88,7 +88,7 @@ public sealed class OutOfSpaceTests
     }
 
     [Fact]
-    public async Task A_transaction_larger_than_twice_the_disk_reserve_can_still_use_the_reserve()
+    public async Task A_transaction_larger_than_twice_the_reserved_disk_space_can_still_use_that_space()
     {
         using var world = new StoreWorld(new() { MaxDatabaseBytes = 3_600_000, Reserve = 1_000_000 });
 
@@ -98,7 +98,7 @@ public sealed class OutOfSpaceTests
     }
 
     [Fact]
-    public async Task On_a_full_file_system_saving_applying_and_trimming_wait_for_space()
+    public async Task Saving_applying_and_trimming_the_log_all_wait_for_space_on_a_full_file_system()
     {
         using var disk = SmallDisk.TryMount(megabytes: 32);
         Needs.Root(disk is not null, "mount a file system");

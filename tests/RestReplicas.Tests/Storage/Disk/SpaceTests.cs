@@ -10,7 +10,7 @@ public sealed class SpaceTests
     private static readonly Command _index = new(null, [new Change.PutIndex("things", "by-n", "n")]);
 
     [Fact]
-    public void The_disk_reserve_is_a_fully_allocated_file()
+    public void The_file_that_reserves_emergency_disk_space_is_fully_allocated()
     {
         using var world = new StoreWorld(new() { Reserve = Reserve });
         var file = Path.Combine(world.Path, "reserve");
@@ -20,7 +20,7 @@ public sealed class SpaceTests
     }
 
     [Fact]
-    public async Task A_deleted_disk_reserve_file_is_recreated()
+    public async Task The_file_that_reserves_emergency_disk_space_is_recreated_if_deleted()
     {
         using var world = new StoreWorld(new() { Reserve = Reserve });
         File.Delete(Path.Combine(world.Path, "reserve"));
@@ -28,7 +28,7 @@ public sealed class SpaceTests
     }
 
     [Fact]
-    public async Task A_database_at_its_size_limit_releases_the_disk_reserve_for_votes_deletes_and_trimming()
+    public async Task A_database_at_its_size_limit_uses_its_reserved_space_for_votes_and_deletes_and_log_trimming()
     {
         using var world = new StoreWorld(new() { MaxDatabaseBytes = 6 << 20, Reserve = Reserve });
         var entries = await FillUntilLow(world);
@@ -77,7 +77,7 @@ public sealed class SpaceTests
     }
 
     [Fact]
-    public async Task A_save_fails_without_a_partial_write_once_the_disk_reserve_is_used_up()
+    public async Task A_save_fails_without_a_partial_write_once_the_reserved_disk_space_is_used_up()
     {
         using var world = new StoreWorld(new() { MaxDatabaseBytes = 6 << 20, Reserve = Reserve });
         var entries = await FillUntilLow(world);
@@ -95,7 +95,7 @@ public sealed class SpaceTests
 
     /// <summary>The same on a file system that is full, where the machine lets the test mount one.</summary>
     [Fact]
-    public async Task A_full_file_system_is_reported_as_low_on_space_and_writes_use_the_disk_reserve()
+    public async Task A_full_file_system_is_reported_as_low_on_space_and_writes_use_the_reserved_disk_space()
     {
         using var disk = SmallDisk.TryMount(megabytes: 16);
         Needs.Root(disk is not null, "mount a file system");
@@ -120,7 +120,7 @@ public sealed class SpaceTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task The_disk_reserve_is_released_under_a_quota_and_recreated_only_when_space_is_freed(bool joins)
+    public async Task Reserved_disk_space_is_released_at_a_quota_and_reserved_again_only_when_space_is_freed(bool joins)
     {
         using var disk = SmallDisk.TryMount(megabytes: 32);
         Needs.Root(disk is not null, "mount a file system");

@@ -46,7 +46,8 @@ public sealed class FormatTests : FolderTest
     [Theory]
     [InlineData("1.0.297", true)]
     [InlineData("1.0.488", false)]
-    public async Task A_cluster_restored_from_an_old_release_offers_the_next_level_only_if_all_nodes_respond(string version, bool allAnswer)
+    public async Task A_cluster_restored_from_an_old_release_offers_a_level_upgrade_only_if_all_nodes_respond(
+        string version, bool allAnswer)
     {
         await Extract(version);
         var (backup, restored) = (Directory.GetFiles(Path.Combine(Node, "snapshots")).Single(), Path.Combine(Folder, "restored"));
@@ -124,7 +125,7 @@ public sealed class FormatTests : FolderTest
 
     /// <summary>A cluster may rise to a level before the newest, which its other nodes do not read.</summary>
     [Fact]
-    public void Raising_the_schema_to_a_level_sets_exactly_that_levels_format_version()
+    public void Upgrading_the_database_to_a_cluster_level_sets_the_format_version_of_that_level()
     {
         DataDirectory.Open(Node, "test").Dispose();
         for (var level = ClusterLevel.First; level <= ClusterLevel.Newest; level++)
@@ -140,7 +141,7 @@ public sealed class FormatTests : FolderTest
     [InlineData("term = term + 1")]
     [InlineData("voted_for = zeroblob(16)")]
     [InlineData("disk = zeroblob(16)")]
-    public void A_term_or_vote_that_does_not_match_its_hash_fails_loading_as_a_damaged_disk(string damage)
+    public void Loading_reports_a_damaged_disk_if_the_stored_term_or_vote_does_not_match_its_hash(string damage)
     {
         DataDirectory.Open(Node, "test").Dispose();
         Write(connection => Schema.Raise(connection, ClusterLevel.Newest));

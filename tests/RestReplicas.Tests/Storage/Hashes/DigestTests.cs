@@ -44,7 +44,7 @@ public sealed class DigestTests
     }
 
     [Fact]
-    public async Task The_digest_includes_claims_but_not_former_versions_or_idempotency_keys()
+    public async Task The_state_digest_covers_unique_index_entries_but_not_old_versions_or_idempotency_keys()
     {
         using var world = new StoreWorld(digestEvery: 1);
         using var withoutIndex = new StoreWorld(digestEvery: 1);
@@ -61,7 +61,7 @@ public sealed class DigestTests
     }
 
     [Fact]
-    public async Task A_digest_is_reported_at_every_multiple_of_the_interval_and_at_the_last_applied_entry()
+    public async Task A_state_digest_is_reported_at_regular_log_intervals_and_at_the_last_applied_entry()
     {
         using var world = new StoreWorld(digestEvery: 4);
         var log = LogOf(ClusterLevel.Newest);
@@ -84,7 +84,7 @@ public sealed class DigestTests
 
     /// <summary>Other releases have stored them.</summary>
     [Fact]
-    public void The_hashes_of_rows_outside_the_digest_never_change() => Assert.Equal(
+    public void The_hash_format_of_rows_that_the_state_digest_does_not_cover_never_changes() => Assert.Equal(
         ["be5e8d0d39872f57528487299c977594", "6c7f709188f3e0e00e6436ced62a8c46"],
         from hash in (UInt128[])[RowHash.OfNode("restreplicas", [1, 2], [3], 4, [5], 6), RowHash.OfKeys(7, 8, 9, [10, 11])]
         select hash.ToString("x32", null));

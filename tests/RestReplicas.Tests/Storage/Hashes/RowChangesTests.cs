@@ -10,7 +10,7 @@ public class RowChangesTests
     public RowChangesTests() => _changes.IsReading = true;
 
     [Fact]
-    public void Take_returns_each_row_change_once_and_only_up_to_the_given_index()
+    public void Each_buffered_row_change_is_returned_once_and_only_up_to_the_given_log_index()
     {
         Add(1, 2, 2, 3);
 
@@ -21,7 +21,7 @@ public class RowChangesTests
 
     /// <summary>They follow again, with hashes of their own.</summary>
     [Fact]
-    public void Rolled_back_row_changes_are_not_returned()
+    public void Row_changes_of_a_transaction_that_was_rolled_back_are_not_reported()
     {
         Add(1, 2, 3);
 
@@ -32,7 +32,7 @@ public class RowChangesTests
     }
 
     [Fact]
-    public void Take_returns_null_after_a_buffer_overflow_until_the_dropped_changes_are_passed()
+    public void After_the_row_change_buffer_overflows_Take_returns_null_for_the_log_indexes_that_were_dropped()
     {
         for (var i = 0; i < RowChanges.Max; i++)
         {
@@ -48,7 +48,7 @@ public class RowChangesTests
     }
 
     [Fact]
-    public void Row_changes_are_not_buffered_while_no_state_check_is_reading()
+    public void Row_changes_are_buffered_only_while_an_integrity_check_is_running()
     {
         _changes.IsReading = false;
         Add(1, 2);

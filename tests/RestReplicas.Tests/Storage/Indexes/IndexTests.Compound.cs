@@ -58,7 +58,7 @@ public sealed partial class IndexTests
     }
 
     [Fact]
-    public async Task A_substring_search_scans_at_most_50_index_keys_per_row_of_the_scan_limit()
+    public async Task A_substring_search_scans_at_most_50_times_as_many_index_keys_as_the_row_scan_limit()
     {
         await RunAndFill([Index("i", "status,name"), .. Enumerable.Range(0, 1000).Select(Order)]);
         var query = Query("", "status=paid&name[contains]=999");
@@ -120,7 +120,7 @@ public sealed partial class IndexTests
     }
 
     [Fact]
-    public async Task A_search_for_a_frequent_substring_scans_in_order_and_falls_back_to_the_index_for_late_matches()
+    public async Task A_search_for_a_frequent_substring_scans_documents_first_and_uses_the_index_if_matches_come_late()
     {
         var late = Enumerable.Range(0, 150).Select(i => Put($"e{i:D3}", """{"name":"urgent"}"""));
         await RunAndFill([Index("i", "name"), .. Enumerable.Range(0, 800).Select(Order), .. late]);

@@ -6,7 +6,7 @@ public sealed class RolledBackFileTests : FolderTest
 {
     /// <summary>Operators read it, and write again what is worth it.</summary>
     [Fact]
-    public void The_rolled_back_file_has_one_JSON_line_with_the_full_request_for_each_command()
+    public void Each_command_discarded_from_the_log_is_saved_to_a_file_as_one_JSON_line_with_its_full_request()
     {
         var (version, body, key) = (new Position(new(1), 2), "{\"a\":1}"u8.ToArray(), new IdempotencyKey("", "k", () => new byte[32]));
         (Command Command, string Line)[] commands =

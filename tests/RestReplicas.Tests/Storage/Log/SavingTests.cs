@@ -113,7 +113,7 @@ public sealed class SavingTests : StoreTest
     [Theory]
     [InlineData(ClusterLevel.HashedVotes, "k")]
     [InlineData(ClusterLevel.Newest, null)] // the entry has only the key's hash
-    public async Task A_conflicting_log_suffix_is_replaced_and_its_commands_go_to_a_rolled_back_file(int level, string? key)
+    public async Task Conflicting_log_entries_are_replaced_and_their_commands_are_saved_to_a_file(int level, string? key)
     {
         World = new(level: level);
         var lost = CommandEntry(2, 4, Put("lost", "{\n\"n\": 1.0}", key: Key("k")), level: level);
@@ -133,7 +133,7 @@ public sealed class SavingTests : StoreTest
     }
 
     [Fact]
-    public async Task Log_truncation_succeeds_even_if_the_rolled_back_file_cannot_be_written()
+    public async Task Log_truncation_succeeds_even_if_the_discarded_entries_cannot_be_saved_to_a_file()
     {
         Directory.Delete(World.Data.RolledBack);
         await World.Save(CommandEntry(1, 1, Put("a")));
@@ -164,7 +164,7 @@ public sealed class SavingTests : StoreTest
     }
 
     [Fact]
-    public async Task Saving_a_lower_term_fails_the_store_and_keeps_the_stored_term_and_vote()
+    public async Task Saving_a_lower_term_stops_the_store_with_an_error_and_keeps_the_stored_term_and_vote()
     {
         await World.WaitUntilSaved(World.Enqueue(new(new(5), _someDisk), null));
         World.Enqueue(new(new(4), null), null);
@@ -174,7 +174,7 @@ public sealed class SavingTests : StoreTest
     }
 
     [Fact]
-    public async Task Truncating_an_applied_entry_fails_the_store_and_keeps_the_entry()
+    public async Task Truncating_an_applied_entry_stops_the_store_with_an_error_and_keeps_the_entry()
     {
         await World.SaveAndApply(Noop(1, 1), Noop(1, 2));
         World.Enqueue(null, removeFrom: 2, Noop(2, 2));
@@ -197,7 +197,7 @@ public sealed class SavingTests : StoreTest
     }
 
     [Fact]
-    public async Task The_wal_stays_within_its_bound()
+    public async Task The_WAL_file_stays_within_its_size_limit()
     {
         World = new(new() { CheckpointBytes = 1 << 20, MaxWalBytes = 2 << 20 }, isChecked: false);
         for (var index = 1; index <= 2000; index++)

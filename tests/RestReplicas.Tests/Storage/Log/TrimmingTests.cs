@@ -10,7 +10,7 @@ public sealed class TrimmingTests : StoreTest
     [Theory]
     [InlineData(ClusterLevel.First)]
     [InlineData(ClusterLevel.Newest)]
-    public async Task Trimming_removes_entries_and_their_outcomes_but_keeps_their_terms(int level)
+    public async Task Trimming_the_log_removes_entries_and_their_outcomes_but_remembers_their_terms(int level)
     {
         World = new(level: level);
         await World.SaveAndApply(
@@ -52,7 +52,7 @@ public sealed class TrimmingTests : StoreTest
     }
 
     [Fact]
-    public async Task The_configuration_in_effect_at_the_log_base_is_kept_when_its_entry_is_trimmed()
+    public async Task Trimming_the_log_keeps_the_cluster_configuration_of_a_trimmed_entry()
     {
         var cluster = new ClusterId(Guid.NewGuid());
         Entry Configured(long index, params string[] voters) => Entry.Create(
@@ -74,7 +74,7 @@ public sealed class TrimmingTests : StoreTest
     }
 
     [Fact]
-    public async Task A_trimmed_position_is_reported_as_Forgotten_if_its_term_matches_and_as_Lost_otherwise()
+    public async Task A_trimmed_log_position_is_reported_as_Forgotten_if_it_was_committed_and_as_Lost_otherwise()
     {
         await World.SaveAndApply(
             Noop(2, 1), CommandEntry(2, 2, Put("a")), CommandEntry(2, 3, Put("a", "{}", new Condition.Absent())), Noop(3, 4));
@@ -115,7 +115,7 @@ public sealed class TrimmingTests : StoreTest
     }
 
     [Fact]
-    public async Task The_trim_bounds_keep_the_configured_log_bytes_plus_at_most_an_eighth_of_the_window()
+    public async Task Log_trimming_keeps_the_configured_number_of_bytes_with_only_a_small_excess()
     {
         var options = new StorageOptions { LogWindowBytes = 64 << 10, LogBytes = 256 << 10 };
         World = new(options);
@@ -145,7 +145,7 @@ public sealed class TrimmingTests : StoreTest
     [Theory]
     [InlineData(1500, 0)]
     [InlineData(1000, 12)]
-    public async Task The_trim_bound_after_a_restart_is_accurate_for_small_and_large_entries(int small, int large)
+    public async Task After_a_restart_the_log_trim_point_is_computed_accurately_for_small_and_large_entries(int small, int large)
     {
         var options = new StorageOptions { LogWindowBytes = 64 << 10, LogBytes = 256 << 10 };
         var body = new string('x', 20_000);
@@ -161,7 +161,7 @@ public sealed class TrimmingTests : StoreTest
     }
 
     [Fact]
-    public async Task The_file_stops_growing_when_the_log_is_trimmed()
+    public async Task The_database_file_stops_growing_when_the_log_is_trimmed()
     {
         World = new(new() { LogWindowBytes = 64 << 10, LogBytes = 64 << 10 });
         long next = 1;

@@ -70,7 +70,7 @@ public sealed class HistoryProperties
     [Theory]
     [InlineData(ClusterLevel.History)]
     [InlineData(ClusterLevel.Newest)]
-    public async Task All_300_versions_of_a_document_can_be_read_listed_and_removed_by_Forget(int level)
+    public async Task All_300_versions_of_a_document_can_be_read_and_listed_and_then_erased(int level)
     {
         using var world = await StoreWorld.AtLevel(level);
         var indexes = Enumerable.Range(2, 300).ToList();
@@ -109,7 +109,7 @@ public sealed class HistoryProperties
     [Theory]
     [InlineData(ClusterLevel.History)]
     [InlineData(ClusterLevel.Newest)]
-    public async Task Trimming_on_a_low_disk_deletes_the_versions_of_dropped_history(int level)
+    public async Task Log_trimming_on_a_nearly_full_disk_also_deletes_the_old_versions_of_discarded_history(int level)
     {
         using var world = await StoreWorld.AtLevel(level);
         for (var i = 1; i <= 5; i++)
@@ -133,7 +133,7 @@ public sealed class HistoryProperties
     [Theory]
     [InlineData(ClusterLevel.History)]
     [InlineData(ClusterLevel.Newest)]
-    public async Task A_damaged_version_drops_the_history_up_to_it_and_leaves_current_documents_intact(int level)
+    public async Task A_damaged_old_version_discards_the_history_up_to_that_version_and_leaves_current_documents_intact(int level)
     {
         using var world = await StoreWorld.AtLevel(level);
         await world.Run(StoreWorld.Put("a", "1"), 10_000);
@@ -151,7 +151,7 @@ public sealed class HistoryProperties
 
     /// <summary>What is written and replaced between two moments is not kept: a counter leaves one version in ten seconds, a queue none.</summary>
     [Fact]
-    public async Task Versions_written_and_replaced_between_two_history_points_are_not_stored()
+    public async Task The_history_omits_a_version_that_was_overwritten_before_the_next_restore_point()
     {
         using var world = await StoreWorld.AtLevel(ClusterLevel.History);
         for (var i = 0; i < 300; i++)

@@ -13,7 +13,7 @@ public sealed class MomentTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    public async Task History_points_are_kept_for_batches_selections_new_intervals_and_every_entry_under_low_load(int seed)
+    public async Task The_history_keeps_a_restore_point_per_batch_and_per_interval_and_per_write_under_low_load(int seed)
     {
         var random = new Random(seed);
         using var world = await StoreWorld.AtLevel(ClusterLevel.Newest, new() { History = new() { Keep = TimeSpan.FromDays(3650) } });
@@ -55,7 +55,7 @@ public sealed class MomentTests
     }
 
     [Fact]
-    public async Task Only_the_newest_history_points_of_batches_are_kept_but_those_of_selections_stay()
+    public async Task Old_restore_points_of_batches_are_dropped_but_those_of_writes_by_filter_are_kept()
     {
         using var world = await StoreWorld.AtLevel(ClusterLevel.Newest, new() { History = new() { BriefMoments = 5 } });
         for (var index = 2; index <= 22; index++)
@@ -106,7 +106,7 @@ public sealed class MomentTests
     }
 
     [Fact]
-    public async Task A_deleted_document_stays_in_the_history_when_its_batch_also_replaced_large_documents()
+    public async Task The_history_size_limit_spares_the_old_versions_from_a_recent_batch_that_deleted_a_document()
     {
         var options = new HistoryOptions { LeastDefaultBytes = 5000 };
         using var world = await StoreWorld.AtLevel(ClusterLevel.Newest, new() { History = options with { Bytes = 1 << 30 } });
@@ -126,7 +126,7 @@ public sealed class MomentTests
     [InlineData("too large")]
     [InlineData("too old")]
     [InlineData("forgotten")]
-    public async Task Large_versions_are_removed_a_few_at_a_time_and_each_step_saves_the_size(string reason)
+    public async Task Trimming_the_history_removes_large_versions_a_few_at_a_time_and_keeps_the_stored_size_correct(string reason)
     {
         using var world = await StoreWorld.AtLevel(ClusterLevel.Newest);
         var body = Encoding.UTF8.GetBytes(new string('1', 1 << 20));

@@ -14,7 +14,7 @@ public sealed class ClaimTests : StoreTest
     [Theory]
     [InlineData("expired")]
     [InlineData("emptied")]
-    public async Task An_expired_or_deleted_document_neither_blocks_a_unique_value_nor_releases_it_once_reused(string how)
+    public async Task The_unique_value_of_an_expired_or_deleted_document_can_be_reused_and_then_stays_with_its_new_owner(string how)
     {
         var expiry = how == "expired" ? Expiry.At(Later) : null;
         await World.RunAll(Unique(), CommandOf(PutOf("a", 1) with { Expiry = expiry }, PutOf("b", 2) with { Expiry = expiry }));
@@ -33,7 +33,7 @@ public sealed class ClaimTests : StoreTest
     }
 
     [Fact]
-    public async Task Forget_releases_the_unique_values_of_a_document_in_an_emptied_collection()
+    public async Task Erasing_a_document_of_an_emptied_collection_removes_its_unique_index_entries()
     {
         await World.RunAll(Unique(), PutN("a", 1), CommandOf(new Change.DeleteAll("things", KeepsIndexes: true)));
 
@@ -88,7 +88,7 @@ public sealed class ClaimTests : StoreTest
     }
 
     [Fact]
-    public async Task A_unique_conflict_in_a_write_by_filter_is_Stale_and_does_not_use_up_the_idempotency_key()
+    public async Task A_write_by_filter_that_hits_a_unique_conflict_can_be_retried_with_the_same_idempotency_key()
     {
         await World.RunAll(Unique(), PutN("a", 1));
 
@@ -100,7 +100,7 @@ public sealed class ClaimTests : StoreTest
     }
 
     [Fact]
-    public async Task A_write_validated_against_an_outdated_schema_is_Stale()
+    public async Task A_write_validated_against_an_outdated_schema_is_not_applied_and_is_reported_as_Stale()
     {
         await World.Run(Schema());
         var old = World.LastIndex();

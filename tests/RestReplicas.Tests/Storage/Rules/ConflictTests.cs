@@ -17,7 +17,7 @@ public sealed class ConflictTests : StoreTest
     [InlineData("b:z", "a:xz b:xz c:x", "a>b c>b")]
     [InlineData("c:z d:w", "a:xz b:x c:y d:y", "b>a d>c")]
     [InlineData("d:z", "a:xz b:x c:y d:y", "a>b d>c")]
-    public async Task FindConflicts_excludes_a_document_only_if_another_holds_its_unique_value_after_the_write(
+    public async Task FindConflicts_reports_a_document_only_if_its_unique_value_is_still_taken_after_the_whole_write(
         string stored, string changed, string conflicts)
     {
         await World.RunAll([Unique("n[]"), .. Parse(stored).Select(put => CommandOf(put))]);

@@ -27,7 +27,7 @@ public sealed class RuleDamageTests : StoreTest, IAsyncLifetime
     [InlineData("UPDATE rules SET reached = 'a' WHERE name = 'one'", "things/one")]
     [InlineData("UPDATE rules SET definition = x'7b207d' WHERE name = '_schema'", "others/_schema")]
     [InlineData("DELETE FROM rules WHERE name = '_schema'", "digest")]
-    public void The_state_check_detects_damaged_constraints_and_unique_index_entries(string damage, string told)
+    public void The_integrity_check_detects_damaged_constraints_and_unique_index_entries(string damage, string told)
     {
         World.CheckRows();
         World.Tamper(damage);
@@ -103,7 +103,7 @@ public sealed class RuleDamageTests : StoreTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_running_state_check_reports_no_damage_when_a_level_upgrade_adds_constraint_tables()
+    public async Task A_running_integrity_check_reports_no_damage_when_a_level_upgrade_adds_constraint_tables()
     {
         using var world = new StoreWorld(isChecked: false, level: ClusterLevel.First);
         await world.RaiseLevel(ClusterLevel.History);

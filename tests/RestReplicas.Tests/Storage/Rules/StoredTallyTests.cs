@@ -6,7 +6,7 @@ public sealed class StoredTallyTests
 {
     /// <summary>Later releases read it from the outcomes of keys.</summary>
     [Fact]
-    public void The_stored_format_of_progress_with_unique_conflicts_never_changes()
+    public void The_stored_format_of_a_bulk_requests_progress_and_its_unique_conflicts_never_changes()
     {
         const string Id = "\u007f240 1  2 3 a/one/b c/two/";
         var tally = new Tally(Skipped: 1, Invalid: 2, Conflicts: 3, [new("a", "one", "b"), new("c", "two", null)]);

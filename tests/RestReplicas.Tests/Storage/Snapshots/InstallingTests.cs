@@ -21,7 +21,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
     public async ValueTask InitializeAsync() => await Fill(_source);
 
     [Fact]
-    public async Task Installing_a_snapshot_on_an_empty_disk_takes_its_state_and_keeps_the_disk_id_term_and_vote()
+    public async Task Installing_a_snapshot_on_an_empty_disk_copies_the_state_and_keeps_the_disk_id_and_term_and_vote()
     {
         var disk = _target.State.Disk;
         Assert.Equal(0, _target.Install(await _source.SendSnapshot(_target), _hard));
@@ -48,7 +48,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
     [InlineData(ClusterLevel.First, ClusterLevel.History)]
     [InlineData(ClusterLevel.HashedVotes, ClusterLevel.KeysInMemory)]
     [InlineData(ClusterLevel.History, ClusterLevel.Newest)]
-    public async Task A_disk_gets_the_level_of_the_snapshot_and_keeps_its_term_and_vote(int ofDisk, int ofSnapshot)
+    public async Task Installing_a_snapshot_adopts_its_cluster_level_and_keeps_the_nodes_term_and_vote(int ofDisk, int ofSnapshot)
     {
         using var source = await AtLevel(ofSnapshot);
         using var target = new StoreWorld(level: ofDisk);
@@ -62,7 +62,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task Installing_a_snapshot_as_a_repair_keeps_the_log_entries_after_the_snapshot()
+    public async Task Repairing_a_node_with_a_snapshot_keeps_the_log_entries_after_the_snapshot()
     {
         await Fill(_target);
         _target.Tamper("UPDATE documents SET body = x'00'");
@@ -80,7 +80,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task Installing_a_snapshot_writes_discarded_commands_to_a_rolled_back_file()
+    public async Task Installing_a_snapshot_saves_the_discarded_log_entries_to_a_file()
     {
         var same = _source.Store.ReadEntries(3, 3, 1 << 20);
         await _target.Save(
@@ -96,7 +96,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_snapshot_is_installed_even_if_the_rolled_back_file_cannot_be_written()
+    public async Task A_snapshot_is_installed_even_if_the_discarded_log_entries_cannot_be_saved()
     {
         await _target.Save(Configured(), Noop(1, 2), CommandEntry(2, 3, Put("x")));
         var snapshot = await _source.SendSnapshot(_target);
@@ -209,7 +209,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_snapshot_install_lets_running_reads_finish_on_the_old_state_and_clears_the_damage_mark()
+    public async Task Installing_a_snapshot_lets_running_reads_finish_on_the_old_state_and_clears_the_damaged_flag()
     {
         await _target.Run(Put("mine", "M"));
         var snapshot = await _source.SendSnapshot(_target);

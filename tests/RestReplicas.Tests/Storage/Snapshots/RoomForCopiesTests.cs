@@ -124,7 +124,7 @@ public sealed class RoomForCopiesTests : FolderTest
     }
 
     [Fact]
-    public void Database_growth_between_two_measurements_does_not_raise_the_history_size_limit()
+    public void The_history_size_limit_stays_the_same_when_the_history_grows_into_free_disk_space()
     {
         var room = new HistoryRoom(new() { Reserve = 0 });
         room.Measure(new(Used: 500, Unused: 0), history: 400, freeBytes: 500);

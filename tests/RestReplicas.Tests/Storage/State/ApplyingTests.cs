@@ -14,7 +14,7 @@ public sealed class ApplyingTests : StoreTest
     private const int KeysInTable = ClusterLevel.HashedVotes;
 
     [Fact]
-    public async Task A_reused_row_number_is_not_mistaken_for_the_deleted_document()
+    public async Task A_deleted_document_is_not_found_when_another_document_reuses_its_row_number()
     {
         await World.Run(Put("a", "1"));
         await World.Run(Delete("a"));
@@ -27,7 +27,7 @@ public sealed class ApplyingTests : StoreTest
     }
 
     [Fact]
-    public async Task Nothing_is_applied_before_it_is_saved()
+    public async Task No_log_entry_is_applied_before_it_is_saved()
     {
         await World.Save(Noop(1, 1));
         World.Store.Apply(3);
@@ -38,7 +38,7 @@ public sealed class ApplyingTests : StoreTest
     }
 
     [Fact]
-    public async Task Only_commands_have_outcomes_but_every_entry_advances_the_applied_position()
+    public async Task Only_client_commands_get_a_stored_outcome_but_every_log_entry_advances_the_applied_position()
     {
         var configuration = new ClusterConfiguration(new(Guid.NewGuid()), [new(new("n1"), World.State.Disk)])
         {
@@ -75,7 +75,7 @@ public sealed class ApplyingTests : StoreTest
     [Theory]
     [InlineData((byte)EntryKind.Command)]
     [InlineData((byte)9)]
-    public async Task An_entry_of_an_unknown_kind_or_format_stops_the_node(byte kind)
+    public async Task A_log_entry_of_an_unknown_kind_or_format_stops_the_node(byte kind)
     {
         await World.Save(CommandEntry(1, 1, Put("a")), Entry.Create(new(new(1), 2), (EntryKind)kind, 2, new byte[] { 200, 1, 2 }));
         World.Store.Apply(2);
@@ -87,7 +87,7 @@ public sealed class ApplyingTests : StoreTest
     [Theory]
     [InlineData(ClusterLevel.HashedVotes)]
     [InlineData(ClusterLevel.Newest)]
-    public async Task A_write_computed_from_an_outdated_version_is_Stale_and_records_no_idempotency_key(int level)
+    public async Task A_write_computed_from_an_outdated_document_version_is_refused_and_its_idempotency_key_stays_unused(int level)
     {
         World = new(level: level);
         await World.Run(Put("a", "1"));
@@ -106,7 +106,7 @@ public sealed class ApplyingTests : StoreTest
     [Theory]
     [InlineData(ClusterLevel.HashedVotes)]
     [InlineData(ClusterLevel.Newest)]
-    public async Task A_refusal_computed_by_the_leader_becomes_the_outcome_only_if_the_document_is_unchanged(int level)
+    public async Task A_refusal_decided_by_the_leader_is_recorded_only_if_the_document_has_not_changed_since(int level)
     {
         World = new(level: level);
         await World.Run(Put("a", "1"));

@@ -90,7 +90,7 @@ public sealed class CachingTests
 
     /// <summary>It was read from the database before a change, or in the midst of one, and comes here after it.</summary>
     [Fact]
-    public void A_document_read_before_or_during_a_change_is_not_cached()
+    public void A_document_is_not_cached_if_it_changed_while_or_after_it_was_read()
     {
         var before = _cache.Current;
         _cache.Change([("things", "a")]);
@@ -109,7 +109,7 @@ public sealed class CachingTests
     }
 
     [Fact]
-    public void A_cache_lookup_with_an_outdated_state_misses()
+    public void The_cache_misses_for_a_reader_whose_view_of_the_database_is_outdated()
     {
         var before = _cache.Current;
         _cache.Change([]);
@@ -121,7 +121,7 @@ public sealed class CachingTests
     }
 
     [Fact]
-    public void A_change_evicts_only_the_changed_documents_and_Clear_evicts_all()
+    public void A_write_evicts_only_the_changed_documents_from_the_cache_and_Clear_evicts_all()
     {
         Keep("a", 1);
         Keep("b", 1);

@@ -35,7 +35,7 @@ public sealed class DamageTests : StoreTest
     }
 
     [Fact]
-    public async Task A_precondition_on_a_damaged_row_stops_applying_but_the_log_still_accepts_entries()
+    public async Task A_precondition_on_a_damaged_row_stops_the_applying_of_entries_but_not_the_saving_of_new_entries()
     {
         World = new(isChecked: false);
         await World.RunAll(Put("a"), Put("b"));
@@ -139,7 +139,7 @@ public sealed class DamageTests : StoreTest
     [Theory]
     [InlineData(ClusterLevel.First)]
     [InlineData(ClusterLevel.Newest)]
-    public void The_state_check_never_reports_concurrent_writes_as_damage(int level)
+    public void The_integrity_check_never_reports_concurrent_writes_as_damage(int level)
     {
         World = new(level: level);
         World.Store.Dispose();
@@ -197,7 +197,7 @@ public sealed class DamageTests : StoreTest
     }
 
     [Fact]
-    public async Task The_damage_mark_is_stored_beside_the_database_and_survives_a_restart()
+    public async Task The_damaged_flag_is_stored_outside_the_database_and_survives_a_restart()
     {
         await World.Run(Put("a"));
         Assert.Null(World.State.Damaged);
@@ -207,7 +207,7 @@ public sealed class DamageTests : StoreTest
     }
 
     [Fact]
-    public void The_damage_mark_is_stored_even_if_the_store_closes_before_its_writer_starts()
+    public void The_damaged_flag_is_stored_even_if_the_store_closes_before_its_writer_thread_starts()
     {
         World.Close();
         World.Open(start: false);

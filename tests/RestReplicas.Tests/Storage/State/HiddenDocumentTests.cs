@@ -14,7 +14,7 @@ public sealed class HiddenDocumentTests
     [Theory]
     [InlineData(ClusterLevel.Expiry)]
     [InlineData(ClusterLevel.Newest)]
-    public async Task A_document_expires_for_reads_preconditions_and_counts_once_an_entry_reaches_its_expiry_time(int level)
+    public async Task A_document_expires_for_reads_and_preconditions_and_counts_when_the_log_time_reaches_its_expiry(int level)
     {
         using var world = await AtLevel(level);
         await world.Run(Expiring("a", 100));

@@ -57,7 +57,7 @@ public sealed class IdempotencyKeysTests : FolderTest
     [Theory]
     [InlineData("k")]
     [InlineData("relay:1000-k")]
-    public async Task An_idempotency_key_still_replays_after_a_trim_restart_upgrade_snapshot_and_recovery(string key)
+    public async Task A_retried_write_is_still_deduplicated_after_a_trim_or_restart_or_upgrade_or_snapshot_or_recovery(string key)
     {
         using var world = await AtLevel(ClusterLevel.KeysInMemory);
         await world.Run(Put("a", key: Key(key)));
@@ -94,7 +94,7 @@ public sealed class IdempotencyKeysTests : FolderTest
     [InlineData("relay:17663000000000000000000-5d0e8f", null)]
     [InlineData("relay:1766300000000", null)]
     [InlineData("1766300000000-0198c0de", null)] // a client's own, whatever it begins with
-    public void The_creation_time_is_parsed_only_from_well_formed_relay_idempotency_keys(string key, long? madeAt) =>
+    public void A_creation_time_is_parsed_only_from_well_formed_idempotency_keys_of_load_balancers(string key, long? madeAt) =>
         Assert.Equal(madeAt ?? 0, Key(key).Hash.MadeAt);
 
     /// <summary>They would be done twice, and nobody would notice.</summary>
@@ -122,7 +122,7 @@ public sealed class IdempotencyKeysTests : FolderTest
     }
 
     [Fact]
-    public async Task The_log_is_trimmed_after_a_forced_recovery_has_deleted_only_the_keys_of_clients()
+    public async Task Log_trimming_still_works_after_a_forced_recovery_has_dropped_damaged_idempotency_keys()
     {
         using var world = await AtLevel(ClusterLevel.Newest);
         await world.RunAll(Put("a", key: Key("k")), Put("b", key: Key("relay:1-k")));
@@ -146,7 +146,7 @@ public sealed class IdempotencyKeysTests : FolderTest
 
     /// <summary>The first key is made while clocks are an hour ahead, the second by a balancer whose clock is right again.</summary>
     [Fact]
-    public void A_relay_key_wrongly_expired_by_clock_skew_takes_effect_once_as_a_client_key()
+    public void A_load_balancers_idempotency_key_that_seems_expired_because_of_clock_skew_still_applies_once()
     {
         using var keys = new Keys(Path.Combine(Folder, "ahead"));
         var (ahead, right) = (Key($"relay:{120 * Minute}-a"), Key($"relay:{71 * Minute}-b"));
@@ -157,7 +157,7 @@ public sealed class IdempotencyKeysTests : FolderTest
     }
 
     [Fact]
-    public void Rows_whose_idempotency_keys_are_all_evicted_are_deleted()
+    public void A_database_row_of_idempotency_keys_is_deleted_once_all_its_keys_are_evicted()
     {
         using var keys = new Keys(Path.Combine(Folder, "x"));
         for (var i = 1; i <= 30; i++)

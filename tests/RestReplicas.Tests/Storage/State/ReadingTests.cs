@@ -32,7 +32,7 @@ public sealed class ReadingTests : StoreTest
     }
 
     [Fact]
-    public async Task A_position_is_reported_as_Committed_Lost_Pending_or_Unknown_by_the_terms_in_the_log()
+    public async Task A_log_position_is_reported_as_Committed_or_Lost_or_Pending_or_Unknown_based_on_the_terms_in_the_log()
     {
         await World.Save(Noop(1, 1), CommandEntry(1, 2, Put("a")), Noop(4, 3), CommandEntry(4, 4, Delete("zz")), Noop(4, 5));
         await World.ApplyThrough(4);

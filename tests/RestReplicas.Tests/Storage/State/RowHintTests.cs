@@ -5,7 +5,7 @@ namespace RestReplicas.Tests.Storage.State;
 public sealed class RowHintTests
 {
     [Fact]
-    public void The_row_number_cache_returns_the_last_added_number_and_zero_for_unknown_ids()
+    public void The_row_number_cache_returns_the_latest_row_number_of_an_id_and_zero_for_an_unknown_id()
     {
         var hints = new RowNumberCache();
         Assert.Equal(0, hints.Find("things", "a"));
