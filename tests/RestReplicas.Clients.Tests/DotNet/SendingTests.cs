@@ -178,8 +178,10 @@ public sealed class SendingTests
     [InlineData("http://n1", "http://n1/v1/counters/a")] // and so on for ever
     public async Task The_API_key_is_not_sent_to_a_redirect_target_that_is_not_a_node_or_downgrades_to_HTTP(string node, string elsewhere)
     {
-        var nodes = new ScriptedNodes(got => got.Number == 1 ? Written() : Redirect(elsewhere)) { AdvertisedNodes =
-            node.StartsWith("https", StringComparison.Ordinal) ? ["http://n3"] : [] };
+        var nodes = new ScriptedNodes(got => got.Number == 1 ? Written() : Redirect(elsewhere))
+        {
+            AdvertisedNodes = node.StartsWith("https", StringComparison.Ordinal) ? ["http://n3"] : [],
+        };
         var counters = Counters(nodes.Store(node));
         await counters.PutAsync("a", One, cancellationToken: Cancelled);
         nodes.Options.Timeout = TimeSpan.FromMilliseconds(100);
