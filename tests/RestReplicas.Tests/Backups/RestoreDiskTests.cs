@@ -108,6 +108,7 @@ public sealed class RestoreDiskTests() : RestoreTest(ceph: null!)
         var refusal = await Assert.ThrowsAsync<StartupException>(() => RecoverDisk(Disk, settings));
 
         Assert.Contains($"add --line {old}.", refusal.Message, StringComparison.Ordinal);
+        Assert.Matches(@"with writes until \S+ \d\d:\d\d:\d\d\.\d{3} UTC", refusal.Message);
         Assert.Contains($"--from {settings[0].Value} --line {successor}\n", refusal.Message, StringComparison.Ordinal);
         Assert.Equal(0, (await RecoverDisk(Disk, settings, "--line", old)).Plan.ExitCode);
         await using var node = await WebNode.StartAlone(Folder);

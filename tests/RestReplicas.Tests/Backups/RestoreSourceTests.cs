@@ -42,6 +42,7 @@ public sealed class RestoreSourceTests(CephServer ceph) : RestoreTest(ceph)
 
     [Theory]
     [InlineData("2026-12-22 18:26:30 UTC")]
+    [InlineData("2026-12-22 18:26:30.000 UTC")]
     [InlineData("1797963990.0001")]
     [InlineData("20261222T182630Z")]
     [InlineData("20261222T182630000Z")]

@@ -14,5 +14,5 @@ internal readonly record struct EntryStamp(Position Position, DateTime At)
     public bool CanPrecede(EntryStamp later) =>
         Index == later.Index ? this == later : Index < later.Index && Position.Term <= later.Position.Term && At <= later.At;
 
-    public override string ToString() => $"{Position}, of {Times.ExactText(At)}";
+    public override string ToString() => $"{Position}, of {Times.Text(At)}";
 }

@@ -162,6 +162,6 @@ internal static class Refusals
         return table.Append('\n').ToString();
 
         void AppendRow(string id, string parent, string first, string last, string backups) =>
-            table.Append(CultureInfo.InvariantCulture, $"  {id,-32}  {parent,-32}  {first,-30}  {last,-23}  {backups}\n");
+            table.Append(CultureInfo.InvariantCulture, $"  {id,-32}  {parent,-32}  {first,-34}  {last,-27}  {backups}\n");
     }
 }

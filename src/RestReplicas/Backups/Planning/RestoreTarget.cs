@@ -23,5 +23,5 @@ internal sealed record RestoreTarget
     /// <summary>Whether the entry belongs to the state that is asked for.</summary>
     public bool Includes(EntryStamp entry) => Times.MayBeBefore(entry.At, Time) && entry.Index < (Position?.Index ?? long.MaxValue);
 
-    public override string ToString() => Time is { } time ? Times.ExactText(time) : $"{Position}";
+    public override string ToString() => Time is { } time ? Times.Text(time) : $"{Position}";
 }

@@ -17,10 +17,8 @@ internal static class Times
 
     public static DateTime Latest(IEnumerable<DateTime> times) => times.DefaultIfEmpty(DateTime.UnixEpoch).Max();
 
-    public static string Text(DateTime time) => time.ToString("yyyy-MM-dd HH:mm:ss 'UTC'", CultureInfo.InvariantCulture);
-
-    /// <summary>The time of a write, with its milliseconds.</summary>
-    public static string ExactText(DateTime time) => time.ToString("yyyy-MM-dd HH:mm:ss.fff 'UTC'", CultureInfo.InvariantCulture);
+    /// <summary>A time for messages. It has milliseconds, because <c>--at</c> with a rounded time would restore another state.</summary>
+    public static string Text(DateTime time) => time.ToString("yyyy-MM-dd HH:mm:ss.fff 'UTC'", CultureInfo.InvariantCulture);
 
     /// <summary>The time as <c>--at</c> takes it.</summary>
     public static string Argument(DateTime time) => time.ToString("yyyy-MM-dd'T'HH:mm:ss.FFF'Z'", CultureInfo.InvariantCulture);
