@@ -26,7 +26,7 @@ internal sealed class SimRestoreChecks(SimSite site, Accidents accidents)
         // An earlier release's files have nothing that tells two histories apart.
         var isUnverifiable = accidents.HasFlag(Accidents.EarlierRelease | Accidents.RolledBackDisks);
         var isOfOneHistory = cluster.Undone.Append(cluster.History).Any(history => IsPrefix(restore.History, history));
-        Assert.True(isOfOneHistory || isUnverifiable || restore.ExitCode == 3, $"the restore is a prefix of one history of {cluster}");
+        Assert.True(isOfOneHistory || isUnverifiable, $"the restore is a prefix of one history of {cluster}");
         Assert.True(isOfOneHistory || accidents.HasFlag(Accidents.RolledBackDisks), $"the restore is a prefix of the history of {cluster}");
         Assert.True(target.Includes(EntryStamp.Of(restore.History[^1])), "nothing at or after --at is restored");
         if (restore.ExitCode != 0)
