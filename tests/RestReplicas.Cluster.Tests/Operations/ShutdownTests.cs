@@ -46,8 +46,14 @@ public sealed class ShutdownTests : ClusterTest
     public async Task A_snapshot_stuck_on_a_hanging_disk_does_not_block_shutdown()
     {
         var cluster = await StartCluster(
-            new() { HasDiskFaults = true, RedisServers = 0, HasLongTimeouts = true, Settings =
-                { ["Storage__LogWindowBytes"] = "65536", ["Storage__LogBytes"] = "1048576" } });
+            new()
+            {
+                HasDiskFaults = true,
+                RedisServers = 0,
+                HasLongTimeouts = true,
+                Settings =
+                { ["Storage__LogWindowBytes"] = "65536", ["Storage__LogBytes"] = "1048576" }
+            });
         await Fill(cluster, documents: 10);
         var leader = await cluster.Leader();
         var follower = cluster.Nodes.First(node => node != leader);
