@@ -11,7 +11,7 @@ public sealed class QuickRunTests
         Assert.SkipWhen(QuickRun.IsOn, "*** `dotnet test` without a filter is only the quick run. Run `tests/run` for the rest. ***");
 
     [Fact]
-    public void The_quick_run_names_only_classes_that_exist()
+    public void Every_class_name_pattern_in_the_filter_of_the_quick_test_run_matches_an_existing_test_class()
     {
         var assembly = typeof(QuickRunTests).Assembly;
         var project = $"{assembly.GetName().Name}.";

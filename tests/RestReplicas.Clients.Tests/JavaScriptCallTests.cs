@@ -7,7 +7,7 @@ public sealed class JavaScriptCallTests(ServedCluster served)
     private string Nodes => string.Join(',', served.Urls);
 
     [Fact]
-    public async Task The_hotel_recipe_prints_its_documented_output_on_repeated_runs()
+    public async Task The_hotel_example_in_the_docs_prints_its_documented_output_on_repeated_runs()
     {
         var page = await File.ReadAllTextAsync(Path.Combine(Programs.Repository, "docs", "recipes.md"), Cancelled);
         var parts = page[page.IndexOf("## A hotel", StringComparison.Ordinal)..].Split("```");

@@ -13,7 +13,7 @@ public sealed class JavaScriptSuiteTests(ServedCluster served) : BrowserTest
 
     [Theory]
     [MemberData(nameof(Files))]
-    public async Task Every_JavaScript_test_in_the_file_passes(string file)
+    public async Task Each_test_file_of_the_JavaScript_client_passes_in_the_runtimes_it_targets(string file)
     {
         var suite = new JavaScriptSuite(file, string.Join(',', served.Urls));
         Task<JavaScriptResults>[] runs = Path.GetDirectoryName(file) switch

@@ -10,7 +10,7 @@ public sealed class DashboardAggregationTests(ServedCluster served) : DashboardT
     private ILocator Cells => Page.Locator(".sums td");
 
     [Fact]
-    public async Task The_aggregation_page_starts_with_counts_and_follows_filters_and_live_changes()
+    public async Task The_aggregation_page_recalculates_counts_and_sums_when_the_grouping_the_filter_or_the_data_changes()
     {
         string[] nights =
         [
@@ -42,7 +42,7 @@ public sealed class DashboardAggregationTests(ServedCluster served) : DashboardT
     }
 
     [Fact]
-    public async Task Aggregation_pages_are_merged_and_a_second_group_field_splits_the_bars()
+    public async Task An_aggregation_grouped_by_two_fields_shows_the_merged_totals_of_all_result_pages()
     {
         const string First =
             """

@@ -61,7 +61,7 @@ public sealed class DashboardConstraintTests(ServedCluster served) : DashboardTe
     }
 
     [Fact]
-    public async Task A_failed_unique_index_links_to_the_duplicates_and_can_be_deleted_and_recreated()
+    public async Task A_unique_index_that_failed_on_duplicates_is_shown_with_links_to_them_and_can_be_recreated()
     {
         await Store("mailed", [("a", """{"email":"x@y"}"""), ("b", """{"email":"X@Y"}""")]);
         await Open("data/mailed");

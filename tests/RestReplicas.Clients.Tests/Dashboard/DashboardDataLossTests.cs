@@ -28,7 +28,7 @@ public sealed class DashboardDataLossTests(ServedCluster served) : DashboardTest
     }
 
     [Fact]
-    public async Task A_partial_undo_reports_restored_recreated_and_conflicting_documents()
+    public async Task Undoing_a_deletion_reports_documents_it_skipped_because_their_id_or_unique_value_is_now_taken()
     {
         await DefineIndex("partly", "r", """{"path":"room","unique":true}""");
         await Store("partly", [("a", """{"room":1}"""), ("b", """{"room":2}"""), ("c", """{"room":3}""")]);

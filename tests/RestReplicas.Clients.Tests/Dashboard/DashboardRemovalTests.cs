@@ -92,7 +92,7 @@ public sealed class DashboardRemovalTests(ServedCluster served) : DashboardTest(
     [Theory]
     [InlineData("expires 1s;")]
     [InlineData("expires -1;")]
-    public async Task Editing_behind_a_proxy_that_sets_Expires_keeps_the_expiry_of_the_document(string settings)
+    public async Task Editing_a_document_keeps_its_expiry_time_even_if_a_proxy_adds_an_HTTP_Expires_header(string settings)
     {
         await using var proxy = await NginxProcess.Start(Served.Cluster, settings);
         foreach (var (id, end) in ((string, string)[])[("always", "never"), ("short", "2099-12-31T12:00:00.500Z")])

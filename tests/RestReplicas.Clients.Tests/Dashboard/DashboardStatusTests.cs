@@ -42,7 +42,7 @@ public sealed class DashboardStatusTests(ServedCluster served) : BrowserTest
     }
 
     [Fact]
-    public async Task The_button_that_finishes_an_upgrade_appears_only_when_the_next_cluster_level_is_available()
+    public async Task The_button_that_finishes_an_upgrade_appears_only_when_the_cluster_feature_level_can_be_raised()
     {
         var (leader, _) = await served.Roles();
         await Page.GotoAsync(leader.Url);
@@ -83,7 +83,7 @@ public sealed class DashboardStatusTests(ServedCluster served) : BrowserTest
     }
 
     [Fact]
-    public async Task Neighbour_clusters_are_listed_on_every_page_and_only_HTTP_URLs_become_links()
+    public async Task The_dashboard_lists_other_clusters_on_the_data_and_cluster_pages_and_links_only_to_HTTP_URLs()
     {
         var (leader, _) = await served.Roles();
         await ChangeStatus(status => status["neighbours"] = JsonNode.Parse(

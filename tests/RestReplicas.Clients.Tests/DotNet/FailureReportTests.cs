@@ -8,7 +8,7 @@ namespace RestReplicas.Clients.Tests.DotNet;
 public sealed class FailureReportTests
 {
     [Fact]
-    public async Task The_exception_reports_no_leader_even_if_the_last_attempt_hit_a_dead_node()
+    public async Task A_failed_read_reports_the_no_leader_error_of_an_earlier_attempt_over_a_later_connection_error()
     {
         using var stop = new CancellationTokenSource();
         var asked = new HashSet<string>();

@@ -22,7 +22,7 @@ public sealed class LeaseRenewalTests
     [InlineData(0, 15, 48)]
     [InlineData(20, 0, 28)]
     [InlineData(48, 0, 0)]
-    public void A_lease_is_renewed_after_a_quarter_of_its_lifetime_and_is_lost_if_not_renewed_by_four_fifths(
+    public void Lease_renewal_is_due_after_25_percent_of_the_lifetime_and_an_unrenewed_lease_is_lost_after_80_percent(
         int minutesAgo, int untilRenewal, int untilLoss)
     {
         var term = new LeaseTerm(Stopwatch.GetTimestamp() - (minutesAgo * 60 * Stopwatch.Frequency), Hour);

@@ -37,7 +37,7 @@ public sealed class LeaseTests(KeyedNode node) : IDisposable
     }
 
     [Fact]
-    public async Task A_lease_is_stored_as_a_fence_document_and_an_expiring_holder_document()
+    public async Task A_lease_is_stored_as_one_document_for_the_fencing_token_and_one_expiring_document_for_the_holder()
     {
         var documents = _store.Collection<JsonElement>("other-leases");
         var options = new LeaseOptions { Collection = documents.Name, Holder = "server 7" };
@@ -53,7 +53,7 @@ public sealed class LeaseTests(KeyedNode node) : IDisposable
     }
 
     [Fact]
-    public async Task A_failed_operation_in_a_batch_under_a_lease_reports_its_own_index_and_does_not_end_the_lease()
+    public async Task A_failed_batch_reports_the_position_of_the_failing_operation_without_counting_or_losing_its_lease()
     {
         await using var lease = await _store.AcquireLeaseAsync("numbers", Hour, Cancelled);
 

@@ -78,7 +78,7 @@ public sealed class MetadataAndConstraintTests(KeyedNode node) : IDisposable
     }
 
     [Fact]
-    public async Task Writes_name_the_actor_from_the_options_as_their_author_unless_WithActor_overrides_it()
+    public async Task The_author_recorded_for_a_write_comes_from_the_Actor_option_unless_WithActor_overrides_it()
     {
         var options = new ReplicaStoreOptions { Nodes = $"{node.Urls[0]}", ApiKey = ApiKeys.Of("shop"), Actor = "job" };
         options.Timeout = Eventually.Limit;
@@ -112,7 +112,7 @@ public sealed class MetadataAndConstraintTests(KeyedNode node) : IDisposable
     }
 
     [Fact]
-    public async Task A_constraint_violation_exception_names_the_index_the_documents_or_the_invalid_field()
+    public async Task A_constraint_violation_exception_identifies_the_conflicting_documents_or_the_field_that_violates_the_schema()
     {
         var counters = _store.Collection<Counter>("refusals");
         await _store.CreateBatch().Put(counters, "a", One).Put(counters, "b", One).ExecuteAsync(cancellationToken: Cancelled);

@@ -96,7 +96,7 @@ public sealed class SendingTests
     }
 
     [Fact]
-    public async Task A_timed_out_write_reports_an_unknown_outcome_and_respects_Retry_After()
+    public async Task A_write_that_times_out_while_waiting_for_Retry_After_reports_an_unknown_outcome()
     {
         var nodes = new ScriptedNodes(got => got.Number == 1 ? Refusal(HttpStatusCode.GatewayTimeout, "outcome-unknown", "unknown")
             : new HttpResponseMessage(HttpStatusCode.TooManyRequests) { Content = new StringContent("""{"outcome":"none"}"""), Headers = { RetryAfter = new(TimeSpan.FromHours(1)) } });
@@ -131,7 +131,7 @@ public sealed class SendingTests
     [InlineData(HttpStatusCode.GatewayTimeout, "none", null, false)]
     [InlineData(HttpStatusCode.BadGateway, null, null, true)]
     [InlineData(HttpStatusCode.ServiceUnavailable, null, null, false)]
-    public async Task A_412_on_the_retry_of_a_write_with_unknown_outcome_is_conclusive_only_if_it_has_a_log_position(
+    public async Task An_unknown_write_outcome_becomes_NotApplied_after_a_412_on_retry_only_if_the_response_has_a_log_position(
         HttpStatusCode first, string? outcome, string? position, bool isInDoubt)
     {
         var nodes = new ScriptedNodes(got => got.Number % 2 == 1 ? Refusal(first, "first", outcome) : Refusal(HttpStatusCode.PreconditionFailed, "precondition-failed", "none", position));

@@ -134,7 +134,7 @@ public sealed partial class BalancerTests(BalancedCluster balanced) : IClassFixt
 
     /// <summary>acks=leader takes no Idempotency-Key.</summary>
     [Fact]
-    public async Task Balancers_keep_a_clients_idempotency_key_and_add_none_to_a_write_with_acks_leader()
+    public async Task Balancers_forward_a_clients_idempotency_key_and_add_none_to_a_write_that_only_the_leader_acknowledges()
     {
         foreach (var url in All)
         {

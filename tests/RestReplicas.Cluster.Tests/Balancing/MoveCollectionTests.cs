@@ -76,7 +76,7 @@ public sealed class MoveCollectionTests(RoutedClusters clusters) : IClassFixture
 
     /// <summary>Ten documents expire a second, and a program writes batches for as long as they go to the old cluster.</summary>
     [Fact(Explicit = true)]
-    public async Task Moving_a_collection_works_with_expiring_documents_and_batches_get_503_during_the_switch()
+    public async Task Batch_writes_get_503_during_the_cutover_when_a_collection_with_expiring_documents_moves_to_another_cluster()
     {
         const string Sessions = "sessions";
         var now = DateTimeOffset.UtcNow;

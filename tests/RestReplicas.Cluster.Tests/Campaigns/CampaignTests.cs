@@ -23,7 +23,7 @@ public sealed class CampaignTests : ClusterTest
     }
 
     [Fact]
-    public void A_fault_plan_is_determined_by_its_seed()
+    public void The_same_random_seed_generates_the_same_schedule_of_injected_faults()
     {
         string[] nodes = ["n1", "n2", "n3"];
         var kinds = Enum.GetValues<FaultKind>();

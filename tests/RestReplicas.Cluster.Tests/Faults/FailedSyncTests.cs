@@ -13,7 +13,7 @@ public sealed class FailedSyncTests : ClusterTest
     }
 
     [Fact]
-    public async Task A_follower_whose_commit_sync_fails_rewrites_its_database_and_catches_up()
+    public async Task A_follower_whose_fsync_fails_during_a_commit_rewrites_its_database_and_catches_up()
     {
         var node = (await _cluster.Followers())[0];
         DiskFaults.FailCommit(node);
@@ -22,7 +22,7 @@ public sealed class FailedSyncTests : ClusterTest
     }
 
     [Fact]
-    public async Task A_leader_whose_sync_fails_rewrites_its_database_and_loses_no_acknowledged_write()
+    public async Task A_leader_whose_fsync_fails_rewrites_its_database_and_loses_no_acknowledged_write()
     {
         var node = await _cluster.Leader();
         DiskFaults.FailSyncs(node, once: true);
@@ -31,7 +31,7 @@ public sealed class FailedSyncTests : ClusterTest
     }
 
     [Fact]
-    public async Task A_follower_whose_syncs_keep_failing_reports_damage_and_recovers_when_the_disk_works_again()
+    public async Task A_follower_whose_fsync_keeps_failing_reports_a_damaged_disk_and_recovers_when_the_disk_works_again()
     {
         var node = (await _cluster.Followers())[0];
         DiskFaults.FailSyncs(node, once: false);

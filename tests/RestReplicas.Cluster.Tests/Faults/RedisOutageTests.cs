@@ -46,7 +46,7 @@ public sealed class RedisOutageTests : ClusterTest
     }
 
     [Fact]
-    public async Task Writes_resume_without_a_lease_when_Redis_and_the_leader_die_together()
+    public async Task Writes_resume_while_Redis_is_still_down_after_Redis_and_the_leader_are_killed_together()
     {
         var cluster = await StartCluster(new() { HasLongTimeouts = true, ReplacesSlowLeader = true });
         await using var load = await Workload.Start(cluster);

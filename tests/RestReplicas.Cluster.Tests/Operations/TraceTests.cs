@@ -10,7 +10,7 @@ public sealed class TraceTests : ClusterTest
     private const string Untraced = "00-4bf92f3577b34da6a3ce929d0e0e4736-1111111111111111-00";
 
     [Fact]
-    public async Task The_trace_of_a_forwarded_write_has_spans_for_all_eight_steps_and_shows_a_failover()
+    public async Task Traces_of_forwarded_writes_have_a_span_for_each_processing_step_and_show_a_leader_failover()
     {
         await using var collector = new TraceCollector();
         var cluster = await StartCluster(new()

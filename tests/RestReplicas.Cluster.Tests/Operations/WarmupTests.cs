@@ -4,7 +4,7 @@ namespace RestReplicas.Cluster.Tests.Operations;
 public sealed class WarmupTests : ClusterTest
 {
     [Fact]
-    public async Task The_warmup_completes_and_its_simulated_failover_does_not_appear_in_the_log_output()
+    public async Task A_node_completes_its_startup_warmup_without_logging_the_leader_elections_that_the_warmup_simulates()
     {
         var cluster = PrepareCluster(new() { Replicas = 1, Settings = { ["Node__Rehearse"] = "true" } });
         var node = cluster.Nodes[0];

@@ -7,7 +7,7 @@ namespace RestReplicas.CommandLine.Tests.Backups;
 public sealed class RestoreTests(ServedCluster served) : FolderTest
 {
     [Fact]
-    public async Task Recover_refuses_a_downloaded_backup_while_a_voter_is_reachable_and_otherwise_warns_of_data_loss()
+    public async Task Recovering_from_a_backup_is_refused_while_a_voting_node_is_reachable_and_otherwise_warns_of_data_loss()
     {
         using var http = new HttpClient { Timeout = Eventually.Limit }; // a thread of low priority copies the data
         await new BackupDownload(http, served.Urls[1], Folder).Run(TestContext.Current.CancellationToken);

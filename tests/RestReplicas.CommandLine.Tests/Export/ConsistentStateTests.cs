@@ -41,7 +41,7 @@ public sealed class ConsistentStateTests
     }
 
     [Fact]
-    public void An_export_omits_documents_that_expired_before_its_last_change()
+    public void An_export_omits_documents_that_had_expired_by_the_time_of_the_latest_write_it_includes()
     {
         using var state = new ConsistentState();
         var now = DateTimeOffset.UnixEpoch.AddDays(1);

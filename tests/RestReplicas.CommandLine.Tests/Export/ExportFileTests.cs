@@ -49,7 +49,8 @@ public sealed class ExportFileTests(ServedCluster served) : FolderTest
     [InlineData("TMPDIR=full $1 $2 export --from $5 --collection large >/dev/null || echo $?", "*full* TMPDIR *", "1")]
     [InlineData("echo {} | TMPDIR=full $1 $2 import - --dry-run || echo $?", "stdin: *No space left on device* TMPDIR *", "Nothing was written.", "1")]
     [InlineData("$1 $2 key create shop --scopes read 2>&1 >full/out | tail -n 1", "*standard output*No space left on device")]
-    public async Task Output_to_stdout_and_pipes_works_and_a_write_error_prints_one_line(string line, params string[] expected)
+    public async Task Export_writes_to_stdout_or_a_pipe_and_reports_a_failed_write_as_a_one_line_error(
+        string line, params string[] expected)
     {
         Needs.Programs("sh", "cat", "ls", "tail");
         using var disk = SmallDisk.TryMount(megabytes: 1);

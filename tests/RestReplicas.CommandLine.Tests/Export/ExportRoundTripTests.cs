@@ -51,7 +51,7 @@ public sealed class ExportRoundTripTests : FolderTest
     }
 
     [Fact]
-    public void Deletions_and_expiry_times_round_trip_through_an_export_of_changes()
+    public void Deletions_and_expiry_times_round_trip_through_an_incremental_export()
     {
         var time = new DateTimeOffset(2099, 12, 31, 12, 0, 0, 123, TimeSpan.Zero);
         using var output = new MemoryStream();

@@ -40,7 +40,7 @@ public sealed class PostgreSqlTests(PostgreSqlProcess database) : IClassFixture<
     }
 
     [Fact]
-    public async Task An_export_of_changes_replaces_and_deletes_existing_rows()
+    public async Task Loading_an_incremental_export_into_PostgreSQL_replaces_and_deletes_existing_rows()
     {
         await ExportAndLoad([new("spare", "a", "{}"u8.ToArray()), new("stock", "a", "{}"u8.ToArray()), new("stock", "b", "{}"u8.ToArray()),
             new("stock", "c", "{}"u8.ToArray())]);
@@ -52,7 +52,7 @@ public sealed class PostgreSqlTests(PostgreSqlProcess database) : IClassFixture<
 
     /// <summary>As new collections have, one is called like a table of the script, and two differ only where PostgreSQL cuts names off.</summary>
     [Fact]
-    public async Task An_export_of_changes_creates_tables_and_indexes_for_new_collections_with_any_name()
+    public async Task Loading_an_incremental_export_creates_tables_and_indexes_for_new_collections_even_with_overlong_names()
     {
         var (one, other) = (new string('n', 63) + "1", new string('n', 63) + "2");
         await ExportAndLoad([new("old", "a", "{}"u8.ToArray()), new(one, "a", """{"n":1}"""u8.ToArray())], ("by-n", "n"));
@@ -70,7 +70,7 @@ public sealed class PostgreSqlTests(PostgreSqlProcess database) : IClassFixture<
     }
 
     [Fact]
-    public async Task Indexes_are_created_on_the_same_fields_and_a_failing_index_does_not_abort_the_load()
+    public async Task Loading_an_export_creates_the_equivalent_PostgreSQL_indexes_and_skips_those_that_cannot_be_created()
     {
         var text = string.Concat(Enumerable.Range(0, 5000).Select(i => $"{i * 7919 % 10007}"));
         await ExportAndLoad(

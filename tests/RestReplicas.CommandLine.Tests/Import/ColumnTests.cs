@@ -28,7 +28,7 @@ public sealed class ColumnTests : FolderTest
     [InlineData("_x", "~5Fx")]
     [InlineData("..", "~2E.")]
     [InlineData(".a_.-(!*')", "~2Ea_.-~28~21~2A~27~29")]
-    public void Known_strings_are_always_escaped_to_the_same_document_ids(string text, string id) =>
+    public void Import_escapes_sample_id_values_to_the_expected_document_ids(string text, string id) =>
         Assert.Equal(id, Assert.IsType<InputEntry.Document>(Assert.Single(ImportReader.Entries("x.ndjson",
             Encoding.UTF8.GetBytes($$"""{"id":"{{text}}"}"""), new() { Id = "id" }))).Id);
 
@@ -71,7 +71,7 @@ public sealed class ColumnTests : FolderTest
     }
 
     [Fact]
-    public void A_last_row_with_id_3_is_imported_and_not_mistaken_for_a_totals_row() =>
+    public void A_last_CSV_row_whose_id_equals_the_sum_of_the_ids_above_is_not_mistaken_for_a_totals_row() =>
         Assert.Equal(
             ["""{"id":1,"a":"x"}""", """{"id":2,"a":"y"}""", """{"id":3}"""], ImportReader.Documents("x.csv", "id,a\n1,x\n2,y\n3,\n"));
 

@@ -19,7 +19,7 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
     private static ClusterConnection Connection => new(null, null);
 
     [Fact]
-    public async Task An_export_under_concurrent_writes_is_consistent_as_of_its_position()
+    public async Task An_export_under_concurrent_writes_is_a_consistent_snapshot_at_the_log_position_it_reports()
     {
         const int Documents = 4000, Writers = 4;
         var file = Path.Combine(Folder, "changing.ndjson");
@@ -84,7 +84,7 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
     }
 
     [Fact]
-    public async Task Importing_an_export_of_changes_brings_a_copy_up_to_date()
+    public async Task Importing_an_incremental_export_brings_a_copy_of_the_collection_up_to_date()
     {
         await Put("changed", "1");
         await Put("deleted", "1");

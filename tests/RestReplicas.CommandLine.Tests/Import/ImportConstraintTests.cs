@@ -111,7 +111,7 @@ public sealed class ImportConstraintTests(ServedCluster served) : FolderTest
 
     /// <summary>The padding makes batches of a few documents, so that the values move between batches.</summary>
     [Fact]
-    public async Task Import_with_replace_can_move_unique_values_between_documents_in_cycles_and_chains()
+    public async Task Import_with_the_replace_option_can_rotate_or_shift_the_values_of_a_unique_field_between_documents()
     {
         var padding = new string('x', 300_000);
         await Import([Unique, .. Enumerable.Range(10, 21).Select(i => Line($"d{i}", i))]);

@@ -105,7 +105,7 @@ public sealed class ImportOutcomeTests(ServedCluster served) : IDisposable
     }
 
     [Fact]
-    public async Task Nothing_is_imported_if_one_of_several_files_is_ambiguous()
+    public async Task Nothing_is_imported_if_one_of_several_files_has_an_ambiguous_date_format()
     {
         string[] files = [await Write("clear.csv", ["id,town", "1,Bonn"]), await Write("ambiguous.csv", ["id,day", "2,01/02/2024"])];
         Assert.Contains("--dates", (await Assert.ThrowsAnyAsync<Exception>(() => Import(files, new(), replaces: false))).Message, StringComparison.Ordinal);

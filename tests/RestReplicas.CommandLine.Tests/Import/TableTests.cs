@@ -170,7 +170,7 @@ public sealed class TableTests
         Assert.Equal(["""{"a":"x","b":1,"c":"y"}""", """{"a":"z","b":2}"""], ImportReader.Documents("some.csv", "a,b,c\nx,1,y\nz,2\n"));
 
     [Fact]
-    public void Import_options_for_dates_and_decimals_and_types_and_missing_values_override_auto_detection()
+    public void Explicit_CSV_parsing_options_override_the_automatic_detection_of_formats_and_types()
     {
         var options = new InputOptions { Dates = DateReader.MonthFirst, Decimal = NumberReader.Comma, Types = new Dictionary<string, ColumnKind> { ["C"] = ColumnKind.Text }, Missing = new HashSet<string> { "-" } };
         Assert.Equal(

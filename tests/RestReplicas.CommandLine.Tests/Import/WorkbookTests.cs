@@ -46,7 +46,7 @@ public sealed class WorkbookTests
     [InlineData("<c><f>A1</f><v>0</v></c>", "<c><f>A1</f><v>7</v></c>", "1", "0 7")]
     [InlineData("<c><f>A1</f><v>0</v></c>", "<c><f>A1</f><v>0</v></c>", "0", "0 0")]
     [InlineData("<c><v>0</v></c>", "<c><v>0</v></c>", "1", "0 0")]
-    public void A_workbook_with_uncalculated_formulas_is_refused_unless_the_missing_option_omits_them(
+    public void A_workbook_with_uncalculated_formulas_is_refused_unless_they_are_declared_as_missing_values(
         string first, string second, string calculateOnLoad, string? values)
     {
         foreach (var id in new[] { "id", "_id" })
@@ -87,7 +87,7 @@ public sealed class WorkbookTests
             "some.xlsx", Sheet(Names + """<row r="2"><c r="A2" t="str"><v>a</v></c><c r="B2" s="1"><v>45322</v></c></row>""", date1904)));
 
     [Fact]
-    public void A_title_row_of_a_workbook_is_skipped_and_a_totals_row_needs_the_skip_option_as_in_CSV()
+    public void Workbook_import_skips_a_title_row_automatically_but_refuses_a_totals_row_until_it_is_skipped_explicitly()
     {
         var rows = """<row r="1"><c r="A1" t="str"><v>Stock of 2024</v></c></row>""" + Names.Replace("1\"", "3\"", StringComparison.Ordinal)
             + string.Concat(new[] { ("lamp", 3), ("desk", 4), ("sofa", 5), ("Total", 12) }.Select((r, i) => $"""<row r="{i + 4}"><c r="A{i + 4}" t="str"><v>{r.Item1}</v></c><c r="B{i + 4}"><v>{r.Item2}</v></c></row>"""));

@@ -39,7 +39,7 @@ public sealed class LocalTests : FolderTest
     }
 
     [Fact, Trait("Speed", "Slow")]
-    public async Task Killing_the_local_cluster_leaves_no_replica_running_and_keeps_its_data_until_a_fresh_start()
+    public async Task Killing_the_local_cluster_ends_all_replicas_and_keeps_the_data_unless_it_is_restarted_with_the_fresh_option()
     {
         var mine = Directory.CreateDirectory(Path.Combine(Folder, "n9")).FullName; // named like a replica's, but not one
         await using (var first = Start())
@@ -72,7 +72,7 @@ public sealed class LocalTests : FolderTest
     }
 
     [Fact, Trait("Speed", "Slow")]
-    public async Task The_bundled_Garnet_grants_a_lease_to_one_contender_and_each_leader_holds_the_lease()
+    public async Task The_bundled_Redis_compatible_server_grants_the_leader_lease_to_one_node_at_a_time_across_a_failover()
     {
         await using var local = Start();
         await local.WaitForLine("Ctrl-C");

@@ -28,7 +28,7 @@ public sealed class OwnFolderTests : FolderTest
     }
 
     [Fact]
-    public async Task The_local_cluster_ignores_appsettings_in_its_folder_runs_without_Redis_and_stops_cleanly()
+    public async Task A_local_cluster_starts_and_stops_cleanly_despite_an_invalid_appsettings_json_in_the_working_directory()
     {
         await File.WriteAllTextAsync(Path.Combine(Folder, "appsettings.json"), """{"Documents":{"MaxBytes":"those of another program"}}""", TestContext.Current.CancellationToken);
         string[] command = ["--chdir", Folder, "Node__Rehearse=false", Programs.DotNet, Programs.Local, "--replicas", "1", "--redis", "none"];

@@ -7,7 +7,7 @@ public sealed class SeveralClustersTests : FolderTest
     private readonly int _port = 18_000 + Random.Shared.Next(90);
 
     [Fact, Trait("Speed", "Slow")]
-    public async Task Local_clusters_have_separate_data_list_each_other_as_neighbours_and_can_restart_a_replica()
+    public async Task Two_local_clusters_started_by_one_command_are_independent_but_know_each_others_address()
     {
         await using var local = Start("--clusters", "2", "--replicas", "1");
         await local.WaitForLine("Ctrl-C");

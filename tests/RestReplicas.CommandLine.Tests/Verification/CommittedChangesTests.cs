@@ -67,7 +67,7 @@ public sealed class CommittedChangesTests
     }
 
     [Fact]
-    public void A_write_refused_without_cause_or_with_a_wrong_current_state_is_a_violation()
+    public void A_write_response_that_misreports_a_failed_precondition_or_the_documents_state_is_a_violation()
     {
         var put = new Operation { Client = "c", Key = "k", Kind = OperationKind.Put, Value = "a", Sent = TimeSpan.Zero, Ended = TimeSpan.Zero, At = new(1, 1) };
         var declined = put with { Value = "b", IfValue = "x", At = new(1, 2), Outcome = OperationOutcome.Declined, Existed = true, Current = new(1, 1) };
@@ -82,7 +82,7 @@ public sealed class CommittedChangesTests
     }
 
     [Fact]
-    public async Task The_verifiers_feed_reader_alternates_between_nodes_and_reports_a_change_that_is_out_of_order()
+    public async Task The_verifier_reports_an_out_of_order_change_when_reading_the_change_feed_from_alternating_nodes()
     {
         using var feed = new HttpClient(new Feed("1.5", "1.7", "1.6"));
         var reader = new FeedReader([new("http://n1"), new("http://n2")], "c", feed);

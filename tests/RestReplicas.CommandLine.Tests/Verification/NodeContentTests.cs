@@ -8,7 +8,8 @@ public sealed class NodeContentTests
     [Theory]
     [InlineData(HttpStatusCode.NotFound)]
     [InlineData(HttpStatusCode.Conflict)] // write-lost
-    public async Task The_verifier_does_not_wait_for_a_final_write_that_a_node_reports_as_lost(HttpStatusCode told)
+    public async Task The_verifier_reads_a_nodes_documents_without_waiting_for_its_end_marker_write_if_that_write_was_lost(
+        HttpStatusCode told)
     {
         using var node = new HttpClient(new Losing(told)) { BaseAddress = new("http://n1") };
         var (_, contents) = await NodeContent.OfAll([new("n1", node)], "c");

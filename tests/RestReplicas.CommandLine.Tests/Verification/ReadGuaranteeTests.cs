@@ -38,7 +38,7 @@ public sealed class ReadGuaranteeTests
     }
 
     [Fact]
-    public void A_minPosition_read_that_is_too_old_or_misreports_a_lost_write_is_a_violation()
+    public void A_read_that_is_older_than_its_minPosition_or_misreports_whether_that_write_was_lost_is_a_violation()
     {
         var read = Read(at: 4, sent: 30, ended: 31) with { MinPosition = new(1, 4) };
         Assert.Empty(Violations(read));

@@ -20,7 +20,7 @@ public sealed class ResponseParserTests
     }
 
     [Fact]
-    public async Task A_failed_write_response_is_classified_as_declined_or_never_applied_or_of_unknown_outcome()
+    public async Task A_write_response_without_success_is_classified_as_precondition_failed_or_not_applied_or_outcome_unknown()
     {
         Assert.Equal((OperationOutcome.Declined, false, true, null), Told(await ResponseParser.OfWrite(Put, Answer(412, """{"outcome":"none","current":"7.8"}"""))));
         Assert.Equal((OperationOutcome.Declined, false, false, null), Told(await ResponseParser.OfWrite(Put, Answer(412, """{"outcome":"none"}"""))));

@@ -89,7 +89,7 @@ public sealed class AnnouncingTests : ReplicaTestBase
     [Theory]
     [InlineData(2)] // the answering node itself: it knows now
     [InlineData(1)] // this node, as far as that one knows
-    public void A_node_does_not_announce_itself_again_if_the_response_names_the_responder_or_the_node_as_leader(int leader)
+    public void A_node_does_not_follow_a_leader_hint_that_points_to_the_responding_voter_or_to_the_node_itself(int leader)
     {
         Announce();
         Assert.Empty(Driver.Respond(Driver.LastSent(2), NamesLeader(2, leader)));

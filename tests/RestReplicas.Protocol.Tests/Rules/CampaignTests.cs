@@ -96,7 +96,7 @@ public sealed class CampaignTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_refusal_from_a_newer_term_ends_the_campaign_and_raises_the_term()
+    public void A_candidate_refused_by_a_voter_with_a_higher_term_adopts_that_term_and_becomes_a_follower()
     {
         Driver.StartCampaign();
         Driver.Respond(Driver.LastSent(2), Peers.OlderTerm(2, term: 8));

@@ -42,7 +42,7 @@ public sealed class DeferredBatchTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_write_with_acks_all_is_sent_to_all_followers_immediately()
+    public void A_write_that_must_be_acknowledged_by_all_replicas_is_sent_to_all_followers_immediately()
     {
         Assert.Equal([Peers.Name(2), Peers.Name(3)], SentTo(Driver.Step(new Propose([new byte[] { 1 }], ToAll: true))));
     }

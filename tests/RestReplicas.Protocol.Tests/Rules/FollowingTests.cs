@@ -24,7 +24,7 @@ public sealed class FollowingTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_follower_acknowledges_only_entries_up_to_the_previous_index_named_in_the_heartbeat()
+    public void A_follower_with_a_longer_log_acknowledges_a_heartbeat_only_up_to_the_heartbeats_previous_log_index()
     {
         Driver = new(terms: [1, 1, 1]);
         Assert.Equal((true, Peers.At(1, 2)), Acknowledged(Driver.Receive(Peers.Heartbeat(2, 1, Peers.At(1, 2)))));
@@ -110,7 +110,7 @@ public sealed class FollowingTests : ReplicaTestBase
     }
 
     [Fact]
-    public void Truncating_the_log_lowers_the_saved_index_immediately()
+    public void A_follower_that_truncates_its_log_immediately_stops_counting_the_removed_entries_as_saved()
     {
         Driver = new(terms: [1, 1, 1], term: 2);
         Driver.Receive(Peers.Append(2, 2, Peers.At(1, 1), [2, 2]));

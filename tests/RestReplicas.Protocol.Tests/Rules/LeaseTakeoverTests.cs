@@ -112,7 +112,7 @@ public sealed class LeaseTakeoverTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_voter_stops_delaying_its_campaign_when_a_candidate_with_an_older_log_requests_a_pre_vote()
+    public void A_voter_ends_its_election_backoff_when_a_candidate_with_an_outdated_log_requests_a_pre_vote()
     {
         Driver = new(terms: [1, 1]);
         Driver.StartCampaign();
@@ -123,7 +123,7 @@ public sealed class LeaseTakeoverTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_closed_connection_triggers_no_probe_if_the_peer_is_not_the_leader_or_the_leader_is_heard_again()
+    public void A_follower_does_not_suspect_the_leader_if_another_peer_disconnects_or_a_heartbeat_follows_the_disconnect()
     {
         Driver.ReceiveHeartbeat();
         Assert.Empty(Driver.Step(new ConnectionEnded(Peers.Name(3))));

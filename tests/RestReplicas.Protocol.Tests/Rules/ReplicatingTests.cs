@@ -105,7 +105,7 @@ public sealed class ReplicatingTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_silent_follower_delays_no_commit_and_costs_a_bounded_number_of_messages()
+    public void A_leader_keeps_committing_and_sends_only_a_few_messages_to_a_follower_that_does_not_respond()
     {
         var toSilent = 0;
         for (var i = 0; i < 100; i++)
@@ -134,7 +134,7 @@ public sealed class ReplicatingTests : ReplicaTestBase
     }
 
     [Fact]
-    public void Heartbeats_name_previous_position_zero_until_the_follower_acknowledges_an_entry_in_this_term()
+    public void Heartbeats_carry_zero_as_the_previous_log_position_until_the_follower_acknowledges_an_entry_in_this_term()
     {
         Driver = new(terms: [1, 1]);
         Driver.Elect();

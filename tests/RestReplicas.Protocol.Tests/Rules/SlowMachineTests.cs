@@ -107,7 +107,7 @@ public sealed class SlowMachineTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_slow_leader_that_handed_over_is_avoided_as_leader_for_10_minutes_and_the_next_time_for_20()
+    public void A_node_that_gave_up_leadership_for_slowness_is_avoided_as_leader_for_10_minutes_and_for_20_after_a_repeat()
     {
         List<int> minutes = [];
         for (var time = 0; time < 2; time++)

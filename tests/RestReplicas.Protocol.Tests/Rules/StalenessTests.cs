@@ -6,14 +6,14 @@ public sealed class StalenessTests : ReplicaTestBase
     private const ulong OwnNonce = 77;
 
     [Fact]
-    public void A_followers_staleness_is_unknown_until_the_leader_echoes_a_clock_reading_of_that_follower()
+    public void A_followers_staleness_stays_unknown_after_a_heartbeat_that_does_not_echo_the_followers_timestamp()
     {
         Driver.ReceiveHeartbeat();
         Assert.Null(Driver.View.Freshness);
     }
 
     [Fact]
-    public void A_followers_staleness_is_the_age_of_its_echoed_clock_reading_plus_the_leaders_own_staleness()
+    public void A_followers_staleness_is_the_time_since_its_last_response_that_the_leader_confirmed_plus_the_leaders_staleness()
     {
         Driver = new(terms: [1], applied: 1);
         var stamp = CurrentStamp();
@@ -24,7 +24,7 @@ public sealed class StalenessTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_heartbeat_lowers_a_followers_staleness_only_after_the_follower_has_applied_its_commit_index()
+    public void A_heartbeat_updates_a_followers_staleness_only_once_the_follower_has_applied_up_to_the_leaders_commit_index()
     {
         Driver = new(terms: [1, 1], applied: 1);
         Driver.Receive(Peers.Heartbeat(2, 1, Peers.At(1, 2), commit: 2, echo: new(CurrentStamp(), TimeSpan.Zero)));
@@ -62,7 +62,7 @@ public sealed class StalenessTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_follower_queues_at_most_64_staleness_bounds_for_unapplied_entries()
+    public void A_follower_that_lags_in_applying_entries_remembers_at_most_64_heartbeats_for_computing_its_staleness()
     {
         // The first 64 proofs wait for index 2; the newer ones found the queue full.
         Driver = new(terms: [1, 1], applied: 1);
@@ -124,7 +124,7 @@ public sealed class StalenessTests : ReplicaTestBase
     }
 
     [Fact]
-    public void An_append_carries_the_followers_latest_clock_reading_and_the_time_since_the_leader_had_a_quorum()
+    public void An_append_request_echoes_the_followers_latest_timestamp_and_reports_the_leaders_staleness()
     {
         Driver.ElectAndServe();
         Driver.TickUntil<Send>();

@@ -18,7 +18,7 @@ public sealed class TimestampTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_leader_advances_reported_wall_clocks_by_the_time_elapsed_since_the_report()
+    public void An_entrys_timestamp_accounts_for_the_time_elapsed_since_the_followers_reported_their_wall_clocks()
     {
         BecomeLeader(-Hour, -Hour);
         var wall = Driver.Now.Wall;

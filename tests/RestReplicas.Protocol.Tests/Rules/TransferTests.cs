@@ -124,7 +124,7 @@ public sealed class TransferTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_transfer_request_is_rejected_if_its_sender_or_log_position_or_process_nonce_is_wrong()
+    public void A_follower_rejects_a_transfer_request_from_a_non_leader_or_for_another_log_position_or_another_process()
     {
         Driver.ReceiveHeartbeat(token: "t9");
         AssertRejected(NewTransferRequest() with { Header = Peers.Header(3, 1) });

@@ -71,7 +71,8 @@ public sealed class VoteTests : ReplicaTestBase
     [InlineData(3, 3, false)]
     [InlineData(3, 4, false)]
     [InlineData(4, 1, false)] // newer last term, shorter
-    public void A_voter_refuses_a_candidate_whose_log_is_behind_by_last_term_and_then_by_last_index(long term, long index, bool behind)
+    public void A_voter_refuses_a_candidate_whose_last_entry_has_a_lower_term_or_the_same_term_and_a_lower_index(
+        long term, long index, bool behind)
     {
         Driver = new(terms: [1, 3, 3]);
         VoteRefusal? expected = behind ? VoteRefusal.LogBehind : null;

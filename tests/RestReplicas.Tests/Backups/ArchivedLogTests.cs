@@ -10,7 +10,7 @@ public sealed class ArchivedLogTests(CephServer ceph) : RestoreTest(ceph)
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Recover_restores_a_point_in_time_and_defaults_to_the_restored_cluster_afterwards(bool isBucket)
+    public async Task After_a_point_in_time_restore_later_restores_use_the_restored_clusters_history_by_default(bool isBucket)
     {
         (string, string)[] settings = Settings(isBucket);
         DateTimeOffset before;
@@ -92,7 +92,8 @@ public sealed class ArchivedLogTests(CephServer ceph) : RestoreTest(ceph)
     [Theory]
     [InlineData(1 << 20, false)]
     [InlineData(1 << 17, true)]
-    public async Task The_log_is_archived_after_a_backup_location_outage_with_a_gap_only_if_it_was_trimmed(int logBytes, bool hasGap)
+    public async Task Log_archiving_resumes_after_a_backup_location_outage_and_leaves_a_gap_only_if_the_log_was_trimmed_meanwhile(
+        int logBytes, bool hasGap)
     {
         (string, string)[] settings = [.. Settings(isBucket: false), ("Storage:LogWindowBytes", "65536"), ("Storage:LogBytes", $"{logBytes}")];
         var (location, away) = (settings[0].Item2, Path.Combine(Folder, "away"));

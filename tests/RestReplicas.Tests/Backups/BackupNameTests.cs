@@ -46,7 +46,7 @@ public sealed class BackupNameTests
     [InlineData($"silent_{Id}_48213_20261221T030005000Z_2", typeof(InactivityRecord))]
     [InlineData("alive_20261221T030006000Z", typeof(HeartbeatRecord))]
     [InlineData("damaged_0123456789abcdef", typeof(DamagedRecord))]
-    public void Record_file_names_round_trip_and_a_mutated_name_round_trips_or_is_rejected(string fact, Type type)
+    public void Backup_metadata_file_names_round_trip_and_randomly_altered_names_round_trip_or_are_rejected(string fact, Type type)
     {
         var name = $"records/shop/{Id}/{fact}";
         var record = CatalogRecord.Parse(name);

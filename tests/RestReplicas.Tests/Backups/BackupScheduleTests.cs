@@ -104,7 +104,7 @@ public sealed class BackupScheduleTests : BackupTest
     }
 
     [Fact]
-    public async Task Retention_inspects_backups_without_records_and_removes_only_those_of_its_own_cluster()
+    public async Task Retention_removes_an_old_backup_without_metadata_only_if_its_content_belongs_to_the_nodes_own_cluster()
     {
         string[] others = ["notes.txt", "other-20200101T000000Z-1.1.db", "restreplicas-eu-20200101T000000Z-1.1.db", "restreplicas.db"];
         Array.ForEach(others, name => Write(name, name));

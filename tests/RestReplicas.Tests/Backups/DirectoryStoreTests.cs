@@ -108,7 +108,7 @@ public sealed class DirectoryStoreTests : BackupTest
     }
 
     [Fact]
-    public void A_listing_allocates_no_names_for_files_before_its_start_position()
+    public void A_listing_does_not_allocate_memory_for_each_file_it_skips_before_its_start_position()
     {
         Directory.CreateDirectory(Path.Combine(Folder, "log/shop/a"));
         for (var i = 0; i < 2000; i++)

@@ -10,7 +10,7 @@ public sealed class RestoreAccidentTests(CephServer ceph) : RestoreTest(ceph)
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_recreated_cluster_gets_its_own_backups_and_a_restore_requires_a_cluster_id(bool isBucket)
+    public async Task A_restore_requires_a_cluster_id_if_a_recreated_cluster_shares_the_backup_location_with_the_old_cluster(bool isBucket)
     {
         var settings = Settings(isBucket);
         var ids = new List<string>();
@@ -94,7 +94,7 @@ public sealed class RestoreAccidentTests(CephServer ceph) : RestoreTest(ceph)
     }
 
     [Fact]
-    public async Task A_key_change_triggers_a_backup_and_restoring_an_earlier_time_needs_the_old_key_too()
+    public async Task After_a_backup_key_change_the_new_key_restores_the_latest_state_but_an_earlier_time_needs_the_old_key()
     {
         var settings = Settings();
         var old = Write("old", await File.ReadAllTextAsync(settings[1].Value, Cancelled));
@@ -156,7 +156,7 @@ public sealed class RestoreAccidentTests(CephServer ceph) : RestoreTest(ceph)
     }
 
     [Fact]
-    public async Task A_node_joining_a_restored_cluster_writes_to_its_backup_location_which_cluster_was_restored()
+    public async Task A_node_joining_a_restored_cluster_records_in_its_own_backup_location_that_the_original_cluster_was_replaced()
     {
         var settings = Settings();
         await using (var node = await WebNode.StartAlone(Folder, settings))
@@ -188,7 +188,7 @@ public sealed class RestoreAccidentTests(CephServer ceph) : RestoreTest(ceph)
     }
 
     [Fact]
-    public async Task A_cluster_recovered_from_a_data_directory_supersedes_its_parent_in_the_backup_location()
+    public async Task After_recovery_from_a_data_directory_a_restore_defaults_to_the_recovered_cluster_instead_of_the_original()
     {
         var settings = Settings();
         await using (var node = await WebNode.StartAlone(Folder, settings))

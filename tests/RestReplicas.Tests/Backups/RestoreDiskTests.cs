@@ -67,7 +67,7 @@ public sealed class RestoreDiskTests() : RestoreTest(ceph: null!)
     }
 
     [Fact]
-    public async Task Recover_refuses_a_data_directory_without_its_pointer_file_and_keeps_the_data()
+    public async Task Recover_refuses_and_preserves_a_data_directory_that_lacks_the_file_naming_its_current_data_folder()
     {
         await Run(Folder, Settings(), "kept");
         var current = Path.Combine(Disk, "current");
@@ -178,7 +178,7 @@ public sealed class RestoreDiskTests() : RestoreTest(ceph: null!)
     }
 
     [Fact]
-    public async Task A_restored_cluster_records_its_first_entry_as_its_start_time_even_if_recover_ran_with_a_fast_clock()
+    public async Task A_restored_cluster_records_its_actual_start_time_even_if_recover_ran_with_a_clock_that_was_ahead()
     {
         var settings = Settings();
         await Run(Folder, settings, "old");

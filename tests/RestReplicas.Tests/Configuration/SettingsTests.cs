@@ -51,7 +51,7 @@ public class SettingsTests
         Assert.Equal(TimeSpan.FromHours(hours), Read(("Backups:Every", text)).Backups.Every);
 
     [Fact]
-    public void Lease_timing_and_OnLoss_are_read_from_the_settings() => Assert.Equal(
+    public void Lease_timing_and_whether_to_step_down_on_losing_the_lease_are_read_from_the_settings() => Assert.Equal(
         new() { RenewEvery = TimeSpan.FromSeconds(2.5), GiveUpAfter = TimeSpan.FromSeconds(4), StepDownOnLoss = true },
         Read(("Lease:Redis:0", "127.0.0.1"), ("Lease:Ttl", "00:00:09"), ("Lease:RenewEvery", "00:00:02.5"), ("Lease:GiveUpAfter", "00:00:04"), ("Lease:OnLoss", "StepDown")).Lease.Rules);
 

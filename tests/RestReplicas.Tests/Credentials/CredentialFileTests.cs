@@ -204,7 +204,7 @@ public sealed class CredentialFileTests : FolderTest
     [InlineData(365, 13, true)]
     [InlineData(20, 5, false)] // of those that are replaced every few weeks
     [InlineData(20, 3, true)]
-    public void A_certificate_expiry_warning_starts_two_weeks_ahead_or_later_for_a_short_lived_certificate(
+    public void The_expiry_warning_starts_two_weeks_before_a_certificate_expires_but_closer_to_expiry_for_a_short_lived_one(
         int lifetime, int left, bool warns) =>
         Assert.Equal(warns, CredentialMonitor.WarningOf("clients", DateTime.UtcNow.AddDays(left), TimeSpan.FromDays(lifetime)) is not null);
 

@@ -47,7 +47,7 @@ public sealed class ClaimLimiterTests : StoreTest
     [Theory]
     [InlineData("n", 0, 0, 0)]
     [InlineData("n[]", 500, 1000, 10_000)]
-    public async Task Only_values_of_unique_indexes_on_arrays_count_toward_the_limit_for_expensive_writes(
+    public async Task Only_values_of_unique_indexes_on_arrays_count_when_deciding_whether_to_throttle_a_write(
         string path, int ofPut, int ofDelete, int ofBatch)
     {
         await World.RunAll(Unique(path));

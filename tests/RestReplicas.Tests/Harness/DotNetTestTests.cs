@@ -22,7 +22,7 @@ public sealed class DotNetTestTests : FolderTest
     [InlineData("--server dotnettestcli --filter-class *Foo", false)]
     [InlineData("--server dotnettestcli --filter-not-trait Speed=Slow", false)] // tests/run
     [InlineData("--server --client-port 1", false)] // an editor
-    public void The_quick_run_is_selected_only_by_dotnet_test_without_a_filter(string arguments, bool isQuick) =>
+    public void Only_dotnet_test_without_a_filter_selects_the_quick_subset_of_tests(string arguments, bool isQuick) =>
         Assert.Equal(isQuick, QuickRun.IsAskedFor(arguments.Split(' ')));
 
     [Fact]

@@ -40,7 +40,7 @@ public sealed class TimeLimitTests
     }
 
     [Fact]
-    public void Slow_tests_explicit_tests_and_campaigns_have_longer_limits()
+    public void Slow_tests_explicit_tests_and_runs_extended_by_environment_variables_have_longer_time_limits()
     {
         const string Method = nameof(Endless.NeverAwaits);
 
@@ -52,7 +52,7 @@ public sealed class TimeLimitTests
     }
 
     [Fact]
-    public void The_quick_run_has_a_shorter_time_limit_unless_it_is_a_campaign()
+    public void Tests_in_the_quick_subset_have_a_two_minute_limit_unless_an_environment_variable_asks_for_a_long_run()
     {
         var test = TestOf(nameof(Endless.NeverAwaits), []);
 

@@ -24,7 +24,7 @@ public sealed class LeaseFaults
     }
 
     [Fact]
-    public async Task If_two_nodes_hold_the_lease_on_equally_many_Redis_servers_the_first_to_expire_is_the_holder()
+    public async Task If_two_nodes_hold_the_lease_on_equally_many_Redis_servers_the_one_expiring_first_is_reported_as_the_holder()
     {
         await using var world = await LeaseWorld.Start(3);
         var a = await world.Node("a");

@@ -18,7 +18,8 @@ public sealed class WorldTests
 
     /// <summary>Without authors, exact undo and rules, as before an upgrade is ended.</summary>
     [Fact]
-    public Task A_node_at_cluster_level_4_matches_the_reference_model_under_random_requests() => Run(voters: 1, seeds: 1, level: 4);
+    public Task A_node_at_the_older_compatibility_level_4_matches_the_reference_model_under_random_requests() =>
+        Run(voters: 1, seeds: 1, level: 4);
 
     private static async Task Run(int voters, int seeds, int level = ClusterLevel.Newest)
     {

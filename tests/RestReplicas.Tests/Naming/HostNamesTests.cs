@@ -24,7 +24,7 @@ public sealed class HostNamesTests
     }
 
     [Fact]
-    public async Task A_slow_DNS_lookup_returns_the_cached_address_and_updates_it_for_later_callers()
+    public async Task While_DNS_is_slow_callers_get_the_cached_address_and_the_cache_is_updated_once_DNS_answers()
     {
         using var mayAnswer = new SemaphoreSlim(1);
         using var answered = new SemaphoreSlim(0);

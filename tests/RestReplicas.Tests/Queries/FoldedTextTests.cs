@@ -60,7 +60,7 @@ public sealed class FoldedTextTests
         Assert.False(Finds(stored, typed));
 
     [Fact]
-    public void Characters_that_earlier_releases_fold_to_the_same_string_still_fold_alike()
+    public void Characters_that_search_treated_as_equal_in_earlier_releases_are_still_treated_as_equal()
     {
         var ofGroups = Letters.Split(' ').SelectMany(group => group.Select(letter => (Text: $"{letter}", Same: group[..1])));
         var ofCases = Characters.Select(character => (Text: character, Same: character.ToLowerInvariant()))

@@ -13,7 +13,7 @@ public sealed class FrozenNodeTests : FolderTest, IAsyncLifetime
     public async ValueTask InitializeAsync() => _node = Own(await WebNode.StartAlone(Folder, ("Replication:QuorumTimeout", "00:00:00.8")));
 
     [Fact]
-    public async Task A_frozen_leader_stops_reporting_itself_as_leader_until_it_resumes()
+    public async Task A_leader_whose_replication_loop_is_blocked_does_not_report_itself_as_leader_until_the_loop_resumes()
     {
         using var thaw = new ManualResetEventSlim();
         await _node.Node.Freeze(() => thaw.Wait(Eventually.Limit * 2));

@@ -28,7 +28,7 @@ public sealed class MembersTests
     }
 
     [Fact]
-    public async Task A_new_node_finds_a_leader_that_its_settings_do_not_name()
+    public async Task A_new_node_replicates_from_a_leader_that_is_not_in_its_configured_voter_list()
     {
         await using var cluster = await WebCluster.Start(2);
         var third = await cluster.Start("n3");

@@ -115,7 +115,7 @@ public sealed class DirectoryTests : FolderTest
     }
 
     [Fact, UnsupportedOSPlatform("windows")]
-    public void Data_without_read_permission_fails_the_start_and_is_not_quarantined()
+    public void Startup_fails_without_quarantining_the_data_if_the_database_directory_lacks_read_permission()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has other permissions.");
         File.SetUnixFileMode(Folder, (UnixFileMode)0b111_111_111);

@@ -10,7 +10,7 @@ public sealed class ReplacementTests : FolderTest
     private string Root => Path.Combine(Folder, "n1");
 
     [Fact]
-    public void An_empty_data_directory_is_not_marked_as_replacing_a_damaged_disk()
+    public void An_empty_data_directory_opens_as_new_and_is_not_flagged_as_recreated_after_corruption()
     {
         var state = Open(out var note);
         Assert.Equal((false, null), (state.Replacement, note));
@@ -26,7 +26,8 @@ public sealed class ReplacementTests : FolderTest
     [InlineData("gen-1/replica.db", null)]
     [InlineData("gen-1/replica.db", "")]
     [InlineData("gen-1/replica.db", "????????????????????????????????????????????")]
-    public void An_unusable_data_directory_is_quarantined_and_the_new_disk_is_marked_as_a_replacement(string file, string? content)
+    public void A_data_directory_with_a_missing_or_corrupt_file_is_quarantined_and_the_new_one_is_flagged_as_its_replacement(
+        string file, string? content)
     {
         var old = Open(out _).Disk;
         var damaged = Path.Combine(Root, file);
@@ -52,7 +53,7 @@ public sealed class ReplacementTests : FolderTest
     }
 
     [Fact]
-    public void A_corrupt_SQLite_page_found_at_startup_quarantines_the_disk()
+    public void A_data_directory_with_a_corrupt_SQLite_page_is_quarantined_at_startup()
     {
         Open(out _);
         using (var file = File.OpenWrite(Path.Combine(Root, "gen-1", "replica.db")))
@@ -65,7 +66,7 @@ public sealed class ReplacementTests : FolderTest
     }
 
     [Fact]
-    public async Task A_corrupt_unapplied_log_entry_quarantines_the_disk()
+    public async Task A_data_directory_with_a_corrupt_unapplied_log_entry_is_quarantined_at_startup()
     {
         using var world = new StoreWorld();
         await world.Save(Noop(1, 1), Noop(1, 2));
@@ -95,7 +96,7 @@ public sealed class ReplacementTests : FolderTest
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void After_an_interrupted_quarantine_the_new_data_directory_is_still_marked_as_replacing_a_damaged_disk(bool begun)
+    public void A_data_directory_is_flagged_as_recreated_after_corruption_even_if_quarantining_the_old_data_was_interrupted(bool begun)
     {
         Directory.CreateDirectory(Root);
         File.WriteAllText(Path.Combine(Root, "current"), "damaged-\n");
@@ -131,7 +132,7 @@ public sealed class ReplacementTests : FolderTest
     }
 
     [Fact]
-    public void A_forced_bootstrap_permanently_clears_the_mark_that_the_disk_replaces_a_damaged_disk()
+    public void A_forced_bootstrap_permanently_clears_the_flag_that_a_data_directory_was_recreated_after_corruption()
     {
         Open(out _);
         File.Delete(Path.Combine(Root, "current"));

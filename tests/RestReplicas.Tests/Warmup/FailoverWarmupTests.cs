@@ -46,7 +46,7 @@ public sealed class FailoverWarmupTests : FolderTest
     }
 
     [Fact]
-    public async Task A_write_of_the_startup_warmup_is_retried_after_a_connection_error_or_a_503()
+    public async Task FailoverWarmup_retries_its_HTTP_PUT_request_after_a_connection_error_or_a_503()
     {
         using var refuses = new RefusesTwice();
         using var http = new HttpClient(refuses);

@@ -44,7 +44,7 @@ public sealed class ContinuationTests
     }
 
     [Fact]
-    public async Task PutIndexAsync_repeats_its_request_while_a_unique_index_answers_202()
+    public async Task PutIndexAsync_for_a_unique_index_repeats_its_request_while_the_server_answers_202_Accepted()
     {
         using var nodes = new ScriptedNodes(got => Answer(got.Number < 3 ? HttpStatusCode.Accepted : HttpStatusCode.Created, "{}"));
 

@@ -19,7 +19,7 @@ public sealed class QueryDeletionTests(ServedCluster cluster) : TypedCallTest(cl
     }
 
     [Fact]
-    public async Task A_deletion_that_may_match_every_document_requires_all_true()
+    public async Task DeleteAsync_refuses_a_query_that_may_match_every_document_unless_the_caller_opts_in_to_deleting_all()
     {
         var articles = await Fill("typed-all", new() { Limit = 1 }, new() { Limit = 2 }, new() { Limit = 3 });
         string? search = null;
@@ -40,7 +40,7 @@ public sealed class QueryDeletionTests(ServedCluster cluster) : TypedCallTest(cl
     }
 
     [Fact]
-    public async Task A_deletion_filtered_only_by_an_empty_substring_requires_all_true()
+    public async Task DeleteAsync_refuses_a_filter_on_only_an_empty_substring_unless_the_caller_opts_in_to_deleting_all()
     {
         var articles = await Fill("typed-empty-text", new() { Limit = 1, Note = "a" }, new() { Limit = 2, Note = "b" }, new());
         var text = "";
@@ -57,7 +57,7 @@ public sealed class QueryDeletionTests(ServedCluster cluster) : TypedCallTest(cl
     }
 
     [Fact]
-    public async Task A_deletion_that_combines_a_missing_field_filter_with_a_narrower_filter_does_not_require_all_true()
+    public async Task DeleteAsync_needs_no_delete_all_opt_in_if_a_missing_field_filter_is_combined_with_a_selective_filter()
     {
         var articles = await Fill(
             "typed-narrow", [.. Enumerable.Range(0, 5).Select(number => new Article { Limit = number, Tags = ["a", "b"] })]);
@@ -71,7 +71,7 @@ public sealed class QueryDeletionTests(ServedCluster cluster) : TypedCallTest(cl
     }
 
     [Fact]
-    public async Task Filters_on_the_same_field_or_on_missing_fields_combine_as_in_the_expression()
+    public async Task Several_filters_on_the_same_field_or_on_empty_arrays_keep_their_AND_and_OR_semantics()
     {
         var articles = await Fill(
             "typed-combined",
@@ -87,7 +87,7 @@ public sealed class QueryDeletionTests(ServedCluster cluster) : TypedCallTest(cl
     }
 
     [Fact]
-    public async Task A_filter_for_not_equal_to_the_default_does_not_delete_documents_that_lack_the_field()
+    public async Task Deleting_where_a_field_differs_from_its_default_value_keeps_documents_that_lack_the_field()
     {
         var articles = await Fill("typed-older", new Article { Name = "a", Limit = 1, Stage = Stage.Paid, Key = Guid.NewGuid() });
         var raw = Store.Collection<JsonElement>("typed-older");

@@ -45,7 +45,7 @@ public sealed class TranslationTests : IDisposable
     }
 
     [Fact]
-    public void Two_filters_on_the_same_field_are_combined_with_AND_or_rejected()
+    public void A_second_filter_on_a_field_is_combined_with_AND_but_a_duplicate_raw_query_parameter_throws()
     {
         Assert.Equal("""name[eq]=a&[name,name][eq]="b" """.Trim(), Sent(Articles.Where("name[eq]=a").Where(a => a.Name == "b")));
         Assert.Throws<ArgumentException>(() => Articles.Where("name=a").Where("name=b"));
@@ -80,7 +80,7 @@ public sealed class TranslationTests : IDisposable
     }
 
     [Fact]
-    public void Derived_types_are_found_by_their_discriminator()
+    public void A_type_check_in_a_query_is_translated_to_a_filter_on_the_JSON_type_discriminator()
     {
         var shapes = _nodes.Store().Collection<Shape>("shapes");
 
@@ -183,7 +183,7 @@ public sealed class TranslationTests : IDisposable
     }
 
     [Fact]
-    public void A_sort_that_would_differ_from_LINQ_throws()
+    public void Sorting_by_an_unsupported_key_or_by_more_than_four_keys_throws_NotSupportedException()
     {
         var fourKeys = Articles.OrderBy(a => a.Name).ThenBy(a => a.Note).ThenBy(a => a.Price).ThenBy(a => a.Key);
 

@@ -7,7 +7,7 @@ namespace RestReplicas.Clients.Tests.DotNet.Queries;
 public sealed class TypedConstraintTests(ServedCluster cluster) : TypedCallTest(cluster)
 {
     [Fact]
-    public async Task A_unique_index_defined_by_expressions_enforces_their_fields_and_condition()
+    public async Task A_unique_index_defined_with_lambdas_refuses_duplicates_only_among_documents_that_match_its_filter()
     {
         var stays = await Fill("typed-unique", new Article { Name = "room", Sizes = [1, 2] });
         for (var start = 0; start < 2; start++)

@@ -11,7 +11,7 @@ public sealed class InvoicerTests(KeyedNode node) : IDisposable
     public void Dispose() => _store.Dispose();
 
     [Fact]
-    public async Task The_recipes_page_contains_the_source_of_the_tested_Invoicer()
+    public async Task The_Invoicer_example_in_the_docs_is_identical_to_the_tested_source_code()
     {
         var folder = Path.Combine(Programs.Repository, "tests", "RestReplicas.Clients.Tests", "DotNet", "Recipes");
         var source = await File.ReadAllTextAsync(Path.Combine(folder, "Invoicer.cs"), Cancelled);

@@ -91,7 +91,7 @@ public sealed class ChangingVotersTests : ReplicaTestBase
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    public void Adding_an_existing_voter_succeeds_at_the_commit_index_and_appends_nothing(int voter)
+    public void Adding_a_node_that_is_already_a_voter_succeeds_without_appending_a_log_entry(int voter)
     {
         var changed = Assert.IsType<ConfigurationChanged>(Assert.Single(Change(voter, votes: true)));
         Assert.Equal(new Position(Driver.View.Term, Driver.View.Commit), changed.Position);

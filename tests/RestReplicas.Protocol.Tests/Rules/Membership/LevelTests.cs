@@ -55,7 +55,7 @@ public sealed class LevelTests : ReplicaTestBase
 
     /// <summary>Who learns from an earlier leader announces itself within that time.</summary>
     [Fact]
-    public void A_new_leader_waits_30_seconds_for_unknown_learners_before_it_allows_raising_the_cluster_level()
+    public void A_new_leader_refuses_to_raise_the_cluster_format_level_for_30_seconds_so_that_learners_can_report_in()
     {
         BecomeLeader(New, New, milliseconds: 29_000);
         Assert.Contains("all nodes", Refusal(), StringComparison.Ordinal);

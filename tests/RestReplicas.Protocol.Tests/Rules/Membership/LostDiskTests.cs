@@ -35,7 +35,7 @@ public sealed class LostDiskTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_voters_new_disk_is_added_only_after_the_removal_of_its_old_disk_is_committed()
+    public void A_voter_with_a_new_disk_is_added_back_to_the_configuration_only_after_its_removal_is_committed()
     {
         Driver.Disks[3] = 33;
         Driver.RunFor(29_000);
@@ -48,7 +48,7 @@ public sealed class LostDiskTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_voters_new_disk_replaces_the_old_disk_only_after_catching_up_with_the_log()
+    public void A_voter_with_a_new_disk_is_removed_and_added_again_only_after_it_has_caught_up_with_the_log()
     {
         Driver = new(terms: [.. Enumerable.Repeat(1L, 3000)]);
         Driver.ElectAndServe();
@@ -60,7 +60,7 @@ public sealed class LostDiskTests : ReplicaTestBase
     }
 
     [Fact]
-    public void The_wait_before_replacing_a_voters_disk_restarts_when_the_old_disk_responds()
+    public void The_delay_before_re_adding_a_voter_with_a_new_disk_restarts_when_the_voter_reports_its_old_disk_id_again()
     {
         Driver.Disks[3] = 33;
         Driver.RunFor(20_000);
@@ -80,7 +80,7 @@ public sealed class LostDiskTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_voters_new_disk_does_not_replace_the_old_disk_if_the_node_stops_responding()
+    public void A_voter_with_a_new_disk_causes_no_membership_change_if_it_stops_responding()
     {
         Driver.Disks[3] = 33;
         Driver.RunFor(20_000);
@@ -89,7 +89,7 @@ public sealed class LostDiskTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_lost_disk_is_not_replaced_automatically_when_replacement_is_manual()
+    public void A_voter_with_a_new_disk_causes_no_membership_change_when_automatic_replacement_is_disabled()
     {
         Driver = new(terms: [1], with: o => o with { ReplaceAfter = null });
         Driver.ElectAndServe();
@@ -98,7 +98,7 @@ public sealed class LostDiskTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_new_leader_completes_a_pending_disk_replacement_without_waiting_for_ReplaceAfter()
+    public void A_new_leader_immediately_adds_back_a_voter_that_the_previous_leader_removed_for_having_a_new_disk()
     {
         Driver = new(terms: [1], configured: _ => PendingReplacement);
         Driver.ElectAndServe();
@@ -109,7 +109,7 @@ public sealed class LostDiskTests : ReplicaTestBase
     }
 
     [Fact]
-    public void Removing_a_voter_cancels_its_pending_disk_replacement()
+    public void Explicitly_removing_a_voter_that_lost_its_disk_prevents_it_from_being_added_back_automatically()
     {
         Driver = new(terms: [1], configured: _ => PendingReplacement);
         Driver.ElectAndServe();
@@ -121,7 +121,7 @@ public sealed class LostDiskTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_lost_disk_is_not_replaced_during_a_leadership_transfer()
+    public void A_voter_with_a_new_disk_causes_no_membership_change_during_a_leadership_transfer()
     {
         Driver.Disks[3] = 33;
         Driver.RunFor(29_900);
@@ -132,7 +132,7 @@ public sealed class LostDiskTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_pending_disk_replacement_survives_encoding_and_decoding_the_configuration()
+    public void A_configuration_keeps_its_list_of_voters_waiting_to_be_added_back_when_encoded_and_decoded()
     {
         Assert.Equal([Peers.Name(3)], ClusterConfiguration.Decode(PendingReplacement.Encode().Span).Replacing);
     }

@@ -14,7 +14,7 @@ public sealed class PlantedFaultTests
     private const long Steps = 10_000;
 
     [Fact]
-    public void Each_deliberately_injected_bug_has_a_pattern_that_matches_the_source_exactly_once() =>
+    public void Each_bug_injected_to_test_the_simulator_patches_exactly_one_place_in_the_source_code() =>
         Assert.All(PlantedFault.All, fault => FaultCompiler.Plant(fault));
 
     /// <summary>Explicit, because it takes minutes: <c>tests/release planted-faults</c> runs it.</summary>

@@ -48,7 +48,7 @@ public sealed class AccessGateTests(AccessGateTests.Nodes nodes) : IClassFixture
     [InlineData("GET", "/v1/books", "Host: localhost:x", 400, 400)] // no host at all
     [InlineData("GET", "/", "Host: evil.example", 200, 403)]
     [InlineData("GET", "/health/ready", "Host: restreplicas", 200, 200)]
-    public async Task Requests_are_allowed_or_refused_by_Host_Origin_and_Sec_Fetch_headers_with_and_without_settings(
+    public async Task Requests_from_foreign_hosts_or_origins_are_allowed_or_refused_according_to_the_access_settings(
         string method, string path, string headers, int withoutSettings, int withSettings)
     {
         foreach (var (node, status) in new[] { (nodes.Open, withoutSettings), (nodes.Local, withSettings) })
@@ -60,7 +60,7 @@ public sealed class AccessGateTests(AccessGateTests.Nodes nodes) : IClassFixture
     }
 
     [Fact]
-    public async Task A_403_for_a_foreign_host_or_origin_names_the_header_its_value_and_the_setting()
+    public async Task A_403_for_a_foreign_host_or_origin_names_the_rejected_header_value_and_the_setting_that_would_allow_it()
     {
         var host = (await nodes.Local.Get("/v1/books", ("Host", "evil.example:8081"))).IsProblem(403, "foreign-host")
             .AssertDetailContains("'evil.example:8081'", "Access:Hosts", nodes.Local.Url);
@@ -112,7 +112,7 @@ public sealed class AccessGateTests(AccessGateTests.Nodes nodes) : IClassFixture
     }
 
     [Fact]
-    public async Task A_403_has_a_CORS_header_only_if_the_origin_is_allowed_to_read()
+    public async Task A_403_response_has_Access_Control_Allow_Origin_only_if_the_requests_origin_may_read_documents()
     {
         Assert.Equal("*", (await nodes.Open.Send("POST", "/cluster/transfer", ("Origin", Evil))).IsProblem(403, "foreign-page")["Access-Control-Allow-Origin"]);
         Assert.Null((await nodes.Local.Send("POST", "/cluster/transfer", ("Origin", Evil))).IsProblem(403, "foreign-page")["Access-Control-Allow-Origin"]);

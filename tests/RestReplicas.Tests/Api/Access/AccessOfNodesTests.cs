@@ -54,7 +54,7 @@ public sealed class AccessOfNodesTests : FolderTest
 
     /// <summary>A tunnel, or another name of the machine: the leader knows only the public URLs.</summary>
     [Fact]
-    public async Task Admin_requests_are_allowed_from_a_nodes_own_origin_under_another_host_name()
+    public async Task Same_origin_admin_requests_are_allowed_when_the_node_is_addressed_by_an_alias_such_as_localhost()
     {
         await using var cluster = await WebCluster.Start(3, WebCluster.LongTimeouts);
         var follower = await cluster.Follower();

@@ -25,7 +25,7 @@ public sealed class KeyCommandTests : IDisposable
     }
 
     [Fact]
-    public void Key_create_with_a_file_rotates_the_key_and_keeps_only_the_previous_key_valid()
+    public void Repeating_key_create_for_a_name_in_a_keys_file_leaves_only_the_two_newest_keys_of_that_name_valid()
     {
         File.Delete(_file);
         var first = Run("create", "shop", "--scopes", "read", "--file", _file).Key.Trim();

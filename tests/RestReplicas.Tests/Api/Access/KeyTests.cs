@@ -14,7 +14,7 @@ public sealed class KeyTests(KeyTests.KeyNode fixture) : IClassFixture<KeyTests.
     private WebNode Node => fixture.Node;
 
     [Fact]
-    public async Task A_401_or_403_names_the_missing_key_scope_or_collection()
+    public async Task A_401_or_403_response_says_whether_an_API_key_or_a_scope_or_access_to_the_collection_is_missing()
     {
         var none = (await Node.Get("/v1/orders")).IsProblem(401, "key-required").AssertDetailContains("'X-Api-Key: rr_…'");
         Assert.Equal("Bearer", none["WWW-Authenticate"]);
@@ -56,7 +56,7 @@ public sealed class KeyTests(KeyTests.KeyNode fixture) : IClassFixture<KeyTests.
     }
 
     [Fact]
-    public async Task A_spelling_hint_never_names_a_collection_that_the_API_key_may_not_read()
+    public async Task A_did_you_mean_suggestion_never_names_a_collection_that_the_API_key_may_not_read()
     {
         await Node.Put("/v1/shopcatalogue/x", "{}", All);
 

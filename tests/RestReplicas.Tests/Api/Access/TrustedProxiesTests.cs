@@ -36,7 +36,7 @@ public sealed class TrustedProxiesTests : FolderTest
     }
 
     [Fact]
-    public async Task A_client_with_an_API_key_is_identified_by_the_key_instead_of_its_address()
+    public async Task A_client_with_an_API_key_is_identified_by_the_keys_name_instead_of_the_clients_IP_address()
     {
         var context = await Receive(Proxies, "10.0.0.5", "For: 192.0.2.7");
         using var key = new ApiKey("shop", new());

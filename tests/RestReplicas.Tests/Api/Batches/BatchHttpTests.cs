@@ -72,7 +72,7 @@ public class BatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
     }
 
     [Fact]
-    public async Task In_a_batch_a_null_operation_field_is_ignored_but_nulls_inside_documents_and_patches_are_kept()
+    public async Task A_batch_treats_null_as_absent_in_an_operations_fields_but_as_a_value_inside_documents_and_patches()
     {
         await Node.Put("/v1/unset/merged?expires=12h", """{"n":1,"m":1}""");
         await Node.Put("/v1/unset/gone", "{}");
@@ -97,7 +97,7 @@ public class BatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
     }
 
     [Fact]
-    public async Task Looking_up_the_position_of_a_batch_returns_its_results_or_its_failed_operation()
+    public async Task Querying_a_batchs_outcome_by_log_position_returns_its_results_or_the_index_of_the_failed_operation()
     {
         var done = (await Batch("""{"operations":[{"op":"post","collection":"told","document":{}},{"op":"put","collection":"told","id":"x","document":{}}]}""")).Is(200);
         var outcome = (await Node.Get($"/v1/_positions/{done["Replica-Position"]}")).Is(200).Json.GetProperty("outcome");
@@ -177,7 +177,7 @@ public class BatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
     }
 
     [Fact]
-    public async Task A_batch_over_the_limit_on_operations_size_or_depth_is_refused()
+    public async Task A_batch_with_too_many_operations_or_too_many_bytes_or_too_deep_nesting_is_refused()
     {
         string Puts(int count, string document) => $$"""{"operations":[{{string.Join(',', Enumerable.Range(0, count).Select(i => $$"""{"op":"put","collection":"bounds","id":"d{{i}}","document":{{document}}}"""))}}]}""";
         (await Batch(Puts(1000, "{}"))).Is(200);

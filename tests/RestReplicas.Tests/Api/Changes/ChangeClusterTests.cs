@@ -7,7 +7,7 @@ public class ChangeClusterTests
     private static readonly (string, string) Stream = ("Accept", "text/event-stream");
 
     [Fact]
-    public async Task A_change_feed_resumes_on_any_node_and_a_follower_redirects_if_it_lacks_the_requested_position()
+    public async Task A_change_feed_can_be_resumed_on_any_node_with_a_redirect_to_the_leader_if_a_follower_lacks_the_position()
     {
         await using var cluster = await WebCluster.Start(
             3, ("Storage:LogWindowBytes", "65536"), ("Storage:LogBytes", "65536"), ("Changes:Heartbeat", "00:00:00.100"));

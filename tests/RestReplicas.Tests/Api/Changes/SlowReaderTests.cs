@@ -131,7 +131,7 @@ public sealed class SlowReaderTests : FolderTest
     }
 
     [Fact]
-    public async Task A_stalled_reader_that_has_caught_up_is_disconnected_gracefully_at_shutdown()
+    public async Task A_feed_reader_that_stalled_and_then_caught_up_is_disconnected_gracefully_at_shutdown()
     {
         await using var node = await Start(("Changes:SendLimit", "00:10:00"));
         await using var slow = await Open(node);

@@ -5,7 +5,7 @@ namespace RestReplicas.Tests.Api.Cluster;
 public class ClusterStatusTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
 {
     [Fact]
-    public async Task Concurrent_status_requests_share_results_and_none_gets_a_stale_status()
+    public async Task Concurrent_cluster_status_requests_share_results_that_include_the_latest_acknowledged_write()
     {
         var collector = fixture.Node.Services.GetRequiredService<ClusterStatusCollector>();
         for (var round = 0; round < 5; round++)

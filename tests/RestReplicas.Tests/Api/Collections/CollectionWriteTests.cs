@@ -67,7 +67,7 @@ public sealed class CollectionWriteTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_retried_patch_by_filter_continues_after_the_work_limit_and_skips_newer_documents()
+    public async Task A_patch_by_filter_cut_short_by_the_work_limit_resumes_on_retry_without_patching_documents_created_since()
     {
         var key = ("Idempotency-Key", "once");
         var numbers = $$"""{"op":"add","path":"/log","value":[{{string.Join(',', Enumerable.Repeat(1, 8000))}}]},{"op":"remove","path":"/log/0"}""";
@@ -101,7 +101,7 @@ public sealed class CollectionWriteTests : FolderTest, IAsyncLifetime
     [InlineData("evn[ne]=true")]
     [InlineData("evn[exists]=false")]
     [InlineData("[even,evn][ne]=true")]
-    public async Task A_write_by_filter_that_matches_everything_through_a_misspelt_field_requires_all_true(string filter)
+    public async Task A_delete_or_patch_whose_misspelt_filter_matches_every_document_gets_400_unless_explicitly_confirmed(string filter)
     {
         IsUnclear(await _node.Send("DELETE", $"/v1/books?{filter}"));
         IsUnclear(await _node.Patch($"/v1/books?{filter}", """[{"op":"remove","path":"/n"}]"""));
@@ -147,7 +147,7 @@ public sealed class CollectionWriteTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_delete_by_filter_returns_no_cursor_only_if_no_match_is_left_at_any_timeout()
+    public async Task Whatever_its_timeout_a_delete_by_filter_returns_a_next_cursor_exactly_when_matching_documents_remain()
     {
         foreach (var timeout in (int[])[1, 3, 10, 30, 100, 50_000])
         {

@@ -119,7 +119,7 @@ public sealed class FollowerTests(WebClusterFixture fixture) : IClassFixture<Web
     }
 
     [Fact]
-    public async Task A_follower_redirects_reads_with_consistency_leader()
+    public async Task A_follower_redirects_a_read_that_requests_leader_consistency_to_the_leader()
     {
         await _leader.Put("/v1/reads/x", "{}");
 
@@ -161,7 +161,7 @@ public sealed class FollowerTests(WebClusterFixture fixture) : IClassFixture<Web
     }
 
     [Fact]
-    public async Task A_read_at_a_future_position_is_redirected_to_the_leader_which_reports_it_as_unknown_or_lost()
+    public async Task A_log_position_not_yet_reached_is_redirected_to_the_leader_and_reported_as_unknown_or_as_lost_if_its_term_is_over()
     {
         var term = _leader.Node.Status.View.Term.Value;
         var future = new Position(new(term), 1_000_000);

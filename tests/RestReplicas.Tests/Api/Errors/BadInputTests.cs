@@ -115,7 +115,8 @@ public class BadInputTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtur
     [InlineData("If-Match", "*")]
     [InlineData("If-None-Match", "*")]
     [InlineData("Idempotency-Key", "k")]
-    public async Task A_write_with_acks_leader_gets_400_if_it_has_a_precondition_or_an_idempotency_key(string name, string value)
+    public async Task A_write_asking_for_only_the_leaders_acknowledgement_gets_400_if_it_has_a_precondition_or_an_idempotency_key(
+        string name, string value)
     {
         Assert.Equal("acks", (await Node.Put("/v1/bad/x?acks=leader", "{}", (name, value))).IsProblem(400, "invalid-request").Field("parameter"));
     }

@@ -79,7 +79,7 @@ public sealed class MajorityLossTests
     }
 
     [Fact]
-    public async Task With_a_voter_down_a_write_with_acks_all_is_committed_but_gets_504_acks_incomplete()
+    public async Task A_write_that_requires_acknowledgement_by_all_voters_is_committed_but_gets_504_if_one_voter_is_down()
     {
         await using var cluster = await WebCluster.Start(3, WebNode.KeepsLeading);
         var leader = await cluster.Leader();

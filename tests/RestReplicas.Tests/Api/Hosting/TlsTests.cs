@@ -151,7 +151,7 @@ public sealed class TlsTests : FolderTest
     }
 
     [Fact]
-    public async Task A_follower_warns_of_the_leaders_untrusted_certificate_until_forwarding_sees_a_trusted_certificate()
+    public async Task A_node_warns_of_an_untrusted_certificate_when_forwarding_and_clears_the_warning_once_it_sees_a_trusted_one()
     {
         using var other = new TestAuthority(Folder, "other");
         other.Issue("n2");

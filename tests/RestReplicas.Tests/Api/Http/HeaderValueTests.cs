@@ -84,7 +84,8 @@ public sealed class HeaderValueTests(WebNodeFixture fixture) : FolderTest, IClas
     [Theory]
     [InlineData("?timeout=900", 900)]
     [InlineData("", 300)]
-    public async Task A_read_waits_for_its_timeout_or_the_default_limit_and_then_gets_504(string query, int milliseconds)
+    public async Task A_read_whose_minPosition_is_never_reached_gets_504_after_its_own_timeout_or_the_default_timeout(
+        string query, int milliseconds)
     {
         await using var node = await WebNode.StartAlone(
             Folder, ("Reads:TimeLimit", "00:00:00.300"), ("Reads:LongestTimeLimit", "00:10:00"));

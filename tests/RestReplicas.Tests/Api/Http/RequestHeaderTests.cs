@@ -35,7 +35,7 @@ public class RequestHeaderTests
 
     /// <summary>RFC 9110 §13.1.3 and §13.1.4.</summary>
     [Fact]
-    public void A_write_ignores_If_Modified_Since_and_If_Match_overrides_If_Unmodified_Since()
+    public void A_write_ignores_If_Modified_Since_and_also_ignores_If_Unmodified_Since_when_If_Match_is_present()
     {
         Assert.Null(Condition([("If-Modified-Since", "Sat, 21 Nov 2026 20:00:00 GMT")], out var none));
         Assert.Null(none);

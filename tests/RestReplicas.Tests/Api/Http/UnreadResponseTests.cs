@@ -7,7 +7,7 @@ public sealed class UnreadResponseTests : FolderTest
     private const int OnPage = 8; // by Storage:MaxPageBytes
 
     [Fact]
-    public async Task Other_clients_get_shorter_pages_while_a_response_that_its_client_does_not_read_uses_up_memory()
+    public async Task Other_clients_get_shorter_list_pages_while_a_slow_clients_unread_response_holds_the_response_memory()
     {
         await using var node = await Start(("Reads:ResponseBytes", $"{12 << 20}"));
         using (var slow = new SlowClient(node))
@@ -24,7 +24,7 @@ public sealed class UnreadResponseTests : FolderTest
     }
 
     [Fact]
-    public async Task A_client_that_does_not_read_its_response_causes_429_for_others_only_until_it_is_disconnected()
+    public async Task A_slow_clients_unread_response_causes_429_for_other_large_reads_only_until_the_slow_client_is_disconnected()
     {
         await using var node = await Start(("Reads:ResponseBytes", $"{OnPage * Size}"), ("Reads:SendLimit", "00:00:02"), ("Logging:LogLevel:RestReplicas", "Warning"));
         var log = node.CaptureLog();

@@ -15,7 +15,7 @@ public sealed class LargeResultTests : FolderTest
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public async Task Small_requests_with_large_results_produce_log_entries_within_the_replication_message_limit(int seed)
+    public async Task Patches_that_greatly_enlarge_documents_produce_log_entries_within_the_replication_message_size_limit(int seed)
     {
         await using var node = await LongTimeoutNode.Start(
             Folder, ("Documents:MaxBytes", $"{MaxBytes}"), ("Documents:MaxBatchBytes", "120000"), ("Replication:BatchBytes", "800000"), ("Replication:MessageBytes", "1048576"));

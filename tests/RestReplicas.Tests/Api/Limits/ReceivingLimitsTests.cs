@@ -25,7 +25,7 @@ public sealed class ReceivingLimitsTests(ReceivingLimitsTests.SmallNode small) :
     [Theory]
     [InlineData("FFFFFFFF")]
     [InlineData("FFFFFFFFFFFFFFFF")]
-    public async Task An_oversized_chunk_length_is_refused_with_outcome_none(string length)
+    public async Task A_request_with_an_oversized_chunk_length_is_refused_and_reported_as_not_applied(string length)
     {
         using var client = await small.Node.Connect(
             $"PUT /v1/books/chunk HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nTransfer-Encoding: chunked\r\n\r\n{length}\r\n{{}}");

@@ -140,7 +140,8 @@ public class ListProperties
     [InlineData(ClusterLevel.First, ClusterLevel.Instants)]
     [InlineData(ClusterLevel.First, ClusterLevel.ShortOffsets)]
     [InlineData(ClusterLevel.Instants, ClusterLevel.ShortOffsets)]
-    public async Task Timestamps_compare_as_strings_before_a_level_upgrade_and_as_instants_after_it_also_in_indexes(int before, int level)
+    public async Task Timestamps_compare_as_instants_instead_of_strings_after_a_cluster_feature_level_upgrade_with_or_without_indexes(
+        int before, int level)
     {
         var times = Gen.OneOf(Times, Times, Times, Gen.Elements(Literals.Where(text => !text.Contains(',')).ToArray()));
         var texts = times.Select(text => System.Text.Json.JsonSerializer.Serialize(text));

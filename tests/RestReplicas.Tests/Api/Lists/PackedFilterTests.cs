@@ -78,7 +78,7 @@ public sealed class PackedFilterTests(WebNodeFixture fixture) : IClassFixture<We
     }
 
     [Fact]
-    public async Task The_filters_parameter_without_its_leading_dot_filters_on_a_field_and_gets_a_hint()
+    public async Task A_parameter_named_filters_instead_of_dot_filters_is_treated_as_a_field_filter_and_gets_a_hint_if_nothing_matches()
     {
         await Fill("hinted");
         await Node.Put("/v1/searches/saved", """{"filters":"pages=100"}""");

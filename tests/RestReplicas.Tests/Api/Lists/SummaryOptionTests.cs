@@ -47,7 +47,7 @@ public class SummaryOptionTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
     [InlineData("1 0 0", "0.3333333333333333")]
     [InlineData("-1 -1 0", "-0.6666666666666667")]
     [InlineData("9999999999999999999999999999 9999999999999999999999999998", "9999999999999999999999999998.5")]
-    public void An_average_is_exact_if_its_decimals_end_and_rounded_if_they_repeat(string numbers, string average)
+    public void An_average_is_exact_for_a_terminating_decimal_and_rounded_for_a_repeating_decimal(string numbers, string average)
     {
         var totals = new NumberTotals();
         Array.ForEach(numbers.Split(' '), number => totals.Add(Encoding.UTF8.GetBytes(number)));

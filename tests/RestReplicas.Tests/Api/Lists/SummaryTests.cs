@@ -99,7 +99,7 @@ public class SummaryTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
         Assert.Equal(parameter, (await Node.Get($"/v1/nights/_summary?{query}")).IsProblem(400, "invalid-request").Field("parameter"));
 
     [Fact]
-    public async Task A_document_id_may_differ_from_the_summary_route_only_in_case()
+    public async Task A_document_id_that_differs_from_the_reserved_summary_route_only_in_letter_case_is_allowed()
     {
         (await Node.Put("/v1/called/_Summary", """{"a":1}""")).Is(201);
 

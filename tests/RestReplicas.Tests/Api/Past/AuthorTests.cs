@@ -90,7 +90,7 @@ public sealed class AuthorTests
     }
 
     [Fact]
-    public async Task Erasing_a_documents_history_keeps_the_current_author_and_logs_the_name_of_the_API_key()
+    public async Task Erasing_a_documents_history_keeps_its_current_author_and_is_recorded_in_the_audit_log_under_the_callers_key_name()
     {
         await using var cluster = await Start(1);
         var node = await cluster.Leader();

@@ -155,7 +155,7 @@ public sealed class ExactUndoTests
     }
 
     [Fact]
-    public async Task The_position_in_the_Replica_Until_header_can_be_read_immediately_without_a_later_write()
+    public async Task A_point_in_time_read_at_the_Replica_Until_position_of_a_delete_shows_the_deletion_without_a_later_write()
     {
         await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1);
         var node = await cluster.Leader();
@@ -166,7 +166,7 @@ public sealed class ExactUndoTests
     }
 
     [Fact]
-    public async Task At_cluster_level_4_writes_record_no_author_and_return_no_Replica_Until_header()
+    public async Task Before_the_upgrade_to_cluster_feature_level_5_writes_record_no_author_and_return_no_Replica_Until_header()
     {
         await using var cluster = await WebCluster.Start(1, WebNode.StaysAtLevel4);
         var node = await cluster.Leader();

@@ -8,7 +8,7 @@ namespace RestReplicas.Tests.Api.Past;
 public sealed partial class PastLimitTests
 {
     [Fact]
-    public async Task Listing_the_history_or_a_just_emptied_collection_waits_in_the_queue_for_slow_reads()
+    public async Task Listing_a_past_state_or_a_just_emptied_collection_gets_429_while_the_queue_for_slow_reads_is_full()
     {
         await using var cluster = await WebCluster.Start(1, ("Reads:ListQueue", "1"), ("Limits:ClientPercent", "100"));
         var node = await cluster.Leader();
@@ -70,7 +70,7 @@ public sealed partial class PastLimitTests
     }
 
     [Fact]
-    public async Task A_restore_is_refused_without_all_true_if_a_misspelt_filter_matches_everything()
+    public async Task A_restore_whose_misspelt_filter_matches_every_document_gets_400_unless_explicitly_confirmed()
     {
         await using var cluster = await WebCluster.Start(1);
         var (node, at) = await PatchRooms(cluster);

@@ -118,7 +118,7 @@ public class PatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
     [InlineData("/v1/bad/x", "If-Match", "1.1", "If-Match")]
     [InlineData("/v1/bad/x", "Idempotency-Key", "two words", "Idempotency-Key")]
     [InlineData("/v1/bad/x", "If-Unmodified-Since", "Sat, 21 Nov 2026 20:00:00 GMT", "If-Unmodified-Since")]
-    public async Task A_patch_with_an_invalid_name_parameter_or_header_gets_400_naming_it(
+    public async Task A_patch_with_an_invalid_URL_or_header_gets_400_naming_the_invalid_parameter(
         string url, string? header, string? value, string parameter)
     {
         (string, string)[] headers = header is null ? [] : [(header, value!)];

@@ -53,7 +53,7 @@ public sealed class RuleSelectionTests(RuleNode fixture) : IClassFixture<RuleNod
     }
 
     [Fact]
-    public async Task A_patch_by_filter_may_cover_more_unique_values_than_fit_in_one_log_entry()
+    public async Task A_patch_by_filter_succeeds_even_if_its_documents_together_hold_more_unique_index_values_than_fit_in_one_log_entry()
     {
         await Node.FillWith(_c, 11, i => N(Numbers(i * 1000, 1000)));
         (await Node.DefineIndex(_c, UniqueElementsOfN)).Is(201);

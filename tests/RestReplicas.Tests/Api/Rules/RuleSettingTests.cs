@@ -8,7 +8,7 @@ namespace RestReplicas.Tests.Api.Rules;
 public sealed class RuleSettingTests : FolderTest
 {
     [Fact]
-    public async Task Constraint_routes_check_the_API_keys_scope_and_conflict_errors_hide_ids_from_write_only_keys()
+    public async Task An_API_key_can_read_or_change_schemas_and_see_ids_in_uniqueness_conflicts_only_as_its_permissions_allow()
     {
         var (all, reader, writer) = (Keys.Header("all"), Keys.Header("reader"), Keys.Header("writer"));
         await using var node = await WebNode.StartAlone(
@@ -53,7 +53,7 @@ public sealed class RuleSettingTests : FolderTest
     }
 
     [Fact]
-    public async Task Below_level_5_a_constraint_change_gets_409_with_advice_to_raise_the_level()
+    public async Task Below_cluster_feature_level_5_a_schema_or_unique_index_change_gets_409_with_advice_to_upgrade()
     {
         await using var node = await WebNode.StartAlone(Folder, WebNode.StaysAtLevel4);
         (await node.PutN("c", "a", 1)).Is(201);

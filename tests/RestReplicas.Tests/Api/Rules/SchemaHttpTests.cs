@@ -16,7 +16,7 @@ public sealed class SchemaHttpTests(RuleNode fixture) : IClassFixture<RuleNode>
     private string Url => $"/v1/{_c}/_schema";
 
     [Fact]
-    public async Task A_schema_is_read_and_written_like_a_document()
+    public async Task A_schema_supports_GET_PUT_and_DELETE_with_ETags_and_conditional_headers()
     {
         (await Node.Get(Url)).IsProblem(404, "not-found").AssertDetailContains("schema");
         var created = (await Node.Put(Url, UpToTen, ("If-None-Match", "*"))).Is(201);
@@ -57,7 +57,7 @@ public sealed class SchemaHttpTests(RuleNode fixture) : IClassFixture<RuleNode>
     }
 
     [Fact]
-    public async Task With_a_schema_a_write_with_acks_leader_waits_for_its_outcome_and_a_patch_keeps_the_expiry()
+    public async Task With_a_schema_a_put_asking_for_only_the_leaders_acknowledgement_gets_201_and_its_expiry_survives_a_patch()
     {
         (await Node.Put(Url, UpToTen)).Is(201);
 
@@ -76,7 +76,7 @@ public sealed class SchemaHttpTests(RuleNode fixture) : IClassFixture<RuleNode>
     }
 
     [Fact]
-    public async Task A_schema_violation_lists_at_most_ten_errors_with_short_pointers()
+    public async Task A_schema_violation_response_lists_at_most_ten_errors_and_shortens_overlong_JSON_pointers()
     {
         (await Node.Put(Url, """{"additionalProperties":{"items":{"type":"string"},"additionalProperties":false}}""")).Is(201);
 
@@ -145,7 +145,7 @@ public sealed class SchemaHttpTests(RuleNode fixture) : IClassFixture<RuleNode>
     }
 
     [Fact]
-    public async Task The_valid_filter_selects_schema_violations_in_lists_and_aggregations_and_patches()
+    public async Task Filtering_by_schema_validity_selects_the_documents_that_violate_the_schema_in_lists_aggregations_and_patches()
     {
         await Node.FillWith(_c, 4, i => N(9 + i));
         Assert.Equal("", (await ReadWhole("?.valid=false")).JoinItemField("id"));
@@ -184,7 +184,8 @@ public sealed class SchemaHttpTests(RuleNode fixture) : IClassFixture<RuleNode>
     [InlineData(".valid=no")]
     [InlineData(".valid[ne]=true")]
     [InlineData("sort=.valid")]
-    public async Task The_valid_filter_gets_400_with_a_non_Boolean_value_or_an_operator_or_as_a_sort_field(string query) =>
+    public async Task The_schema_validity_filter_gets_400_if_used_with_a_non_Boolean_value_with_an_operator_or_as_a_sort_field(
+        string query) =>
         (await Node.Get($"/v1/{_c}?{query}")).IsProblem(400, "invalid-request");
 
     [Fact]

@@ -40,7 +40,7 @@ public sealed class UniqueDefinitionTests(RuleNode fixture) : IClassFixture<Rule
     }
 
     [Fact]
-    public async Task A_unique_index_is_returned_with_its_paths_where_and_ignoreCase()
+    public async Task Reading_a_unique_index_returns_its_paths_its_filter_condition_and_its_case_sensitivity()
     {
         var created = (await Node.DefineIndex(_c, """{"paths":["a","b[]"],"unique":true,"ignoreCase":true,"where":"s[ne]=x"}""")).Is(201);
 

@@ -102,7 +102,7 @@ public sealed class UniqueWriteTests(RuleNode fixture) : IClassFixture<RuleNode>
     }
 
     [Fact]
-    public async Task IgnoreCase_folds_only_ASCII_letters_and_does_not_affect_filters()
+    public async Task A_case_insensitive_unique_index_ignores_only_ASCII_case_and_leaves_filters_case_sensitive()
     {
         (await Node.DefineIndex(_c, """{"path":"n","unique":true,"ignoreCase":true}""")).Is(201);
         (await Node.PutN(_c, "a", "\"Ärz@example.com\"")).Is(201);
@@ -142,7 +142,8 @@ public sealed class UniqueWriteTests(RuleNode fixture) : IClassFixture<RuleNode>
     [InlineData("s=a&s=b", "\"a\"", "\"c\"")]
     [InlineData("s[exists]=true&s[ne]=a%26b", "1", "\"a&b\"")]
     [InlineData("s=2027-01-01T00:00:00Z", "\"2027-01-01T01:00:00+01\"", "\"2027-01-01T01:00:00Z\"")]
-    public async Task The_where_of_a_unique_index_selects_the_same_documents_as_a_list_filter(string where, string inside, string outside)
+    public async Task A_partial_unique_index_covers_the_same_documents_as_a_list_request_with_the_same_filter(
+        string where, string inside, string outside)
     {
         (await Node.DefineIndex(_c, $$"""{"path":"n","unique":true,"where":"{{where}}"}""")).Is(201);
         (await Node.Put($"/v1/{_c}/a", $$"""{"n":1,"s":{{inside}}}""")).Is(201);
@@ -236,7 +237,7 @@ public sealed class UniqueWriteTests(RuleNode fixture) : IClassFixture<RuleNode>
     }
 
     [Fact]
-    public async Task Acks_leader_waits_for_the_outcome_while_the_collection_has_a_unique_index()
+    public async Task A_write_asking_only_for_the_leaders_acknowledgement_still_waits_for_the_uniqueness_check()
     {
         (await Node.DefineIndex(_c)).Is(201);
         (await Node.PutN(_c, "a?acks=leader", 1)).Is(201);

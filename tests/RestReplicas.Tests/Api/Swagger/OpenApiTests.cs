@@ -56,7 +56,7 @@ public class OpenApiTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
 
     /// <summary>Postman sends an example or a default, or else any of the values that are listed.</summary>
     [Fact]
-    public async Task The_OpenAPI_document_has_no_example_for_the_all_parameter_and_acks_defaults_to_majority()
+    public async Task OpenAPI_parameters_suggest_neither_targeting_all_documents_nor_less_than_majority_acknowledgement()
     {
         foreach (var parameter in (await Operations()).Values.SelectMany(Description.Parameters))
         {

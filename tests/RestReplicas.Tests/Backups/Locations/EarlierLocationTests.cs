@@ -81,7 +81,8 @@ public sealed class EarlierLocationTests : BackupTest
     [InlineData("1.0.1070-restored", "a x y z")]
     [InlineData("1.0.1210", "a b c z")]
     [InlineData("1.0.1210-restored", "a b x y z")]
-    public async Task An_upgraded_node_keeps_old_backups_adds_records_for_them_and_stays_restorable(string location, string ids)
+    public async Task An_upgraded_node_keeps_the_backups_of_an_earlier_release_restorable_and_adds_metadata_for_them(
+        string location, string ids)
     {
         await Extract(location);
         var files = Files();

@@ -7,7 +7,7 @@ namespace RestReplicas.Tests.Backups.Simulation;
 public sealed class BackupSimulationTests
 {
     [Fact]
-    public async Task A_restore_after_random_simulated_accidents_is_correct_or_reports_a_failure()
+    public async Task A_restore_after_random_simulated_faults_either_gives_the_correct_data_or_reports_a_failure()
     {
         var seeds = Setting("SEED") is { } one ? [one] : Enumerable.Range(1, Setting("SEEDS") ?? 16);
         var failures = new List<(int Seed, string Reason, string Story)>();

@@ -10,7 +10,7 @@ public sealed class RestoreCaseTests
     private SimLocation Location => _site.Location;
 
     [Fact]
-    public async Task A_recreated_cluster_is_restored_by_default_once_the_old_cluster_was_inactive_for_two_backups()
+    public async Task A_restore_defaults_to_a_recreated_cluster_once_the_old_cluster_has_been_inactive_for_two_backup_intervals()
     {
         var old = await Written(_site.Create(), 20);
         old.Kill();
@@ -41,7 +41,7 @@ public sealed class RestoreCaseTests
     }
 
     [Fact]
-    public async Task A_restored_copy_and_its_original_each_keep_their_own_backups_for_a_month()
+    public async Task A_restored_cluster_and_its_original_running_side_by_side_each_retain_their_full_number_of_backups()
     {
         var real = await Written(_site.Create(), 1);
         var copy = _site.Start(await _site.Recover());
@@ -70,7 +70,7 @@ public sealed class RestoreCaseTests
     }
 
     [Fact]
-    public async Task Restarted_old_nodes_that_yield_to_the_restored_cluster_do_not_make_a_restore_ambiguous()
+    public async Task A_restore_still_defaults_to_the_restored_cluster_if_a_node_of_the_replaced_cluster_restarts_but_refuses_to_lead()
     {
         var old = await Written(_site.Create(), 1);
         old.Kill();
@@ -154,7 +154,7 @@ public sealed class RestoreCaseTests
     }
 
     [Fact]
-    public async Task A_restore_refuses_a_backup_whose_content_belongs_to_another_cluster_than_its_record_says()
+    public async Task A_restore_refuses_a_backup_whose_content_and_metadata_belong_to_different_clusters()
     {
         var old = await Written(_site.Create(), 0);
         old.Kill();
@@ -167,7 +167,7 @@ public sealed class RestoreCaseTests
     }
 
     [Fact]
-    public async Task A_cluster_restored_by_an_earlier_release_supersedes_its_parent_and_can_use_its_backup()
+    public async Task A_restore_defaults_to_a_cluster_restored_by_an_earlier_release_even_if_only_the_original_cluster_has_a_backup()
     {
         var parent = await Written(_site.Create(isEarlierRelease: true), 0);
         await Written(parent, 2);
@@ -235,7 +235,7 @@ public sealed class RestoreCaseTests
     }
 
     [Fact]
-    public async Task A_restore_opens_only_the_needed_backups_of_an_earlier_release()
+    public async Task A_restore_from_backups_of_an_earlier_release_opens_at_most_two_backup_files()
     {
         var cluster = await Written(_site.Create(isEarlierRelease: true), 0);
         await _site.PassDays(5);

@@ -22,7 +22,7 @@ public sealed class RestoreSourceCaseTests
     }
 
     [Fact]
-    public async Task Recovery_from_a_disk_older_than_the_archive_is_incomplete_and_prints_a_command_for_the_rest()
+    public async Task Recovery_from_a_disk_older_than_the_archive_is_reported_as_incomplete_with_a_command_to_restore_the_later_writes()
     {
         var cluster = await Written(_site.Create(), 5);
         var disk = cluster.CopyDisk();
@@ -306,7 +306,7 @@ public sealed class RestoreSourceCaseTests
     [Theory]
     [InlineData(2)]
     [InlineData(-2)]
-    public async Task A_wrong_clock_during_recover_does_not_change_which_cluster_a_time_restores(int hours)
+    public async Task A_point_in_time_restore_picks_the_right_cluster_even_if_an_earlier_restore_ran_with_a_wrong_clock(int hours)
     {
         var parent = await Written(_site.Create(), 0);
         await Written(parent, 3);
@@ -338,7 +338,7 @@ public sealed class RestoreSourceCaseTests
     }
 
     [Fact]
-    public async Task Changing_the_key_on_one_node_after_the_other_causes_no_warning()
+    public async Task A_rolling_change_of_the_backup_encryption_key_causes_no_warning()
     {
         var cluster = await Written(_site.Create(nodes: 3, _site.NewKey()), 1);
         var key = _site.NewKey();

@@ -55,7 +55,7 @@ public sealed class ScheduleCaseTests
     }
 
     [Fact]
-    public async Task A_write_during_an_archiver_poll_is_restorable_once_it_is_reported_as_restorable()
+    public async Task A_write_made_while_the_log_is_being_archived_is_both_reported_as_restorable_and_restored()
     {
         var cluster = _site.Create();
         await _site.Settle();
@@ -94,7 +94,7 @@ public sealed class ScheduleCaseTests
     }
 
     [Fact]
-    public async Task Lowering_Keep_frees_space_in_a_full_backup_location()
+    public async Task Lowering_the_number_of_backups_to_keep_lets_backups_resume_in_a_full_backup_location()
     {
         var cluster = _site.Create();
         await WriteForDays(cluster, 4);

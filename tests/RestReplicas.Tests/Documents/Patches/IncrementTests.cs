@@ -35,7 +35,7 @@ public class IncrementTests
     [InlineData("""{"n":1e10000000}""", "/n", PatchErrorKind.NumberTooLong)]
     [InlineData("""{"n":1e-401}""", "/n", PatchErrorKind.NumberTooLong)]
     [InlineData("""{"n":9e399}""", "/n", PatchErrorKind.NumberTooLong)]
-    public void An_increment_of_an_unsuitable_target_fails_with_the_error_kind_and_path(
+    public void An_increment_of_a_non_number_an_unreachable_path_or_a_too_long_number_fails_with_the_error_kind_and_path(
         string document, string path, PatchErrorKind kind) =>
         Assert.Equal(new PatchError(kind, 0, path), Increment(document, path, "1e399").Fault);
 

@@ -73,7 +73,7 @@ public sealed class MajorityCheckTests
     }
 
     [Fact]
-    public void The_lost_majority_warning_advises_recovering_from_a_voters_disk_and_not_from_a_wiped_disk()
+    public void The_lost_majority_warning_advises_recovering_on_a_node_that_kept_its_original_disk_and_not_on_a_wiped_node()
     {
         PeerStatus[] others = [Node("n2", "new2", "2.7"), Node("n3", "c", "2.7")];
 

@@ -80,7 +80,7 @@ public sealed class RelatedClustersTests
     }
 
     [Fact]
-    public async Task A_node_of_a_replaced_cluster_stops_leading_and_warns_even_if_it_cannot_save_the_replacement()
+    public async Task A_node_that_cannot_record_on_disk_that_a_restored_cluster_superseded_its_own_still_yields_and_warns()
     {
         await using var world = await Make(inPlace: true);
         var obstacle = Directory.CreateDirectory(world.PathOf("n2", "lineage.new"));
@@ -148,7 +148,7 @@ public sealed class RelatedClustersTests
     [InlineData(true, true, true, false, true)]
     [InlineData(true, false, false, false, true)]
     [InlineData(true, true, false, false, false)] // of an original that is down
-    public void Whether_the_original_or_the_restored_cluster_gives_way_depends_on_past_leaders_and_addresses(
+    public void Whether_the_original_or_restored_cluster_yields_depends_on_which_has_had_a_leader_and_on_shared_node_addresses(
         bool isRestored, bool hasLed, bool otherHasLed, bool inPlace, bool yields) =>
         Assert.Equal(yields, RelatedClusters.Yields(isRestored, hasLed, otherHasLed, inPlace));
 

@@ -37,7 +37,7 @@ public sealed class GroupCommitTests
     }
 
     [Fact]
-    public void Group_commit_waits_for_95_percent_of_recent_clients_but_no_longer_than_the_last_commit_took()
+    public void Group_commit_waits_for_writes_from_95_percent_of_recent_clients_but_at_most_the_duration_of_the_last_commit()
     {
         Propose(32, at: 100);
         Applied(queued: 32, at: 106);

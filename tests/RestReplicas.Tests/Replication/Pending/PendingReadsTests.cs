@@ -54,7 +54,7 @@ public sealed class PendingReadsTests
     }
 
     [Fact]
-    public async Task A_read_times_out_at_every_stage_of_waiting()
+    public async Task A_pending_read_times_out_whether_it_is_queued_or_awaits_its_read_index_or_waits_for_that_index_to_be_applied()
     {
         var confirmed = Post();
         _reads.Confirmed(Ask(), index: 9, applied: 8);

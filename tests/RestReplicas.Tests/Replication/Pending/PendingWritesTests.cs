@@ -16,7 +16,7 @@ public sealed class PendingWritesTests
     public PendingWritesTests() => _writes = new(Views.Self, Views.Disk, _inbox);
 
     [Fact]
-    public void A_write_is_answered_when_it_is_applied_at_its_position()
+    public void A_pending_write_is_reported_as_Applied_only_once_its_own_log_entry_is_applied()
     {
         var write = Proposed(Acks.Majority, At(2, 7));
 
@@ -133,7 +133,7 @@ public sealed class PendingWritesTests
     }
 
     [Fact]
-    public void Acks_leader_waits_only_for_the_leaders_own_disk()
+    public void A_write_requiring_only_the_leaders_acknowledgement_is_answered_once_the_leader_has_saved_it_to_disk()
     {
         var write = Proposed(Acks.Leader, At(2, 7));
 
@@ -146,7 +146,7 @@ public sealed class PendingWritesTests
     }
 
     [Fact]
-    public void A_write_with_acks_leader_is_not_acknowledged_when_a_later_term_saves_other_entries()
+    public void A_write_requiring_only_the_leaders_acknowledgement_is_reported_as_Lost_if_a_later_term_overwrites_its_entry()
     {
         var write = Proposed(Acks.Leader, At(2, 7));
 
@@ -159,7 +159,7 @@ public sealed class PendingWritesTests
     }
 
     [Fact]
-    public void Acks_all_waits_until_every_voter_has_the_entry()
+    public void A_write_requiring_acknowledgement_by_all_voters_is_answered_only_once_every_voter_has_its_entry()
     {
         var write = Proposed(Acks.All, At(2, 7));
         _writes.Applied(new(At(2, 7), EntryKind.Command, Done), Views.Leading(2, 7, second: 7, third: 6));
@@ -171,7 +171,7 @@ public sealed class PendingWritesTests
     }
 
     [Fact]
-    public void A_committed_write_that_times_out_waiting_for_acks_all_is_answered_with_AcksIncomplete()
+    public void A_committed_write_that_times_out_waiting_for_all_voters_to_acknowledge_is_answered_with_AcksIncomplete()
     {
         var write = Proposed(Acks.All, At(2, 7));
         var view = Views.Leading(2, 7, second: 7, third: 6);
@@ -185,7 +185,7 @@ public sealed class PendingWritesTests
     }
 
     [Fact]
-    public void A_deposed_leader_answers_acks_all_with_AcksIncomplete()
+    public void A_deposed_leader_answers_a_committed_write_still_waiting_for_all_voters_to_acknowledge_with_AcksIncomplete()
     {
         var write = Proposed(Acks.All, At(2, 7));
         _writes.Applied(new(At(2, 7), EntryKind.Command, Done), Views.Leading(2, 7, 7));
@@ -279,7 +279,7 @@ public sealed class PendingWritesTests
     }
 
     [Fact]
-    public void A_follower_that_cannot_vote_does_not_help_to_satisfy_a_write_with_acks_all()
+    public void A_follower_that_cannot_vote_does_not_count_towards_a_write_requiring_acknowledgement_by_all_voters()
     {
         var write = Proposed(Acks.All, At(2, 7));
         var view = Views.Leading(2, 7, second: 7, third: 7);
@@ -292,7 +292,7 @@ public sealed class PendingWritesTests
     }
 
     [Fact]
-    public void HasLeaderAckWrites_is_true_only_while_a_write_with_acks_leader_is_queued()
+    public void HasLeaderAckWrites_is_true_only_while_a_write_requiring_only_the_leaders_acknowledgement_is_queued()
     {
         Queued(Acks.Majority);
         Queued(Acks.All);

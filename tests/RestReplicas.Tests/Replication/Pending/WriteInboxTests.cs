@@ -30,7 +30,7 @@ public sealed class WriteInboxTests
 
     /// <summary>Alone as well: its last write was answered before it was applied, and may never be.</summary>
     [Fact]
-    public void A_write_with_acks_leader_wakes_the_replication_loop_even_if_few_writes_are_queued()
+    public void A_write_requiring_only_the_leaders_acknowledgement_wakes_the_replication_loop_even_if_few_writes_are_queued()
     {
         _inbox.MinPendingToWake = int.MaxValue;
         Come(Acks.Leader);

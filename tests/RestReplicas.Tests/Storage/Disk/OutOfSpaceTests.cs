@@ -88,7 +88,7 @@ public sealed class OutOfSpaceTests
     }
 
     [Fact]
-    public async Task A_transaction_larger_than_twice_the_reserved_disk_space_can_still_use_that_space()
+    public async Task A_large_save_that_fits_only_by_using_the_reserved_disk_space_succeeds()
     {
         using var world = new StoreWorld(new() { MaxDatabaseBytes = 3_600_000, Reserve = 1_000_000 });
 

@@ -120,7 +120,8 @@ public sealed class SpaceTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Reserved_disk_space_is_released_at_a_quota_and_reserved_again_only_when_space_is_freed(bool joins)
+    public async Task A_store_that_hits_a_disk_quota_keeps_saving_in_its_reserved_space_and_restores_the_reserve_once_space_is_freed(
+        bool joins)
     {
         using var disk = SmallDisk.TryMount(megabytes: 32);
         Needs.Root(disk is not null, "mount a file system");

@@ -75,7 +75,7 @@ public sealed class DigestTests
     [InlineData(ClusterLevel.First, "9b8244b4075168dafb2fa95e987495be")]
     [InlineData(ClusterLevel.KeysInMemory, "483ad1465903c83f26cc16feb53f0a6a")]
     [InlineData(ClusterLevel.Newest, "483ad1465903c83f26cc16feb53f0a6a")]
-    public async Task The_version_3_digest_of_a_fixed_log_never_changes(int level, string digest)
+    public async Task The_state_digest_of_a_fixed_log_matches_the_known_value_for_each_cluster_level(int level, string digest)
     {
         using var world = new StoreWorld(level: level);
         await world.SaveAndApply(LogOf(level));

@@ -120,7 +120,7 @@ public sealed partial class IndexTests
     }
 
     [Fact]
-    public async Task A_search_for_a_frequent_substring_scans_documents_first_and_uses_the_index_if_matches_come_late()
+    public async Task A_substring_search_switches_from_a_document_scan_to_the_index_only_if_the_first_documents_do_not_fill_the_page()
     {
         var late = Enumerable.Range(0, 150).Select(i => Put($"e{i:D3}", """{"name":"urgent"}"""));
         await RunAndFill([Index("i", "name"), .. Enumerable.Range(0, 800).Select(Order), .. late]);

@@ -13,7 +13,7 @@ public sealed class MomentTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    public async Task The_history_keeps_a_restore_point_per_batch_and_per_interval_and_per_write_under_low_load(int seed)
+    public async Task A_restore_point_is_kept_for_every_batch_and_every_10_second_interval_and_under_low_load_for_every_write(int seed)
     {
         var random = new Random(seed);
         using var world = await StoreWorld.AtLevel(ClusterLevel.Newest, new() { History = new() { Keep = TimeSpan.FromDays(3650) } });
@@ -55,7 +55,7 @@ public sealed class MomentTests
     }
 
     [Fact]
-    public async Task Old_restore_points_of_batches_are_dropped_but_those_of_writes_by_filter_are_kept()
+    public async Task Only_the_newest_restore_points_of_batch_writes_are_kept_while_those_of_bulk_writes_by_filter_do_not_age_out()
     {
         using var world = await StoreWorld.AtLevel(ClusterLevel.Newest, new() { History = new() { BriefMoments = 5 } });
         for (var index = 2; index <= 22; index++)

@@ -9,7 +9,7 @@ public sealed class MetadataTests
     private const string Hash = "00000000000000000000000000000007";
 
     [Fact]
-    public void Plain_row_metadata_is_encoded_as_in_earlier_releases()
+    public void Row_metadata_without_extended_fields_is_encoded_as_in_earlier_releases()
     {
         Assert.Equal(Hash, Hex(new() { Hash = 7 }));
         Assert.Equal(Hash + "0000000000000009", Hex(new() { Hash = 7, ExpiresAt = 9 }));

@@ -47,7 +47,7 @@ public sealed class LogReplayTests : FolderTest
     }
 
     [Fact]
-    public async Task An_idempotency_key_still_replays_after_a_restore_trimmed_its_log_entry()
+    public async Task A_retried_write_is_still_deduplicated_after_a_restore_trimmed_the_log_entry_with_its_idempotency_key()
     {
         var request = Put("once", "1", key: Key("order-17"));
         var recovered = await Restore([request, .. Rewrites(rounds: 1)], Data);

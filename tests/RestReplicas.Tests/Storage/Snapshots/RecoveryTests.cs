@@ -147,7 +147,7 @@ public sealed class RecoveryTests : StoreTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_state_marked_as_differing_from_the_majority_is_not_recovered_without_force()
+    public async Task Recovery_without_force_refuses_a_data_directory_flagged_as_having_diverged_from_the_majority()
     {
         World.Data.MarkDamaged("a majority has another state");
         World.Close();

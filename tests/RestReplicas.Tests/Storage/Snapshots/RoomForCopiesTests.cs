@@ -42,7 +42,7 @@ public sealed class RoomForCopiesTests : FolderTest
     [Theory]
     [InlineData("30.00:00:00")]
     [InlineData("00:00:00")]
-    public async Task A_backup_needs_no_disk_space_for_current_or_deleted_history(string keep)
+    public async Task The_free_disk_space_required_for_a_backup_excludes_the_size_of_retained_or_already_deleted_history(string keep)
     {
         await using var node = await StartWithHistory(keep);
         await Eventually.Holds(() => keep != "00:00:00" || SizeOf(node.Data.Database).Unused > 6 << 20);
@@ -115,7 +115,7 @@ public sealed class RoomForCopiesTests : FolderTest
     [InlineData(2, 400, 0, 600, 100)] // but half, if only snapshots can fit
     [InlineData(1, 100, 700, 200, 700)] // the file is larger already, and removing history would free nothing
     [InlineData(1, 600, 0, 400, long.MaxValue)] // the documents leave no room for a copy
-    public void The_history_is_limited_only_where_that_frees_disk_space_for_a_backup_or_snapshot(
+    public void The_history_size_is_capped_to_leave_disk_space_for_a_backup_or_snapshot_unless_neither_could_fit_anyway(
         int copies, long others, long history, long free, long expected)
     {
         var room = new HistoryRoom(new() { Reserve = 0, BackupCopies = copies });

@@ -106,7 +106,7 @@ public sealed class ApplyingTests : StoreTest
     [Theory]
     [InlineData(ClusterLevel.HashedVotes)]
     [InlineData(ClusterLevel.Newest)]
-    public async Task A_refusal_decided_by_the_leader_is_recorded_only_if_the_document_has_not_changed_since(int level)
+    public async Task A_failed_patch_or_precondition_is_stored_under_its_idempotency_key_only_if_the_document_is_still_unchanged(int level)
     {
         World = new(level: level);
         await World.Run(Put("a", "1"));

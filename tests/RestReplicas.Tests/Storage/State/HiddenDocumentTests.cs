@@ -14,7 +14,8 @@ public sealed class HiddenDocumentTests
     [Theory]
     [InlineData(ClusterLevel.Expiry)]
     [InlineData(ClusterLevel.Newest)]
-    public async Task A_document_expires_for_reads_and_preconditions_and_counts_when_the_log_time_reaches_its_expiry(int level)
+    public async Task Reads_preconditions_and_document_counts_treat_a_document_as_absent_once_the_log_timestamp_reaches_its_expiry(
+        int level)
     {
         using var world = await AtLevel(level);
         await world.Run(Expiring("a", 100));

@@ -146,7 +146,7 @@ public sealed class IdempotencyKeysTests : FolderTest
 
     /// <summary>The first key is made while clocks are an hour ahead, the second by a balancer whose clock is right again.</summary>
     [Fact]
-    public void A_load_balancers_idempotency_key_that_seems_expired_because_of_clock_skew_still_applies_once()
+    public void A_write_whose_load_balancer_idempotency_key_seems_expired_because_of_clock_skew_is_still_applied_exactly_once()
     {
         using var keys = new Keys(Path.Combine(Folder, "ahead"));
         var (ahead, right) = (Key($"relay:{120 * Minute}-a"), Key($"relay:{71 * Minute}-b"));
