@@ -4,7 +4,7 @@ namespace RestReplicas.Protocol.Tests.Rules;
 public sealed class LogTermsTests
 {
     [Fact]
-    public void An_empty_log_contains_only_position_zero()
+    public void An_empty_log_reports_zero_as_its_last_position_and_has_no_entries()
     {
         var log = new LogTerms();
         Assert.Equal(Position.Zero, log.Last);

@@ -7,7 +7,7 @@ public class FollowerSilenceTests
     private readonly FollowerSilence _silence = new(TimeSpan.FromSeconds(3));
 
     [Fact]
-    public void A_learner_that_the_leader_no_longer_tracks_is_still_reported_as_unresponsive_until_it_responds_again()
+    public void An_unresponsive_learner_stays_on_the_unresponsive_list_until_it_responds_even_if_the_leader_drops_it()
     {
         Assert.Null(At(0, ("n2", 0), ("n4", 0)));
         Assert.Equal([], At(4, ("n2", 0), ("n4", 0)));

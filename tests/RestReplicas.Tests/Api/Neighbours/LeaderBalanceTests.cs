@@ -26,7 +26,7 @@ public sealed class LeaderBalanceTests
     }
 
     [Fact]
-    public void The_cluster_whose_name_sorts_last_moves_its_leader_off_an_overloaded_machine_first()
+    public void Clusters_with_leaders_on_the_same_machine_take_turns_to_move_them_in_reverse_name_order()
     {
         NeighbourCluster[] all = [Neighbour(0, "n1"), Neighbour(1, "n1"), Neighbour(2, "n2"), Neighbour(3, "n1")];
         int Before(int cluster) => LeaderBalance.Find(Name(cluster), "n1", [.. all.Where(other => other != all[cluster])], ["n1", "n2", "n3"])!.Before;

@@ -14,7 +14,7 @@ public sealed class ClaimTests : StoreTest
     [Theory]
     [InlineData("expired")]
     [InlineData("emptied")]
-    public async Task The_unique_value_of_an_expired_or_deleted_document_can_be_reused_and_then_stays_with_its_new_owner(string how)
+    public async Task A_unique_value_freed_by_expiry_or_emptying_can_be_reused_and_stays_taken_when_the_old_document_is_purged(string how)
     {
         var expiry = how == "expired" ? Expiry.At(Later) : null;
         await World.RunAll(Unique(), CommandOf(PutOf("a", 1) with { Expiry = expiry }, PutOf("b", 2) with { Expiry = expiry }));
