@@ -6,6 +6,6 @@ source tests/pages/lib.bash
 step "The tool's package, the tests, and their npm packages"
 (cd tests && nsenter --net=/proc/1/ns/net npm ci --no-progress --loglevel=error) &
 npm=$!
-eval "$(block docs/install.md '.NET tool' | grep '^dotnet pack')" # scripts install it: an update cannot rename a folder of a lower layer
+eval "$(block docs/installation.md '.NET tool' | grep '^dotnet pack')" # scripts install it: an update cannot rename a folder of a lower layer
 dotnet build RestReplicas.sln --configuration Release --nologo --verbosity quiet
 wait $npm || echo "slow.sh tries npm again, and names what is left out without it."

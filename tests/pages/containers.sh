@@ -3,7 +3,7 @@
 # LIMIT 2400
 source tests/pages/lib.bash
 source tests/pages/engine.bash
-# The containers of docs/deployment.md, docs/upgrades.md and docs/clusters.md.
+# The containers of docs/deployment.md, docs/upgrades.md and docs/multiple-clusters.md.
 installed
 step "An engine and images"
 engine
@@ -119,10 +119,10 @@ page docs/deployment.md 'Backups and restoring' 3
 
 step "A collection moves to another cluster, and stays there when HAProxy reads its files again"
 here() { in_background; }
-page docs/clusters.md 'On machines' 5
+page docs/multiple-clusters.md 'On machines' 5
 for port in 8081 8181; do until_true 300 curl -sfo /dev/null "http://127.0.0.1:$port/health/ready"; done
 here() { cat; }
-page docs/outgrowing.md 'Moving a collection' 2
+page docs/scaling.md 'Moving a collection' 2
 until_true 30 curl -sfo /dev/null http://127.0.0.1:8080/v1 # HAProxy was made anew
 (patient_moves && compose/move-collection.sh made restreplicas-2)
 compose exec -T haproxy sh -c 'kill -HUP 1'

@@ -30,6 +30,6 @@ sleep 3 # a node that has a leader warms up, with a lease of its own
 until_true 180 test ! -e /tmp/n4/data/rehearsal
 [[ -z $(redis-cli -h 10.0.0.9 ACL LOG) ]]
 
-step "The cluster keeps its promises (docs/operations.md)"
+step "The cluster keeps its promises (docs/troubleshooting.md)"
 here() { sed 's/--seconds 60/--seconds 10/'; }
-RESTREPLICAS_API_KEY=$(<key) page docs/operations.md 'Checking a cluster'
+RESTREPLICAS_API_KEY=$(<key) page docs/troubleshooting.md 'Checking a cluster'

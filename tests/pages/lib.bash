@@ -3,10 +3,10 @@
 #
 #   source tests/pages/lib.bash
 #   here() { sed 's/one thing that differs here/its replacement/'; }   # if there is any
-#   installed                                                          # the command restreplicas, as docs/install.md has it
+#   installed                                                          # the command restreplicas, as docs/installation.md has it
 #   step "what the page promises"
-#   page docs/install.md 'Single file'                                 # runs the first block under that heading
-#   page docs/install.md 'One node as a service' 3 &                   # the third, which goes on
+#   page docs/installation.md 'Single file'                                 # runs the first block under that heading
+#   page docs/installation.md 'One node as a service' 3 &                   # the third, which goes on
 #
 # and check what the page says, so that the script fails if it is not so. It starts in a fresh clone, may write wherever a page does, and
 # leaves nothing behind. The addresses and names of the pages (10.0.0.1, n1, n1.example.org) lead to this machine. `tests/release NAME`
@@ -98,9 +98,9 @@ tests_pass() {
 installed() {
     ! command -v restreplicas >/dev/null || return 0
     if compgen -G 'artifacts/packages/*.nupkg' >/dev/null; then
-        eval "$(block docs/install.md '.NET tool' | grep 'tool install')"
+        eval "$(block docs/installation.md '.NET tool' | grep 'tool install')"
     else
-        eval "$(block docs/install.md '.NET tool' | grep -v '^restreplicas')"
+        eval "$(block docs/installation.md '.NET tool' | grep -v '^restreplicas')"
     fi
 }
 

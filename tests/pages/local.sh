@@ -12,49 +12,49 @@ here() { cat; }
 page README.md RestReplicas 2
 [[ $(curl -sf 'http://127.0.0.1:8081/v1/books?year=1605&consistency=linearizable') == *'Don Quixote'* ]]
 
-step "docs/import.md: a file in, a table out"
+step "docs/import-and-export.md: a file in, a table out"
 restreplicas() { dotnet run --no-build --project src/RestReplicas.Local -- "$@"; }
 printf 'sku,price\n007,12.50\n' >products.csv
-page docs/import.md 'Import and export'
+page docs/import-and-export.md 'Import and export'
 grep 007 products.csv
 
-step "docs/lists.md: a filter and an index"
-page docs/lists.md 'Queries and indexes'
+step "docs/queries-and-indexes.md: a filter and an index"
+page docs/queries-and-indexes.md 'Queries and indexes'
 until_true 10 curl -sf http://127.0.0.1:8081/v1/orders/_indexes/by-total
 
-step "docs/where.md: orders with a product"
+step "docs/queries-in-json.md: orders with a product"
 curl -sfL -X PUT http://127.0.0.1:8081/v1/orders/o1 -H 'Content-Type: application/json' -d '{"total":12,"lines":[{"sku":"tea-1","n":2}]}'
 until_true 10 curl -sf http://127.0.0.1:8081/v1/orders/o1 # this node may be a follower
-[[ $(page docs/where.md 'Queries in JSON') == *'{"items":[{"id":"o1",'*'"next":null}'* ]]
+[[ $(page docs/queries-in-json.md 'Queries in JSON') == *'{"items":[{"id":"o1",'*'"next":null}'* ]]
 
-step "docs/lists.md: a sum by month and kind of room"
+step "docs/queries-and-indexes.md: a sum by month and kind of room"
 curl -sfL http://127.0.0.1:8081/v1/nights -H 'Content-Type: application/json' -d '{"date":"2026-12-24","typ":"double","status":"paid","price":149}'
 until_true 10 eval 'curl -sf http://127.0.0.1:8081/v1/nights | grep double' # this node may be a follower
-[[ $(page docs/lists.md Sums) == *'"by":{"date":"2026-12","typ":"double"},"count":1,"sum":{"price":149}'* ]]
+[[ $(page docs/queries-and-indexes.md Sums) == *'"by":{"date":"2026-12","typ":"double"},"count":1,"sum":{"price":149}'* ]]
 
-step "docs/past.md: deleted bookings come back"
+step "docs/history-and-undo.md: deleted bookings come back"
 for id in 1 2; do curl -sfL -X PUT "http://127.0.0.1:8081/v1/bookings/$id" -H 'Content-Type: application/json' -d "{\"arrival\":\"2027-08-0$id\"}"; done
 sleep 2
 time=$(date -u +%FT%T.%3NZ)
 curl -sfgL -X DELETE 'http://127.0.0.1:8081/v1/bookings?arrival[prefix]=2027-08'
 here() { sed "s/2026-12-22T18:27/$time/"; }
-[[ $(page docs/past.md 'History and undo') == *'"restored":2,"skipped":0,"changed":0'* ]]
+[[ $(page docs/history-and-undo.md 'History and undo') == *'"restored":2,"skipped":0,"changed":0'* ]]
 
-step "docs/rules.md: a night is sold once, and a migration finds what does not fit"
+step "docs/constraints.md: a night is sold once, and a migration finds what does not fit"
 here() { cat; }
 stay() { curl -sL -X PUT "http://127.0.0.1:8081/v1/stays/$1" -H 'Content-Type: application/json' -d "$2"; }
 stay old '{"room":1}'
-page docs/rules.md 'Unique indexes and schemas'
+page docs/constraints.md 'Constraints'
 [[ $(stay first '{"room":12,"nights":["2027-08-01","2027-08-02"]}') == *'"id":"first"'* ]]
 [[ $(stay second '{"room":12,"nights":["2027-08-02"]}') == *'"holder":"first"'* ]]
 [[ $(stay third '{"room":12,"nights":["tomorrow"]}') == *'"pointer":"#/nights/0"'* ]]
 curl -sfL 'http://127.0.0.1:8081/v1/stays/first?consistency=linearizable' # this node may be a follower
-[[ $(page docs/rules.md Schemas) == *'"id":"old"'*'"patched":1'* ]]
+[[ $(page docs/constraints.md Schemas) == *'"id":"old"'*'"patched":1'* ]]
 
-step "docs/api.md: a counter gives running numbers"
+step "docs/http-api.md: a counter gives running numbers"
 curl -sfL -X PUT http://127.0.0.1:8081/v1/counters/invoices -H 'Content-Type: application/json' -H 'If-None-Match: *' -d '{}'
-[[ $(page docs/api.md Counters) == *'"n":1'* ]]
-[[ $(page docs/api.md Counters) == *'"n":2'* ]]
+[[ $(page docs/http-api.md Counters) == *'"n":1'* ]]
+[[ $(page docs/http-api.md Counters) == *'"n":2'* ]]
 
 step "docs/tutorial.md: a write at a follower, and its staleness"
 tutorial() { page docs/tutorial.md "$1" "$2"; }

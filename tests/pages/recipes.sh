@@ -11,7 +11,7 @@ installed
 (cd /tmp && exec restreplicas >/tmp/replicas) &
 until_true 60 curl -sfo /dev/null http://127.0.0.1:8081/health/ready
 page docs/dotnet-client.md 'The first ten minutes' 1
-page docs/clients.md JavaScript 2
+page docs/generated-clients.md JavaScript 2
 
 # program HEADING N: makes that program, which "run" starts.
 program() {

@@ -1,20 +1,20 @@
 #!/usr/bin/env bash
 source tests/pages/lib.bash
-# A node as a systemd service (docs/install.md), and what its operators do (docs/backups.md).
+# A node as a systemd service (docs/installation.md), and what its operators do (docs/backup-and-restore.md).
 
 installed
-[[ -e artifacts/linux-x64/restreplicas ]] || eval "$(block docs/install.md 'Single file' | grep ^dotnet)"
+[[ -e artifacts/linux-x64/restreplicas ]] || eval "$(block docs/installation.md 'Single file' | grep ^dotnet)"
 redis
 
-step "docs/install.md: the unit's command starts a node, as the service's user"
+step "docs/installation.md: the unit's command starts a node, as the service's user"
 page docs/deployment.md Deployment 1 >key
 RESTREPLICAS_API_KEY=$(<key) && export RESTREPLICAS_API_KEY
-page docs/install.md 'One node as a service' 1
+page docs/installation.md 'One node as a service' 1
 [[ $(id -u restreplicas):$(id -g restreplicas) == 1654:1654 ]]
 systemd-analyze verify /etc/systemd/system/restreplicas.service
-block docs/install.md 'One node as a service' 2 >/etc/restreplicas/appsettings.json
-block docs/install.md 'One node as a service' 3 >/etc/restreplicas/environment
-page docs/install.md 'One node as a service' 4
+block docs/installation.md 'One node as a service' 2 >/etc/restreplicas/appsettings.json
+block docs/installation.md 'One node as a service' 3 >/etc/restreplicas/environment
+page docs/installation.md 'One node as a service' 4
 others=()
 for i in 2 3; do
     (
@@ -29,28 +29,28 @@ document() { curl -sfL -H "X-Api-Key: $RESTREPLICAS_API_KEY" "http://n1:8081/v1/
 until_true 30 document -X PUT -H 'Content-Type: application/json' -d '{"title":"Edda"}'
 until_true 30 document # n1 may be a follower, and its backup and its disk must have the document
 
-step "docs/backups.md: a backup that only its owner reads"
+step "docs/backup-and-restore.md: a backup that only its owner reads"
 cd ~
-page docs/backups.md 'A single backup'
+page docs/backup-and-restore.md 'A single backup'
 [[ $(stat -c %a backup.db) == 600 ]]
 
-step "docs/backups.md: root recovers the disk that is left, and the service starts"
+step "docs/backup-and-restore.md: root recovers the disk that is left, and the service starts"
 systemctl stop restreplicas
 stop "${others[@]}"
 here() { grep -v 'backup.db'; }
-page docs/backups.md Restore
+page docs/backup-and-restore.md Restore
 systemctl start restreplicas
 until_true 180 document
 
-step "docs/backups.md: root restores the backup, and the service starts"
+step "docs/backup-and-restore.md: root restores the backup, and the service starts"
 systemctl stop restreplicas
 rm -r /var/lib/restreplicas/*
 here() { grep -v 'disk that is left'; }
-page docs/backups.md Restore
+page docs/backup-and-restore.md Restore
 systemctl start restreplicas
 until_true 180 document
 
-step "docs/install.md: a user with another number gets the usual one, and the service keeps its data"
+step "docs/installation.md: a user with another number gets the usual one, and the service keeps its data"
 systemctl stop restreplicas
 groupmod --gid 4243 restreplicas
 usermod --uid 4242 restreplicas
@@ -60,17 +60,17 @@ install -d -o 4244 -m 700 /var/backups/restreplicas /var/backups/restreplicas/lo
 systemctl start restreplicas
 until_true 180 document
 here() { cat; }
-page docs/install.md "The user's number"
+page docs/installation.md "The user's number"
 until_true 180 document
 [[ $(stat -c %u:%g /var/backups/restreplicas/log /etc/restreplicas/secret) == 1654:1654$'\n'0:1654 ]]
 
-step "docs/clusters.md: the same unit as a template runs a node of a second cluster, which names the first"
+step "docs/multiple-clusters.md: the same unit as a template runs a node of a second cluster, which names the first"
 cd "$clone"
-page docs/clusters.md 'On machines' 1
+page docs/multiple-clusters.md 'On machines' 1
 systemd-analyze verify /etc/systemd/system/restreplicas@restreplicas-2.service
-block docs/clusters.md 'On machines' 2 >/etc/restreplicas/restreplicas-2/appsettings.json
-block docs/clusters.md 'On machines' 3 >/etc/restreplicas/restreplicas-2/environment
-page docs/clusters.md 'On machines' 4
+block docs/multiple-clusters.md 'On machines' 2 >/etc/restreplicas/restreplicas-2/appsettings.json
+block docs/multiple-clusters.md 'On machines' 3 >/etc/restreplicas/restreplicas-2/environment
+page docs/multiple-clusters.md 'On machines' 4
 for i in 2 3; do
     (
         cd /etc/restreplicas/restreplicas-2

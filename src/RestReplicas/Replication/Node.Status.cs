@@ -207,7 +207,7 @@ public sealed partial class Node
         };
         return $"The cluster's time is {difference} ahead of the clocks of most voters: "
             + "they are slow now, or were fast when something was written. Check them. "
-            + "docs/operations.md says what else to do (After clocks were wrong).";
+            + "docs/troubleshooting.md says what else to do (After clocks were wrong).";
     }
 
     private void OnViewChanged(ReplicaView before, ReplicaView view)

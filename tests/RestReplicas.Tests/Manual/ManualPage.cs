@@ -22,7 +22,7 @@ internal sealed partial class ManualPage
 
     private readonly MarkdownDocument _document;
 
-    /// <param name="name">The path from the top of the repository: <c>docs/api.md</c>.</param>
+    /// <param name="name">The path from the top of the repository: <c>docs/http-api.md</c>.</param>
     public ManualPage(string name)
     {
         Name = name;

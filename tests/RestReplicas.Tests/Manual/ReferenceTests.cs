@@ -46,7 +46,7 @@ public sealed partial class ReferenceTests : FolderTest
         };
         listener.Start();
 
-        var documented = Column(new ManualPage("docs/metrics.md"), "Metrics and alerts", 0);
+        var documented = Column(new ManualPage("docs/metrics-and-alerts.md"), "Metrics and alerts", 0);
         AssertSame(names, documented.Select(name => $"restreplicas_{name}"));
     }
 
@@ -55,7 +55,7 @@ public sealed partial class ReferenceTests : FolderTest
     {
         var rules = File.ReadAllText(ManualPage.InRepository("compose/prometheus/alerts.yml"));
         var alerts = Alert().Matches(rules).Select(match => match.Groups["name"].Value);
-        var documented = Column(new ManualPage("docs/metrics.md"), "Metrics and alerts", 2);
+        var documented = Column(new ManualPage("docs/metrics-and-alerts.md"), "Metrics and alerts", 2);
         AssertSame(alerts, documented.Append("ReplicaDown")); // has no metric of ours, and stands below the table
     }
 
@@ -91,7 +91,7 @@ public sealed partial class ReferenceTests : FolderTest
         var balanced = ProblemInHAProxy().Matches(File.ReadAllText(ManualPage.InRepository("compose/haproxy/haproxy.cfg")));
         var problems = described.Concat(made.Concat(balanced).Select(StatusAndType)).ToList();
 
-        var rows = new ManualPage("docs/problems.md").Rows("Problem types");
+        var rows = new ManualPage("docs/problem-types.md").Rows("Problem types");
         var pairs = from row in rows
                     from status in row[0].Split(", ")
                     from type in ManualPage.CodeIn(row[1])
@@ -104,7 +104,7 @@ public sealed partial class ReferenceTests : FolderTest
     public void Every_route_that_needs_an_API_key_is_documented_under_its_scope()
     {
         var inCode = KeyTableTests.Table.Where(row => row.Scopes != "").Select(row => $"{TitleOf(row.Scopes)}: {row.Route}");
-        var onPage = from row in new ManualPage("docs/access.md").Rows("Scopes")
+        var onPage = from row in new ManualPage("docs/authentication.md").Rows("Scopes")
                      from route in RoutesIn(row[1])
                      select $"{row[0]}: {route}";
 
