@@ -50,6 +50,7 @@ public static class ApiRegistration
             .AddSingleton<PatchBodyReader>()
             .AddSingleton<IndexHandler>()
             .AddSingleton<SchemaHandler>()
+            .AddSingleton<ValidationHandler>()
             .AddSingleton<PastHandler>()
             .AddSingleton<MomentFinder>()
             .AddSingleton<RestoreHandler>()

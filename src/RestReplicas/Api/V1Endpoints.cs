@@ -27,6 +27,7 @@ public static class V1Endpoints
         ("/{collection}/_delete", "POST"),
         ("/{collection}/_patch", "POST"),
         ("/{collection}/_restore", "POST"),
+        ("/{collection}/_validate", "POST"),
     ];
 
     public static void MapDocuments(this IEndpointRouteBuilder routes)
@@ -85,10 +86,12 @@ public static class V1Endpoints
     private static void MapSchemas(RouteGroupBuilder v1, IServiceProvider services)
     {
         var schemas = services.GetRequiredService<SchemaHandler>();
+        var validation = services.GetRequiredService<ValidationHandler>();
 
         v1.MapMethods("/{collection}/_schema", Read, schemas.Get).WithMetadata(SchemaDocs.Get, KeyRequirement.Read);
         v1.MapPut("/{collection}/_schema", schemas.Put).WithMetadata(SchemaDocs.Put, KeyRequirement.Write);
         v1.MapDelete("/{collection}/_schema", schemas.Delete).WithMetadata(SchemaDocs.Delete, KeyRequirement.Write);
+        v1.MapPost("/{collection}/_validate", validation.Post).WithMetadata(SchemaDocs.Validate, KeyRequirement.Read, new OnlyReads());
     }
 
     private static void MapPast(RouteGroupBuilder v1, IServiceProvider services)

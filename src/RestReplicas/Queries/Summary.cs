@@ -8,7 +8,7 @@ namespace RestReplicas.Queries;
 /// </summary>
 /// <param name="by">The paths whose values define the groups.</param>
 /// <param name="numbers">The paths of the numbers to add up. All paths together lead into one array at most.</param>
-public sealed class Summary(IReadOnlyList<GroupPath> by, IReadOnlyList<FieldPath> numbers)
+public sealed class Summary(IReadOnlyList<GroupPath> by, IReadOnlyList<FieldPath> numbers) : IAggregation
 {
     private const int MaxGroups = 10_000;
     private const int MaxBytes = 4 << 20;
@@ -41,7 +41,7 @@ public sealed class Summary(IReadOnlyList<GroupPath> by, IReadOnlyList<FieldPath
 
     /// <summary>Adds the rows of a document. Returns false, and does nothing, if this page has no room for their groups.</summary>
     /// <exception cref="CostlyDocumentException">No page has room for them, or they take more than the budget.</exception>
-    internal bool Add(in ListedDocument document, WorkBudget budget)
+    public bool Add(in ListedDocument document, WorkBudget budget)
     {
         if (_isFull)
         {

@@ -32,6 +32,9 @@ public sealed class CompiledSchema
     /// </summary>
     public IReadOnlyList<string> UnknownKeywords { get; }
 
+    /// <summary>The likely mistakes in the schema, for its author; null if there are none.</summary>
+    public string? Hint => UnknownKeywords is [] ? null : $"These keywords have no effect: {string.Join(", ", UnknownKeywords)}.";
+
     /// <summary>The lowest level of a cluster at which every leader can compile the schema.</summary>
     public int Level { get; }
 

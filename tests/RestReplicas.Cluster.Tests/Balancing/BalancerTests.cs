@@ -148,8 +148,9 @@ public sealed partial class BalancerTests(BalancedCluster balanced) : IClassFixt
     [Theory]
     [InlineData("_find")]
     [InlineData("_summary")]
+    [InlineData("_validate", """{"schema":{}}""")]
     [InlineData("%5FFind/")]
-    public async Task Balancers_send_queries_in_JSON_to_all_nodes_like_other_reads(string route)
+    public async Task Balancers_send_queries_in_JSON_to_all_nodes_like_other_reads(string route, string body = """{"where":{"n":1}}""")
     {
         await AllFound();
         foreach (var url in All)
@@ -158,7 +159,7 @@ public sealed partial class BalancerTests(BalancedCluster balanced) : IClassFixt
             await Eventually.Holds(
                 async () =>
                 {
-                    var answer = await Send("POST", $"{url}/v1/spread/{route}", """{"where":{"n":1}}""");
+                    var answer = await Send("POST", $"{url}/v1/spread/{route}", body);
                     nodes.Add(answer.Succeeded().Header("Replica-Node"));
                     return nodes.Count == balanced.Cluster.Nodes.Count;
                 },

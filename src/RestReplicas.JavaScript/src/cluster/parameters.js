@@ -10,7 +10,7 @@ const MAX_NODE_WAIT = 60_000;
 const NODE_SHARE = 0.8;
 
 /** The routes that only read, although they take a POST. */
-const READING_POSTS = /^\/v1\/[^/?]+\/_(find|summary)(\?|$)/i;
+const READING_POSTS = /^\/v1\/[^/?]+\/_(find|summary|validate)(\?|$)/i;
 
 /** @param {StoreRequest} request */
 export function isWriteRequest(request) {

@@ -2,18 +2,21 @@ using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Documents;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
+using RestReplicas.Api.Limits;
+using RestReplicas.Api.Lists;
 using RestReplicas.Api.OpenApi;
 using static RestReplicas.Api.OpenApi.SharedDocs;
 
 namespace RestReplicas.Api.Collections;
 
-/// <summary>OpenAPI documentation of the routes of <see cref="SchemaHandler"/>.</summary>
+/// <summary>OpenAPI documentation of the routes of <see cref="SchemaHandler"/> and <see cref="ValidationHandler"/>.</summary>
 public static class SchemaDocs
 {
     private const string Schema = """{"type":"object","properties":{"title":{"type":"string"},"pages":{"type":"integer","minimum":1}}}""";
     private const string Version = """{"id":"_schema","version":"7.48213"}""";
 
     private static readonly Problem NoSchema = Problems.NotFound(SchemaHandler.Missing);
+    private static readonly Problem InvalidSchema = Problems.InvalidSchema(new("#/properties/pages/minimum", "'minimum' is a number."));
 
     public static readonly RouteDocs Get = DocumentDocs.Get with
     {
@@ -47,7 +50,7 @@ public static class SchemaDocs
         [
             .. WriteProblems,
             .. BodyProblems,
-            Problems.InvalidSchema(new("#/properties/pages/minimum", "'minimum' is a number.")),
+            InvalidSchema,
             WriteAnswer.NeedsLevel(ClusterLevel.Rules),
         ],
     };
@@ -59,6 +62,38 @@ public static class SchemaDocs
         Problems = [.. WriteProblems, NoSchema, WriteAnswer.NeedsLevel(ClusterLevel.Rules)],
     };
 
+    public static readonly RouteDocs Validate = new(
+        "validateDocuments",
+        "Try a schema on the stored documents",
+        "Counts the documents that would not fit a JSON Schema, and gives examples with their errors. The schema is not stored. "
+        + "If there are more documents than a page may read, continue with 'next', and add up the counts of all pages. "
+        + "This is a read: any node responds, and it can be repeated.")
+    {
+        Parameters = [Collection, .. ReadParameters, BodyCoding],
+        Bodies =
+        [
+            new(RequestBodyReader.MediaType, "The query, in at most 1 MiB.", $$"""{"schema":{{Schema}}}""", typeof(ValidationQuery)),
+        ],
+        Answers =
+        [
+            new(
+                200,
+                "The counts of this page.",
+                """{"checked":312,"invalid":1,"examples":[{"id":"edda","errors":["""
+                + """{"pointer":"#/pages","detail":"The number must be at least 1."}]}],"next":null}""",
+                typeof(ValidationBody)),
+        ],
+        Headers = [ListDocs.Cost with { On = [200, 429] }],
+        Problems = [.. ReadProblems, .. QueryProblems, InvalidSchema, ResourceLimit.Example(Resource.Lists)],
+    };
+
     private static IEnumerable<ParameterDocs> WithoutDocument(IEnumerable<ParameterDocs> parameters) =>
         parameters.Where(parameter => parameter != Id && parameter != Expires && parameter != Actor && parameter.Name != "Prefer");
 }
+
+/// <summary>A schema, and the documents to try it on.</summary>
+/// <param name="Schema">The JSON Schema.</param>
+/// <param name="Where">A filter in MongoDB's language; by default all documents are checked.</param>
+/// <param name="Filters">Filters that must hold too, written as in a URL: <c>author=Snorri</c>.</param>
+/// <param name="Cursor">'next' of the previous page. The other fields must be the same.</param>
+public sealed record ValidationQuery(object Schema, object? Where = null, string? Filters = null, string? Cursor = null);

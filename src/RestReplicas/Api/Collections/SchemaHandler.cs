@@ -66,8 +66,7 @@ public sealed class SchemaHandler(
             return (null, error);
         }
 
-        var hint = schema.UnknownKeywords is [] ? null : $"These keywords have no effect: {string.Join(", ", schema.UnknownKeywords)}.";
-        return (new ExaminedSchema(schema.Level, hint), null);
+        return (new ExaminedSchema(schema.Level, schema.Hint), null);
     }
 
     private async Task<IResult> Execute(RuleChange change, WriteConditions conditions, string? hint, HttpContext context)

@@ -33,7 +33,7 @@ public sealed class QueryBody
     /// <summary>The size of the body in bytes.</summary>
     public int Length { get; }
 
-    /// <summary>All fields but <c>where</c> and <c>patch</c>, by <see cref="QueryField.Parameter"/>.</summary>
+    /// <summary>All fields but <c>where</c>, <c>patch</c> and <c>schema</c>, by <see cref="QueryField.Parameter"/>.</summary>
     public IReadOnlyList<KeyValuePair<string, string>> Parameters => _parameters;
 
     /// <summary>The JSON object of <c>where</c>; empty if there is none.</summary>
@@ -42,8 +42,11 @@ public sealed class QueryBody
     /// <summary>The object or array of <c>patch</c>; null if there is none.</summary>
     public JsonSlice? Patch { get; private set; }
 
+    /// <summary>The JSON object of <c>schema</c>; empty if there is none.</summary>
+    public ReadOnlyMemory<byte> Schema { get; private set; }
+
     /// <summary>Whether the body is valid, and no field has a value.</summary>
-    public bool IsBlank => Fault is null && _parameters.Count == 0 && Where.IsEmpty && Patch is null;
+    public bool IsBlank => Fault is null && _parameters.Count == 0 && Where.IsEmpty && Patch is null && Schema.IsEmpty;
 
     /// <summary>The first error; null if there is none.</summary>
     public Problem? Fault { get; private set; }
@@ -66,7 +69,7 @@ public sealed class QueryBody
 
         if (JsonSlice.KindOf(json) != JsonValueKind.Object)
         {
-            var detail = $$"""The body must be a JSON object, such as {"where": {{QueryField.Where.Example}}}.""";
+            var detail = $"The body must be a JSON object, such as {Route.Example}.";
             return Problems.InvalidQuery(new(detail, 0, ""));
         }
 
@@ -110,6 +113,9 @@ public sealed class QueryBody
                 return null;
             case QueryFieldType.Patch:
                 Patch = value;
+                return null;
+            case QueryFieldType.Schema:
+                Schema = value.Text;
                 return null;
             default:
                 return value.Text.Length > MaxParameterBytes

@@ -87,7 +87,7 @@ public sealed class QueryBodyReader(RequestBodyReader bodies, RequestWork work, 
     /// <summary>An empty body never means "no filter", because a proxy or a client that follows a redirect may have dropped it.</summary>
     private static Problem Empty(QueryRoute route)
     {
-        var detail = $$"""The body is empty. {{route.Name}} takes its query as a JSON object: {"where": {{QueryField.Where.Example}}}.""";
+        var detail = $"The body is empty. {route.Name} takes its query as a JSON object: {route.Example}.";
         return Problems.InvalidQuery(new(detail, 0, ""));
     }
 }

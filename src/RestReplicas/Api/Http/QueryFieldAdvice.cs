@@ -44,6 +44,7 @@ internal static class QueryFieldAdvice
         }
 
         var isOfFind = QueryRoute.Find.Fields.Any(field => field.Name == name);
-        return isOfFind ? rule : $"{rule} Conditions on documents belong inside 'where'.";
+        var place = route == QueryRoute.Validate ? "Keywords belong inside 'schema'." : "Conditions on documents belong inside 'where'.";
+        return isOfFind ? rule : $"{rule} {place}";
     }
 }

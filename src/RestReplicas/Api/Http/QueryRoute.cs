@@ -22,6 +22,8 @@ public sealed record QueryRoute(string Name, IReadOnlyList<QueryField> Fields, I
         ],
         OfReads);
 
+    public static readonly QueryRoute Validate = new("_validate", [QueryField.Schema, .. Selecting, QueryField.Cursor], OfReads);
+
     public static readonly QueryRoute Delete = new("_delete", [.. Selecting, .. Changing], OfWrites);
 
     public static readonly QueryRoute Patch = new("_patch", [.. Selecting, QueryField.Patch, QueryField.Expires, .. Changing], OfWrites);
@@ -31,6 +33,9 @@ public sealed record QueryRoute(string Name, IReadOnlyList<QueryField> Fields, I
     {
         IsBodyOptional = true,
     };
+
+    /// <summary>A body with the route's main field, for error messages.</summary>
+    public string Example => $$"""{"{{Fields[0].Name}}": {{Fields[0].Example}}}""";
 
     /// <summary>Whether the query may be in the URL instead, if the body has none.</summary>
     public bool IsBodyOptional { get; private init; }

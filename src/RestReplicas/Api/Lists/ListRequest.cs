@@ -53,7 +53,7 @@ public sealed record ListRequest(
         {
             query.Refuse(
                 "cursor",
-                "The cursor must be 'next' of the previous page, with the same collection, filters and sort. "
+                "The cursor must be 'next' of the previous page, and the rest of the query must be the same. "
                 + "Start again without a cursor.");
         }
 

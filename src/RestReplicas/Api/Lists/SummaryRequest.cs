@@ -57,7 +57,7 @@ public sealed partial record SummaryRequest(
     public Summary Create() => new(Groups, Numbers);
 
     /// <summary>Whether a page has all matching documents. Only then it has averages, lest a part be taken for the whole.</summary>
-    public bool IsWhole(SummaryPage page) => List.Query.After is null && page.Next is null;
+    public bool IsWhole(SummaryPage<Summary> page) => List.Query.After is null && page.Next is null;
 
     /// <param name="isWhole">See <see cref="IsWhole"/>.</param>
     public SummaryItem ToBody(SummaryGroup group, bool isWhole)

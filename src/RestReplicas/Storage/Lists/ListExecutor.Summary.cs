@@ -10,11 +10,13 @@ internal sealed partial class ListExecutor
     /// read in the order of ids.
     /// </summary>
     /// <param name="create">Creates an empty summary.</param>
-    public SummaryPage Summarize(Func<Summary> create) =>
+    public SummaryPage<T> Summarize<T>(Func<T> create)
+        where T : IAggregation =>
         TryInTurn(_planner.PlansForAll(), _ => query.Limits.Time, (plan, _) => AddUp(create(), plan))!;
 
     /// <summary>Null if the plan uses an index and exceeds a page: the next page could not continue in the order of ids.</summary>
-    private SummaryPage? AddUp(Summary summary, ListPlan plan)
+    private SummaryPage<T>? AddUp<T>(T summary, ListPlan plan)
+        where T : IAggregation
     {
         var rows = plan is ListPlan.ByIds(var ranges) ? _rows.InRanges(ranges, isDescending: false, query.After?.Id) : AllRows(plan);
         if (rows is null)
@@ -42,10 +44,10 @@ internal sealed partial class ListExecutor
 
         return new(summary, Next: null, Cost);
 
-        SummaryPage? Unfinished() => plan is ListPlan.ByIds ? new(summary, lastId is null ? null : new([], lastId), Cost) : null;
+        SummaryPage<T>? Unfinished() => plan is ListPlan.ByIds ? new(summary, lastId is null ? null : new([], lastId), Cost) : null;
     }
 
-    private bool Add(Summary summary, in ListedDocument document)
+    private bool Add(IAggregation summary, in ListedDocument document)
     {
         _evaluator.Budget.Refill(query.DocumentWork);
         var isAdded = summary.Add(document, _evaluator.Budget);
@@ -96,4 +98,4 @@ internal sealed partial class ListExecutor
 }
 
 /// <param name="Next">The position after which the next page begins; null if this is the last page.</param>
-public sealed record SummaryPage(Summary Summary, ListPosition? Next, ListCost Cost);
+public sealed record SummaryPage<T>(T Summary, ListPosition? Next, ListCost Cost);

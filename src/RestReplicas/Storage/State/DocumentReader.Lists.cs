@@ -33,8 +33,9 @@ public sealed partial class DocumentReader
     /// <summary>Adds up one page of the documents that match. The query must be in the order of ids.</summary>
     /// <param name="create">Creates an empty summary.</param>
     /// <exception cref="HistoryGoneException">The query is for a moment that is no longer stored.</exception>
-    public (Position Applied, PastMoment? At, SummaryPage Result) Summarize(
-        ListQuery query, Func<Summary> create, CancellationToken cancelled) =>
+    public (Position Applied, PastMoment? At, SummaryPage<T> Result) Summarize<T>(
+        ListQuery query, Func<T> create, CancellationToken cancelled)
+        where T : IAggregation =>
         Execute(query, executor => executor.Summarize(create), cancelled);
 
     private (Position Applied, PastMoment? At, T Result) Execute<T>(

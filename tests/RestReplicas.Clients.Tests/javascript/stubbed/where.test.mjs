@@ -121,6 +121,12 @@ test('A query is a read: it has no idempotency key, and sees what the store has 
   same([sent[2].target, sent[2].body, sent[2].headers['idempotency-key']], ['/_find?minPosition=1.9', '{}', undefined]);
 });
 
+test('_validate is sent as a read, without an idempotency key', async () => {
+  const { store, sent } = stubbed(inTurn(json(200, { checked: 0, invalid: 0, examples: [], next: null })));
+  await store.fetch('/v1/books/_validate', { method: 'POST', body: '{"schema":{}}' });
+  same([sent.length, sent[0].headers['idempotency-key']], [1, undefined]);
+});
+
 test('first follows empty pages until it has a document, and has its time in the body', async () => {
   const { books, sent } = stubbed(inTurn(
     json(200, { items: [], next: 'c1' }),

@@ -46,6 +46,7 @@ public sealed class KeyTableTests : IDisposable
         ("GET /v1/{collection}/_changes", "read", "/v1/books/_changes?since=0", null),
         ("GET /v1/{collection}/_summary", "read", "/v1/books/_summary", null),
         ("POST /v1/{collection}/_find", "read", "/v1/books/_find?consistency=leader", Query),
+        ("POST /v1/{collection}/_validate", "read", "/v1/books/_validate?consistency=leader", """{"schema":{}}"""),
         ("POST /v1/{collection}/_summary", "read", "/v1/books/_summary?consistency=leader", Query),
         ("POST /v1/{collection}/_delete", "both", "/v1/books/_delete", Query),
         ("POST /v1/{collection}/_patch", "both", "/v1/books/_patch", """{"where":{"title":"Edda"},"patch":{}}"""),

@@ -35,6 +35,7 @@ public sealed class GreedyClientTests(GreedyClientTests.SmallLimits fixture) : I
         new("GET /v1/{collection}/_summary", "/v1/OWN/_summary?group=name"),
         new("POST /v1/{collection}/_summary", "/v1/OWN/_summary", Where),
         new("POST /v1/{collection}/_find", "/v1/OWN/_find", Where),
+        new("POST /v1/{collection}/_validate", "/v1/OWN/_validate", """{"schema":{"required":["name"]}}"""),
         new("POST /v1/{collection}/_delete", "/v1/OWN/_delete", """{"where":{"name":"Nobody"}}"""),
         new("POST /v1/{collection}/_patch", "/v1/OWN/_patch", """{"where":{"name":"Ida"},"patch":{"n":2}}"""),
         new("POST /v1/{collection}/_restore", "/v1/OWN/_restore?.at=THEN&name=Ida"),

@@ -192,7 +192,7 @@ public class SummaryTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
         do
         {
             var query = new ListQuery("things", filter.Length == 0 ? [] : [UrlFilter.Parse("c", filter, out _)!], new([]), after) { Limits = new(1, rows, long.MaxValue) };
-            var page = world.Reader.Summarize(query, () => new([.. by.Select(g => new GroupPath(FieldPath.Of(g.Text), g.TimeLength))], [FieldPath.Of("a")]), TestContext.Current.CancellationToken).Result;
+            var page = world.Reader.Summarize(query, () => new Summary([.. by.Select(g => new GroupPath(FieldPath.Of(g.Text), g.TimeLength))], [FieldPath.Of("a")]), TestContext.Current.CancellationToken).Result;
             foreach (var group in page.Summary.Groups)
             {
                 var key = string.Join(" | ", by.Zip(group.Values, (g, value) => g.TimeLength is not null && value.ValueKind == JsonValueKind.String ? value.GetString() : GroupOf(JsonSerializer.SerializeToElement(new { v = value }), "v", null)));

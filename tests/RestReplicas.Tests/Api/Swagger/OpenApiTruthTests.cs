@@ -146,6 +146,7 @@ public class OpenApiTruthTests
         [
             ("_find", """{"limit":1}"""),
             ("_summary", $"{{{Where}}}"),
+            ("_validate", """{"schema":{"required":["isbn"]}}"""),
             ("_delete", $"{{{Where}}}"),
             ("_patch", $$$"""{{{{Where}}},"patch":{}}"""),
             ("_restore", $$"""{{{Where}},"at":"{{at}}"}"""),

@@ -237,7 +237,8 @@ public sealed class HistoryProperties
         do
         {
             var query = new ListQuery(collection, [UrlFilter.Parse("n[gte]", $"{least}", out _)!], new([]), after) { At = at, Limits = new(1, limit, 1 << 30) };
-            var page = world.Reader.Summarize(query, () => new([], [FieldPath.Of("n")]), TestContext.Current.CancellationToken).Result;
+            var page = world.Reader.Summarize(query, () => new Summary([], [FieldPath.Of("n")]), TestContext.Current.CancellationToken)
+                .Result;
             (sum, after) = (sum + page.Summary.Groups.Sum(group => long.Parse(group.Numbers[0].Sum, CultureInfo.InvariantCulture)), page.Next);
         }
         while (after is not null);

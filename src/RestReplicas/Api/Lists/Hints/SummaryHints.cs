@@ -42,7 +42,7 @@ internal static class SummaryHints
         return Find(name) is { } advice ? problem with { Detail = $"{problem.Detail} {advice}" } : ForeignParameters.AddTo(problem);
     }
 
-    public static string? Of(SummaryRequest request, SummaryPage page, DocumentReader reader, HttpContext context)
+    public static string? Of(SummaryRequest request, SummaryPage<Summary> page, DocumentReader reader, HttpContext context)
     {
         var list = request.List;
         var withoutItems = new ListResult.Page([], page.Next, page.Cost);
