@@ -1,4 +1,5 @@
 using RestReplicas.Api.Http;
+using RestReplicas.Api.Patches;
 using RestReplicas.Documents;
 using RestReplicas.Documents.Batches;
 using RestReplicas.Documents.Json;
@@ -193,6 +194,11 @@ public sealed class BatchRequestReader(ReadOnlyMemory<byte> body, DocumentOption
                 "'patch' needs a 'patch': an object is a merge patch (RFC 7396), an array is a JSON Patch (RFC 6902).",
                 operation["patch"] ?? Whole(operation),
                 $"{at}/patch");
+        }
+
+        if (MistakenPatches.ExplainCertain(value.Text) is { } advice)
+        {
+            return Refuse<Patch>($"{advice} To store these fields, use a JSON Patch with an 'add' for each.", value, $"{at}/patch");
         }
 
         var (patch, fault) = Patch.Read(value.Text, $"{at}/patch", limits);

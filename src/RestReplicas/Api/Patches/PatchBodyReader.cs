@@ -52,7 +52,7 @@ public sealed class PatchBodyReader(RequestBodyReader bodies, RequestWork work, 
         var (patch, fault) = value.Depth > maxDepth
             ? (null, new($"The patch has more than {maxDepth} levels; Documents:MaxDepth limits the documents in it.", value, path))
             : Patch.Read(value.Text, path, limits);
-        if (patch is Patch.Merge merge && MistakenPatches.Explain(merge.Value) is { } advice)
+        if (patch is Patch.Merge merge && MistakenPatches.ExplainLikely(merge.Value) is { } advice)
         {
             return (null, Problems.InvalidPatch(new(advice, value, path)));
         }
@@ -72,15 +72,19 @@ public sealed class PatchBodyReader(RequestBodyReader bodies, RequestWork work, 
 
         // Most HTTP libraries send every body as application/json. With that type, an object is a merge patch, and an
         // array a JSON Patch, as in a batch.
-        var merges = type.Equals(RequestBodyReader.MediaType, StringComparison.OrdinalIgnoreCase)
-            ? isObject
-            : type.Equals(MergePatchType, StringComparison.OrdinalIgnoreCase);
+        var isPlainJson = type.Equals(RequestBodyReader.MediaType, StringComparison.OrdinalIgnoreCase);
+        var merges = isPlainJson ? isObject : type.Equals(MergePatchType, StringComparison.OrdinalIgnoreCase);
         if (merges != isObject)
         {
             var detail = merges
                 ? "A merge patch must be a JSON object: any other value would replace the whole document (RFC 7396 §2)."
                 : "A JSON Patch is an array of operations (RFC 6902 §3).";
             return (null, Problems.InvalidPatch(new(detail, 0, "")));
+        }
+
+        if (isPlainJson && MistakenPatches.ExplainCertain(body) is { } advice)
+        {
+            return (null, Problems.InvalidPatch(new($"{advice} To store these fields, send Content-Type: {MergePatchType}.", 0, "")));
         }
 
         var (patch, fault) = Patch.Read(body, "", limits);

@@ -65,6 +65,8 @@ public static class JsonPatch
         return (operations, null);
     }
 
+    public static bool IsOperation(JsonSlice value) => Read(value, at: "").Operation is not null;
+
     /// <summary>Parses one operation. Members that are not defined for its <c>op</c> are ignored (RFC 6902 §4).</summary>
     private static (PatchOperation? Operation, ValidationError? Fault) Read(JsonSlice whole, string at)
     {

@@ -1,0 +1,56 @@
+using RestReplicas.Tests.Api.Rules;
+
+namespace RestReplicas.Tests.Api.Patches;
+
+/// <summary>Objects that were meant as instructions are not merged into documents.</summary>
+public sealed class MistakenPatchTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
+{
+    private const string Stored = """{"n":1}""";
+
+    private readonly string _collection = $"c{Guid.NewGuid():N}";
+
+    private WebNode Node => fixture.Node;
+
+    private string Url => $"/v1/{_collection}/a";
+
+    [Theory]
+    [InlineData("""{"op":"increment","path":"/n","value":1}""", "is an array")]
+    [InlineData("""{"path":"/n","op":"remove"}""", "is an array")]
+    [InlineData("""{"op":"move","from":"/n","path":"/m"}""", "is an array")]
+    [InlineData("""{"$inc":{"n":1}}""", "store $inc")]
+    [InlineData("""{"$set":{"m":1},"$unset":{"n":""}}""", "store $set")]
+    public async Task Instructions_are_refused_as_plain_JSON_and_merged_as_a_merge_patch(string patch, string advice)
+    {
+        (await Node.Put(Url, Stored)).Is(201);
+
+        (await PatchAsJson(Url, patch)).IsProblem(400, "invalid-patch").AssertDetailContains(advice, "merge-patch+json");
+        (await PatchAsJson($"/v1/{_collection}?n=1", patch)).IsProblem(400, "invalid-patch").AssertDetailContains(advice);
+        (await Node.Batch($$"""{"op":"patch","collection":"{{_collection}}","id":"a","patch":{{patch}}}"""))
+            .IsProblem(400, "invalid-batch").AssertDetailContains(advice);
+        Assert.Equal(Stored, (await Node.Get(Url)).Text);
+
+        (await Node.Merge(Url, patch)).Is(200);
+        await AssertMerged(patch);
+    }
+
+    [Theory]
+    [InlineData("""{"op":"upload","path":"/tmp/a","value":1}""")]
+    [InlineData("""{"op":"remove","path":"/tmp/a","by":"ann"}""")]
+    [InlineData("""{"op":"add","path":"/tmp/a","size":1}""")]
+    [InlineData("""{"op":"add","path":"tmp","value":1}""")]
+    [InlineData("""{"op":1,"path":"/a","value":1}""")]
+    [InlineData("""{"$max":9,"unit":"kg"}""")]
+    [InlineData("""{"$type":"book"}""")]
+    public async Task Fields_that_only_resemble_instructions_are_merged(string patch)
+    {
+        (await Node.Put(Url, Stored)).Is(201);
+
+        (await PatchAsJson(Url, patch)).Is(200);
+
+        await AssertMerged(patch);
+    }
+
+    private Task<TestResponse> PatchAsJson(string url, string patch) => Node.Send("PATCH", url, WebNode.Content(patch, "application/json"));
+
+    private async Task AssertMerged(string patch) => Assert.Equal($"{Stored[..^1]},{patch[1..]}", (await Node.Get(Url)).Text);
+}
