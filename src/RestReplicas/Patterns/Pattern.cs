@@ -16,6 +16,7 @@ internal sealed class Pattern
     private readonly (Nfa Body, PositionFacts Fact)[] _lookarounds;
     private readonly AsciiDfa? _dfa;
     private readonly CodePointSet _word;
+    private readonly ForeignSyntax _foreign;
 
     /// <param name="budget">Limits what is needed to match at all.</param>
     /// <param name="dfaBudget">Limits what makes matching faster. Once it is spent, patterns do without.</param>
@@ -35,6 +36,7 @@ internal sealed class Pattern
         Excerpt = Wording.Shorten(source);
         Prefix = PrefixFinder.Find(root);
         Level = parser.Level;
+        _foreign = parser.Foreign;
     }
 
     /// <summary>The beginning of the source, for messages.</summary>
@@ -51,6 +53,22 @@ internal sealed class Pattern
 
     public static FormatException TooLarge() =>
         new("It is too large, alone or together with the other patterns. Use fewer or shorter ones.");
+
+    /// <summary>Says what to write in place of each syntax that has another meaning here than its author may expect.</summary>
+    public IEnumerable<string> Hints()
+    {
+        if (_foreign.HasFlag(ForeignSyntax.PosixClass))
+        {
+            yield return $"The pattern {Excerpt} has a POSIX class, which is read as plain characters. "
+                + "Write ranges, such as [A-Za-z0-9] for [[:alnum:]].";
+        }
+
+        if (_foreign.HasFlag(ForeignSyntax.OmittedMinimum))
+        {
+            yield return $"The pattern {Excerpt} has a repetition without a minimum, which is read as plain characters. "
+                + "Write the minimum, such as {0,3} for {,3}.";
+        }
+    }
 
     /// <summary>Returns whether the pattern matches anywhere in the text.</summary>
     /// <param name="matcher">Is created when it is first needed. The caller reuses and disposes it.</param>

@@ -51,6 +51,11 @@ internal sealed partial class PatternParser
     /// <summary>Returns a character. For an escape such as <c>\d</c>, it adds the ranges and returns null.</summary>
     private int? ParseClassAtom(List<(int First, int Last)> ranges)
     {
+        if (BeginsWithPosixClass(Rest))
+        {
+            Foreign |= ForeignSyntax.PosixClass;
+        }
+
         if (!TrySkip("\\"u8))
         {
             return Read();
@@ -63,6 +68,18 @@ internal sealed partial class PatternParser
         }
 
         return TrySkip("b"u8) ? '\b' : ParseCharacterEscape();
+    }
+
+    private static bool BeginsWithPosixClass(ReadOnlySpan<byte> text)
+    {
+        if (!text.StartsWith("[:"u8))
+        {
+            return false;
+        }
+
+        var name = text[2..].TrimStart((byte)'^');
+        var length = name.IndexOfAnyExceptInRange((byte)'a', (byte)'z');
+        return length > 0 && name[length..].StartsWith(":]"u8);
     }
 
     private static void AddCharacter(List<(int First, int Last)> ranges, int? character)

@@ -22,6 +22,9 @@ internal sealed partial class PatternParser(byte[] source, WorkBudget budget, bo
     /// <summary>The lowest level of a cluster at which all nodes know the properties that were read.</summary>
     public int Level { get; private set; } = ClusterLevel.First;
 
+    /// <summary>The syntax of other dialects that was read as plain characters.</summary>
+    public ForeignSyntax Foreign { get; private set; }
+
     /// <summary>The characters of <c>\w</c>.</summary>
     public CodePointSet Word => ignoresCase ? CaseFolding.Word : CodePointSet.Word;
 
@@ -159,6 +162,11 @@ internal sealed partial class PatternParser(byte[] source, WorkBudget budget, bo
     {
         if (TryParseCount() is not { } min)
         {
+            if (TrySkip(","u8) && TryParseCount() is not null && TrySkip("}"u8))
+            {
+                Foreign |= ForeignSyntax.OmittedMinimum;
+            }
+
             return null;
         }
 

@@ -19,11 +19,12 @@ public sealed class CompiledSchema
 
     private readonly SchemaNode _root;
 
-    private CompiledSchema(SchemaNode root, IReadOnlyList<string> unknownKeywords, int level)
+    private CompiledSchema(SchemaNode root, SchemaCompiler compiler)
     {
         _root = root;
-        UnknownKeywords = unknownKeywords;
-        Level = level;
+        UnknownKeywords = compiler.UnknownKeywords;
+        Level = compiler.Level;
+        Hint = HintOf(compiler);
     }
 
     /// <summary>
@@ -33,7 +34,7 @@ public sealed class CompiledSchema
     public IReadOnlyList<string> UnknownKeywords { get; }
 
     /// <summary>The likely mistakes in the schema, for its author; null if there are none.</summary>
-    public string? Hint => UnknownKeywords is [] ? null : $"These keywords have no effect: {string.Join(", ", UnknownKeywords)}.";
+    public string? Hint { get; }
 
     /// <summary>The lowest level of a cluster at which every leader can compile the schema.</summary>
     public int Level { get; }
@@ -48,7 +49,7 @@ public sealed class CompiledSchema
             var compiler = new SchemaCompiler(source);
             var root = compiler.Compile();
             error = null;
-            return new(root, [.. compiler.UnknownKeywords], compiler.Level);
+            return new(root, compiler);
         }
         catch (SchemaRefusedException refusal)
         {
@@ -92,5 +93,16 @@ public sealed class CompiledSchema
 
         var errors = failures.Distinct().Select(failure => new SchemaError(FragmentPointer.To(tree, failure.Value), failure.Detail));
         return new ValidationResult.Invalid([.. errors.DefaultIfEmpty(Unexplained)]);
+    }
+
+    private static string? HintOf(SchemaCompiler compiler)
+    {
+        List<string> hints = [.. compiler.PatternHints];
+        if (compiler.UnknownKeywords.Count > 0)
+        {
+            hints.Add($"These keywords have no effect: {string.Join(", ", compiler.UnknownKeywords)}.");
+        }
+
+        return hints is [] ? null : string.Join(' ', hints);
     }
 }

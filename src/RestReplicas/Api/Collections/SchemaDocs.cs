@@ -43,7 +43,7 @@ public static class SchemaDocs
         Bodies = [new(RequestBodyReader.MediaType, "A JSON Schema.", Schema)],
         Answers =
         [
-            Written(200, "The schema was replaced. 'hint' lists the keywords that have no effect.", Version, ETag),
+            Written(200, "The schema was replaced. 'hint' names likely mistakes, such as keywords without effect.", Version, ETag),
             Written(201, "The collection had no schema.", Version, Location with { Example = "/v1/books/_schema" }, ETag),
         ],
         Problems =

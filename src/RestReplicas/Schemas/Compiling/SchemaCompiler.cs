@@ -8,6 +8,7 @@ namespace RestReplicas.Schemas.Compiling;
 internal sealed class SchemaCompiler(SchemaSource source)
 {
     private const int MaxUnknownKeywords = 20;
+    private const int MaxPatternHints = 10;
     private const long DfaBudget = 50_000_000;
 
     // More than the work takes, so that the budget also limits the memory of the result.
@@ -24,6 +25,8 @@ internal sealed class SchemaCompiler(SchemaSource source)
     public Draft Draft { get; } = ReadDraft(source);
 
     public List<string> UnknownKeywords { get; } = [];
+
+    public List<string> PatternHints { get; } = [];
 
     public int Level { get; private set; } = ClusterLevel.Rules;
 
@@ -72,6 +75,7 @@ internal sealed class SchemaCompiler(SchemaSource source)
             var pattern = _patterns.Find(text) ?? new Pattern(text, source.Budget, _dfaBudget);
             _patterns.TryAdd(text, pattern);
             Level = Math.Max(Level, pattern.Level);
+            PatternHints.AddRange(pattern.Hints().Except(PatternHints).Take(MaxPatternHints - PatternHints.Count).ToList());
             return pattern;
         }
         catch (FormatException e)

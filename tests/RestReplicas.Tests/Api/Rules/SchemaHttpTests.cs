@@ -144,6 +144,30 @@ public sealed class SchemaHttpTests(RuleNode fixture) : IClassFixture<RuleNode>
         Assert.Equal(("These keywords have no effect: requierd.", null), (misspelt.Field("hint"), correct.Field("hint")));
     }
 
+    [Theory]
+    [InlineData("^[[:alnum:]]$", "a]", "[A-Za-z0-9]")]
+    [InlineData("^[_[:^digit:]]$", "_]", "POSIX")]
+    [InlineData("^[a-z]{,3}$", "a{,3}", "{0,3}")]
+    public async Task A_pattern_of_another_dialect_keeps_its_meaning_and_every_PUT_has_a_hint(string pattern, string match, string advice)
+    {
+        var schema = JsonSerializer.Serialize(new { properties = new { n = new { pattern } } });
+
+        var hint = (await Node.Put(Url, schema)).Is(201).Field("hint");
+
+        Assert.Contains(pattern, hint, StringComparison.Ordinal);
+        Assert.Contains(advice, hint, StringComparison.Ordinal);
+        Assert.Equal(hint, (await Node.Put(Url, schema)).Is(200).Field("hint"));
+        (await Node.PutN(_c, "a", "\"b\"")).Violates("#/n");
+        (await Node.PutN(_c, "a", $"\"{match}\"")).Is(201);
+    }
+
+    [Theory]
+    [InlineData("[A-Za-z0-9]{0,3}")]
+    [InlineData(@"a\{,3}[{,3}]")]
+    [InlineData(@"[\[:alnum:][[:]")]
+    public async Task A_pattern_that_only_resembles_another_dialect_has_no_hint(string pattern) =>
+        Assert.Null((await Node.Put(Url, JsonSerializer.Serialize(new { pattern }))).Is(201).Field("hint"));
+
     [Fact]
     public async Task Filtering_by_schema_validity_selects_the_documents_that_violate_the_schema_in_lists_aggregations_and_patches()
     {
