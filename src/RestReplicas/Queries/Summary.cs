@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using NodaTime;
 using RestReplicas.Json;
 
 namespace RestReplicas.Queries;
@@ -211,7 +212,7 @@ public sealed class SummaryGroup(byte[][] keys, IReadOnlyList<JsonElement> value
 public sealed record GroupPath(FieldPath Path, int? TimeLength)
 {
     /// <summary>The zone whose years, months or days group the times that have an offset; null to group all by their text.</summary>
-    public TimeZoneInfo? Zone { get; init; }
+    public DateTimeZone? Zone { get; init; }
 
     /// <summary>
     /// The key of a row's group. Rows whose value is missing, an array or an object are in the group of null; with

@@ -1,6 +1,13 @@
+using NodaTime;
+using NodaTime.Text;
+using NodaTime.TimeZones;
+
 namespace RestReplicas.Queries;
 
-/// <summary>Converts the times in documents to the days of a time zone. The zones come from the operating system.</summary>
+/// <summary>
+/// Converts the times in documents to the days of a time zone. The zones come from NodaTime, because those of operating systems differ
+/// between nodes, and may lack the former names that browsers send.
+/// </summary>
 internal static partial class ZonedTime
 {
     private const string Minute = "yyyy-MM-dd'T'HH:mm";
@@ -12,23 +19,39 @@ internal static partial class ZonedTime
 
     private const int MaxLength = 128;
 
-    /// <summary>Returns null if this machine has no zone with exactly that name.</summary>
-    public static TimeZoneInfo? FindZone(string name)
+    /// <summary>The name that a browser reports if it does not know its machine's zone. It then shows times in UTC.</summary>
+    private const string UnknownZone = "Etc/Unknown";
+
+    /// <summary>Finds a zone by its name in the tz database or in Windows, or by an offset. Returns null if there is none.</summary>
+    public static DateTimeZone? FindZone(string name)
     {
-        // .NET reads the name as a path, and ignores case only for zones that it has read before.
-        return ZoneName().IsMatch(name) && TimeZoneInfo.TryFindSystemTimeZoneById(name, out var zone) && zone.Id == name ? zone : null;
+        if (name == UnknownZone)
+        {
+            return DateTimeZone.Utc;
+        }
+
+        if (FixedOffset().IsMatch(name))
+        {
+            return DateTimeZone.ForOffset(OffsetPattern.GeneralInvariant.Parse(name).Value);
+        }
+
+        var source = TzdbDateTimeZoneSource.Default;
+        var id = source.WindowsToTzdbIds.GetValueOrDefault(name, name);
+        return source.CanonicalIdMap.ContainsKey(id) ? DateTimeZoneProviders.Tzdb[id] : null;
     }
 
     /// <summary>Converts the key of a time with an offset to the key of its day in a zone. Returns any other key unchanged.</summary>
-    public static byte[] DayOf(byte[] key, TimeZoneInfo zone)
+    public static byte[] DayOf(byte[] key, DateTimeZone zone)
     {
         if (ReadUtc(key) is not { } utc)
         {
             return key;
         }
 
+        var offset = zone.GetUtcOffset(Instant.FromDateTimeUtc(DateTime.SpecifyKind(utc, DateTimeKind.Utc)));
+        var local = new DateTime(Math.Clamp(utc.Ticks + offset.Ticks, 0, DateTime.MaxValue.Ticks));
         Span<byte> day = stackalloc byte[DayLength];
-        DateOnly.FromDateTime(TimeZoneInfo.ConvertTimeFromUtc(utc, zone)).TryFormat(day, out _, "O", CultureInfo.InvariantCulture);
+        DateOnly.FromDateTime(local).TryFormat(day, out _, "O", CultureInfo.InvariantCulture);
         return ValueKey.OfString(day);
     }
 
@@ -47,7 +70,6 @@ internal static partial class ZonedTime
         return period is { From: var time } ? DateTimeOffset.FromUnixTimeMilliseconds(time).UtcDateTime : null;
     }
 
-    /// <summary>A name in the tz database, such as <c>America/Port-au-Prince</c>, or in Windows: <c>W. Europe Standard Time</c>.</summary>
-    [GeneratedRegex(@"^[A-Z][A-Za-z0-9_+. ()-]{0,63}(/[A-Z][A-Za-z0-9_+-]{0,31}){0,2}\z")]
-    private static partial Regex ZoneName();
+    [GeneratedRegex(@"^[+-](0[0-9]|1[0-4]):[0-5][0-9]\z")]
+    private static partial Regex FixedOffset();
 }

@@ -25,7 +25,7 @@ public static class SummaryDocs
             new(
                 ".zone",
                 "query",
-                "The time zone whose years, months or days group the times that have an offset: a name from the tz database. "
+                "The time zone whose years, months or days group the times that have an offset: a name from the tz database, or +05:30. "
                 + "Times without an offset are grouped by their text. Filters do not use the zone.",
                 "Europe/Berlin"),
             new("sum", "query", "Up to 8 paths of numbers to add up.", "price"),
@@ -79,7 +79,7 @@ public static class SummaryDocs
 /// <param name="Min">Up to 8 paths of numbers. The minimum of each is returned.</param>
 /// <param name="Max">Up to 8 paths of numbers. The maximum of each is returned.</param>
 /// <param name="Avg">Up to 8 paths of numbers. The average of each is returned in 'avg', and its sum in 'sum'.</param>
-/// <param name="Zone">The time zone whose years, months or days group the times: a name from the tz database.</param>
+/// <param name="Zone">The time zone whose years, months or days group the times: a name from the tz database, or +05:30.</param>
 /// <param name="Cursor">'next' of the previous page. The other fields must be the same.</param>
 /// <param name="At">A time, or the position in a Replica-At header, to read the past.</param>
 public sealed record SummaryQuery(

@@ -95,10 +95,10 @@ public sealed partial record SummaryRequest(
         var zone = ZonedTime.FindZone(name);
         if (zone is null)
         {
-            var advice = ZonedTime.FindZone("Europe/Berlin") is null
-                ? "Its machine lacks the tz database: on Linux, install tzdata; on Windows, use names such as W. Europe Standard Time."
-                : "Write a name from the tz database, with its capitals: Europe/Berlin, America/New_York, UTC. A + is written %2B.";
-            query.Refuse(".zone", $"This node knows no time zone of that name. {advice}");
+            query.Refuse(
+                ".zone",
+                "There is no time zone of that name. Write a name from the tz database, with its capitals, or an offset: "
+                + "Europe/Berlin, America/New_York, UTC, +05:30. In a URL, a + is written %2B.");
         }
         else if (groups.TrueForAll(group => group.TimeLength is null))
         {

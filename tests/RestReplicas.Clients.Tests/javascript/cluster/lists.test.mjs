@@ -84,6 +84,16 @@ test('summarize groups times by year in the given time zone', async () => {
   same(items.map(({ by, count }) => [by.at, count]), [['2026', 1], ['2027', 1]]);
 });
 
+test('summarize takes every time zone that this JavaScript engine names', async () => {
+  const sales = newCollection();
+  const at = new Date('2025-07-01T22:45Z');
+  await sales.put('a', { at });
+  for (const zone of Intl.supportedValuesOf('timeZone')) {
+    const { items } = await sales.summarize({}, { group: 'at[day]', zone });
+    same([zone, items[0].by.at], [zone, at.toLocaleDateString('sv', { timeZone: zone })]);
+  }
+});
+
 test('Eight change feeds get their changes, and in a browser at most two of them hold a connection', async () => {
   let waiting = 0;
   let mostWaiting = 0;

@@ -26,6 +26,18 @@ public class SummaryOptionTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
     [InlineData("2026-12-22", "America/New_York", "2026-12-22")]
     [InlineData("9999-12-31T23:59:59Z", "Europe/Berlin", "9999-12-31")]
     [InlineData("0001-01-01T00:00:00Z", "America/New_York", "0001-01-01")]
+    [InlineData("2026-12-22T18:30Z", "Asia/Calcutta", "2026-12-23")]
+    [InlineData("2026-12-22T18:29Z", "Asia/Calcutta", "2026-12-22")]
+    [InlineData("2026-12-22T22:00Z", "Europe/Kiev", "2026-12-23")]
+    [InlineData("2026-12-22T18:30Z", "+05:30", "2026-12-23")]
+    [InlineData("2026-12-22T02:59Z", "-03:00", "2026-12-21")]
+    [InlineData("2026-12-22T23:59Z", "Etc/Unknown", "2026-12-22")]
+    [InlineData("2026-12-22T23:00Z", "W. Europe Standard Time", "2026-12-23")]
+    [InlineData("2026-09-05T03:30Z", "America/Santiago", "2026-09-04")]
+    [InlineData("2026-09-06T03:30Z", "America/Santiago", "2026-09-05")]
+    [InlineData("2026-04-04T03:30Z", "America/Santiago", "2026-04-04")]
+    [InlineData("2026-10-28T21:30Z", "Africa/Cairo", "2026-10-29")]
+    [InlineData("2026-03-26T21:30Z", "Asia/Jerusalem", "2026-03-26")]
     [InlineData("in the course of tomorrow", "UTC", "")]
     public void Grouping_by_day_uses_the_date_in_the_requested_time_zone(string time, string zone, string day)
     {
@@ -70,7 +82,6 @@ public class SummaryOptionTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
     [Fact]
     public async Task An_aggregation_returns_averages_grouped_by_year_in_a_time_zone()
     {
-        NeedsZones();
         await Node.Put("/v1/years/a", """{"at":"2026-12-31T23:00:00.000Z","price":100}""");
         await Node.Put("/v1/years/b", """{"at":"2027-01-01T00:00:00+01:00","price":50.5}""");
         await Node.Put("/v1/years/c", """{"at":"2027-06-01"}""");
@@ -118,7 +129,8 @@ public class SummaryOptionTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
     [InlineData("group=at[day]&.zone=Europe", ".zone", "no time zone")]
     [InlineData("group=at[day]&.zone=Europe/BERLIN", ".zone", "no time zone")]
     [InlineData("group=at[day]&.zone=Europe/../UTC", ".zone", "no time zone")]
-    [InlineData("group=at[day]&.zone=%2B01:00", ".zone", "no time zone")]
+    [InlineData("group=at[day]&.zone=UTC%2B23", ".zone", "no time zone")]
+    [InlineData("group=at[day]&.zone=%2B23:00", ".zone", "no time zone")]
     [InlineData("group=at&.zone=UTC", ".zone", "at[day]")]
     [InlineData(".avg=.id", ".avg", "paths to numbers")]
     [InlineData("group=at[day]&.tz=UTC", ".tz", ".zone=")]
@@ -150,11 +162,10 @@ public class SummaryOptionTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
         Assert.True(hint is null ? found is null : found?.Contains(hint, StringComparison.Ordinal) == true, found);
     }
 
-    private static GroupPath ByDay(FieldPath path, string zone)
+    private static GroupPath ByDay(FieldPath path, string name)
     {
-        NeedsZones();
-        return new(path, TimeLength: 10) { Zone = Assert.IsType<TimeZoneInfo>(ZonedTime.FindZone(zone)) };
+        var zone = ZonedTime.FindZone(name);
+        Assert.NotNull(zone);
+        return new(path, TimeLength: 10) { Zone = zone };
     }
-
-    private static void NeedsZones() => Assert.SkipUnless(File.Exists("/usr/share/zoneinfo/Europe/Berlin"), "tzdata is not installed.");
 }
