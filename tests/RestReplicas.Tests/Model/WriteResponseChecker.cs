@@ -32,7 +32,7 @@ internal sealed class WriteResponseChecker(TestResponse answer, Decided decided,
     {
         answer.IsProblem(refused.Status, refused.Type);
         Assert.Equal((decided.Position, refused.Current), (answer.Field("position"), answer.Field("current")));
-        Assert.Equal(refused.IsTaken, answer.Field("detail") == "There is already a document with this id.");
+        Assert.Equal(refused.IsTaken, answer.Field("detail")!.StartsWith("There is already a document", StringComparison.Ordinal));
         Assert.Equal(isBatch || refused.Type == "patch-conflict", answer.Field("operation") is not null);
         var number = isBatch ? answer.Json.GetProperty("operation").GetInt32() : 0;
         if (refused.Clashes.Count > 0)

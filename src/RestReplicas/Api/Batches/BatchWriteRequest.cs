@@ -35,8 +35,36 @@ public sealed record BatchWriteRequest(Batch Batch, WriteConditions Conditions) 
     {
         var refused = Batch.Operations[change];
         var within = problem.Operation is { } operation && refused.Patch is Patch.Operations ? $"/patch/{operation}" : "";
-        return Problems.For(refused.Change.Condition, problem) with { Operation = change, Path = $"/operations/{change}{within}" };
+        return problem with { Detail = Explain(refused, problem), Operation = change, Path = $"/operations/{change}{within}" };
     }
+
+    /// <summary>Replaces the advice about methods and headers, which an operation does not have.</summary>
+    private static string Explain(BatchOperation refused, Problem problem)
+    {
+        if (problem.Status is not (StatusCodes.Status404NotFound or StatusCodes.Status412PreconditionFailed))
+        {
+            return problem.Detail;
+        }
+
+        var (collection, id) = refused.Name;
+        if (problem.Current?.Version is not { } version)
+        {
+            return $"There is no document {collection}/{id}, so the batch was not applied. {AdviceIfMissing(refused)}";
+        }
+
+        return refused.Change.Condition is Condition.Absent
+            ? $"There is already a document {collection}/{id}, so the batch was not applied."
+            : $"The document {collection}/{id} has changed, so the batch was not applied. It is at version {version}: "
+                + "read it again, apply your change to that version, and send that version as 'ifMatch'.";
+    }
+
+    private static string AdviceIfMissing(BatchOperation refused) => refused switch
+    {
+        { Change: Change.Delete } => "There is nothing to delete: send the batch without this operation.",
+        { Change: Change.Check } => "The check requires that document.",
+        { Patch: not null } => "Create the document with a 'put', or send the batch without this patch.",
+        _ => "To create the document, leave 'ifMatch' out.",
+    };
 
     private BatchResultBody Result(BatchOperation operation, int number, WriteAnswer result)
     {

@@ -65,7 +65,8 @@ public class BatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
             """)).IsProblem(status, type);
 
         Assert.Equal(("1", path, target), (problem.Field("operation"), problem.Field("path"), problem.Field("target")));
-        Assert.Equal(failing.Contains("ifNoneMatch", StringComparison.Ordinal), problem.Field("detail") == Problems.AlreadyThere);
+        var isTaken = problem.Field("detail")!.StartsWith("There is already a document", StringComparison.Ordinal);
+        Assert.Equal(failing.Contains("ifNoneMatch", StringComparison.Ordinal), isTaken);
         Assert.NotNull(problem.Field("position"));
         (await Node.Get("/v1/none/first")).Is(404);
         Assert.Equal("""{"n":1}""", (await Node.Get("/v1/none/there")).Text);
