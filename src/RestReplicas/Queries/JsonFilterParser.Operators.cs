@@ -47,7 +47,7 @@ internal sealed partial class JsonFilterParser
         return name switch
         {
             "$eq" => Equal(path, [value]),
-            "$ne" => Negated(() => ReadExcluded(path, value)),
+            "$ne" => Negated(() => Equal(path, [value])),
             "$in" => Equal(path, ReadList(name, value)),
             "$nin" => Negated(() => Equal(path, ReadList(name, value))),
             "$gt" or "$gte" or "$lt" or "$lte" => Compare(path, name, value),
@@ -79,6 +79,11 @@ internal sealed partial class JsonFilterParser
     /// <summary>Matches any of the values.</summary>
     private Filter Equal(FieldPath path, List<int> values)
     {
+        if (_isNegated && values is [var only] && tree.TypeOf(only) == JsonTypes.Array && tree.CountOf(only) > 0)
+        {
+            NoteCatchall("This excludes only that whole array. To exclude each of its values, use $nin with that array.");
+        }
+
         var containers = path.IsMetadata ? [] : values.FindAll(tree.IsContainer);
         var scalars = OfAny(path, new ValueTest.InRanges([.. values.Except(containers).SelectMany(value => RangesOf(path, value))]));
         if (containers is [])
@@ -94,16 +99,6 @@ internal sealed partial class JsonFilterParser
             [.. containers.Select(container => tree.After(container) - container)]);
         var whole = (Filter.Field)scalars with { Test = test };
         return containers.Count == values.Count ? whole : Filter.Any([scalars, whole]);
-    }
-
-    private Filter ReadExcluded(FieldPath path, int value)
-    {
-        if (_isNegated && tree.TypeOf(value) == JsonTypes.Array && tree.CountOf(value) > 0)
-        {
-            NoteCatchall("$ne with an array excludes only that whole array. To exclude several values, use $nin.");
-        }
-
-        return Equal(path, [value]);
     }
 
     private List<KeyRange> RangesOf(FieldPath path, int scalar) => tree.TypeOf(scalar) switch

@@ -184,8 +184,7 @@ function testWith(operator, text) {
 }
 
 /**
- * In a list, a node refuses an object that looks like operators. So each of these is compared by itself. So is the
- * array in `noneOf([values])`, which a node then recognises as a likely mistake.
+ * In a list, a node refuses an object that looks like operators. So each of these is compared by itself.
  * @param {string[]} texts
  * @param {string} listOperator
  * @param {string} singleOperator
@@ -193,10 +192,6 @@ function testWith(operator, text) {
  * @returns {ValueTest}
  */
 function listTest(texts, listOperator, singleOperator, logic) {
-  if (texts.length === 1 && texts[0].startsWith('[')) {
-    return testWith(singleOperator, texts[0]);
-  }
-
   const mayLookLikeOperators = (/** @type {string} */ text) => text.startsWith('{') && text.includes('"$');
   const listed = texts.filter(text => !mayLookLikeOperators(text));
   const singles = texts.filter(mayLookLikeOperators).map(text => testWith(singleOperator, text));

@@ -64,6 +64,7 @@ test('An empty search selects all documents in a read, and needs a confirmation 
   const bookings = await tenBookings();
   const filters = [
     { n: like('') }, { n: and() }, { n: noneOf([]) }, { n: noneOf([[1, 3]]) }, and(), not(or()), { nn: ne(1) },
+    not({ n: [1, 3] }),
     { nn: not(1) },
   ];
   for (const [number, filter] of filters.entries()) {
