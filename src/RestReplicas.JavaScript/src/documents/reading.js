@@ -18,6 +18,7 @@ import { saysUnknownRoute } from '../shared/errors.js';
 export async function readDocument(connection, collectionPath, id, { options, readsFromLeader }) {
   const path = documentPath(collectionPath, id);
   const reply = await connection.send({ method: 'GET', path, options, readsFromLeader, accepts: isNotFound });
+  connection.reportHint({ hint: reply.header('replica-hint') });
   const document = documentOfReply(idOfResult(id), reply);
   const isComplete = document ? reply.header('replica-expires') !== undefined : reply.problem.type === 'not-found';
   if (isComplete) {

@@ -29,7 +29,7 @@ public static class SchemaDocs
             .. DocumentDocs.Get.Answers.Select(answer =>
                 answer.Status == StatusCodes.Status200OK ? answer with { Description = "The schema.", Example = Schema } : answer),
         ],
-        Headers = [.. DocumentDocs.Get.Headers.Where(header => header.Name != AtHeader.Name)],
+        Headers = [.. DocumentDocs.Get.Headers.Where(header => header.Name is not (ReplicaHeaders.At or ReplicaHeaders.Hint))],
         Problems = [.. DocumentDocs.Get.Problems.Where(problem => problem != Missing).Except(PastProblems), NoSchema],
     };
 

@@ -85,7 +85,15 @@ public static class DocumentDocs
             new(200, "The document.", Document, null, [ReadETag, LastModified, UpdatedByHeader, .. ExpiresHeaders, ContentEncodingHeader]),
             new(304, "The document has not changed.", null, null, [ReadETag, LastModified, UpdatedByHeader, .. ExpiresHeaders]),
         ],
-        Headers = [Vary with { On = [200, 304, 400, 406, 412] }, AtHeader with { On = [200, 304, 404, 406, 412] }],
+        Headers =
+        [
+            Vary with { On = [200, 304, 400, 406, 412] },
+            AtHeader with { On = [200, 304, 404, 406, 412] },
+            new(ReplicaHeaders.Hint, "Why the result may be unexpected. It is for people.", DocumentReadHandler.PositionHint)
+            {
+                On = [200, 304, 404, 406, 412],
+            },
+        ],
         Problems =
         [
             .. ReadProblems, .. PastProblems, Missing, Problems.NoCoding(), Problems.PreconditionFailed(Sample),

@@ -21,6 +21,10 @@ public sealed class DocumentReadHandler(
     ReadOptions options,
     DocumentOptions limits)
 {
+    internal const string PositionHint =
+        "A position in .at means the state before that write, so a document's version does not select that version. "
+        + "To read a version, list the document's _versions.";
+
     public Task<IResult> Get(string collection, string id, HttpContext context)
     {
         // Step 2 of "The life of a read" (docs/development.md): what the client requires of the state.
@@ -52,10 +56,7 @@ public sealed class DocumentReadHandler(
 
             var (seen, moment, then) = reader.Get(collection, id, at, context.RequestAborted);
             context.Response.Headers[ReplicaHeaders.At] = moment.Before.ToString();
-            var answer = then is null
-                ? Problems.NotFound("The collection had no document with that id at that time.")
-                : Answer(then, context);
-            return (seen, answer);
+            return (seen, AnswerAt(at, then, context));
         }
     }
 
@@ -106,6 +107,24 @@ public sealed class DocumentReadHandler(
 
     private static Ok<CollectionsBody> Answer(IEnumerable<CollectionCount> collections, HttpContext context) =>
         TypedResults.Ok(new CollectionsBody([.. collections.Where(c => ApiKey.Of(context)?.Includes(c.Name) != false)]));
+
+    /// <summary>Adds a hint if the position may be a version of the document, because both look the same.</summary>
+    private IResult AnswerAt(PastBound at, StoredDocument? document, HttpContext context)
+    {
+        var mayBeVersion = at.Position is { } position && (document is null || document.End?.Index <= position.Index);
+        if (mayBeVersion)
+        {
+            context.Response.Headers[ReplicaHeaders.Hint] = PositionHint;
+        }
+
+        if (document is not null)
+        {
+            return Answer(document, context);
+        }
+
+        const string Missing = "The collection had no document with that id at that time.";
+        return Problems.NotFound(mayBeVersion ? $"{Missing} {PositionHint}" : Missing);
+    }
 
     internal IResult Answer(StoredDocument? document, HttpContext context)
     {

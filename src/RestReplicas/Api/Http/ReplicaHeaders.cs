@@ -32,7 +32,11 @@ public sealed class ReplicaHeaders(Node node, SessionCookie? session, HttpContex
     /// <summary>The author of a document's version, percent-encoded.</summary>
     public const string UpdatedBy = "Replica-Updated-By";
 
-    public static readonly IReadOnlyList<string> All = [NodeName, Role, Position, Staleness, Leader, Acks, Expires, At, Until, UpdatedBy];
+    /// <summary>The hint of a response whose body is a document.</summary>
+    public const string Hint = "Replica-Hint";
+
+    public static readonly IReadOnlyList<string> All =
+        [NodeName, Role, Position, Staleness, Leader, Acks, Expires, At, Until, UpdatedBy, Hint];
 
     private Position? _position;
     private string? _acks;

@@ -171,8 +171,8 @@ internal static class SharedDocs
     public static readonly ParameterDocs At = new(
         ".at",
         "query",
-        "Reads the past: the last stored moment before a time (UTC, or with an offset), or the moment of a Replica-At header. "
-        + "A moment is stored every ten seconds, and before each change of many documents.",
+        "Reads the history: the last stored state before a time (UTC, or with an offset), or before the position in a Replica-At header. "
+        + "A document's version is a position too, so it selects the state before that version was written.",
         "2026-12-22T18:27");
 
     public static readonly HeaderDocs UntilHeader = new(
