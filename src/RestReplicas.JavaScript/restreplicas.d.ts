@@ -12,7 +12,7 @@ export interface ReplicaStoreOptions {
   fetch?: typeof globalThis.fetch;
   /** The user for whom this store writes, unless a call names another one. */
   actor?: string;
-  /** Gets the hints of nodes, such as "no document has a member 'auther'". They are texts for people, and may change. Its errors are only logged. */
+  /** Gets the hints of nodes, such as "no document has a field 'auther'". They are for people, and may change. Its errors are only logged. */
   onHint?: (hint: string) => void;
 }
 
@@ -25,13 +25,13 @@ export interface CallOptions {
 
 /** How fresh the data must be. By default it includes everything that this store has written or read, on any node. */
 export interface ReadOptions extends CallOptions {
-  /** 'local': the data of the node that answers; 'linearizable': includes every write that was acknowledged before the read began. */
+  /** 'local': the data of the node that responds; 'linearizable': includes every write that was acknowledged before the read began. */
   consistency?: 'local' | 'linearizable';
   /** Includes every write that was acknowledged at least this many milliseconds before the read began. */
   maxStaleness?: number;
   /** Includes the write that made this version, and all earlier ones. Use it to read another program's writes. */
   minPosition?: string;
-  /** Reads the past: the documents as they were at the last stored moment before this time. */
+  /** Reads the history: the documents as they were in the last stored state before this time. */
   '.at'?: string | Date;
 }
 
@@ -78,7 +78,7 @@ export interface SummaryOptions extends ReadOptions {
 }
 
 export interface SelectionOptions extends ChangeOptions {
-  /** Confirms a filter that selects all documents because none has its member. Without filters, patchWhere and deleteWhere need it. */
+  /** Confirms a filter that selects all documents because none has its field. Without filters, patchWhere and deleteWhere need it. */
   all?: boolean;
 }
 
@@ -194,7 +194,7 @@ export interface Summary {
   hint?: string;
 }
 
-/** Documents with the same values. All members but count are by path. min, max and avg lack a path without any number. */
+/** Documents with the same values. All fields but count are by path. min, max and avg lack a path without any number. */
 export interface Group {
   by: Record<string, string | number | boolean | null>;
   count: number;
@@ -247,7 +247,7 @@ export interface IndexDefinition {
   ignoreCase?: boolean;
   /** With unique: only the documents that match these filters hold a value. */
   where?: Query;
-  /** In place of where, from level 6 on: a filter as in where(), such as { deletedAt: isNull() }. */
+  /** In place of where: a filter as in where(), such as { deletedAt: isNull() }. */
   filter?: Filter<any>;
 }
 
@@ -257,7 +257,7 @@ export interface Index {
   path: string;
   paths: string[];
   version: string;
-  /** 'building': the node that answered does not use it yet; 'checking' and 'failed' are states of unique indexes. */
+  /** 'building': the node that responded does not use it yet; 'checking' and 'failed' are states of unique indexes. */
   state: 'building' | 'ready' | 'checking' | 'failed';
   /** From 0 to 1. */
   progress: number;
@@ -280,7 +280,7 @@ export interface Lease {
    * ReplicaBatch.fence is a guarantee.
    */
   readonly signal: AbortSignal;
-  /** Lets the next instance have the lease. If it is lost already, or the cluster does not answer within the ttl, that is no error. */
+  /** Lets the next instance have the lease. If it is lost already, or the cluster does not respond within the ttl, that is no error. */
   release(): Promise<void>;
 }
 
@@ -309,7 +309,7 @@ export type FilterValue = string | number | bigint | boolean | null | Date;
 
 /**
  * Filters and a sort, as an object or as they stand in the URL: { 'pages[gte]': 100, sort: '-pages' }, 'pages[gte]=100&sort=-pages'.
- * An array means any of its values with [in], and all of them with [ne], [like] and [contains]. A text in double quotes is read as JSON.
+ * An array means any of its values with [in], and all of them with [ne], [like] and [contains]. A string in double quotes is read as JSON.
  *
  * In list, page and summarize, a filter that is undefined is left out: { owner: undefined } selects the documents of
  * all owners. So is an empty array or string for [like]. Calls that change documents throw a TypeError for these.
@@ -319,14 +319,14 @@ export type Query = string | URLSearchParams | Record<string, FilterValue | read
 /** A Query, also one whose type is an interface. */
 export type QueryOf<Q> = Query | (Q & { [Name in keyof Q]: FilterValue | readonly FilterValue[] | undefined });
 
-/** What to add to the members of a document, by their paths: { views: 1, 'stock.lamps': -2 }. A missing member counts as 0. */
+/** What to add to the fields of a document, by their paths: { views: 1, 'stock.lamps': -2 }. A missing field counts as 0. */
 export type Amounts = Record<string, number>;
 
-/** The cluster refused a request, or did not answer in time. */
+/** The cluster refused a request, or did not respond in time. */
 export class ReplicaStoreError extends Error {
   /** 'notApplied': the write was not applied, and will not be; 'unknown': it may have been, or may still be. */
   readonly outcome: 'notApplied' | 'unknown';
-  /** The status of the answer, such as 412; undefined if there was none in time. */
+  /** The status of the response, such as 412; undefined if there was none in time. */
   readonly statusCode?: number;
   /** The problem's type, as listed in docs/problem-types.md: 'precondition-failed'. isProblem() checks the spelling. */
   readonly problem?: string;
@@ -348,7 +348,7 @@ export class ReplicaStoreError extends Error {
   readonly holder?: string;
   /** With 'not-unique' from putIndex: stored documents that break the index, which then enforces nothing. */
   readonly ids?: string[];
-  /** With 'schema-violation': up to ten places in the document, such as '#/nights/0', and what is wrong there. */
+  /** With 'schema-violation': up to ten locations in the document, such as '#/nights/0', and what is wrong there. */
   readonly errors?: { pointer: string; detail: string }[];
   /** The name of the lease that was lost, or not acquired. */
   readonly lease?: string;
@@ -392,8 +392,8 @@ export class ReplicaStore {
   /** Returns the cluster's current position. To copy documents and then follow their changes, get it before you read the first document. */
   getPosition(options?: CallOptions): Promise<string>;
   /**
-   * Like the global fetch, for every other route: '/v1/books?author=Snorri'. Any node may answer, and writes have an Idempotency-Key. Returns
-   * refusals as responses, and throws a ReplicaStoreError if no node answers in time.
+   * Like the global fetch, for every other route: '/v1/books?author=Snorri'. Any node may respond, and writes have an Idempotency-Key. Returns
+   * refusals as responses, and throws a ReplicaStoreError if no node responds in time.
    */
   fetch(path: string, options?: FetchOptions): Promise<Response>;
   /** Like fetch, but returns the JSON of the response, and throws a ReplicaStoreError for a refusal. */
@@ -665,7 +665,7 @@ export function isNull(): Presence;
 export function exists(): Presence;
 export function hasType(type: 'string' | 'number' | 'boolean' | 'null' | 'array' | 'object'): Presence;
 
-/** Contains the text, whatever its case and accents. An empty text is no condition. */
+/** Contains the text, whatever its case and accents. An empty string is no condition. */
 export function like(text: string): TextTest;
 export function startsWith(prefix: string): TextTest;
 /** Equal but for the case of A to Z, as a unique index with ignoreCase takes it. */
@@ -755,7 +755,7 @@ export interface IndexOf<T> extends Pick<IndexDefinition, 'unique' | 'ignoreCase
   paths?: readonly IndexPath<T>[];
   /** With unique: only the documents that match these filters hold a value. */
   where?: UrlFilters<T>;
-  /** In place of where, from level 6 on: a filter as in where(), such as { deletedAt: isNull() }. */
+  /** In place of where: a filter as in where(), such as { deletedAt: isNull() }. */
   filter?: Filter<T>;
 }
 

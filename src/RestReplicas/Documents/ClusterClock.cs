@@ -94,7 +94,7 @@ public sealed class ClusterClock(Node node, DocumentReader reader, DocumentWrite
         }
         catch (HistoryGoneException)
         {
-            return "no moment is stored";
+            return "no point in time is stored";
         }
     }
 

@@ -65,6 +65,6 @@ public sealed class HistoryMonitor(Node node, DocumentReader reader, ClusterCloc
         node.Warnings.Set(
             "history",
             $"The history of {names} was cut to less than a day on this node, so earlier mistakes cannot be undone here. "
-            + "Give it more room: set a larger History:Bytes, or free space on the nodes' disks.");
+            + "Give it more disk space: set a larger History:Bytes, or free space on the nodes' disks.");
     }
 }

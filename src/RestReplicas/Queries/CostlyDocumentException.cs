@@ -13,6 +13,6 @@ public sealed class CostlyDocumentException(string parameter, string message) : 
 
     public static CostlyDocumentException OfRows(string id) => new(
         "group",
-        $"The array of the document '{id}' has more elements or different values than a page of sums can take. "
+        $"The array of the document '{id}' has more elements or different values than a page of an aggregation can take. "
         + $"Name fewer paths, or leave that document out: .id[ne]={id}.");
 }

@@ -102,7 +102,7 @@ public sealed partial class FieldPath : IEquatable<FieldPath>
             return null;
         }
 
-        error = "[folded] follows the path of a single text in the document: name[folded].";
+        error = "[folded] follows the path of a single string in the document: name[folded].";
         return path.IsEach || path.IsMetadata ? null : new(path.Names, arrayAt: null, isFolded: true);
     }
 

@@ -124,7 +124,7 @@ internal sealed partial class JsonFilterParser
         Require(!isNull && !tree.IsContainer(value), $"{name} takes a number, a string, true or false.");
         if (name is "$gt" or "$gte" && tree.TextOf(value).IsEmpty && !_isNegated)
         {
-            NoteCatchall($"{name} with an empty string matches every text.");
+            NoteCatchall($"{name} with an empty string matches every string.");
         }
 
         return OfAny(path, new ValueTest.InRanges([RangesOf(path, value)[0].Beside(name[1..])], isComparison: !path.IsMetadata));
@@ -202,7 +202,8 @@ internal sealed partial class JsonFilterParser
 
     private ReadOnlySpan<byte> ReadText(FieldPath path, string name, int value)
     {
-        Require(path != FieldPath.Version && path != FieldPath.UpdatedAt, $"'{path}' is not a text: compare it with $eq, $in, $gt or $lt.");
+        Require(
+            path != FieldPath.Version && path != FieldPath.UpdatedAt, $"'{path}' is not a string: compare it with $eq, $in, $gt or $lt.");
         Require(tree.TypeOf(value) == JsonTypes.String, $"{name} takes a string.");
         return tree.TextOf(value);
     }
@@ -210,7 +211,7 @@ internal sealed partial class JsonFilterParser
     private ValueTest.Resembles ReadLike(FieldPath path, int value)
     {
         var part = FoldedText.Of(ReadText(path, "$like", value));
-        Require(part.Length > 0, "$like takes a part of a text, which is not empty.");
+        Require(part.Length > 0, "$like takes a part of a string, which is not empty.");
         return new(part);
     }
 
@@ -222,7 +223,7 @@ internal sealed partial class JsonFilterParser
         var prefix = ReadText(path, "$prefix", value);
         if (prefix.IsEmpty && !_isNegated)
         {
-            NoteCatchall("An empty $prefix matches every text.");
+            NoteCatchall("An empty $prefix matches every string.");
         }
 
         return new([KeyRange.WithPrefix(ValueKey.OfString(prefix))]);
@@ -235,7 +236,7 @@ internal sealed partial class JsonFilterParser
         _patternBytes += pattern.Bytes;
         if (!_isNegated && MatchesAnyText(pattern))
         {
-            NoteCatchall("This pattern matches any text, as an empty pattern does.");
+            NoteCatchall("This pattern matches any string, as an empty pattern does.");
         }
 
         return new(pattern);

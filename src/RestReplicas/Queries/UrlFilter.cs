@@ -92,7 +92,7 @@ public static class UrlFilter
     /// <param name="key">The key of the value as a text.</param>
     private static ValueTest? ParseTextTest(FieldPath path, string relation, byte[] key, string value, out string error)
     {
-        error = "'like' takes a part of a text.";
+        error = "'like' takes a part of a string.";
         return relation switch
         {
             "[prefix]" => new ValueTest.InRanges([KeyRange.WithPrefix(key)]),
@@ -109,7 +109,7 @@ public static class UrlFilter
     {
         error = path.Equals(FieldPath.UpdatedAt)
             ? TimePeriod.Rule
-            : "'.version' is not a text: compare it with eq, in, gt, gte, lt or lte.";
+            : "'.version' is not a string: compare it with eq, in, gt, gte, lt or lte.";
         return !path.Equals(FieldPath.UpdatedAt) && !path.Equals(FieldPath.Version);
     }
 

@@ -139,7 +139,7 @@ public class FilterTests
     [InlineData(".updatedAt[prefix]=2026", ".updatedAt")]
     [InlineData(".updatedAt=2026-13", ".updatedAt")]
     [InlineData(".version=48213", "7.48213")]
-    [InlineData(".version[contains]=7", "not a text")]
+    [InlineData(".version[contains]=7", "not a string")]
     [InlineData(".created=2026", ".updatedAt")]
     [InlineData("[a]=1", "dots")]
     [InlineData("[a,b,]=1", "dots")]

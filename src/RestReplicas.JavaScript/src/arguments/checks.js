@@ -48,7 +48,7 @@ export function orNull(check) {
  */
 export function checkText(value, subject) {
   if (typeof value !== 'string' || value === '') {
-    throw invalid(subject, value, 'Pass a text that is not empty.');
+    throw invalid(subject, value, 'Pass a string that is not empty.');
   }
 
   return wellFormed(value, subject);
@@ -79,7 +79,7 @@ export function checkMoment(value, subject) {
   }
 
   if (typeof moment !== 'string' || moment === '') {
-    throw invalid(subject, value, "Pass a Date, or a text such as '2026-12-22T18:27Z'.");
+    throw invalid(subject, value, "Pass a Date, or a string such as '2026-12-22T18:27Z'.");
   }
 
   return wellFormed(moment, subject);
@@ -125,7 +125,7 @@ export function checkCount(value, subject) {
 export function checkIdempotencyKey(value, subject) {
   const key = Number.isSafeInteger(value) || typeof value === 'bigint' ? String(value) : value;
   if (typeof key !== 'string' || !/^[!-~]{1,255}$/.test(key)) {
-    throw invalid(subject, value, 'Pass 1 to 255 visible ASCII characters; encodeURIComponent converts other texts.');
+    throw invalid(subject, value, 'Pass 1 to 255 visible ASCII characters; encodeURIComponent converts other strings.');
   }
 
   return key;
@@ -141,7 +141,7 @@ export function checkApiKey(value) {
   }
 
   if (typeof value !== 'string') {
-    throw new TypeError('The apiKey is not a text. If it comes from a file, read the file as UTF-8.');
+    throw new TypeError('The apiKey is not a string. If it comes from a file, read the file as UTF-8.');
   }
 
   const key = value.trim(); // files end with a line break
@@ -161,7 +161,7 @@ export function checkActor(value, subject) {
 export function checkSignal(value, subject) {
   const { aborted, addEventListener } = Object(value); // no instanceof: frames and test runners have their own class
   if (typeof aborted !== 'boolean' || typeof addEventListener !== 'function') {
-    throw invalid(subject, value, 'Pass an AbortSignal, such as the member signal of an AbortController.');
+    throw invalid(subject, value, 'Pass an AbortSignal, such as the signal of an AbortController.');
   }
 
   return value;
@@ -195,7 +195,7 @@ export function checkHeaders(value, subject) {
   for (const [name, given] of isRecord(value) ? Object.entries(value) : value) {
     const text = Number.isFinite(given) ? String(given).trim() : given;
     if (typeof text !== 'string' || /[^\t -~]/.test(text.trim())) {
-      throw new TypeError(`The value of the header '${String(name)}' is not a text of visible ASCII characters.`);
+      throw new TypeError(`The value of the header '${String(name)}' is not a string of visible ASCII characters.`);
     }
 
     headers.append(name, text);
@@ -219,7 +219,7 @@ export function checkBody(value, subject) {
   }
 
   if (!(value instanceof Blob)) {
-    throw invalid(subject, value, 'Pass a text, as from JSON.stringify, or bytes.');
+    throw invalid(subject, value, 'Pass a string, as from JSON.stringify, or bytes.');
   }
 
   return value;

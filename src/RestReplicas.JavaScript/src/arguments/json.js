@@ -71,8 +71,8 @@ export function jsonCopy(value, subject, { keepsInfinity = false } = {}) {
       throw invalid(subject, part, 'JSON cannot store that: use a plain object.');
     }
 
-    const advice = 'JSON cannot store that: use a finite number, a text, null, an array or a plain object.';
-    throw invalid(`${subject}'s member '${path.join('.')}'`, part, advice);
+    const advice = 'JSON cannot store that: use a finite number, a string, null, an array or a plain object.';
+    throw invalid(`${subject}'s field '${path.join('.')}'`, part, advice);
   }
 
   /** @param {Record<string, unknown>} record */

@@ -11,7 +11,7 @@ const ROUTE_NAMES = [/^(\.{0,2}|_[a-z]*)$/, /^_(changes|indexes)$/i];
 export function nameText(name, subject) {
   const text = textOfName(name);
   if (text === undefined) {
-    throw invalid(subject, name, 'Pass a text, or a number of up to 15 digits.');
+    throw invalid(subject, name, 'Pass a string, or a number of up to 15 digits.');
   }
 
   if (ROUTE_NAMES.some(pattern => pattern.test(text))) {

@@ -37,7 +37,7 @@ function queryParameters(query, prepare) {
   }
 
   if (!isRecord(query) || hasSymbolKeys(query)) {
-    throw invalid('The query', query, "Pass an object such as { 'pages[gte]': 100 }, a text, or URLSearchParams.");
+    throw invalid('The query', query, "Pass an object such as { 'pages[gte]': 100 }, a string, or URLSearchParams.");
   }
 
   return Object.entries(query).flatMap(([name, given]) => {
@@ -186,15 +186,15 @@ function filterValue(name, operator, given) {
   }
 
   if (isRecord(value)) {
-    throw invalid(subject, value, `Operators and members belong to the name: '${name}[gte]', '${name}.city'.`);
+    throw invalid(subject, value, `Operators and fields belong to the name: '${name}[gte]', '${name}.city'.`);
   }
 
   if (typeof value !== 'string') {
-    throw invalid(subject, value, 'Pass a text, a finite number, true, false, null or a Date.');
+    throw invalid(subject, value, 'Pass a string, a finite number, true, false, null or a Date.');
   }
 
   if (value === '' && !['eq', 'ne', 'in', 'gt'].includes(operator)) {
-    throw invalid(subject, value, `An empty text is no bound for '${operator}': leave the filter out.`);
+    throw invalid(subject, value, `An empty string is no bound for '${operator}': leave the filter out.`);
   }
 
   wellFormed(value, subject);

@@ -84,7 +84,7 @@ export function afterToJson(value, name = '') {
  */
 export function wellFormed(text, subject) {
   if (/\p{Surrogate}/u.test(text)) {
-    throw invalid(subject, text, 'It contains half of a surrogate pair: cut texts between whole characters.');
+    throw invalid(subject, text, 'It contains half of a surrogate pair: cut strings between whole characters.');
   }
 
   return text;

@@ -212,7 +212,7 @@ export class Call {
     const { problem } = reply;
     const detail = this.#request.explain?.(reply.status, problem)
       ?? problem.detail
-      ?? `${this.title} was answered ${reply.status}, but not by a node of RestReplicas.`;
+      ?? `${this.title} got the status ${reply.status}, but not from a node of RestReplicas.`;
     throw this.#error(this.#isInDoubt ? `${detail} An earlier attempt may have happened.` : detail, {
       statusCode: reply.status,
       problem: problem.type,

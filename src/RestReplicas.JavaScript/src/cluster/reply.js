@@ -74,7 +74,7 @@ export class Reply {
     const value = this.#parse();
     if (value === undefined) {
       const { title, isWrite } = this.#call;
-      const message = `${title} was answered ${this.status} without JSON. Check that the address leads to a node.`;
+      const message = `${title} got the status ${this.status} without JSON. Check that the address leads to a node.`;
       throw new ReplicaStoreError(message, { statusCode: this.status, outcome: isWrite ? 'unknown' : 'notApplied' });
     }
 

@@ -41,7 +41,7 @@ export function isRedirect(reply) {
  */
 export function setbackOfReply(reply) {
   if (isRedirect(reply)) {
-    const reason = `says that the leader is at ${reply.header('location')}, which does not answer`;
+    const reason = `says that the leader is at ${reply.header('location')}, which does not respond`;
     return { reason, rest: 0, mayHaveWritten: false };
   }
 
@@ -49,7 +49,7 @@ export function setbackOfReply(reply) {
   const explanation = String(detail ?? 'it is no node of RestReplicas, or a proxy in front of one').replace(/\.$/, '');
   const retryAfter = status === 429 ? 1_000 * Number(reply.header('retry-after')) || 0 : 0;
   return {
-    reason: `answers ${status}: ${explanation}`,
+    reason: `responds with ${status}: ${explanation}`,
     rest: Math.max(FAILOVER_TIME, Math.min(retryAfter, MAX_REST)),
     mayHaveWritten: outcome === undefined ? [500, 502, 504].includes(status) : outcome !== 'none',
     isCrash: status === 500,
@@ -65,7 +65,8 @@ export function setbackOfReply(reply) {
 export function setbackOfFailure(failure, nodeTimeout) {
   const { error, isSilent } = failure;
   if (isSilent) {
-    return { reason: 'did not answer in time', rest: nodeTimeout, mayHaveWritten: true, isSilence: true, cause: error };
+    const reason = 'did not respond in time';
+    return { reason, rest: nodeTimeout, mayHaveWritten: true, isSilence: true, cause: error };
   }
 
   return {

@@ -36,7 +36,7 @@ export function indexDefinition(given) {
   const { path, paths, unique, ignoreCase, where, filter } = given;
   const unknown = Object.keys(given).find(name => !INDEX_MEMBERS.includes(name));
   if (unknown !== undefined) {
-    throw new TypeError(`'${unknown}' is not a member of an index. It takes: ${INDEX_MEMBERS.join(', ')}.`);
+    throw new TypeError(`'${unknown}' is not a field of an index. It takes: ${INDEX_MEMBERS.join(', ')}.`);
   }
 
   if (path !== undefined && paths !== undefined) {

@@ -61,7 +61,7 @@ function checkReplacement(stored, draft, returned) {
   const unchanged = names.filter(name => haveEqualMember(stored, draft, name));
   if (unchanged.length > 0 && unchanged.every(isDropped)) {
     throw new TypeError(
-      `The function of update has changed its argument, and returned none of its other members. ${EDIT_ADVICE}`);
+      `The function of update has changed its argument, and returned none of its other fields. ${EDIT_ADVICE}`);
   }
 }
 
@@ -113,7 +113,7 @@ function checkNotRounded(part, stored, storedText) {
   if (/^-?\d{16,}$/.test(digits) && !storedText.includes(digits) && JSON.stringify(stored).includes(digits)) {
     throw new TypeError(
       `JavaScript has rounded a number of the document to ${digits}, which this change would write. `
-      + 'Use patch() for it, with a text.');
+      + 'Use patch() for it, with JSON text.');
   }
 
   return part;

@@ -50,7 +50,7 @@ export async function patchAndRead(connection, path, patch, options) {
 /** @param {string} path as in a filter */
 function pointerOfPath(path) {
   if (!MEMBER_PATH.test(path)) {
-    throw invalid('The path of an amount', path, "Separate the names of members with dots: 'stock.lamps'.");
+    throw invalid('The path of an amount', path, "Separate the names of fields with dots: 'stock.lamps'.");
   }
 
   const names = path.match(/(?:[^.\\]|\\.)+/gs) ?? [];

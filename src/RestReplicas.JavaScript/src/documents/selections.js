@@ -33,7 +33,7 @@ export function selectionParameters(method, query, options) {
   const filters = changeQuery(query);
   const misplaced = SELECTION_PARAMETERS.find(name => valueOf(filters, name) !== undefined);
   if (misplaced) {
-    throw new TypeError(`'${misplaced}' is an option. To filter by a member of that name, write '${misplaced}[eq]'.`);
+    throw new TypeError(`'${misplaced}' is an option. To filter by a field of that name, write '${misplaced}[eq]'.`);
   }
 
   if (valueOf(filters, 'limit') !== undefined) {
@@ -66,7 +66,7 @@ export function restoreParameters(at, query, options) {
   if (misplaced) {
     throw new TypeError(
       `'${misplaced}' is an option: restore(at, {}, { ${misplaced}: … }). `
-      + `To filter by a member of that name, write '${misplaced}[eq]'.`);
+      + `To filter by a field of that name, write '${misplaced}[eq]'.`);
   }
 
   return withParameters(withConfirmation(filters, options), {

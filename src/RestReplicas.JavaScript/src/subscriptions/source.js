@@ -44,7 +44,7 @@ export class SubscriptionSource {
     const options = { signal: this.#signal, consistency: 'linearizable' };
     const reply = await this.#connection.send({ method: 'GET', path, options, wait: PAGE_WORK });
     if (reply.position === undefined) {
-      throw new Error(`GET ${this.#path} was answered without the header Replica-Position. Let the proxy pass it on.`);
+      throw new Error(`The response to GET ${this.#path} lacks the header Replica-Position. Let the proxy pass it on.`);
     }
 
     return { ...reply.json(), position: reply.position };

@@ -16,7 +16,7 @@ public static class BatchDocs
         "Change several documents atomically",
         "Runs operations on any collections: put, post, patch (an object is a merge patch, an array a JSON Patch), delete, and check, "
         + "which changes nothing. 'ifMatch' is a version, or * for any; put and check also take 'ifNoneMatch': *. "
-        + "A member of an operation that is null counts as missing, but 'ifMatch' may be null only beside 'ifNoneMatch'. "
+        + "A field of an operation that is null counts as missing, but 'ifMatch' may be null only beside 'ifNoneMatch'. "
         + "Each document may occur only once. If one operation fails, nothing is changed. "
         + "In the problem, 'operation' is its index, from 0, and 'path' points to it in the body.")
     {
@@ -66,7 +66,7 @@ public static class BatchDocs
             .. SharedDocs.RuleProblems,
             Problems.InvalidBatch(
                 new(
-                    "'put' takes only these members: op, collection, id, document, ifMatch, ifNoneMatch, expires.",
+                    "'put' takes only these fields: op, collection, id, document, ifMatch, ifNoneMatch, expires.",
                     92,
                     "/operations/0/ifmatch")),
             SharedDocs.Missing with { Operation = 3, Path = "/operations/3" },

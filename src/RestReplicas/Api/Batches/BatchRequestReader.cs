@@ -112,7 +112,7 @@ public sealed class BatchRequestReader(ReadOnlyMemory<byte> body, DocumentOption
         var isObject = operation.TypeOf(JsonTree.Root) == JsonTypes.Object;
         if (isObject && operation.CountOf(JsonTree.Root) > AllMembers.Length)
         {
-            return Refuse<BatchOperation>($"An operation has at most {AllMembers.Length} members.", Whole(operation), at);
+            return Refuse<BatchOperation>($"An operation has at most {AllMembers.Length} fields.", Whole(operation), at);
         }
 
         if (!isObject || ReadOp(operation) is not { } op)
@@ -125,7 +125,7 @@ public sealed class BatchRequestReader(ReadOnlyMemory<byte> body, DocumentOption
         if (FindUnexpected(operation, known) is var (unknown, value))
         {
             var path = $"{at}/{JsonPointer.Escape(unknown)}";
-            return Refuse<BatchOperation>($"'{op}' takes only these members: {string.Join(", ", known)}.", value, path);
+            return Refuse<BatchOperation>($"'{op}' takes only these fields: {string.Join(", ", known)}.", value, path);
         }
 
         // The id of a post is generated once, so that every retry of the command uses the same id.
@@ -141,7 +141,7 @@ public sealed class BatchRequestReader(ReadOnlyMemory<byte> body, DocumentOption
         if (op != "post" && operation["ifMatch"] is { Kind: JsonValueKind.Null } noVersion && operation["ifNoneMatch"] is null)
         {
             return Refuse<BatchOperation>(
-                "'ifMatch' is null. Send the document's version, or leave the member out for no condition.", noVersion, $"{at}/ifMatch");
+                "'ifMatch' is null. Send the document's version, or leave the field out for no condition.", noVersion, $"{at}/ifMatch");
         }
 
         var condition = ReadCondition(operation, at);

@@ -42,7 +42,7 @@ public sealed partial class BackupHandler(Node node, BackupCreator creator, Admi
         {
             BackupCopy.Made copy => Answer(copy, context),
             BackupCopy.Damaged => Problems.DamagedState(),
-            _ => Problems.StorageFull() with { Detail = "This node's disk has no room for a copy. Ask another node." },
+            _ => Problems.StorageFull() with { Detail = "This node's disk has no space for a copy. Ask another node." },
         };
     }
 

@@ -2,10 +2,10 @@ using RestReplicas.Peers;
 
 namespace RestReplicas.Api.Cluster;
 
-/// <param name="Cluster">The cluster's id; null if it is not founded yet.</param>
-/// <param name="Node">The node that answers.</param>
-/// <param name="Leader">The name of the leader; null if none of the nodes that answered leads.</param>
-/// <param name="Quorum">Whether a majority of the voters answers.</param>
+/// <param name="Cluster">The cluster's id; null if it is not bootstrapped yet.</param>
+/// <param name="Node">The node that responds.</param>
+/// <param name="Leader">The name of the leader; null if none of the nodes that responded leads.</param>
+/// <param name="Quorum">Whether a majority of the voters responds.</param>
 /// <param name="Tolerates">The number of voters that may still fail before writes stop.</param>
 public sealed record ClusterBody(
     string? Cluster,

@@ -20,7 +20,7 @@ public static class ClusterDocs
     public static readonly RouteDocs Cluster = new(
         "getCluster",
         "The status of every node",
-        "Asks each node for its status. A node that does not answer within a second is listed as unreachable.")
+        "Asks each node for its status. A node that does not respond within a second is listed as unreachable.")
     {
         Answers =
         [
@@ -44,7 +44,7 @@ public static class ClusterDocs
         "followClusterEvents",
         "Follow the events of the cluster",
         "Server-sent events with the cluster's status as this node sees it: leader, term, voters, lease, damage and full disks. "
-        + "Each event contains the whole status, and 'changed' lists the members that changed. The first event is sent immediately. "
+        + "Each event contains the whole status, and 'changed' lists the fields that changed. The first event is sent immediately. "
         + "Named events ('followers', 'process', 'access', 'transfer') are the other events that getClusterHistory returns.")
     {
         Answers =
@@ -67,7 +67,7 @@ public static class ClusterDocs
         "getClusterHistory",
         "Past events of the cluster",
         "This node's latest events, newest first, up to a thousand of each name. Each node stores only its own events, so ask all nodes. "
-        + "'status': the cluster as the node saw it, as in /cluster/events; 'followers': the nodes that did not answer it while it was the "
+        + "'status': the cluster as the node saw it, as in /cluster/events; 'followers': the nodes that did not respond while it was the "
         + "leader; 'process': its starts and stops; 'access': administrative requests, changed keys and refusals; 'transfer': "
         + "why it transferred leadership automatically.")
     {
@@ -97,7 +97,7 @@ public static class ClusterDocs
             "Transfers leadership to the given voter, or the most up-to-date one. Writes wait a few milliseconds; none fails."),
         new(200, "The new leader.", """{"leader":"n2"}""", typeof(TransferBody)),
         "/cluster/transfer",
-        "n9 is not a voter, or does not answer.",
+        "n9 is not a voter, or does not respond.",
         Problems.OutcomeUnknown(null, "The request was forwarded to the leader, but no response arrived.")) with
     {
         Parameters = [Node with { Name = "to", In = "query", Description = "The voter that should become the leader." }],
@@ -119,7 +119,7 @@ public static class ClusterDocs
             "raiseLevel",
             "End an upgrade",
             "Raises the cluster's level once all nodes run the new release. They then write data that earlier releases cannot read, "
-            + "so a downgrade is impossible. Refused, with the reason, while a node has an earlier release or does not answer."),
+            + "so a downgrade is impossible. Refused, with the reason, while a node has an earlier release or does not respond."),
         new(200, "The change is committed. The body has the new level.", """{"position":"7.48214","level":2}""", typeof(LevelBody)),
         "/cluster/level",
         "n3 runs a release that reads levels up to 1. Upgrade it first.",

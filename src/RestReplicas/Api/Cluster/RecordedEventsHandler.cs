@@ -23,13 +23,13 @@ public static class RecordedEventsHandler
     }
 }
 
-/// <param name="Node">The node that answers.</param>
+/// <param name="Node">The node that responds.</param>
 /// <param name="Items">The events, the latest first.</param>
 public sealed record EventHistoryBody(string Node, IReadOnlyList<EventHistoryItem> Items);
 
 /// <param name="At">When the event happened, by the clock of the node.</param>
 /// <param name="Node">The node that recorded the event.</param>
-/// <param name="Event">The event's name, which determines the other members.</param>
+/// <param name="Event">The event's name, which determines the other fields.</param>
 public sealed record EventHistoryItem(DateTimeOffset At, string Node, string Event)
 {
     [JsonExtensionData]

@@ -28,7 +28,7 @@ public static class CollectionDocs
         "Delete matching documents, or all",
         "Filters select the documents, as in a list: `author=Snorri`, `pages[lt]=100`. The documents are deleted in steps, "
         + "and each step is atomic. `all=true` empties the collection in one step, and also deletes its indexes, "
-        + "unless `keep=indexes` is given. A filter that selects all documents because none has its member is refused, "
+        + "unless `keep=indexes` is given. A filter that selects all documents because none has its field is refused, "
         + "unless `all=true` is also given.")
     {
         Parameters =
@@ -57,8 +57,8 @@ public static class CollectionDocs
         "patchDocuments",
         "Patch matching documents",
         "Filters select the documents, as in a list. They are patched in steps, and each step is atomic. "
-        + "Documents that the patch does not fit stay unchanged. A filter that selects all documents because none has its member is "
-        + "refused, unless the patch sets that member or `all=true` is also given.")
+        + "Documents that the patch does not fit stay unchanged. A filter that selects all documents because none has its field is "
+        + "refused, unless the patch sets that field or `all=true` is also given.")
     {
         Parameters = [.. Parameters, SharedDocs.BodyCoding, AllowsAll, SharedDocs.Actor, ListDocs.FiltersOfChange],
         Bodies = DocumentDocs.Patch.Bodies,

@@ -72,7 +72,7 @@ public static class DocumentDocs
     public static readonly RouteDocs Get = new(
         "getDocument",
         "Read a document",
-        "Returns the stored bytes unchanged. By default, this node answers from its own committed data, and reports its staleness.")
+        "Returns the stored bytes unchanged. By default, this node responds from its own committed data, and reports its staleness.")
     {
         Parameters =
         [
@@ -128,9 +128,9 @@ public static class DocumentDocs
     public static readonly RouteDocs Patch = new(
         "patchDocument",
         "Change parts of a document",
-        "A merge patch (RFC 7396) sets members, and removes those that it sets to null. A JSON Patch (RFC 6902) applies its operations "
+        "A merge patch (RFC 7396) sets fields, and removes those that it sets to null. A JSON Patch (RFC 6902) applies its operations "
         + """atomically. It may also have {"op":"increment","path":"/loans","value":1}, which adds exactly, also decimals; a missing """
-        + "member counts as 0. With Prefer: return=representation, the response has the new number. "
+        + "field counts as 0. With Prefer: return=representation, the response has the new number. "
         + "All other values stay exactly as they were written, including the digits of numbers.")
     {
         Parameters = [Collection, Id, CommittedAcks, .. WriteParameters[1..], Expires, IfMatch, BodyCoding, Actor],
@@ -138,7 +138,7 @@ public static class DocumentDocs
         [
             new(
                 PatchBodyReader.MergePatchType,
-                "The patch: the members to change, or a list of operations.",
+                "The patch: the fields to change, or a list of operations.",
                 """{"pages":301,"draft":null}"""),
             new(
                 PatchBodyReader.JsonPatchType,

@@ -146,7 +146,7 @@ public sealed class DocumentReadHandler(
     }
 }
 
-/// <summary>The answer to <c>GET /v1</c>.</summary>
+/// <summary>The response to <c>GET /v1</c>.</summary>
 public sealed record CollectionsBody(IReadOnlyList<CollectionCount> Collections);
 
 /// <param name="Name">The collection.</param>

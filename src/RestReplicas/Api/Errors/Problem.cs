@@ -106,12 +106,12 @@ public sealed record CurrentVersion(Position? Version);
 /// <param name="Offset">The offset of the invalid byte in the body.</param>
 /// <param name="Path">A JSON Pointer to the invalid value in the body.</param>
 /// <param name="Operation">The index of the failed operation in a batch or a JSON Patch.</param>
-/// <param name="Target">A JSON Pointer to the place in the document where the patch failed.</param>
+/// <param name="Target">A JSON Pointer to the location in the document where the patch failed.</param>
 /// <param name="Current">The document's version; null if there is no document.</param>
 /// <param name="Index">The unique index that refuses the write.</param>
 /// <param name="Holder">The id of the document that has the value, if the key may read the collection.</param>
 /// <param name="Ids">The stored documents that break a new unique index, if the key may read the collection.</param>
-/// <param name="Errors">Up to ten places where a document does not fit the schema, or the place where a schema is wrong.</param>
+/// <param name="Errors">Up to ten locations where a document does not fit the schema, or the location where a schema is wrong.</param>
 public sealed record ProblemBody(
     string Type,
     string Title,
@@ -132,7 +132,7 @@ public sealed record ProblemBody(
     IReadOnlyList<string>? Ids,
     IReadOnlyList<ErrorBody>? Errors);
 
-/// <summary>An error at a place in the body.</summary>
+/// <summary>An error at a location in the body.</summary>
 /// <param name="Place">A JSON Pointer as a URI fragment: <c>#/nights/0</c>.</param>
-/// <param name="Detail">The description of the error at that place.</param>
+/// <param name="Detail">The description of the error at that location.</param>
 public sealed record ErrorBody([property: JsonPropertyName("pointer")] string Place, string Detail);

@@ -9,7 +9,7 @@ public static partial class Problems
         new(
             "key-required",
             401,
-            "This cluster answers only those who have a key.",
+            "This cluster requires an API key.",
             wasSent
                 ? "The key that was sent is not valid: it is misspelt, was revoked, or belongs to another cluster. Nothing happened."
                 : $"No key was sent. {HowToSendKeys} Nothing happened.")

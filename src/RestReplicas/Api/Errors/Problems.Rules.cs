@@ -54,14 +54,14 @@ public static partial class Problems
     public static Problem OtherDefinition() =>
         Refused(
             "A unique index with that name has another definition. "
-            + "Create the new index under another name, and then delete the old one, so that the collection always has a rule.");
+            + "Create the new index under another name, and then delete the old one, so that the collection always has the constraint.");
 
     public static Problem SchemaViolation(IReadOnlyList<Violation> violations) =>
         new(
             "schema-violation",
             422,
             "The document does not fit the schema of its collection.",
-            $"At {violations[0].Place}: {violations[0].Detail} Nothing was changed. Correct the places in 'errors'.")
+            $"At {violations[0].Place}: {violations[0].Detail} Nothing was changed. Correct the values in 'errors'.")
         {
             Errors = [.. violations.Select(violation => new ErrorBody(violation.Place, violation.Detail))],
         };

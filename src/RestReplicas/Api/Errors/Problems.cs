@@ -87,7 +87,7 @@ public static partial class Problems
         new(
             "foreign-host",
             403,
-            "This node does not answer under that name.",
+            "This node does not respond under that name.",
             $"Access:Hosts does not name '{host}'. Nothing happened. Use {publicUrl}, or add that name to the setting.")
         {
             Parameter = "Host",
@@ -153,7 +153,7 @@ public static partial class Problems
         new(
             HistoryGoneType,
             410,
-            "That moment is no longer stored.",
+            "That point in time is no longer stored.",
             (first is null ? "The history has just begun again." : $"The history begins at {Rfc3339.Of(first.Time)}: .at={first.Before}.")
             + " The settings History:Keep and History:Bytes limit it.")
         {
@@ -198,12 +198,12 @@ public static partial class Problems
         var why = error.Kind switch
         {
             PatchErrorKind.TestFailed => "The value at the path differs from the tested one.",
-            PatchErrorKind.NoSuchMember => "There is no such member.",
+            PatchErrorKind.NoSuchMember => "There is no such field.",
             PatchErrorKind.NotAnIndex => "The path leads into an array, so it needs an index: 0, 1, 2, without leading zeros.",
             PatchErrorKind.OutOfBounds => "The array has no such element.",
             PatchErrorKind.NotAContainer => "The path leads into a value that is neither an object nor an array.",
             PatchErrorKind.WholeDocument => "A patch cannot remove the document. DELETE does.",
-            PatchErrorKind.NotANumber => "Only a number or a missing member can be incremented: 'replace' the value with a number first.",
+            PatchErrorKind.NotANumber => "Only a number or a missing field can be incremented: 'replace' the value with a number first.",
             PatchErrorKind.NumberTooLong =>
                 $"The number or the sum has more than {ExactNumber.MaxAddedDigits} digits before or after the point, when written out.",
             PatchErrorKind.NotAnObject => "A document is a JSON object.",
@@ -258,7 +258,7 @@ public static partial class Problems
         new("overloaded", 429, "Too many writes are waiting.", "Nothing was queued. Retry later.") { RetryAfter = 1 };
 
     public static Problem Busy(string why) =>
-        new("overloaded", 429, "Too much is asked at once.", $"{why} Retry later.") { RetryAfter = 5 };
+        new("overloaded", 429, "There are too many concurrent requests.", $"{why} Retry later.") { RetryAfter = 5 };
 
     public static Problem NoLeader(string detail) =>
         new("no-leader", 503, "No node is known to lead.", detail) { RetryAfter = 1 };
@@ -274,7 +274,7 @@ public static partial class Problems
         };
 
     public static Problem NoQuorum(string detail) =>
-        new("no-quorum", 503, "No majority of the voters answered in time.", detail) { RetryAfter = 1 };
+        new("no-quorum", 503, "No majority of the voters responded in time.", detail) { RetryAfter = 1 };
 
     public static Problem NoCoding() =>
         NotAcceptable("The response can be uncompressed, or in br or gzip; Accept-Encoding refuses all of these. Allow one.") with

@@ -77,7 +77,7 @@ public static partial class ProblemMiddleware
     {
         StatusCodes.Status404NotFound => NoSuchRoute(request),
         StatusCodes.Status405MethodNotAllowed => MethodNotAllowed(request, response),
-        var status => Problems.InvalidRequest(status, "The request cannot be answered as it is."),
+        var status => Problems.InvalidRequest(status, "The request cannot be served as it is."),
     };
 
     private static Problem NoSuchRoute(HttpRequest request) =>

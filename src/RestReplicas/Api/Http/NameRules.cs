@@ -40,7 +40,7 @@ public static class NameRules
                 "id",
                 "An id is 1 to 128 letters, digits, '-', '.', '_' or '~', but not '.' or '..', "
                 + "or '_' with nothing but lower-case letters after it. "
-                + "GET /v1/{collection} finds documents by other members, and with .id[prefix]=… by the beginning of their ids.");
+                + "GET /v1/{collection} finds documents by other fields, and with .id[prefix]=… by the beginning of their ids.");
 
     public static Problem? CheckIndex(string name) =>
         CheckCollection(name) is null

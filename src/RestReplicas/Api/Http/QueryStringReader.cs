@@ -100,7 +100,7 @@ public sealed partial class QueryStringReader(HttpRequest request, QueryBody? bo
         {
             if (value.Length == 0)
             {
-                Refuse(name, $"'{name}' has no value. An empty text is written {name}=\"\".");
+                Refuse(name, $"'{name}' has no value. An empty string is written {name}=\"\".");
             }
         }
 

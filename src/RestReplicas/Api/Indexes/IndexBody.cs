@@ -18,7 +18,7 @@ public sealed record IndexPath(
     string? Where = null,
     IReadOnlyDictionary<string, JsonElement>? Filter = null);
 
-/// <summary>The answer to <c>GET /v1/{collection}/_indexes</c>.</summary>
+/// <summary>The response to <c>GET /v1/{collection}/_indexes</c>.</summary>
 public sealed record IndexesBody(IReadOnlyList<IndexBody> Indexes);
 
 /// <summary>An index.</summary>

@@ -12,10 +12,10 @@ internal static partial class IndexHints
     {
         { Length: > FieldPath.MaxLength } => null,
         _ when FieldPath.SplitList(text).Count > 1 =>
-            $$"""'{{text}}' is one path, to a member with a comma in its name. Several paths are written {"paths": ["status", "at"]}.""",
-        ['-', .. var name] => $"'{text}' is a member whose name begins with '-'. An index has no direction: one on '{name}' serves both.",
-        ['/', .. var names] => $"'{text}' is a member whose name begins with '/'. A path is written with dots: {names.Replace('/', '.')}.",
-        ['$', '.', .. var names] => $"'{text}' begins with a member named '$'. A path begins in the document: {names}.",
+            $$"""'{{text}}' is one path, to a field with a comma in its name. Several paths are written {"paths": ["status", "at"]}.""",
+        ['-', .. var name] => $"'{text}' is a field whose name begins with '-'. An index has no direction: one on '{name}' serves both.",
+        ['/', .. var names] => $"'{text}' is a field whose name begins with '/'. A path is written with dots: {names.Replace('/', '.')}.",
+        ['$', '.', .. var names] => $"'{text}' begins with a field named '$'. A path begins in the document: {names}.",
         _ when CaseFunction().Match(text) is { Success: true } call =>
             $$"""'{{text}}' is a name, not a function. Write {"path": "{{call.Groups[1]}}", "unique": true, "ignoreCase": true}.""",
         _ => null,
@@ -54,7 +54,7 @@ internal static partial class IndexHints
     private static string? OfFilter(GivenFilter given)
     {
         var (name, value, _) = given;
-        var literally = $"'where' is written as in a URL, so it compares the member '{given.Field!.Path}' with the text {value}.";
+        var literally = $"'where' is written as in a URL, so it compares the field '{given.Field!.Path}' with the string {value}.";
         var relation = name.EndsWith('<') ? "$lte" : "$gte";
         return value switch
         {
@@ -65,7 +65,7 @@ internal static partial class IndexHints
             "True" or "TRUE" => $"{literally} The boolean is written {name}=true.",
             "False" or "FALSE" => $"{literally} The boolean is written {name}=false.",
             "None" or "NULL" => $$"""{{literally}} For null or missing, use "filter": {"{{given.Field.Path}}": null}.""",
-            "null" when given.Operator == "eq" => OfHalfNull(given, "without the member"),
+            "null" when given.Operator == "eq" => OfHalfNull(given, "without the field"),
             "false" when given.Operator == "exists" => OfHalfNull(given, "with null there"),
             _ => null,
         };

@@ -102,7 +102,7 @@ internal sealed class IndexRequest
 
         Hint ??= IndexHints.OfWhere(where);
         return Paths.Paths.FirstOrDefault(path => path.IsMetadata) is { } other
-            ? Refuse<UniqueDefinition>($"A unique index is on members of the document, and {other} is not one.", "")
+            ? Refuse<UniqueDefinition>($"A unique index is on fields of the document, and {other} is not one.", "")
             : new UniqueDefinition(Paths, ignoresCase, where);
     }
 

@@ -23,7 +23,7 @@ internal static class IndexAdvice
     {
         if (query.At is not null)
         {
-            return "Indexes do not contain the past. Read the list without sort and sort it yourself, "
+            return "Indexes do not contain the history. Read the list without sort and sort it yourself, "
                 + "or narrow it to a range of ids: .id[gte]=a&.id[lt]=b.";
         }
 

@@ -23,9 +23,9 @@ public static class ListDocs
         $"All other parameters are filters: path=value or path[operator]=value. The operators are {UrlFilter.Operators}. "
         + "Up to 16 filters, which must all match; but eq or in, repeated for one path, matches any of the values. "
         + "A value that is a number, true, false or null matches both that value and the same "
-        + "text, but with gt, gte, lt and lte only the value. A value in double quotes is a string. "
+        + "string, but with gt, gte, lt and lte only the value. A value in double quotes is a string. "
         + ".id, .version and .updatedAt are paths, too; .valid=false finds the documents that do not fit the collection's schema. "
-        + "A member with the name of a parameter needs an operator: limit[eq]=5.",
+        + "A field with the name of a parameter needs an operator: limit[eq]=5.",
         """{"customer.country[in]":"IS,NO","total[gte]":"10"}""")
     { IsOpen = true, Prefilled = """{".updatedAt[gte]":"2026-01-01"}""" };
 
@@ -58,7 +58,7 @@ public static class ListDocs
             new(
                 "fields",
                 "query",
-                "Up to 32 paths, separated by commas. Only these members of each document are returned.",
+                "Up to 32 paths, separated by commas. Only these fields of each document are returned.",
                 "title,customer.name"),
             Filters,
             new("Prefer", "header", "count=exact adds the total number of matching documents.", "count=exact"),
@@ -96,7 +96,7 @@ public static class ListDocs
     {
         Id = "findDocuments",
         Summary = "A page of the documents that match a query in JSON",
-        Description = "Answers as a list does, and is a read: any node answers, and it can be repeated. "
+        Description = "Responds as a list does, and is a read: any node responds, and it can be repeated. "
             + "As long as a page has a 'next', send the same query with it as 'cursor'.",
         Parameters = [Collection, List.Parameters.Single(p => p.Name == "Prefer"), .. ReadParameters, AcceptEncoding, BodyCoding],
         Bodies =
@@ -115,7 +115,7 @@ public static class ListDocs
 /// <param name="Fields">Up to 32 paths. Only these fields of each document are returned.</param>
 /// <param name="Limit">The maximum number of documents.</param>
 /// <param name="Cursor">'next' of the previous page. The filter and the sort must be the same.</param>
-/// <param name="At">A time, or the position in a Replica-At header, to read the past.</param>
+/// <param name="At">A time, or the position in a Replica-At header, to read the history.</param>
 public sealed record FindQuery(
     object? Where = null,
     string? Filters = null,

@@ -114,7 +114,7 @@ public sealed record ListRequest(
                 query.Refuse(
                     name,
                     $"The parameter '{meant}' is misspelt, or lists do not take it. "
-                    + $"To filter by a member of that name, write {name}[eq]={value}.");
+                    + $"To filter by a field of that name, write {name}[eq]={value}.");
             }
             else if (UrlFilter.Parse(name, value, out var error) is not { } filter)
             {

@@ -9,7 +9,7 @@ public static class SummaryDocs
 {
     public static readonly RouteDocs Get = new(
         "getSummary",
-        "Sums over documents",
+        "Aggregate documents",
         "Counts the matching documents by group, with sums, averages, minima and maxima of their numbers. "
         + "Decimals are added exactly. "
         + "If there are more documents than a page may read, continue with 'next', and combine the results of all pages by group.")
@@ -20,13 +20,13 @@ public static class SummaryDocs
             new(
                 "group",
                 "query",
-                "Up to 3 paths to group by; by default there is one group. Times can be grouped by the year, month or day in their text.",
+                "Up to 3 paths to group by; by default there is one group. Times can be grouped by the year, month or day in their string.",
                 "date[month],status"),
             new(
                 ".zone",
                 "query",
                 "The time zone whose years, months or days group the times that have an offset: a name from the tz database, or +05:30. "
-                + "Times without an offset are grouped by their text. Filters do not use the zone.",
+                + "Times without an offset are grouped by their string. Filters do not use the zone.",
                 "Europe/Berlin"),
             new("sum", "query", "Up to 8 paths of numbers to add up.", "price"),
             new("min", "query", "Up to 8 paths of numbers. The minimum of each is returned.", "price"),
@@ -48,7 +48,7 @@ public static class SummaryDocs
         [
             new(
                 200,
-                "The groups, in the order of their values. Missing members, null, arrays and objects form the group null. "
+                "The groups, in the order of their values. Missing fields, null, arrays and objects form the group null. "
                 + "'skipped' counts the documents that have no number at a path, or one with more than 400 digits "
                 + "before or after the point. "
                 + "'hint' may say why there are no groups or numbers.",
@@ -63,15 +63,15 @@ public static class SummaryDocs
     public static readonly RouteDocs Post = Get with
     {
         Id = "summarizeDocuments",
-        Summary = "Sums over the documents that match a query in JSON",
-        Description = $"{Get.Description} This is a read: any node answers, and it can be repeated.",
+        Summary = "Aggregate the documents that match a query in JSON",
+        Description = $"{Get.Description} This is a read: any node responds, and it can be repeated.",
         Parameters = [Collection, .. ReadParameters, BodyCoding],
         Bodies = [Query(typeof(SummaryQuery), """{"where":{"pages":{"$gte":100}},"group":["author"],"avg":["pages"]}""")],
         Problems = [.. Get.Problems, .. QueryProblems],
     };
 }
 
-/// <summary>A query for sums.</summary>
+/// <summary>A query for an aggregation.</summary>
 /// <param name="Where">The filter, in MongoDB's language.</param>
 /// <param name="Filters">Filters that must hold too, written as in a URL: <c>author=Snorri</c>.</param>
 /// <param name="Group">Up to 3 paths to group by. Times can be grouped by year, month or day: <c>date[month]</c>.</param>
@@ -81,7 +81,7 @@ public static class SummaryDocs
 /// <param name="Avg">Up to 8 paths of numbers. The average of each is returned in 'avg', and its sum in 'sum'.</param>
 /// <param name="Zone">The time zone whose years, months or days group the times: a name from the tz database, or +05:30.</param>
 /// <param name="Cursor">'next' of the previous page. The other fields must be the same.</param>
-/// <param name="At">A time, or the position in a Replica-At header, to read the past.</param>
+/// <param name="At">A time, or the position in a Replica-At header, to read the history.</param>
 public sealed record SummaryQuery(
     object? Where = null,
     string? Filters = null,

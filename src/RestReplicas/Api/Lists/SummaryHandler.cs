@@ -65,7 +65,7 @@ public sealed class SummaryHandler(
     }
 }
 
-/// <summary>A page of sums.</summary>
+/// <summary>A page of an aggregation.</summary>
 /// <param name="Items">The groups, in the order of their values.</param>
 /// <param name="Next">
 /// The <c>cursor</c> for the remaining documents; null if none remain. The same groups may come again: add them up.

@@ -29,7 +29,8 @@ public sealed partial record SummaryRequest(
             {
                 query.Refuse(
                     name,
-                    $"Sums take no '{name}': all groups come in the order of their values. For a member of that name, write {name}[eq]=….");
+                    $"An aggregation takes no '{name}': all groups come in the order of their values. "
+                    + $"For a field of that name, write {name}[eq]=….");
             }
         }
 
@@ -42,7 +43,8 @@ public sealed partial record SummaryRequest(
         var arrays = paths.Where(path => path.IsEach).Select(path => path.Array).Distinct().ToList();
         if (arrays is [var one, var other, ..])
         {
-            query.Refuse("group", $"Sums go through one array at most, but '{one}' and '{other}' are two. Send a request for each.");
+            query.Refuse(
+                "group", $"An aggregation goes through one array at most, but '{one}' and '{other}' are two. Send a request for each.");
         }
 
         if (ListRequest.Read(query, collection, limits, at, SharedByPages(query)) is not { } list)

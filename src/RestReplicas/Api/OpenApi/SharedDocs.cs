@@ -45,8 +45,8 @@ internal static class SharedDocs
         new(
             "consistency",
             "query",
-            "local (the default): any node answers. leader: only the leader answers. "
-            + "linearizable: any node answers, once the leader has confirmed that the node is up to date.",
+            "local (the default): any node responds. leader: only the leader responds. "
+            + "linearizable: any node responds, once the leader has confirmed that the node is up to date.",
             "local",
             "local",
             "leader",
@@ -186,7 +186,7 @@ internal static class SharedDocs
 
     public static readonly HeaderDocs AtHeader = new(
         ReplicaHeaders.At,
-        "With .at, the moment that was read. After a change of many documents, the moment before it. "
+        "With .at, the point in time that was read. After a change of many documents, the point in time before it. "
         + "Send it as .at to read that state on any node.",
         "7.48213");
 
@@ -263,7 +263,7 @@ internal static class SharedDocs
 
     public static ResponseDocs RedirectTo(string target) => new(
         307,
-        "Only the leader can answer: repeat the request at Location. Nothing happened on this node.",
+        "Only the leader can respond: repeat the request at Location. Nothing happened on this node.",
         null,
         null,
         new HeaderDocs("Location", "The same request at the leader's public URL.", $"http://127.0.0.1:8082{target}"))

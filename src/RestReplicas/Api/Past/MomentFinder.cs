@@ -24,7 +24,7 @@ public sealed class MomentFinder(Node node, PeerClient peers)
         var holder = others[found];
         return gone with
         {
-            Detail = $"{gone.Detail} But {holder} still has that moment. "
+            Detail = $"{gone.Detail} But {holder} still has that point in time. "
                 + $"Make it the leader with POST /cluster/transfer?to={holder}, and send this request again.",
         };
     }

@@ -21,7 +21,7 @@ public static class OpenApiEndpoints
     [
         ("Documents", "JSON objects in collections. A collection exists once it holds a document."),
         ("Cluster", "For operators: the status of every node, the leader and the voters."),
-        ("Health", "For load balancers: 200 or 503, answered from memory, so they can be polled several times a second."),
+        ("Health", "For load balancers: 200 or 503, served from memory, so they can be polled several times a second."),
     ];
 
     private static OpenApiSchema AnyObject => new() { Type = JsonSchemaType.Object, AdditionalProperties = new OpenApiSchema() };
@@ -40,7 +40,7 @@ public static class OpenApiEndpoints
                 Title = "RestReplicas",
                 Version = ProductVersion.Version,
                 Description =
-                    "JSON documents, replicated. Any node accepts any request. If it cannot answer, it redirects to the leader (307). "
+                    "JSON documents, replicated. Any node accepts any request. If it cannot respond, it redirects to the leader (307). "
                     + "Every error is a problem (RFC 9457), whose `outcome` says whether a write happened: "
                     + "503, 429 and 507 mean that it certainly did not; 502 and 504 that it may have. "
                     + "An unsupported method gets 405 with `Allow`; OPTIONS returns 204 with the same header. "

@@ -22,7 +22,7 @@ public sealed class ResponseBuilder(RouteDocs docs, OperationFilterContext conte
     ];
 
     private static readonly HeaderDocs
-        NodeName = new(ReplicaHeaders.NodeName, "The node that answered.", "n2"),
+        NodeName = new(ReplicaHeaders.NodeName, "The node that responded.", "n2"),
         Role = new(ReplicaHeaders.Role, "The node's role: leader, follower or learner.", "follower"),
         Position = new(ReplicaHeaders.Position, "The position of the write, or of the state that was read.", "7.48213"),
         Staleness = new(

@@ -143,7 +143,7 @@ public sealed class SelectionRestore(PastBound at, PastBound? until, Node node, 
 
         return new WriteResult.Unclear(
             at.Parameter,
-            $"The state just before {position} is not stored. The last moment before it is {at.Parameter}={moment.Before}, "
+            $"The state just before {position} is not stored. The last point in time before it is {at.Parameter}={moment.Before}, "
             + $"of {Rfc3339.Of(moment.Time)}. Restoring that one also undoes the changes between the two.");
     }
 

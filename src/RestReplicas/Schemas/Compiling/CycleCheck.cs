@@ -20,7 +20,7 @@ internal sealed class CycleCheck(SchemaSource source)
         {
             throw source.Refusal(
                 schema.Source,
-                "The schema refers to itself with $ref without descending into a member or an item, so a check would never end.");
+                "The schema refers to itself with $ref without descending into a field or an element, so a check would never end.");
         }
 
         if (depth + Math.Max(known, 1) > MaxChain)

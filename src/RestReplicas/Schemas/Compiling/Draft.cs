@@ -24,7 +24,7 @@ internal sealed class Draft
 
     private static readonly Dictionary<string, string> Unsupported = new()
     {
-        ["unevaluatedProperties"] = "is not supported. List all members in one properties, and use additionalProperties.",
+        ["unevaluatedProperties"] = "is not supported. List all fields in one properties, and use additionalProperties.",
         ["unevaluatedItems"] = "is not supported. Use prefixItems and items.",
         ["$anchor"] = UsePointer,
         ["$dynamicAnchor"] = UsePointer,

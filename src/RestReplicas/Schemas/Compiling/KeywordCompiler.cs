@@ -56,7 +56,7 @@ internal sealed partial class KeywordCompiler(SchemaCompiler compiler, Dictionar
         {
             if (Find(keyword) is { Type: not JsonTypes.String } value)
             {
-                throw value.Refusal($"The keyword {keyword} needs a string here. The schemas of members belong in properties.");
+                throw value.Refusal($"The keyword {keyword} needs a string here. The schemas of fields belong in properties.");
             }
         }
     }
@@ -132,7 +132,7 @@ internal sealed partial class KeywordCompiler(SchemaCompiler compiler, Dictionar
     {
         if (value.Type != JsonTypes.Array)
         {
-            throw value.Refusal($"The keyword {value.Keyword} needs an array of names, and belongs to the object that has these members.");
+            throw value.Refusal($"The keyword {value.Keyword} needs an array of names, and belongs to the object that has these fields.");
         }
 
         var names = new ByteTable<bool>();

@@ -195,7 +195,7 @@ public sealed partial class SnapshotCreator(DataDirectory directory, StorageOpti
     [LoggerMessage(Level = LogLevel.Information, Message = "Created a snapshot at {Position}: {Bytes} bytes, {Milliseconds} ms")]
     private static partial void LogCreated(ILogger logger, Position position, long bytes, long milliseconds);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "The snapshot omits the history, because the disk has no room for it")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "The snapshot omits the history, because the disk has no space for it")]
     private static partial void LogWithoutHistory(ILogger logger);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Could not create a snapshot: {Reason}")]

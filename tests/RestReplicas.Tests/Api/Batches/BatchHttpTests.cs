@@ -1,5 +1,3 @@
-using RestReplicas.Api.Errors;
-
 namespace RestReplicas.Tests.Api.Batches;
 
 public class BatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>

@@ -107,7 +107,7 @@ public class HintTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
     [InlineData("limit=100000", "'next'")]
     [InlineData("title=", "title=\"\"")]
     [InlineData("title[ilike]=Ed", @"title\[like\]")]
-    [InlineData("title[like]=%CC%88", "part of a text")]
+    [InlineData("title[like]=%CC%88", "part of a string")]
     [InlineData("title[startswith]=Ed", @"title\[prefix\]")]
     [InlineData("title[neq]=Edda", @"title\[ne\]")]
     [InlineData("Price[$gte]=5", @"Price\[gte\]")]

@@ -148,7 +148,7 @@ public class SummaryOptionTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
     [InlineData("sales/_summary?prise=1", "They have 'price'")]
     [InlineData("sales/_summary?sum=prise", "They have 'price'")]
     [InlineData("sales/_summary?group=prise", "They have 'price'")]
-    [InlineData("sales/_summary?.avg=text", "texts are skipped")]
+    [InlineData("sales/_summary?.avg=text", "strings are skipped")]
     [InlineData("sales/_summary?group=price[month]", "has a time")]
     [InlineData("sales/_summary?group=tags", "write tags[]")]
     [InlineData("sale/_summary", "'sales'")]

@@ -5,7 +5,7 @@ namespace RestReplicas.Api.Lists.Hints;
 /// <summary>Suggests what a path may have meant that no document has. A suggestion begins with a space, or is empty.</summary>
 internal static partial class FieldHints
 {
-    public static string None(FieldPath path, long documents) => $"None of the {documents} documents examined has a member '{path}'.";
+    public static string None(FieldPath path, long documents) => $"None of the {documents} documents examined has a field '{path}'.";
 
     /// <summary>Returns a hint for one of the paths that no document has, preferably for one that was probably misspelt.</summary>
     /// <param name="takesArrays">Whether the paths may have <c>[]</c>, which those of a sort may not.</param>

@@ -19,20 +19,20 @@ internal static class ForeignParameters
             + "direction desc descending reverse",
             "Sort a list with sort=total, in descending order with sort=-total, and newest first with sort=-.updatedAt."),
         ("q _q query search $search s keyword keywords term text fulltext title_like",
-            "Search for a part of a text with title[like]=edda, or in either of two members with [title,author][like]=edda."),
+            "Search for a part of a string with title[like]=edda, or in either of two fields with [title,author][like]=edda."),
         ("filters",
-            "A filter is a parameter of its own: total[gte]=10. A client that sends all filters as one text names it .filters, "
+            "A filter is a parameter of its own: total[gte]=10. A client that sends all filters as one string names it .filters, "
             + "as those do that are generated from this node's /swagger/v1/generators.json."),
         ("filter $filter where _where selector and or $or not match",
             "In a URL, a filter is total[gte]=10, and all must match. POST /v1/{collection}/_find takes MongoDB's filters, with $or: "
             + """{"where": {"$or": [{"status": "open"}, {"total": {"$gte": 10}}]}}."""),
         ("fields select $select _fields field attributes columns properties only exclude projection view",
-            "Select members with fields=title,author in a list; for one document, use .id=edda&fields=title."),
+            "Select fields with fields=title,author in a list; for one document, use .id=edda&fields=title."),
         ("count $count _count total $inlinecount include_count includeCount withCount with_count total_count "
             + "totalCount skipTotal count_total",
             "To count the matching documents, send the header Prefer: count=exact."),
         ("group groupBy group_by sum avg .avg aggregate distinct",
-            "Groups, sums and averages are at /v1/{collection}/_summary?group=status&sum=total&.avg=total."),
+            "Groups, totals and averages are at /v1/{collection}/_summary?group=status&sum=total&.avg=total."),
         ("pretty _pretty prettyPrint indent human timings", "Responses are compact JSON: use jq to format them."),
         ("format _format output alt accept type", "Responses are always JSON."),
         ("expand _expand embed _embed populate relations include_docs joins", "Documents are always whole, and not joined with others."),

@@ -39,7 +39,7 @@ internal static class JsonFilterHints
             ValueTest.InRanges { Ranges: [var first, ..] } => OfSpelling(first, path, sample) ?? OfType(first, path, sample),
             ValueTest.OneOfContainers containers => OfContainer((JsonTypes)containers.Canonical.First()[0], field.Path),
             ValueTest.Resembles { Text: [(byte)'%' or (byte)'*', ..] or [.., (byte)'%' or (byte)'*'] } =>
-                "$like has no wildcards: it finds its value anywhere in a text. For a beginning, use $prefix.",
+                "$like has no wildcards: it finds its value anywhere in a string. For a beginning, use $prefix.",
             ValueTest.Matches { Pattern.Excerpt: ['/', .., '/'] or ['/', .., '/', 'i'] } =>
                 """Slashes count as part of a pattern. Write /^tea/i as {"$regex": "^tea", "$options": "i"}.""",
             _ => null,

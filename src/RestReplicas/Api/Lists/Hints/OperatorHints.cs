@@ -38,7 +38,7 @@ internal static partial class OperatorHints
 
     /// <summary>Takes the word in brackets for a name, unless it is an operator.</summary>
     public static string? OfNesting(string name) => !Comparison().IsMatch(name) && Member().Match(name) is { Success: true } nested
-        ? $"A member of an object or an array is written {nested.Groups[1].Value}.{nested.Groups[2].Value}."
+        ? $"A field of an object, or an element of an array, is written {nested.Groups[1].Value}.{nested.Groups[2].Value}."
         : null;
 
     private const string Operators = @"(?<operator>gte?|lte?|neq?|eq|not|in|i?like|i?contains|starts_?with|exists)";

@@ -22,7 +22,7 @@ internal static class SummaryHints
             "To group times by the days of a zone, write group=at[day]&.zone=Europe/Berlin, with the dot."),
         ("group groups groupBy group_by group-by by apply", "To group, write group=status, or group=at[month],status."),
         ("interval bucket granularity period", "To group times, write group=at[day], at[month] or at[year]."),
-        ("distinct unique", "For the different values of a member, write group=status."),
+        ("distinct unique", "For the different values of a field, write group=status."),
         ("sum sums total min minimum max maximum aggregate aggregates agg metric metrics",
             "Name the numbers with sum=price, min=price, max=price or .avg=price."),
         ("count", "Every group has 'count', without a parameter."),
@@ -74,7 +74,7 @@ internal static class SummaryHints
         {
             if (Find(given.Name) is { } advice && given.Field is { } field && sample.Value.Count > 0 && !sample.Value.Has(field.Path))
             {
-                return $"'{given.Name}' is a filter, and none of the {sample.Value.Count} documents examined has such a member. {advice}";
+                return $"'{given.Name}' is a filter, and none of the {sample.Value.Count} documents examined has such a field. {advice}";
             }
         }
 
@@ -98,7 +98,7 @@ internal static class SummaryHints
             return $"'{by.Path}' is an array, and arrays are in the group null. To group by each of its elements, write {by.Path}[].";
         }
 
-        return by.TimeLength is null ? null : $"No matching document has a time in '{by.Path}': a text that begins like 2026-12-22.";
+        return by.TimeLength is null ? null : $"No matching document has a time in '{by.Path}': a string that begins like 2026-12-22.";
     }
 
     private static string? OfNumber(FieldPath path, DocumentSample sample)
@@ -114,6 +114,6 @@ internal static class SummaryHints
         }
 
         var hasOnlyTexts = sample.Example(path) is null && sample.Texts(path).Any();
-        return hasOnlyTexts ? $"Documents have texts in '{path}', and texts are skipped: only numbers without quotes count." : null;
+        return hasOnlyTexts ? $"Documents have strings in '{path}', and strings are skipped: only numbers without quotes count." : null;
     }
 }

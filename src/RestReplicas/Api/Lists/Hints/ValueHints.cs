@@ -60,8 +60,8 @@ internal static partial class ValueHints
             _ when Range().Match(value) is { Success: true } range =>
                 $"A range is written {path}[gte]={range.Groups[1].Value}&{path}[lte]={range.Groups[2].Value}.",
             _ when value.Trim('%', '*') is { Length: > 0 } part && part.Length < value.Length =>
-                $"There are no wildcards: find a part of a text with {path}[like]={part}.",
-            "null" => $"Find documents without the member with {path}[exists]=false.",
+                $"There are no wildcards: find a part of a string with {path}[like]={part}.",
+            "null" => $"Find documents without the field with {path}[exists]=false.",
             _ => null,
         };
     }
@@ -82,9 +82,9 @@ internal static partial class ValueHints
             "lt" or "lte" when texts.Find(text => text.StartsWith(value, StringComparison.Ordinal)) is { } longer =>
                 $"'{longer}' comes after '{value}', because it is longer: compare with the next value, {path}[lt]=….",
             "gt" or "gte" or "lt" or "lte" when !isText && texts.Count > 0 =>
-                $"A number is compared only with numbers, but documents have texts in '{path}', such as '{texts[0]}'.",
+                $"A number is compared only with numbers, but documents have strings in '{path}', such as '{texts[0]}'.",
             _ when (isText || value is "0" or "1") && texts.Count == 0 && sample.Example(path) is { } example =>
-                $"Documents have no texts in '{path}', but values such as {example}.",
+                $"Documents have no strings in '{path}', but values such as {example}.",
             _ => null,
         };
     }
