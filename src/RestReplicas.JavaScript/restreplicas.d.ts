@@ -117,7 +117,7 @@ export interface SubscriptionOptions extends Pick<LeaseOptions, 'ttl' | 'holder'
 /** What the handler of a subscription gets beside the change. */
 export interface SubscriptionContext {
   /** Takes the writes that must happen exactly once: up to 997. The subscription sends it with its position when the handler returns. */
-  readonly batch: Omit<ReplicaBatch, 'execute'>;
+  readonly batch: Omit<TypedBatch, 'execute'>;
   /** Aborts when the lease is lost, or the subscription is stopped. The change then comes again. */
   readonly signal: AbortSignal;
   /** Whether the document is delivered because the subscription's position was lost, so that the handler may have seen it before. */
@@ -215,7 +215,7 @@ export interface Undo {
 export interface RestoreResult {
   restored: number;
   /** The number of documents that were left as they are: they exist with other content, or their expiry time has passed. */
-  skipped: number;
+  skipped?: number;
   /** The former name of `skipped`, with the same number. */
   changed: number;
   /** The number of documents that were not restored because another one holds their value of a unique index. Missing if 0. */
@@ -379,6 +379,8 @@ export class ReplicaStore {
   typedCollection<T extends object>(name: string): TypedCollection<T>;
   /** Returns an empty batch: changes of up to 1,000 documents that are applied together or not at all. */
   batch(): ReplicaBatch;
+  /** Like batch(), with the types for typed collections and for the option undoable. */
+  typedBatch(): TypedBatch;
   /** Waits until this program holds the lease with that name, which no other instance then holds. */
   lease(name: string, options?: LeaseOptions): Promise<Lease>;
   /**
@@ -494,6 +496,23 @@ export interface ReplicaCollection<T> {
 }
 
 export interface ReplicaBatch {
+  put<T>(collection: ReplicaCollection<T> | string, id: Id, document: T | string, options?: { ifVersion?: string; expires?: string | Date }): this;
+  /** If the id is taken, the whole batch fails with the status 412. */
+  add<T>(collection: ReplicaCollection<T> | string, id: Id, document: T | string, options?: { expires?: string | Date }): this;
+  patch<T>(collection: ReplicaCollection<T> | string, id: Id, patch: Patch, options?: { ifVersion?: string; expires?: string | Date }): this;
+  increment<T>(collection: ReplicaCollection<T> | string, id: Id, amounts: Amounts, options?: { ifVersion?: string; expires?: string | Date }): this;
+  /** If there is no document, the whole batch fails with the status 404. */
+  delete<T>(collection: ReplicaCollection<T> | string, id: Id, options?: { ifVersion?: string }): this;
+  /** Changes nothing, but the batch is applied only if the document has this version; null if there must be no document. */
+  check<T>(collection: ReplicaCollection<T> | string, id: Id, version: string | null): this;
+  /** The batch is applied only while this program holds the lease. Otherwise it fails with the status 412, and the error has `lease`. */
+  fence(lease: Lease): this;
+  /** Sends the batch. Returns its position, which is the version of every document that it stored. */
+  execute(options?: ChangeOptions): Promise<string>;
+}
+
+/** The calls of ReplicaBatch, which also take typed collections, and check their documents and patches. */
+export interface TypedBatch {
   put<T>(collection: Typed<T>, id: Id, document: Written<Fixed<T>>, options?: OperationOptions): this;
   put<T>(collection: ReplicaCollection<T> | string, id: Id, document: T | string, options?: { ifVersion?: string; expires?: string | Date }): this;
   /** If the id is taken, the whole batch fails with the status 412. */
@@ -516,6 +535,11 @@ export interface ReplicaBatch {
   execute(options: ChangeOptions & { undoable: true }): Promise<{ position: string } & Undo>;
   /** Sends the batch. Returns its position, which is the version of every document that it stored. */
   execute(options?: ChangeOptions): Promise<string>;
+}
+
+// Every result has skipped. It is optional in RestoreResult only because programs build that type in their tests.
+interface RestoreCounts extends RestoreResult {
+  skipped: number;
 }
 
 interface Expiry {
@@ -581,7 +605,7 @@ export interface ReplicaQuery<T> {
   /** Returns a page of the documents that a restore would bring back, and changes nothing. */
   restore(at: string | Date, options: PreviewOptions): Promise<RestorePreview<Stored<T>>>;
   /** Restores the documents that matched at a time, as ReplicaCollection.restore does. */
-  restore(at: string | Date, options?: RestoreOptions & { preview?: false }): Promise<RestoreResult>;
+  restore(at: string | Date, options?: RestoreOptions & { preview?: false }): Promise<RestoreCounts>;
 }
 
 export interface ListShape<T, F> {
@@ -743,7 +767,7 @@ export interface TypedCollection<T> extends Omit<ReplicaCollection<Stored<T>>, C
   /** Restores documents that existed at a time and were deleted since; with until, it also undoes changes. */
   restore(
     at: string | Date, query?: UrlFilters<T>, options?: RestoreOptions & { preview?: false }
-  ): Promise<RestoreResult>;
+  ): Promise<RestoreCounts>;
   /** Creates an index. For a unique one, it waits until the stored documents are checked. */
   putIndex(
     name: string, definition: IndexPath<T> | readonly IndexPath<T>[] | IndexOf<T>, options?: ChangeOptions

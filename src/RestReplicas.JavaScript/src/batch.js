@@ -23,7 +23,7 @@ const OPERATION_OPTIONS = [...CALL_OPTIONS, 'ifVersion'];
 
 /**
  * Collects operations, each as JSON text: what a program does with its objects afterwards does not change the batch.
- * @implements {api.ReplicaBatch}
+ * @implements {api.TypedBatch}
  */
 export class ReplicaBatch {
   #connection;
@@ -86,12 +86,12 @@ export class ReplicaBatch {
     return this.patch(collection, id, incrementPatch(amounts), options);
   }
 
-  /** @param {Parameters<api.ReplicaBatch['delete']>} given */
+  /** @param {Parameters<api.TypedBatch['delete']>} given */
   delete(...[collection, id, options]) {
     return this.#append(operationText('delete', collection, id, checkOptions(options, OPERATION_OPTIONS)));
   }
 
-  /** @param {Parameters<api.ReplicaBatch['check']>} given */
+  /** @param {Parameters<api.TypedBatch['check']>} given */
   check(...[collection, id, version]) {
     const ifVersion = version === null ? null : checkVersion(version, 'The version to check');
     return this.#append(operationText('check', collection, id, { ifVersion }));

@@ -64,6 +64,11 @@ export class ReplicaStore {
     return new ReplicaBatch(this.#connection);
   }
 
+  /** Returns the same object as batch(); only its declaration differs. */
+  typedBatch() {
+    return this.batch();
+  }
+
   /** @type {api.ReplicaStore['lease']} */
   lease(name, options) {
     return acquireLease(this.#connection, name, options);

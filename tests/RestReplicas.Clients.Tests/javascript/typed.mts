@@ -228,7 +228,7 @@ export async function totalsHaveThePathsThatWereAskedFor() {
 }
 
 export async function batchesAreChecked() {
-  const batch = store.batch().add(orders, 'o1', order).put(orders, 'o2', order).patch(orders, 'o3', { status: 'paid' });
+  const batch = store.typedBatch().add(orders, 'o1', order).put(orders, 'o2', order).patch(orders, 'o3', { status: 'paid' });
   batch.increment(products, 'tea', { stock: -1 }).delete(orders, 'o4').check(products, 'cup', null);
   hasExactly<string>()(await batch.execute());
   hasExactly<string | undefined>()((await batch.execute({ undoable: true })).at);
@@ -244,10 +244,10 @@ export async function batchesAreChecked() {
 }
 
 export function aCollectionMayBeMadeInTheCallOfABatch() {
-  store.batch().put(store.collection('beats'), 'a', { at: 1 }).add(store.collection('beats'), 'b', { at: 1 });
-  store.batch().patch(store.collection('beats'), 'a', { at: 1 }).increment(store.collection('beats'), 'b', { at: 1 });
+  store.typedBatch().put(store.collection('beats'), 'a', { at: 1 }).add(store.collection('beats'), 'b', { at: 1 });
+  store.typedBatch().patch(store.collection('beats'), 'a', { at: 1 }).increment(store.collection('beats'), 'b', { at: 1 });
   // @ts-expect-error
-  store.batch().patch(store.typedCollection<Product>('products'), 'tea', { stok: 1 });
+  store.typedBatch().patch(store.typedCollection<Product>('products'), 'tea', { stok: 1 });
 }
 
 export function problemTypesAreChecked(error: unknown) {

@@ -1,5 +1,5 @@
 // Uses of the client's types that must compile, or must not. tests/lint-javascript checks this file; nothing runs it.
-import type { Change, Page, Query, ReplicaCollection, ReplicaStore } from 'restreplicas';
+import type { Change, Page, Query, ReplicaBatch, ReplicaCollection, ReplicaStore, RestoreResult } from 'restreplicas';
 
 interface Booking { room: number }
 interface Filters { room?: number; 'guest[in]': string[] }
@@ -102,3 +102,20 @@ export async function aPlainCollectionKeepsItsLooseTypes<T>(some: ReplicaCollect
   const fake: Pick<ReplicaCollection<T>, 'delete'> = { delete: async () => true };
   return [from, deletions, fake];
 }
+
+export function fakeBatch(real: ReplicaBatch): Pick<ReplicaStore, 'batch'> {
+  const fake: ReplicaBatch = {
+    put: (collection, id, document) => real.put(collection, id, document),
+    add: <T,>(collection: ReplicaCollection<T> | string, id: string, document: T | string) => (
+      real.add(collection, id, document)),
+    patch: (collection, id, patch) => real.patch(collection, id, patch),
+    increment: () => fake,
+    delete: (collection, id) => real.put(collection, id, '{}'),
+    check: () => fake,
+    fence: () => fake,
+    execute: async options => options?.idempotencyKey ?? '1.1',
+  };
+  return { batch: () => fake };
+}
+
+export const fakeRestoreResult: RestoreResult = { restored: 1, changed: 0 };

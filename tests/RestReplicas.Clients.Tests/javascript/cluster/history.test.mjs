@@ -57,7 +57,7 @@ test('An undoable batch is undone in each of its collections', async () => {
   const store = connect();
   const [rooms, guests] = [newCollection(store), newCollection(store)];
   await store.batch().put(rooms, 'a', { price: 90 }).put(guests, 'ida', {}).execute();
-  const batch = store.batch().patch(rooms, 'a', { price: 0 }).delete(guests, 'ida');
+  const batch = store.typedBatch().patch(rooms, 'a', { price: 0 }).delete(guests, 'ida');
   const { position, at = '', until } = await batch.execute({ undoable: true });
   same((await rooms.get('a'))?.version, position);
   await Promise.all([rooms, guests].map(collection => collection.restore(at, {}, { until })));

@@ -22,6 +22,15 @@ test('page and list pass the hint about a misspelled field to onHint', async () 
   same([hint?.includes('room'), hints], [true, [hint, hint]]);
 });
 
+test('get passes the hint about a version in .at to onHint', async () => {
+  /** @type {string[]} */
+  const hints = [];
+  const bookings = await tenBookings(connect({ onHint: hints.push.bind(hints) }));
+  const { version } = await bookings.put('new', {});
+  same(await bookings.get('new', { '.at': version }), null);
+  same(hints.map(hint => hint.includes('_versions')), [true]);
+});
+
 test('A filter finds exactly its string, also with commas, quotation marks and reserved characters', async () => {
   const people = newCollection();
   const names = ['Falk', 'Ida', 'Falk, Ida', '"Falk"', '"Falk', ' Falk', '', 'a&b=c+d%20#', 'a\\"b'];
