@@ -19,6 +19,12 @@ package=$(ls artifacts/packages/RestReplicas.[0-9]*.nupkg)
 content=$(python3 -m zipfile --list "$package")
 [[ $content != *diskann* && $content != *AzureStorageDevice* ]]
 
+step "It has the notices of the libraries in it"
+python3 -m zipfile --extract "$package" /tmp/package
+for notice in '^AWSSDK.S3 ' '^Microsoft.Garnet ' 'Licence: MPL-1.1' 'Redistributions in binary form'; do
+    grep -q "$notice" /tmp/package/tools/*/any/THIRD-PARTY-NOTICES.txt
+done
+
 step "It is updated to a newer version"
 git checkout --quiet -B main && git clone --quiet --bare . /tmp/origin
 git remote set-url origin /tmp/origin && git fetch --quiet && git branch --quiet --set-upstream-to origin/main
@@ -32,6 +38,7 @@ page docs/installation.md Updating
 step "The single file runs without .NET"
 here() { grep ^dotnet; }
 page docs/installation.md 'Single file'
+grep -q '^Microsoft.NETCore.App.Runtime' artifacts/linux-x64/THIRD-PARTY-NOTICES.txt
 mount -t tmpfs none "$(dirname "$(readlink -f "$(type -P dotnet)")")"
 here() { grep ^artifacts; }
 page docs/installation.md 'Single file' &
