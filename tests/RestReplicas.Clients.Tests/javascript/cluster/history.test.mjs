@@ -33,7 +33,7 @@ test('Each of many concurrent deletions can be undone by itself', async () => {
   const store = connect();
   const bookings = store.typedCollection(newCollection(store).name);
   const ids = Array.from({ length: 30 }, (_, n) => `${n}`);
-  await ids.reduce((batch, id) => batch.put(bookings, id, { id }), store.batch()).execute();
+  await ids.reduce((batch, id) => batch.put(bookings, id, { id }), store.typedBatch()).execute();
   const deletions = await Promise.all(ids.map(id => bookings.delete(id, { undoable: true })));
   for (const [index, { deleted, at = '', until }] of deletions.entries()) {
     same([deleted, (await bookings.restore(at, {}, { until })).restored], [true, 1]);

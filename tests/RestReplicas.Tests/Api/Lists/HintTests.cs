@@ -65,7 +65,7 @@ public class HintTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
     [InlineData("title=Ed%25", @"title\[like\]=Ed")]
     [InlineData("status=%27open%27", "status=open")]
     [InlineData("status=open,paid", @"status\[in\]=open,paid")]
-    [InlineData("paid[gt]=5", "texts.*'paid'")]
+    [InlineData("paid[gt]=5", "strings.*'paid'")]
     [InlineData("active=True", " true")]
     [InlineData("active=1", " true")]
     [InlineData("active=yes", " true")]

@@ -157,7 +157,7 @@ public sealed class SchemaHttpTests(RuleNode fixture) : IClassFixture<RuleNode>
         Assert.Contains(pattern, hint, StringComparison.Ordinal);
         Assert.Contains(advice, hint, StringComparison.Ordinal);
         Assert.Equal(hint, (await Node.Put(Url, schema)).Is(200).Field("hint"));
-        (await Node.PutN(_c, "a", "\"b\"")).Violates("#/n");
+        (await Node.PutN(_c, "a", "\"b\"")).IsProblem(422, "schema-violation");
         (await Node.PutN(_c, "a", $"\"{match}\"")).Is(201);
     }
 

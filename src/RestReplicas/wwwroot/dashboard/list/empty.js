@@ -43,7 +43,7 @@ function verdictOn({ collection, query }, isFiltered) {
  * @param {string} hint
  */
 function otherSpelling(page, hint) {
-  const [, asked, stored] = hint.match(/ member '(.+)'\. They have '(.+)'\.$/) ?? [];
+  const [, asked, stored] = hint.match(/ (?:member|field) '(.+)'\. They have '(.+)'\.$/) ?? [];
   if (!stored) {
     return undefined;
   }
