@@ -23,7 +23,7 @@ public sealed class DashboardAggregationTests(ServedCluster served) : DashboardT
         await UseTimeZone("America/New_York");
         await Open("data/nights");
 
-        await Link("Sums").ClickAsync();
+        await Link("Totals").ClickAsync();
         await Expect(Cells).ToHaveTextAsync(["2026-12", "2", "2027-01", "2", "all", "4"]);
         await Field("Add up").SelectOptionAsync("price");
         await Expect(Cells).ToHaveTextAsync(

@@ -14,7 +14,7 @@ public sealed class DashboardDataLossTests(ServedCluster served) : DashboardTest
         await Served.Put("/v1/loosened/_schema", """{"required":["n"]}""");
         await Open("data/loosened?.valid=false");
         await Button("Delete 1 matching …").ClickAsync();
-        await Expect(Page.GetByRole(AriaRole.Dialog)).ToContainTextAsync("in which a rule of the schema is broken");
+        await Expect(Page.GetByRole(AriaRole.Dialog)).ToContainTextAsync("in which the schema is violated");
         await Confirm("Delete");
         await Expect(Button("Undo")).ToBeVisibleAsync();
         await Send("DELETE", "loosened/_schema");

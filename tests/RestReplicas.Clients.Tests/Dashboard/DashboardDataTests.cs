@@ -32,7 +32,8 @@ public sealed class DashboardDataTests(ServedCluster served) : DashboardTest(ser
         await Open("data/arrivals");
         await Expect(Ids).ToHaveCountAsync(2);
         await Filter("arrival", "gte", "1/12/2026"); // in January, or in December
-        await Expect(Page.Locator(".filter input:invalid")).ToHaveJSPropertyAsync("validationMessage", "arrival has dates like 2026-12-24. Write yours in the same way.");
+        await Expect(Page.Locator(".filter input:invalid")).ToHaveJSPropertyAsync(
+            "validationMessage", "Write a date like 2026-12-24, or put any other string in double quotes.");
 
         await Filter("arrival", "gte", day);
         await Expect(Ids).ToHaveTextAsync(["2"]);
@@ -42,7 +43,7 @@ public sealed class DashboardDataTests(ServedCluster served) : DashboardTest(ser
     [Fact]
     public async Task Columns_can_be_shown_or_hidden_and_a_filtered_field_gets_a_column()
     {
-        await Served.Put("/v1/columns/1", """{"id":"1","a":1,"b":2,"c":3,"d":4,"e":5,"f":6,"g":7,"h":8,"price":{"net":8,"gross":9}}""");
+        await Served.Put("/v1/columns/1", """{"id":"1","a":1,"b":2,"c":3,"d":4,"e":5,"f":6,"g":7,"h":8,"weight":{"net":8,"gross":9}}""");
         await Open("data/columns");
         await Expect(Page.Locator(".scroll:not(.stale) th")).ToHaveTextAsync(["id", "a", "b", "c", "d", "e", "f", "g", "changed"]);
         await Button("Columns 2 hidden").ClickAsync();
@@ -52,8 +53,8 @@ public sealed class DashboardDataTests(ServedCluster served) : DashboardTest(ser
         await Expect(Page.Locator(".scroll:not(.stale) th")).ToHaveTextAsync(["id", "b", "c", "d", "e", "f", "g", "h", "changed"]);
 
         await Page.ReloadAsync();
-        await Filter("price.net", "gt", "7");
-        await Expect(Page.Locator(".scroll:not(.stale) th")).ToHaveTextAsync(["id", "b", "c", "d", "e", "f", "g", "h", "price.net", "changed"]);
+        await Filter("weight.net", "gt", "7");
+        await Expect(Page.Locator(".scroll:not(.stale) th")).ToHaveTextAsync(["id", "b", "c", "d", "e", "f", "g", "h", "weight.net", "changed"]);
     }
 
     /// <summary>Behind a balancer, the change feed and the list may come from different nodes, of which one is behind.</summary>
@@ -155,7 +156,7 @@ public sealed class DashboardDataTests(ServedCluster served) : DashboardTest(ser
         await Filter("min", "eq", "3");
         await Expect(Ids).ToHaveTextAsync(["1", "3"]);
         await Expect(Page.Locator(".chip span")).ToHaveTextAsync(["min is 1", "or min is 3"]);
-        await Link("Sums").ClickAsync();
+        await Link("Totals").ClickAsync();
         await Expect(Page.Locator(".figures dd")).ToHaveTextAsync("2");
     }
 

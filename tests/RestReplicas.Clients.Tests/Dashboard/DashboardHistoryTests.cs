@@ -47,7 +47,7 @@ public sealed class DashboardHistoryTests(ServedCluster served) : DashboardTest(
         await Expect(Total).ToHaveTextAsync("403 documents");
         await Expect(Button("Delete all 403 …")).ToHaveCountAsync(0);
         await Browser.SaveScreenshot(Page, "past");
-        await Link("Sums").ClickAsync();
+        await Link("Totals").ClickAsync();
         await Field("Add up").SelectOptionAsync("nights");
         await Expect(Page.Locator(".sums td")).ToHaveTextAsync(["2027-07", "245", "1,715", "2027-08", "158", "1,264", "all", "403", "2,979"]);
 

@@ -36,7 +36,7 @@ public sealed partial class DashboardLinkTests(ServedCluster served) : BrowserTe
         }
 
         await Eventually.Holds(() => Task.FromResult(asked.Contains("/v1/last/one")), () => "the last link is followed");
-        string[] endings = ["", "/_changes", "/_versions", "/_summary", "/_indexes"];
+        string[] endings = ["", "/_changes", "/_versions", "/_find", "/_summary", "/_indexes"];
         var right = links.Select(Place).OfType<string>()
             .SelectMany(place => endings.Select(ending => place + ending).Append(SchemaOf(place)))
             .Concat(["/v1", "/cluster", "/cluster/history", "/restreplicas.js", "/swagger/v1/servers.json"]);

@@ -42,10 +42,11 @@ public sealed class DashboardRemovalTests(ServedCluster served) : DashboardTest(
     {
         string[] all = ["1", "2", "3", "4"];
         await Task.WhenAll(all.Select(id => Served.Put($"/v1/parts/{id}?acks=all", """{"n":1}""")));
-        await Page.RouteAsync("**/v1/parts?*", async route =>
+        await Page.RouteAsync("**/v1/parts/_delete*", route =>
         {
-            var deletes = route.Request.Method == "DELETE";
-            await route.ContinueAsync(deletes ? new() { Url = $"{route.Request.Url}&limit=2" } : null);
+            var query = JsonNode.Parse(route.Request.PostData!)!;
+            query["limit"] = 2;
+            return route.ContinueAsync(new() { PostData = Encoding.UTF8.GetBytes(query.ToJsonString()) });
         });
         await Open("data/parts");
         await Expect(Ids).ToHaveTextAsync(all);
@@ -104,7 +105,7 @@ public sealed class DashboardRemovalTests(ServedCluster served) : DashboardTest(
             await Page.GotoAsync($"{proxy.Url}/#/data/{collection}/{id}");
             await Expect(Page.GetByText("Expires on 31 Dec 2099")).ToHaveCountAsync(end == "never" ? 0 : 1);
             await Button("Edit").ClickAsync();
-            await Page.GetByRole(AriaRole.Textbox).FillAsync("""{"n":2}""");
+            await Json.FillAsync("""{"n":2}""");
             await Button("Save").ClickAsync();
             await Expect(Button("Edit")).ToBeVisibleAsync();
             await Expect(Json).ToContainTextAsync("2");

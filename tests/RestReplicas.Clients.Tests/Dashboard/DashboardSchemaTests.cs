@@ -7,27 +7,6 @@ namespace RestReplicas.Clients.Tests.Dashboard;
 [Collection(OutsideClients.Name)]
 public sealed class DashboardSchemaTests(ServedCluster served) : DashboardTest(served)
 {
-    private static readonly string[] Values =
-    [
-        "null", "true", "0", "0.3", "7", "7.5", "\"\"", "\"7\"", "\"😀😀\"", "\"Ærø\"", "\"2028-02-29\"", "\"2027-02-29\"",
-        "\"2027-01-01T10:00:00+01:00\"", "\"2027-01-01T10:00:00\"", "\"a.b@c.de\"", "\"a..b@c\"",
-        "\"123e4567-e89b-42d3-a456-426614174000\"", "[]", "[1,1.0]", """[1,"a",2]""", """[{"a":1,"b":2},{"b":2,"a":1}]""", "{}",
-        """{"a":1}""", """{"a":"x","b":2}""", """{"toString":1}""",
-    ];
-
-    private static readonly string[] Rules =
-    [
-        """{"type":["integer","null"]}""", """{"enum":[7,{"a":1}]}""", """{"const":[1,1]}""", """{"multipleOf":0.1,"maximum":7}""",
-        """{"exclusiveMinimum":0,"exclusiveMaximum":7.5}""", """{"minLength":1,"maxLength":2}""", """{"pattern":"^\\p{L}+$"}""",
-        """{"format":"date"}""", """{"format":"date-time"}""", """{"format":"email"}""", """{"format":"uuid"}""",
-        """{"uniqueItems":true,"minItems":1}""", """{"prefixItems":[true,true],"items":false}""",
-        """{"contains":{"type":"number"},"maxContains":1}""", """{"required":["toString"]}""",
-        """{"properties":{"a":{"type":"number"}},"patternProperties":{"^to":false},"additionalProperties":false}""",
-        """{"propertyNames":{"maxLength":1},"minProperties":1}""", """{"dependentRequired":{"a":["b"]}}""",
-        """{"oneOf":[{"type":"number"},{"minimum":1}]}""", """{"if":{"type":"string"},"then":{"minLength":4},"else":{"not":{"const":0}}}""",
-        """{"$ref":"#/$defs/text","maxLength":3}""",
-    ];
-
     [Fact]
     public async Task A_proposed_schema_shows_how_many_documents_would_violate_it_before_it_is_saved()
     {
@@ -39,7 +18,7 @@ public sealed class DashboardSchemaTests(ServedCluster served) : DashboardTest(s
 
         await Button("Propose a schema").ClickAsync();
         await Expect(Page.GetByText("2 of 60 documents would not fit.")).ToBeVisibleAsync();
-        await Expect(Page.Locator(".warning li")).ToHaveTextAsync(["x1: day does not fit", "x2: room is missing"]);
+        await Expect(Page.Locator(".warning li")).ToHaveTextAsync([new Regex("^x1, day: .*date"), new Regex("^x2: .*room.* required")]);
         await Browser.SaveScreenshot(Page, "proposal");
         await Field("room is required").UncheckAsync();
         await Button("Save the schema").ClickAsync();
@@ -49,7 +28,7 @@ public sealed class DashboardSchemaTests(ServedCluster served) : DashboardTest(s
         await Link("Show them").ClickAsync();
         await Expect(Ids).ToHaveTextAsync(["x1"]);
         const string Properties =
-            """{"day":{"type":"string","format":"date"},"room":{"type":"integer"},"paid":{"type":"string","enum":["0","1"]}}""";
+            """{"day":{"type":"string","format":"date"},"room":{"type":"number"},"paid":{"type":"string"}}""";
         Assert.Equal($$"""{"type":"object","required":["day","paid"],"properties":{{Properties}}}""", await Read("proposed/_schema"));
 
         await Link("Schema").ClickAsync();
@@ -59,30 +38,26 @@ public sealed class DashboardSchemaTests(ServedCluster served) : DashboardTest(s
     }
 
     [Fact]
-    public async Task The_validator_of_the_dashboard_and_the_server_agree_on_which_documents_are_valid()
+    public async Task A_draft_is_checked_by_the_node_on_all_pages_and_with_exact_numbers()
     {
-        var documents = Values.Select((value, i) => (Id: $"{i:00}", Json: $$"""{"v":{{value}}}""")).ToList();
-        await Store("agreed", documents);
-        await Open("data/agreed");
-        foreach (var rule in Rules)
-        {
-            var schema = $$$"""{"$defs":{"text":{"type":"string"}},"properties":{"v":{{{rule}}} }}""";
-            await Served.Put("/v1/agreed/_schema", schema);
+        var cluster = await StartCluster(new() { Replicas = 1, HasLongTimeouts = true, Settings = { ["Documents__MaxScan"] = "1000" } });
+        var leader = await cluster.Leader();
+        var posts = Enumerable.Range(0, 600).Select(i =>
+            $$$"""{"op":"post","collection":"many","document":{"n":{{{9007199254740992 + (i % 3)}}}}}""");
+        var batch = $$"""{"operations":[{{string.Join(',', posts)}}]}""";
+        await Curl(leader, "POST", "_batch", batch);
+        await Curl(leader, "POST", "_batch", batch);
+        await Page.GotoAsync($"{leader.Url}/#/data/many/_schema");
+        await Button("Write one").ClickAsync();
 
-            var unfit = JsonNode.Parse(await Read("agreed?.valid=false"))!["items"]!.AsArray().Select(item => (string)item!["id"]!);
-            var fits = await Page.EvaluateAsync<bool[]>(
-                """
-                async ([text, ...documents]) => {
-                  const { validatorFor } = await import('./dashboard/rules/validator.js');
-                  const schema = JSON.parse(text);
-                  return documents.map(document => validatorFor(schema)(schema, JSON.parse(document)));
-                }
-                """,
-                documents.Select(document => document.Json).Prepend(schema).ToArray());
+        await Field("Schema").FillAsync("""{"properties":{"n":{"const":9007199254740993}}}""");
+        await Button("Check").ClickAsync();
+        await Expect(Page.GetByText("800 of 1,200 documents would not fit.")).ToBeVisibleAsync();
 
-            var unfitInPage = documents.Where((_, i) => !fits[i]).Select(document => document.Id);
-            Assert.Equal($"{rule}: {string.Join(' ', unfit)}", $"{rule}: {string.Join(' ', unfitInPage)}");
-        }
+        await Field("Schema").FillAsync("""{"properties":{"n":{"maximum":"many"}}}""");
+        await Button("Save the schema").ClickAsync();
+        await Expect(Page.Locator(".editor .failure")).ToContainTextAsync("maximum");
+        await Expect(Button("Save the schema")).ToBeEnabledAsync();
     }
 
     [Fact]

@@ -54,7 +54,7 @@ public sealed class DashboardTaskTests(ServedCluster served) : DashboardTest(ser
 
         await Expect(Page.Locator("[aria-invalid]")).ToHaveCountAsync(2);
         await Expect(Field("nights")).ToHaveAccessibleDescriptionAsync("The number must be at least 1.");
-        await Expect(Field("arrival")).ToHaveAccessibleDescriptionAsync("""The member "arrival" is required.""");
+        await Expect(Field("arrival")).ToHaveAccessibleDescriptionAsync(new Regex("\"arrival\" is required"));
         await Browser.SaveScreenshot(Page, "refused");
 
         await Field("nights").FillAsync("3");

@@ -7,7 +7,7 @@ public abstract class DashboardTest(ServedCluster served) : BrowserTest
 {
     private protected ServedCluster Served { get; } = served;
 
-    /// <summary>The ids in the list, without the faded rows of the list before it.</summary>
+    /// <summary>The ids or titles in the list, without the faded rows of the list before it.</summary>
     private protected ILocator Ids => Page.Locator(".scroll:not(.stale) tbody a");
 
     private protected ILocator Total => Page.Locator(".total");
@@ -68,22 +68,26 @@ public abstract class DashboardTest(ServedCluster served) : BrowserTest
     private protected Task Confirm(string action) =>
         Page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new() { Name = action, Exact = true }).ClickAsync();
 
-    /// <summary>Adds a filter. Without a comparison, the page chooses one for the member.</summary>
-    private protected async Task Filter(string path, string? comparison, string value)
+    /// <summary>Adds a filter. Without a comparison, the page chooses one for the field.</summary>
+    private protected async Task Filter(string path, string? comparison, string? value)
     {
-        if (!await Field("Member").IsVisibleAsync())
+        if (!await Field("Field").IsVisibleAsync())
         {
             await Button("Filter").ClickAsync();
         }
 
-        await Field("Member").FillAsync(path);
+        await Field("Field").FillAsync(path);
         if (comparison is not null)
         {
             await Field("Comparison").SelectOptionAsync(new SelectOptionValue { Value = comparison });
         }
 
-        await Field("Value").FillAsync(value);
-        await Page.Keyboard.PressAsync("Enter");
+        if (value is not null)
+        {
+            await Field("Value").FillAsync(value);
+        }
+
+        await Field("Field").PressAsync("Enter");
     }
 
     private protected async Task UseTimeZone(string zone)

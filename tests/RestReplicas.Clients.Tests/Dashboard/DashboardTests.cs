@@ -81,7 +81,7 @@ public sealed class DashboardTests(ServedCluster served) : DashboardTest(served)
     public async Task Documents_can_be_found_edited_and_deleted_by_keyboard_and_their_long_numbers_stay_exact()
     {
         const string Document = """{"title":"<b>Edda</b>","isbn":12345678901234567890.10,"pages":300}""";
-        var (leader, follower) = await Served.Roles();
+        var (_, follower) = await Served.Roles();
         const string Edda = "/v1/dashboard/edda";
         await Served.Put(Edda, Document);
         await Served.Put("/v1/dashboard/other", """{"title":"Other","pages":7}""");
@@ -104,15 +104,8 @@ public sealed class DashboardTests(ServedCluster served) : DashboardTest(served)
         await text.FillAsync((await text.InputValueAsync()).Replace("300", "301", StringComparison.Ordinal));
         await Served.Put($"{Edda}?expires=2099-12-31T12:00:00Z", Document.Replace("Edda", "Saga", StringComparison.Ordinal));
         await Page.Keyboard.PressAsync("Control+s");
-        await Expect(Page.GetByRole(AriaRole.Alert)).ToContainTextAsync("Somebody has changed this document meanwhile.");
-        await Expect(Page.Locator("mark")).ToHaveTextAsync(
-        [
-            """  "title": "<b>Edda</b>",""", """  "pages": 301""", """  "title": "<b>Saga</b>",""", """  "pages": 300""",
-        ]);
-        await Browser.SaveScreenshot(Page, "conflict");
-        await Button("Save over it").PressAsync("Enter");
         await Expect(Button("Edit")).ToBeVisibleAsync();
-        Assert.Equal(Document.Replace("300", "301", StringComparison.Ordinal), await leader.Http.GetStringAsync(Edda, TestContext.Current.CancellationToken));
+        Assert.Equal("""{"title":"<b>Saga</b>","isbn":12345678901234567890.10,"pages":301}""", await Read("dashboard/edda"));
         await Expect(Page.GetByText(new Regex("Expires on .*(2099|2100)"))).ToBeVisibleAsync(); // as the other writer wanted it
 
         await Button("Delete …").PressAsync("Enter");

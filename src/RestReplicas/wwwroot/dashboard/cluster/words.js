@@ -9,7 +9,7 @@ const BRIEF = 2_000; // milliseconds; shorter troubles are part of a change of t
 const troubles = [
   [node => !node.reachable, 'does not answer', 'answers again'],
   [node => node.damage, 'has a damaged state, and serves no reads', 'has a sound state again'],
-  [node => node.storageLow, 'has too little room on its disk', 'has room on its disk again'],
+  [node => node.storageLow, 'has too little disk space', 'has enough disk space again'],
   [node => node.lease === 'failsafe', 'leads without the lease', 'no longer leads without the lease'],
   [node => node.draining, 'is stopping', 'is not stopping any more'],
   [differs, 'has a different state from other nodes at the same entry', 'has the same state as others again'],

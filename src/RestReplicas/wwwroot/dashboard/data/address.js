@@ -1,5 +1,5 @@
 // @ts-check
-// The addresses of pages: #/data/{collection}/{id}?{query}. The query has the format of the API.
+// The addresses of pages: #/data/{collection}/{id}?{query}. Filters are written as in the API's URLs.
 
 import { namesIn } from '../shared/names.js';
 

@@ -41,7 +41,16 @@ export const MAX_PAGES = 10;
 export const JSON_BODY = { 'Content-Type': 'application/json' };
 
 /** Lists may keep a node busy for long. In milliseconds. */
-const LIST_TIMES = { timeout: 60_000, wait: 10_000 };
+export const LIST_TIMES = { timeout: 60_000, wait: 10_000 };
+
+/** The fields of a query's body, by their names in a URL. All other parameters are filters. */
+const STRING_FIELDS = ['sort', 'fields', 'cursor', 'group', 'sum', '.zone', '.at', '.until'];
+const JSON_FIELDS = ['where', 'limit', 'preview'];
+
+const NEEDS_UPGRADE = {
+  title: 'A node has an earlier release, which cannot do this.',
+  detail: 'Nothing was changed. Try again when all nodes are upgraded.',
+};
 
 export class Refusal extends Error {
   /**
@@ -87,10 +96,44 @@ export const pathTo = (...names) => ['/v1', ...names.map(encodeURIComponent)].jo
 export async function call(path, options = {}) {
   const response = await request(path, options);
   if (!response.ok && response.status !== 304) {
-    throw new Refusal(response.status, await problemOf(response));
+    throw new Refusal(response.status, response.status === 405 ? NEEDS_UPGRADE : await problemOf(response));
   }
 
   return response;
+}
+
+/**
+ * Sends a query: in the body if it has `where`, and otherwise in the URL, which nodes of all releases take.
+ * @param {string} path of the route that takes the query in the URL
+ * @param {URLSearchParams} query
+ * @param {Options} options
+ */
+export function callWithQuery(path, query, options) {
+  if (!query.has('where')) {
+    return call(`${path}?${query}`, options);
+  }
+
+  const action = options.method === 'DELETE' ? '_delete' : '_find';
+  const route = path.includes('/_') ? path : `${path}/${action}`;
+  return call(route, { ...options, method: 'POST', headers: JSON_BODY, body: bodyOf(query) });
+}
+
+/** @param {URLSearchParams} query */
+function bodyOf(query) {
+  /** @type {Record<string, unknown>} */
+  const body = {};
+  const filters = new URLSearchParams();
+  for (const [name, value] of query) {
+    if (JSON_FIELDS.includes(name)) {
+      body[name] = parse(value);
+    } else if (STRING_FIELDS.includes(name)) {
+      body[name.replace('.', '')] = value;
+    } else {
+      filters.append(name, value);
+    }
+  }
+
+  return JSON.stringify({ ...body, filters: String(filters) || undefined });
 }
 
 /**
@@ -189,7 +232,7 @@ export class PageReader {
       this.#query.set('cursor', this.next);
     }
 
-    const response = await call(`${this.#path}?${this.#query}`, this.#options);
+    const response = await callWithQuery(this.#path, this.#query, this.#options);
     const page = this.#parse(await response.text());
     this.#options.signal?.throwIfAborted();
     const timing = response.headers.get('Server-Timing') ?? '';

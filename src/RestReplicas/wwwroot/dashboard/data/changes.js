@@ -4,6 +4,7 @@
 import { clock, make, pause, whenVisible } from '../shared/dom.js';
 import { encoded } from '../shared/names.js';
 import { request } from '../shared/nodes.js';
+import { shortId } from '../values/titles.js';
 
 const LIMIT = 100;
 const WAIT = 25_000;
@@ -51,7 +52,8 @@ export function changeLog() {
       element.hidden = false;
       const items = changes.slice(-MAX_SHOWN).reverse().map(({ collection, id, kind, updatedAt }) => make('li', {},
         make('time', { datetime: updatedAt }, clock(new Date(updatedAt))),
-        kind === 'deleted' ? `${collection}/${id}` : make('a', { href: encoded`#/data/${collection}/${id}` }, `${collection}/${id}`), ` ${kind}`));
+        kind === 'deleted' ? `${collection}/${shortId(id)}` : make('a', { href: encoded`#/data/${collection}/${id}` }, `${collection}/${shortId(id)}`),
+        ` ${kind}`));
       list.prepend(...isMore ? [make('li', { class: 'quiet' }, 'There are more changes than can be shown.')] : [], ...items);
       [...list.children].slice(MAX_SHOWN).forEach(item => item.remove());
     },

@@ -2,20 +2,25 @@
 // The filters of a list, and a form that adds one.
 
 import { button, input, make, replace } from '../shared/dom.js';
+import { Question } from '../values/question.js';
 import { linkWith } from './address.js';
-import { isDay, toIso } from './days.js';
-import { knownMembers, memberOptions } from './members.js';
-import { describeFilter, filtersOf, isSchemaFilter, OPERATORS, pathsIn, withFilter, without } from './query.js';
+import { isDay } from './days.js';
+import { knownMembers, memberOptions, plainPath } from './members.js';
+import { readOperand } from './operands.js';
+import {
+  describeFilter, filterGroupsOf, filtersOf, isSchemaFilter, matchesAny, OPERATORS, pathsIn, withFilter, without,
+} from './query.js';
 
 /** @import { Page } from './address.js' */
 /** @import { Filter } from './query.js' */
 
-const COMPARING = ['eq', 'ne', 'gt', 'gte', 'lt', 'lte'];
+/** The comparisons that take no value. The address has them as [empty]=true and [empty]=false. */
+const EMPTINESS = { empty: 'is empty', filled: 'is not empty' };
 
-const METADATA_EXAMPLES = new Map([['.id', 'edda'], ['.updatedBy', 'shop/ann'], ['.updatedAt', '2030-12-31']]);
+const METADATA_EXAMPLES = new Map([['.id', 'edda'], ['.updatedBy', 'shop/ann'], ['.updatedAt', '2030-12-31T18:00Z']]);
 
 /** @type {Record<string, string>} */
-const PLACEHOLDERS = { in: 'IS, NO', exists: 'true or false' };
+const PLACEHOLDERS = { in: 'open, paid', nin: 'open, paid', exists: 'true or false' };
 
 export class FilterBar {
   #page;
@@ -23,17 +28,18 @@ export class FilterBar {
   #members = make('datalist', { id: 'members' });
   #chips = make('ul', { 'aria-label': 'Filters' });
   #value = input({ required: true, placeholder: 'Value', 'aria-label': 'Value' });
+  #question = new Question(this.#value);
 
   #path = input({
     required: true,
-    placeholder: 'Member (field)',
-    'aria-label': 'Member',
+    placeholder: 'Field',
+    'aria-label': 'Field',
     list: 'members',
-    focus: () => replace(this.#members, memberOptions(this.#page.collection)),
+    focus: () => replace(this.#members, memberOptions(this.#page.collection, 'filter')),
   });
 
   #operator = make('select', { 'aria-label': 'Comparison' },
-    Object.entries(OPERATORS).map(([value, text]) => make('option', { value }, text)));
+    Object.entries({ ...OPERATORS, ...EMPTINESS }).map(([value, text]) => make('option', { value }, text)));
 
   #form = make('form', {
     class: 'filter',
@@ -41,12 +47,12 @@ export class FilterBar {
     input: event => this.#adapt(event.target),
     submit: event => {
       event.preventDefault();
-      this.#add();
+      this.#apply();
     },
   }, this.#path, this.#operator, this.#value, make('button', { class: 'main' }, 'Apply'), this.#members);
 
   toggle = button('Filter', () => this.#setOpen(this.#form.hidden), { class: 'icon funnel', 'aria-expanded': 'false' });
-  element = make('div', { class: 'filters' }, this.#form, this.#chips);
+  element = make('div', { class: 'filters' }, this.#form, this.#question.element, this.#chips);
 
   /** @param {Page} page */
   constructor(page) {
@@ -56,20 +62,41 @@ export class FilterBar {
   /** @param {Page} page */
   show(page) {
     this.#page = page;
-    replace(this.#chips, filtersOf(page.query).map(filter => this.#chipOf(filter)));
+    const chips = filterGroupsOf(page.query).flatMap(group => group.map((one, index) => this.#chipOf(one, index > 0)));
+    const hasChoice = filtersOf(page.query).length > 1 || matchesAny(page.query);
+    replace(this.#chips, chips, hasChoice && make('li', {}, this.#matchChooser()));
+  }
+
+  #matchChooser() {
+    /** @param {{ target: HTMLSelectElement }} event */
+    const change = ({ target }) => {
+      const query = without(this.#page.query, name => name === '.match');
+      if (target.value === 'any') {
+        query.set('.match', 'any');
+      }
+
+      location.hash = linkWith(this.#page, query);
+    };
+    return make('select', { 'aria-label': 'Match', 'data-key': 'match', change },
+      make('option', { value: 'all' }, 'Match all filters'),
+      make('option', { value: 'any', selected: matchesAny(this.#page.query) }, 'Match any filter'));
   }
 
   /** @param {boolean} isOpen */
   #setOpen(isOpen) {
     this.#form.hidden = !isOpen;
     this.#form.reset();
+    this.#adaptValue();
     this.#isOperatorChosen = false;
     this.toggle.ariaExpanded = String(isOpen);
     (isOpen ? this.#path : this.toggle).focus();
   }
 
-  /** @param {Filter} filter */
-  #chipOf(filter) {
+  /**
+   * @param {Filter} filter
+   * @param {boolean} isAlternative
+   */
+  #chipOf(filter, isAlternative) {
     const remove = () => {
       const query = without(this.#page.query, (name, value) => name === filter.name && value === filter.value);
       location.hash = linkWith(this.#page, query);
@@ -82,14 +109,15 @@ export class FilterBar {
     ];
     return make('li', { class: 'chip' },
       make('span', {},
-        filter.isAlternative && 'or ',
-        isSchemaFilter(filter.name) ? describeFilter(filter) : comparison),
+        isAlternative && 'or ',
+        isSchemaFilter(filter.name) || filter.operator === 'empty' ? describeFilter(filter) : comparison),
       button('✕', remove, { class: 'plain', 'aria-label': `Remove the filter ${describeFilter(filter)}` }));
   }
 
   /** @param {string} path */
   #exampleOf(path) {
-    return METADATA_EXAMPLES.get(path.trim()) ?? knownMembers(this.#page.collection).get(path.trim())?.example;
+    const plain = plainPath(path.trim());
+    return METADATA_EXAMPLES.get(plain) ?? [knownMembers(this.#page.collection).get(plain)?.example].flat()[0];
   }
 
   /**
@@ -98,35 +126,42 @@ export class FilterBar {
    */
   #adapt(changed) {
     if (changed === this.#path && !this.#isOperatorChosen) {
-      const examples = pathsIn(this.#path.value).flatMap(path => this.#exampleOf(path));
+      const examples = pathsIn(this.#path.value).map(path => this.#exampleOf(path));
       const isText = examples.every(example => typeof example === 'string' && !isDay(example));
       this.#operator.value = isText ? 'like' : 'eq';
     }
 
     this.#isOperatorChosen ||= changed === this.#operator;
-    this.#value.placeholder = PLACEHOLDERS[this.#operator.value] ?? 'Value';
-    this.#value.setCustomValidity('');
+    this.#adaptValue();
   }
 
-  #add() {
-    const path = this.#path.value.trim();
+  #adaptValue() {
+    this.#value.placeholder = PLACEHOLDERS[this.#operator.value] ?? 'Value';
+    this.#value.disabled = this.#operator.value in EMPTINESS;
+    this.#value.hidden = this.#value.disabled;
+    this.#question.clear();
+  }
+
+  #apply() {
     const operator = this.#operator.value;
-    const example = this.#exampleOf(path);
-    const value = isDay(example) ? toIso(this.#value.value) : this.#value.value;
-    if (isDay(example) && COMPARING.includes(operator) && !/^"?\d{4}(-|$)/.test(value)) {
-      this.#value.setCustomValidity(`${path} has dates like ${example.slice(0, 10)}. Write yours in the same way.`);
-      this.#value.reportValidity();
+    if (operator in EMPTINESS) {
+      this.#add('empty', String(operator === 'empty'));
       return;
     }
 
-    const query = withFilter(this.#page.query, path, operator, operator === 'in' ? withoutBlanks(value) : value);
-    location.hash = linkWith(this.#page, query);
+    const reading = readOperand(this.#value.value, operator, this.#exampleOf(this.#path.value));
+    this.#question.settle(reading, value => this.#add(operator, value));
+    if ('problem' in reading) {
+      this.#value.reportValidity();
+    }
+  }
+
+  /**
+   * @param {string} operator
+   * @param {string} value
+   */
+  #add(operator, value) {
+    location.hash = linkWith(this.#page, withFilter(this.#page.query, this.#path.value.trim(), operator, value));
     this.#setOpen(false);
   }
 }
-
-/**
- * Removes the spaces between the values of a list, but not those in quotes.
- * @param {string} list
- */
-const withoutBlanks = list => list.trim().replace(/("(?:\\.|[^"\\])*")|\s*,\s*/g, (_, quoted) => quoted ?? ',');

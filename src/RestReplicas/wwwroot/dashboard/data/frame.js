@@ -6,14 +6,14 @@ import { linkTo } from './address.js';
 import { ColumnChooser } from './columns.js';
 import { FilterBar } from './filters.js';
 import { heading, momentButton, newDocumentLink } from './parts.js';
-import { selectionOf } from './query.js';
+import { selectingPartOf } from './query.js';
 import { SearchBox } from './search.js';
 
 /** @import { Page } from './address.js' */
 
 const TABS = [
   { id: '', name: 'Documents', hasFilters: true },
-  { id: '_sums', name: 'Sums', hasFilters: true },
+  { id: '_sums', name: 'Totals', hasFilters: true },
   { id: '_schema', name: 'Schema', hasFilters: false },
   { id: '_indexes', name: 'Indexes', hasFilters: false },
 ];
@@ -69,7 +69,7 @@ export class Frame {
     this.#page = page;
     const tabs = TABS.filter(tab => tab.hasFilters || page.moment === undefined);
     fill(this.#tabs, tabs.map(({ id, name, hasFilters }) => make('a', {
-      href: linkTo([page.collection, id], hasFilters ? selectionOf(page.query) : undefined),
+      href: linkTo([page.collection, id], hasFilters ? selectingPartOf(page.query) : undefined),
       'aria-current': id === page.id && 'page',
       'data-key': name,
     }, name)));

@@ -10,13 +10,16 @@ import { PageReader, pathTo } from './api.js';
 
 /**
  * @typedef {object} Member
- * @property {any} example the latest value, or a number if there was one
+ * @property {any} example the latest value that is not empty, or a number if there was one
  * @property {boolean} hasText whether a value was a text, or an array with one
+ * @property {boolean} isInArray whether it is a field of an array's elements
+ * @property {string} indexPath the path with [] after each array: lines[].sku
  */
 
 const MAX_MEMBERS = 500;
 const MAX_PATH = 256;
 const SAMPLE_SIZE = 50;
+const SAMPLED_ELEMENTS = 20;
 
 /** @type {Map<string, Map<string, Member>>} */
 const membersByCollection = new Map();
@@ -29,6 +32,12 @@ const samples = new Map();
  * @param {string} name
  */
 export const pathOf = name => name.replace(/[\\.[\],-]/g, '\\$&');
+
+/**
+ * Removes the [] from a path. Filters in JSON look into arrays without them.
+ * @param {string} path
+ */
+export const plainPath = path => path.replace(/(\\.)|\[\]/gs, '$1');
 
 /**
  * Returns the names of the members on a path.
@@ -139,15 +148,32 @@ export function learnMembers(collection, items) {
   const known = knownMembers(collection);
   membersByCollection.set(collection, known);
   samples.set(collection, items);
-  for (const [path, value] of items.flatMap(item => membersIn(withoutId(item)))) {
-    const member = known.get(path) ?? { example: null, hasText: false };
-    member.hasText ||= [value].flat().some(part => typeof part === 'string');
-    if (value !== null && !isNumber(member.example)) {
+  items.forEach(item => learnObject(known, withoutId(item), ''));
+}
+
+/**
+ * @param {Map<string, Member>} known
+ * @param {Record<string, any>} object a document, or an element of an array
+ * @param {string} prefix the path to the element
+ */
+function learnObject(known, object, prefix) {
+  for (const [indexPath, value] of membersIn(object, prefix)) {
+    const path = plainPath(indexPath);
+    const member = known.get(path) ?? { example: null, hasText: false, isInArray: prefix !== '', indexPath };
+    const parts = [value].flat();
+    member.hasText ||= parts.some(part => typeof part === 'string');
+    if (parts.some(part => part !== null && part !== '') && !isNumber(member.example)) {
       member.example = value;
     }
 
     if (known.size < MAX_MEMBERS) {
       known.set(path, member);
+    }
+
+    if (Array.isArray(value)) {
+      member.indexPath = `${indexPath}[]`;
+      const elements = value.slice(0, SAMPLED_ELEMENTS).filter(isObject);
+      elements.forEach(element => learnObject(known, element, `${indexPath}[].`));
     }
   }
 }
@@ -166,8 +192,11 @@ export async function loadMembers(page) {
 /**
  * Returns the options of a datalist that suggests paths.
  * @param {string} collection
+ * @param {'filter' | 'index'} purpose
  */
-export function memberOptions(collection) {
-  const paths = [...knownMembers(collection).keys()].filter(path => isUsable(path) && path === visible(path));
+export function memberOptions(collection, purpose) {
+  const paths = [...knownMembers(collection)]
+    .filter(([path]) => isUsable(path) && path === visible(path))
+    .map(([path, { indexPath }]) => purpose === 'index' ? indexPath : path);
   return [...paths, '.id', '.updatedAt', '.updatedBy'].map(value => make('option', { value }));
 }

@@ -2,6 +2,8 @@
 // The time whose documents are shown: the present, or the time .at in the address. A banner marks the past.
 
 import { $, partOf, write } from '../shared/dom.js';
+import { Question } from '../values/question.js';
+import { localTimeOf, readLocalTime } from '../values/times.js';
 import { linkWith } from './address.js';
 import { without } from './query.js';
 import { spoken } from './words.js';
@@ -9,6 +11,12 @@ import { spoken } from './words.js';
 /** @import { Page } from './address.js' */
 
 const MINUTE = 60_000;
+
+const form = $('then');
+const input = partOf(form, 'input');
+const question = new Question(input);
+partOf(form, 'label').after(question.element);
+input.addEventListener('input', () => question.clear());
 
 /** @param {Page} page */
 export function showMoment(page) {
@@ -22,18 +30,23 @@ export function showMoment(page) {
     partOf($('past'), 'a').href = linkWith(page, today);
   }
 
-  const form = $('then');
-  const input = partOf(form, 'input');
+  /** @param {string} time */
+  const goTo = time => {
+    location.hash = linkWith(page, new URLSearchParams([...today, ['.at', time]]));
+    form.hidePopover();
+  };
   form.onbeforetoggle = () => {
     const time = new Date(moment?.endsWith('Z') && Date.parse(moment) || Date.now());
-    const local = new Date(time.getTime() - MINUTE * time.getTimezoneOffset());
-    input.value = local.toISOString().slice(0, 16);
+    input.value = localTimeOf(time).slice(0, 16);
+    question.clear();
   };
   form.onsubmit = event => {
     event.preventDefault();
     const minutesAgo = Number(event.submitter?.dataset.minutes);
-    const time = new Date(minutesAgo ? Date.now() - minutesAgo * MINUTE : input.value);
-    location.hash = linkWith(page, new URLSearchParams([...today, ['.at', time.toISOString()]]));
-    form.hidePopover();
+    if (minutesAgo) {
+      goTo(new Date(Date.now() - minutesAgo * MINUTE).toISOString());
+    } else {
+      question.settle(readLocalTime(input.value), goTo);
+    }
   };
 }

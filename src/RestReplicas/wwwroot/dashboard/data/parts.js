@@ -2,6 +2,7 @@
 // Parts that several pages about documents share.
 
 import { $, ask, button, make, replace, write } from '../shared/dom.js';
+import { shortId } from '../values/titles.js';
 import { linkTo, momentQuery } from './address.js';
 import { asRefusal, isAbort } from './api.js';
 import { documents, spoken } from './words.js';
@@ -39,7 +40,8 @@ export function newDocumentLink(collection) {
  * @param {{ moment?: string }} [page] by default, today's document
  */
 export function documentLink(collection, id, page = {}) {
-  return make('a', { href: linkTo([collection, id], momentQuery(page)), 'data-key': `open ${id}` }, id);
+  const href = linkTo([collection, id], momentQuery(page));
+  return make('a', { href, title: id, 'data-key': `open ${id}` }, shortId(id));
 }
 
 /**
@@ -48,7 +50,7 @@ export function documentLink(collection, id, page = {}) {
  * @param {string} id
  */
 export function linkInNewTab(collection, id) {
-  return make('a', { href: linkTo([collection, id]), target: '_blank', rel: 'opener' }, id);
+  return make('a', { href: linkTo([collection, id]), target: '_blank', rel: 'opener', title: id }, shortId(id));
 }
 
 /**
@@ -80,7 +82,7 @@ export function notice(title, detail, ...actions) {
 export function failure({ problem }, retry) {
   const detail = problem.type === 'history-gone'
     ? problem.detail.replace(/(\d{4}-\S+?Z).*/s, (_, time) => `${spoken(time)}.`)
-    : problem.detail;
+    : problem.detail.replace(/If you mean \w+, add "all".*/s, 'Correct or remove that filter.');
   return notice(problem.title, detail, retry && button('Try again', retry));
 }
 

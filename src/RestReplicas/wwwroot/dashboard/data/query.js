@@ -9,7 +9,6 @@ import { toIso } from './days.js';
  * @property {string} path
  * @property {string} operator
  * @property {string} value
- * @property {boolean} isAlternative whether it widens an earlier filter, as a second "is" on the same member does
  */
 
 /** @type {Record<string, string>} */
@@ -22,19 +21,17 @@ export const OPERATORS = {
   gte: '≥',
   lt: '<',
   lte: '≤',
-  in: 'is one of',
+  in: 'is any of',
+  nin: 'is none of',
   contains: 'contains exactly',
   exists: 'exists',
 };
 
-const NOT_FILTERS = ['cursor', 'sort', 'limit', 'fields', '.at', '.group', '.sum'];
+const NOT_FILTERS = ['cursor', 'sort', 'limit', 'fields', '.at', '.group', '.sum', '.match'];
 
-/** Lists take these names for members, but other routes for parameters of their own. */
-const AMBIGUOUS = ['group', 'sum', 'min', 'max', 'all', 'preview'];
-
-/** A search is a filter for each word, on the id and the shown texts. So a link finds the same for everybody. */
+/** A search is a filter for each word, on the id and the shown fields. So a link finds the same for everybody. */
 const SEARCH = /^\[\.id,.*\]\[like\]$/s;
-const MAX_SEARCHED_PATHS = 15;
+const MAX_SEARCHED_PATHS = 30;
 
 /**
  * Returns the filters, including those of the search.
@@ -43,20 +40,43 @@ const MAX_SEARCHED_PATHS = 15;
  */
 export function allFiltersOf(query) {
   const parameters = [...query].filter(([name]) => !NOT_FILTERS.includes(name));
-  return parameters.map(([name, value], index) => {
+  return parameters.map(([name, value]) => {
     const [, path = name, operator = 'eq'] = /^(.*)\[(\w+)\]$/s.exec(name) ?? [];
-    const isRepeated = parameters.findIndex(([other]) => other === name) < index;
-    return { name, path, operator, value, isAlternative: isRepeated && ['eq', 'in'].includes(operator) };
+    return { name, path, operator, value };
   });
 }
 
 /**
- * Returns the filters without those of the search. Alternatives follow the filter that they widen.
+ * Returns the filters without those of the search.
  * @param {URLSearchParams} query
  */
-export function filtersOf(query) {
-  const filters = allFiltersOf(query).filter(({ name }) => !SEARCH.test(name));
-  return [...Map.groupBy(filters, ({ name }) => name).values()].flat();
+export const filtersOf = query => allFiltersOf(query).filter(({ name }) => !SEARCH.test(name));
+
+/**
+ * Returns a filter for each word of the search.
+ * @param {URLSearchParams} query
+ */
+export const searchFiltersOf = query => allFiltersOf(query).filter(({ name }) => SEARCH.test(name));
+
+/**
+ * Whether one matching filter is enough.
+ * @param {URLSearchParams} query
+ */
+export const matchesAny = query => query.get('.match') === 'any';
+
+/**
+ * Returns the filters in groups of alternatives. A document must match one filter of each group.
+ * @param {URLSearchParams} query
+ */
+export function filterGroupsOf(query) {
+  const groups = Map.groupBy(filtersOf(query), ({ name, operator }, index) => {
+    if (matchesAny(query) && !isSchemaFilter(name)) {
+      return 'any';
+    }
+
+    return ['eq', 'in'].includes(operator) ? name : index;
+  });
+  return [...groups.values()];
 }
 
 /**
@@ -68,7 +88,11 @@ export const isSchemaFilter = name => name === '.valid' || name === '.valid[eq]'
 /** @param {Filter} filter */
 export function describeFilter({ name, path, operator, value }) {
   if (isSchemaFilter(name) && ['true', 'false'].includes(value)) {
-    return `${value === 'true' ? 'no' : 'a'} rule of the schema is broken`;
+    return `the schema is ${value === 'true' ? 'met' : 'violated'}`;
+  }
+
+  if (operator === 'empty') {
+    return `${path} is ${value === 'true' ? 'empty' : 'not empty'}`;
   }
 
   return `${path} ${OPERATORS[operator] ?? operator} ${value}`;
@@ -80,22 +104,16 @@ export function describeFilter({ name, path, operator, value }) {
  */
 export function describeSelection(query) {
   const search = searchOf(query);
-  let text = search && `“${search}” is found`;
-  for (const filter of filtersOf(query)) {
-    const joint = filter.isAlternative ? ' or ' : ', and ';
-    text += (text && joint) + describeFilter(filter);
-  }
-
-  return text;
+  const groups = filterGroupsOf(query).map(group => group.map(describeFilter).join(' or '));
+  return (search ? [`“${search}” is found`, ...groups] : groups).join(', and ');
 }
 
 /**
- * Returns the filters and the time, for requests that have no order and no pages.
+ * Returns the part of an address that selects documents, for a link to another view of them.
  * @param {URLSearchParams} query
  */
-export function selectionOf(query) {
-  const selected = [...query].filter(([name]) => name === '.at' || !NOT_FILTERS.includes(name));
-  return new URLSearchParams(selected.map(([name, value]) => [AMBIGUOUS.includes(name) ? `${name}[eq]` : name, value]));
+export function selectingPartOf(query) {
+  return without(query, name => NOT_FILTERS.includes(name) && name !== '.at' && name !== '.match');
 }
 
 /**
@@ -126,21 +144,21 @@ export function withFilter(query, path, operator, value) {
  * @param {URLSearchParams} query
  */
 export function searchOf(query) {
-  return allFiltersOf(query).filter(({ name }) => SEARCH.test(name)).map(({ value }) => value).join(' ');
+  return searchFiltersOf(query).map(({ value }) => value).join(' ');
 }
 
 /**
  * Replaces the search. Words in double quotes are looked for together.
  * @param {URLSearchParams} query
  * @param {string} text
- * @param {string[]} paths of the texts to search
+ * @param {(word: string) => string[]} pathsFor returns the fields in which to look for a word
  */
-export function withSearch(query, text, paths) {
+export function withSearch(query, text, pathsFor) {
   const changed = without(query, name => SEARCH.test(name));
-  const searched = paths.length ? paths.slice(0, MAX_SEARCHED_PATHS) : ['.id']; // a list of paths needs two
-  const plain = text.replace(/[“”„]/g, '"'); // as phones type them
+  const plain = text.replace(/[“”„]/g, '"').replaceAll('…', ''); // quotes from phones, and shortened ids
   for (const [word, phrase] of plain.matchAll(/"([^"]*[^"\s][^"]*)"|[^\s"]+/g)) {
-    changed.append(`[.id,${searched.join(',')}][like]`, phrase ? JSON.stringify(phrase) : toIso(word));
+    const value = phrase ? JSON.stringify(phrase) : toIso(word);
+    changed.append(`[.id,${pathsFor(value).slice(0, MAX_SEARCHED_PATHS).join(',')}][like]`, value);
   }
 
   return changed;
@@ -152,6 +170,14 @@ export function withSearch(query, text, paths) {
  * @returns {string[]}
  */
 export const splitPaths = list => list.match(/(?:\\.|[^\\,])+/gs) ?? [];
+
+/**
+ * Splits values at the commas that are not in double quotes.
+ * @param {string} list
+ */
+export function splitValues(list) {
+  return (list.match(/\s*"(?:\\.|[^"\\])*"\s*(?=,|$)|[^,]+/gs) ?? []).map(value => value.trim()).filter(Boolean);
+}
 
 /**
  * Returns the paths of a filter, which may have several: [title,author].

@@ -1,5 +1,5 @@
 // @ts-check
-// The search box: each word is looked for in the texts of the shown columns.
+// The search box: each word is looked for in the shown columns.
 
 import { input, make } from '../shared/dom.js';
 import { linkWith } from './address.js';
@@ -73,7 +73,7 @@ export class SearchBox {
       return; // the user has left the collection
     }
 
-    const query = withSearch(page.query, this.#box.value, searchedPaths(page));
+    const query = withSearch(page.query, this.#box.value, word => searchedPaths(page, word));
     const isRefined = this.#applied !== '';
     this.#applied = searchOf(query);
     if (isRefined) {

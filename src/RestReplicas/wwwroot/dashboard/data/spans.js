@@ -118,7 +118,20 @@ export function withMember(text, names, json) {
 }
 
 /**
- * Removes a member, if there is one.
+ * Appends an element to an array, which is created if it is missing.
+ * @param {string} text
+ * @param {string[]} names that lead to the array
+ * @param {string} json
+ */
+export function withElement(text, names, json) {
+  const last = [...spanAt(readSpan(text), names)?.children.values() ?? []].at(-1);
+  return last
+    ? `${text.slice(0, last.end)},\n${'  '.repeat(names.length + 1)}${json}${text.slice(last.end)}`
+    : withMember(text, names, `[${json}]`);
+}
+
+/**
+ * Removes a field or an element, if there is one.
  * @param {string} text
  * @param {string[]} names
  */
@@ -138,5 +151,5 @@ export function withoutMember(text, names) {
 
   return siblings.length > 1
     ? text.slice(0, span.nameStart) + text.slice(siblings[1].nameStart)
-    : `${text.slice(0, parent.start)}{}${text.slice(parent.end)}`;
+    : text.slice(0, parent.start + 1) + text.slice(parent.end - 1);
 }

@@ -34,8 +34,8 @@ export function mayLeave() {
  * @param {boolean} isLocked
  */
 export function lockInput(editor, isLocked) {
-  for (const control of editor.querySelectorAll('input, textarea, select')) {
-    const canBeReadOnly = !control.matches('select, [type=checkbox]'); // a disabled control loses the focus
+  for (const control of editor.querySelectorAll('input, textarea, select, .form button')) {
+    const canBeReadOnly = !control.matches('select, button, [type=checkbox]'); // a disabled control loses the focus
     control.toggleAttribute(canBeReadOnly ? 'readonly' : 'disabled', isLocked);
   }
 }

@@ -4,8 +4,12 @@
 import { compact, indent, parse } from '../data/json.js';
 import { isJson } from '../data/spans.js';
 import { textOf } from '../data/words.js';
-import { choicesOf, isDate, itemsOf, typeOf } from '../rules/schemas.js';
+import { choicesOf, itemsOf, typeOf } from '../rules/schemas.js';
 import { input, make, visible } from '../shared/dom.js';
+import { numbersIn, readNumber } from '../values/numbers.js';
+import { Question } from '../values/question.js';
+import { isDate, isInstant } from '../values/times.js';
+import { timeControl } from './time.js';
 
 /** @import { Property } from '../rules/schemas.js' */
 
@@ -16,7 +20,8 @@ import { input, make, visible } from '../shared/dom.js';
 
 /**
  * @typedef {object} Control
- * @property {HTMLElement} control
+ * @property {HTMLInputElement | HTMLSelectElement | HTMLTextAreaElement} control
+ * @property {Question} [question]
  * @property {string} [tip]
  * @property {string} [cleared] the JSON of the member while the field is empty; without it, the member is removed
  */
@@ -24,7 +29,6 @@ import { input, make, visible } from '../shared/dom.js';
 const LONG_TEXT = 60;
 const SHOWN_AS_EMPTY = ['""', '[]', 'null'];
 const NO_CHOICE = '–';
-const NUMBER = /^-?(0|[1-9]\d*)(\.\d+)?([eE][+-]?\d+)?$/;
 
 /**
  * @param {Property} property
@@ -122,18 +126,31 @@ function labelOf(value) {
 }
 
 /**
- * A text input keeps all digits, which an input for numbers does not. What is no number becomes a text, and is refused.
+ * A text input keeps all digits, which an input for numbers does not.
  * @param {unknown} value
  * @param {Change} change
  */
 function number(value, change) {
-  const read = () => {
-    const entered = control.value.trim();
-    const withPoint = entered.replace(/^(-?\d+),(\d{1,2})$/, '$1.$2'); // 1,200 could mean two things
-    change(NUMBER.test(withPoint) ? withPoint : quoted(entered));
-  };
-  const control = input({ value: visible(textOf(value)), input: read });
-  return { control };
+  const control = input({ class: 'number', value: visible(textOf(value)) });
+  const question = new Question(control);
+  control.addEventListener('input', () => {
+    question.clear();
+    if (control.value.trim() === '') {
+      change(undefined);
+      return;
+    }
+
+    const reading = readNumber(control.value);
+    change(JSON.stringify(value)); // an open question leaves the stored number, and not the 1.00 on the way to 1.000
+    question.settle(reading, json => {
+      if ('problem' in reading) {
+        control.value = json;
+      }
+
+      change(json);
+    });
+  });
+  return { control, question };
 }
 
 /**
@@ -142,6 +159,10 @@ function number(value, change) {
  * @param {Change} change
  */
 function text({ schema }, value, change) {
+  if (schema.format === 'date-time' || ('pattern' in schema && isInstant(value))) {
+    return timeControl(schema, value, change);
+  }
+
   /** @param {{ target: { value: string } }} event */
   const read = ({ target }) => change(quoted(target.value));
   const isDay = schema.format === 'date' && (value === '' || isDate(value));
@@ -149,7 +170,7 @@ function text({ schema }, value, change) {
     ? make('textarea', { input: read })
     : input({ type: isDay ? 'date' : 'text', inputmode: schema.format === 'email' && 'email', input: read });
   control.value = value;
-  return { control, tip: schema.format === 'date-time' ? 'Such as 2030-12-31T18:00:00+01:00' : undefined };
+  return { control };
 }
 
 /** @param {string} entered */
@@ -176,13 +197,21 @@ function lines(items, change) {
 function raw(json, change) {
   const read = () => {
     const entered = control.value.trim();
-    const isValid = entered === '' || isJson(entered);
-    control.setCustomValidity(isValid ? '' : 'This is not valid JSON. A text needs double quotes.');
-    if (isValid) {
+    control.setCustomValidity(problemInJson(entered));
+    if (control.validity.valid) {
       change(entered || undefined);
     }
   };
   const control = make('textarea', { class: 'json', spellcheck: 'false', autocapitalize: 'off', input: read });
   control.value = indent(json ?? '');
   return { control, tip: 'As JSON' };
+}
+
+/** @param {string} entered */
+function problemInJson(entered) {
+  if (numbersIn(entered).length > 1) {
+    return `Write ${entered.replace(/[.,]/, '')} for a whole number, or ${entered.replace(',', '.')}0 for a decimal.`;
+  }
+
+  return entered === '' || isJson(entered) ? '' : 'This is not valid JSON. A string needs double quotes.';
 }

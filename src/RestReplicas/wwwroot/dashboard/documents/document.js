@@ -4,14 +4,16 @@
 import { linkTo, momentQuery } from '../data/address.js';
 import { asRefusal, find, hasExpired, isAbort, pathTo, storedIn } from '../data/api.js';
 import { coloured, indent, parse } from '../data/json.js';
-import { nameOf, valuesIn } from '../data/members.js';
+import { loadMembers } from '../data/members.js';
 import { Message } from '../data/messages.js';
 import { attempt, busy, confirmChange, failure, heading, momentButton, notice } from '../data/parts.js';
 import { mayLeave } from '../data/unsaved.js';
-import { authorOf, count, exactTime, shorten, textOf } from '../data/words.js';
+import { authorOf, count, exactTime } from '../data/words.js';
 import { schemaForForm } from '../rules/schemas.js';
-import { button, clock, make, pause, replace, whenVisible, write } from '../shared/dom.js';
+import { button, clock, make, partOf, pause, replace, whenVisible, write } from '../shared/dom.js';
 import { sourceOf } from '../shared/nodes.js';
+import { valueList } from '../values/display.js';
+import { isLongId, shortId, titleOf } from '../values/titles.js';
 import { Editor } from './editor.js';
 import { Timeline } from './timeline.js';
 import { deleteWithUndo } from './undo.js';
@@ -21,10 +23,6 @@ import { deleteWithUndo } from './undo.js';
 /** @import { Schema } from '../rules/schemas.js' */
 
 const POLL = 2_000; // milliseconds
-
-/** The JSON beside the values has the rest. */
-const MAX_VALUES = 100;
-const MAX_VALUE_LENGTH = 2_000;
 
 /**
  * @param {HTMLElement} root
@@ -38,6 +36,7 @@ class DocumentView {
   #page;
   #path;
   #timeline;
+  #heading;
   #body = make('section', { class: 'panel' }, busy('Loading …'));
   #facts = make('p', { class: 'source' });
   #news = make('div', { class: 'news', role: 'status' });
@@ -61,16 +60,20 @@ class DocumentView {
   constructor(page) {
     this.#page = page;
     this.#path = pathTo(page.collection, page.id);
+    this.#heading = heading([page.collection, shortId(page.id)], page, momentButton(), this.#delete, this.#edit);
     this.#timeline = new Timeline(page, earlier => this.#useVersion(earlier));
   }
 
   /** @param {HTMLElement} root */
   async run(root) {
     const { collection, id, moment, signal } = this.#page;
-    const head = heading([collection, id], this.#page, momentButton(), this.#delete, this.#edit);
-    replace(root, head, this.#news, this.#body, this.#facts, this.#timeline.element);
+    replace(root, this.#heading, this.#news, this.#body, this.#facts, this.#timeline.element);
     if (moment === undefined) {
       this.#schema = await schemaForForm(collection, signal);
+    }
+
+    if (isLongId(id)) {
+      await loadMembers(this.#page).catch(asRefusal); // without other documents, the id stays the title
     }
 
     await attempt(this.#body, () => this.#load());
@@ -126,7 +129,7 @@ class DocumentView {
     let warning = '';
     if (stored?.version !== editor.version && !editor.isSaving) {
       warning = stored
-        ? 'Somebody has changed this document meanwhile. When you save, you will see both.'
+        ? 'Somebody has changed this document meanwhile. When you save, your changes are merged with theirs.'
         : 'Somebody has deleted this document meanwhile.';
     }
 
@@ -152,14 +155,19 @@ class DocumentView {
     const { text, version, expires } = stored;
     write(this.#news, this.#shown ? `Changed at ${clock(new Date())}.` : '');
     this.#shown = stored;
+    const { collection, id } = this.#page;
+    const values = parse(text);
+    const title = titleOf(collection, { id, document: values });
+    write(partOf(this.#heading, 'h2'), title);
     const json = coloured(text.includes('\n') ? text : indent(text));
     replace(this.#body, make('div', { class: 'beside' },
-      valueList(parse(text)),
+      valueList(values),
       make('pre', { class: 'json', tabindex: 0, role: 'group', 'aria-label': 'Document' }, json)));
 
     const author = response.headers.get('Replica-Updated-By');
     const time = exactTime(response.headers.get('Last-Modified') ?? '');
     write(this.#facts, [
+      title !== id && `Id ${id}.`,
       `Version ${version}, written on ${time}${author ? ` by ${authorOf(decodeURIComponent(author))}` : ''}.`,
       expires && `Expires on ${exactTime(expires)}.`,
       `${count.format(new Blob([text]).size)} bytes.`,
@@ -176,14 +184,17 @@ class DocumentView {
   #useVersion(earlier) {
     const { text } = earlier;
     if (this.#shown) {
-      this.#startEditing({ ...this.#shown, text });
+      this.#startEditing(this.#shown, text);
     } else {
       this.#startEditing(hasExpired(earlier) ? { text } : earlier);
     }
   }
 
-  /** @param {Stored | undefined} original */
-  #startEditing(original) {
+  /**
+   * @param {Stored | undefined} original
+   * @param {string} [draft]
+   */
+  #startEditing(original, draft) {
     if (!original || !mayLeave()) {
       return;
     }
@@ -199,7 +210,7 @@ class DocumentView {
       }
     };
     const { collection, id } = this.#page;
-    this.#editor = new Editor({ target: () => ({ collection, id }), original, saved: close, cancelled: close });
+    this.#editor = new Editor({ target: () => ({ collection, id }), original, draft, saved: close, cancelled: close });
     this.#editor.useSchema(this.#schema);
     this.#edit.hidden = true;
     this.#delete.hidden = true;
@@ -209,9 +220,10 @@ class DocumentView {
   }
 
   async #deleteDocument() {
-    const { collection, id, signal } = this.#page;
+    const { collection, signal } = this.#page;
     const stored = this.#shown; // as the user saw it before the question
-    const words = { question: `Delete ${collection}/${id}?`, explanation: 'You can undo this right afterwards.' };
+    const title = partOf(this.#heading, 'h2').textContent;
+    const words = { question: `Delete ${collection}/${title}?`, explanation: 'You can undo this right afterwards.' };
     if (!stored || !await confirmChange({ ...words, action: 'Delete', isGrave: true })) {
       return;
     }
@@ -239,13 +251,4 @@ class DocumentView {
     this.#delete.disabled = isDeleting;
     replace(this.#news, isDeleting && busy('Deleting …'));
   }
-}
-
-/** @param {Record<string, any>} document */
-function valueList(document) {
-  const rows = valuesIn(document).slice(0, MAX_VALUES).map(([path, value]) => {
-    const text = Array.isArray(value) && value.length ? value.map(textOf).join('\n') : textOf(value);
-    return make('div', {}, make('dt', {}, nameOf(path)), make('dd', {}, shorten(text, MAX_VALUE_LENGTH)));
-  });
-  return make('dl', { class: 'values' }, rows);
 }

@@ -1,35 +1,38 @@
 // @ts-check
 // The editor of a document. It edits the text, so values that the user does not touch stay as they are.
 
-import { asRefusal, call, find, JSON_BODY, pathTo, storedIn } from '../data/api.js';
+import { asRefusal } from '../data/api.js';
 import { compact, indent } from '../data/json.js';
 import { announceChange } from '../data/live.js';
+import { sampleOf } from '../data/members.js';
 import { Message } from '../data/messages.js';
 import { busy, failure, notice } from '../data/parts.js';
 import { isJson, readSpan, spanAt } from '../data/spans.js';
 import { guardChanges, lockInput, mayLeave, releaseChanges } from '../data/unsaved.js';
+import { shorten } from '../data/words.js';
 import { propertiesOf } from '../rules/schemas.js';
-import { button, make, replace, visible, write } from '../shared/dom.js';
-import { conflictOf } from './conflict.js';
+import { button, make, replace, visible } from '../shared/dom.js';
+import { shortId } from '../values/titles.js';
+import { clashNotice, ConflictChooser, describePath } from './conflict.js';
 import { Form } from './form.js';
-import { mistakesIn } from './mistakes.js';
+import { mistakesIn, placeOf } from './mistakes.js';
+import { formatLike, saveDocument } from './saving.js';
 
 /** @import { Refusal, Stored } from '../data/api.js' */
 /** @import { Schema } from '../rules/schemas.js' */
 /** @import { Mistake } from './mistakes.js' */
-
-/**
- * Where a document is stored. Without an id, the cluster generates one.
- * @typedef {{ collection: string, id: string }} Target
- */
+/** @import { Saved, Target } from './saving.js' */
 
 /**
  * @typedef {object} EditorOptions
  * @property {() => Target} target
  * @property {Stored} original
+ * @property {string} [draft] the text to begin with, if it is not the original's
  * @property {(target: Target) => unknown} saved
  * @property {() => unknown} cancelled
  */
+
+const MAX_NAMES_LENGTH = 200;
 
 export class Editor {
   #options;
@@ -37,8 +40,11 @@ export class Editor {
   /** The document that a save replaces. */
   #base;
 
-  /** The path of that document. The user can choose another id for a new one. */
-  #basePath = '';
+  /** Whether a save has ended without a response, and may have been stored. */
+  #isInDoubt = false;
+
+  /** @type {ConflictChooser | undefined} */
+  #conflicts;
 
   /** The text as it is stored, and as it was first shown, with the browser's line ends. */
   #loaded = { source: '', shown: '' };
@@ -58,7 +64,10 @@ export class Editor {
     autocapitalize: 'off',
     autocomplete: 'off',
     rows: 20,
-    input: event => this.#form?.show(event.target.value),
+    input: event => {
+      this.#form?.show(event.target.value);
+      this.#updateConflicts();
+    },
   });
 
   /** @param {EditorOptions} options */
@@ -82,8 +91,9 @@ export class Editor {
     this.#answer,
     make('div', { class: 'beside' }, this.#formPlace, this.#text),
     make('div', { class: 'actions' }, this.#save, cancel, this.#tip));
-    this.#fill(options.original.text);
-    guardChanges(() => this.element.isConnected && this.#text.value !== this.#loaded.shown);
+    this.#fill(options.draft ?? options.original.text);
+    const start = this.#text.value;
+    guardChanges(() => this.element.isConnected && this.#text.value !== start);
   }
 
   /** The version that a save replaces. */
@@ -100,15 +110,19 @@ export class Editor {
   }
 
   /**
-   * Shows a form beside the JSON if the schema names members.
+   * Shows a form beside the JSON with the fields that the schema names, or else those of the document.
    * @param {Schema | undefined} schema
    */
   useSchema(schema) {
     /** @param {(text: string) => string} change */
     const edit = change => {
       this.#text.value = visible(change(this.#text.value));
+      this.#updateConflicts();
+      return this.#text.value;
     };
-    this.#form = schema && propertiesOf(schema, schema).length ? new Form(schema, edit) : undefined;
+    const described = schema && propertiesOf(schema, schema).length ? schema : undefined;
+    const others = sampleOf(this.#options.target().collection).map(({ document }) => document);
+    this.#form = described || compact(this.#loaded.source) !== '{}' ? new Form(described, others, edit) : undefined;
     this.#form?.show(this.#text.value);
     this.#formPlace.hidden = !this.#form;
     replace(this.#formPlace, this.#form?.element);
@@ -147,83 +161,83 @@ export class Editor {
     return isJson(text) && !hadLineBreaks ? compact(text) : text;
   }
 
-  async #send() {
-    if (this.isSaving) {
+  #updateConflicts() {
+    if (this.#conflicts && isJson(this.#text.value)) {
+      this.#conflicts.show(this.#text.value);
+    }
+  }
+
+  /** Continues from the stored version, with the values that the user has chosen. */
+  #resolveConflicts() {
+    if (this.#conflicts && isJson(this.#text.value)) {
+      this.#base = this.#conflicts.stored;
+      this.#fill(formatLike(this.#base, this.#conflicts.merge(this.#text.value).json));
+    }
+
+    this.#conflicts = undefined;
+  }
+
+  /** @param {Stored} [replaced] the document that the user has agreed to replace */
+  async #send(replaced) {
+    if (this.isSaving || !this.element.reportValidity()) {
       return;
     }
 
+    this.#resolveConflicts();
     const target = this.#options.target();
+    const base = replaced ?? this.#base;
     this.#save.disabled = true;
     this.#form?.mark([]);
     replace(this.#answer, busy('Saving …'));
     lockInput(this.element, true);
     try {
-      await this.#store(target).finally(() => lockInput(this.element, false));
+      const outcome = await saveDocument(target, base, this.#body()).finally(() => lockInput(this.element, false));
+      if ('id' in outcome) {
+        this.#finish(target.collection, outcome);
+      } else {
+        this.#showConflict(target, outcome.stored);
+      }
     } catch (error) {
+      this.#isInDoubt ||= asRefusal(error).status === 504;
       await this.#showRefusal(asRefusal(error), target);
     } finally {
       this.#save.disabled = false;
     }
   }
 
-  /** @param {Target} target */
-  async #store({ collection, id }) {
-    const path = id ? pathTo(collection, id) : pathTo(collection);
-    if (this.#basePath !== path) {
-      this.#base = this.#options.original;
-      this.#basePath = path;
-    }
-
-    const { version, expires } = this.#base;
-    /** @type {Record<string, string>} */
-    const condition = version ? { 'If-Match': `"${version}"` } : { 'If-None-Match': '*' };
-    try {
-      const response = await call(`${path}?${new URLSearchParams(expires ? { expires } : {})}`, {
-        method: id ? 'PUT' : 'POST',
-        headers: id ? { ...JSON_BODY, ...condition } : JSON_BODY,
-        body: this.#body(),
-      });
-      this.#finish({ collection, id: id || (await response.json()).id });
-    } catch (error) {
-      if (asRefusal(error).status !== 412) {
-        throw error;
-      }
-
-      await this.#showConflict({ collection, id });
-    }
-  }
-
-  /** @param {Target} target */
-  #finish(target) {
-    new Message().finish(`Saved ${target.collection}/${target.id}.`);
+  /**
+   * @param {string} collection
+   * @param {Saved} saved
+   */
+  #finish(collection, { id, taken }) {
+    const names = shorten(taken.map(describePath).join(', '), MAX_NAMES_LENGTH);
+    const merged = names && ` Somebody changed ${names} meanwhile, and that was kept.`;
+    new Message().finish(`Saved ${collection}/${shortId(id)}.${merged}`);
     announceChange('own');
     if (this.element.isConnected) { // otherwise the user is elsewhere
       releaseChanges();
-      this.#options.saved(target);
+      this.#options.saved({ collection, id });
     }
   }
 
   /**
-   * Shows the user's text beside the stored one. The next save replaces the version that is shown.
    * @param {Target} target
+   * @param {Stored | undefined} stored
    */
-  async #showConflict(target) {
-    const response = await find(this.#basePath);
-    const stored = response && await storedIn(response, this.#basePath);
-    this.#base = stored ?? { text: '' };
-    if (stored && visible(compact(stored.text)) === compact(this.#text.value)) {
-      this.#finish(target);
+  #showConflict(target, stored) {
+    if (stored && this.#base.version) {
+      this.#conflicts = new ConflictChooser(this.#base, stored, this.#isInDoubt);
+      this.#updateConflicts();
+      this.#showAnswer(this.#conflicts.element);
+      this.#conflicts.element.focus();
       return;
     }
 
-    const takeStored = () => {
-      this.#fill(this.#base.text);
-      replace(this.#answer);
-      write(this.#save, 'Save');
-    };
-    const isNew = !this.#options.original.version;
-    this.#showAnswer(conflictOf({ mine: this.#text.value, theirs: stored?.text, isNew, takeStored }));
-    write(this.#save, stored ? 'Save over it' : 'Save it again');
+    this.#showAnswer(clashNotice(stored, () => {
+      const { collection, id } = this.#options.target(); // the user may have chosen another id since
+      const isSameTarget = collection === target.collection && id === target.id;
+      return this.#send(stored && isSameTarget ? stored : { text: '' });
+    }));
   }
 
   /**
@@ -247,7 +261,7 @@ export class Editor {
 
     // A unique index on several members has one explanation for all of them.
     const lines = [...Map.groupBy(mistakes, ({ explain }) => explain)].map(([explain, [first]]) => make('li', {},
-      first.names.length > 0 && [button(first.names.join('.'), () => this.#goTo(first), { class: 'word' }), ': '],
+      first.names.length > 0 && [button(placeOf(first), () => this.#goTo(first), { class: 'word' }), ': '],
       explain()));
     this.#showAnswer(notice('This was not saved.', make('ul', {}, lines)));
     this.#form?.mark(mistakes);

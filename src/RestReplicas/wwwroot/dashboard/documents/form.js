@@ -1,23 +1,28 @@
 // @ts-check
-// A form for the members that a schema names. The JSON beside it is the document: fields change its text.
+// A form for the fields of a document. The JSON beside it is the document: fields change its text.
 
-import { isJson, readSpan, spanAt, withMember, withoutMember } from '../data/spans.js';
-import { propertiesOf } from '../rules/schemas.js';
-import { make, replace } from '../shared/dom.js';
+import { isJson, readSpan, spanAt, withElement, withMember, withoutMember } from '../data/spans.js';
+import { describeDocument } from '../rules/proposal.js';
+import { itemsOf, labelOf, propertiesOf } from '../rules/schemas.js';
+import { make, replace, visible } from '../shared/dom.js';
 import { controlFor, looksEmpty } from './controls.js';
+import { linesTable } from './lines.js';
 
 /** @import { Span } from '../data/spans.js' */
 /** @import { Property, Schema } from '../rules/schemas.js' */
+/** @import { Control } from './controls.js' */
 /** @import { Mistake } from './mistakes.js' */
 
-/** @typedef {{ names: string[], control: HTMLElement, error: HTMLElement }} Field */
+/** @typedef {{ names: string[], control: Control['control'], error: HTMLElement }} Field */
 
 /** Deeper objects are edited as JSON. A schema may refer to itself. */
 const MAX_DEPTH = 3;
-const MAX_FIELDS = 200;
+const MAX_FIELDS = 500;
 
 export class Form {
   #schema;
+  #hasOwnSchema;
+  #others;
   #edit;
   #fieldset = make('fieldset', { class: 'form' });
   #note = make('p', { class: 'news', hidden: true }, 'The form is locked until the JSON is a valid object again.');
@@ -29,11 +34,14 @@ export class Form {
   #shown = '{}';
 
   /**
-   * @param {Schema} schema
-   * @param {(change: (text: string) => string) => void} edit changes the text of the document
+   * @param {Schema | undefined} schema without one, the form has the fields that the document has
+   * @param {Record<string, unknown>[]} others documents of the same collection
+   * @param {(change: (text: string) => string) => string} edit changes the text of the document, and returns it
    */
-  constructor(schema, edit) {
-    this.#schema = schema;
+  constructor(schema, others, edit) {
+    this.#schema = schema ?? {};
+    this.#hasOwnSchema = schema !== undefined;
+    this.#others = others;
     this.#edit = edit;
   }
 
@@ -43,10 +51,16 @@ export class Form {
     this.#fieldset.disabled = !isObject;
     this.#note.hidden = isObject;
     if (isObject) {
-      this.#fields = [];
-      this.#shown = text;
-      replace(this.#fieldset, this.#fieldsFor(this.#schema, [], text, readSpan(text)));
+      this.#schema = this.#hasOwnSchema ? this.#schema : describeDocument(JSON.parse(text), this.#others);
+      this.#render(text);
     }
+  }
+
+  /** @param {string} text */
+  #render(text) {
+    this.#fields = [];
+    this.#shown = text;
+    replace(this.#fieldset, this.#fieldsFor(this.#schema, [], readSpan(text)));
   }
 
   /**
@@ -71,19 +85,16 @@ export class Form {
    * @param {string[]} names
    */
   #fieldOf(names) {
-    /** @param {Field} field */
-    const isOnPath = field => field.names.slice(0, names.length).every((name, index) => name === names[index]);
-    return names.length ? this.#fields.find(isOnPath) : undefined;
+    return names.length ? this.#fields.find(field => isOnPath(field, names)) : undefined;
   }
 
   /**
    * @param {Schema} schema of an object
    * @param {string[]} parent the names that lead to the object
-   * @param {string} text
    * @param {Span} root
    * @returns {HTMLElement[]}
    */
-  #fieldsFor(schema, parent, text, root) {
+  #fieldsFor(schema, parent, root) {
     return propertiesOf(schema, this.#schema).flatMap(property => {
       if (this.#fields.length >= MAX_FIELDS) {
         return [];
@@ -91,38 +102,92 @@ export class Form {
 
       const names = [...parent, property.name];
       const span = spanAt(root, names);
-      const json = span && text.slice(span.start, span.end);
+      const json = this.#jsonAt(span);
       const isGroup = names.length < MAX_DEPTH && propertiesOf(property.schema, this.#schema).length > 0;
       if (isGroup && (json === undefined || json === 'null' || json.startsWith('{'))) {
-        const legend = make('legend', {}, titleOf(property));
-        return make('fieldset', { class: 'form' }, legend, this.#fieldsFor(property.schema, names, text, root));
+        const legend = make('legend', {}, labelOf(property));
+        return make('fieldset', { class: 'form' }, legend, this.#fieldsFor(property.schema, names, root));
       }
 
-      return this.#field(property, names, json);
+      return this.#lines(property, names, span) ?? this.#field(property, names, json);
     });
+  }
+
+  /** @param {Span | undefined} span */
+  #jsonAt(span) {
+    return span && this.#shown.slice(span.start, span.end);
+  }
+
+  /**
+   * Returns the table for an array of objects; undefined for any other value, or if the array is too long.
+   * @param {Property} property
+   * @param {string[]} names
+   * @param {Span | undefined} span
+   */
+  #lines(property, names, span) {
+    const columns = propertiesOf(itemsOf(property), this.#schema);
+    const rows = [...span?.children.values() ?? []];
+    const json = this.#jsonAt(span) ?? 'null';
+    const hasRows = json === 'null' || (json.startsWith('[') && rows.every(({ start }) => this.#shown[start] === '{'));
+    if (!columns.length || !hasRows || this.#fields.length + rows.length * columns.length > MAX_FIELDS) {
+      return undefined;
+    }
+
+    /** @param {number} index */
+    const rowAt = index => [...names, String(index)];
+    return linesTable({
+      title: labelOf(property),
+      length: rows.length,
+      columns,
+      fieldFor: (index, column, label) =>
+        this.#field(column, [...rowAt(index), column.name], this.#jsonAt(rows[index].children.get(column.name)), label),
+      add: () => this.#changeRow(rowAt(rows.length), text => withElement(text, names, '{}')),
+      remove: index => this.#changeRow(rowAt(index), text => withoutMember(text, rowAt(index))),
+    });
+  }
+
+  /**
+   * Adds or removes a row. All controls are then made anew, so those outside the row must have no unfinished input.
+   * @param {string[]} row
+   * @param {(text: string) => string} change
+   */
+  #changeRow(row, change) {
+    const others = this.#fields.filter(field => !isOnPath(field, row));
+    if (!others.every(({ control }) => control.reportValidity())) {
+      return;
+    }
+
+    this.#render(this.#edit(change));
+    if (!this.focus(row)) {
+      this.focus(row.slice(0, -1));
+    }
   }
 
   /**
    * @param {Property} property
    * @param {string[]} names
    * @param {string | undefined} json the present value
+   * @param {string} [label] for a cell, whose column does not tell its row
    */
-  #field(property, names, json) {
+  #field(property, names, json, label) {
     const id = `field-${this.#fields.length}`;
-    const { control, tip, cleared } = controlFor(property, json, changed => {
+    const { control, question, tip, cleared } = controlFor(property, json, changed => {
       setErrors(field, []);
       this.#edit(text => changed === undefined ? this.#clear(text, names, cleared) : withMember(text, names, changed));
     });
     const field = { names, control, error: make('div', { class: 'mistake' }) };
     this.#fields.push(field);
     control.id = id;
-    control.ariaRequired = String(property.isRequired);
+    const isRequired = property.isRequired && this.#hasOwnSchema;
+    control.ariaRequired = String(isRequired);
+    control.ariaLabel = label ? visible(label) : null;
     control.setAttribute('aria-describedby', `${id}-notes`);
 
     const description = typeof property.schema.description === 'string' ? property.schema.description : tip;
     return make('div', { class: `field ${control instanceof HTMLTextAreaElement ? 'wide' : ''}` },
-      make('label', { for: id, class: property.isRequired && 'required' }, titleOf(property)),
+      make('label', { for: id, class: isRequired && 'required' }, labelOf(property)),
       control,
+      question?.element,
       make('div', { id: `${id}-notes` }, field.error, description && make('p', { class: 'quiet' }, description)));
   }
 
@@ -148,8 +213,12 @@ export class Form {
   }
 }
 
-/** @param {Property} property */
-const titleOf = ({ name, schema }) => typeof schema.title === 'string' ? schema.title : name;
+/**
+ * Whether a field is in the value to which the names lead, or has that value in it.
+ * @param {Field} field
+ * @param {string[]} names
+ */
+const isOnPath = (field, names) => field.names.slice(0, names.length).every((name, index) => name === names[index]);
 
 /**
  * @param {Field} field

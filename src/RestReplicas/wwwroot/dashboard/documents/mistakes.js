@@ -6,6 +6,7 @@ import { linkInNewTab } from '../data/parts.js';
 import { pathsOfIndex } from '../rules/indexing.js';
 import { namesInPointer } from '../rules/schemas.js';
 import { make } from '../shared/dom.js';
+import { describePath } from './conflict.js';
 
 /** @import { Problem } from '../data/api.js' */
 
@@ -37,8 +38,16 @@ export async function mistakesIn({ type, errors = [], index, holder }, collectio
   const rule = paths.length > 1 ? `The combination of ${paths.join(' and ')} must be unique.` : 'This must be unique.';
   const explain = () => make('span', {}, rule,
     holder && [' The document ', linkInNewTab(collection, holder), ' has it.']);
-  const members = paths.length ? paths.map(path => namesOf(path.replace(/\[\]$/, ''))) : [[]];
+  const members = paths.length ? paths.map(path => namesOf(path.split('[]')[0])) : [[]];
   return members.map(names => ({ names, explain }));
+}
+
+/**
+ * Names the place of a mistake as the form does, which counts rows from 1.
+ * @param {{ names: string[] }} mistake
+ */
+export function placeOf({ names }) {
+  return describePath(names.map((name, index) => index > 0 && /^\d{1,3}$/.test(name) ? Number(name) : name));
 }
 
 /**
@@ -46,5 +55,5 @@ export async function mistakesIn({ type, errors = [], index, holder }, collectio
  * @param {string} detail
  */
 function missingMember(detail) {
-  return /^The member "(.*?)" is required/s.exec(detail)?.slice(1) ?? [];
+  return /^The (?:field|member) "(.*?)" is required/s.exec(detail)?.slice(1) ?? [];
 }

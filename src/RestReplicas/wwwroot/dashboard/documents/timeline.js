@@ -7,6 +7,7 @@ import { nameOf, valuesIn } from '../data/members.js';
 import { attempt } from '../data/parts.js';
 import { authorOf, count, exactTime, shorten, textOf } from '../data/words.js';
 import { button, make, replace } from '../shared/dom.js';
+import { isTable } from '../values/display.js';
 
 /** @import { Page } from '../data/address.js' */
 /** @import { Item, Stored } from '../data/api.js' */
@@ -154,8 +155,23 @@ function changesBetween(earlier, later) {
 
 /** @param {Version} version */
 function valuesOf({ document, expiresAt }) {
-  const values = new Map(valuesIn(document));
+  const values = new Map(valuesIn(document).flatMap(([path, value]) => cellsOf(path, value)));
   return expiresAt ? values.set('.expiresAt', exactTime(expiresAt)) : values;
+}
+
+/**
+ * Splits an array of objects into their fields, so that a change shows as "lines 2 price".
+ * @param {string} path
+ * @param {unknown} value
+ * @returns {[string, unknown][]}
+ */
+function cellsOf(path, value) {
+  if (!isTable(value) || value.some(line => !Object.keys(line).length)) {
+    return [[path, value]];
+  }
+
+  return value.flatMap((line, index) =>
+    valuesIn(line).flatMap(([inner, cell]) => cellsOf(`${path} ${index + 1} ${inner}`, cell)));
 }
 
 /**

@@ -7,6 +7,7 @@ import { Message } from '../data/messages.js';
 import { busy, failure, notice } from '../data/parts.js';
 import { periodOf } from '../list/bulk.js';
 import { offerUndo } from '../list/undoing.js';
+import { shortId } from '../values/titles.js';
 
 /** @import { Page } from '../data/address.js' */
 /** @import { Stored } from '../data/api.js' */
@@ -32,7 +33,7 @@ export async function deleteWithUndo(page, stored) {
  * @param {Period} deletion
  */
 function offerToPutBack(page, stored, deletion) {
-  const name = `${page.collection}/${page.id}`;
+  const name = `${page.collection}/${shortId(page.id)}`;
   const deleted = `Deleted ${name}.`;
   const message = new Message();
   const undo = async () => {

@@ -1,8 +1,9 @@
 // @ts-check
 // Offers to create the index that a list needs.
 
+import { knownMembers } from '../data/members.js';
 import { attempt, busy } from '../data/parts.js';
-import { filtersOf, pathsIn } from '../data/query.js';
+import { filtersOf, matchesAny, pathsIn } from '../data/query.js';
 import { createIndex, waitForIndex } from '../rules/indexing.js';
 import { button, make, replace } from '../shared/dom.js';
 
@@ -56,12 +57,13 @@ export function indexOffer(page, { type, detail }, reload) {
 export function slowFilterOffer(page, reader, reload) {
   const filter = filtersOf(page.query).find(({ path, operator }) =>
     SERVED_OPERATORS.includes(operator) && !path.startsWith('.') && pathsIn(path).length === 1);
-  if (!filter || reader.rows < SLOW_ROWS || reader.usesIndex || page.moment !== undefined) {
+  if (!filter || matchesAny(page.query) || reader.rows < SLOW_ROWS || reader.usesIndex || page.moment !== undefined) {
     return undefined;
   }
 
   const element = make('div', { role: 'status' });
-  const create = () => build(element, page, () => createIndex(page, { paths: [filter.path] }), reload);
+  const path = knownMembers(page.collection).get(filter.path)?.indexPath ?? filter.path;
+  const create = () => build(element, page, () => createIndex(page, { paths: [path] }), reload);
   replace(element, button(`Speed this up with an index on ${filter.path}`, create));
   return element;
 }

@@ -1,7 +1,7 @@
 // @ts-check
 // Deletes or restores all documents that filters select.
 
-import { asRefusal, call, pathTo } from '../data/api.js';
+import { asRefusal, callWithQuery, pathTo } from '../data/api.js';
 import { announceChange } from '../data/live.js';
 import { busy, documentLink, notice } from '../data/parts.js';
 import { count, documents } from '../data/words.js';
@@ -49,7 +49,7 @@ export async function changeAll(kind, collection, selection, show) {
     let next;
     do {
       show(busy(`${doing} … ${result.number ? `${count.format(result.number)} so far.` : ''}`));
-      const response = await call(`${pathTo(collection, ...route)}?${query}`, { method });
+      const response = await callWithQuery(pathTo(collection, ...route), query, { method });
       const answer = await response.json();
       const { before, until } = periodOf(response);
       result.before ??= before;
@@ -102,7 +102,7 @@ export async function conflictNotice(collection, moment, { conflicts, conflictin
     const value = values[indexes.indexOf(index)];
     const reason = holder
       ? [`its ${value} now belongs to `, documentLink(collection, holder), '.']
-      : `its ${value} has too many items.`;
+      : `its ${value} has too many elements.`;
     return make('li', {}, documentLink(collection, id, { moment }), ': ', reason);
   });
   const unnamed = conflicts - conflicting.length;

@@ -2,10 +2,13 @@
 // What a list without documents says, and the filters that it suggests instead.
 
 import { linkWith, momentQuery } from '../data/address.js';
+import { knownMembers } from '../data/members.js';
 import { allFiltersOf, filtersOf, searchOf, withFilter, without } from '../data/query.js';
 import { make } from '../shared/dom.js';
 
 /** @import { Page } from '../data/address.js' */
+
+const EXACT_OPERATORS = ['eq', 'prefix', 'contains'];
 
 /**
  * @param {Page} page
@@ -15,11 +18,12 @@ import { make } from '../shared/dom.js';
 export function emptyList(page, isComplete, hint) {
   const isFiltered = allFiltersOf(page.query).length > 0;
   const isSearch = searchOf(page.query) !== '';
-  const suggestion = hint && (otherSpelling(page, hint) ?? looserFilter(page, hint));
+  const missingField = hint?.startsWith('None of the') && hint; // other hints are about the syntax of `where`
+  const suggestion = missingField ? otherSpelling(page, missingField) : looserFilter(page);
   return make('div', { class: 'empty' },
     make('h3', {}, isComplete ? verdictOn(page, isFiltered) : 'None of the documents read so far match.'),
-    isSearch && make('p', {}, 'Each word is looked for in the texts of the shown columns. For a number, use a filter.'),
-    hint && !isSearch && make('p', {}, hint),
+    isSearch && make('p', {}, 'Each word is looked for in the shown columns. A number must be complete.'),
+    missingField && !isSearch && make('p', {}, missingField),
     make('p', { class: 'actions' },
       suggestion && make('a', { class: 'button main', href: linkWith(page, suggestion.query) }, suggestion.text),
       isFiltered && make('a', { class: 'button', href: linkWith(page, momentQuery(page)) }, 'Show all documents')));
@@ -43,7 +47,7 @@ function verdictOn({ collection, query }, isFiltered) {
  * @param {string} hint
  */
 function otherSpelling(page, hint) {
-  const [, asked, stored] = hint.match(/ (?:member|field) '(.+)'\. They have '(.+)'\.$/) ?? [];
+  const [, asked, stored] = hint.match(/ '(.+)'\. They have '(.+)'\.$/) ?? [];
   if (!stored) {
     return undefined;
   }
@@ -58,16 +62,15 @@ function otherSpelling(page, hint) {
 /**
  * Suggests a filter that ignores case and accents.
  * @param {Page} page
- * @param {string} hint
  */
-function looserFilter(page, hint) {
-  const exact = filtersOf(page.query)
-    .find(({ path, operator }) => operator !== 'like' && hint.includes(` ${path}[like]=`));
+function looserFilter(page) {
+  const exact = filtersOf(page.query).find(({ path, operator, value }) => EXACT_OPERATORS.includes(operator)
+    && knownMembers(page.collection).get(path)?.hasText && /\p{L}/u.test(value));
   if (!exact) {
     return undefined;
   }
 
-  const part = hint.split(` ${exact.path}[like]=`)[1].replace(/( finds it)?\.$/, '');
-  const others = without(page.query, name => name === exact.name);
-  return { text: `Filter by ${exact.path} contains ${part}`, query: withFilter(others, exact.path, 'like', part) };
+  const { name, path, value } = exact;
+  const others = without(page.query, other => other === name);
+  return { text: `Filter by ${path} contains ${value}`, query: withFilter(others, path, 'like', value) };
 }

@@ -6,9 +6,10 @@ import { countDocuments, PageReader, pathTo, Refusal } from '../data/api.js';
 import { columnsOf } from '../data/columns.js';
 import { showFrame } from '../data/frame.js';
 import { Updates } from '../data/live.js';
-import { learnMembers } from '../data/members.js';
+import { learnMembers, loadMembers } from '../data/members.js';
 import { attempt, busy, costOf } from '../data/parts.js';
-import { allFiltersOf, selectionOf, without } from '../data/query.js';
+import { allFiltersOf, without } from '../data/query.js';
+import { selectionOf } from '../data/where.js';
 import { count, documents } from '../data/words.js';
 import { button, fill, make, replace } from '../shared/dom.js';
 import { indexOffer, slowFilterOffer } from './advice.js';
@@ -131,7 +132,9 @@ class ListView {
    */
   async #readRows(signal) {
     const { collection, query } = this.#page;
-    const reader = new PageReader(pathTo(collection), query, { signal });
+    const paging = [...query].filter(([name]) => ['sort', 'fields', 'cursor'].includes(name));
+    const asked = new URLSearchParams([...selectionOf(query), ...paging]);
+    const reader = new PageReader(pathTo(collection), asked, { signal });
     /** @type {Item[]} */
     const items = [];
     let hint;
@@ -150,6 +153,10 @@ class ListView {
     }
 
     if (!items.length) {
+      if (allFiltersOf(query).length) {
+        await loadMembers({ ...this.#page, signal }); // the next filter needs to know which fields have numbers
+      }
+
       this.#table.show([], []);
       fill(this.#body, emptyList(this.#page, reader.isAtEnd, hint));
     }

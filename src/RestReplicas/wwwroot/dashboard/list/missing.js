@@ -4,7 +4,8 @@
 import { linkWith, momentQuery } from '../data/address.js';
 import { asRefusal, PageReader, pathTo } from '../data/api.js';
 import { attempt, busy, confirmChange, documentLink, failure } from '../data/parts.js';
-import { describeSelection, selectionOf } from '../data/query.js';
+import { describeSelection } from '../data/query.js';
+import { selectionOf } from '../data/where.js';
 import { count, documents, documentsAre } from '../data/words.js';
 import { button, make, replace } from '../shared/dom.js';
 import { addConflicts, changeAll, conflictNotice } from './bulk.js';

@@ -5,7 +5,8 @@ import { asRefusal, call, countDocuments, isAbort, JSON_BODY, pathTo } from '../
 import { announceChange } from '../data/live.js';
 import { Message } from '../data/messages.js';
 import { busy, confirmChange, failure, notice } from '../data/parts.js';
-import { describeSelection, selectionOf } from '../data/query.js';
+import { describeSelection } from '../data/query.js';
+import { selectionOf } from '../data/where.js';
 import { count, documents } from '../data/words.js';
 import { changeAll, periodOf } from './bulk.js';
 import { reportDeletion, schemaVersionFor } from './undoing.js';

@@ -36,7 +36,7 @@ export class Selection {
     change: event => this.#select(this.#items, event.target.checked),
   });
 
-  boxForAll = make('label', {}, this.#allBox);
+  header = make('td', { class: 'select' }, make('label', {}, this.#allBox));
 
   element = make('div', { class: 'selection', role: 'group', 'aria-label': 'Selection', hidden: true },
     this.#number,
@@ -49,28 +49,28 @@ export class Selection {
   }
 
   /**
-   * Begins a new table. Selected rows stay selected if they are still in it.
+   * Takes the rows of the table. Selected rows stay selected if they are still among them.
    * @param {Item[]} items
    */
-  reset(items) {
+  show(items) {
     this.#items = items;
-    this.#ids = new Set(items.map(({ id }) => id).filter(id => this.#ids.has(id)));
-    this.#boxes.clear();
+    this.#boxes = new Map([...this.#boxes].filter(([id]) => items.some(item => item.id === id)));
+    this.#ids = new Set([...this.#ids].filter(id => this.#boxes.has(id)));
+    this.#update();
   }
 
-  /** @param {Item} item */
-  boxFor(item) {
+  /** @param {string} id */
+  boxFor(id) {
     const box = make('input', {
       type: 'checkbox',
-      'aria-label': `Select ${item.id}`,
-      'data-key': `select ${item.id}`,
-      click: event => this.#click(item, event.target.checked, event.shiftKey),
+      'data-key': `select ${id}`,
+      click: event => this.#click(id, event.target.checked, event.shiftKey),
     });
-    this.#boxes.set(item.id, box);
+    this.#boxes.set(id, box);
     return make('label', {}, box);
   }
 
-  update() {
+  #update() {
     const { size } = this.#ids;
     for (const [id, box] of this.#boxes) {
       box.checked = this.#ids.has(id);
@@ -84,15 +84,15 @@ export class Selection {
   }
 
   /**
-   * @param {Item} item
+   * @param {string} clickedId
    * @param {boolean} isSelected
    * @param {boolean} isRange
    */
-  #click(item, isSelected, isRange) {
-    const clicked = this.#items.indexOf(item);
+  #click(clickedId, isSelected, isRange) {
+    const clicked = this.#items.findIndex(({ id }) => id === clickedId);
     const anchor = isRange ? this.#items.findIndex(({ id }) => id === this.#anchor) : -1;
     const other = anchor < 0 ? clicked : anchor;
-    this.#anchor = item.id;
+    this.#anchor = clickedId;
     this.#select(this.#items.slice(Math.min(clicked, other), Math.max(clicked, other) + 1), isSelected);
   }
 
@@ -109,7 +109,7 @@ export class Selection {
       }
     }
 
-    this.update();
+    this.#update();
   }
 
   async #deleteRows() {

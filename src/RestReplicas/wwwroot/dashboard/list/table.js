@@ -2,20 +2,16 @@
 // A page of documents as a table, whose rows can be selected.
 
 import { linkWith } from '../data/address.js';
-import { isNumber, isObject, isUsable, nameOf, valueAt } from '../data/members.js';
-import { documentLink } from '../data/parts.js';
+import { isNumber, isUsable, nameOf, pathOf, valueAt } from '../data/members.js';
 import { without } from '../data/query.js';
-import { authorOf, exactTime, shorten, textOf } from '../data/words.js';
-import { button, clock, date, isToday, make, partOf, replace, write } from '../shared/dom.js';
+import { button, make, placeChildren } from '../shared/dom.js';
+import { titleFieldOf } from '../values/titles.js';
+import { Row } from './row.js';
 import { Selection } from './selection.js';
 
 /** @import { Page } from '../data/address.js' */
 /** @import { Item } from '../data/api.js' */
-
-/** In characters. The page of the document shows all. */
-const MAX_CELL = 200;
-const MAX_TOOLTIP = 1_000;
-const TOOLTIP_FROM = 24;
+/** @import { Column } from './row.js' */
 
 export class DocumentTable {
   /** @type {Item[]} */
@@ -29,10 +25,24 @@ export class DocumentTable {
 
   #page;
   #selection;
-  #scroll = make('div', { class: 'scroll' });
+  #head = make('tr');
+  #body = make('tbody', { pointerdown: () => this.#press() });
+  #scroll = make('div', { class: 'scroll' },
+    make('table', { class: 'documents' }, make('thead', {}, this.#head), this.#body));
 
-  /** @type {string[]} */
-  #columns = [];
+  /** @type {Map<string, Row>} */
+  #rows = new Map();
+
+  /** @type {Map<string, HTMLElement>} */
+  #headers = new Map();
+
+  #isPressed = false;
+
+  /**
+   * The update that waits for the end of a click.
+   * @type {(() => void) | undefined}
+   */
+  #postponed;
 
   /**
    * Labels beside ids.
@@ -45,53 +55,94 @@ export class DocumentTable {
     this.#page = page;
     this.#selection = page.moment === undefined ? new Selection(page) : undefined;
     this.element = make('div', {}, this.#selection?.element, this.#scroll); // Tab reaches the bar before the rows
+    for (const type of ['pointerup', 'pointercancel', 'contextmenu']) { // the click follows in the same task
+      addEventListener(type, () => setTimeout(() => this.#release()), { signal: page.signal });
+    }
   }
 
   /**
    * @param {Item[]} items
-   * @param {string[]} columns
+   * @param {string[]} paths of the fields to show
    */
-  show(items, columns) {
-    const before = this.items.map(keyOf);
-    if (String(before) === String(items.map(keyOf)) && String(columns) === String(this.#columns)) {
-      return; // somebody may be about to click on a row
+  show(items, paths) {
+    const movesRows = this.items.some(({ id }, index) => id !== items[index]?.id);
+    if (this.#isPressed && movesRows) { // the click would end on another row
+      this.#postponed = () => this.show(items, paths);
+      return;
     }
 
+    this.#postponed = undefined;
     this.items = items;
-    this.#columns = columns;
-    this.#render(item => before.length > 0 && !before.includes(keyOf(item)));
+    const [title, ...columns] = this.#columnsFor(paths);
+    const headers = [
+      this.#updateHeader(title, false),
+      ...columns.map(column => this.#updateHeader(column, isUsable(column.path) && this.#isNumeric(column.path))),
+    ];
+    placeChildren(this.#head, this.#selection ? [this.#selection.header, ...headers] : headers);
+
+    this.#rows = new Map(items.map(item => [item.id, this.#updateRow(item, columns)]));
+    placeChildren(this.#body, [...this.#rows.values()].map(row => row.element));
+    this.#selection?.show(items);
+    this.#takeFocus();
   }
 
   /** @param {Map<string, string>} marks labels by id */
   mark(marks) {
     this.#marks = marks;
-    this.#showMarks();
+    this.#rows.forEach((row, id) => row.mark(marks.get(id)));
   }
 
-  /** Leaves the rows in place, because somebody may be about to click on one. */
-  #showMarks() {
-    this.#scroll.querySelectorAll('tbody tr').forEach((row, index) => {
-      const mark = this.#marks.get(this.items[index].id);
-      row.classList.toggle('marked', mark !== undefined);
-      write(partOf(row, 'span'), mark ?? '');
-    });
+  #press() {
+    this.#isPressed = true;
   }
 
-  /** @param {(item: Item) => boolean} isChanged */
-  #render(isChanged) {
-    this.#selection?.reset(this.items);
-    const idName = this.#columns.includes('id') ? 'document' : 'id';
-    const timeName = this.#columns.includes('changed') ? 'last changed' : 'changed';
-    const head = make('tr', {},
-      this.#selection && make('td', { class: 'select' }, this.#selection.boxForAll),
-      this.#header('.id', idName, false),
-      this.#columns.map(path => this.#header(path, nameOf(path), this.#isNumeric(path))),
-      this.#header('.updatedAt', timeName, false));
-    const rows = this.items.map(item => this.#row(item, timeName, isChanged(item)));
-    replace(this.#scroll, make('table', { class: 'documents' }, make('thead', {}, head), make('tbody', {}, rows)));
-    this.#selection?.update();
-    this.#showMarks();
-    this.#takeFocus();
+  #release() {
+    this.#isPressed = false;
+    this.#postponed?.();
+  }
+
+  /**
+   * Returns all columns. The first has the title of each document.
+   * @param {string[]} paths
+   * @returns {Column[]}
+   */
+  #columnsFor(paths) {
+    const id = { path: '.id', name: paths.includes('id') ? 'document' : 'id' };
+    const changed = { path: '.updatedAt', name: paths.includes('changed') ? 'last changed' : 'changed' };
+    const fields = paths.map(path => ({ path, name: nameOf(path) }));
+    const title = titleFieldOf(this.#page.collection);
+    if (title === undefined) {
+      return [id, ...fields, changed];
+    }
+
+    return [{ path: pathOf(title), name: title }, ...fields.filter(({ path }) => path !== pathOf(title)), id, changed];
+  }
+
+  /**
+   * @param {Item} item
+   * @param {Column[]} columns
+   */
+  #updateRow(item, columns) {
+    const row = this.#rows.get(item.id) ?? new Row(this.#page, item, this.#selection?.boxFor(item.id));
+    if (this.#rows.size && !this.#rows.has(item.id)) {
+      row.highlight();
+    }
+
+    row.show(item, columns);
+    row.mark(this.#marks.get(item.id));
+    return row;
+  }
+
+  /**
+   * @param {Column} column
+   * @param {boolean} isNumeric
+   */
+  #updateHeader({ path, name }, isNumeric) {
+    const key = JSON.stringify([path, name]);
+    const header = this.#headers.get(key) ?? this.#header(path, name);
+    this.#headers.set(key, header);
+    header.classList.toggle('number', isNumeric);
+    return header;
   }
 
   #takeFocus() {
@@ -113,9 +164,8 @@ export class DocumentTable {
    * The first click sorts by the column, the second one reverses the order, and the third one ends the sorting.
    * @param {string} path
    * @param {string} name
-   * @param {boolean} isNumeric
    */
-  #header(path, name, isNumeric) {
+  #header(path, name) {
     const steps = [
       { sort: path, order: 'ascending', title: 'Sort in descending order', next: `-${path}` },
       { sort: `-${path}`, order: 'descending', title: 'Do not sort', next: undefined },
@@ -131,66 +181,7 @@ export class DocumentTable {
       location.hash = linkWith(this.#page, query);
     };
     const isSortable = path.startsWith('.') || isUsable(path);
-    return make('th', { scope: 'col', class: isNumeric && 'number', 'aria-sort': step?.order },
+    return make('th', { scope: 'col', 'aria-sort': step?.order },
       isSortable ? button(name, sort, { title: step?.title ?? 'Sort', 'data-key': `sort ${path}` }) : name);
   }
-
-  /**
-   * @param {Item} item
-   * @param {string} timeName
-   * @param {boolean} isChanged
-   */
-  #row(item, timeName, isChanged) {
-    const link = documentLink(this.#page.collection, item.id, this.#page);
-    /** @param {MouseEvent} event */
-    const open = ({ target }) => {
-      const isControl = target instanceof Element && target.closest('a, .select');
-      if (!isControl && getSelection()?.isCollapsed) { // the user may be selecting text to copy it
-        link.click();
-      }
-    };
-    return make('tr', { class: isChanged && 'changed', click: open },
-      this.#selection && make('td', { class: 'select' }, this.#selection.boxFor(item)),
-      make('td', { class: 'id' }, link, make('span', { class: 'badge fair' })),
-      this.#columns.map(path => cellOf(nameOf(path), valueAt(item.document, path))),
-      make('td', { 'data-name': timeName, class: 'quiet' },
-        timeOf(item.updatedAt),
-        item.updatedBy && ` · ${authorOf(item.updatedBy)}`));
-  }
-}
-
-/** @param {Item} item */
-const keyOf = ({ id, version }) => `${id} ${version}`;
-
-/**
- * @param {string} name
- * @param {unknown} value
- */
-function cellOf(name, value) {
-  const text = summaryOf(value);
-  const title = text.length >= TOOLTIP_FROM && shorten(text, MAX_TOOLTIP);
-  const kind = typeof value !== 'string' && (isNumber(value) ? 'number' : 'quiet');
-  return make('td', { 'data-name': name, class: kind, title }, text !== '' && shorten(text, MAX_CELL));
-}
-
-/**
- * Returns a value as one line, without the outer brackets and quotes of JSON.
- * @param {unknown} value
- */
-function summaryOf(value) {
-  if (Array.isArray(value) && value.length) {
-    return value.map(textOf).join(', ');
-  }
-
-  if (isObject(value) && Object.keys(value).length) {
-    return Object.entries(value).map(([name, inner]) => `${name}: ${textOf(inner)}`).join(', ');
-  }
-
-  return textOf(value);
-}
-
-/** @param {string} text */
-function timeOf(text) {
-  const time = new Date(text);
-  return make('time', { datetime: text, title: exactTime(text) }, isToday(time) ? clock(time) : date(time));
 }

@@ -10,7 +10,8 @@ import { isJson, withMember } from '../data/spans.js';
 import { guardChanges, lockInput, mayLeave, releaseChanges } from '../data/unsaved.js';
 import { count, documents } from '../data/words.js';
 import { button, make, replace, visible } from '../shared/dom.js';
-import { findMisfits, MalformedSchema, misfitReport, verdictOn } from './misfits.js';
+import { ClosedLists } from './choices.js';
+import { findMisfits, misfitReport, verdictOn } from './misfits.js';
 import { outlineOf } from './outline.js';
 import { schemaPath } from './schemas.js';
 
@@ -27,6 +28,7 @@ export class SchemaDraft {
   #page;
   #version;
   #close;
+  #lists;
   #outline = make('div');
   #report = make('div', { role: 'status' });
   #save = button('Save the schema', () => this.#saveSchema(), { class: 'main' });
@@ -40,6 +42,9 @@ export class SchemaDraft {
     input: () => this.#changed(),
   });
 
+  /** Whether a node has refused the present text itself. */
+  #isInvalid = false;
+
   /** Ends the check of an earlier text. */
   #checking = new AbortController();
 
@@ -52,12 +57,14 @@ export class SchemaDraft {
   /**
    * @param {Page} page
    * @param {Stored} original
+   * @param {Record<string, unknown>[]} sample some documents of the collection
    * @param {() => unknown} close
    */
-  constructor(page, { text, version }, close) {
+  constructor(page, { text, version }, sample, close) {
     this.#page = page;
     this.#version = version;
     this.#close = close;
+    this.#lists = new ClosedLists(sample);
     this.#text.value = visible(indent(text));
     this.element = make('div', { class: 'editor' },
       this.#report,
@@ -105,11 +112,19 @@ export class SchemaDraft {
     this.#checking.abort();
     this.#checking = new AbortController();
     this.#check = undefined;
+    this.#isInvalid = false;
     replace(this.#report);
     const schema = this.#schema();
-    replace(this.#outline, schema
-      ? outlineOf(parse(this.#text.value), (name, isRequired) => this.#setRequired(schema, name, isRequired))
-      : make('p', { class: 'news' }, 'The JSON is not a valid object yet.'));
+    if (!schema) {
+      replace(this.#outline, make('p', { class: 'news' }, 'The JSON is not a valid object yet.'));
+      return;
+    }
+
+    replace(this.#outline, outlineOf(parse(this.#text.value), {
+      setRequired: (name, isRequired) => this.#setRequired(schema, name, isRequired),
+      valuesFor: property => this.#lists.valuesFor(property),
+      setClosed: (property, isClosed) => this.#setText(this.#lists.toggle(this.#text.value, property, isClosed)),
+    }));
   }
 
   /**
@@ -120,30 +135,34 @@ export class SchemaDraft {
   #setRequired({ required = [] }, name, isRequired) {
     const others = [required].flat().filter(other => other !== name);
     const names = JSON.stringify(isRequired ? [...others, name] : others);
-    this.#text.value = visible(indent(withMember(this.#text.value, ['required'], names)));
+    this.#setText(withMember(this.#text.value, ['required'], names));
+  }
+
+  /** @param {string} text */
+  #setText(text) {
+    this.#text.value = visible(indent(text));
     this.#checkAgain();
   }
 
   /** @param {AbortSignal} signal */
   async #findMisfits(signal) {
     const { collection } = this.#page;
-    const schema = this.#schema();
-    if (!schema) {
+    if (!this.#schema()) {
       this.#show(notice('The schema is not a valid JSON object.', 'Look for a missing comma, quote or bracket.'));
       return undefined;
     }
 
     try {
-      const misfits = await findMisfits(collection, schema, signal, ({ checked, number }) => {
+      const misfits = await findMisfits(collection, compact(this.#text.value), signal, ({ checked, number }) => {
         replace(this.#report, busy(`Checking … ${documents(checked)} read, ${count.format(number)} would not fit.`));
       });
       replace(this.#report, misfitReport(collection, misfits));
       return misfits;
     } catch (error) {
-      if (error instanceof MalformedSchema) {
-        this.#show(notice('The documents cannot be checked.', `A keyword has a wrong value. ${error.cause}`));
-      } else if (!isAbort(error)) {
-        this.#show(failure(asRefusal(error), () => this.#checkAgain()));
+      if (!isAbort(error)) {
+        const refusal = asRefusal(error);
+        this.#isInvalid = refusal.problem.type === 'invalid-schema';
+        this.#show(failure(refusal, this.#isInvalid ? undefined : () => this.#checkAgain()));
       }
 
       return undefined;
@@ -160,11 +179,11 @@ export class SchemaDraft {
   async #isAgreed() {
     const { signal } = this.#checking;
     const misfits = await this.check();
-    if (signal.aborted || !this.#schema()) {
+    if (signal.aborted || this.#isInvalid || !this.#schema()) {
       return false;
     }
 
-    if (misfits?.number === 0 && misfits.isComplete) {
+    if (misfits?.number === 0) {
       return true;
     }
 

@@ -108,7 +108,7 @@ function tableOf({ collection }, indexes, remove) {
       'aria-label': `Delete the index ${index.name}`,
       'data-key': index.name,
     }))));
-  const head = make('tr', {}, ['Members', 'Kind', 'State'].map(name => make('th', { scope: 'col' }, name)), make('td'));
+  const head = make('tr', {}, ['Fields', 'Kind', 'State'].map(name => make('th', { scope: 'col' }, name)), make('td'));
   return make('div', { class: 'scroll' }, make('table', {}, make('thead', {}, head), make('tbody', {}, rows)));
 }
 
@@ -192,7 +192,7 @@ class IndexForm {
 
   async suggestMembers() {
     await loadMembers(this.#page);
-    replace(this.#members, memberOptions(this.#page.collection));
+    replace(this.#members, memberOptions(this.#page.collection, 'index'));
   }
 
   reset() {

@@ -1,80 +1,64 @@
 // @ts-check
-// Counts the stored documents that would not fit a schema.
+// Asks a node how many stored documents would not fit a schema.
 
-import { PageReader, pathTo } from '../data/api.js';
+import { call, JSON_BODY, LIST_TIMES, pathTo } from '../data/api.js';
 import { linkInNewTab } from '../data/parts.js';
 import { count, documents } from '../data/words.js';
+import { placeOf } from '../documents/mistakes.js';
 import { make } from '../shared/dom.js';
-import { validatorFor } from './validator.js';
+import { namesInPointer } from './schemas.js';
 
-/** @import { Item } from '../data/api.js' */
-/** @import { Schema } from './schemas.js' */
-/** @import { Fits } from './validator.js' */
+/** @typedef {{ id: string, errors: { pointer: string, detail: string }[] }} Example */
 
 /**
  * @typedef {object} Misfits
  * @property {number} checked
  * @property {number} number
- * @property {{ id: string, reason: string }[]} examples
- * @property {boolean} isComplete whether all documents were checked
+ * @property {Example[]} examples
+ * @property {string} [hint] about the schema itself
  */
 
-const PAGE_SIZE = 1_000;
-const MAX_CHECKED = 500_000;
 const MAX_EXAMPLES = 8;
-
-export class MalformedSchema extends Error {}
 
 /**
  * @param {string} collection
- * @param {Schema} schema
+ * @param {string} schema as JSON, so that its numbers keep their digits
  * @param {AbortSignal} signal
  * @param {(misfits: Misfits) => void} showProgress
  */
 export async function findMisfits(collection, schema, signal, showProgress) {
-  const reader = new PageReader(pathTo(collection), new URLSearchParams(), { signal }, JSON.parse);
-  const fits = validatorFor(schema);
+  const options = { method: 'POST', headers: JSON_BODY, signal, ...LIST_TIMES };
   /** @type {Misfits} */
-  const misfits = { checked: 0, number: 0, examples: [], isComplete: false };
-  while (!reader.isAtEnd && misfits.checked < MAX_CHECKED) {
+  const misfits = { checked: 0, number: 0, examples: [] };
+  /** @type {string | null} */
+  let cursor = null;
+  do {
     showProgress(misfits);
-    /** @type {{ items: Item[] }} */
-    const { items } = await reader.read(PAGE_SIZE);
-    try {
-      const unfit = items.filter(({ document }) => !fits(schema, document));
-      const examples = unfit.slice(0, MAX_EXAMPLES - misfits.examples.length);
-      misfits.examples.push(...examples.map(({ id, document }) => ({ id, reason: reasonFor(schema, document, fits) })));
-      misfits.number += unfit.length;
-      misfits.checked += items.length;
-    } catch (cause) {
-      throw new MalformedSchema('The schema is malformed.', { cause });
-    }
-  }
+    const body = `{"schema":${schema},"cursor":${JSON.stringify(cursor)}}`;
+    const response = await call(pathTo(collection, '_validate'), { ...options, body });
+    const page = await response.json();
+    signal.throwIfAborted();
+    misfits.checked += page.checked;
+    misfits.number += page.invalid;
+    misfits.examples = [...misfits.examples, ...page.examples].slice(0, MAX_EXAMPLES);
+    misfits.hint ??= page.hint;
+    cursor = page.next;
+  } while (cursor);
 
-  return { ...misfits, isComplete: reader.isAtEnd };
-}
-
-/**
- * Names the first member that is missing or does not fit.
- * @param {Schema} schema
- * @param {Record<string, unknown>} document
- * @param {Fits} fits
- */
-function reasonFor({ required = [], properties = {} }, document, fits) {
-  const missing = [...required].find(name => !Object.hasOwn(document, name));
-  if (missing !== undefined) {
-    return `${missing} is missing`;
-  }
-
-  const unfit = Object.keys(document)
-    .find(name => Object.hasOwn(properties, name) && !fits(properties[name], document[name]));
-  return unfit === undefined ? 'breaks another rule' : `${unfit} does not fit`;
+  return misfits;
 }
 
 /** @param {Misfits} misfits */
-export function verdictOn({ checked, number, isComplete }) {
-  const which = isComplete ? documents(checked) : `the first ${documents(checked)}`;
-  return `${number ? count.format(number) : 'None'} of ${which} would ${number ? 'not fit' : 'be refused'}.`;
+export function verdictOn({ checked, number }) {
+  return number
+    ? `${count.format(number)} of ${documents(checked)} would not fit.`
+    : `All stored documents fit (${count.format(checked)}).`;
+}
+
+/** @param {Example} example */
+function reasonOf({ errors: [{ pointer, detail }] }) {
+  const place = placeOf({ names: namesInPointer(pointer) });
+  return `${place && `, ${place}`}: ${detail}`;
 }
 
 /**
@@ -82,9 +66,10 @@ export function verdictOn({ checked, number, isComplete }) {
  * @param {Misfits} misfits
  */
 export function misfitReport(collection, misfits) {
-  const { number, examples } = misfits;
-  const lines = examples.map(({ id, reason }) => make('li', {}, linkInNewTab(collection, id), `: ${reason}`));
-  return make('div', { class: number ? 'warning' : 'success' },
+  const { number, examples, hint } = misfits;
+  const lines = examples.map(example => make('li', {}, linkInNewTab(collection, example.id), reasonOf(example)));
+  return make('div', { class: number || hint ? 'warning' : 'success' },
     make('h3', {}, verdictOn(misfits)),
+    hint && make('p', {}, hint),
     make('ul', {}, lines, number > lines.length && make('li', {}, `And ${count.format(number - lines.length)} more.`)));
 }

@@ -1,15 +1,25 @@
 // @ts-check
-// A schema as a table of its members, in words.
+// A schema as a table of its fields, in words.
 
-import { textOf } from '../data/words.js';
+import { shorten, textOf } from '../data/words.js';
 import { make } from '../shared/dom.js';
 import { itemsOf, propertiesOf, typeOf } from './schemas.js';
 
 /** @import { Property, Schema } from './schemas.js' */
 
+/**
+ * The changes that the user can make by clicks.
+ * @typedef {object} Edits
+ * @property {(name: string, isRequired: boolean) => void} setRequired
+ * @property {(property: Property) => unknown[] | undefined} valuesFor returns the values of a closed list to offer
+ * @property {(property: Property, isClosed: boolean) => void} setClosed
+ */
+
+const MAX_PATTERN = 40;
+const MAX_LIST = 300;
+
 const KINDS = new Map([
-  ['string', 'text'], ['integer', 'whole number'], ['number', 'number'], ['boolean', 'yes or no'], ['array', 'list'],
-  ['object', 'object'], ['null', 'null'],
+  ['integer', 'whole number'], ['boolean', 'yes or no'],
   ['date', 'date'], ['date-time', 'date and time'], ['email', 'e-mail address'], ['uuid', 'UUID'],
 ]);
 
@@ -22,26 +32,26 @@ const LIMITS = {
   exclusiveMaximum: bound => `less than ${textOf(bound)}`,
   minLength: length => length === 1 ? 'not empty' : `at least ${textOf(length)} characters`,
   maxLength: length => `at most ${textOf(length)} characters`,
-  minItems: length => length === 1 ? 'not empty' : `at least ${textOf(length)} items`,
-  maxItems: length => `at most ${textOf(length)} items`,
-  pattern: pattern => `matches ${textOf(pattern)}`,
+  minItems: length => length === 1 ? 'not empty' : `at least ${textOf(length)} elements`,
+  maxItems: length => `at most ${textOf(length)} elements`,
+  pattern: pattern => textOf(pattern).length > MAX_PATTERN ? 'matches a pattern' : `matches ${textOf(pattern)}`,
 };
 
 /**
  * @param {Schema} schema
- * @param {(name: string, isRequired: boolean) => void} [setRequired] if the user may change that
+ * @param {Edits} [edits]
  */
-export function outlineOf(schema, setRequired) {
+export function outlineOf(schema, edits) {
   const properties = propertiesOf(schema, schema);
   if (!properties.length) {
-    return make('p', { class: 'quiet' }, 'The schema names no members.');
+    return make('p', { class: 'quiet' }, 'The schema names no fields.');
   }
 
   const rows = properties.map(property => make('tr', {},
     make('th', { scope: 'row' }, property.name),
-    make('td', {}, kindOf(property), make('div', { class: 'quiet' }, limitsOf(property.schema))),
-    make('td', {}, setRequired ? requiredBox(property, setRequired) : property.isRequired && 'yes')));
-  const head = make('tr', {}, ['Member', 'Kind', 'Required'].map(name => make('th', { scope: 'col' }, name)));
+    make('td', {}, kindOf(property), constraintsOf(property, edits)),
+    make('td', {}, edits ? requiredBox(property, edits.setRequired) : property.isRequired && 'yes')));
+  const head = make('tr', {}, ['Field', 'Type', 'Required'].map(name => make('th', { scope: 'col' }, name)));
   return make('div', { class: 'scroll' }, make('table', {}, make('thead', {}, head), make('tbody', {}, rows)));
 }
 
@@ -57,6 +67,29 @@ function requiredBox({ name, isRequired }, setRequired) {
     'data-key': name,
     change: event => setRequired(name, event.target.checked),
   });
+}
+
+/**
+ * @param {Property} property
+ * @param {Edits} [edits]
+ */
+function constraintsOf(property, edits) {
+  const values = edits?.valuesFor(property);
+  if (!edits || !values) {
+    return make('div', { class: 'quiet' }, limitsOf(property.schema));
+  }
+
+  const { enum: list, ...others } = property.schema;
+  const listed = shorten(values.map(textOf).join(', '), MAX_LIST);
+  const box = make('input', {
+    type: 'checkbox',
+    checked: list !== undefined,
+    'aria-label': `${property.name}: allow only ${listed}`,
+    'data-key': `values of ${property.name}`,
+    change: event => edits.setClosed(property, event.target.checked),
+  });
+  const offer = make('label', { class: 'check' }, box, `Allow only ${listed}`);
+  return make('div', { class: 'quiet' }, limitsOf(others), offer);
 }
 
 /** @param {Property} property */

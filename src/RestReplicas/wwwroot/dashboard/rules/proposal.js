@@ -1,16 +1,25 @@
 // @ts-check
 // Proposes a schema that describes most of the stored documents. What only a few documents have is taken for a mistake.
+// Values are not limited: the next order may have a new customer, or the first price with cents.
 
-import { FORMATS, jsonTypeOf } from './validator.js';
+import { isNumber } from '../data/members.js';
+import { isDate, isInstant } from '../values/times.js';
 
 /** @import { Schema } from './schemas.js' */
 
 /** A rule is proposed if at least this share of the values obeys it. */
 const MOST = 0.95;
 
-/** Texts become a list of choices if there are few different ones, and each occurs often. */
-const MAX_CHOICES = 6;
-const MIN_USES_PER_CHOICE = 10;
+/**
+ * What the formats look like. A node then counts the strings that do not fit exactly.
+ * @type {Record<string, (text: string) => boolean>}
+ */
+const FORMATS = {
+  date: isDate,
+  'date-time': text => isInstant(text) && /T\d\d:\d\d:[\d.]+(Z|[+-]\d\d:\d\d)$/.test(text),
+  email: text => /^[\w.+'-]+@[\w.-]+$/.test(text),
+  uuid: text => /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i.test(text),
+};
 
 const MAX_DEPTH = 4;
 const MAX_PROPERTIES = 100;
@@ -20,6 +29,30 @@ const MAX_PROPERTIES = 100;
  * @returns {Schema}
  */
 export const proposeSchema = documents => ({ type: 'object', ...describeObjects(documents, 0) });
+
+/**
+ * Describes one document for a form. Other documents tell what belongs in its empty fields.
+ * @param {Record<string, unknown>} document
+ * @param {Record<string, unknown>[]} others
+ * @returns {Schema}
+ */
+export function describeDocument(document, others) {
+  const properties = Object.entries(document).map(([name, value]) => {
+    const isEmpty = value === null || (Array.isArray(value) && !value.length);
+    const examples = isEmpty ? others.filter(other => Object.hasOwn(other, name)).map(other => other[name]) : [];
+    return [name, describe([value, ...examples], 0)];
+  });
+  return { required: Object.keys(document), properties: Object.fromEntries(properties) };
+}
+
+/** @param {unknown} value */
+function jsonTypeOf(value) {
+  if (Array.isArray(value)) {
+    return 'array';
+  }
+
+  return isNumber(value) ? 'number' : typeof value;
+}
 
 /**
  * @template Value
@@ -47,12 +80,7 @@ function describe(values, depth) {
   }
 
   const [type, ofType] = usual;
-  const schema = { type, ...detailsOf(type, ofType, depth) };
-  if (!nullType.length) {
-    return schema;
-  }
-
-  return { ...schema, type: [schema.type, 'null'], ...'enum' in schema && { enum: [schema.enum, null].flat() } };
+  return { type: nullType.length ? [type, 'null'] : type, ...detailsOf(type, ofType, depth) };
 }
 
 /**
@@ -63,8 +91,6 @@ function describe(values, depth) {
  */
 function detailsOf(type, values, depth) {
   switch (type) {
-    case 'number':
-      return values.every(Number.isInteger) ? { type: 'integer' } : {};
     case 'string':
       return describeTexts(values);
     case 'array':
@@ -78,18 +104,8 @@ function detailsOf(type, values, depth) {
 
 /** @param {string[]} texts */
 function describeTexts(texts) {
-  const [format] = [...FORMATS].find(([, fits]) => holdsForMost(texts, fits)) ?? [];
-  if (format) {
-    return { format };
-  }
-
-  const choices = [...new Set(texts)].sort();
-  const areFew = choices.length > 1 && choices.length <= MAX_CHOICES && !choices.includes('');
-  if (areFew && texts.length >= MIN_USES_PER_CHOICE * choices.length) {
-    return { enum: choices };
-  }
-
-  return choices.includes('') ? {} : { minLength: 1 };
+  const format = Object.keys(FORMATS).find(name => holdsForMost(texts, FORMATS[name]));
+  return format ? { format } : {};
 }
 
 /**

@@ -55,7 +55,7 @@ class SchemaView {
   #showAbsence() {
     replace(this.element, make('div', { class: 'empty' },
       make('h3', {}, `${this.#page.collection} has no schema.`),
-      make('p', {}, 'A schema says which members a document has. Mistakes are then refused, and editing has a form.'),
+      make('p', {}, 'A schema says which fields a document has. Documents with mistakes are then refused.'),
       make('p', { class: 'actions' },
         button('Propose a schema', () => this.#propose(undefined), { class: 'main' }),
         button('Write one', () => this.#edit({ text: EMPTY_SCHEMA })))));
@@ -87,24 +87,37 @@ class SchemaView {
 
   /** @param {string | undefined} version of the schema that the proposal would replace */
   #propose(version) {
+    return this.#withSample((sample, isAll) => {
+      const text = JSON.stringify(proposeSchema(sample));
+      const origin = `This is proposed from ${isAll ? '' : 'the first '}${documents(sample.length)}.`;
+      return this.#openDraft({ text, version }, sample, `${origin} It is not saved yet.`).check();
+    });
+  }
+
+  /** @param {Stored} original */
+  #edit(original) {
+    return this.#withSample(sample => this.#openDraft(original, sample));
+  }
+
+  /** @param {(sample: Item['document'][], isAll: boolean) => unknown} use */
+  #withSample(use) {
     const { collection, signal } = this.#page;
     replace(this.element, busy('Reading the documents …'));
     return attempt(this.element, async () => {
       const reader = new PageReader(pathTo(collection), new URLSearchParams(), { signal }, JSON.parse);
       /** @type {{ items: Item[] }} */
       const { items } = await reader.read(SAMPLE_SIZE);
-      const text = JSON.stringify(proposeSchema(items.map(({ document }) => document)));
-      const origin = `This is proposed from ${reader.isAtEnd ? '' : 'the first '}${documents(items.length)}.`;
-      await this.#edit({ text, version }, `${origin} It is not saved yet.`).check();
+      await use(items.map(({ document }) => document), reader.isAtEnd);
     });
   }
 
   /**
    * @param {Stored} original
+   * @param {Item['document'][]} sample
    * @param {string} [introduction]
    */
-  #edit(original, introduction) {
-    const draft = new SchemaDraft(this.#page, original, () => this.load());
+  #openDraft(original, sample, introduction) {
+    const draft = new SchemaDraft(this.#page, original, sample, () => this.load());
     replace(this.element, introduction && make('p', { class: 'introduction' }, introduction), draft.element);
     draft.focus();
     return draft;

@@ -45,7 +45,7 @@ export async function schemaForForm(collection, signal) {
  * @param {string} reference such as #/$defs/night
  * @param {Schema} root
  */
-export function follow(reference, root) {
+function follow(reference, root) {
   /** @type {any} */
   let target = root;
   for (const name of namesInPointer(reference)) {
@@ -145,9 +145,7 @@ export function choicesOf(schema) {
 }
 
 /**
- * Whether the text is a day that exists, such as 2030-12-31.
- * @param {string} text
+ * @param {Property} property
+ * @returns {string}
  */
-export function isDate(text) {
-  return /^\d{4}-\d\d-\d\d$/.test(text) && new Date(text).toJSON()?.startsWith(text) === true;
-}
+export const labelOf = ({ name, schema }) => typeof schema.title === 'string' ? schema.title : name;

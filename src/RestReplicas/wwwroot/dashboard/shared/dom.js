@@ -73,6 +73,26 @@ export function fill(element, ...content) {
 }
 
 /**
+ * Gives an element these children. Those that it has already are not inserted again, which would lose a click on
+ * them, unless their order has changed.
+ * @param {Element} element
+ * @param {Element[]} children
+ */
+export function placeChildren(element, children) {
+  const focused = document.activeElement;
+  [...element.children].filter(child => !children.includes(child)).forEach(child => child.remove());
+  for (const [index, child] of children.entries()) {
+    if (element.children[index] !== child) {
+      element.insertBefore(child, element.children[index] ?? null);
+    }
+  }
+
+  if (focused instanceof HTMLElement && focused !== document.activeElement) {
+    focused.focus({ preventScroll: true });
+  }
+}
+
+/**
  * Creates an element. Attributes that are functions are event handlers; those that are false or missing are left out.
  * @template {keyof HTMLElementTagNameMap} Name
  * @param {Name} name

@@ -70,7 +70,7 @@ export async function problemOf(response) {
   }
 
   const { title, detail, ...rest } = await response.json().catch(() => {}) ?? {};
-  return { ...rest, title: title ?? `Status ${response.status}.`, detail: detail ?? (title ? '' : response.statusText || 'The answer has no explanation.') };
+  return { ...rest, title: title ?? `Status ${response.status}.`, detail: detail ?? (title ? '' : response.statusText || 'The response has no explanation.') };
 }
 
 /** Describes which node answered a read, and how stale the data may be. Returns an empty text for reads of the past. */

@@ -34,6 +34,7 @@ export function groupName(group) {
 /** @param {string} collection */
 function plainMembers(collection) {
   return [...knownMembers(collection)]
+    .filter(([, { isInArray }]) => !isInArray)
     .filter(([path, { example }]) => isUsable(path) && (isNumber(example) || typeof example !== 'object'));
 }
 

@@ -7,9 +7,10 @@ import { showFrame } from '../data/frame.js';
 import { Updates } from '../data/live.js';
 import { loadMembers } from '../data/members.js';
 import { attempt, busy, costOf } from '../data/parts.js';
-import { selectionOf } from '../data/query.js';
+import { selectionOf } from '../data/where.js';
 import { count, documents } from '../data/words.js';
 import { make, replace } from '../shared/dom.js';
+import { viewerZone } from '../values/times.js';
 import { chartOf } from './chart.js';
 import { choiceOf, choosers, groupName, isByTime, withoutUnit } from './choice.js';
 import { formatDecimal, merge, totalOf } from './groups.js';
@@ -79,12 +80,12 @@ async function readSums(page, choice, showProgress) {
     return readPages(page, parameters, showProgress);
   }
 
-  const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
+  const zone = viewerZone();
   try {
     const result = await readPages(page, [...parameters, ['.zone', zone]], showProgress);
     return { ...result, note: `Times are grouped in your time zone, ${zone}.` };
   } catch (error) {
-    if (!(error instanceof Refusal && error.problem.parameter === '.zone')) {
+    if (!(error instanceof Refusal && ['.zone', 'zone'].includes(error.problem.parameter ?? ''))) {
       throw error;
     }
 
@@ -124,7 +125,7 @@ function present({ parts, reader, note }, choice) {
   const total = totalOf(groups);
   const isGrouped = choice.groups.length > 0 && groups.length > 0;
   const notes = [
-    !reader.isAtEnd && `Only ${documents(reader.rows)} were read. Narrow the filters to get complete sums.`,
+    !reader.isAtEnd && `Only ${documents(reader.rows)} were read. Narrow the filters to get complete totals.`,
     groups.length > MAX_ROWS && `The table has the first ${MAX_ROWS} of ${count.format(groups.length)} groups.`,
     total.skipped > 0 && `Documents without a number in ${groupName(choice.sum)}: ${count.format(total.skipped)}.`,
     note,

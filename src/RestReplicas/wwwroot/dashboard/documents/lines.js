@@ -1,0 +1,33 @@
+// @ts-check
+// An array of objects in a form, such as the lines of an order: a table with a control in each cell.
+
+import { labelOf } from '../rules/schemas.js';
+import { button, make } from '../shared/dom.js';
+
+/** @import { Property } from '../rules/schemas.js' */
+
+/**
+ * @param {object} lines
+ * @param {string} lines.title
+ * @param {number} lines.length
+ * @param {Property[]} lines.columns
+ * @param {(index: number, column: Property, label: string) => HTMLElement} lines.fieldFor
+ * @param {() => void} lines.add
+ * @param {(index: number) => void} lines.remove
+ */
+export function linesTable({ title, length, columns, fieldFor, add, remove }) {
+  const head = make('tr', {}, columns.map(column => make('th', { scope: 'col' }, labelOf(column))), make('td'));
+  const rows = Array.from({ length }, (_, index) => {
+    const name = `${title} ${index + 1}`;
+    /** @param {MouseEvent} event */
+    const removeOnce = ({ detail }) => detail < 2 && remove(index); // a double click would take the next row, too
+    return make('tr', {},
+      columns.map(column => make('td', {}, fieldFor(index, column, `${name} ${labelOf(column)}`))),
+      make('td', {}, button('✕', removeOnce, { class: 'plain delete', 'aria-label': `Remove ${name}` })));
+  });
+  const table = make('table', { class: 'lines' }, make('thead', {}, head), make('tbody', {}, rows));
+  return make('fieldset', { class: 'form rows' },
+    make('legend', {}, title),
+    length > 0 && make('div', { class: 'scroll' }, table),
+    button('Add a row', add, { class: 'icon plus', 'aria-label': `Add a row to ${title}` }));
+}

@@ -1,0 +1,71 @@
+// @ts-check
+// A picker for an instant. It shows the viewer's clock, and writes the form of RFC 3339 that the schema accepts.
+
+import { input } from '../shared/dom.js';
+import { Question } from '../values/question.js';
+import { isInstant, localTimeOf, offsetOf, readLocalTime, viewerZone } from '../values/times.js';
+
+/** @import { Schema } from '../rules/schemas.js' */
+/** @import { Change, Control } from './controls.js' */
+
+const FRACTIONS = ['', ...Array.from({ length: 9 }, (_, index) => `.${'0'.repeat(index + 1)}`)];
+
+/**
+ * @param {Schema} schema
+ * @param {string} stored empty if there is none
+ * @param {Change} change
+ * @returns {Control}
+ */
+export function timeControl(schema, stored, change) {
+  const shown = isInstant(stored) ? localTimeOf(new Date(stored)) : '';
+  const hasSeconds = shown !== '' && !shown.endsWith(':00');
+  const control = input({ type: 'datetime-local', step: hasSeconds && 1, max: '9999-12-30T23:59' });
+  const question = new Question(control);
+  control.value = shown;
+
+  /** @param {string} instant */
+  const use = instant => {
+    const time = new Date(instant);
+    if (!control.value.startsWith(localTimeOf(time).slice(0, 16))) { // the user has accepted another hour
+      control.value = localTimeOf(time);
+    }
+
+    const isUnchanged = shown !== '' && time.getTime() === new Date(stored).setUTCMilliseconds(0);
+    change(JSON.stringify(isUnchanged ? stored : format(time, schema, stored)));
+  };
+
+  control.addEventListener('input', () => {
+    question.clear();
+    change(control.value && stored ? JSON.stringify(stored) : undefined); // an open question leaves the stored time
+    if (control.value) {
+      question.settle(readLocalTime(control.value), use);
+    }
+  });
+  const unreadable = stored && !shown ? `. The stored “${stored}” is no time with an offset` : '';
+  return { control, question, tip: `In your time zone, ${viewerZone()}${unreadable}` };
+}
+
+/**
+ * Returns the first form that the schema's pattern accepts, beginning with that of the stored time.
+ * @param {Date} time
+ * @param {Schema} schema
+ * @param {string} stored
+ */
+function format(time, { pattern = '' }, stored) {
+  const utc = time.toISOString().slice(0, 19);
+  const clocks = [[utc, 'Z'], [localTimeOf(time), offsetOf(time)], [utc, '+00:00']];
+  if (/[+-]\d\d:\d\d$/.test(stored)) {
+    clocks.unshift(stored.endsWith('+00:00') ? clocks[2] : clocks[1]);
+  }
+
+  const storedFraction = /\.\d+/.exec(stored)?.[0].replace(/\d/g, '0') ?? '';
+  const forms = clocks.flatMap(([clock, zone]) => [
+    ...[storedFraction, ...FRACTIONS].map(fraction => clock + fraction + zone),
+    clock.replace(/:00$/, '') + zone,
+  ]);
+  try {
+    return forms.find(form => new RegExp(pattern).test(form)) ?? forms[0];
+  } catch { // the node judges a pattern that this browser cannot read
+    return forms[0];
+  }
+}
