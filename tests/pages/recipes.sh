@@ -34,6 +34,13 @@ try() { for port in 8081 8082 8083; do curl -sfL --max-time 5 -H "Idempotency-Ke
 # mailed ID: whether that order has its mail, and the mailer has noted it. One that ends in between sends it again.
 mailed() { grep "order $1" mails && try GET "orders/$1" | grep mailedAt; }
 
+step "The programs of README.md find their book"
+block README.md Clients 2 >program.mjs
+run | grep -x Edda
+{ printf '#:package RestReplicas.Client@*\n#:property PublishAot=false\n' && block README.md Clients 1; } >program.cs
+dotnet build --nologo program.cs
+run | grep -x Edda
+
 step "The unique indexes are created"
 page docs/recipes.md 'Something is sold or registered once' 1
 for index in bookings/_indexes/night accounts/_indexes/email; do

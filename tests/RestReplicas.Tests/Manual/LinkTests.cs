@@ -34,6 +34,14 @@ public sealed partial class LinkTests
     }
 
     [Fact]
+    public void Every_page_is_named_as_its_title() => Assert.All(ManualPage.All.Where(page => page.Name != "README.md"), page =>
+    {
+        var title = page.Text[2..page.Text.IndexOf('\n', StringComparison.Ordinal)];
+        var name = title.Replace(".NET", "dotnet", StringComparison.Ordinal).Replace(' ', '-');
+        Assert.Equal($"docs/{name}.md", page.Name, ignoreCase: true);
+    });
+
+    [Fact]
     public void Docs_pages_mentioned_in_source_and_configuration_files_exist()
     {
         var files = Directory.EnumerateFiles(ManualPage.InRepository("src"), "*.cs", SearchOption.AllDirectories)

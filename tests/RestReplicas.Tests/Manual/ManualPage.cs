@@ -14,6 +14,10 @@ internal sealed record PageBlock(string Page, string Heading, int Number, string
     public override string ToString() => $"{Page}#{Heading} {Number}";
 }
 
+/// <summary>A shell block that begins with curl.</summary>
+/// <param name="Response">The block that follows it directly; null if the page shows no response.</param>
+internal sealed record PageExample(PageBlock Block, string Commands, string? Response);
+
 /// <summary>A Markdown file of the repository, read as GitHub reads it.</summary>
 internal sealed partial class ManualPage
 {
@@ -49,17 +53,20 @@ internal sealed partial class ManualPage
     /// <summary>Returns the texts that stand in backticks.</summary>
     public static IEnumerable<string> CodeIn(string markdown) => Code().Matches(markdown).Select(match => match.Groups[1].Value);
 
-    public bool HasAnchor(string anchor) =>
-        _document.Descendants<HeadingBlock>().Any(heading => heading.GetAttributes().Id == anchor)
-        || Text.Contains($"<a id=\"{anchor}\">", StringComparison.Ordinal);
+    public bool HasAnchor(string anchor) => _document.Descendants<HeadingBlock>().Any(heading => heading.GetAttributes().Id == anchor);
 
-    public IEnumerable<PageBlock> Blocks()
+    public IEnumerable<PageBlock> Blocks() => NamedBlocks().Select(found => found.Name);
+
+    public IEnumerable<PageExample> Examples()
     {
-        foreach (var section in Under<FencedCodeBlock>().GroupBy(found => found.Heading))
+        foreach (var (name, code) in NamedBlocks())
         {
-            foreach (var (index, found) in section.Index())
+            var commands = code.Lines.ToString();
+            if (name.Language == "sh" && commands.StartsWith("curl ", StringComparison.Ordinal))
             {
-                yield return new PageBlock(Name, section.Key, index + 1, found.Block.Info ?? "");
+                var next = code.Parent!.ElementAtOrDefault(code.Parent!.IndexOf(code) + 1);
+                var response = next is FencedCodeBlock { Info: not "sh" } shown ? shown.Lines.ToString() : null;
+                yield return new PageExample(name, commands, response);
             }
         }
     }
@@ -78,6 +85,17 @@ internal sealed partial class ManualPage
 
     [GeneratedRegex("`([^`]+)`")]
     private static partial Regex Code();
+
+    private IEnumerable<(PageBlock Name, FencedCodeBlock Code)> NamedBlocks()
+    {
+        foreach (var section in Under<FencedCodeBlock>().GroupBy(found => found.Heading))
+        {
+            foreach (var (index, found) in section.Index())
+            {
+                yield return (new PageBlock(Name, section.Key, index + 1, found.Block.Info ?? ""), found.Block);
+            }
+        }
+    }
 
     private IEnumerable<(string Heading, T Block)> Under<T>()
         where T : Block

@@ -30,6 +30,43 @@ public sealed partial class ReferenceTests : FolderTest
     }
 
     [Fact]
+    public async Task The_documented_routes_have_the_parameters_and_statuses_of_the_OpenAPI_document()
+    {
+        await using var node = await StartWithAllFeatures();
+        var description = await Description.Of(node);
+        var routes = DocumentedRoute.All().ToList();
+
+        var described = description.Operations.Keys.Where(route => route.Split(' ')[0] is not ("HEAD" or "OPTIONS"));
+        AssertSame(described, routes.Select(route => route.Name));
+        AssertSame(routes.SelectMany(route => route.Parameters), DocumentedRoute.ExplainedParameters());
+        Assert.All(routes, route =>
+        {
+            var operation = description.Operations[route.Name];
+            var parameters = Description.Parameters(operation)
+                .Where(parameter => parameter.GetProperty("in").GetString() == "query")
+                .Select(parameter => parameter.GetProperty("name").GetString()!);
+            var statuses = description.Responses(operation).Select(response => response.Status).Where(status => status[0] == '2');
+
+            Assert.Equal(parameters.Order(), route.Parameters.Order());
+            Assert.Equal(statuses.Order(), route.Statuses);
+        });
+    }
+
+    [Fact]
+    public void The_documented_routes_have_the_scopes_that_a_node_demands() => Assert.All(DocumentedRoute.All(), route =>
+    {
+        var scopes = KeyTableTests.Table.First(row => row.Route == route.Name).Scopes;
+        var expected = scopes switch
+        {
+            "" => "none",
+            "both" => "read and write",
+            "read write" => "read or write",
+            _ => scopes,
+        };
+        Assert.Equal(expected, route.Scope);
+    });
+
+    [Fact]
     public async Task The_documented_metrics_match_the_metrics_of_a_node()
     {
         await using var node = await StartWithAllFeatures();

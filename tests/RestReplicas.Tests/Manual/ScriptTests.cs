@@ -20,10 +20,11 @@ public sealed class ScriptTests
     }
 
     [Fact]
-    public void Every_shell_block_in_the_docs_is_in_a_test_script_or_the_skip_list()
+    public void Every_shell_block_in_the_docs_is_an_example_or_in_a_test_script_or_the_skip_list()
     {
         var commands = _blocks.Where(block => block.Language == "sh").ToList();
-        var forgotten = commands.Where(block => !_references.Exists(reference => reference.RefersTo(block))).ToList();
+        var examples = ExampleTests.Pages.SelectMany(page => page.Examples()).Select(example => example.Block);
+        var forgotten = commands.Except(examples).Where(block => !_references.Exists(reference => reference.RefersTo(block))).ToList();
 
         Assert.Contains(new PageBlock("README.md", "RestReplicas", 2, "sh"), commands);
         Assert.True(forgotten.Count == 0, $"Add these to a script in tests/pages, or to not-run:\n{string.Join('\n', forgotten)}");
