@@ -14,6 +14,7 @@
 #
 # Each shell block of each page has to be run by a script, or to stand in tests/pages/not-run, as "PAGE#HEADING N | reason". A script need
 # not be about a page. ScriptTests in RestReplicas.Tests checks in a second that the blocks exist, and that none is forgotten.
+# The curl blocks of the pages in tests/pages/guides need no script: ExampleTests runs them, and compares the responses below them.
 set -euo pipefail
 trap 'echo "failed: ${BASH_SOURCE[0]}:$LINENO: $BASH_COMMAND (exit code $?)"' ERR
 export PATH=$PATH:$HOME/.dotnet/tools

@@ -5,17 +5,8 @@ public sealed partial class ExampleTests : FolderTest
 {
     private const string ShownUrl = "http://127.0.0.1:8081";
 
-    /// <summary>The pages in one string share their documents.</summary>
-    private static readonly string[] Guides =
-    [
-        "README.md",
-        "docs/http-api.md",
-        "docs/queries-and-indexes.md docs/queries-in-json.md docs/coming-from-mongodb.md",
-        "docs/change-feed.md",
-        "docs/history-and-undo.md",
-        "docs/constraints.md",
-        "docs/retries.md",
-    ];
+    /// <summary>The pages on one line share their documents.</summary>
+    private static readonly string[] Guides = File.ReadAllLines(ManualPage.InRepository("tests/pages/guides"));
 
     public static TheoryData<string> GuideNames => [.. Guides];
 

@@ -48,6 +48,8 @@ internal sealed partial class ManualPage
     /// <summary>The targets of links and pictures, as they are written.</summary>
     public IEnumerable<string> Links => _document.Descendants<LinkInline>().Select(link => link.Url!);
 
+    public IEnumerable<string> Headings => Under<Block>().Select(found => found.Heading).Distinct();
+
     public static string InRepository(string path) => Path.Combine(Programs.Repository, path);
 
     /// <summary>Returns the texts that stand in backticks.</summary>
@@ -78,10 +80,6 @@ internal sealed partial class ManualPage
             .Where(found => found.Heading == heading && !found.Block.IsHeader)
             .Select(found => found.Block.Select(Source).ToArray()),
     ];
-
-    /// <summary>Returns the items of all lists, each with the heading above it.</summary>
-    public IEnumerable<(string Heading, string Text)> Items() =>
-        Under<ListItemBlock>().Select(found => (found.Heading, Source(found.Block)));
 
     [GeneratedRegex("`([^`]+)`")]
     private static partial Regex Code();

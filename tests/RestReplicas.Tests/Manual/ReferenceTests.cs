@@ -105,13 +105,10 @@ public sealed partial class ReferenceTests : FolderTest
             .Where(setting => setting.SetMethod is not null)
             .Select(setting => $"{section.Name}:{setting.Name}"));
 
-        var documented = new List<string>();
-        foreach (var (section, item) in new ManualPage("docs/settings.md").Items().Where(item => item.Heading != "Settings"))
-        {
-            var beforeMeaning = item[..item.IndexOf(": ", StringComparison.Ordinal)];
-            var settings = Setting().Matches(beforeMeaning);
-            documented.AddRange(settings.Select(match => $"{section}:{match.Groups["name"].Value}={match.Groups["default"].Value}"));
-        }
+        var page = new ManualPage("docs/settings.md");
+        var documented = from section in page.Headings.Skip(1)
+                         from row in page.Rows(section)
+                         select $"{section}:{row[0].Trim('`')}={AsInSettingsFile(row[1])}";
 
         AssertSame(keys.Select(key => $"{key}={file[key]}"), documented);
     }
@@ -156,6 +153,28 @@ public sealed partial class ReferenceTests : FolderTest
         };
     }
 
+    /// <summary>Turns a default such as "1 MiB" or "5 s" into the form that appsettings.json has.</summary>
+    private static string AsInSettingsFile(string shown)
+    {
+        if (shown.Split(' ') is not [var digits, var unit])
+        {
+            return shown.Trim('`');
+        }
+
+        var number = long.Parse(digits, CultureInfo.InvariantCulture);
+        return unit switch
+        {
+            "KiB" => $"{number << 10}",
+            "MiB" => $"{number << 20}",
+            "GiB" => $"{number << 30}",
+            "ms" => $"00:00:00.{number:000}",
+            "s" => $"00:00:{number:00}",
+            "min" => $"00:{number:00}:00",
+            "day" or "days" => $"{number}.00:00:00",
+            _ => shown,
+        };
+    }
+
     /// <summary>Returns each method with each path that follows it, as in "`PUT` and `DELETE /a`" or "`GET` of `/a`, `/b`".</summary>
     private static IEnumerable<string> RoutesIn(string cell) =>
         from match in MethodsAndPaths().Matches(string.Join(' ', ManualPage.CodeIn(cell)))
@@ -189,9 +208,6 @@ public sealed partial class ReferenceTests : FolderTest
 
     [GeneratedRegex(@"- alert: (?<name>\w+)")]
     private static partial Regex Alert();
-
-    [GeneratedRegex(@"`(?<name>\w+)`(?: \((?<default>[^)]+)\))?")]
-    private static partial Regex Setting();
 
     [GeneratedRegex("""\(\s*(?:"(?<type>[a-z-]+)"|(?<constant>\w+Type)),\s*(?:StatusCodes\.Status)?(?<status>[45]\d\d)""")]
     private static partial Regex ProblemInCode();
