@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using RestReplicas.Client;
+using RestReplicas.Local.Folders;
 using RestReplicas.Peers;
 
 namespace RestReplicas.Local;
@@ -34,21 +35,39 @@ internal sealed record ClusterConnection(string? Key, X509Certificate2Collection
         HelpName = "FILE",
     };
 
-    /// <summary>Adds the options that <see cref="Of"/> reads.</summary>
+    /// <summary>The file or variable that the key is from, for messages.</summary>
+    public string? KeySource { get; private init; }
+
+    /// <summary>Adds the options for the key and the authority.</summary>
     public static void AddOptions(Command command)
     {
         command.Add(KeyFile);
         command.Add(AuthorityFile);
     }
 
+    /// <summary>Takes the key and the authority from the options, or else from the environment, or else from the folder.</summary>
     /// <exception cref="UserErrorException">A file cannot be read.</exception>
-    public static ClusterConnection Of(ParseResult parsed)
+    public static ClusterConnection Of(ParseResult parsed, ClusterFolder? folder = null)
     {
         var authorityFile = parsed.GetValue(AuthorityFile) ?? Variable(AuthorityVariable);
-        var key = FindKey(parsed);
-        var authorities = string.IsNullOrEmpty(authorityFile) ? null : Read(authorityFile, ReadCertificates);
-        return new ClusterConnection(key, authorities);
+        var connection = Trusting(string.IsNullOrEmpty(authorityFile) ? folder?.PathOf(FileNames.Authority) : authorityFile);
+        if (parsed.GetValue(KeyFile) is { } file)
+        {
+            return connection.WithKeyFile(file);
+        }
+
+        if (Variable(KeyVariable) is { Length: > 0 } key)
+        {
+            return connection.WithKey(key, KeyVariable);
+        }
+
+        return folder is null ? connection : connection.WithKeyFile(folder.PathOf(FileNames.AdminKey));
     }
+
+    public static ClusterConnection Of(NodeFolder node) =>
+        Trusting(node.PathOf(FileNames.Authority)).WithKeyFile(node.PathOf(FileNames.MonitorKey));
+
+    public ClusterConnection WithKeyFile(string file) => WithKey(Read(file, File.ReadAllText).Trim(), file);
 
     /// <summary>Creates a client that sends the credentials and does not follow redirects.</summary>
     public HttpClient CreateClient(TimeSpan timeout, Uri? node = null)
@@ -151,6 +170,8 @@ internal sealed record ClusterConnection(string? Key, X509Certificate2Collection
 
     private static string ExplainTlsFailure(string address, Exception? cause, string reason) => cause switch
     {
+        AuthenticationException when reason.Contains("NotTimeValid", StringComparison.Ordinal) =>
+            $"{address} has a certificate that has expired, or a clock is wrong. In a cluster's folder, 'cluster renew' makes new ones.",
         AuthenticationException when reason.Contains("certificate chain", StringComparison.Ordinal) =>
             $"{address} has a certificate from an authority that is not trusted here. "
             + $"Name the file with that authority's certificate: --authority FILE, or {AuthorityVariable}.",
@@ -162,19 +183,10 @@ internal sealed record ClusterConnection(string? Key, X509Certificate2Collection
     /// <summary>Returns an environment variable, without the line end that a file from Windows leaves in it.</summary>
     private static string? Variable(string name) => Environment.GetEnvironmentVariable(name)?.Trim();
 
-    /// <summary>Returns the key from <c>--key-file</c>, or else from the environment; null if there is none.</summary>
-    private static string? FindKey(ParseResult parsed)
-    {
-        if (parsed.GetValue(KeyFile) is { } file)
-        {
-            var content = Read(file, File.ReadAllText);
-            return CheckKey(content.Trim(), file);
-        }
+    private static ClusterConnection Trusting(string? authorityFile) =>
+        new(Key: null, authorityFile is null ? null : Read(authorityFile, ReadCertificates));
 
-        return Variable(KeyVariable) is { Length: > 0 } key ? CheckKey(key, KeyVariable) : null;
-    }
-
-    private static string CheckKey(string key, string source)
+    private ClusterConnection WithKey(string key, string source)
     {
         if (key.Length == 0 || key.AsSpan().ContainsAnyExceptInRange('!', '~'))
         {
@@ -182,7 +194,7 @@ internal sealed record ClusterConnection(string? Key, X509Certificate2Collection
                 $"{source} has no API key: a key is one word, alone in its file. For a certificate authority, use --authority.");
         }
 
-        return key;
+        return this with { Key = key, KeySource = source };
     }
 
     private static X509Certificate2Collection ReadCertificates(string file)

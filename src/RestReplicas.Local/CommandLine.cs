@@ -3,10 +3,13 @@ using System.CommandLine.Help;
 using System.CommandLine.Invocation;
 using System.CommandLine.Parsing;
 using RestReplicas.Client;
+using RestReplicas.Configuration;
 using RestReplicas.Configuration.Loading;
+using RestReplicas.Local.Administration;
 using RestReplicas.Local.Backups;
 using RestReplicas.Local.Export;
 using RestReplicas.Local.Import;
+using RestReplicas.Local.Services;
 using RestReplicas.Local.Verification;
 
 namespace RestReplicas.Local;
@@ -37,6 +40,7 @@ internal static class CommandLine
           restreplicas import products.csv --dry-run      shows how a file would be stored
           restreplicas backup --from http://127.0.0.1:8081
           restreplicas verify --nodes URL,URL,URL         checks any running cluster
+          restreplicas cluster init --help                a secure cluster on several machines
 
         Each command has its own --help. The settings of the replicas can be changed in the environment: Documents__MaxBytes=4194304.
         """;
@@ -87,7 +91,7 @@ internal static class CommandLine
         var output = new MessageWriter(Console.Out);
         Console.SetOut(output);
         Console.SetError(new MessageWriter(Console.Error));
-        var code = ServerCommand.Has(args) ? ServerCommand.Run(args) : RunOwn(args);
+        var code = ReportErrors(() => ServerCommand.Has(args) ? ServerCommand.Run(args) : RunOwn(args));
         if (output.Fault is not { } fault)
         {
             return code;
@@ -99,25 +103,35 @@ internal static class CommandLine
 
     private static int RunOwn(string[] args)
     {
-        var parsed = CreateRootCommand().Parse(args);
+        var parsed = CreateRootCommand().Parse(args is ["cluster" or "service" or "key"] ? [.. args, "--help"] : args);
         if (parsed.Errors is [var error, ..] && parsed.Action is not SynchronousCommandLineAction { ClearsParseErrors: true })
         {
             Console.Error.WriteLine(Printable.Lines($"{error.Message.TrimEnd('.')}.{NearestName(parsed)} --help shows the options."));
             return 1;
         }
 
+        var invocation = new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = StopTimeout };
+        return parsed.InvokeAsync(invocation).GetAwaiter().GetResult();
+    }
+
+    private static int ReportErrors(Func<int> command)
+    {
         try
         {
-            var invocation = new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = StopTimeout };
-            return parsed.InvokeAsync(invocation).GetAwaiter().GetResult();
+            return command();
+        }
+        catch (OperationCanceledException)
+        {
+            Console.Error.WriteLine("The command was interrupted. Run it again to complete it.");
+            return 1;
         }
         catch (IOException failure)
         {
             Console.Error.WriteLine(Printable.Lines($"An I/O error occurred in a file or on standard output: {failure.Message}"));
             return 1;
         }
-        catch (Exception failure)
-            when (failure is UserErrorException or ReplicaStoreException or TimeoutException or UnauthorizedAccessException)
+        catch (Exception failure) when (failure
+            is UserErrorException or StartupException or ReplicaStoreException or TimeoutException or UnauthorizedAccessException)
         {
             Console.Error.WriteLine(Printable.Lines(failure.Message));
             return 1;
@@ -135,6 +149,9 @@ internal static class CommandLine
             Data,
             Fresh,
             StartCommand.Create(Data),
+            ClusterCommand.Create(),
+            ServiceCommand.Create(),
+            KeyCommands.Create(),
             BackupCommand.Create(),
             VerifyCommand.Create(),
             ImportCommand.Create(),
@@ -189,15 +206,26 @@ internal static class CommandLine
     /// <summary>Creates an option that takes the address of a cluster or of one of its nodes, with the path that a proxy may add.</summary>
     public static Option<Uri> UrlOption(string name, string description) => new(name)
     {
-        Description = description,
+        Description = $"{description}; not needed in a cluster's folder",
         HelpName = "URL",
-        Required = true,
         CustomParser = result => ParseUrl(result, result.Tokens[0].Value, "an address"),
+    };
+
+    public static Option<Uri[]> NodesOption(string description) => new("--nodes")
+    {
+        Description = $"{description}; not needed in a cluster's folder",
+        HelpName = "URL,URL,URL",
+        CustomParser = result =>
+        [
+            .. result.Tokens.SelectMany(t => t.Value.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
+                .DefaultIfEmpty("")
+                .Select(text => ParseUrl(result, text, "addresses")).OfType<Uri>(),
+        ],
     };
 
     /// <param name="what">The kind of value that the option takes, for the error message.</param>
     /// <returns>The address with a slash at its end, so that relative addresses are resolved below it.</returns>
-    public static Uri? ParseUrl(ArgumentResult result, string text, string what)
+    private static Uri? ParseUrl(ArgumentResult result, string text, string what)
     {
         var withSlash = text.TrimEnd('/') + "/";
         if (Uri.TryCreate(withSlash, UriKind.Absolute, out var url) && url is { Scheme: "http" or "https", Query: "", Fragment: "" })

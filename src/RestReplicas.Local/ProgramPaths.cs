@@ -3,7 +3,7 @@ namespace RestReplicas.Local;
 /// <summary>The commands with which this program and its users start it.</summary>
 internal static partial class ProgramPaths
 {
-    private const string Assembly = "RestReplicas.Local";
+    public const string Assembly = "RestReplicas.Local";
 
     /// <summary>The command that starts this program again: its executable, or the dotnet host with the path of its assembly.</summary>
     public static IReadOnlyList<string> Self { get; } = Path.GetFileNameWithoutExtension(Environment.ProcessPath) == "dotnet"

@@ -1,5 +1,7 @@
 using System.CommandLine;
 using RestReplicas.Configuration.Loading;
+using RestReplicas.Local.Folders;
+using RestReplicas.Local.Services;
 
 namespace RestReplicas.Local;
 
@@ -14,17 +16,27 @@ internal static class ServerCommand
         new("backups", "Lists the scheduled backups, and the times that can be restored"),
         new("recover", "Creates a new cluster from a backup, or from one disk"),
         new("open", "Shows an earlier state from the backups, as a private replica on this machine"),
-        new("key", "Creates API keys for clients: key create"),
     ];
 
-    public static bool Has(string[] args) => args is [var first, ..] && All.Any(command => command.Name == first);
+    public static bool Has(string[] args) => args switch
+    {
+        ["key", "create", ..] => ClusterFolder.Current is null || HasOption(args, "--file"),
+        [var first, ..] => All.Any(command => command.Name == first),
+        _ => false,
+    };
 
     public static int Run(string[] args)
     {
         var start = $"{ProgramPaths.Command} {Serve}";
         var serverArgs = args[0] == Serve ? args[1..] : args;
         var invocation = new Invocation(ProgramPaths.Command, start, Path.GetFullPath("appsettings.json"));
-        var code = Run(serverArgs, invocation);
+        var code = args[0] switch
+        {
+            _ when HasOption(args, "--help", "--version") => Run(serverArgs, invocation),
+            "recover" => Recover(args, invocation),
+            "backups" or "open" => Run(args, FindBackupSettings(args)?.Configure(invocation) ?? invocation),
+            _ => Run(serverArgs, invocation),
+        };
         if (args is [Serve] && code != 0)
         {
             Console.Error.WriteLine($"'{start} --help' shows an example.");
@@ -48,6 +60,42 @@ internal static class ServerCommand
         new Thread(() => WatchInput(stop)) { IsBackground = true }.Start();
         return Run([], Invocation.Direct, stop.Token);
     }
+
+    private static bool HasOption(string[] args, params string[] names) =>
+        args.Any(argument => names.Contains(argument.Split('=')[0], StringComparer.OrdinalIgnoreCase));
+
+    private static int Recover(string[] args, Invocation invocation)
+    {
+        if (HasOption(args, "--data", "--Node:DataDirectory") || Environment.GetEnvironmentVariable("Node__DataDirectory") is not null)
+        {
+            return Run(args, invocation);
+        }
+
+        if (ServiceRecovery.IsMeant())
+        {
+            var ofService = InstalledFolder().Configure(invocation, SystemdService.DataDirectory);
+            return ServiceRecovery.Run(() => Run(args, ofService), HasOption(args, "--dry-run")).GetAwaiter().GetResult();
+        }
+
+        return ClusterFolder.Current is null
+            ? Run(args, invocation)
+            : throw new UserErrorException("Run this on one node's machine: with sudo after 'service install', or in the node's folder.");
+    }
+
+    /// <summary>Returns the node whose settings name the backups; null for the settings of the working directory.</summary>
+    private static NodeFolder? FindBackupSettings(string[] args)
+    {
+        if (ClusterFolder.Current is { } folder)
+        {
+            return folder.NodeFolders.FirstOrDefault(node => node.Exists);
+        }
+
+        return !HasOption(args, "--from", "--Backups:To") && ServiceRecovery.IsMeant() ? InstalledFolder() : null;
+    }
+
+    private static NodeFolder InstalledFolder() => Environment.IsPrivilegedProcess
+        ? SystemdService.Folder
+        : throw new UserErrorException("This machine's node is a service, whose files only root can read: run this with sudo.");
 
     private static void WatchInput(CancellationTokenSource stop)
     {

@@ -122,7 +122,7 @@ nodes() {
     local i
     for i in 1 2 3; do
         mkdir "/tmp/n$i" && cp -p secret keys.json "/tmp/n$i"
-        (cd "/tmp/n$i" && here() { as_node "$i"; } && page docs/deployment.md Deployment 2 >log 2>&1) &
+        (cd "/tmp/n$i" && here() { as_node "$i"; } && page docs/deployment.md 'By hand' 2 >log 2>&1) &
     done
     until_true 180 curl -sfo /dev/null http://10.0.0.1:8081/health/ready
 }

@@ -7,7 +7,7 @@ installed
 redis
 
 step "docs/installation.md: the unit's command starts a node, as the service's user"
-page docs/deployment.md Deployment 1 >key
+page docs/deployment.md 'By hand' 1 >key
 RESTREPLICAS_API_KEY=$(<key) && export RESTREPLICAS_API_KEY
 page docs/installation.md 'One node as a service' 1
 [[ $(id -u restreplicas):$(id -g restreplicas) == 1654:1654 ]]

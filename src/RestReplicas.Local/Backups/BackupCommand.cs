@@ -35,8 +35,9 @@ internal static class BackupCommand
         ClusterConnection.AddOptions(command);
         command.SetAction(async (parsed, stop) =>
         {
-            using var http = ClusterConnection.Of(parsed).CreateClient(BackupDownload.CopyTimeout);
-            return await new BackupDownload(http, parsed.GetValue(From)!, parsed.GetValue(Output)!).Run(stop);
+            var target = ClusterTarget.Of(parsed, From);
+            using var http = target.Connection.CreateClient(BackupDownload.CopyTimeout);
+            return await new BackupDownload(http, await target.ChooseNode(stop), parsed.GetValue(Output)!).Run(stop);
         });
         return command;
     }

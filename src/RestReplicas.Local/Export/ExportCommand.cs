@@ -70,16 +70,16 @@ internal static class ExportCommand
         const string description = "Writes the documents of a cluster into a file, as they are at one moment.";
         var command = new CommandWithExamples("export", description, Examples) { Node, Collection, Where, Since, At, Format, Output };
         ClusterConnection.AddOptions(command);
-        command.SetAction(parsed => CreateRun(parsed).Run().GetAwaiter().GetResult());
+        command.SetAction(parsed => CreateRun(parsed, ClusterTarget.Of(parsed, Node)).Run().GetAwaiter().GetResult());
         return command;
     }
 
-    private static ExportRun CreateRun(ParseResult parsed) => new(
-        parsed.GetValue(Node)!,
+    private static ExportRun CreateRun(ParseResult parsed, ClusterTarget target) => new(
+        target.ChooseNode().GetAwaiter().GetResult(),
         ImportCommand.CheckCollection(parsed.GetValue(Collection)),
         parsed.GetValue(Format) ?? FormatOf(parsed.GetValue(Output)),
         parsed.GetValue(Output),
-        ClusterConnection.Of(parsed),
+        target.Connection,
         parsed.GetValue(Since),
         parsed.GetValue(At),
         parsed.GetValue(Where) is { } where ? ExportFilter.Parse(where) : null);

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using RestReplicas.Api.Http;
+using RestReplicas.Local.Folders;
 using RestReplicas.Local.Import.Tables;
 
 namespace RestReplicas.Local.Import;
@@ -62,7 +63,6 @@ internal static class ImportCommand
 
     public static Command Create()
     {
-        Node.Required = false; // not for --dry-run
         const string description = "Stores the records of CSV, TSV, Excel, JSON and NDJSON files as documents.";
         var command = new CommandWithExamples("import", description, Examples)
         {
@@ -89,20 +89,21 @@ internal static class ImportCommand
     private static ImportOptions Read(ParseResult parsed)
     {
         var dryRun = parsed.GetValue(DryRun);
-        if (parsed.GetValue(Node) is null && !dryRun)
+        if (parsed.GetValue(Node) is null && !dryRun && ClusterFolder.Current is null)
         {
-            throw new UserErrorException("Name the cluster with --to, or preview the import with --dry-run.");
+            throw new UserErrorException("Name the cluster with --to, run this in its folder, or preview the import with --dry-run.");
         }
 
+        var target = dryRun && parsed.GetValue(Node) is null ? null : ClusterTarget.Of(parsed, Node);
         return new(
             parsed.GetValue(Files)!,
-            parsed.GetValue(Node),
+            target?.ChooseNode().GetAwaiter().GetResult(),
             CheckCollection(parsed.GetValue(Collection)),
             ReadInputOptions(parsed),
             parsed.GetValue(Replace),
             parsed.GetValue(Strict),
             dryRun,
-            ClusterConnection.Of(parsed));
+            target?.Connection ?? ClusterConnection.Of(parsed));
     }
 
     private static InputOptions ReadInputOptions(ParseResult parsed)

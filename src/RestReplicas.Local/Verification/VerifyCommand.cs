@@ -16,18 +16,7 @@ internal static class VerifyCommand
         Exit code: 0 if no guarantee was violated and there is enough evidence, else 1.
         """;
 
-    private static readonly Option<Uri[]> Nodes = new("--nodes")
-    {
-        Description = "The nodes' public URLs, preferably all, separated by commas",
-        HelpName = "URL,URL,URL",
-        Required = true,
-        AllowMultipleArgumentsPerToken = true,
-        CustomParser = result =>
-        [
-            .. result.Tokens.SelectMany(t => t.Value.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
-                .Select(text => CommandLine.ParseUrl(result, text, "addresses")).OfType<Uri>(),
-        ],
-    };
+    private static readonly Option<Uri[]> Nodes = CommandLine.NodesOption("The nodes' public URLs, preferably all, separated by commas");
 
     private static readonly Option<int> Seconds =
         CommandLine.IntegerOption("--seconds", "How long clients write and read", "N", 1, 86_400, 30);
@@ -43,6 +32,7 @@ internal static class VerifyCommand
 
     public static Command Create()
     {
+        Nodes.AllowMultipleArgumentsPerToken = true;
         var command = new CommandWithExamples(
             "verify", "Writes to and reads from a running cluster, and checks all responses against the cluster's guarantees.", Examples)
         {
@@ -52,13 +42,14 @@ internal static class VerifyCommand
         command.SetAction((parsed, stop) =>
         {
             var concurrency = parsed.GetValue(Concurrency);
+            var target = ClusterTarget.Of(parsed, Nodes);
             return new VerifyRun(
-                parsed.GetValue(Nodes)!,
+                target.Urls,
                 TimeSpan.FromSeconds(parsed.GetValue(Seconds)),
                 parsed.GetResult(Seed) is null ? Random.Shared.Next() : parsed.GetValue(Seed),
                 concurrency,
                 parsed.GetResult(Keys) is null ? Math.Max(4, concurrency) : parsed.GetValue(Keys),
-                ClusterConnection.Of(parsed)).Run(stop);
+                target.Connection).Run(stop);
         });
         return command;
     }

@@ -7,6 +7,7 @@ public static class BackupRegistration
         builder.Services
             .AddSingleton<BackupCreator>()
             .AddSingleton<ScheduledBackups>()
+            .AddHostedService<BootstrapGuard>()
             .AddHostedService(provider => provider.GetRequiredService<ScheduledBackups>());
         return builder;
     }

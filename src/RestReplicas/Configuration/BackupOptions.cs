@@ -27,6 +27,8 @@ public sealed record BackupOptions
 
     public string? KeyFile { get; init; }
 
+    public bool GuardBootstrap { get; init; }
+
     public string? S3Endpoint { get; init; }
 
     [Required]

@@ -61,6 +61,8 @@ internal sealed class CommandArguments
 
     public ClusterOptions ReadCluster() => Settings.GetSection(nameof(Configuration.Settings.Cluster)).Get<ClusterOptions>() ?? new();
 
+    public TlsOptions ReadTls() => Settings.GetSection(nameof(Configuration.Settings.Tls)).Get<TlsOptions>() ?? new();
+
     public BackupOptions ReadBackups()
     {
         var reader = new SettingsReader(Settings);

@@ -15,6 +15,9 @@ internal sealed record RecoverArguments(string Data, string? From, NodeName Name
         Stop all nodes first. This node becomes the only voter. Then move the other nodes' data directories aside, and start all nodes:
         the others get their votes back when they have caught up.
 
+        A node from 'cluster init' needs no options: run this in its folder, or with sudo for its service. It takes the disk if that has
+        a cluster, and otherwise Backups:To. Other nodes without data may keep running.
+
           --data DIR    the stopped node's data directory, or an empty one for --from; default: Node:DataDirectory
           --from FILE   a backup to restore instead of the directory's data; for a directory or s3://bucket/prefix, its newest backup
                         and the log after it
@@ -32,6 +35,7 @@ internal sealed record RecoverArguments(string Data, string? From, NodeName Name
 
         The exit code is 0 if all was restored that was asked for, 3 if the data was restored and is incomplete, and 1 if nothing was.
 
+          dotnet RestReplicas.dll recover
           dotnet RestReplicas.dll recover --data /var/lib/restreplicas --name n1
           dotnet RestReplicas.dll recover --from backup.db --data /var/lib/restreplicas --name n1
           dotnet RestReplicas.dll recover --from /mnt/backups --data /var/lib/restreplicas --name n1 --Backups:KeyFile=backup.key
@@ -43,6 +47,11 @@ internal sealed record RecoverArguments(string Data, string? From, NodeName Name
     public bool Force { get; init; }
 
     public bool IsDryRun { get; init; }
+
+    /// <summary>The backup location that is restored if the disk has no cluster; null if such a disk is refused.</summary>
+    public string? Fallback { get; init; }
+
+    public TlsOptions Tls { get; init; } = new();
 
     /// <summary>The time or position before which the restore ends, as it was typed; null for the newest state.</summary>
     public string? At { get; init; }
@@ -90,14 +99,21 @@ internal sealed record RecoverArguments(string Data, string? From, NodeName Name
             _ = ReadTarget(at, isTerm: _ => true);
         }
 
-        if (given["--from"] == "" || (given["--from"] is null && (given["--at"] ?? given["--of"]) is not null))
+        // A mistyped --data must not restore the backups in place of a newer disk.
+        var backups = given.ReadBackups();
+        var fallback = backups.GuardBootstrap && given["--data"] is null ? backups.To : null;
+        var needsBackups = (given["--at"] ?? given["--of"]) is not null;
+        var from = given["--from"] ?? (needsBackups ? fallback : null);
+        if (from == "" || (from is null && needsBackups))
         {
             throw new StartupException("--from needs a backup, or the directory or bucket with the backups. --at and --of need --from.");
         }
 
         var repeated = given.Without("--from", "--line", "--at", "--dry-run", "--force");
-        return new(data, given["--from"], new NodeName(name), given.ReadCluster(), given.ReadBackups())
+        return new(data, from, new NodeName(name), given.ReadCluster(), backups)
         {
+            Fallback = fallback,
+            Tls = given.ReadTls(),
             Force = given["--force"] is not null,
             IsDryRun = given["--dry-run"] is not null,
             At = given["--at"],

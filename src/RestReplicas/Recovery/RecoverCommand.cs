@@ -1,3 +1,4 @@
+using RestReplicas.Backups;
 using RestReplicas.Backups.Planning;
 using RestReplicas.Configuration.Loading;
 using RestReplicas.Storage;
@@ -24,6 +25,12 @@ internal static class RecoverCommand
         }
 
         var arguments = RecoverArguments.Read(args, invocation);
+        if (arguments is { From: null, Fallback: { } location } && !HasCluster(arguments.Data))
+        {
+            Console.WriteLine($"'{arguments.Data}' has no cluster, so the source is {location}.");
+            arguments = arguments with { From = location };
+        }
+
         if (arguments.IsDryRun)
         {
             return await DryRun(arguments, invocation);
@@ -51,7 +58,7 @@ internal static class RecoverCommand
         await voters.RefuseResponding();
         using var directory = arguments.From is null
             ? DataDirectory.Recovery.OfDisk(arguments.Data)
-            : DataDirectory.Recovery.IntoEmpty(arguments.Data);
+            : DataDirectory.Recovery.IntoEmpty(arguments.Data, arguments.Backups.GuardBootstrap ? IsWithoutCluster : null);
         using var signals = new EndingSignals(signal => Interrupt(directory, signal));
         directory.Begin();
         var options = new RecoveryOptions(arguments.Cluster.Name, arguments.Name)
@@ -74,7 +81,7 @@ internal static class RecoverCommand
         var voters = new VoterCheck(arguments, invocation);
         await voters.RefuseResponding();
         voters.RefuseUnknown(inForce);
-        if (disk is null)
+        if (disk is null && (!arguments.Backups.GuardBootstrap || HasCluster(arguments.Data)))
         {
             DataDirectory.RefuseData(Path.GetFullPath(arguments.Data));
         }
@@ -92,6 +99,24 @@ internal static class RecoverCommand
         }
 
         Console.WriteLine(plan.Missing is { } missing ? $"The plan is incomplete. {missing.TrimEnd()}" : "The plan is complete.");
+    }
+
+    private static bool HasCluster(string data)
+    {
+        using var disk = Directory.Exists(data) ? DataDirectory.Recovery.OfDisk(data) : null;
+        return disk?.Database is { } database && !IsWithoutCluster(database);
+    }
+
+    private static bool IsWithoutCluster(string database)
+    {
+        try
+        {
+            return BackupContents.TryRead(database) is null;
+        }
+        catch (InvalidDataException)
+        {
+            return false; // a damaged disk may have the only copy of some writes
+        }
     }
 
     private static void Interrupt(DataDirectory.Recovery directory, PosixSignalContext signal)

@@ -1,4 +1,6 @@
+using Microsoft.Extensions.Logging.Abstractions;
 using RestReplicas.Configuration.Loading;
+using RestReplicas.Credentials;
 using RestReplicas.Peers;
 
 namespace RestReplicas.Recovery;
@@ -10,15 +12,16 @@ namespace RestReplicas.Recovery;
 internal sealed class VoterCheck(RecoverArguments arguments, Invocation invocation)
 {
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(15);
 
     private bool IsSkipped => arguments.Force || arguments.IsCopy;
 
-    /// <summary>Refuses if the address of a voter accepts a connection.</summary>
+    /// <summary>Refuses if the address of a voter accepts a connection, unless that voter only waits for a cluster.</summary>
     public async Task RefuseResponding()
     {
         var others = arguments.Cluster.Voters.Where(voter => !IsSkipped && voter.Key != arguments.Name.Value).ToList();
-        var answers = await Task.WhenAll(others.Select(voter => Probe(voter.Key, voter.Value)));
-        var responding = others.Where((_, i) => answers[i] == SocketError.Success).Select(voter => $"{voter.Key} ({voter.Value})").ToList();
+        var answers = await Task.WhenAll(others.Select(voter => MayHaveCluster(voter.Key, voter.Value)));
+        var responding = others.Where((_, i) => answers[i]).Select(voter => $"{voter.Key} ({voter.Value})").ToList();
         if (responding.Count > 0)
         {
             var names = string.Join(" and ", responding);
@@ -50,13 +53,27 @@ internal sealed class VoterCheck(RecoverArguments arguments, Invocation invocati
             + $"{runElsewhere}add {settings}, or --force if {theyAre} gone. Nothing was changed.");
     }
 
-    private static Task<SocketError> Probe(string name, string address)
+    private async Task<bool> MayHaveCluster(string name, string address)
     {
         if (!Uri.TryCreate(address, UriKind.Absolute, out var url))
         {
             throw new StartupException($"Cluster:Voters:{name} must be the http URL of that node's peer listener.");
         }
 
-        return PeerProbe.Connect(url, ProbeTimeout);
+        if (await PeerProbe.Connect(url, ProbeTimeout) != SocketError.Success)
+        {
+            return false;
+        }
+
+        return !arguments.Backups.GuardBootstrap || await GetStatus(url) is not { Cluster: null };
+    }
+
+    private async Task<PeerStatus?> GetStatus(Uri url)
+    {
+        var node = new NodeOptions { Name = arguments.Name.Value };
+        var credentials = new NodeCredentials(arguments.Tls, arguments.Cluster);
+        using var peers = new PeerClient(
+            node, arguments.Cluster, new ReplicationOptions(), credentials, TimeProvider.System, NullLogger<PeerClient>.Instance);
+        return await peers.GetStatus(url, StatusTimeout, CancellationToken.None);
     }
 }

@@ -8,6 +8,7 @@ namespace RestReplicas.Replication;
 public sealed partial class Node
 {
     private const string ChecksFirst = "It first checks whether a related cluster has replaced this one.";
+    private const string BootstrapIsHeld = "It bootstraps no cluster while its backups may have documents.";
 
     private readonly RelatedClusters _related;
     private readonly DiskNameChecker _diskName;
@@ -15,6 +16,7 @@ public sealed partial class Node
     private Task _checkingRelated = Task.CompletedTask;
     private ClusterLineage? _lineage;
     private string? _yieldReason;
+    private string? _bootstrapHold;
 
     /// <summary>The status that this node reports to its peers.</summary>
     internal PeerStatus Report => _related.Report(Status, Now) with
@@ -28,6 +30,16 @@ public sealed partial class Node
 
     /// <summary>The time when an operator last transferred leadership away from this node.</summary>
     internal DateTime? HandedOver { get; set; }
+
+    /// <summary>Whether a disk without a cluster waits for <see cref="HoldBootstrap"/> to release it. Set before the start.</summary>
+    internal bool StartsWithBootstrapHeld { get; set; }
+
+    /// <summary>Keeps a node without a cluster from campaigning, or releases it.</summary>
+    internal void HoldBootstrap(bool holds) => Post(() =>
+    {
+        _bootstrapHold = holds && View.Configuration is null ? BootstrapIsHeld : null;
+        Step(new Yield(_yieldReason ?? _bootstrapHold));
+    });
 
     /// <summary>Records which clusters the leader's cluster was restored from.</summary>
     internal void RecordLineage(ClusterId cluster, string? restoredFrom) => _related.Record(cluster, restoredFrom);
@@ -57,7 +69,7 @@ public sealed partial class Node
                     Post(() =>
                     {
                         _yieldReason = yields;
-                        Step(new Yield(yields));
+                        Step(new Yield(yields ?? _bootstrapHold));
                     });
                 }
 

@@ -156,9 +156,10 @@ public sealed partial class Node
         if (incarnation == 1)
         {
             _yieldReason ??= YieldReasonAtStart(state.Cluster);
+            _bootstrapHold = StartsWithBootstrapHeld && state.Cluster is null ? BootstrapIsHeld : null;
         }
 
-        _replica = new Replica(ReplicaOptions(), state with { SaveFailed = saveFailed, Yields = _yieldReason }, Now);
+        _replica = new Replica(ReplicaOptions(), state with { SaveFailed = saveFailed, Yields = _yieldReason ?? _bootstrapHold }, Now);
         store.KeepAfter(Volatile.Read(ref _keepLogAfter));
         store.Start(new StoreCallbacks
         {

@@ -109,8 +109,14 @@ public sealed partial class DataDirectory
             : throw new StartupException($"There is no '{Path.GetFullPath(path)}'.");
 
         /// <summary>Creates or locks a directory without data, to recover a backup.</summary>
-        public static Recovery IntoEmpty(string path) => Open(path, root =>
+        /// <param name="countsAsEmpty">Whether a database may be replaced; null if none may.</param>
+        public static Recovery IntoEmpty(string path, Func<string, bool>? countsAsEmpty = null) => Open(path, root =>
         {
+            if (countsAsEmpty is not null && ReadCurrent(root) is { } current && countsAsEmpty(Path.Combine(root, current, DatabaseName)))
+            {
+                return current;
+            }
+
             RefuseData(root);
             return null;
         });

@@ -14,7 +14,7 @@ public sealed partial class CommandPageTests
         var list = help.Split("Commands:")[1].Split("Examples:")[0];
         var commands = ListedCommand().Matches(list).Select(match => match.Groups["name"].Value).Append("");
 
-        Assert.Equal(commands.Order(), Documented.Keys.Select(command => command.Split(' ')[0]).Order());
+        Assert.Equal(commands.Order(), Documented.Keys.Select(command => command.Split(' ')[0]).Distinct().Order());
     }
 
     [Fact]
@@ -49,7 +49,7 @@ public sealed partial class CommandPageTests
         return NamedCodes().Match(help).Groups["code"].Captures.Select(code => code.Value);
     }
 
-    [GeneratedRegex(@"^\| `restreplicas(?<command>[a-z ]*)` \|.*\| (?<codes>[\d, ]+) \|$", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^\| `restreplicas(?<command>[a-z -]*)` \|.*\| (?<codes>[\d, ]+) \|$", RegexOptions.Multiline)]
     private static partial Regex Row();
 
     [GeneratedRegex("^  (?<name>[a-z]+) ", RegexOptions.Multiline)]

@@ -22,7 +22,7 @@ internal static class KeyCommand
           dotnet RestReplicas.dll key create prometheus --scopes monitor --file /etc/restreplicas/keys.json
         """;
 
-    private static readonly JsonSerializerOptions Readable = new()
+    public static readonly JsonSerializerOptions Readable = new()
     {
         WriteIndented = true,
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
@@ -50,12 +50,12 @@ internal static class KeyCommand
 
         var own = Read(options);
         var file = own.GetValueOrDefault("--file");
-        var key = $"{KeyRing.Prefix}{name}_{Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(32))}";
+        string key;
         JsonObject keys;
         try
         {
             keys = file is not null && File.Exists(file) ? Parse(file) : [];
-            keys[name] = Entry(key, keys[name], own);
+            key = Add(keys, name, own.GetValueOrDefault("--scopes"), own.GetValueOrDefault("--collections"));
             var content = Encoding.UTF8.GetBytes(keys.ToJsonString(Readable) + "\n");
             KeysFile.Parse(file ?? "The entry would not be valid", content, new Dictionary<string, KeyOptions>());
             if (file is not null)
@@ -78,6 +78,16 @@ internal static class KeyCommand
         error.WriteLine("The key, which is not shown again:\n");
         output.WriteLine(key);
     }
+
+    /// <summary>Adds an entry, or gives an existing one a new key. Returns the key.</summary>
+    public static string Add(JsonObject keys, string name, string? scopes, string? collections = null)
+    {
+        var key = $"{KeyRing.Prefix}{name}_{Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(32))}";
+        keys[name] = Entry(key, keys[name], scopes, collections);
+        return key;
+    }
+
+    public static string HashOf(string key) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(key)));
 
     private static Dictionary<string, string> Read(string[] options)
     {
@@ -103,7 +113,7 @@ internal static class KeyCommand
         return own;
     }
 
-    private static JsonObject Parse(string file)
+    public static JsonObject Parse(string file)
     {
         try
         {
@@ -117,19 +127,19 @@ internal static class KeyCommand
     }
 
     /// <param name="before">The entry to replace, whose key stays valid beside the new one.</param>
-    private static JsonObject Entry(string key, JsonNode? before, Dictionary<string, string> options)
+    private static JsonObject Entry(string key, JsonNode? before, string? scopes, string? collections)
     {
-        var entry = new JsonObject { ["Hash"] = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(key))) };
-        Add("PreviousHash", "Hash");
-        Add("Scopes", "Scopes", "--scopes");
-        Add("Collections", "Collections", "--collections");
+        var entry = new JsonObject { ["Hash"] = HashOf(key) };
+        Set("PreviousHash", "Hash", value: null);
+        Set("Scopes", "Scopes", scopes);
+        Set("Collections", "Collections", collections);
         return entry.ContainsKey("Scopes") ? entry
             : throw new StartupException("--scopes is required. Choose from read, write, monitor and admin: --scopes read,write.");
 
         // Without the option, the member keeps its value from the previous entry, even an invalid one: errors are reported later.
-        void Add(string member, string former, string option = "")
+        void Set(string member, string former, string? value)
         {
-            if (options.TryGetValue(option, out var value))
+            if (value is not null)
             {
                 entry[member] = value;
             }

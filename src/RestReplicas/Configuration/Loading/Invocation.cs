@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Configuration.Json;
+using Microsoft.Extensions.Configuration.Memory;
 
 namespace RestReplicas.Configuration.Loading;
 
@@ -14,6 +15,9 @@ public sealed record Invocation(string Program, string Start, string? SettingsFi
     private const string DirectProgram = "dotnet RestReplicas.dll";
 
     public static readonly Invocation Direct = new(DirectProgram, DirectProgram, null);
+
+    /// <summary>Settings that replace those of <see cref="SettingsFile"/>, such as its paths if it is in another folder.</summary>
+    public IReadOnlyDictionary<string, string?> Overrides { get; init; } = new Dictionary<string, string?>();
 
     public string Help => $"""
         Runs one node of a cluster until it gets SIGTERM or Ctrl-C.
@@ -49,7 +53,12 @@ public sealed record Invocation(string Program, string Start, string? SettingsFi
             var source = new JsonConfigurationSource { Path = Path.GetFullPath(SettingsFile), ReloadOnChange = false };
             source.ResolveFileProvider();
             var lastFile = configuration.Sources.OfType<JsonConfigurationSource>().Last();
-            configuration.Sources.Insert(configuration.Sources.IndexOf(lastFile) + 1, source);
+            var index = configuration.Sources.IndexOf(lastFile) + 1;
+            configuration.Sources.Insert(index, source);
+            if (Overrides.Count > 0)
+            {
+                configuration.Sources.Insert(index + 1, new MemoryConfigurationSource { InitialData = Overrides });
+            }
         }
     }
 }

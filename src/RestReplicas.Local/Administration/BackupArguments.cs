@@ -1,0 +1,115 @@
+using System.CommandLine;
+using RestReplicas.Backups;
+using RestReplicas.Configuration;
+using RestReplicas.Local.Folders;
+
+namespace RestReplicas.Local.Administration;
+
+/// <summary>The backup location of <c>cluster init</c>: from options, or from answers in a terminal.</summary>
+/// <param name="Settings">The section <c>Backups</c>.</param>
+/// <param name="S3Secret">The secret access key; null for a directory.</param>
+internal sealed record BackupArguments(JsonObject Settings, string? S3Secret)
+{
+    private static readonly Option<string> Location = new("--backups")
+    {
+        Description = "The backup location: s3://bucket/prefix, or a directory on the nodes, best one that all have mounted",
+        HelpName = "LOCATION",
+        Required = true,
+    };
+
+    private static readonly Option<string?> Endpoint =
+        new("--s3-endpoint") { Description = "The S3 server; by default, Amazon's", HelpName = "URL" };
+
+    private static readonly Option<string?> Region =
+        new("--s3-region") { Description = "The bucket's region; by default, us-east-1", HelpName = "NAME" };
+
+    private static readonly Option<string?> AccessKey =
+        new("--s3-access-key") { Description = "The access key ID; without it, S3's settings are asked for", HelpName = "ID" };
+
+    private static readonly Option<string?> SecretPath =
+        new("--s3-secret-file") { Description = "A file with the secret access key", HelpName = "FILE" };
+
+    private static readonly List<Option<string?>> S3Options = [Endpoint, Region, AccessKey, SecretPath];
+
+    public static void AddOptions(Command command)
+    {
+        command.Add(Location);
+        S3Options.ForEach(command.Add);
+    }
+
+    public static BackupArguments Read(ParseResult parsed)
+    {
+        var location = parsed.GetValue(Location)!;
+        var settings = new JsonObject { ["To"] = location, ["KeyFile"] = FileNames.BackupKey, ["GuardBootstrap"] = true };
+        if (location.StartsWith(BackupOptions.S3Scheme, StringComparison.Ordinal))
+        {
+            return ReadS3(parsed, settings);
+        }
+
+        if (!Path.IsPathRooted(location))
+        {
+            throw new UserErrorException("--backups takes s3://bucket/prefix, or an absolute path on the nodes, such as /mnt/backups.");
+        }
+
+        return S3Options.Find(option => parsed.GetValue(option) is not null) is { } unused
+            ? throw new UserErrorException($"{unused.Name} needs --backups s3://bucket/prefix.")
+            : new BackupArguments(settings, S3Secret: null);
+    }
+
+    private static BackupArguments ReadS3(ParseResult parsed, JsonObject settings)
+    {
+        var endpoint = parsed.GetValue(Endpoint);
+        var region = parsed.GetValue(Region);
+        var accessKey = parsed.GetValue(AccessKey);
+        var secretPath = parsed.GetValue(SecretPath);
+        var defaultRegion = new BackupOptions().S3Region;
+        if (secretPath is "" || (Console.IsInputRedirected && (accessKey is null || secretPath is null)))
+        {
+            throw new UserErrorException(
+                $"S3 needs {AccessKey.Name} ID and {SecretPath.Name} FILE, and {Endpoint.Name} URL unless it is Amazon's. "
+                + "In a terminal, they are asked for. Nothing was written.");
+        }
+
+        if (accessKey is null)
+        {
+            endpoint ??= Ask("The S3 server's URL (Enter for Amazon's)");
+            region ??= Ask($"The bucket's region (Enter for {defaultRegion})");
+            accessKey = Ask("The access key ID");
+        }
+
+        var secret = secretPath is null ? AskSecret("The secret access key (not shown)") : SecretFile.Read(secretPath);
+        settings["S3Endpoint"] = endpoint;
+        settings["S3Region"] = region ?? defaultRegion;
+        settings["S3AccessKey"] = accessKey;
+        settings["S3SecretFile"] = FileNames.S3Secret;
+        return string.IsNullOrWhiteSpace(secret)
+            ? throw new UserErrorException("The secret access key is empty. Nothing was written.")
+            : new BackupArguments(settings, secret.Trim());
+    }
+
+    private static string? Ask(string question)
+    {
+        Console.Error.Write($"{question}: ");
+        return Console.ReadLine()?.Trim() is { Length: > 0 } answer ? answer : null;
+    }
+
+    private static string AskSecret(string question)
+    {
+        Console.Error.Write($"{question}: ");
+        var secret = new StringBuilder();
+        while (Console.ReadKey(intercept: true) is { Key: not ConsoleKey.Enter } pressed)
+        {
+            if (pressed.Key == ConsoleKey.Backspace)
+            {
+                secret.Length = Math.Max(0, secret.Length - 1);
+            }
+            else if (!char.IsControl(pressed.KeyChar))
+            {
+                secret.Append(pressed.KeyChar);
+            }
+        }
+
+        Console.Error.WriteLine();
+        return secret.ToString();
+    }
+}

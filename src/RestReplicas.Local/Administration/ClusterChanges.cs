@@ -1,0 +1,132 @@
+namespace RestReplicas.Local.Administration;
+
+/// <summary>Changes the voters, the leader and the level of a running cluster, and waits while the leader is not ready for that.</summary>
+internal sealed class ClusterChanges(ClusterApi api, CancellationToken stop)
+{
+    /// <summary>The time for an election, or for another change to end.</summary>
+    private static readonly TimeSpan ChangeLimit = TimeSpan.FromSeconds(15);
+
+    /// <summary>A new leader raises the level only after 30 seconds.</summary>
+    private static readonly TimeSpan LevelLimit = TimeSpan.FromSeconds(45);
+
+    private static readonly TimeSpan CatchUpLimit = TimeSpan.FromMinutes(30);
+
+    public async Task Promote(string name)
+    {
+        using var folderLock = api.Folder?.Lock();
+        api.Folder?.Validate();
+        if (api.Folder?.Description.Nodes.ContainsKey(name) == false)
+        {
+            throw new UserErrorException($"This cluster has no node {name}. Add it first: restreplicas cluster add {name}=ADDRESS");
+        }
+
+        var failure = $"{name} was not made a voter";
+        var absent = $"The leader does not reach {name}. Start that node, and check that its peer port is open.";
+        await Repeat(failure, ChangeLimit, state => Task.FromResult(state.Find(name) is { Reachable: true } ? null : absent));
+        await Repeat(failure, CatchUpLimit, state => Task.FromResult(DescribeCatchUp(state, name)));
+        await Repeat(failure, ChangeLimit, state => api.Change(state, HttpMethod.Put, VoterPath(name), stop));
+        Console.WriteLine($"{name} is a voter.");
+        api.Folder?.Description.Nodes[name].Voter = true;
+        SaveVoters();
+    }
+
+    public async Task Remove(string name)
+    {
+        using var folderLock = api.Folder?.Lock();
+        api.Folder?.Validate();
+        var before = await api.Read(stop);
+        var isInFolder = api.Folder is { } folder && (folder.Description.Nodes.ContainsKey(name) || folder.Node(name).Exists);
+        if (before.Find(name) is null && !isInFolder)
+        {
+            throw UnknownNode(before, name);
+        }
+
+        if (before.Leader == name)
+        {
+            await Transfer(to: null);
+        }
+
+        // The request is also sent for a node without a vote, because the leader may be keeping one for its new disk.
+        await Repeat($"{name} was not removed", ChangeLimit, async state =>
+        {
+            var refusal = await api.Change(state, HttpMethod.Delete, VoterPath(name), stop);
+            return refusal?.StartsWith($"{name} is not a voter", StringComparison.Ordinal) == true ? null : refusal;
+        });
+        Console.WriteLine($"{name} is removed. It gets all writes until you stop it there: sudo systemctl disable --now restreplicas");
+        Console.WriteLine("Then delete its data and all copies of its folder, which has the cluster's secrets.");
+        api.Folder?.Description.Nodes.Remove(name);
+        SaveVoters();
+    }
+
+    public async Task Transfer(string? to)
+    {
+        var before = await api.Read(stop);
+        if (to is not null && before.Find(to) is null)
+        {
+            throw UnknownNode(before, to);
+        }
+
+        if (to is null && before is { Voters: 1, Leader: { } only })
+        {
+            throw new UserErrorException($"{only} is the only voter, so no other node can lead. Nothing was changed.");
+        }
+
+        var path = to is null ? "cluster/transfer" : $"cluster/transfer?to={to}";
+        await Repeat("Leadership was not transferred", ChangeLimit, async state =>
+            to is not null && state.Leader == to ? null : await api.Change(state, HttpMethod.Post, path, stop));
+        Console.WriteLine($"{to ?? (await api.Read(stop)).Leader ?? "Another node"} leads.");
+    }
+
+    public async Task FinishUpgrade()
+    {
+        const string Failure = "The upgrade is not finished";
+        var before = await api.Read(stop);
+        if (before.Nodes.FirstOrDefault(node => !node.Reachable) is { } absent)
+        {
+            throw new UserErrorException($"{Failure}: {absent.Name} does not answer. Start it, or remove it and deliver the folders.");
+        }
+
+        if (before.HasMixedReleases)
+        {
+            var releases = string.Join(", ", before.Nodes.Select(node => $"{node.Name} has {node.Version}"));
+            throw new UserErrorException($"{Failure}: {releases}. Install the same release on all nodes first.");
+        }
+
+        await Repeat(Failure, LevelLimit, async state =>
+            state.NextLevel is null && state.Level >= (before.NextLevel ?? before.Level)
+                ? null
+                : await api.Change(state, HttpMethod.Post, "cluster/level", stop));
+        Console.WriteLine($"The upgrade is finished: all nodes have {before.Own.Version}, at level {before.NextLevel ?? before.Level}.");
+    }
+
+    private static string VoterPath(string name) => $"cluster/voters/{Uri.EscapeDataString(name)}";
+
+    private static string? DescribeCatchUp(ClusterState state, string name) =>
+        state.Leader is not null && state.Find(name) is { Reachable: true, IsReady: false } node
+            ? $"{name} is catching up, and lacks {node.LagEntries} entries. {node.LastError}".TrimEnd()
+            : null;
+
+    private static UserErrorException UnknownNode(ClusterState state, string name) =>
+        new($"This cluster has no node {name}, only {string.Join(", ", state.Nodes.Select(node => node.Name))}. Nothing was changed.");
+
+    private async Task Repeat(string failure, TimeSpan limit, Func<ClusterState, Task<string?>> attempt)
+    {
+        if (await Waiting.Until(async () => await attempt(await api.Read(stop)), limit, stop) is { } obstacle)
+        {
+            throw new UserErrorException($"{failure}: {obstacle}");
+        }
+    }
+
+    private void SaveVoters()
+    {
+        if (api.Folder is not { } folder)
+        {
+            Console.WriteLine("Change Cluster:Voters on all nodes accordingly. If the cluster has a folder, run this again there.");
+            return;
+        }
+
+        folder.Save();
+        Console.WriteLine($"Cluster:Voters is {string.Join(", ", folder.Description.Voters)} in all nodes' folders.");
+        Console.WriteLine(folder.DeliveryAdvice());
+    }
+}

@@ -1,0 +1,77 @@
+using System.CommandLine;
+using RestReplicas.Configuration;
+using RestReplicas.Local.Folders;
+
+namespace RestReplicas.Local.Administration;
+
+/// <summary>The command <c>cluster init</c> with its options.</summary>
+internal static class InitCommand
+{
+    private const string Examples = """
+        Examples:
+          restreplicas cluster init n1=10.0.0.1 n2=10.0.0.2 n3=db3.example.org --backups s3://bucket/shop --output shop
+          restreplicas cluster init n1=fd00::1 n2=fd00::2 'n3=[fd00::3]:8443' --backups /mnt/backups --output shop
+
+        The port is 8081 unless an address has one. The peer port is 1000 higher. This command connects to no machine.
+        """;
+
+    private static readonly Argument<string[]> Nodes =
+        new("NAME=ADDRESS") { Description = "The nodes, as clients and the other nodes reach them", Arity = ArgumentArity.OneOrMore };
+
+    private static readonly Option<string> Output =
+        new("--output") { Description = "The new folder", HelpName = "DIR", DefaultValueFactory = _ => "cluster" };
+
+    private static readonly Option<string> Name = new("--name")
+    {
+        Description = "The cluster's name; clusters that share a backup location or a Redis need different ones",
+        HelpName = "NAME",
+        DefaultValueFactory = _ => new ClusterOptions().Name,
+    };
+
+    private static readonly Option<string[]> Redis =
+        new("--redis") { Description = "A Redis for the lease, as host:port or a redis:// URL; may be repeated", HelpName = "ADDRESS" };
+
+    public static Command Create()
+    {
+        const string description = "Writes a folder with the certificates, keys and settings of a new cluster.";
+        var command = new CommandWithExamples("init", description, Examples) { Nodes, Output, Name, Redis };
+        BackupArguments.AddOptions(command);
+        command.SetAction(Run);
+        return command;
+    }
+
+    private static void Run(ParseResult parsed)
+    {
+        var nodes = NodeEndpoint.ParseNamed(parsed.GetValue(Nodes)!);
+        var output = parsed.GetValue(Output) is { Length: > 0 } given ? given : throw new UserErrorException("--output needs a folder.");
+        var root = Path.TrimEndingDirectorySeparator(Path.GetFullPath(output));
+        ClusterFolderCreator.RefuseExisting(root);
+
+        var backups = BackupArguments.Read(parsed);
+        var description = new ClusterDescription
+        {
+            Nodes = nodes.ToDictionary(node => node.Key, node => new NodeDescription { Address = node.Value.ToString(), Voter = true }),
+            Settings = new JsonObject { ["Cluster"] = new JsonObject { ["Name"] = parsed.GetValue(Name) }, ["Backups"] = backups.Settings },
+        };
+        if (parsed.GetValue(Redis) is { Length: > 0 } servers and not [StartOptions.NoRedis])
+        {
+            description.Settings["Lease"] = new JsonObject { ["Redis"] = JsonSerializer.SerializeToNode(servers) };
+        }
+
+        ClusterFolderCreator.Create(root, description, backups.S3Secret);
+        var tolerated = (nodes.Count - 1) / 2;
+        Console.WriteLine($"""
+            Wrote {output}: a cluster with TLS, API keys and encrypted backups. Of its nodes, {tolerated} may fail.
+
+            Copy the single file 'restreplicas' to each machine, and beside it that node's folder:
+            {new ClusterFolder(root).DeliveryCommands(nodes.Keys)}
+            Without systemd, run 'restreplicas serve' in the node's folder.
+
+            When all nodes run, check them with 'restreplicas cluster status' in {output}.
+            Clients need {FileNames.Authority} and an API key. Yours is in {FileNames.AdminKey}; 'restreplicas key create' makes more.
+
+            The folder {output} is the one thing to keep safe: keep a private copy that is on none of the nodes.
+            Its secrets are in no backup, and without its {FileNames.BackupKey} nobody can restore one.
+            """);
+    }
+}

@@ -1,0 +1,92 @@
+using System.Net.Security;
+using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
+using RestReplicas.Recovery;
+
+namespace RestReplicas.Local.Administration;
+
+/// <summary>Asks all nodes, and compares what they say with each other and with the cluster's folder.</summary>
+internal sealed class StatusCollector(ClusterApi api)
+{
+    private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(5);
+
+    public async Task<StatusReport> Collect(CancellationToken stop)
+    {
+        var replies = await ProgressLine.Show("Asking the nodes", api.AskAll(stop));
+        var views = replies.Select(reply => reply.State).OfType<ClusterState>().ToList();
+        var state = views.Count == 0 ? null : await api.PreferLeader(views.Find(view => view.Leader is not null) ?? views[0], stop);
+
+        // A node that the leader does not reach may still tell this machine why.
+        var nodes = (state?.Nodes ?? [])
+            .Concat(views.Select(view => view.Own))
+            .Concat(api.Folder?.Description.Nodes.Keys.Select(name => new NodeState(name)) ?? [])
+            .GroupBy(node => node.Name, (_, reports) => reports.MaxBy(node => node.Reachable)!)
+            .OrderBy(node => node.Name, StringComparer.Ordinal)
+            .ToList();
+        var rows = await Task.WhenAll(nodes.Select(node => Describe(state, node, stop)));
+        var warnings = replies.Select(reply => reply.Error).OfType<string>().ToList();
+        if (views.Select(view => view.Cluster).OfType<string>().Distinct().Count() > 1)
+        {
+            warnings.Add("The nodes belong to different clusters.");
+        }
+
+        if (state is not null)
+        {
+            warnings.AddRange(new StatusWarnings(state, api.Folder).Find(nodes, rows));
+        }
+
+        return new StatusReport(state?.Leader, state?.Tolerates ?? 0, rows, warnings)
+        {
+            LastBackup = nodes.Max(node => node.Backup?.At),
+            RestorableUntil = nodes.Max(node => node.Backup?.RestorableUntil),
+            AuthorityExpires = api.Connection.Authorities?.Max(authority => authority.NotAfter.ToUniversalTime()),
+        };
+    }
+
+    private static string RoleOf(ClusterState? state, NodeState node) => node switch
+    {
+        { Reachable: false } => "unreachable",
+        _ when node.Name == state?.Leader => "leader",
+        _ when state?.Cluster is null => "waiting",
+        { Voter: true } => "follower",
+        _ => "learner",
+    };
+
+    /// <summary>Returns the end of the certificate that a node presents, even of an expired one; null if it presents none.</summary>
+    private static async Task<DateTime?> ReadCertificateEnd(Uri url, CancellationToken stop)
+    {
+        DateTime? end = null;
+        var options = new SslClientAuthenticationOptions
+        {
+            TargetHost = url.IdnHost,
+            RemoteCertificateValidationCallback = (_, certificate, _, _) =>
+            {
+                end = (certificate as X509Certificate2)?.NotAfter.ToUniversalTime();
+                return false;
+            },
+        };
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        limit.CancelAfter(HandshakeTimeout);
+        try
+        {
+            using var client = new TcpClient();
+            await client.ConnectAsync(url.IdnHost, url.Port, limit.Token);
+            await using var tls = new SslStream(client.GetStream());
+            await tls.AuthenticateAsClientAsync(options, limit.Token);
+        }
+        catch (Exception e) when (e is AuthenticationException or SocketException or IOException or OperationCanceledException)
+        {
+            // The handshake always ends here, because nothing is sent.
+        }
+
+        return end;
+    }
+
+    private async Task<StatusRow> Describe(ClusterState? state, NodeState node, CancellationToken stop)
+    {
+        var described = api.Folder?.Description.Nodes.GetValueOrDefault(node.Name);
+        var url = node.PublicUrl ?? (described is null ? null : new Uri(described.Endpoint.PublicUrl));
+        var end = url?.Scheme == Uri.UriSchemeHttps ? await ReadCertificateEnd(url, stop) : null;
+        return new StatusRow(node.Name, url?.GetLeftPart(UriPartial.Authority), RoleOf(state, node), node.LagEntries, node.Version, end);
+    }
+}

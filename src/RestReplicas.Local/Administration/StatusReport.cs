@@ -1,0 +1,52 @@
+using RestReplicas.Api.Access;
+
+namespace RestReplicas.Local.Administration;
+
+/// <summary>The output of <c>cluster status</c>. Its properties are the fields of <c>--json</c>.</summary>
+/// <param name="Tolerates">The number of voters that may still fail.</param>
+internal sealed record StatusReport(string? Leader, int Tolerates, IReadOnlyList<StatusRow> Nodes, IReadOnlyList<string> Warnings)
+{
+    private static readonly JsonSerializerOptions Format = new(KeyCommand.Readable) { PropertyNamingPolicy = JsonNamingPolicy.CamelCase };
+
+    public bool Healthy => Warnings.Count == 0;
+
+    public DateTime? LastBackup { get; init; }
+
+    public DateTime? RestorableUntil { get; init; }
+
+    public DateTime? AuthorityExpires { get; init; }
+
+    public void Print(bool asJson)
+    {
+        if (asJson)
+        {
+            Console.WriteLine(Printable.Lines(JsonSerializer.Serialize(this, Format)));
+            return;
+        }
+
+        TextTable.Print(["NODE", "ADDRESS", "ROLE", "LAG", "RELEASE", "CERTIFICATE UNTIL"], Nodes.Select(Cells));
+        Console.WriteLine();
+        var restorable = RestorableUntil is null ? "" : $" Writes can be restored until {RestorableUntil:u}.";
+        Console.WriteLine(LastBackup is null ? "Last backup: none is known." : $"Last backup: {LastBackup:u}.{restorable}");
+        if (AuthorityExpires is not null)
+        {
+            Console.WriteLine($"The authority is valid until {Day(AuthorityExpires)}.");
+        }
+
+        Console.WriteLine(Healthy ? $"All is well. Of the voters, {Tolerates} may fail." : "\nWarnings:");
+        foreach (var warning in Warnings)
+        {
+            Console.WriteLine($"- {Printable.Of(warning)}");
+        }
+    }
+
+    private static string?[] Cells(StatusRow node) =>
+    [
+        node.Name, node.Url, node.Role, node.LagEntries?.ToString(CultureInfo.InvariantCulture), node.Release, Day(node.CertificateExpires),
+    ];
+
+    private static string? Day(DateTime? time) => time?.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
+}
+
+/// <param name="Role"><c>leader</c>, <c>follower</c>, <c>learner</c>, <c>waiting</c> for a cluster, or <c>unreachable</c>.</param>
+internal sealed record StatusRow(string Name, string? Url, string Role, long? LagEntries, string? Release, DateTime? CertificateExpires);

@@ -1,0 +1,32 @@
+using RestReplicas.Local.Administration;
+
+namespace RestReplicas.Local.Services;
+
+/// <summary>Decides whether a node may restart now.</summary>
+/// <param name="Obstacle">Why it must wait; null if it need not.</param>
+/// <param name="Note">What the restart costs, if no wait can avoid that.</param>
+internal sealed record RestartCheck(string? Obstacle = null, string? Note = null)
+{
+    /// <param name="reply">The node's own reply.</param>
+    public static RestartCheck Of(NodeReply reply) => reply switch
+    {
+        { IsDown: true } => new RestartCheck(),
+        { State: null } => new RestartCheck(Obstacle: $"It is unknown whether the cluster can spare this node. {reply.Error}"),
+        { State.Quorum: false } => new RestartCheck(Note: "The cluster has no majority anyway, so the node restarts now."),
+        { State.Own.Voter: false } => new RestartCheck(),
+        { State.Voters: <= 2 } => new RestartCheck(Note: "With fewer than three voters, writes pause while this node restarts."),
+        _ => OfVoter(reply.State),
+    };
+
+    private static RestartCheck OfVoter(ClusterState state)
+    {
+        var others = state.Nodes.Where(node => node.Name != state.Node).ToLookup(node => node is { Voter: true, IsReady: true });
+        if (others[true].Count() > state.Voters / 2)
+        {
+            return new RestartCheck();
+        }
+
+        var missing = string.Join(", ", others[false].Select(node => node.Name));
+        return new RestartCheck(Obstacle: $"Stopping {state.Node} would cost the majority. Down, behind or without a vote: {missing}.");
+    }
+}

@@ -1,0 +1,81 @@
+namespace RestReplicas.CommandLine.Tests.Administration;
+
+public sealed class BootstrapGuardTests : ClusterFolderTest
+{
+    [Fact]
+    public async Task Nodes_without_disks_wait_until_one_has_restored_the_backups()
+    {
+        await Init($"n1={Address()} n2={Address()}");
+        var first = Serve("n1");
+        var second = Serve("n2");
+        await StoreDocument();
+        await LoseDisk(first, "n1");
+        Assert.Contains("still answers", await RunIn(PathOf("n1"), "recover", code: 1));
+        await LoseDisk(second, "n2");
+
+        first = Serve("n1");
+        await Serve("n2").WaitForLine("has backups of 'restreplicas'");
+        await first.WaitForLine("'restreplicas recover'");
+        Assert.Contains("The cluster has not started", await Run("cluster status", code: 1));
+        Assert.Contains("restorable", await Run("backups"));
+        await first.Stop();
+        Assert.Contains("The plan is complete", await RunIn(PathOf("n1"), "recover --dry-run"));
+        Assert.Contains("has no cluster, so the source is", await RunIn(PathOf("n1"), "recover"));
+        Assert.Contains("Takes the data in", await RunIn(PathOf("n1"), "recover"));
+        Assert.Contains("already contains data", await RunIn(PathOf("n1"), $"recover --from {BackupLocation}", code: 1));
+
+        Serve("n1");
+        await WaitUntilWell();
+        Assert.Contains("Edda", await Run("export"));
+        await Run("cluster transfer n2");
+    }
+
+    [Fact]
+    public async Task A_missing_or_empty_location_starts_no_cluster_until_the_operator_asks_once()
+    {
+        await Init($"n1={Address()}");
+        var node = Serve("n1");
+        await WaitUntilWell();
+        await LoseDisk(node, "n1");
+        Directory.Delete(BackupLocation, recursive: true);
+
+        node = Serve("n1");
+        await node.WaitForLine("cannot be read");
+        Directory.CreateDirectory(BackupLocation);
+        await node.WaitForLine("that its disk is mounted");
+        var status = await Run("cluster status", code: 1);
+        Assert.Contains("The cluster has not started", status);
+
+        var permit = PathOf("n1/data/start-empty");
+        Assert.Contains($"touch {permit}", status);
+        File.WriteAllText(permit, "");
+        await WaitUntilWell();
+        await Eventually.Holds(() => !File.Exists(permit));
+    }
+
+    [Fact]
+    public async Task An_old_copy_of_a_new_folder_does_not_count_as_new()
+    {
+        await Init($"n1={Address()}");
+        File.WriteAllText(PathOf("n1/data/first-start"), $"{DateTimeOffset.UtcNow.AddSeconds(-1):O}");
+
+        await Serve("n1").WaitForLine("has no backups of");
+
+        Assert.Contains("The cluster has not started", await Run("cluster status", code: 1));
+    }
+
+    private async Task StoreDocument()
+    {
+        await WaitUntilWell();
+        File.WriteAllText(Path.Combine(Folder, "books.json"), """[{"title":"Edda"}]""");
+        await Run("import ../books.json --collection books");
+        var written = DateTime.UtcNow;
+        await Eventually.Holds(async () => (DateTime?)(await WaitUntilWell())["restorableUntil"] > written);
+    }
+
+    private async Task LoseDisk(ChildProcess process, string node)
+    {
+        await process.Kill();
+        Directory.Delete(PathOf($"{node}/data"), recursive: true);
+    }
+}

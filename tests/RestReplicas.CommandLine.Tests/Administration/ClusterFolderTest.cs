@@ -1,0 +1,59 @@
+namespace RestReplicas.CommandLine.Tests.Administration;
+
+/// <summary>A test with a folder from <c>cluster init</c>, whose nodes run with <c>serve</c> on this machine.</summary>
+public abstract class ClusterFolderTest : FolderTest
+{
+    /// <summary>Settings with which a busy machine keeps its leader.</summary>
+    private static readonly string[] Patience =
+    [
+        "--Node:Rehearse=false", "--Replication:KeepSlowLeader=true", "--Replication:QuorumTimeout=00:00:03",
+        "--Replication:ElectionSilence=00:00:04", "--Replication:CampaignLimit=00:00:03", "--Replication:SaveLimit=00:00:30",
+        "--Writes:TimeLimit=00:00:50", "--Reads:TimeLimit=00:00:50", "--Backups:LogEvery=00:00:01",
+    ];
+
+    protected string Shop => Path.Combine(Folder, "shop");
+
+    protected string BackupLocation => Path.Combine(Folder, "backups");
+
+    protected static string Address(string host = "127.0.0.1") => $"{host}:{Ports.FreeForLocal()}";
+
+    protected static Task<string> RunIn(string folder, string words, int code = 0) =>
+        Cli.Output([.. Cli.In(folder), .. Cli.Local, .. words.Split(' ')], code);
+
+    protected Task<string> Run(string words, int code = 0) => RunIn(Shop, words, code);
+
+    protected string PathOf(string file) => Path.Combine(Shop, file);
+
+    protected string Read(string file) => File.ReadAllText(PathOf(file)).Trim();
+
+    protected JsonNode SettingsOf(string node) => JsonNode.Parse(Read($"{node}/appsettings.json").Split('\n', 2)[1])!;
+
+    protected Task<string> Init(string nodes, int code = 0)
+    {
+        Directory.CreateDirectory(BackupLocation);
+        return RunIn(Folder, $"cluster init {nodes} --backups {BackupLocation} --output shop", code);
+    }
+
+    /// <summary>Waits until the status has no warning, except of a slow machine, which may be true.</summary>
+    protected async Task<JsonNode> WaitUntilWell()
+    {
+        JsonNode status = new JsonObject();
+        await Eventually.Holds(IsWell, () => status.ToString());
+        return status;
+
+        async Task<bool> IsWell()
+        {
+            var (code, output) = await Cli.Run([.. Cli.In(Shop), .. Cli.Local, "cluster", "status", "--json"]);
+            status = JsonNode.Parse(output)!;
+            var warnings = status["warnings"]!.AsArray().GetValues<string>().ToList();
+            Assert.Equal(warnings.Count == 0 ? 0 : 1, code);
+            return warnings.TrueForAll(warning => warning.Contains(" is slow", StringComparison.Ordinal));
+        }
+    }
+
+    private protected ChildProcess Serve(string node)
+    {
+        string[] command = [.. Cli.In(PathOf(node)), .. Cli.Local, "serve", .. Patience];
+        return Own(new ChildProcess(command[0], command[1..]));
+    }
+}

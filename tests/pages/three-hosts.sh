@@ -1,0 +1,125 @@
+#!/usr/bin/env bash
+# NOT IN CI
+# LIMIT 2400
+source tests/pages/lib.bash
+# The life of a cluster from 'cluster init', as docs/deployment.md tells it, on machines with a real systemd.
+
+[[ -e artifacts/linux-x64/restreplicas ]] || eval "$(block docs/installation.md 'Single file' | grep ^dotnet)"
+[[ -e artifacts/newer ]] || dotnet publish src/RestReplicas.Local -p:Version=9.0.0 -o artifacts/newer
+source tests/pages/hosts.bash
+mkdir ~/operator && cd ~/operator
+cp "$clone/artifacts/linux-x64/restreplicas" .
+PATH=$PWD:$PATH
+
+here() { sed 's,s3://bucket/shop,/mnt/backups,; s/^curl/curl -sf/'; }
+there() { on "$1" bash -ec "$(block docs/deployment.md "$2" "$3" | sed "s/^sudo //; s/ n1\b/ n$1/")"; }
+install_on() { on "$1" ./restreplicas service install "n$1"; }
+deliver() { for i; do scp -r ../restreplicas "n$i" "10.0.0.$i:" && install_on "$i"; done; }
+request() { curl -sSfL --max-time 60 --cacert authority.pem -H "X-Api-Key: ${key:-$(<admin.key)}" -H 'Content-Type: application/json' "$@"; }
+process_on() { on "$1" systemctl show --property MainPID restreplicas; }
+
+# is_well: but for slow machines and networks, which may be true.
+is_well() {
+    sleep 2
+    restreplicas cluster status | tee /tmp/status || { grep -q ' is slow' /tmp/status && ! grep '^- ' /tmp/status | grep -qv ' is slow'; }
+}
+
+# fails_with TEXT COMMAND...
+fails_with() { ! "${@:2}" 2>&1 | tee /tmp/refusal && grep -qF "$1" /tmp/refusal; }
+
+step "Three machines become a cluster, which takes a write with a key over TLS"
+for i in 1 2 3; do boot $i; done
+page docs/deployment.md Deployment 1
+for i in 1 2 3; do there $i Deployment 2; done
+(cd shop && until_true 60 is_well)
+page docs/deployment.md Deployment 3
+key=none fails_with 401 request https://10.0.0.1:8081/v1/books/edda
+[[ $(on 1 stat -c '%a %U:%G' /etc/restreplicas/secret /mnt/backups) == $'640 root:restreplicas\n700 restreplicas:restreplicas' ]]
+on 1 systemctl is-enabled restreplicas
+compgen -G "$hosts/shared/backups/*.db.gpg"
+
+step "Another node's folder is refused"
+scp -r n2 10.0.0.1:
+fails_with 'has another node' on 1 ./restreplicas service install n2
+
+step "Keys are created and revoked, and certificates renewed, without a restart"
+before=$(process_on 1)
+page docs/deployment.md 'API keys' 1
+deliver 1 2 3
+key=$(<../orders.key) request https://10.0.0.2:8081/v1/orders -d '{}'
+page docs/deployment.md 'API keys' 2
+page docs/deployment.md 'Settings and certificates' 2
+fails_with 'changes that the node lacks' restreplicas cluster status
+deliver 1 2 3
+for host in 10.0.0.1 10.0.0.2 n3.example.org; do key=$(<../orders.key) fails_with 401 request "https://$host:8081/v1/orders"; done
+until_true 30 is_well
+[[ $(process_on 1) == "$before" ]]
+
+step "A node is added, and removed while it leads"
+boot 4
+page docs/deployment.md 'Adding and removing nodes' 1
+deliver 4
+page docs/deployment.md 'Adding and removing nodes' 2
+restreplicas cluster transfer n4
+page docs/deployment.md 'Adding and removing nodes' 3
+destroy 4
+deliver 1 2 3
+until_true 60 is_well
+
+step "While a machine is lost, no other node restarts. Its replacement has an IPv6 address"
+destroy 2
+page docs/deployment.md 'Replacing a machine'
+scp -r n1 10.0.0.1:
+fails_with 'would cost the majority' install_on 1
+[[ $(process_on 1) == "$before" ]]
+boot 2
+deliver 2 1 3
+until_true 60 is_well
+
+step "An upgrade under load fails no write"
+# write N: at the next node only if a node accepts no connection (7, 35), so that no request is ever sent twice.
+write() {
+    local host code
+    for host in 10.0.0.1 '[fd00::2]' n3.example.org; do
+        request -o /dev/null -X PUT "https://$host:8081/v1/load/$1" -d '{}' && return || code=$?
+        ((code == 7 || code == 35)) || return 1
+    done
+    return 1
+}
+(for ((n = 1; ; n++)); do write $n && echo $n >/tmp/written || exit 1; [[ ! -e /tmp/upgraded ]] || exit 0; done) &
+load=$!
+for i in 1 2 3; do
+    scp -r "$clone/artifacts/newer" "10.0.0.$i:"
+    on $i ln -sf newer/RestReplicas.Local restreplicas
+    there $i Upgrading 1
+    ((i == 3)) || fails_with 'Install the same release' restreplicas cluster finish-upgrade
+done
+page docs/deployment.md Upgrading 2
+touch /tmp/upgraded
+wait $load
+has_all_writes() { [[ $(restreplicas export --collection load | grep -c '"id"') == "$(</tmp/written)" ]]; }
+until_true 10 has_all_writes
+step "  $(</tmp/written) writes"
+
+step "All machines are lost. New ones start no empty cluster, whether the backups are mounted or not"
+written_at=$(date -u +%FT%T.999)
+is_archived() { [[ $(request https://10.0.0.1:8081/cluster | grep -oP 'restorableUntil":"\K[^"]*' | sort | tail -1) > $written_at ]]; }
+until_true 60 is_archived
+for i in 1 2 3; do
+    destroy $i
+    boot $i
+    scp -r ../restreplicas "n$i" "10.0.0.$i:"
+done
+on 3 umount /mnt
+on 3 mount -t tmpfs none /mnt
+for i in 1 2; do fails_with 'has backups of' install_on $i; done
+fails_with 'has no backups of' install_on 3
+fails_with 'The cluster has not started' restreplicas cluster status
+
+step "One node restores the backups, and the others join it"
+there 1 'After a disaster' 1
+until_true 60 has_all_writes
+request https://10.0.0.1:8081/v1/books/edda
+has_three_voters() { [[ $(request https://10.0.0.1:8081/cluster) == *'"voters":3'* ]]; }
+until_true 90 has_three_voters
+fails_with 'may have a cluster' on 1 restreplicas recover
