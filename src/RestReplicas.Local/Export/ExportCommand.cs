@@ -67,7 +67,7 @@ internal static class ExportCommand
 
     public static Command Create()
     {
-        const string description = "Writes the documents of a cluster into a file, as they are at one moment.";
+        const string description = "Writes the documents of a cluster into a file, as they are at one point in time.";
         var command = new CommandWithExamples("export", description, Examples) { Node, Collection, Where, Since, At, Format, Output };
         ClusterConnection.AddOptions(command);
         command.SetAction(parsed => CreateRun(parsed, ClusterTarget.Of(parsed, Node)).Run().GetAwaiter().GetResult());

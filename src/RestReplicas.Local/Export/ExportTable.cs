@@ -14,7 +14,7 @@ internal sealed class ExportTable(
     private const int MaxRows = 1_048_576;
     private const int MaxCellLength = 32_767;
 
-    /// <summary>The limit for workbooks: documents with different members make an almost empty table, too large for any program.</summary>
+    /// <summary>The limit for workbooks: documents with different fields make an almost empty table, too large for any program.</summary>
     private const int MaxCells = 100_000_000;
 
     private readonly Dictionary<string, int> _columns = [];
@@ -54,7 +54,7 @@ internal sealed class ExportTable(
         if (cells > MaxCells)
         {
             throw new UserErrorException(
-                $"The workbook would have {cells:N0} cells, because the documents have {_columns.Count:N0} different members. "
+                $"The workbook would have {cells:N0} cells, because the documents have {_columns.Count:N0} different fields. "
                 + "Use --format ndjson.");
         }
 
@@ -76,7 +76,7 @@ internal sealed class ExportTable(
             if (_columns.Count >= MaxColumns)
             {
                 throw new UserErrorException(
-                    $"The documents have more than {MaxColumns - 1} different members: too many for a table. Use --format ndjson.");
+                    $"The documents have more than {MaxColumns - 1} different fields: too many for a table. Use --format ndjson.");
             }
 
             _rows++;

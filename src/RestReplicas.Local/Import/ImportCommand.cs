@@ -31,7 +31,7 @@ internal static class ImportCommand
         Text("--collection", "NAME", "The target collection; for an export of several collections, the one to import");
 
     private static readonly Option<string?> Id =
-        Text("--id", "COLUMN", "The column or member with the ids; by default, ids are made from the content");
+        Text("--id", "COLUMN", "The column or field with the ids; by default, ids are made from the content");
 
     private static readonly Option<bool> DryRun = Flag("--dry-run", "Show how the input is read, and the first documents; write nothing");
     private static readonly Option<bool> Replace = Flag("--replace", "Replace documents and schemas that exist with other content");
@@ -59,7 +59,7 @@ internal static class ImportCommand
         Choice("--decimal", "The decimal separator: with point, 1.234 is a little more than 1; with comma, it is 1234", "point", "comma");
 
     private static readonly Option<bool> ShortLines = Flag("--short-lines", "Lines may end before the last columns");
-    private static readonly Option<string?> Records = Text("--records", "MEMBER", "The member of a JSON object that has the records");
+    private static readonly Option<string?> Records = Text("--records", "FIELD", "The field of a JSON object that has the records");
 
     public static Command Create()
     {

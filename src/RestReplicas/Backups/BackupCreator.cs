@@ -51,7 +51,7 @@ public sealed class BackupCreator(Node node, DataDirectory directory, StorageOpt
     {
         if (!await LowPriorityThread.Run("backup", () => HasRoom(files: 1)))
         {
-            throw new IOException("Its disk has no room for the check. Free as much space as the backup takes.");
+            throw new IOException("Its disk has no space for the check. Free as much space as the backup takes.");
         }
 
         var file = Path.Combine(directory.Snapshots, $"check-{Guid.NewGuid():N}.db");

@@ -107,7 +107,7 @@ internal sealed class BackupNode(BackupOptions options, Node node, BackupCreator
         {
             throw new IOException(copy is BackupCopy.Damaged
                 ? "Its state is damaged. It is repaired automatically, and another node makes the backup."
-                : "Its disk has no room for a copy. Free as much space as its documents take, or twice that with a key.");
+                : "Its disk has no space for a copy. Free as much space as its documents take, or twice that with a key.");
         }
 
         try

@@ -27,7 +27,7 @@ internal static class DirectoryFailure
         catch (IOException e) when (IsFull(e))
         {
             throw new LocationFullException(
-                $"'{path}' has no room: its disk is full, or a quota is used up. Free some, or lower Backups:Keep and restart a node.", e);
+                $"'{path}' has no space: its disk is full, or a quota is used up. Free some, or lower Backups:Keep and restart a node.", e);
         }
         catch (IOException e) when (e is not (FileNotFoundException or DirectoryNotFoundException))
         {

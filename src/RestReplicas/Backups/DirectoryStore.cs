@@ -175,7 +175,7 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
         if (source.Length > free)
         {
             throw new LocationFullException(
-                $"'{directory}' has no room: a backup takes {source.Length} bytes, and {free} are free. "
+                $"'{directory}' has no space: a backup takes {source.Length} bytes, and {free} are free. "
                 + "Free some, or lower Backups:Keep and restart a node.");
         }
 

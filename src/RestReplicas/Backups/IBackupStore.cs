@@ -12,11 +12,11 @@ internal interface IBackupStore : IDisposable
     /// <summary>Lists the cluster's backups, and no other files.</summary>
     Task<IReadOnlyList<StoredBackup>> List(string cluster, CancellationToken cancellation);
 
-    /// <exception cref="LocationFullException">The storage has no room.</exception>
+    /// <exception cref="LocationFullException">The storage has no space.</exception>
     Task Add(BackupName name, string file, CancellationToken cancellation);
 
     /// <summary>Stores a small file, whose name can begin with folders.</summary>
-    /// <exception cref="LocationFullException">The storage has no room.</exception>
+    /// <exception cref="LocationFullException">The storage has no space.</exception>
     Task AddSmall(string name, byte[] content, CancellationToken cancellation);
 
     /// <summary>Lists the files in a folder and its subfolders, in ordinal order, beginning after the given name.</summary>

@@ -26,7 +26,7 @@ internal static partial class S3Failure
         {
             InvalidDataException { Message: Page } => Page,
             AmazonServiceException answer when IsFull(answer) =>
-                $"answers {(int)answer.StatusCode}: it has no room, or a quota is used up. "
+                $"answers {(int)answer.StatusCode}: it has no space, or a quota is used up. "
                 + "Free some, raise the quota, or lower Backups:Keep and restart a node.",
             AmazonServiceException { StatusCode: > 0 } answer =>
                 $"answers {(int)answer.StatusCode} {Explain(answer.ErrorCode ?? "", accessKey)}",
@@ -36,7 +36,7 @@ internal static partial class S3Failure
         };
     }
 
-    /// <summary>Whether the server has no room, or a quota is used up. Ceph answers a quota with 403, and MinIO with 400.</summary>
+    /// <summary>Whether the server has no space, or a quota is used up. Ceph answers a quota with 403, and MinIO with 400.</summary>
     public static bool IsFull(Exception error) => error
         is AmazonServiceException { StatusCode: HttpStatusCode.InsufficientStorage }
         or AmazonServiceException { ErrorCode: "QuotaExceeded" or "XMinioStorageFull" or "XMinioAdminBucketQuotaExceeded" };

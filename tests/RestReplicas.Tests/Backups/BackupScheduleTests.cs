@@ -84,7 +84,7 @@ public sealed class BackupScheduleTests : BackupTest
         first.Data.FreeBytes = () => 0;
         Directory.CreateDirectory(Path.Combine(Folder, "later"));
 
-        await Warns(first, "no room");
+        await Warns(first, "no space");
         await Eventually.Holds(async () => (await Backup(first)).GetProperty("at").ValueKind == JsonValueKind.String);
         await Eventually.Holds(() => WarningsOf(first).Count == 0);
         var metrics = (await first.Get("/metrics")).Text;

@@ -117,7 +117,7 @@ public sealed class BackupStoreTests(CephServer ceph) : BackupTest
 
         var error = await Assert.ThrowsAsync<LocationFullException>(() => store.Add(Name("shop", 1), file, Cancelled));
 
-        Assert.Contains("no room", error.Message, StringComparison.Ordinal);
+        Assert.Contains("no space", error.Message, StringComparison.Ordinal);
         Assert.Empty(Directory.GetFiles(disk.Path));
     }
 

@@ -38,7 +38,7 @@ internal sealed class WholeSource : IRecordSource
             null when walker.Roots > 1 => new Form(0, walker.Roots, "JSON objects, one after the other"),
             not null when empty.Contains(member) => new Form(2, 0, "an empty JSON list"),
             null when members.Count > 1 && members.Values.All(m => m.IsNamed) =>
-                new Form(0, 1, "a JSON object (--records . takes its members as documents)"),
+                new Form(0, 1, "a JSON object (--records . takes its fields as documents)"),
             null => new Form(0, 1, "a JSON object"),
             Itself => new Form(1, members.Count, "a JSON object of documents by their ids"),
             _ when records is { IsOpened: true, IsNamed: true } =>
@@ -154,7 +154,7 @@ internal sealed class WholeSource : IRecordSource
             return only.Key;
         }
 
-        throw new UserErrorException($"it is one JSON object with {members.Count} members. Which of them has the records?"
+        throw new UserErrorException($"it is one JSON object with {members.Count} fields. Which of them has the records?"
             + string.Concat(possible.Take(5).Select(m => $"\n  --records {Printable.Of(m.Key)}  has {m.Value.Count}")));
     }
 

@@ -101,7 +101,7 @@ internal sealed partial class WorkbookParts : IDisposable
         var i = int.Parse(index, CultureInfo.InvariantCulture);
         if (i >= _textEnds.Count - 1)
         {
-            throw new InvalidDataException("a text is missing");
+            throw new InvalidDataException("a string is missing");
         }
 
         return Encoding.UTF8.GetString(_texts.WrittenSpan[_textEnds[i].._textEnds[i + 1]]);
@@ -191,7 +191,7 @@ internal sealed partial class WorkbookParts : IDisposable
                 _textEnds.Add(_textEnds[^1] + (int)Encoding.UTF8.GetBytes(ReadText(xml).Text, _texts));
                 if (_texts.WrittenCount > MaxBytesInMemory)
                 {
-                    throw new UserErrorException($"it has more than {MaxBytesInMemory >> 20} MiB of texts. Save the table as CSV.");
+                    throw new UserErrorException($"it has more than {MaxBytesInMemory >> 20} MiB of strings. Save the table as CSV.");
                 }
             }
         }

@@ -140,7 +140,7 @@ public sealed class ScheduleCaseTests
 
         node.HasRoomForCheck = false;
         await WriteForDays(cluster, 2);
-        Assert.Contains("no room", node.Warnings["restore"], StringComparison.Ordinal);
+        Assert.Contains("no space", node.Warnings["restore"], StringComparison.Ordinal);
         Assert.Equal(5, BackupDays.Count);
 
         node.HasRoomForCheck = true;

@@ -62,7 +62,7 @@ internal sealed class SimLocation(Random random)
         Request();
         if (Capacity < int.MaxValue && Backups.Count() >= Capacity)
         {
-            throw new LocationFullException("It has no room. Free some, or lower Backups:Keep.");
+            throw new LocationFullException("It has no space. Free some, or lower Backups:Keep.");
         }
 
         Files[name] = new(writer, content, Now, name) { IsDamaged = DamagesBackups && name is BackupName };

@@ -143,7 +143,7 @@ internal sealed class SimNode : TimeProvider, IBackupNode
     private sealed class ReaderWithoutRoom : IBackupReader
     {
         public Task<BackupContent> ReadBackup(BackupName name, CancellationToken cancellation) =>
-            Task.FromException<BackupContent>(new IOException("Its disk has no room for the check."));
+            Task.FromException<BackupContent>(new IOException("Its disk has no space for the check."));
 
         public Task<IReadOnlyList<Entry>> ReadLog(LogFile file, CancellationToken cancellation) => throw new NotSupportedException();
     }
