@@ -48,8 +48,8 @@ page docs/deployment.md 'API keys' 1
 deliver 1 2 3
 key=$(<../orders.key) request https://10.0.0.2:8081/v1/orders -d '{}'
 page docs/deployment.md 'API keys' 2
-page docs/deployment.md 'Settings and certificates' 2
 fails_with 'changes that the node lacks' restreplicas cluster status
+page docs/deployment.md 'Settings and certificates' 2
 deliver 1 2 3
 for host in 10.0.0.1 10.0.0.2 n3.example.org; do key=$(<../orders.key) fails_with 401 request "https://$host:8081/v1/orders"; done
 until_true 30 is_well
@@ -67,6 +67,7 @@ deliver 1 2 3
 until_true 60 is_well
 
 step "While a machine is lost, no other node restarts. Its replacement has an IPv6 address"
+restreplicas cluster transfer n3 # so n1 does not learn the new address by itself
 destroy 2
 page docs/deployment.md 'Replacing a machine'
 scp -r n1 10.0.0.1:
@@ -81,10 +82,10 @@ step "An upgrade under load fails no write"
 write() {
     local host code
     for host in 10.0.0.1 '[fd00::2]' n3.example.org; do
-        request -o /dev/null -X PUT "https://$host:8081/v1/load/$1" -d '{}' && return || code=$?
-        ((code == 7 || code == 35)) || return 1
+        request --no-show-error -o /dev/null -X PUT "https://$host:8081/v1/load/$1" -d '{}' && return || code=$?
+        ((code == 7 || code == 35)) || break
     done
-    return 1
+    echo "Write $1 has failed with the exit code $code." && return 1
 }
 (for ((n = 1; ; n++)); do write $n && echo $n >/tmp/written || exit 1; [[ ! -e /tmp/upgraded ]] || exit 0; done) &
 load=$!

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using RestReplicas.Configuration;
 using RestReplicas.Local.Folders;
+using RestReplicas.Local.Services;
 
 namespace RestReplicas.Local.Administration;
 
@@ -70,8 +71,12 @@ internal static class InitCommand
             When all nodes run, check them with 'restreplicas cluster status' in {output}.
             Clients need {FileNames.Authority} and an API key. Yours is in {FileNames.AdminKey}; 'restreplicas key create' makes more.
 
-            The folder {output} is the one thing to keep safe: keep a private copy that is on none of the nodes.
+            The folder {output} is the one thing to keep safe. After that check, make a private copy that is on none of the nodes.
             Its secrets are in no backup, and without its {FileNames.BackupKey} nobody can restore one.
             """);
+        if (SystemdService.Hides(backups.Settings["To"]!.ToString()))
+        {
+            ProgressBar.Say("\nWarning: only 'serve' can use this backup location. A service sees no home folders or temporary folders.");
+        }
     }
 }

@@ -21,6 +21,7 @@ internal sealed class StatusCollector(ClusterApi api)
             .Concat(views.Select(view => view.Own))
             .Concat(api.Folder?.Description.Nodes.Keys.Select(name => new NodeState(name)) ?? [])
             .GroupBy(node => node.Name, (_, reports) => reports.MaxBy(node => node.Reachable)!)
+            .Where(node => !IsRemovedAndStopped(node))
             .OrderBy(node => node.Name, StringComparer.Ordinal)
             .ToList();
         var rows = await Task.WhenAll(nodes.Select(node => Describe(state, node, stop)));
@@ -81,6 +82,9 @@ internal sealed class StatusCollector(ClusterApi api)
 
         return end;
     }
+
+    private bool IsRemovedAndStopped(NodeState node) =>
+        node is { Reachable: false, Voter: false } && api.Folder?.Description.Nodes.ContainsKey(node.Name) == false;
 
     private async Task<StatusRow> Describe(ClusterState? state, NodeState node, CancellationToken stop)
     {

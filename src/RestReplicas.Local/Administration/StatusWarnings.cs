@@ -50,7 +50,6 @@ internal sealed class StatusWarnings(ClusterState state, ClusterFolder? folder)
 
     private string? Health(NodeState node) => node switch
     {
-        { Reachable: false, Voter: false } when folder?.Description.Nodes.ContainsKey(node.Name) == false => null, // removed, and stopped
         { Reachable: false } => "The node does not answer. Its log may say why: journalctl -u restreplicas",
         _ when state.Find(node.Name) is { Reachable: false } =>
             $"The node runs, but {state.Node} does not reach its peer port. {node.LastError}".TrimEnd(),

@@ -68,6 +68,18 @@ internal sealed class ClusterFolder(string root, ClusterDescription? description
         }
     }
 
+    /// <summary>
+    /// Gives the nodes new certificates, if the authority's key is here. A node does not tell which API keys it has, but its certificate
+    /// shows <c>cluster status</c> whether it has its newest folder.
+    /// </summary>
+    public void MarkUndelivered()
+    {
+        foreach (var name in Description.Nodes.Keys.Where(name => HasCertificate(name) && File.Exists(PathOf(FileNames.AuthorityKey))))
+        {
+            AtomicFile.Write(Node(name).PathOf(FileNames.Certificate), Issue(name));
+        }
+    }
+
     /// <summary>Records that the cluster has run: nodes from these folders now expect backups in the backup location.</summary>
     public void RecordStarted()
     {

@@ -40,6 +40,7 @@ internal sealed class KeysEditor : IDisposable
 
         RefuseLockout(keys, FileNames.AdminKey, ["monitor", "admin"]);
         RefuseLockout(keys, FileNames.MonitorKey, ["monitor"]);
+        _folder.MarkUndelivered();
 
         // The cluster's own file is last, so that an interrupted command can be repeated.
         foreach (var node in _folder.NodeFolders.Where(node => Directory.Exists(node.Root)))

@@ -1,4 +1,5 @@
 using RestReplicas.Configuration;
+using RestReplicas.Local.Administration;
 using RestReplicas.Local.Folders;
 
 namespace RestReplicas.Local.Services;
@@ -35,6 +36,15 @@ internal static class InstallChecks
         if (!SystemdService.IsInstalled && source.Permits.IsFirstStart && backups?.FindMissingMount() is { } mountPoint)
         {
             throw Refusal($"The disk for backups is in /etc/fstab, but not mounted. Run 'sudo mount {ShellWord.Of(mountPoint)}' first.");
+        }
+    }
+
+    /// <summary>Refuses a program that could not open the data of the running node.</summary>
+    public static void CheckLevel(ClusterState? state)
+    {
+        if (state?.Level > OfferedLevel.Value)
+        {
+            throw Refusal($"Release {ProductVersion.Version} is too old for this cluster's data. Use {state.Own.Version} or a newer one.");
         }
     }
 

@@ -64,7 +64,14 @@ internal sealed class ReadinessWaiter(bool hadMajority, CancellationToken stop)
             return null;
         }
 
-        var guard = state.Own.Warnings?.FirstOrDefault(warning => warning.StartsWith(BootstrapGuard.Waits, StringComparison.Ordinal));
+        if (state.Own.Warnings?.Contains(BootstrapGuard.Checks) == true)
+        {
+            return BootstrapGuard.Checks;
+        }
+
+        var guard = state.Nodes.Prepend(state.Own)
+            .SelectMany(node => node.Warnings?.Where(BootstrapGuard.IsWaiting) ?? [], (node, warning) => $"{node.Name} says: {warning}")
+            .FirstOrDefault();
         var needsOthers = state.Cluster is null ? guard is not null || state.Nodes.Any(node => !node.Reachable) : !state.Quorum;
         if (hadMajority || !needsOthers)
         {
@@ -75,7 +82,7 @@ internal sealed class ReadinessWaiter(bool hadMajority, CancellationToken stop)
         _withoutOthers.Start();
         if (_withoutOthers.Elapsed < ContactTime)
         {
-            return $"{state.Node} looks for the other nodes.";
+            return $"{state.Node} looks for a cluster.";
         }
 
         return guard is null ? null : throw new UserErrorException($"The service is installed and runs, but is not ready. {guard}");

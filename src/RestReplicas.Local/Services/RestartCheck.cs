@@ -7,14 +7,18 @@ namespace RestReplicas.Local.Services;
 /// <param name="Note">What the restart costs, if no wait can avoid that.</param>
 internal sealed record RestartCheck(string? Obstacle = null, string? Note = null)
 {
+    private const string FewVoters = "With fewer than three voters, writes pause while this node restarts.";
+
     /// <param name="reply">The node's own reply.</param>
-    public static RestartCheck Of(NodeReply reply) => reply switch
+    /// <param name="configuredVoters">The number of voters in its settings, for a node that gives no status.</param>
+    public static RestartCheck Of(NodeReply reply, int configuredVoters) => reply switch
     {
         { IsDown: true } => new RestartCheck(),
+        { State: null } when configuredVoters <= 2 => new RestartCheck(Note: FewVoters),
         { State: null } => new RestartCheck(Obstacle: $"It is unknown whether the cluster can spare this node. {reply.Error}"),
         { State.Quorum: false } => new RestartCheck(Note: "The cluster has no majority anyway, so the node restarts now."),
         { State.Own.Voter: false } => new RestartCheck(),
-        { State.Voters: <= 2 } => new RestartCheck(Note: "With fewer than three voters, writes pause while this node restarts."),
+        { State.Voters: <= 2 } => new RestartCheck(Note: FewVoters),
         _ => OfVoter(reply.State),
     };
 

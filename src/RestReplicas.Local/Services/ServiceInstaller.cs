@@ -1,6 +1,7 @@
 using RestReplicas.Api.Access;
 using RestReplicas.Backups;
 using RestReplicas.Configuration;
+using RestReplicas.Local.Administration;
 using RestReplicas.Local.Folders;
 
 namespace RestReplicas.Local.Services;
@@ -22,7 +23,9 @@ internal sealed class ServiceInstaller(NodeFolder source, bool isForced, Cancell
 
     private readonly ProgramInstaller _program = new();
     private readonly NodeFolder _installed = SystemdService.Folder;
-    private bool _hadMajority;
+
+    /// <summary>The node's view before its restart; null if it gave none.</summary>
+    private ClusterState? _before;
 
     private string Stamp => $"{_program.Fingerprint} {KeyCommand.HashOf(File.ReadAllText(source.SettingsFile))}\n";
 
@@ -44,7 +47,7 @@ internal sealed class ServiceInstaller(NodeFolder source, bool isForced, Cancell
         }
         else
         {
-            if (isRunning && !isForced)
+            if (isRunning)
             {
                 await WaitUntilDispensable();
             }
@@ -53,7 +56,7 @@ internal sealed class ServiceInstaller(NodeFolder source, bool isForced, Cancell
         }
 
         SystemdService.Control("enable");
-        await new ReadinessWaiter(_hadMajority, stop).Wait();
+        await new ReadinessWaiter(hadMajority: _before is { Quorum: true }, stop).Wait();
     }
 
     private static void ShareWithService(string file)
@@ -67,32 +70,65 @@ internal sealed class ServiceInstaller(NodeFolder source, bool isForced, Cancell
         using var api = SystemdService.OpenApi();
         if (await Waiting.Until(Check, MajorityLimit, stop) is { } obstacle)
         {
-            throw new UserErrorException(
-                $"{obstacle} Nothing was changed.\nRun this again when the other voters are ready. "
-                + "--force restarts the node anyway, and writes pause meanwhile.");
+            var advice = _before is null
+                ? "If 'cluster status' shows that the other voters are ready, or that none is, add --force."
+                : "Run this again when the other voters are ready. --force restarts the node anyway, and writes pause meanwhile.";
+            throw new UserErrorException($"{obstacle} Nothing was changed.\n{advice}");
         }
 
         async Task<string?> Check()
         {
             var reply = (await api.AskAll(stop))[0];
-            var check = RestartCheck.Of(reply);
+            _before = reply.State;
+            InstallChecks.CheckLevel(_before);
+
+            // A follower does not reach a node that has moved until it has the new settings. The leader does.
+            if (_before is not null && await api.PreferLeader(_before, stop) is var view && view.Find(_before.Node) is not null)
+            {
+                reply = reply with { State = view with { Node = _before.Node } };
+            }
+
+            var check = RestartCheck.Of(reply, _installed.Settings.Cluster.Voters.Count);
             if (check.Note is { } note)
             {
                 Console.WriteLine(note);
             }
 
-            _hadMajority = reply.State is { Quorum: true };
-            return check.Obstacle;
+            return isForced ? null : check.Obstacle;
         }
     }
 
     private void InstallAndStart()
     {
+        var replaced = _before?.Own.Version is { } version && version != ProductVersion.Version ? $" in place of {version}" : "";
         Console.WriteLine(
-            $"Installing {source.Settings.Node.Name} with release {ProductVersion.Version}: "
+            $"Installing {source.Settings.Node.Name} with release {ProductVersion.Version}{replaced}: "
             + $"settings in {_installed.Root}, data in {SystemdService.DataDirectory}.");
         File.Delete(StampFile);
 
+        // The node stops right after the check of the majority, so that the same check on another machine sees it.
+        if (SystemdService.HasUnit)
+        {
+            SystemdService.Control("stop");
+        }
+
+        try
+        {
+            InstallFiles();
+        }
+        finally
+        {
+            if (_installed.Exists)
+            {
+                SystemdService.Control("start");
+            }
+        }
+
+        AtomicFile.Write(StampFile, Stamp);
+    }
+
+    private void InstallFiles()
+    {
         // A known directory is left alone. If it is missing now, its disk is not mounted, and backups must not fill another one.
         var backups = BackupDirectory.Of(source.Settings);
         if (backups is not null && !(_installed.Exists && SystemdService.CanWrite(backups)))
@@ -103,20 +139,8 @@ internal sealed class ServiceInstaller(NodeFolder source, bool isForced, Cancell
         PrepareData();
         SystemdService.WriteUnit(source.Settings, backups);
         _program.Install();
-
-        // The old process stops first, because a certificate for a new address would keep it from handing leadership over.
-        SystemdService.Control("stop");
-        try
-        {
-            CopyFolder();
-            _program.RemoveOthers();
-        }
-        finally
-        {
-            SystemdService.Control("start");
-        }
-
-        AtomicFile.Write(StampFile, Stamp);
+        CopyFolder();
+        _program.RemoveOthers();
     }
 
     private void PrepareData()

@@ -38,7 +38,7 @@ internal static class ServiceRecovery
         var code = recover();
         if (code != 1 && !isDryRun)
         {
-            Console.WriteLine("This node is stopped. To start a node: sudo systemctl start restreplicas");
+            Console.WriteLine("Recover on no other machine. This node is stopped; to start a node: sudo systemctl start restreplicas");
         }
         else if (isWaiting)
         {

@@ -27,6 +27,8 @@ internal static class SystemdService
     /// <summary>Whether <c>service install</c> has run here. Every user can find that out.</summary>
     public static bool IsInstalled => File.Exists(DropInFile);
 
+    public static bool HasUnit => File.Exists(UnitFile);
+
     public static bool IsRunning => SystemCommand.Succeeds("systemctl", "is-active", "--quiet", Name);
 
     public static bool HasData => File.Exists(Path.Combine(DataDirectory, "current"));

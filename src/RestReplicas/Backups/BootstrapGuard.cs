@@ -7,17 +7,19 @@ namespace RestReplicas.Backups;
 
 /// <summary>
 /// Keeps nodes that have lost all disks from starting an empty cluster (<c>Backups:GuardBootstrap</c>). The node only does not campaign,
-/// so it still joins a cluster that exists.
+/// so it still joins a cluster that exists. It also still votes, so no node campaigns while any voter has one of this class's warnings.
 /// </summary>
 internal sealed class BootstrapGuard : BackgroundService
 {
-    /// <summary>The beginning of the warning, by which <c>service install</c> knows that waiting is of no use.</summary>
-    public const string Waits = "This node has no data, and starts no empty cluster";
+    private const string Waits = "This node has no data, and starts no empty cluster";
+
+    /// <summary>The warning until the first check has ended.</summary>
+    public const string Checks = "This node has no data, and is checking whether its backup location has any.";
 
     private const string Topic = "bootstrap";
 
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(3);
-    private static readonly TimeSpan PeerTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan PeerTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan ListingTimeout = TimeSpan.FromSeconds(20);
 
     private readonly BackupOptions _options;
@@ -38,6 +40,19 @@ internal sealed class BootstrapGuard : BackgroundService
         _peers = peers;
         _permits = new BootstrapPermits(directory.Root);
         node.StartsWithBootstrapHeld = options.GuardBootstrap;
+    }
+
+    public static bool IsWaiting(string warning) => warning.StartsWith(Waits, StringComparison.Ordinal);
+
+    /// <summary>Runs after the node has started, and before peers can ask for its status.</summary>
+    public override Task StartAsync(CancellationToken cancellationToken)
+    {
+        if (_options.GuardBootstrap && _node.Status.View.Configuration is null)
+        {
+            _node.Warnings.Set(Topic, Checks);
+        }
+
+        return base.StartAsync(cancellationToken);
     }
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
@@ -70,10 +85,7 @@ internal sealed class BootstrapGuard : BackgroundService
         {
             while (_node.Status.View.Configuration is null)
             {
-                var isJoining = await IsJoining(stop);
-                var obstacle = isJoining || File.Exists(_permits.StartEmpty) ? null : await FindObstacle(stop);
-                _node.HoldBootstrap(isJoining || obstacle is not null);
-                _node.Warnings.Set(Topic, obstacle is null ? null : Warning(obstacle));
+                _node.HoldBootstrap(!await MayBootstrap(stop));
                 await Task.Delay(Interval, stop);
             }
         }
@@ -83,12 +95,21 @@ internal sealed class BootstrapGuard : BackgroundService
         }
     }
 
-    private async Task<bool> IsJoining(CancellationToken stop)
+    private async Task<bool> MayBootstrap(CancellationToken stop)
     {
         var own = _node.Status.Name;
         var others = _cluster.VoterNames.Where(name => name != own);
         var replies = await Task.WhenAll(others.Select(name => _peers.GetStatus(name, PeerTimeout, stop)));
-        return !_cluster.VoterNames.Contains(own) || replies.Any(reply => reply?.Cluster is not null);
+        var isJoining = !_cluster.VoterNames.Contains(own) || replies.Any(reply => reply?.Cluster is not null);
+        if (isJoining || File.Exists(_permits.StartEmpty))
+        {
+            _node.Warnings.Set(Topic, null);
+            return !isJoining;
+        }
+
+        var obstacle = await FindObstacle(stop);
+        _node.Warnings.Set(Topic, obstacle is null ? null : Warning(obstacle));
+        return obstacle is null && replies.All(reply => reply?.Warnings.Any(warning => warning == Checks || IsWaiting(warning)) == false);
     }
 
     /// <summary>Returns why an empty cluster might hide documents, as what follows the location's name; null if it cannot.</summary>
@@ -104,7 +125,9 @@ internal sealed class BootstrapGuard : BackgroundService
             var catalog = await _listing.WaitAsync(ListingTimeout, stop);
             if (catalog.Unidentified.Count > 0 || !catalog.Clusters.All(cluster => cluster.IsKnownToBeEmpty))
             {
-                return $"has backups of '{_cluster.Name}'.";
+                const string OfAnother = " If they are of another 'cluster init', use that cluster's folder, or give this cluster its own "
+                    + "location or name.";
+                return $"has backups of '{_cluster.Name}'.{(_permits.IsFirstStart ? OfAnother : "")}";
             }
 
             return catalog.Clusters.Count > 0 || _permits.IsFirstStart

@@ -72,8 +72,9 @@ internal sealed class VoterCheck(RecoverArguments arguments, Invocation invocati
     {
         var node = new NodeOptions { Name = arguments.Name.Value };
         var credentials = new NodeCredentials(arguments.Tls, arguments.Cluster);
-        using var peers = new PeerClient(
-            node, arguments.Cluster, new ReplicationOptions(), credentials, TimeProvider.System, NullLogger<PeerClient>.Instance);
+        var limits = new ReplicationOptions { ElectionSilence = StatusTimeout }; // also the limit of a TLS handshake
+        var log = NullLogger<PeerClient>.Instance;
+        using var peers = new PeerClient(node, arguments.Cluster, limits, credentials, TimeProvider.System, log);
         return await peers.GetStatus(url, StatusTimeout, CancellationToken.None);
     }
 }

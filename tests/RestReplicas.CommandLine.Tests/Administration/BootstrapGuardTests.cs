@@ -14,8 +14,14 @@ public sealed class BootstrapGuardTests : ClusterFolderTest
         await LoseDisk(second, "n2");
 
         first = Serve("n1");
-        await Serve("n2").WaitForLine("has backups of 'restreplicas'");
-        await first.WaitForLine("'restreplicas recover'");
+        await first.WaitForLine("has backups of 'restreplicas'");
+
+        // The second node sees no reason to wait: its folder is an early copy, and its backup disk is not mounted.
+        Directory.CreateDirectory(PathOf("n2/data"));
+        File.WriteAllText(PathOf("n2/data/first-start"), $"{DateTimeOffset.UtcNow.AddDays(1):O}");
+        var unmounted = Directory.CreateDirectory(Path.Combine(Folder, "unmounted"));
+        await Serve("n2", $"--Backups:To={unmounted}").WaitForLine("is checking");
+        await Eventually.HoldFaultFor(TimeSpan.FromSeconds(8));
         Assert.Contains("The cluster has not started", await Run("cluster status", code: 1));
         Assert.Contains("restorable", await Run("backups"));
         await first.Stop();
@@ -24,6 +30,8 @@ public sealed class BootstrapGuardTests : ClusterFolderTest
         Assert.Contains("Takes the data in", await RunIn(PathOf("n1"), "recover"));
         Assert.Contains("already contains data", await RunIn(PathOf("n1"), $"recover --from {BackupLocation}", code: 1));
 
+        unmounted.Delete();
+        unmounted.CreateAsSymbolicLink(BackupLocation);
         Serve("n1");
         await WaitUntilWell();
         Assert.Contains("Edda", await Run("export"));

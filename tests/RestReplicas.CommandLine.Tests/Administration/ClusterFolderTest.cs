@@ -51,9 +51,9 @@ public abstract class ClusterFolderTest : FolderTest
         }
     }
 
-    private protected ChildProcess Serve(string node)
+    private protected ChildProcess Serve(string node, params string[] settings)
     {
-        string[] command = [.. Cli.In(PathOf(node)), .. Cli.Local, "serve", .. Patience];
+        string[] command = [.. Cli.In(PathOf(node)), .. Cli.Local, "serve", .. Patience, .. settings];
         return Own(new ChildProcess(command[0], command[1..]));
     }
 }

@@ -31,17 +31,18 @@ public sealed class RestartCheckTests
             Quorum = voters.Count(node => node.Reachable) > voters.Count / 2,
         };
 
-        var check = RestartCheck.Of(new NodeReply(Url) { State = state });
+        var check = RestartCheck.Of(new NodeReply(Url) { State = state }, voters.Count);
 
         Assert.Equal(waits, check.Obstacle is not null);
         Assert.Equal(hasNote, check.Note is not null);
     }
 
     [Fact]
-    public void A_node_that_gives_no_status_restarts_only_if_it_is_down()
+    public void A_node_that_gives_no_status_restarts_only_if_it_is_down_or_no_wait_can_help()
     {
-        Assert.NotNull(RestartCheck.Of(new NodeReply(Url) { Error = "It does not answer." }).Obstacle);
-        Assert.Null(RestartCheck.Of(new NodeReply(Url) { IsDown = true }).Obstacle);
+        Assert.NotNull(RestartCheck.Of(new NodeReply(Url) { Error = "It does not answer." }, configuredVoters: 3).Obstacle);
+        Assert.Null(RestartCheck.Of(new NodeReply(Url) { IsDown = true }, configuredVoters: 3).Obstacle);
+        Assert.Null(RestartCheck.Of(new NodeReply(Url) { Error = "It does not answer." }, configuredVoters: 1).Obstacle);
     }
 
     private static NodeState CreateNode(char letter, int number) => new($"n{number}")
