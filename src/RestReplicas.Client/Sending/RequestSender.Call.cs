@@ -1,0 +1,123 @@
+namespace RestReplicas.Client.Sending;
+
+internal sealed partial class RequestSender
+{
+    /// <summary>The attempts of one request.</summary>
+    private sealed class Call(RequestSender sender, Request request, Deadline deadline, Activity? activity, CancellationToken cancelled)
+    {
+        private const int MaxRedirects = 5;
+        private static readonly TimeSpan MaxTimeout = TimeSpan.FromSeconds(30);
+        private static readonly TimeSpan NoTimeout = TimeSpan.FromMilliseconds(int.MaxValue);
+
+        private Node _node = sender.Choose(request);
+        private TimeSpan _timeout = request.TimeoutOf(sender.NodeTimeout == Timeout.InfiniteTimeSpan ? NoTimeout : sender.NodeTimeout);
+        private int _redirects;
+
+        /// <summary>The position that a read must include; null for none.</summary>
+        private Position? _needed = request.ReadsOwnWrites ? sender._session.Seen : null;
+
+        private Failures Failures => field ??= new(request);
+
+        public async ValueTask<Answer> Run()
+        {
+            while (true)
+            {
+                // The position is sent only if the node is not known to have it: checking it costs the node as much as the read.
+                var minPosition = Position.IsBefore(_node.Position, _needed) ? _needed!.Text : null;
+                var attempt = await sender.Ask(_node, request, minPosition, deadline.AtMost(_timeout), cancelled).ConfigureAwait(false);
+                if (attempt.Answer is { IsTemporary: false } answer)
+                {
+                    if (TryAccept(answer, hasSentPosition: minPosition is not null))
+                    {
+                        return answer;
+                    }
+                }
+                else if (!TryFollowRedirect(attempt.Answer))
+                {
+                    RecordFailure(attempt);
+                    await MoveToNextNode().ConfigureAwait(false);
+                }
+            }
+        }
+
+        /// <summary>Returns false if the same node must be asked again, and throws if it has refused the request.</summary>
+        private bool TryAccept(Answer answer, bool hasSentPosition)
+        {
+            var session = sender.SessionOf(answer.Cluster);
+            if (answer.Cluster is not null && request.ReadsOwnWrites)
+            {
+                _needed = session.Seen;
+            }
+
+            if (answer.Status == HttpStatusCode.Conflict && _needed is not null)
+            {
+                session.Forget(); // the cluster was restored from an older state
+                _needed = null;
+                return false;
+            }
+
+            var position = _node.RecordPosition(answer.Position);
+            var isFound = answer.IsSuccess || (answer.Status == HttpStatusCode.NotFound && request.MayFindNothing);
+            if (isFound && !hasSentPosition && Position.IsBefore(position, _needed))
+            {
+                return false; // the node was restarted, and is behind
+            }
+
+            session.Add(position, request.IsWrite);
+            if (!isFound)
+            {
+                throw Telemetry.Record(activity, Failures.Refusal(answer));
+            }
+
+            sender.RecordSuccess(_node, request);
+            return true;
+        }
+
+        private bool TryFollowRedirect(Answer? answer)
+        {
+            var leader = answer is { IsRedirect: true } ? sender.Nodes.Find(_node, answer.Location, request.Path) : null;
+            if (leader is not { Backoff.Ticks: 0 } || _redirects == MaxRedirects)
+            {
+                return false;
+            }
+
+            _redirects++;
+            _node = leader;
+            return true;
+        }
+
+        private void RecordFailure(Attempt attempt)
+        {
+            if (attempt.Answer is { } answer)
+            {
+                Failures.Add(_node, answer);
+                return;
+            }
+
+            Failures.Add(_node, attempt.Error!, attempt.WasSent, sender.NodeTimeout);
+            if (attempt.Error is OperationCanceledException && _timeout < MaxTimeout)
+            {
+                _timeout *= 2; // the node may only be slow
+            }
+        }
+
+        private async Task MoveToNextNode()
+        {
+            ThrowIfOver();
+            _node.BackOff(Failures.Backoff);
+            sender.Log.Repeats(request.Method, request.Path, Failures.Reason);
+            _node = sender.Choose(request);
+            _redirects = 0;
+            await Failures.Pause(_node, deadline, cancelled).ConfigureAwait(false);
+            ThrowIfOver(); // an attempt without any time could only make the outcome of a write unknown
+        }
+
+        private void ThrowIfOver()
+        {
+            if (deadline.IsOver || cancelled.IsCancellationRequested || Failures.AreFinal)
+            {
+                throw Telemetry.Record(activity, Failures.GiveUp(cancelled));
+            }
+        }
+    }
+}
