@@ -33,12 +33,23 @@ internal static class ConfigurationReader
             return;
         }
 
-        options.ConnectionSetting = $"ConnectionStrings:{connectionName ?? StoreName.Product}";
+        options.ConnectionSetting = FindConnectionSetting(configuration, connectionName ?? StoreName.Product);
         var connectionString = configuration[options.ConnectionSetting];
         if (!string.IsNullOrWhiteSpace(connectionString))
         {
             ConnectionString.Apply(connectionString, options.ConnectionSetting, options);
         }
+    }
+
+    /// <summary>Aspire passes <c>shop-db</c> as <c>shop_db</c>, because shells refuse other characters in variables' names.</summary>
+    private static string FindConnectionSetting(IConfiguration configuration, string name)
+    {
+        var exact = $"ConnectionStrings:{name}";
+        var portable = $"ConnectionStrings:{string.Concat(name.Select(letter => char.IsAsciiLetterOrDigit(letter) ? letter : '_'))}";
+        var sources = (configuration as IConfigurationRoot)?.Providers.ToList() ?? [];
+        return new[] { exact, portable }
+            .Where(setting => !string.IsNullOrWhiteSpace(configuration[setting]))
+            .MaxBy(setting => sources.FindLastIndex(source => source.TryGet(setting, out _))) ?? exact;
     }
 
     /// <summary>Looks at values and arrays. An object may be the section of a named store.</summary>

@@ -71,6 +71,20 @@ public sealed class HostingTests
     }
 
     [Theory]
+    [InlineData("{}")]
+    [InlineData("""{"ConnectionStrings:shop-db":"http://n1"}""")]
+    public async Task A_connection_string_is_found_under_the_name_that_Aspire_gives_its_variable(string json)
+    {
+        var builder = Builder(json);
+        builder.Configuration.AddInMemoryCollection([new("ConnectionStrings:shop_db", "http://n9")]);
+        builder.Services.AddRestReplicas(builder.Configuration, "shop-db");
+
+        using var host = await Start(builder);
+
+        Assert.Equal("http://n9", host.Services.GetRequiredService<IOptions<ReplicaStoreOptions>>().Value.Nodes);
+    }
+
+    [Theory]
     [InlineData("Nodes", "Nodes:0")]
     [InlineData("Nodes:0", "Nodes")]
     [InlineData("Nodes:1", "Nodes", "Nodes:0")]
