@@ -35,12 +35,12 @@ public readonly struct ListQuery
     public void AppendFormatted<T>(T value, string? format = null) => _parts!.Add(writer => writer.AppendValue(value, typeof(T), format));
 
     /// <summary>Returns the query as in the URL, for documents with the default serializer options.</summary>
-    public override string ToString() => ToString(Usual);
+    public override string ToString() => Write(Usual).ToString();
 
-    internal string ToString(ValueFormat values)
+    internal QueryWriter Write(ValueFormat values)
     {
         var writer = new QueryWriter(values);
         _parts?.ForEach(part => part(writer));
-        return writer.ToString();
+        return writer;
     }
 }

@@ -1,43 +1,53 @@
 using System.Linq.Expressions;
 using System.Numerics;
 using RestReplicas.Client.Json;
+using RestReplicas.Client.Members;
+using RestReplicas.Client.Patches;
 using RestReplicas.Client.Queries;
 
 namespace RestReplicas.Client;
 
 /// <summary>
-/// Changes of one document, which the cluster applies in order, all or none. The object or list that contains a changed member must exist.
-/// Otherwise the write fails with <see cref="HttpStatusCode.Conflict"/>.
+/// Changes of one document, which the cluster applies in order, all or none. A missing field counts as the value that it reads as. If the
+/// object or list around a changed value is null, the write fails with <see cref="HttpStatusCode.Conflict"/>.
 /// </summary>
 public sealed class PatchBuilder<T>
     where T : notnull
 {
     private readonly StoredMember _document;
-    private readonly List<string> _operations = [];
+    private readonly List<PatchStep> _steps = [];
+
+    /// <summary>The pointers of the fields that are in today's form after the steps so far.</summary>
+    private readonly HashSet<string> _prepared = [];
+
+    private int _calls;
 
     private PatchBuilder(StoredMember document) => _document = document;
 
     /// <summary>Sets a property, an entry of a dictionary, or an existing element of a list.</summary>
-    /// <param name="member">The member: <c>p =&gt; p.Price</c>, <c>p =&gt; p.Stock["north"]</c>.</param>
-    /// <param name="value">The new value. If the serializer would leave it out, the member is removed.</param>
+    /// <param name="member">The property: <c>p =&gt; p.Price</c>, <c>p =&gt; p.Stock["north"]</c>.</param>
+    /// <param name="value">The new value. If the serializer would leave it out, the field is removed.</param>
     public PatchBuilder<T> Set<TValue>(Expression<Func<T, TValue>> member, TValue value)
     {
         var target = Find(member);
         var stored = Fit(value, target, member);
-        Add(target.IsElement ? "replace" : "add", target.Pointer, target.Write(stored));
-
-        // "remove" alone would fail if the member is missing already.
-        return target.Omits(stored) ? Add("remove", target.Pointer) : this;
+        var isLeftOut = target.Omits(stored) && Absence.Of(target, target).Meets(initial => Equals(initial, stored));
+        var writing = isLeftOut
+            ? PatchStep.Discard(target.Pointer)
+            : [PatchStep.Operation(target.IsElement ? "replace" : "add", target.Pointer, target.Write(stored))];
+        Prepare(target.Parent!);
+        _prepared.RemoveWhere(pointer => $"{pointer}/".StartsWith($"{target.Pointer}/", StringComparison.Ordinal));
+        return Add(target, target.OtherPointer is { } other ? [.. PatchStep.Discard(other), .. writing] : writing);
     }
 
-    /// <summary>Adds to a number. Concurrent increments are not lost. A missing member counts as 0, but null is refused.</summary>
-    /// <param name="member">The member: <c>p =&gt; p.Sold</c>.</param>
+    /// <summary>Adds to a number. Concurrent increments are not lost. A stored null is refused.</summary>
+    /// <param name="member">The property: <c>p =&gt; p.Sold</c>.</param>
     /// <param name="amount">Negative to subtract.</param>
     public PatchBuilder<T> Increment<TNumber>(Expression<Func<T, TNumber>> member, TNumber amount)
         where TNumber : INumber<TNumber> => AddIncrement(member, amount);
 
-    /// <summary>Adds to a nullable number. Concurrent increments are not lost. A missing member counts as 0, but null is refused.</summary>
-    /// <param name="member">The member: <c>p =&gt; p.Rank</c>.</param>
+    /// <summary>Adds to a nullable number. Concurrent increments are not lost. A stored null is refused.</summary>
+    /// <param name="member">The property: <c>p =&gt; p.Rank</c>.</param>
     /// <param name="amount">Negative to subtract.</param>
     public PatchBuilder<T> Increment<TNumber>(Expression<Func<T, TNumber?>> member, TNumber amount)
         where TNumber : struct, INumber<TNumber> => AddIncrement(member, amount);
@@ -48,12 +58,13 @@ public sealed class PatchBuilder<T>
     public PatchBuilder<T> Append<TElement>(Expression<Func<T, IEnumerable<TElement>?>> list, TElement element)
     {
         ArgumentNullException.ThrowIfNull(list);
-        var array = new MemberFinder(list, _document).FindArray(list.Body);
+        var array = Writable(new MemberFinder(list, _document).FindArray(list.Body), list);
 
         // The compiler infers the type of the element, which may be a base type of the list's own.
-        var declared = array.ValueType.GetElementType() ?? array.ValueType.GenericTypeArguments.FirstOrDefault();
-        var end = MemberFinder.ItemOf(array, declared?.IsAssignableTo(typeof(TElement)) == true ? declared : typeof(TElement), "-");
-        return Add("add", end.Pointer, end.Write(Fit(element, end, list)));
+        var declared = StoredMember.ItemTypeOf(array.ValueType);
+        var end = array.Item(declared?.IsAssignableTo(typeof(TElement)) == true ? declared : typeof(TElement), "-");
+        Prepare(array);
+        return Add(array, PatchStep.Operation("add", end.Pointer, end.Write(Fit(element, end, list))));
     }
 
     /// <summary>Removes an existing entry of a dictionary, or an element of a list. To clear a property, set it to null.</summary>
@@ -61,18 +72,22 @@ public sealed class PatchBuilder<T>
     public PatchBuilder<T> Remove<TValue>(Expression<Func<T, TValue>> item)
     {
         var target = Find(item);
-        return target.Property is null
-            ? Add("remove", target.Pointer)
-            : throw Unsupported.Because(item, "Only entries of dictionaries and elements of lists can be removed. Set a property to null.");
+        if (target.Property is not null)
+        {
+            throw Unsupported.Because(item, "Only entries of dictionaries and elements of lists can be removed. Set a property to null.");
+        }
+
+        Prepare(target);
+        _prepared.RemoveWhere(pointer => pointer.StartsWith($"{target.Parent!.Pointer}/", StringComparison.Ordinal)); // elements move up
+        return Add(target, PatchStep.Operation("remove", target.Pointer));
     }
 
-    /// <summary>Returns the JSON Patch (RFC 6902) that a program builds.</summary>
-    internal static string Build(Action<PatchBuilder<T>> patch, DocumentFormat<T> format)
+    internal static IReadOnlyList<PatchStep> Build(Action<PatchBuilder<T>> patch, DocumentFormat<T> format)
     {
         ArgumentNullException.ThrowIfNull(patch);
         var builder = new PatchBuilder<T>(format.Document);
         patch(builder);
-        return $"[{string.Join(',', builder._operations)}]";
+        return builder._steps;
     }
 
     /// <summary>The compiler accepts a value of a wider type, but a document with it could not be read again.</summary>
@@ -89,19 +104,30 @@ public sealed class PatchBuilder<T>
             : throw new ArgumentException($"The value does not fit '{member}', whose type is {target.ValueType.Name}.", nameof(value));
     }
 
+    private static StoredMember Writable(StoredMember target, Expression source)
+    {
+        if (target.Fields.FirstOrDefault(field => field.IsComputed) is { } computed)
+        {
+            throw Unsupported.Because(
+                source, $"Reading ignores the stored '{computed.Path}'. Change what it is computed from, or give it a public setter.");
+        }
+
+        return target.Parent!.HasOwnConverter ? throw Unsupported.Because(source, "Set the whole id, without Value.") : target;
+    }
+
     private StoredMember Find(LambdaExpression member)
     {
         ArgumentNullException.ThrowIfNull(member);
-        return MemberFinder.Find(member, _document);
+        return Writable(MemberFinder.Find(member, _document), member);
     }
 
     private PatchBuilder<T> AddIncrement<TNumber>(LambdaExpression member, TNumber amount)
         where TNumber : INumber<TNumber>
     {
         var target = Find(member);
-        if (!Numbers.IsNumber(target.ValueType) || target.HasOwnConverter || target.IsNumberAsText)
+        if (!target.IsPlainNumber)
         {
-            throw Unsupported.Because(member, "The member is not stored as a plain number. Change it with UpdateAsync.");
+            throw Unsupported.Because(member, "The property is not stored as a plain number. Change it with UpdateAsync.");
         }
 
         if (!TNumber.IsFinite(amount) || (Numbers.IsInteger(target.ValueType) && !Numbers.IsInteger(typeof(TNumber))))
@@ -109,13 +135,25 @@ public sealed class PatchBuilder<T>
             throw new ArgumentException($"The amount does not fit '{target.Path}', whose type is {target.ValueType.Name}.", nameof(amount));
         }
 
-        return Add("increment", target.Pointer, amount.ToString(null, CultureInfo.InvariantCulture));
+        Prepare(target, isCounter: true);
+        return Add(target, PatchStep.Operation("increment", target.Pointer, amount.ToString(null, CultureInfo.InvariantCulture)));
     }
 
-    private PatchBuilder<T> Add(string operation, string pointer, string? json = null)
+    private void Prepare(StoredMember member, bool isCounter = false)
     {
-        var value = json is null ? "" : $",\"value\":{json}";
-        _operations.Add($$"""{"op":"{{operation}}","path":{{JsonText.Quote(pointer)}}{{value}}}""");
+        foreach (var field in member.Fields)
+        {
+            if (_prepared.Add(field.Pointer))
+            {
+                _steps.Add(PatchStep.Prepare(field, isCounter && ReferenceEquals(field, member)) with { Call = _calls });
+            }
+        }
+    }
+
+    private PatchBuilder<T> Add(StoredMember target, params string[] operations)
+    {
+        _steps.Add(PatchStep.Of(target, operations) with { Call = _calls });
+        _calls++;
         return this;
     }
 }

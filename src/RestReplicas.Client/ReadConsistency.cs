@@ -22,6 +22,8 @@ public readonly struct ReadConsistency
 
     internal bool IsSession => _query is null;
 
+    internal bool IsHistorical => _query?.StartsWith(".at=", StringComparison.Ordinal) == true;
+
     /// <summary>The data includes every write that was acknowledged at least this long before the read began.</summary>
     public static ReadConsistency MaxStaleness(TimeSpan time) =>
         new(string.Create(CultureInfo.InvariantCulture, $"maxStaleness={Math.Max(0, (long)time.TotalMilliseconds)}"));

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using RestReplicas.Client.Json;
 using RestReplicas.Client.Leases;
+using RestReplicas.Client.Patches;
 using RestReplicas.Client.Sending;
 
 namespace RestReplicas.Client;
@@ -11,6 +12,7 @@ public sealed class ReplicaBatch
     private readonly ReplicaStore _store;
     private readonly ArrayBufferWriter<byte> _operations;
     private readonly LeaseFences _fences;
+    private readonly List<BatchedPatch> _patches = [];
     private int _count;
     private volatile bool _isTakenBack;
 
@@ -26,6 +28,7 @@ public sealed class ReplicaBatch
         _store = lent._store;
         _operations = lent._operations;
         _fences = lent._fences;
+        _patches = lent._patches;
         _count = lent._count;
     }
 
@@ -118,10 +121,13 @@ public sealed class ReplicaBatch
                 "A subscription sends this batch with its position when the handler returns. Remove the call of ExecuteAsync.");
         }
 
-        var request = new Request(HttpMethod.Post, "/v1/_batch") { Body = CreateBody(), IdempotencyKey = idempotencyKey ?? Names.Create() };
+        var request = new Request(HttpMethod.Post, "/v1/_batch") { IdempotencyKey = idempotencyKey ?? Names.Create() };
+        var attempts = _patches.ToDictionary(patch => patch.Operation, patch => new PatchAttempt(patch.Steps, patch.IfVersion));
+        Request Create() => request with { Body = CreateBody(attempts) };
+        PatchAttempt? FindAttempt(ReplicaStoreException refusal) => attempts.GetValueOrDefault(refusal.Operation ?? -1);
         try
         {
-            var answer = await _store.Send(request, cancellationToken).ConfigureAwait(false);
+            var answer = await PatchSender.Send(_store, Create, FindAttempt, cancellationToken).ConfigureAwait(false);
             return answer.Read(WireFormat.Default.BatchAnswer).Position; // not from the header, which has the position of the last attempt
         }
         catch (ReplicaStoreException refusal) when (_fences.FindLost(refusal, _count) is { } lost)
@@ -142,12 +148,7 @@ public sealed class ReplicaBatch
             throw new ArgumentOutOfRangeException(nameof(lifetime), lifetime, "A lifetime must be greater than zero.");
         }
 
-        if (_count > 0)
-        {
-            _operations.Write(","u8);
-        }
-
-        _count++;
+        BeginOperation();
         using var json = new Utf8JsonWriter(_operations);
         json.WriteStartObject();
         json.WriteString("op", operation);
@@ -177,6 +178,14 @@ public sealed class ReplicaBatch
         return this;
     }
 
+    internal ReplicaBatch AddPatch(string collection, string id, IReadOnlyList<PatchStep> steps, string? ifVersion)
+    {
+        ThrowIfTakenBack();
+        BeginOperation();
+        _patches.Add(new(_count - 1, _operations.WrittenCount, collection, id, steps, ifVersion));
+        return this;
+    }
+
     /// <summary>Returns a batch that continues this one, which refuses further operations.</summary>
     internal ReplicaBatch TakeBack()
     {
@@ -193,11 +202,35 @@ public sealed class ReplicaBatch
         }
     }
 
-    private byte[] CreateBody()
+    private void BeginOperation()
     {
-        var checks = new ReplicaBatch(_store); // another batch, so that this one can be extended and sent again
-        _fences.AddChecks(checks);
-        var separator = _count > 0 && checks._count > 0 ? ","u8 : [];
-        return [.. """{"operations":["""u8, .. _operations.WrittenSpan, .. separator, .. checks._operations.WrittenSpan, .. "]}"u8];
+        if (_count > 0)
+        {
+            _operations.Write(","u8);
+        }
+
+        _count++;
+    }
+
+    private ReadOnlyMemory<byte> CreateBody(Dictionary<int, PatchAttempt> attempts)
+    {
+        var whole = new ReplicaBatch(_store) { _count = _count }; // another batch, so that this one can be extended and sent again
+        var body = whole._operations;
+        body.Write("""{"operations":["""u8);
+        var copied = 0;
+        foreach (var patch in _patches)
+        {
+            var attempt = attempts[patch.Operation];
+            var json = Encoding.UTF8.GetBytes(attempt.Json);
+            var single = new ReplicaBatch(_store).Write("patch", patch.Collection, patch.Id, json, attempt.IfVersion);
+            body.Write(_operations.WrittenSpan[copied..patch.Offset]);
+            body.Write(single._operations.WrittenSpan);
+            copied = patch.Offset;
+        }
+
+        body.Write(_operations.WrittenSpan[copied..]);
+        _fences.AddChecks(whole);
+        body.Write("]}"u8);
+        return body.WrittenMemory;
     }
 }

@@ -3,7 +3,7 @@ namespace RestReplicas.Client;
 /// <summary>Adds patches that the compiler checks to a <see cref="ReplicaBatch"/>.</summary>
 public static class ReplicaBatchExtensions
 {
-    /// <summary>Changes members of a document.</summary>
+    /// <summary>Changes properties of a document.</summary>
     /// <param name="batch">The batch.</param>
     /// <param name="collection">The document's collection.</param>
     /// <param name="id">The document's id.</param>
@@ -15,6 +15,6 @@ public static class ReplicaBatchExtensions
     {
         ArgumentNullException.ThrowIfNull(batch);
         ArgumentNullException.ThrowIfNull(collection);
-        return batch.Patch(collection, id, PatchBuilder<T>.Build(patch, collection.Format), ifVersion);
+        return batch.AddPatch(collection.Name, id, PatchBuilder<T>.Build(patch, collection.Format), ifVersion);
     }
 }

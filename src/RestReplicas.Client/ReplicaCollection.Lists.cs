@@ -1,11 +1,12 @@
 using System.Runtime.CompilerServices;
+using RestReplicas.Client.Filters;
 using RestReplicas.Client.Json;
 using RestReplicas.Client.Queries;
 using RestReplicas.Client.Sending;
 
 namespace RestReplicas.Client;
 
-// Reads lists and sums whose query is a text.
+// Reads lists and aggregations whose query is a string.
 public sealed partial class ReplicaCollection<T>
 {
     /// <summary>
@@ -37,7 +38,7 @@ public sealed partial class ReplicaCollection<T>
         var groups = new List<DocumentGroup>();
         for (var next = request; next is not null;)
         {
-            var answer = await _store.Send(next, cancellationToken).ConfigureAwait(false);
+            var answer = await SendQuery(next, cancellationToken).ConfigureAwait(false);
             var page = answer.Read(WireFormat.Default.SummaryPage);
             LogHint(request, page.Hint);
             groups = DocumentGroup.Merge(groups, page.Items);
@@ -47,7 +48,25 @@ public sealed partial class ReplicaCollection<T>
         return groups;
     }
 
-    internal string TextOf(ListQuery query) => query.ToString(Format.Values).TrimStart('?').Replace("#", "%23", StringComparison.Ordinal);
+    private string TextOf(ListQuery query) => WithType(query.Write(Format.Values).ToQuery());
+
+    private string WithType(string query) => FilterText.Query(query, WhereJson.ToParameter(Format.TypeFilter));
+
+    /// <summary>Sends a request for many documents, with its query in the body if a URL cannot have it.</summary>
+    private async Task<Answer> SendQuery(Request request, CancellationToken cancelled)
+    {
+        var needsBody = QueryBody.IsNeeded(request);
+        try
+        {
+            return await _store.Send(needsBody ? QueryBody.Convert(request) : request, cancelled).ConfigureAwait(false);
+        }
+        catch (ReplicaStoreException refusal) when (needsBody && QueryBody.IsUnknownToNode(refusal))
+        {
+            throw refusal.With(
+                $"A node cannot read this query. Upgrade all nodes before the programs that use them. The node says: {refusal.Message}",
+                refusal.Operation);
+        }
+    }
 
     /// <summary>Returns the documents of all pages.</summary>
     /// <param name="request">Null if it is known that there are none.</param>
@@ -56,7 +75,7 @@ public sealed partial class ReplicaCollection<T>
     {
         for (var next = request; next is not null;)
         {
-            var answer = await _store.Send(next, cancelled).ConfigureAwait(false);
+            var answer = await SendQuery(next, cancelled).ConfigureAwait(false);
             var page = answer.Read(WireFormat.Default.ListPage);
             LogHint(request!, page.Hint);
             foreach (var document in DocumentsOf(page, answer, id))
@@ -90,7 +109,7 @@ public sealed partial class ReplicaCollection<T>
 
     private void LogHint(Request request, string? hint)
     {
-        if (hint is not null)
+        if (hint is not null && !HintLog.IsAboutOwnTest(hint, request.Query))
         {
             _store.Logger.Hint(request.Method, request.Path, hint);
         }

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using RestReplicas.Client.Patches;
 using RestReplicas.Client.Sending;
 
 namespace RestReplicas.Client;
@@ -6,20 +7,20 @@ namespace RestReplicas.Client;
 // Changes parts of a document on the cluster.
 public sealed partial class ReplicaCollection<T>
 {
-    /// <summary>Changes members of the document, atomically and without reading it. Returns its new version.</summary>
+    /// <summary>Changes properties of the document, atomically and without reading it. Returns its new version.</summary>
     /// <param name="id">The id of an existing document.</param>
     /// <param name="patch">The changes: <c>patch =&gt; patch.Set(p =&gt; p.Price, 20).Increment(p =&gt; p.Sold, 1)</c>.</param>
     /// <param name="ifVersion">The version to change; null for any.</param>
     /// <param name="idempotencyKey">Null to generate one.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    /// <exception cref="NotSupportedException">An expression is not a member of the stored documents.</exception>
+    /// <exception cref="NotSupportedException">An expression is not a property that is stored and read.</exception>
     public Task<string> PatchAsync(
         string id,
         Action<PatchBuilder<T>> patch,
         string? ifVersion = null,
         string? idempotencyKey = null,
         CancellationToken cancellationToken = default) =>
-        PatchAsync(id, PatchBuilder<T>.Build(patch, Format), ifVersion, idempotencyKey, cancellationToken);
+        Patch(id, new PatchAttempt(PatchBuilder<T>.Build(patch, Format), ifVersion), idempotencyKey ?? Names.Create(), cancellationToken);
 
     /// <summary>Changes parts of the document. Returns its new version.</summary>
     /// <param name="id">The id of an existing document.</param>
@@ -35,19 +36,31 @@ public sealed partial class ReplicaCollection<T>
         CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(patch);
+        var request = PatchRequest(id, patch, ifVersion, idempotencyKey ?? Names.Create());
+        var answer = await _store.Send(request, cancellationToken).ConfigureAwait(false);
+        return answer.ReadVersion();
+    }
+
+    private async Task<string> Patch(string id, PatchAttempt attempt, string idempotencyKey, CancellationToken cancelled)
+    {
+        Request Create() => PatchRequest(id, attempt.Json, attempt.IfVersion, idempotencyKey);
+        var answer = await PatchSender.Send(_store, Create, _ => attempt, cancelled).ConfigureAwait(false);
+        return answer.ReadVersion();
+    }
+
+    private Request PatchRequest(string id, string patch, string? ifVersion, string idempotencyKey)
+    {
         if (!DocumentIds.IsPossible(id))
         {
             throw NoDocument(id, ifVersion);
         }
 
-        var request = new Request(HttpMethod.Patch, PathOf(id))
+        return new(HttpMethod.Patch, PathOf(id))
         {
-            IdempotencyKey = idempotencyKey ?? Names.Create(),
+            IdempotencyKey = idempotencyKey,
             IfVersion = ifVersion,
             Body = Encoding.UTF8.GetBytes(patch),
             MediaType = patch.AsSpan().TrimStart() is ['[', ..] ? "application/json-patch+json" : "application/merge-patch+json",
         };
-        var answer = await _store.Send(request, cancellationToken).ConfigureAwait(false);
-        return answer.ReadVersion();
     }
 }

@@ -1,4 +1,7 @@
 using System.Linq.Expressions;
+using System.Runtime.CompilerServices;
+using RestReplicas.Client.Aggregations;
+using RestReplicas.Client.Filters;
 using RestReplicas.Client.Json;
 using RestReplicas.Client.Queries;
 using RestReplicas.Client.Sending;
@@ -28,12 +31,43 @@ public sealed partial class ReplicaCollection<T>
     /// <inheritdoc cref="ReplicaQuery{T}.OrderByDescending"/>
     public ReplicaQuery<T> OrderByDescending<TKey>(Expression<Func<T, TKey>> key) => Query().OrderByDescending(key);
 
-    internal IAsyncEnumerable<Document<T>> List(QueryParts query, CancellationToken cancelled) =>
-        List(query.IsEmpty ? null : RequestFor(query), id: null, cancelled);
+    /// <summary>Returns the documents with these ids, each once and in the order of the ids. Ids without a document are left out.</summary>
+    /// <param name="ids">Any number of ids. A request takes up to 1,000.</param>
+    /// <param name="consistency">How fresh the data must be. By default it includes everything that this store has written or read.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public async Task<IReadOnlyList<Document<T>>> GetManyAsync(
+        IEnumerable<string> ids, ReadConsistency consistency = default, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(ids);
+        var all = new QueryParts(Format.Document) { Consistency = consistency };
+        var documents = new List<Document<T>>();
+        foreach (var some in ids.Where(DocumentIds.IsPossible).Distinct().Chunk(MaxPageSize))
+        {
+            var query = all.Where(FieldTest.In(".id", some.Select(JsonText.Quote)));
+            var page = await GetPage(query, some.Length, cursor: null, cancellationToken).ConfigureAwait(false);
+            documents.AddRange(some.Join(page.Items, id => id, document => document.Id, (_, document) => document));
+        }
+
+        return documents;
+    }
+
+    internal async IAsyncEnumerable<Document<T>> List(QueryParts query, [EnumeratorCancellation] CancellationToken cancelled)
+    {
+        await CheckUndecided(query, cancelled).ConfigureAwait(false);
+        await foreach (var document in List(query.IsEmpty ? null : RequestFor(query), id: null, cancelled).ConfigureAwait(false))
+        {
+            yield return document;
+        }
+    }
 
     /// <summary>A node ends a page early when it has read many documents, so this asks for the rest until the page is full.</summary>
     internal async Task<Page<T>> GetPage(QueryParts query, int size, string? cursor, CancellationToken cancelled)
     {
+        if (cursor is null)
+        {
+            await CheckUndecided(query, cancelled).ConfigureAwait(false);
+        }
+
         var documents = new List<Document<T>>();
         if (query.IsEmpty)
         {
@@ -45,7 +79,7 @@ public sealed partial class ReplicaCollection<T>
         {
             var limit = Math.Min(size - documents.Count, MaxPageSize).ToString(CultureInfo.InvariantCulture);
             var limited = request with { Query = $"limit={limit}&{request.Query}".TrimEnd('&') };
-            var answer = await _store.Send(limited.After(cursor) ?? limited, cancelled).ConfigureAwait(false);
+            var answer = await SendQuery(limited.After(cursor) ?? limited, cancelled).ConfigureAwait(false);
             var page = answer.Read(WireFormat.Default.ListPage);
             LogHint(request, page.Hint);
             documents.AddRange(DocumentsOf(page, answer, id: null));
@@ -56,82 +90,56 @@ public sealed partial class ReplicaCollection<T>
         return new(documents, cursor);
     }
 
-    /// <summary>Counts with a summary, which continues on further pages. The count of a list stops at a limit.</summary>
-    internal async Task<long> Count(QueryParts query, CancellationToken cancelled)
-    {
-        if (query.IsEmpty)
-        {
-            return 0;
-        }
+    internal Aggregation Aggregate(QueryParts query) => new(query.WithoutOrder(), query.Document, Summarize, ReadValues);
 
-        var groups = await SummarizeAsync(query.Filters, query.Consistency, cancelled).ConfigureAwait(false);
-        return groups.Sum(group => group.Count);
+    private async Task<IReadOnlyList<DocumentGroup>> Summarize(QueryParts query, string parameters, CancellationToken cancelled)
+    {
+        await CheckUndecided(query, cancelled).ConfigureAwait(false);
+        var text = FilterText.Query(query.Filters, parameters);
+        return query.IsEmpty ? [] : await SummarizeAsync(text, query.Consistency, cancelled).ConfigureAwait(false);
     }
 
-    internal async Task<long> Delete(QueryParts query, bool all, string? idempotencyKey, CancellationToken cancelled)
+    private async IAsyncEnumerable<object> ReadValues(QueryParts query, [EnumeratorCancellation] CancellationToken cancelled)
     {
-        if (query.Consistency.Query(minPosition: null)?.StartsWith(".at=", StringComparison.Ordinal) == true)
+        await foreach (var document in List(query, cancelled).ConfigureAwait(false))
         {
-            throw new InvalidOperationException("A query that reads the past cannot delete. Nothing was deleted.");
+            yield return document.Value;
         }
+    }
 
-        if (query.IsEmpty)
+    /// <summary>Throws if a document that may match lacks a field whose value is not known, such as the time of its creation.</summary>
+    private async Task CheckUndecided(QueryParts query, CancellationToken cancelled)
+    {
+        foreach (var undecided in Matches.FindErrors(query.Predicate).DistinctBy(each => WhereJson.Write(Matches.Possible(each))))
         {
-            return 0;
-        }
-
-        if (query.SelectsAll && !all)
-        {
-            throw new InvalidOperationException(
-                "The query selects all documents: it has no filter, or looks for an empty text. Nothing was deleted. "
-                + "If you mean all, pass all: true.");
-        }
-
-        var isGuarded = !all && query.MatchesMissingMembers && query.NeedsGuard;
-        var request = new Request(HttpMethod.Delete, _path)
-        {
-            Query = Selection(query, isGuarded),
-            IdempotencyKey = idempotencyKey ?? Names.Create(),
-        };
-        try
-        {
-            return await DeleteInSteps(request, cancelled).ConfigureAwait(false);
-        }
-        catch (ReplicaStoreException refusal) when (refusal.StatusCode == HttpStatusCode.BadRequest && isGuarded)
-        {
-            // The cluster refuses a filter on a member that no document has, even if there is nothing to delete.
-            if (await Count(query, cancelled).ConfigureAwait(false) > 0)
+            var lacking = query.WithPredicate(Matches.Possible(Condition.And(undecided, query.Predicate)));
+            if (await FindId(lacking, cancelled).ConfigureAwait(false) is { } id)
             {
-                throw;
+                throw new NotSupportedException($"The query was not run: the document '{id}' in '{Name}' {undecided.Error}");
             }
-
-            return 0;
         }
     }
 
-    private static string Selection(QueryParts query, bool isGuarded)
+    /// <summary>Returns the id of any matching document; null if there is none.</summary>
+    private async Task<string?> FindId(QueryParts query, CancellationToken cancelled)
     {
-        if (query.Filters.Length == 0)
-        {
-            return "all=true&keep=indexes";
-        }
-
-        return query.MatchesMissingMembers && !isGuarded ? $"{query.Filters}&all=true" : query.Filters;
-    }
-
-    private async Task<long> DeleteInSteps(Request request, CancellationToken cancelled)
-    {
-        var deleted = 0L;
+        var request = RequestFor(query.WithoutOrder());
+        request = request with { Query = FilterText.Query("limit=1", request.Query) };
         for (var next = request; next is not null;)
         {
-            var answer = await _store.Send(next, cancelled).ConfigureAwait(false);
-            var step = answer.Read(WireFormat.Default.DeleteAnswer);
-            deleted += step.Deleted;
-            next = request.After(step.Next);
+            var answer = await SendQuery(next, cancelled).ConfigureAwait(false);
+            var page = answer.Read(WireFormat.Default.ListPage);
+            if (page.Items is [var found, ..])
+            {
+                return found.Id;
+            }
+
+            next = request.After(page.Next);
         }
 
-        return deleted;
+        return null;
     }
 
-    private Request RequestFor(QueryParts query) => new(HttpMethod.Get, _path) { Query = query.Text, Consistency = query.Consistency };
+    private Request RequestFor(QueryParts query) =>
+        new(HttpMethod.Get, _path) { Query = WithType(query.Text), Consistency = query.Consistency };
 }

@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Linq.Expressions;
+using RestReplicas.Client.Indexes;
 using RestReplicas.Client.Json;
-using RestReplicas.Client.Queries;
 using RestReplicas.Client.Sending;
 
 namespace RestReplicas.Client;
@@ -13,11 +13,11 @@ public sealed partial class ReplicaCollection<T>
     private static readonly TimeSpan CheckPause = TimeSpan.FromMilliseconds(100);
 
     /// <summary>
-    /// Defines an index, which speeds up filters on its member and sorting by it. A program can call this at each start. A plain index is
+    /// Defines an index, which speeds up filters on its field and sorting by it. A program can call this at each start. A plain index is
     /// filled in the background. For a unique one, the call returns when all stored documents are checked, however long that takes.
     /// </summary>
     /// <param name="name">The index's name, unique in this collection.</param>
-    /// <param name="path">The member: <c>p =&gt; p.Sku</c>. For a list, the index has each of its elements.</param>
+    /// <param name="path">The property: <c>p =&gt; p.Sku</c>, a list of values, or <c>o =&gt; o.Lines.Select(l =&gt; l.Sku)</c>.</param>
     /// <param name="unique">Whether no two documents may have the same value. Null is no value.</param>
     /// <param name="ignoreCase">Whether a unique index takes A to Z for a to z.</param>
     /// <param name="where">The documents that a unique index concerns: <c>s =&gt; s.Status != Status.Cancelled</c>. Null for all.</param>
@@ -36,9 +36,9 @@ public sealed partial class ReplicaCollection<T>
         return PutIndexAsync(name, [path], unique, ignoreCase, where, cancellationToken);
     }
 
-    /// <summary>Defines an index on several members. A unique one refuses the same combination of values.</summary>
+    /// <summary>Defines an index on several properties. A unique one refuses the same combination of values.</summary>
     /// <param name="name">The index's name, unique in this collection.</param>
-    /// <param name="paths">Up to four members, of which one can be a list: <c>[s =&gt; s.Room, s =&gt; s.Nights]</c>.</param>
+    /// <param name="paths">Up to four properties, of which one can be a list: <c>[s =&gt; s.Room, s =&gt; s.Nights]</c>.</param>
     /// <param name="unique">Whether no two documents may have the same values. A document with a null among them has none.</param>
     /// <param name="ignoreCase">Whether a unique index takes A to Z for a to z.</param>
     /// <param name="where">The documents that a unique index concerns: <c>s =&gt; s.Status != Status.Cancelled</c>. Null for all.</param>
@@ -59,15 +59,15 @@ public sealed partial class ReplicaCollection<T>
             throw new ArgumentException("Only a unique index takes ignoreCase and where.", nameof(unique));
         }
 
-        return PutIndex(name, IndexBody.Write(Format.Document, paths, unique, ignoreCase, where), cancellationToken);
+        return PutIndex(name, IndexBody.Of(Format.Document, paths, unique, ignoreCase, where), cancellationToken);
     }
 
     /// <summary>Defines an index, which speeds up filters on its path and sorting by it. It is filled in the background.</summary>
     /// <param name="name">The index's name, unique in this collection.</param>
-    /// <param name="path">The indexed member: <c>"pages"</c>, <c>"customer.country"</c>.</param>
+    /// <param name="path">The indexed field: <c>"pages"</c>, <c>"customer.country"</c>.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     public Task PutIndexAsync(string name, string path, CancellationToken cancellationToken = default) =>
-        PutIndex(name, JsonSerializer.Serialize(new(path), WireFormat.Default.IndexDefinition), cancellationToken);
+        PutIndex(name, new IndexBody(JsonSerializer.Serialize(new(path), WireFormat.Default.IndexDefinition)), cancellationToken);
 
 #if NET9_0_OR_GREATER
     /// <summary>
@@ -79,7 +79,7 @@ public sealed partial class ReplicaCollection<T>
     public Task PutSchemaAsync(CancellationToken cancellationToken = default) =>
         Format.Document is { HasOwnConverter: false, Contract: { } type }
             ? PutSchemaAsync(TypeSchema.Of(type), cancellationToken)
-            : throw new NotSupportedException($"{typeof(T).Name} does not describe the members of the documents. Pass a schema as text.");
+            : throw new NotSupportedException($"{typeof(T).Name} does not describe the fields of the documents. Pass a schema as JSON.");
 #endif
 
     /// <summary>
@@ -93,8 +93,21 @@ public sealed partial class ReplicaCollection<T>
         return PutRule($"{_path}/_schema", schema, cancellationToken);
     }
 
-    private async Task PutIndex(string name, string definition, CancellationToken cancelled) =>
-        await PutRule($"{_path}/_indexes/{Names.Check(name)}", definition, cancelled).ConfigureAwait(false);
+    private async Task PutIndex(string name, IndexBody definition, CancellationToken cancelled)
+    {
+        var path = $"{_path}/_indexes/{Names.Check(name)}";
+        try
+        {
+            await PutRule(path, definition.Json, cancelled).ConfigureAwait(false);
+        }
+        catch (ReplicaStoreException refusal)
+            when (definition.Earlier is { } earlier && refusal is { Problem: "refused" } or { StatusCode: HttpStatusCode.BadRequest })
+        {
+            // The earlier definition is stored, or the cluster cannot take the exact one.
+            await PutRule(path, earlier, cancelled).ConfigureAwait(false);
+            _store.Logger.KeepsEarlierCondition(path, refusal.Message);
+        }
+    }
 
     /// <summary>Repeats the request while the cluster answers 202, which means that it still checks the stored documents.</summary>
     private async Task PutRule(string path, string definition, CancellationToken cancelled)

@@ -25,10 +25,15 @@ public sealed partial class ReplicaCollection<T>
             ReadChange(pending) is { } change ? handler(change, context) : Task.CompletedTask;
     }
 
-    /// <summary>Returns null if the document is unreadable, and the program skips such documents.</summary>
+    /// <summary>Returns null if the document has another derived type, or is unreadable and the program skips it.</summary>
     private Change<T>? ReadChange(PendingChange pending)
     {
         var change = pending.Change;
+        if (Format.IsOfOtherType(change, pending.Body))
+        {
+            return null;
+        }
+
         T? value;
         try
         {

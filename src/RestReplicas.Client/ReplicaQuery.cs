@@ -9,7 +9,8 @@ namespace RestReplicas.Client;
 /// </summary>
 /// <remarks>
 /// Names and values are written as the serializer writes them in documents. Variables are read when the expression is passed. An
-/// expression that the cluster cannot evaluate throws a <see cref="NotSupportedException"/> at that time.
+/// expression that the cluster cannot evaluate throws a <see cref="NotSupportedException"/> at that time. A missing field counts
+/// as the value that it reads as. If that value is not constant, a query that meets such a document throws when it runs.
 /// </remarks>
 public sealed class ReplicaQuery<T> : IAsyncEnumerable<Document<T>>
     where T : notnull
@@ -23,6 +24,8 @@ public sealed class ReplicaQuery<T> : IAsyncEnumerable<Document<T>>
         _parts = parts;
     }
 
+    private ReplicaRows<T> Rows => new(_collection.Aggregate(_parts));
+
     /// <summary>Returns a query for the documents that also meet this predicate.</summary>
     /// <param name="predicate">The condition: <c>p =&gt; p.Price &gt;= min &amp;&amp; skus.Contains(p.Sku)</c>.</param>
     /// <exception cref="NotSupportedException">The cluster has no filter for a part of the predicate. The message names it.</exception>
@@ -34,18 +37,18 @@ public sealed class ReplicaQuery<T> : IAsyncEnumerable<Document<T>>
 
     /// <summary>Returns a query for the documents that also match filters which C# cannot express.</summary>
     /// <param name="filters">As in a URL: <c>$"name[like]={text}&amp;.updatedAt[gte]={time}"</c>.</param>
-    public ReplicaQuery<T> Where(ListQuery filters) => new(_collection, _parts.Where(_collection.TextOf(filters)));
+    public ReplicaQuery<T> Where(ListQuery filters) => new(_collection, _parts.Where(filters.Write(_collection.Format.Values)));
 
-    /// <summary>Returns a query that is sorted by a member. Null comes first, and texts are compared by their code points.</summary>
-    /// <param name="key">The member: <c>p =&gt; p.Price</c>.</param>
-    /// <exception cref="NotSupportedException">The key is not a member, or its stored values have another order than in C#.</exception>
+    /// <summary>Returns a query that is sorted by a property: missing fields and null first, and strings by code points.</summary>
+    /// <param name="key">The property: <c>p =&gt; p.Price</c>.</param>
+    /// <exception cref="NotSupportedException">The key is not a property, or its stored values have another order than in C#.</exception>
     public ReplicaQuery<T> OrderBy<TKey>(Expression<Func<T, TKey>> key)
     {
         ArgumentNullException.ThrowIfNull(key);
         return new(_collection, _parts.OrderBy(key, isDescending: false));
     }
 
-    /// <summary>Returns a query that is sorted by a member, the greatest value first.</summary>
+    /// <summary>Returns a query that is sorted by a property, the greatest value first.</summary>
     /// <inheritdoc cref="OrderBy"/>
     public ReplicaQuery<T> OrderByDescending<TKey>(Expression<Func<T, TKey>> key)
     {
@@ -53,7 +56,7 @@ public sealed class ReplicaQuery<T> : IAsyncEnumerable<Document<T>>
         return new(_collection, _parts.OrderBy(key, isDescending: true));
     }
 
-    /// <summary>Returns a query in which documents with equal keys are sorted by another member. There can be four keys in all.</summary>
+    /// <summary>Returns a query in which documents with equal keys are sorted by another key. There can be four keys in all.</summary>
     /// <inheritdoc cref="OrderBy"/>
     public ReplicaQuery<T> ThenBy<TKey>(Expression<Func<T, TKey>> key)
     {
@@ -61,7 +64,7 @@ public sealed class ReplicaQuery<T> : IAsyncEnumerable<Document<T>>
         return new(_collection, _parts.ThenBy(key, isDescending: false));
     }
 
-    /// <summary>Returns a query in which documents with equal keys are sorted by another member, the greatest value first.</summary>
+    /// <summary>Returns a query in which documents with equal keys are sorted by another key, the greatest value first.</summary>
     /// <inheritdoc cref="OrderBy"/>
     public ReplicaQuery<T> ThenByDescending<TKey>(Expression<Func<T, TKey>> key)
     {
@@ -69,7 +72,7 @@ public sealed class ReplicaQuery<T> : IAsyncEnumerable<Document<T>>
         return new(_collection, _parts.ThenBy(key, isDescending: true));
     }
 
-    /// <summary>Returns a query that reads with another consistency, or reads the past.</summary>
+    /// <summary>Returns a query that reads with another consistency, or reads history.</summary>
     /// <param name="consistency">How fresh the data must be. By default it includes everything that this store has written or read.</param>
     public ReplicaQuery<T> WithConsistency(ReadConsistency consistency) => new(_collection, _parts with { Consistency = consistency });
 
@@ -86,15 +89,42 @@ public sealed class ReplicaQuery<T> : IAsyncEnumerable<Document<T>>
 
     /// <summary>Returns the exact number of matching documents. The cluster counts them; they are not transferred.</summary>
     /// <param name="cancellationToken">Cancels the call.</param>
-    public Task<long> CountAsync(CancellationToken cancellationToken = default) => _collection.Count(_parts, cancellationToken);
+    public Task<long> CountAsync(CancellationToken cancellationToken = default) => Rows.CountAsync(cancellationToken);
+
+    /// <inheritdoc cref="ReplicaRows{TRow}.SumAsync"/>
+    public Task<decimal> SumAsync<TNumber>(Expression<Func<T, TNumber>> number, CancellationToken cancellationToken = default) =>
+        Rows.SumAsync(number, cancellationToken);
+
+    /// <inheritdoc cref="ReplicaRows{TRow}.SummarizeAsync"/>
+    public Task<Totals> SummarizeAsync<TNumber>(Expression<Func<T, TNumber>> number, CancellationToken cancellationToken = default) =>
+        Rows.SummarizeAsync(number, cancellationToken);
+
+    /// <inheritdoc cref="ReplicaRows{TRow}.GroupBy"/>
+    public ReplicaGroups<TKey, T> GroupBy<TKey>(Expression<Func<T, TKey>> key) => Rows.GroupBy(key);
+
+    /// <summary>Returns all elements of a list in the matching documents, to count, add up or group them.</summary>
+    /// <param name="list">The list: <c>o =&gt; o.Lines</c>.</param>
+    public ReplicaRows<TElement> SelectMany<TElement>(Expression<Func<T, IEnumerable<TElement>?>> list) =>
+        new(_collection.Aggregate(_parts).SelectMany(list, typeof(TElement)));
+
+    /// <summary>
+    /// Patches each matching document. This is not atomic: the cluster works in steps, so a call that fails may have changed some.
+    /// </summary>
+    /// <param name="patch">The changes: <c>patch =&gt; patch.Set(p =&gt; p.Currency, "EUR")</c>.</param>
+    /// <param name="all">As for <see cref="DeleteAsync"/>, but a query may select by a new field that the patch sets.</param>
+    /// <param name="idempotencyKey">With the same key, each document is patched only once. Null to generate one.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public Task<PatchResult> PatchAsync(
+        Action<PatchBuilder<T>> patch, bool all = false, string? idempotencyKey = null, CancellationToken cancellationToken = default) =>
+        _collection.Patch(_parts, PatchBuilder<T>.Build(patch, _collection.Format), all, idempotencyKey, cancellationToken);
 
     /// <summary>
     /// Deletes the matching documents, and returns their number. This is not atomic: the cluster deletes them in steps, so a call that
     /// fails may have deleted some.
     /// </summary>
     /// <param name="all">
-    /// Confirms a query that may select all documents by mistake: one without filters, one that only looks for an empty text, or one
-    /// whose only condition holds because no stored document has its member. Without it, such a query throws and deletes nothing.
+    /// Confirms a query that may select all documents by mistake: one without filters, one that only looks for an empty string, or one
+    /// whose only condition holds because no stored document has its field. Without it, such a query throws and deletes nothing.
     /// </param>
     /// <param name="idempotencyKey">With the same key, the cluster does this only once. Null to generate one.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
@@ -106,6 +136,6 @@ public sealed class ReplicaQuery<T> : IAsyncEnumerable<Document<T>>
     public IAsyncEnumerator<Document<T>> GetAsyncEnumerator(CancellationToken cancellationToken = default) =>
         _collection.List(_parts, cancellationToken).GetAsyncEnumerator(cancellationToken);
 
-    /// <summary>Returns the filters and the sort, as they are sent in the URL.</summary>
+    /// <summary>Returns the filters and the sort, as a string that this client's other calls take.</summary>
     public override string ToString() => _parts.IsEmpty ? ListQuery.NoDocument : _parts.Text;
 }

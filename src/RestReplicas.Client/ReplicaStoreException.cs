@@ -70,4 +70,16 @@ public sealed class ReplicaStoreException : Exception
 
     /// <summary>The body of the refusal; null if there was none.</summary>
     internal Json.Problem? Details { get; init; }
+
+    /// <summary>Returns the same refusal in the program's terms.</summary>
+    internal ReplicaStoreException With(string message, int? operation) => new(message, Outcome, this)
+    {
+        StatusCode = StatusCode,
+        Problem = Problem,
+        Details = Details,
+        CurrentVersion = CurrentVersion,
+        Operation = operation,
+        Position = Position,
+        IdempotencyKey = IdempotencyKey,
+    };
 }

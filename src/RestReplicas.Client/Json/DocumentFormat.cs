@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization.Metadata;
-using RestReplicas.Client.Queries;
+using RestReplicas.Client.Filters;
+using RestReplicas.Client.Members;
 
 namespace RestReplicas.Client.Json;
 
@@ -22,6 +23,15 @@ internal sealed class DocumentFormat<T>(JsonSerializerOptions options, JsonTypeI
 
     /// <summary>The root of the members that expressions name.</summary>
     public StoredMember Document => new(options, typeof(T)) { Contract = type, NumberHandling = options.NumberHandling };
+
+    /// <summary>The condition that leaves out the documents of other derived types.</summary>
+    public Condition TypeFilter => Subtypes?.TestOrMissing(Document) ?? Condition.True;
+
+    private Subtypes? Subtypes => type is { Kind: JsonTypeInfoKind.Object } ? Subtypes.OfCollection(type) : null;
+
+    /// <summary>Whether the change has a document that does not meet <see cref="TypeFilter"/>.</summary>
+    public bool IsOfOtherType(DocumentChange change, ReadOnlyMemory<byte> body) =>
+        change.Document is { } json && Subtypes?.Includes(Parse(json.Of(body))) == false;
 
     public ReadOnlyMemory<byte> Write(T document) => document switch
     {
@@ -75,7 +85,7 @@ internal sealed class DocumentFormat<T>(JsonSerializerOptions options, JsonTypeI
             return (T)(object)Parse(json);
         }
 
-        return JsonSerializer.Deserialize(json, type!)!;
+        return (T)WholeNumbers.Deserialize(json, type!)!;
     }
 
     /// <summary>

@@ -21,13 +21,13 @@ internal static class JsonText
 
     public static string Write(object value, JsonTypeInfo type) => Write(writer => JsonSerializer.Serialize(writer, value, type));
 
-    /// <summary>Writes a value with the converter of a property.</summary>
+    /// <summary>Returns a contract that uses the converter of a property.</summary>
     /// <param name="type">The property's type.</param>
-    public static string Write(object value, JsonConverter converter, Type type, JsonSerializerOptions options)
+    public static JsonTypeInfo ContractOf(JsonConverter converter, Type type, JsonSerializerOptions options)
     {
         // A converter has no public method for a boxed value, but a contract for object casts the value to the converter's type.
         var concrete = converter is JsonConverterFactory factory ? factory.CreateConverter(type, options)! : converter;
-        return Write(value, JsonMetadataServices.CreateValueInfo<object>(options, concrete));
+        return JsonMetadataServices.CreateValueInfo<object>(options, concrete);
     }
 
     /// <summary>Returns a text as a JSON string.</summary>

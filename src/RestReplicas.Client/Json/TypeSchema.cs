@@ -17,7 +17,7 @@ internal static class TypeSchema
         if (schema is JsonObject keywords)
         {
             AllowMissingMembers(context.TypeInfo, keywords);
-            AddBounds(Nullable.GetUnderlyingType(context.TypeInfo.Type) ?? context.TypeInfo.Type, keywords);
+            DescribeNumbersIn(context.TypeInfo, keywords);
         }
 
         return schema;
@@ -35,6 +35,69 @@ internal static class TypeSchema
             var names = optional.Select(property => property.Name).ToHashSet();
             required.RemoveAll(name => names.Contains(name!.GetValue<string>()));
         }
+    }
+
+    /// <summary>The exporter transforms an object after its properties, so the object's handling of numbers has the last word.</summary>
+    private static void DescribeNumbersIn(JsonTypeInfo contract, JsonObject keywords)
+    {
+        var handling = contract.NumberHandling ?? contract.Options.NumberHandling;
+        DescribeNumbers(contract, handling, keywords);
+        foreach (var property in contract.Properties.Where(property => property.CustomConverter is null))
+        {
+            if (keywords["properties"]?[property.Name] is JsonObject ofProperty)
+            {
+                DescribeNumbers(contract.Options.GetTypeInfo(property.PropertyType), property.NumberHandling ?? handling, ofProperty);
+            }
+        }
+    }
+
+    /// <summary>
+    /// The exporter allows a string wherever one can be read, although indexes and ranges would miss it. And it forgets the strings or the
+    /// null of a nullable number.
+    /// </summary>
+    private static void DescribeNumbers(JsonTypeInfo contract, JsonNumberHandling handling, JsonObject keywords)
+    {
+        if (contract.ElementType is { } element && (keywords["items"] ?? keywords["additionalProperties"]) is JsonObject ofElements)
+        {
+            DescribeNumbers(contract.Options.GetTypeInfo(element), handling, ofElements);
+        }
+
+        var type = Nullable.GetUnderlyingType(contract.Type) ?? contract.Type;
+        if (!Numbers.IsNumber(type) || !(keywords.ContainsKey("type") || keywords.ContainsKey("anyOf")))
+        {
+            return;
+        }
+
+        keywords.Remove("anyOf");
+        keywords.Remove("pattern");
+        List<JsonNode> types = [Numbers.IsInteger(type) ? "integer" : "number"];
+        if (PatternOfStrings(type, handling) is { } pattern)
+        {
+            types.Add("string");
+            keywords["pattern"] = pattern;
+        }
+
+        if (type != contract.Type)
+        {
+            types.Add("null");
+        }
+
+        keywords["type"] = types is [var only] ? only : new JsonArray([.. types]);
+        AddBounds(type, keywords);
+    }
+
+    /// <summary>Returns null if the serializer writes no strings for the number.</summary>
+    private static string? PatternOfStrings(Type type, JsonNumberHandling handling)
+    {
+        var isFloat = !Numbers.IsInteger(type) && type != typeof(decimal);
+        return handling.HasFlag(JsonNumberHandling.WriteAsString) switch
+        {
+            true when isFloat => @"^(-?\d+(\.\d+)?([eE][-+]?\d+)?|NaN|-?Infinity)$",
+            true when type == typeof(decimal) => @"^-?\d+(\.\d+)?$",
+            true => @"^-?(0|[1-9]\d*)$",
+            false when isFloat && handling.HasFlag(JsonNumberHandling.AllowNamedFloatingPointLiterals) => "^(NaN|-?Infinity)$",
+            false => null,
+        };
     }
 
     /// <summary>Without bounds, an increment could store a number that the type cannot read.</summary>

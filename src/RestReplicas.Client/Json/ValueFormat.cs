@@ -49,7 +49,7 @@ internal sealed class ValueFormat(JsonSerializerOptions options, JsonTypeInfo? d
 
         if (FindConvertedMember(value.GetType(), filter) is { CustomConverter: { } converter } member)
         {
-            return JsonText.Write(value, converter, member.PropertyType, options);
+            return JsonText.Write(value, JsonText.ContractOf(converter, member.PropertyType, options));
         }
 
         return FindType(type) is { } contract ? JsonText.Write(value, contract) : null;

@@ -23,17 +23,14 @@ internal sealed record Problem(
 {
     /// <summary>The index of the refused operation. If the operation could not be read, only the path contains its index.</summary>
     [JsonIgnore]
-    public int? OperationAtFault => Operation ?? FindOperationInPath();
+    public int? OperationAtFault => Operation ?? (Path?.Split('/') is ["", "operations", var number, ..] ? ParseIndex(number) : null);
 
-    private int? FindOperationInPath()
-    {
-        if (Path?.Split('/') is not ["", "operations", var number, ..])
-        {
-            return null;
-        }
+    /// <summary>The index of the refused operation within a JSON Patch of a batch.</summary>
+    [JsonIgnore]
+    public int? OperationInBatchedPatch => Path?.Split('/') is ["", "operations", _, "patch", var number, ..] ? ParseIndex(number) : null;
 
-        return int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var index) ? index : null;
-    }
+    private static int? ParseIndex(string number) =>
+        int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var index) ? index : null;
 }
 
 internal sealed record ProblemError(string? Pointer, string? Detail);
@@ -43,8 +40,11 @@ internal sealed record IndexDefinition(string Path);
 /// <summary>The answer to the definition of an index or a schema.</summary>
 internal sealed record RuleAnswer(string? Hint);
 
-/// <param name="Next">The cursor with which the deletion continues; null if it is complete.</param>
-internal sealed record DeleteAnswer(long Deleted, string? Next);
+/// <param name="Next">The cursor with which the deletion or the patch continues; null if it is complete.</param>
+internal sealed record SelectionAnswer(long Deleted, long Patched, long Unfit, string? Next)
+{
+    public SelectionAnswer Add(SelectionAnswer step) => new(Deleted + step.Deleted, Patched + step.Patched, Unfit + step.Unfit, step.Next);
+}
 
 internal sealed record BatchAnswer(string Position);
 
@@ -99,7 +99,8 @@ internal sealed record DocumentChange(
 [JsonSerializable(typeof(WriteAnswer))]
 [JsonSerializable(typeof(IndexDefinition))]
 [JsonSerializable(typeof(RuleAnswer))]
-[JsonSerializable(typeof(DeleteAnswer))]
+[JsonSerializable(typeof(SelectionAnswer))]
+[JsonSerializable(typeof(Guid))] // for the values of typed ids
 [JsonSerializable(typeof(ListPage))]
 [JsonSerializable(typeof(RestoreAnswer))]
 [JsonSerializable(typeof(ChangePage))]

@@ -14,6 +14,19 @@ internal static class Evaluator
         _ => Interpret(expression),
     };
 
+    public static object? DefaultOf(Type type) => type.IsValueType ? Evaluate(Expression.Default(type)) : null;
+
+    /// <summary>Returns an expression in which one node is replaced.</summary>
+    public static Expression Replace(Expression whole, Expression node, Expression replacement) =>
+        new Replacer(node, replacement.Type == node.Type ? replacement : Expression.Convert(replacement, node.Type)).Visit(whole)!;
+
+    /// <summary>Returns the operand of a conversion to its nullable type, and other expressions unchanged.</summary>
+    public static Expression WithoutLifting(Expression expression) =>
+        expression is UnaryExpression { NodeType: ExpressionType.Convert, Operand: var operand }
+        && Nullable.GetUnderlyingType(expression.Type) == operand.Type
+            ? operand
+            : expression;
+
     /// <summary>Returns the array that the compiler has converted to a span, as C# 14 does for <c>array.Contains(x)</c>.</summary>
     public static Expression WithoutSpan(Expression expression) => expression switch
     {
@@ -35,6 +48,11 @@ internal static class Evaluator
     }
 
     private static bool Contains(IEnumerable? values, object? value) => values is not null && values.Cast<object?>().Contains(value);
+
+    private sealed class Replacer(Expression replaced, Expression replacement) : ExpressionVisitor
+    {
+        public override Expression? Visit(Expression? node) => node == replaced ? replacement : base.Visit(node);
+    }
 
     /// <summary>Replaces calls with spans, which the interpreter cannot hold.</summary>
     private sealed class SpanRemover(Expression whole) : ExpressionVisitor

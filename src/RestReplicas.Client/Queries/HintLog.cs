@@ -7,4 +7,13 @@ internal static partial class HintLog
 {
     [LoggerMessage(100, LogLevel.Warning, "{Method} {Path} was answered with a hint: {Hint}")]
     public static partial void Hint(this ILogger log, HttpMethod method, string path, string hint);
+
+    /// <summary>
+    /// Whether the hint misses a field that the client has asked for on its own: a C# spelling, or <c>$type</c>. A hint names it first.
+    /// </summary>
+    public static bool IsAboutOwnTest(string hint, string query) =>
+        hint.Split('\'') is [_, var path, _, ..]
+        && path.Split('.')[^1].TrimStart('\\') is [var initial, ..] name
+        && !char.IsLower(initial)
+        && query.Contains(Uri.EscapeDataString(name + "\":{\"$exists\""), StringComparison.Ordinal);
 }

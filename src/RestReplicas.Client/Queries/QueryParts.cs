@@ -1,4 +1,6 @@
 using System.Linq.Expressions;
+using RestReplicas.Client.Filters;
+using RestReplicas.Client.Members;
 
 namespace RestReplicas.Client.Queries;
 
@@ -16,54 +18,50 @@ internal sealed record QueryParts(StoredMember Document)
 
     public ReadConsistency Consistency { get; init; }
 
-    /// <summary>The filters, as in a URL; empty if all documents match.</summary>
-    public string Filters { get; private init; } = "";
+    /// <summary>The translated lambdas.</summary>
+    public Condition Predicate { get; private init; } = Condition.True;
+
+    /// <summary>The form of <see cref="Predicate"/> that is sent.</summary>
+    public Condition Filter { get; private init; } = Condition.True;
+
+    /// <summary>The filters that the program wrote as strings.</summary>
+    public IReadOnlyList<string> Given { get; init; } = [];
+
+    /// <inheritdoc cref="QueryWriter.Ambiguity"/>
+    public string? Ambiguity { get; private init; }
+
+    /// <summary>All filters, as in a URL; empty if all documents match.</summary>
+    public string Filters => FilterText.Query(Given.Append(WhereJson.ToParameter(Filter)));
 
     /// <summary>Whether no document can match, so that no request is needed.</summary>
-    public bool IsEmpty => Conditions is [Never];
+    public bool IsEmpty => Filter.IsFalse;
 
     /// <summary>The filters and the sort, as in a URL.</summary>
-    public string Text => Order is [] ? Filters : $"{Filters}&sort={string.Join(',', Order.Select(key => key.Text))}".TrimStart('&');
-
-    /// <summary>Whether a filter also matches the documents that lack its member.</summary>
-    public bool MatchesMissingMembers => Filters.Split('&').Any(HoldsWithoutMember);
-
-    /// <summary>Whether the query has no filters, or only searches for the empty text. It must not be <see cref="IsEmpty"/>.</summary>
-    public bool SelectsAll => Given is [] && NarrowingFilters is [];
-
-    /// <summary>
-    /// Whether a deletion needs the cluster's guard, which refuses a filter that holds because no document has its member. It does if such
-    /// a filter is a text, which may be misspelled, or if the query has no other condition, so that all documents would be deleted.
-    /// </summary>
-    public bool NeedsGuard => Given is []
-        ? NarrowingFilters is var filters
-            && filters.TrueForAll(filter => filter.HoldsWithoutMember && filter.Paths.SequenceEqual(filters[0].Paths))
-        : Given.Any(parameter => HoldsWithoutMember(parameter) || FilterText.NameOf(parameter) == ".filters");
-
-    private List<Filter> NarrowingFilters => ValueFilters.Of(Conditions).FindAll(filter => !filter.HoldsForEveryText);
-
-    private IReadOnlyList<Condition> Conditions { get; init; } = [];
-
-    /// <summary>The parameters that the program wrote as text.</summary>
-    private IReadOnlyList<string> Given { get; init; } = [];
+    public string Text => Order is [] ? Filters : FilterText.Query(Filters, $"sort={string.Join(',', Order.Select(key => key.Text))}");
 
     private IReadOnlyList<SortKey> Order { get; init; } = [];
 
     /// <summary>The number of keys from the last <c>OrderBy</c> and the <c>ThenBy</c> after it.</summary>
     private int KeysOfLastOrder { get; init; }
 
-    public QueryParts Where(LambdaExpression predicate) =>
-        With(Logic.And(Conditions, PredicateTranslator.Translate(predicate, Document)), Given);
-
-    /// <param name="filters">As in a URL.</param>
-    public QueryParts Where(string filters)
+    public QueryParts Where(LambdaExpression predicate)
     {
-        var parameters = filters.Split('&', StringSplitOptions.RemoveEmptyEntries);
+        var query = Where(PredicateTranslator.Translate(predicate, Document));
+        return WhereJson.FindExcess(query.Filter) is { } excess ? throw Unsupported.InPredicate(predicate.Body, excess) : query;
+    }
+
+    public QueryParts Where(Condition condition) => WithPredicate(Condition.And(Predicate, condition));
+
+    public QueryParts WithPredicate(Condition predicate) => this with { Predicate = predicate, Filter = Matches.Certain(predicate) };
+
+    public QueryParts Where(QueryWriter filters)
+    {
+        var parameters = FilterText.Split(filters.ToQuery());
         foreach (var name in parameters.Select(FilterText.NameOf))
         {
             if (Parameters.Contains(name))
             {
-                throw new ArgumentException($"'{name}' is not a filter. For a member of that name, write {name}[eq]=.", nameof(filters));
+                throw new ArgumentException($"'{name}' is not a filter. For a field of that name, write {name}[eq]=.", nameof(filters));
             }
 
             if (FilterText.MeansEither(name) && Given.Select(FilterText.NameOf).Contains(name))
@@ -73,8 +71,17 @@ internal sealed record QueryParts(StoredMember Document)
             }
         }
 
-        return With(Conditions, [.. Given, .. parameters]);
+        var translated = parameters.Where(QueryBody.IsWhere).ToList();
+        var query = this with { Given = [.. Given, .. parameters.Except(translated)], Ambiguity = Ambiguity ?? filters.Ambiguity };
+        return query.Where(Condition.And(translated.Select(parameter => WhereJson.Read(FilterText.ValueOf(parameter)))));
     }
+
+    /// <summary>Whether a string may judge a document differently once this field is written.</summary>
+    public bool HasStringAbout(string path) => Given.Select(FilterText.NameOf).Any(name => name.StartsWith('.')
+        ? !name.StartsWith(".id", StringComparison.Ordinal)
+        : name.Split('[', ']', ',').Any(part => $"{part}.".StartsWith($"{path}.", StringComparison.OrdinalIgnoreCase)));
+
+    public QueryParts WithoutOrder() => this with { Order = [], KeysOfLastOrder = 0 };
 
     /// <summary>As in LINQ, an earlier order still decides between equal keys.</summary>
     public QueryParts OrderBy(LambdaExpression key, bool isDescending) => With(key, [KeyOf(key, isDescending), .. Order]);
@@ -86,25 +93,12 @@ internal sealed record QueryParts(StoredMember Document)
         return With(key, keys) with { KeysOfLastOrder = keys.Take(KeysOfLastOrder + 1).DistinctBy(each => each.Path).Count() };
     }
 
-    private static bool HoldsWithoutMember(string parameter)
-    {
-        var @operator = FilterText.OperatorOf(FilterText.NameOf(parameter));
-        return @operator == "ne" || (@operator == "exists" && parameter.EndsWith("=false", StringComparison.Ordinal));
-    }
-
-    private QueryParts With(IReadOnlyList<Condition> conditions, IReadOnlyList<string> given) => this with
-    {
-        Conditions = conditions,
-        Given = given,
-        Filters = conditions is [Never] ? "" : FilterText.Write(ValueFilters.Of(conditions), given),
-    };
-
     private QueryParts With(LambdaExpression key, List<SortKey> keys)
     {
         var order = keys.DistinctBy(each => each.Path).ToList();
         return order.Count <= MaxSortKeys
             ? this with { Order = order, KeysOfLastOrder = 1 }
-            : throw Unsupported.Because(key, $"A query is sorted by at most {MaxSortKeys} members.");
+            : throw Unsupported.Because(key, $"A query is sorted by at most {MaxSortKeys} properties.");
     }
 
     private SortKey KeyOf(LambdaExpression key, bool isDescending)
@@ -112,14 +106,14 @@ internal sealed record QueryParts(StoredMember Document)
         var member = MemberFinder.Find(key, Document);
         if (!member.IsOrdered)
         {
-            throw Unsupported.Because(key, "The stored values do not have the order that they have in C#, or a converter writes them. "
-                + $"To sort by the stored JSON, call ListAsync(\"sort={member.Path}\").");
+            throw Unsupported.Because(
+                key, $"{Comparisons.IsNotOrdered} To sort by the stored JSON, call ListAsync(\"sort={member.Path}\").");
         }
 
         // Missing members come first, which is wrong if there can be negative numbers.
         if (member.OmitsDefault && (Numbers.IsNumber(member.ValueType) || member.ValueType.IsEnum))
         {
-            throw Unsupported.Because(key, $"The member is not stored when it is 0. {Unsupported.WriteAlways}");
+            throw Unsupported.Because(key, $"The property is not stored when it is 0. {Unsupported.WriteAlways}");
         }
 
         return new(member.Path, isDescending);

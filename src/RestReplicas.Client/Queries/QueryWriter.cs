@@ -3,7 +3,7 @@ using RestReplicas.Client.Json;
 namespace RestReplicas.Client.Queries;
 
 /// <summary>Writes the text of an interpolated query.</summary>
-internal sealed class QueryWriter(ValueFormat values)
+internal sealed partial class QueryWriter(ValueFormat values)
 {
     /// <summary>The parameters so far, of which the last may be incomplete.</summary>
     private readonly List<string> _parameters = [""];
@@ -13,6 +13,9 @@ internal sealed class QueryWriter(ValueFormat values)
 
     /// <summary>The name of the filter whose value comes next; null within a name, or in a parameter that takes names of members.</summary>
     private string? Filter => _parameters[^1].TrimStart('?').Split('=', 2) is [not ("sort" or "fields") and var name, _] ? name : null;
+
+    /// <summary>Why the cluster may take an interpolated value for another one; null if it cannot.</summary>
+    public string? Ambiguity { get; private set; }
 
     public void Append(string? text)
     {
@@ -26,7 +29,13 @@ internal sealed class QueryWriter(ValueFormat values)
     {
         if (values.ElementsOf(value, type, Filter) is not { } elements)
         {
-            Append(Uri.EscapeDataString(Formatted(value, format) ?? values.Write(value, type, Filter)));
+            var text = Formatted(value, format) ?? values.Write(value, type, Filter);
+            if (Filter is { } filter && FindAmbiguity(filter, value, text) is { } reason)
+            {
+                Ambiguity ??= $"The value of '{filter}' is ambiguous: {reason}.";
+            }
+
+            Append(Uri.EscapeDataString(text));
         }
         else if (Filter is null or "group" or "sum" or "min" or "max" or ".avg")
         {
@@ -37,6 +46,9 @@ internal sealed class QueryWriter(ValueFormat values)
             AppendElements(elements, Filter, format);
         }
     }
+
+    /// <summary>Returns the string as a part of a URL.</summary>
+    public string ToQuery() => ToString().TrimStart('?').Replace("#", "%23", StringComparison.Ordinal);
 
     public override string ToString()
     {
@@ -56,6 +68,41 @@ internal sealed class QueryWriter(ValueFormat values)
         [var name, ""] when FilterText.OperatorOf(name) is "ne" => null,
         _ => parameter,
     };
+
+    [GeneratedRegex(@"\A(null|true|false|-?(0|[1-9][0-9]*)(\.[0-9]+)?([eE][-+]?[0-9]+)?)\z", RegexOptions.ExplicitCapture)]
+    private static partial Regex JsonLiteral();
+
+    /// <summary>A single value is not quoted, because programs join and quote strings themselves. So the cluster parses it.</summary>
+    private string? FindAmbiguity(string filter, object? value, string text)
+    {
+        if (value is null)
+        {
+            return "it is null";
+        }
+
+        var before = FilterText.ValueOf(_parameters[^1]);
+        if (before.Count(letter => letter == '"') % 2 == 1)
+        {
+            return text.AsSpan().ContainsAny('"', '\\') ? "it stands in quotes, and has a quote or a backslash" : null;
+        }
+
+        var @operator = FilterText.OperatorOf(filter);
+        if (@operator == "in" && (text.Contains(',', StringComparison.Ordinal) || text != text.Trim(' ')))
+        {
+            return "its commas and outer spaces would separate values";
+        }
+
+        var beginsValue = before == "" || (@operator == "in" && before.TrimEnd().EndsWith(','));
+        if (beginsValue && text.StartsWith('"'))
+        {
+            return "its quotes would be removed";
+        }
+
+        var takesLiterals = beginsValue && !filter.StartsWith('.') && @operator is not ("prefix" or "like" or "exists");
+        return takesLiterals && JsonLiteral().IsMatch(text) && values.WriteQuoted(value, filter).StartsWith('"')
+            ? $"the string \"{text}\" would also be read as the JSON value {text}"
+            : null;
+    }
 
     /// <summary>Separates the values of <c>in</c> by commas. Other operators take one value, so their filter is repeated.</summary>
     private void AppendElements(List<object?> elements, string filter, string? format)

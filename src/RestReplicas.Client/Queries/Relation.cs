@@ -1,3 +1,5 @@
+using System.Linq.Expressions;
+
 namespace RestReplicas.Client.Queries;
 
 /// <summary>How a member must compare with a bound.</summary>
@@ -11,12 +13,21 @@ internal enum Relation
 
 internal static class Relations
 {
+    public static Relation? Of(ExpressionType type) => type switch
+    {
+        ExpressionType.LessThan => Relation.Less,
+        ExpressionType.LessThanOrEqual => Relation.LessOrEqual,
+        ExpressionType.GreaterThan => Relation.Greater,
+        ExpressionType.GreaterThanOrEqual => Relation.GreaterOrEqual,
+        _ => null,
+    };
+
     public static string Operator(this Relation relation) => relation switch
     {
-        Relation.Less => "lt",
-        Relation.LessOrEqual => "lte",
-        Relation.Greater => "gt",
-        _ => "gte",
+        Relation.Less => "$lt",
+        Relation.LessOrEqual => "$lte",
+        Relation.Greater => "$gt",
+        _ => "$gte",
     };
 
     /// <param name="order">Negative if the member is less than the bound, positive if it is greater, and otherwise 0.</param>
@@ -27,8 +38,6 @@ internal static class Relations
         Relation.Greater => order > 0,
         _ => order >= 0,
     };
-
-    public static Relation Negated(this Relation relation) => Of(isLower: !relation.Holds(1), includesBound: !relation.Holds(0));
 
     /// <summary>Returns the relation for swapped operands.</summary>
     public static Relation Mirrored(this Relation relation) => Of(isLower: !relation.Holds(1), includesBound: relation.Holds(0));

@@ -5,9 +5,14 @@ namespace RestReplicas.Client.Queries;
 /// <summary>Creates the exception for an expression that the cluster cannot evaluate.</summary>
 internal static partial class Unsupported
 {
-    public const string WriteAlways = "To store it always, give the member [JsonIgnore(Condition = JsonIgnoreCondition.Never)].";
+    public const string WriteAlways = "To store it always, give the property [JsonIgnore(Condition = JsonIgnoreCondition.Never)].";
 
-    public const string UseText = "For what the stored JSON allows, pass a filter as text to Where or ListAsync.";
+    /// <summary>The advice that never selects other documents, as a similar filter or several smaller queries might.</summary>
+    public const string FilterInProgram =
+        "You can read the documents and test them in your program, and then change or delete each one by its id, with ifVersion.";
+
+    public static NotSupportedException InPredicate(Expression expression, string reason) =>
+        Because(expression, $"{reason} {FilterInProgram}");
 
     /// <param name="reason">Whole sentences: why, and what to write instead.</param>
     public static NotSupportedException Because(Expression expression, string reason) =>

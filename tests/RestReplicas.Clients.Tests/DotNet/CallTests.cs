@@ -139,7 +139,7 @@ public sealed class CallTests
         await Copy<byte[]>();
         await Copy<ReadOnlyMemory<byte>>();
         ListQuery query = $"at={Noon}&n={1.5}&is={true}";
-        Assert.Equal("at=2026-12-22T12%3A00%3A00%2B00%3A00&n=1.5&is=true", query.ToString(store.Collection<byte[]>("raw").Format.Values));
+        Assert.Equal("at=2026-12-22T12%3A00%3A00%2B00%3A00&n=1.5&is=true", query.Write(store.Collection<byte[]>("raw").Format.Values).ToString());
 
         async Task Copy<T>()
             where T : notnull

@@ -12,12 +12,12 @@ internal enum Stage
 /// <summary>A document with a member of each kind that queries treat differently.</summary>
 internal sealed record Article
 {
-    public string Name { get; init; } = "";
+    public string Name { get; set; } = "";
 
     public string? Note { get; init; }
 
     [JsonPropertyName("-odd.name [&=]/~")]
-    public string Odd { get; init; } = "";
+    public string Odd { get; set; } = "";
 
     /// <summary>Has the name of a parameter of lists.</summary>
     public int Limit { get; init; }
@@ -63,21 +63,49 @@ internal sealed record Article
 
     public Maker? Maker { get; init; }
 
-    public List<string> Tags { get; init; } = [];
+    public List<string> Tags { get; set; } = [];
 
-    public int[] Sizes { get; init; } = [];
+    public int[] Sizes { get; set; } = [];
 
-    public Dictionary<string, int> Stock { get; init; } = [];
+    public Dictionary<string, int> Stock { get; set; } = [];
+
+    public string? Plan { get; set; } = "ab";
+
+    /// <summary>Generated code ignores the initializer of an <c>init</c> property.</summary>
+    public int Quota { get; init; } = 9;
+
+    public List<Line> Lines { get; set; } = [new("a")];
+
+    public Shape? Shape { get; init; }
 
     [JsonIgnore]
-    public string Secret { get; init; } = "";
+    public string Secret { get; set; } = "";
 }
 
 internal sealed record Maker(string HomeTown, int? Founded);
 
+internal sealed record Line(string? Sku, int Count = 1)
+{
+    public List<string?> Marks { get; set; } = ["a"];
+}
+
+[JsonDerivedType(typeof(Circle), "circle")]
+[JsonDerivedType(typeof(Ring), "ring")]
+[JsonDerivedType(typeof(Square), 4)]
+internal abstract record Shape
+{
+    public string Color { get; set; } = "A";
+}
+
+internal record Circle(int Radius) : Shape;
+
+internal sealed record Ring(int Radius) : Circle(Radius);
+
+internal sealed record Square(int Side) : Shape;
+
 /// <summary>An id with a type and a converter of its own.</summary>
 [JsonConverter(typeof(Converter))]
-internal readonly record struct Code(int Number)
+internal readonly record struct Code(int Value)
 {
     internal sealed class Converter : JsonConverter<Code>
     {
@@ -85,7 +113,7 @@ internal readonly record struct Code(int Number)
             new(int.Parse(reader.GetString().AsSpan(1), CultureInfo.InvariantCulture));
 
         public override void Write(Utf8JsonWriter writer, Code value, JsonSerializerOptions options) =>
-            writer.WriteStringValue(string.Create(CultureInfo.InvariantCulture, $"#{value.Number}"));
+            writer.WriteStringValue(string.Create(CultureInfo.InvariantCulture, $"#{value.Value}"));
     }
 }
 

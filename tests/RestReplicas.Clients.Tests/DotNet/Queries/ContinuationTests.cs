@@ -17,9 +17,8 @@ public sealed class ContinuationTests
         var page = await nodes.Counters().Where(counter => counter.Count > 0).GetPageAsync(3, "c0", Cancelled);
 
         Assert.Equal((3, "c3"), (page.Items.Count, page.ContinuationToken));
-        Assert.Equal(
-            ["cursor=c0&limit=3&count[gt]=0", "cursor=c1&limit=2&count[gt]=0", "cursor=c2&limit=2&count[gt]=0"],
-            nodes.Received.Select(got => got.Target["/v1/counters?".Length..]));
+        var bodies = nodes.Received.Select(got => JsonNode.Parse(got.Body)!);
+        Assert.Equal(["c0 3", "c1 2", "c2 2"], bodies.Select(body => $"{body["cursor"]} {body["limit"]}"));
     }
 
     [Fact]
@@ -27,7 +26,7 @@ public sealed class ContinuationTests
     {
         using var nodes = new ScriptedNodes(got =>
         {
-            var next = got.Target.Contains("cursor", StringComparison.Ordinal) ? "null" : "\"x\"";
+            var next = got.Body.Contains("cursor", StringComparison.Ordinal) ? "null" : "\"x\"";
             return Answer(HttpStatusCode.OK, $$"""{"items":[{"by":{},"count":100000}],"deleted":200,"next":{{next}}}""");
         });
         var query = nodes.Counters().Where(counter => counter.Count > 0).OrderBy(counter => counter.Owner);
@@ -37,10 +36,12 @@ public sealed class ContinuationTests
 
         Assert.Equal(
             [
-                "GET /v1/counters/_summary?count[gt]=0 ", "GET /v1/counters/_summary?cursor=x&count[gt]=0 ",
-                "DELETE /v1/counters?count[gt]=0 mine", "DELETE /v1/counters?cursor=x&count[gt]=0 mine",
+                """/v1/counters/_summary  {"where":{"count":{"$gt":0}}}""",
+                """/v1/counters/_summary  {"where":{"count":{"$gt":0}},"cursor":"x"}""",
+                """/v1/counters/_delete mine {"where":{"count":{"$gt":0}},"all":true}""",
+                """/v1/counters/_delete mine {"where":{"count":{"$gt":0}},"cursor":"x","all":true}""",
             ],
-            nodes.Received.Select(got => $"{got.Method} {got.Target} {got.Key}"));
+            nodes.Received.Select(got => $"{got.Target} {got.Key} {got.Body}"));
     }
 
     [Fact]

@@ -1,9 +1,11 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Linq.Expressions;
 using Predicate = System.Linq.Expressions.Expression<System.Func<RestReplicas.Clients.Tests.DotNet.Queries.Article, bool>>;
 
 namespace RestReplicas.Clients.Tests.DotNet.Queries;
 
 /// <summary>Generates predicates. Their parts are written in C#, so that they have the conversions that the compiler adds.</summary>
+[SuppressMessage("Globalization", "CA1309", Justification = "The predicates are written as programs write them.")]
 internal sealed class Predicates(RandomValues draw)
 {
     private static readonly ExpressionType[] Equalities = [ExpressionType.Equal, ExpressionType.NotEqual];
@@ -22,25 +24,35 @@ internal sealed class Predicates(RandomValues draw)
         .. OfTexts(),
         .. OfSets(),
         .. OfCollections(),
+        .. OfSearches(),
+        .. OfNestedValues(),
     ];
 
-    /// <summary>Returns predicates that join simple ones with and, or and not.</summary>
-    public Predicate[] Compound(int count)
+    /// <summary>Returns a random tree of and, or and not.</summary>
+    public Expression<Func<T, bool>> Tree<T>(params Expression<Func<T, bool>>[] leaves)
     {
-        Predicate[][] variants = [Simple(), Simple(), Simple()];
-        return [.. Enumerable.Range(0, count).Select(_ => Join(variants))];
+        var parameter = Expression.Parameter(typeof(T), "x");
+        return Expression.Lambda<Func<T, bool>>(Grow(draw.Of(1, 2, 3)), parameter);
+
+        Expression Grow(int depth)
+        {
+            if (depth <= 0)
+            {
+                var leaf = draw.Of(leaves);
+                return MayNegate(new Rebinder(leaf.Parameters[0], parameter).Visit(leaf.Body));
+            }
+
+            var junction = draw.Of(ExpressionType.AndAlso, ExpressionType.OrElse);
+            return MayNegate(Expression.MakeBinary(junction, Grow(depth - 1), Grow(depth - draw.Of(1, 2))));
+        }
     }
 
-    /// <summary>Prefers neighbours in the lists, which often have the same member.</summary>
-    private Predicate Join(Predicate[][] variants)
+    /// <summary>Returns <c>Any</c> or <c>All</c> with a random tree.</summary>
+    private Expression<Func<T, bool>> Quantify<T, TElement>(
+        Expression<Func<T, IEnumerable<TElement>>> list, params Expression<Func<TElement, bool>>[] leaves)
     {
-        var first = draw.Of([.. Enumerable.Range(0, variants[0].Length)]);
-        var parts = variants.Select(forms => draw.Truth() ? forms[(first + draw.Of(0, 0, 1)) % forms.Length] : draw.Of(forms));
-        var article = Expression.Parameter(typeof(Article), "a");
-        var bodies = parts.Take(draw.Of(1, 2, 2, 3)).Select(part => MayNegate(new Rebinder(part.Parameters[0], article).Visit(part.Body)));
-        var body = bodies.Aggregate((left, right) =>
-            MayNegate(draw.Of(true, true, false) ? Expression.AndAlso(left, right) : Expression.OrElse(left, right)));
-        return Expression.Lambda<Func<Article, bool>>(body, article);
+        var call = Expression.Call(typeof(Enumerable), draw.Of("Any", "All"), [typeof(TElement)], list.Body, Tree(leaves));
+        return Expression.Lambda<Func<T, bool>>(call, list.Parameters);
     }
 
     private Expression MayNegate(Expression condition) => draw.Of(true, false, false, false) ? Expression.Not(condition) : condition;
@@ -67,6 +79,7 @@ internal sealed class Predicates(RandomValues draw)
         var day = draw.Day();
         var opens = draw.TimeOfDay();
         var key = draw.Key();
+        var text = draw.TextOrNull();
         return
         [
             a => a.Limit == number, a => a.Limit == numberOrNull, a => a.Limit == price, a => a.Limit == weight, a => a.Limit == serial,
@@ -85,6 +98,10 @@ internal sealed class Predicates(RandomValues draw)
             a => a.Day == day,
             a => a.Opens == opens,
             a => a.Key == key,
+            a => a.Quota == number, a => (a.Rank ?? 2) == number, a => (a.Rank ?? a.Quota) == number, a => a.Rank.GetValueOrDefault() == 0,
+            a => a.SoldAt.Date == time.Date, a => a.MadeAt.Date == time, a => a.SoldAt.Year == 2026,
+            a => a.Limit.CompareTo(number) == 0, a => key.CompareTo(a.Key) == 0, a => string.CompareOrdinal(a.Note, text) == 0,
+            a => a.Lines.Count == 1,
             draw.Of<Predicate>(a => a.Tags.Count == 0, a => a.Sizes.Length == 0),
         ];
     }
@@ -109,7 +126,8 @@ internal sealed class Predicates(RandomValues draw)
             a => a.Day == null,
             a => a.Maker == null,
             a => a.Warranty == duration,
-            a => a.Code == code,
+            a => a.Code == code, a => a.Code.Value == code.Value,
+            a => a.Plan == textOrNull, a => (a.Note ?? a.Plan ?? "") == text, a => (a.IsChecked ?? true) == truth,
             a => (a.Tags.Count > 1) == truth,
         ];
     }
@@ -172,6 +190,45 @@ internal sealed class Predicates(RandomValues draw)
             a => a.Tags.Count == 2, a => a.Tags.Count >= 2 && a.Tags[1] == text,
             a => a.Sizes.Contains(number), a => a.Sizes.Any(size => size > number), a => a.Sizes.Length > 0 && a.Sizes[0] <= number,
             a => a.Stock.ContainsKey(store), a => a.Stock.ContainsKey(store) && a.Stock[store] >= number,
+        ];
+    }
+
+    private Predicate[] OfSearches()
+    {
+        var text = draw.Text();
+        var texts = draw.Several(draw.Text);
+        var comparison = draw.Of(StringComparison.Ordinal, StringComparison.OrdinalIgnoreCase, StringComparison.OrdinalIgnoreCase);
+        return
+        [
+            a => a.Name.StartsWith(text, comparison), a => a.Plan!.EndsWith(text, comparison),
+            a => (a.Note ?? "").Contains(text, comparison),
+            a => string.Equals(text, a.Note, comparison), a => texts.Any(each => a.Name.Equals(each, comparison)),
+            a => string.IsNullOrWhiteSpace(a.Note),
+        ];
+    }
+
+    private Predicate[] OfNestedValues()
+    {
+        var text = draw.Text();
+        var number = draw.Number();
+        var day = draw.Day();
+        var marks = Quantify<Line, string?>(
+            l => l.Marks,
+            m => m == text,
+            m => m != "a",
+            m => string.IsNullOrWhiteSpace(m),
+            m => string.Equals(m, "A", StringComparison.OrdinalIgnoreCase),
+            m => m != null && m.StartsWith('a'),
+            m => m != null && m.Contains(text));
+        return
+        [
+            a => a.Day == null || a.Day > day,
+            a => a.Lines.Any(l => l.Sku == text && l.Count > 1), a => a.Lines.All(l => l != null && l.Count == 1),
+            a => a.Lines.Count > 0 && a.Lines[0].Count == 1,
+            Quantify<Article, Line>(a => a.Lines, marks, marks, l => l.Sku == null, l => l.Count > number, l => l.Marks.Contains(text)),
+            Quantify<Article, int>(a => a.Sizes, s => s > number, s => s > 0, s => s <= 9, s => s == number, s => s != 1),
+            a => a.Shape is Circle, a => a.Shape is Circle && ((Circle)a.Shape).Radius != number,
+            a => a.Shape is Square && ((Square)a.Shape).Side == 0, a => a.Shape != null && a.Shape.Color == "A",
         ];
     }
 

@@ -4,7 +4,7 @@ using RestReplicas.Client;
 namespace RestReplicas.Clients.Tests.DotNet.Queries;
 
 /// <summary>
-/// A generated query either throws, or returns what LINQ returns for the same objects. <c>SEED</c> and <c>ROUNDS</c> choose other and
+/// A generated query returns what LINQ returns for the same objects. <c>SEED</c> and <c>ROUNDS</c> choose other and
 /// more queries.
 /// </summary>
 [Collection(OutsideClients.Name)]
@@ -19,40 +19,54 @@ public sealed class QueryProperties(ServedCluster cluster, ITestOutputHelper out
     [InlineData("pascal-case-without-defaults")]
     [InlineData("numbers-as-texts")]
     [InlineData("source-generated")]
-    public async Task A_query_returns_the_same_documents_as_LINQ(string format)
+    [InlineData("default", true)]
+    [InlineData("source-generated", true)]
+    public async Task A_query_returns_the_same_documents_as_LINQ(string format, bool hasOlderDocuments = false)
     {
         CultureInfo.CurrentCulture = format == "default" ? CultureInfo.InvariantCulture : OtherCulture.Create();
         var random = new Random(Seed + format.Length);
         var draw = new RandomValues(random) { HasLocalTimes = format == "source-generated" };
         using var store = new ReplicaStore(OptionsOf(format));
-        var name = $"linq-{format}";
+        var name = $"linq-{format}-{hasOlderDocuments}";
         var articles = format == "source-generated" ? store.Collection(name, ArticleJson.Default.Article) : store.Collection<Article>(name);
         var stored = await Fill(store, articles, draw);
-        var predicates = new Predicates(draw);
-        var simple = Enumerable.Range(0, Rounds).SelectMany(_ => predicates.Simple()).ToList();
-        var compound = Enumerable.Range(0, 2 * Rounds).SelectMany(_ => predicates.Compound(30));
-
-        var compared = 0;
-        var refused = 0;
-        var selective = 0;
-        foreach (var predicate in simple.Concat(compound))
+        if (hasOlderDocuments)
         {
-            var mayThrow = format is not ("default" or "source-generated") || !simple.Contains(predicate);
-            if (Translate(() => articles.Where(predicate), mayThrow) is not { } query)
-            {
-                refused++;
-                continue;
-            }
+            await RemoveFields(store, name, draw);
+            stored = await articles.Query().ToListAsync(Cancelled);
+        }
 
+        // Numbers that are stored as strings have no order, so some comparisons are no leaves in that format.
+        var predicates = new Predicates(draw);
+        var leaves = Enumerable.Range(0, Rounds).SelectMany(_ => predicates.Simple())
+            .Where(leaf => Translate(() => articles.Where(leaf), mayThrow: format == "numbers-as-texts") is not null)
+            .ToArray();
+        var all = leaves.Concat(Enumerable.Range(0, 60 * Rounds).Select(_ => predicates.Tree(leaves))).ToList();
+        var selective = 0;
+        foreach (var predicate in all)
+        {
+            var query = articles.Where(predicate);
             var holds = predicate.Compile();
             var expected = stored.Where(article => holds(article.Value)).ToList();
-            await AssertSame(expected, Sorted(query, expected, draw), $"{predicate}", draw);
-            compared++;
+            await AssertSame(expected, hasOlderDocuments ? query : Sorted(query, expected, draw), $"{predicate}", draw);
             selective += expected.Count > 0 && expected.Count < stored.Count ? 1 : 0;
         }
 
-        output.WriteLine($"{format}: {compared} compared, of which {selective} select some documents but not all; {refused} refused");
-        Assert.True(selective > refused, $"Only {selective} queries say something, and {refused} were refused.");
+        output.WriteLine($"{name}: {all.Count} compared, of which {selective} select some documents but not all");
+        Assert.True(selective > all.Count / 2, $"Only {selective} of {all.Count} queries say something.");
+    }
+
+    private static async Task RemoveFields(ReplicaStore store, string name, RandomValues draw)
+    {
+        var raw = store.Collection<JsonObject>(name);
+        var batch = store.CreateBatch();
+        foreach (var document in await raw.Query().ToListAsync(Cancelled))
+        {
+            draw.RemoveFields(document.Value);
+            batch.Put(raw, document.Id, document.Value);
+        }
+
+        await batch.ExecuteAsync(cancellationToken: Cancelled);
     }
 
     private static int Setting(string name, int usual) =>
@@ -75,6 +89,8 @@ public sealed class QueryProperties(ServedCluster cluster, ITestOutputHelper out
     {
         await articles.PutIndexAsync("made", a => a.MadeAt, cancellationToken: Cancelled);
         await articles.PutIndexAsync("note", a => a.Note, cancellationToken: Cancelled);
+        await articles.PutIndexAsync("sold", a => a.SoldAt, cancellationToken: Cancelled);
+        await articles.PutIndexAsync("skus", a => a.Lines.Select(line => line.Sku), cancellationToken: Cancelled);
         await articles.PutIndexAsync("tags", a => a.Tags, cancellationToken: Cancelled);
         await articles.PutIndexAsync("stage-price", [a => a.Stage, a => a.Price], cancellationToken: Cancelled);
         var stored = Enumerable.Range(10, 40).Select(number => new Document<Article>($"a{number}", draw.Article(), "")).ToList();
@@ -117,7 +133,7 @@ public sealed class QueryProperties(ServedCluster cluster, ITestOutputHelper out
 
     private static async Task AssertSame(List<Document<Article>> expected, ReplicaQuery<Article> query, string predicate, RandomValues draw)
     {
-        var context = $"Seed {Seed}: {predicate}, sent as {query}";
+        var context = $"Seed {Seed}: {predicate}, sent as {Uri.UnescapeDataString(query.ToString())}";
         var isPaged = draw.Of(true, false, false, false, false, false);
         var found = isPaged ? await ReadPages(query, draw.Of(9, 20)) : await query.ToListAsync(Cancelled);
         var expectedIds = string.Join(' ', expected.Select(article => article.Id));

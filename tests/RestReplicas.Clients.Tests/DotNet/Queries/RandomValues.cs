@@ -8,7 +8,7 @@ internal sealed class RandomValues(Random random)
     private static readonly string[] Texts =
     [
         "", "a", "A", "ab", "null", "true", "10", "10.0", "Smith, John", " a", "a&b=c#d+%20", "\"a\"", "a\\",
-        "İı", "Müller", "日本", "a\nb",
+        "İı", "Müller", "日本", "a\nb", "MÜLLER", "k", "\u212a", " \u0085", "\ufeff", "a.*", "a\n",
     ];
 
     private static readonly long[] Ticks =
@@ -95,6 +95,30 @@ internal sealed class RandomValues(Random random)
         Maker = Of(null, new Maker(Text(), OrNull(Number())), new Maker(Text(), OrNull(Number()))),
         Tags = [.. Several(Text)],
         Sizes = Several(Number),
+        Plan = Text(),
+        Quota = Of(1, 9, 10),
+        Lines = [.. Several(() => new Line(TextOrNull(), Of(1, 2, 10)) { Marks = [.. Several(TextOrNull)] })],
+        Shape = Of<Shape?>(null, new Circle(Number()) { Color = Text() }, new Ring(Number()), new Square(Number())),
         Stock = Several(Store).Distinct().ToDictionary(store => store, _ => Number()),
     };
+
+    /// <summary>Removes some fields at all levels, as if an earlier type had written the document.</summary>
+    public void RemoveFields(JsonNode? node)
+    {
+        if (node is JsonArray elements)
+        {
+            elements.ToList().ForEach(RemoveFields);
+        }
+        else if (node is JsonObject fields)
+        {
+            foreach (var (name, value) in fields.ToList())
+            {
+                RemoveFields(value);
+                if (name != "$type" && random.Next(4) == 0)
+                {
+                    fields.Remove(name);
+                }
+            }
+        }
+    }
 }

@@ -21,7 +21,8 @@ public sealed class TranslationTests : IDisposable
         var query = Articles.Where(a => a.Price >= min && names.Contains(a.Name)).Where(a => a.IsActive && a.Tags.Contains("red"));
 
         Assert.Equal(
-            """price[gte]=9.95&name[in]="Smith, John","10"&isActive[eq]=true&tags[][eq]="red"&sort=-price,maker.homeTown""",
+            "{$and:[{price:{$gte:9.95}},{name:{$in:[Smith, John,10]}},{isActive:{$eq:true}},{tags:{$elemMatch:{$eq:red}}}]}"
+            + "&sort=-price,maker.homeTown",
             Sent(query.OrderByDescending(a => a.Price).ThenBy(a => a.Maker!.HomeTown)));
     }
 
@@ -40,14 +41,14 @@ public sealed class TranslationTests : IDisposable
         var query = Articles.Where(a => a.Limit > min);
         min = 2;
 
-        Assert.Equal("limit[gt]=1&limit[lt]=2", Sent(query.Where(a => a.Limit < min)));
-        Assert.Equal("limit[gt]=1", Sent(query));
+        Assert.Equal("{$and:[{limit:{$gt:1}},{limit:{$gt:2}}]}", Sent(query.Where(a => a.Limit > min)));
+        Assert.Equal("{limit:{$gt:1}}", Sent(query));
     }
 
     [Fact]
     public void A_second_filter_on_a_field_is_combined_with_AND_but_a_duplicate_raw_query_parameter_throws()
     {
-        Assert.Equal("""name[eq]=a&[name,name][eq]="b" """.Trim(), Sent(Articles.Where("name[eq]=a").Where(a => a.Name == "b")));
+        Assert.Equal("name[eq]=a&{name:{$eq:b}}", Sent(Articles.Where("name[eq]=a").Where(a => a.Name == "b")));
         Assert.Throws<ArgumentException>(() => Articles.Where("name=a").Where("name=b"));
         Assert.Throws<ArgumentException>(() => Articles.Where("all=true"));
     }
@@ -70,7 +71,9 @@ public sealed class TranslationTests : IDisposable
     {
         var signs = _nodes.Store().Collection<Sign>("signs");
 
-        Assert.Equal("shape.radius[gt]=2", Sent(signs.Where(sign => (sign.Shape as Circle)!.Radius > 2)));
+        Assert.Equal(
+            "{$and:[{shape.$type:{$in:[circle,ring]}},{shape.radius:{$gt:2}}]}",
+            Sent(signs.Where(sign => (sign.Shape as Circle)!.Radius > 2)));
 
         // The filters would match squares too, and the patch would write a circle without its discriminator.
         Assert.Throws<NotSupportedException>(() => signs.Where(sign => (sign.Shape as Circle) != null));
@@ -84,8 +87,8 @@ public sealed class TranslationTests : IDisposable
     {
         var shapes = _nodes.Store().Collection<Shape>("shapes");
 
-        Assert.Equal("""$type[eq]="circle"&radius[gt]=2""", Sent(shapes.Where(shape => shape is Circle && ((Circle)shape).Radius > 2)));
-        Assert.Equal("$type[ne]=4", Sent(shapes.Where(shape => !(shape is Square))));
+        Assert.Equal(@"{\\$type:{$in:[circle,ring]}}", Sent(shapes.Where(shape => shape is Circle)));
+        Assert.Equal(@"{$nor:[{\\$type:{$eq:4}}]}", Sent(shapes.Where(shape => !(shape is Square))));
     }
 
     [Fact]
@@ -95,11 +98,10 @@ public sealed class TranslationTests : IDisposable
         var time = DateTimeOffset.FromUnixTimeSeconds(1234);
 
         Assert.Equal(
-            """number[eq]="7"&closedAt[exists]=false&seenAt[eq]=1234""",
-            Sent(accounts.Where(account => account.Number == 7 && account.ClosedAt == null && account.SeenAt == time)));
+            """.where={"$and":[{"number":{"$eq":"7"}},{"seenAt":{"$eq":1234}}]}""",
+            Uri.UnescapeDataString(accounts.Where(account => account.Number == 7 && account.SeenAt == time).ToString()));
         Assert.Throws<NotSupportedException>(() => accounts.Where(account => account.Number > 7));
         Assert.Throws<NotSupportedException>(() => accounts.Where(account => account.SeenAt > time));
-        Assert.Throws<NotSupportedException>(() => accounts.Where(account => account.ClosedAt == null || account.ClosedAt == time));
     }
 
     [Fact]
@@ -107,29 +109,22 @@ public sealed class TranslationTests : IDisposable
     {
         var text = "a";
         var anyCase = new HashSet<string>(StringComparer.OrdinalIgnoreCase) { "a" };
-        var many = Enumerable.Range(0, 17).ToList();
-        var keys = Enumerable.Range(0, 200).Select(_ => Guid.NewGuid()).ToList();
+        var many = Enumerable.Range(0, 10_001).ToList();
         (string Named, Expression<Func<Article, bool>> Predicate)[] cases =
         [
-            ("a.Name.EndsWith(text, Ordinal)", a => a.IsActive && a.Name.EndsWith(text, StringComparison.Ordinal)),
-            ("a.Name.Contains(text, OrdinalIgnoreCase)", a => a.Name.Contains(text, StringComparison.OrdinalIgnoreCase)),
+            ("a.Name.Contains(text, CurrentCulture)", a => a.Name.Contains(text, StringComparison.CurrentCulture)),
             ("a.Name.Trim()", a => a.Name.Trim() == text),
             ("a.Name.Length", a => a.Name.Length > 3),
-            ("a.Name.Contains(text)", a => !a.Name.Contains(text)),
             ("text.Contains(a.Name)", a => text.Contains(a.Name)),
-            ("a.SoldAt.Year", a => a.SoldAt.Year == 2026),
+            ("a.SoldAt.Hour", a => a.SoldAt.Hour == 12),
             ("(a.Limit + 1)", a => a.Limit + 1 > 3),
             ("(a.Name == a.Note)", a => a.Name == a.Note),
-            ("((a.Limit > 1) OrElse (a.Name == text))", a => a.Limit > 1 || a.Name == text),
-            ("(a.Rank > Convert(1, Nullable`1))", a => !(a.Rank > 1)),
             ("Convert(a.Price, Int32)", a => (int)a.Price == 1),
             ("(a.Warranty > TimeSpan.Zero)", a => a.Warranty > TimeSpan.Zero),
             ("a.Secret", a => a.Secret == text),
             ("anyCase.Contains(a.Name)", a => anyCase.Contains(a.Name)),
-            ("many.Contains(a.Limit)", a => !many.Contains(a.Limit)),
-            ("keys.Contains(a.Key)", a => keys.Contains(a.Key)),
-            ("a.Sizes.Any(size => ((size > 1) AndAlso (size < 5)))", a => a.Sizes.Any(size => size > 1 && size < 5)),
-            ("a.Sizes.Any(size => a.IsActive)", a => a.Sizes.Any(size => a.IsActive)),
+            ("Not(many.Contains(a.Limit))", a => !many.Contains(a.Limit)),
+            ("a", a => a.Sizes.Any(size => a.IsActive)),
             ("(a.Maker == new Maker(text, null))", a => a.Maker == new Maker(text, null)),
         ];
 
@@ -147,22 +142,10 @@ public sealed class TranslationTests : IDisposable
     [InlineData("2024-01-01T01:00:00 01:00")]
     [InlineData("2024-01-01 01:00:00+01")]
     [InlineData("2024-01-01 01:00:00-0100")]
-    public void Comparing_a_string_property_with_a_timestamp_string_throws_NotSupportedException(string time)
+    public void A_string_that_is_a_timestamp_is_compared_by_its_characters(string time)
     {
-        string[] texts = ["a", time];
-        Expression<Func<Article, bool>>[] predicates =
-        [
-            a => a.Name == time, a => a.Note != time, a => texts.Contains(a.Name), a => a.Tags.Contains(time),
-            a => a.Tags.All(tag => tag != time),
-        ];
-
-        foreach (var predicate in predicates)
-        {
-            var refusal = Assert.Throws<NotSupportedException>(() => Articles.Where(predicate));
-            Assert.True(refusal.Message.ContainsAll(time, "DateTimeOffset"), refusal.Message);
-        }
-
-        Assert.StartsWith("name[contains]=", Sent(Articles.Where(a => a.Name.Contains(time))), StringComparison.Ordinal);
+        Assert.StartsWith("{name:{$regex:^2024", Sent(Articles.Where(a => a.Name == time)), StringComparison.Ordinal);
+        Assert.Throws<NotSupportedException>(() => Articles.Where(a => string.CompareOrdinal(a.Name, time) > 0));
     }
 
     [Theory]
@@ -171,15 +154,42 @@ public sealed class TranslationTests : IDisposable
     [InlineData("2024-01-01 10:00-11:00")]
     [InlineData("2024-01-01T00:00:00Z.log")]
     public void Strings_that_contain_a_date_but_are_not_timestamps_can_be_compared(string text) =>
-        Assert.Equal($"name[eq]=\"{text}\"", Sent(Articles.Where(a => a.Name == text)));
+        Assert.Equal("{name:{$eq:" + text + "}}", Sent(Articles.Where(a => a.Name == text)));
 
     [Fact]
-    public void The_error_for_case_insensitive_Equals_warns_that_the_like_operator_matches_substrings()
+    public async Task The_exception_for_a_node_of_an_earlier_release_says_to_upgrade_nodes_first()
     {
-        var refusal = Assert.Throws<NotSupportedException>(() =>
-            Articles.Where(a => a.Name.Equals("a", StringComparison.OrdinalIgnoreCase)));
+        using var nodes = new ScriptedNodes(_ => ScriptedNodes.Refusal(HttpStatusCode.MethodNotAllowed, "method-not-allowed"));
 
-        Assert.True(refusal.Message.ContainsAll("lower case", "matches parts"), refusal.Message);
+        var refusal = await Assert.ThrowsAsync<ReplicaStoreException>(() => nodes.Counters().Where(c => c.Count > 0).CountAsync(Cancelled));
+
+        Assert.Contains("Upgrade all nodes before the programs", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_URL_filters_of_a_unique_index_are_those_that_released_programs_have_stored()
+    {
+        (string Where, bool IsExact, Expression<Func<Article, bool>> Predicate)[] cases =
+        [
+            ("stage[ne]=3&isActive[eq]=true", true, a => a.Stage != Stage.Cancelled && a.IsActive),
+            ("stage[in]=1,2", true, a => a.Stage == Stage.Paid || a.Stage == Stage.InTransit),
+            ("note[exists]=true&note[ne]=null", true, a => a.Note != null),
+            ("maker.founded[eq]=1", true, a => a.Maker != null && a.Maker.Founded == 1),
+            ("maker.founded[ne]=1", true, a => a.Maker == null || a.Maker.Founded != 1),
+            ("tags.0[exists]=true&stock.a[exists]=false", true, a => a.Tags.Count > 0 && !a.Stock.ContainsKey("a")),
+            ("shape.$type[in]=4,\"ring\"", true, a => a.Shape is Square || a.Shape is Ring),
+            ("isActive[eq]=false", false, a => !a.IsActive),
+            ("isActive[eq]=false&limit[ne]=1", false, a => !(a.IsActive || a.Limit == 1)),
+            ("note[eq]=null&note[ne]=\"null\"", false, a => a.Note == null),
+            ("plan[ne]=\"ab\"", false, a => a.Plan != "ab"),
+        ];
+
+        foreach (var (where, isExact, predicate) in cases)
+        {
+            var body = Client.Indexes.IndexBody.Of(Articles.Format.Document, [], isUnique: true, ignoresCase: false, predicate);
+            Assert.Equal(where, Uri.UnescapeDataString($"{JsonNode.Parse(body.Earlier ?? body.Json)!["where"]}"));
+            Assert.True(isExact == body.Earlier is null, where);
+        }
     }
 
     [Fact]
@@ -215,29 +225,21 @@ public sealed class TranslationTests : IDisposable
     {
         await Assert.ThrowsAsync<NotSupportedException>(() => Articles.PutIndexAsync("i", a => a.Maker, cancellationToken: Cancelled));
         await Assert.ThrowsAsync<NotSupportedException>(() =>
-            Articles.PutIndexAsync("i", a => a.Name, unique: true, where: a => a.Price > 1, cancellationToken: Cancelled));
+            Articles.PutIndexAsync("i", a => a.Name, unique: true, where: a => false, cancellationToken: Cancelled));
         await Assert.ThrowsAsync<ArgumentException>(() =>
             Articles.PutIndexAsync("i", a => a.Name, where: a => a.IsActive, cancellationToken: Cancelled));
         await Assert.ThrowsAsync<NotSupportedException>(() => _nodes.Store().Collection<JsonElement>("raw").PutSchemaAsync(Cancelled));
         Assert.Empty(_nodes.Received);
     }
 
+    /// <summary>Returns the query without quotes, and without the name of its JSON filter.</summary>
     private static string Sent<T>(ReplicaQuery<T> query)
-        where T : notnull => Uri.UnescapeDataString(query.ToString());
-
-    [JsonDerivedType(typeof(Circle), "circle")]
-    [JsonDerivedType(typeof(Square), 4)]
-    private abstract record Shape;
-
-    private sealed record Circle(int Radius) : Shape;
-
-    private sealed record Square(int Side) : Shape;
+        where T : notnull => Regex.Replace(Uri.UnescapeDataString(query.ToString()), "\"|[.]where=", "");
 
     private sealed record Sign(Shape Shape);
 
     private sealed record Account(
         [property: JsonNumberHandling(JsonNumberHandling.WriteAsString)] long Number,
-        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] DateTimeOffset? ClosedAt,
         [property: JsonConverter(typeof(UnixSeconds))] DateTimeOffset? SeenAt);
 
     private sealed class UnixSeconds : JsonConverter<DateTimeOffset>

@@ -1,16 +1,14 @@
-using System.Linq.Expressions;
 using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization.Metadata;
 using RestReplicas.Client.Json;
+using RestReplicas.Client.Queries;
 
-namespace RestReplicas.Client.Queries;
+namespace RestReplicas.Client.Members;
 
 /// <summary>A place in the documents of a type: where it is in the JSON, and how the serializer writes its values.</summary>
 /// <param name="Type">The type in C#.</param>
-internal sealed record StoredMember(JsonSerializerOptions Options, Type Type)
+internal sealed partial record StoredMember(JsonSerializerOptions Options, Type Type)
 {
-    private const string SpecialInPaths = @"\.[],-";
-
     /// <summary>Options for members with a number handling of their own, which are costly to create.</summary>
     private static readonly ConditionalWeakTable<JsonSerializerOptions, ConcurrentDictionary<JsonNumberHandling, JsonSerializerOptions>>
         Variants = [];
@@ -21,9 +19,6 @@ internal sealed record StoredMember(JsonSerializerOptions Options, Type Type)
         typeof(TimeOnly),
     ];
 
-    /// <summary>The names and indexes that lead from the document to the member.</summary>
-    public IReadOnlyList<string> Names { get; init; } = [];
-
     /// <summary>The contract of the type; null if it is not known, or a converter of the property replaces it.</summary>
     public JsonTypeInfo? Contract { get; init; }
 
@@ -32,14 +27,11 @@ internal sealed record StoredMember(JsonSerializerOptions Options, Type Type)
 
     public JsonNumberHandling NumberHandling { get; init; }
 
-    /// <summary>Whether the last name is an index in an array.</summary>
-    public bool IsElement { get; init; }
+    /// <summary>Whether the property is written, but not read.</summary>
+    public bool IsComputed { get; init; }
 
-    /// <summary>Whether this stands for each element of the array at <see cref="Names"/>.</summary>
-    public bool IsEach { get; init; }
-
-    /// <summary>Whether a cast has made <see cref="Type"/> a derived type, which not all values of the member have.</summary>
-    public bool IsDowncast { get; init; }
+    /// <summary>Replaces the serializer, for the value of a typed id that is stored in another form.</summary>
+    public Func<object, string>? Writer { get; init; }
 
     /// <summary>The type without <see cref="Nullable{T}"/>.</summary>
     public Type ValueType => Nullable.GetUnderlyingType(Type) ?? Type;
@@ -48,18 +40,14 @@ internal sealed record StoredMember(JsonSerializerOptions Options, Type Type)
 
     public JsonTypeInfoKind Kind => Contract?.Kind ?? JsonTypeInfoKind.None;
 
-    /// <summary>The path for filters, sorts and indexes, without percent-encoding.</summary>
-    public string Path => string.Join('.', Names.Select(EscapeForPath)) + (IsEach ? "[]" : "");
-
-    /// <summary>The JSON Pointer (RFC 6901).</summary>
-    public string Pointer => string.Concat(Names.Select(name => $"/{EscapeForPointer(name)}"));
-
     /// <summary>Whether the program's own converter writes the values, so that nothing is known about their form.</summary>
     public bool HasOwnConverter => Contract?.Converter.GetType().Assembly != typeof(JsonSerializer).Assembly;
 
     public bool IsText => ValueType == typeof(string) && !HasOwnConverter;
 
     public bool IsNumberAsText => Numbers.IsNumber(ValueType) && NumberHandling.HasFlag(JsonNumberHandling.WriteAsString);
+
+    public bool IsPlainNumber => Numbers.IsNumber(ValueType) && !HasOwnConverter && !IsNumberAsText;
 
     /// <summary>Whether the stored values have the same order as the values in C#.</summary>
     public bool IsOrdered => ValueType switch
@@ -78,14 +66,27 @@ internal sealed record StoredMember(JsonSerializerOptions Options, Type Type)
         : [false, true];
 
     /// <summary>The default of the property's type, such as null or 0.</summary>
-    public object? Default =>
-        Property is { PropertyType.IsValueType: true } ? Evaluator.Evaluate(Expression.Default(Property.PropertyType)) : null;
+    public object? Default => Property is null ? null : Evaluator.DefaultOf(Property.PropertyType);
 
     /// <summary>Whether the serializer leaves out a default that is not null, such as 0.</summary>
     public bool OmitsDefault =>
         (Property?.ShouldSerialize is not null || Options.DefaultIgnoreCondition == JsonIgnoreCondition.WhenWritingDefault)
         && Default is { } value
         && Omits(value);
+
+    /// <summary>Returns a property without its place.</summary>
+    public static StoredMember Of(JsonPropertyInfo property) => new(property.Options, property.PropertyType)
+    {
+        Contract = property.CustomConverter is null ? ContractOf(property.PropertyType, property.Options) : null,
+        Property = property,
+        Getter = property.Get,
+    };
+
+    /// <summary>Returns the type of a list's elements, or of a dictionary's values; null if the type does not name it.</summary>
+    public static Type? ItemTypeOf(Type container) => container.GetElementType() ?? container.GenericTypeArguments.LastOrDefault();
+
+    public static JsonTypeInfo? ContractOf(Type type, JsonSerializerOptions options) =>
+        options.TryGetTypeInfo(Nullable.GetUnderlyingType(type) ?? type, out var contract) ? contract : null;
 
     /// <summary>Whether the serializer leaves the member out if it has this value.</summary>
     public bool Omits(object? value) => Property switch
@@ -97,23 +98,14 @@ internal sealed record StoredMember(JsonSerializerOptions Options, Type Type)
     };
 
     /// <summary>Returns the JSON that a document has for this value.</summary>
-    public string Write(object? value)
-    {
-        if (value is null)
-        {
-            return "null";
-        }
+    public string Write(object? value) => value is null ? "null" : Writer?.Invoke(value) ?? JsonText.Write(value, ContractForValues());
 
-        return Property?.CustomConverter is { } converter
-            ? JsonText.Write(value, converter, Property.PropertyType, Options)
-            : JsonText.Write(value, OptionsForValues().GetTypeInfo(ValueType));
-    }
+    /// <summary>Returns the value that this JSON is read as.</summary>
+    public object? Read(string json) => WholeNumbers.Deserialize(Encoding.UTF8.GetBytes(json), ContractForValues());
 
-    private static string EscapeForPath(string name) =>
-        string.Concat(name.Select(letter => SpecialInPaths.Contains(letter, StringComparison.Ordinal) ? $"\\{letter}" : $"{letter}"));
-
-    private static string EscapeForPointer(string name) =>
-        name.Replace("~", "~0", StringComparison.Ordinal).Replace("/", "~1", StringComparison.Ordinal);
+    private JsonTypeInfo ContractForValues() => Property?.CustomConverter is { } converter
+        ? JsonText.ContractOf(converter, Property.PropertyType, Options)
+        : OptionsForValues().GetTypeInfo(ValueType);
 
     /// <summary>The conditions of <c>[JsonIgnore]</c> look only at the value, but one that a program sets may need the object.</summary>
     private bool IsWritten(Func<object, object?, bool> shouldSerialize, object? value)
@@ -124,7 +116,8 @@ internal sealed record StoredMember(JsonSerializerOptions Options, Type Type)
         }
         catch (Exception error) when (error is NullReferenceException or ArgumentNullException)
         {
-            throw new NotSupportedException($"Whether '{Path}' is stored depends on other members. {Unsupported.UseText}", error);
+            throw new NotSupportedException(
+                $"Whether '{Path}' is stored depends on other properties. Pass the filter or the patch as a string.", error);
         }
     }
 

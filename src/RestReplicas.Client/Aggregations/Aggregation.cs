@@ -1,0 +1,129 @@
+using System.Linq.Expressions;
+using RestReplicas.Client.Filters;
+using RestReplicas.Client.Members;
+using RestReplicas.Client.Queries;
+using static RestReplicas.Client.Filters.Condition;
+
+namespace RestReplicas.Client.Aggregations;
+
+/// <summary>
+/// Computes typed totals. The cluster aggregates the documents that store all values as they are read. The others, such as those that lack
+/// a field with an initializer, are read and added here.
+/// </summary>
+/// <param name="Row">The document, or an element of <see cref="List"/>.</param>
+/// <param name="Summarize">Returns the cluster's groups for a query, and the parameters of an aggregation.</param>
+/// <param name="Read">Returns the content of a query's documents.</param>
+internal sealed record Aggregation(
+    QueryParts Query,
+    StoredMember Row,
+    Func<QueryParts, string, CancellationToken, Task<IReadOnlyList<DocumentGroup>>> Summarize,
+    Func<QueryParts, CancellationToken, IAsyncEnumerable<object>> Read)
+{
+    public GroupKey Key { get; private init; } = GroupKey.None;
+
+    /// <summary>The list whose elements are the rows; null if the documents are.</summary>
+    private StoredMember? List { get; init; }
+
+    /// <summary>Null if the rows are only counted.</summary>
+    private StoredMember? Number { get; init; }
+
+    public Aggregation SelectMany(LambdaExpression list, Type element)
+    {
+        ArgumentNullException.ThrowIfNull(list);
+        var array = new MemberFinder(list, Row).FindArray(list.Body);
+        return this with { List = array, Row = array.Element(element) };
+    }
+
+    public Aggregation GroupBy(LambdaExpression key)
+    {
+        ArgumentNullException.ThrowIfNull(key);
+        return this with { Key = GroupKey.Of(key, Row) };
+    }
+
+    public Aggregation Of(LambdaExpression number)
+    {
+        ArgumentNullException.ThrowIfNull(number);
+        return MemberFinder.Find(number, Row) is { IsPlainNumber: true } member
+            ? this with { Number = member }
+            : throw Unsupported.Because(number, "The property is not stored as a number. Read the documents, and add up their values.");
+    }
+
+    public async Task<List<(object?[] Values, Totals Totals)>> Run(CancellationToken cancelled)
+    {
+        var groups = new SortedDictionary<object?[], Totals>(Key);
+        var needsReading = NeedsReading();
+        var ofCluster = Query.Where(Not(needsReading));
+        await foreach (var document in Read(Query.Where(needsReading), cancelled).ConfigureAwait(false))
+        {
+            foreach (var row in List is null ? [document] : StoredMember.ElementsOf(List.ValueIn(outer: null, document)))
+            {
+                Add([.. Key.Parts.Select(part => part.ValueIn(row))], TotalsOfRow(row));
+            }
+        }
+
+        foreach (var group in await Summarize(ofCluster, Parameters(), cancelled).ConfigureAwait(false))
+        {
+            Add([.. Key.Parts.Select(part => part.Read(group.By[PathOf(part.Member)]))], TotalsOfGroup(group));
+        }
+
+        return [.. groups.Select(group => (group.Key, group.Value))];
+
+        void Add(object?[] key, Totals totals) => groups[key] = groups.GetValueOrDefault(key, Totals.None).Add(totals);
+    }
+
+    private static Condition NeedsReading(StoredMember member)
+    {
+        if (member.Fields.Any(field => field.IsComputed))
+        {
+            return True; // a patch may have outdated the stored value
+        }
+
+        var absences = Absence.AllOf(member).Where(absence => absence.HasValue || !absence.IsKnown);
+        return Or(
+            Or(absences.Select(absence => absence.IsKnown ? absence.Documents : absence.Undecided)),
+            Or(member.Fields.Select(field => Or(field.IsRespelled, Not(field.Parent!.CastTest ?? True)))));
+    }
+
+    private Condition NeedsReading()
+    {
+        var members = Key.Parts.Select(part => part.Member).Append(Number).OfType<StoredMember>();
+        var ofRow = Or(members.Select(NeedsReading));
+        return List is null ? ofRow : Or(NeedsReading(List), new AnyElement(List.Path, ofRow));
+    }
+
+    private string PathOf(StoredMember member) => List is null ? member.Path : FilterText.Join($"{List.Path}[]", member.Path);
+
+    private string Parameters()
+    {
+        var paths = Key.Parts.Select(part => FilterText.Encode(PathOf(part.Member)) + (part.Date is null ? "" : "[day]"));
+        var group = Key.Parts is [] ? null : $"group={string.Join(',', paths.Distinct())}";
+
+        // The cluster counts elements only if a path leads into their array.
+        var number = FilterText.Encode(PathOf(Number ?? Row));
+        var isNeeded = Number is not null || (List is not null && group is null);
+        return FilterText.Query(group, isNeeded ? $"sum={number}&min={number}&max={number}" : null);
+    }
+
+    private Totals TotalsOfRow(object? row)
+    {
+        if (Number is null)
+        {
+            return Totals.None with { Count = 1 };
+        }
+
+        // The cluster adds the digits that are written, of which a conversion from double would lose some.
+        var digits = (Number.ValueIn(outer: null, row) as IFormattable)?.ToString(null, CultureInfo.InvariantCulture);
+        return digits is null ? Totals.None : Totals.Of(decimal.Parse(digits, NumberStyles.Float, CultureInfo.InvariantCulture));
+    }
+
+    private Totals TotalsOfGroup(DocumentGroup group)
+    {
+        if (Number is null)
+        {
+            return Totals.None with { Count = group.Count };
+        }
+
+        var count = group.Count - group.Skipped.Values.Sum();
+        return count == 0 ? Totals.None : new(count, group.Sum.Values.Single(), group.Min.Values.Single(), group.Max.Values.Single());
+    }
+}

@@ -1,0 +1,97 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+using System.Text.Json.Serialization.Metadata;
+
+namespace RestReplicas.Client.Members;
+
+/// <summary>Finds the serializer's property for a property or field of C#.</summary>
+[UnconditionalSuppressMessage("Trimming", "IL2070", Justification = Kept)]
+[UnconditionalSuppressMessage("Trimming", "IL2072", Justification = Kept)]
+[UnconditionalSuppressMessage("Trimming", "IL2075", Justification = Kept)]
+internal static class Properties
+{
+    private const string Kept = "The expression that names a property keeps it, and its implementations.";
+
+    /// <summary>Returns null unless the type and all its derived types write the member, under one name.</summary>
+    public static JsonPropertyInfo? Find(JsonTypeInfo contract, MemberInfo member)
+    {
+        var found = Subtypes.WithDerived(contract).Select(type => FindOwn(type, member)).ToList();
+        return found.TrueForAll(property => property?.Name == found[0]?.Name) ? found[0] : null;
+    }
+
+    /// <summary>Whether reading ignores the stored value: the property has no setter, and no constructor takes it.</summary>
+    public static bool IsComputed(JsonTypeInfo contract, MemberInfo member) => Subtypes.WithDerived(contract)
+        .Where(type => !type.Type.IsAbstract)
+        .Any(type => FindOwn(type, member) is { Set: null } property && !IsPopulated(type, property) && !IsParameter(type, member));
+
+    private static JsonPropertyInfo? FindOwn(JsonTypeInfo contract, MemberInfo member)
+    {
+        var identity = IdentityOf(ImplementationOf(member, contract.Type));
+        return contract.Properties.FirstOrDefault(property =>
+            DeclarationOf(property, contract.Type, member.Name) is { } declared
+            && IdentityOf(declared) == identity
+            && IsWritten(property, declared));
+    }
+
+    /// <summary>An override has the identity of the property that it overrides. A <c>new</c> property has its own.</summary>
+    private static (Type? Owner, string Name) IdentityOf(MemberInfo member) => member switch
+    {
+        PropertyInfo { GetMethod: { } getter } => IdentityOf(getter),
+        MethodInfo getter => (getter.GetBaseDefinition().DeclaringType, getter.Name),
+        _ => (member.DeclaringType, member.Name),
+    };
+
+    private static MemberInfo ImplementationOf(MemberInfo member, Type type)
+    {
+        if (type.IsInterface || member is not PropertyInfo { DeclaringType.IsInterface: true, GetMethod: { } getter })
+        {
+            return member;
+        }
+
+        var map = type.GetInterfaceMap(getter.DeclaringType!);
+        return map.TargetMethods[Array.IndexOf(map.InterfaceMethods, getter)];
+    }
+
+    private static MemberInfo? DeclarationOf(JsonPropertyInfo property, Type owner, string name)
+    {
+        if (property.AttributeProvider is MemberInfo declared)
+        {
+            return declared;
+        }
+
+        // The source generator of .NET 8 does not say which member a property is for. The most derived member comes first.
+        return owner.GetMember(name, BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic).FirstOrDefault(member =>
+            property.Name == (member.GetCustomAttribute<JsonPropertyNameAttribute>()?.Name
+                ?? property.Options.PropertyNamingPolicy?.ConvertName(name)
+                ?? name));
+    }
+
+    private static bool IsWritten(JsonPropertyInfo property, MemberInfo member)
+    {
+        var ignoresReadOnly = member is FieldInfo ? property.Options.IgnoreReadOnlyFields : property.Options.IgnoreReadOnlyProperties;
+        var isIgnored = ignoresReadOnly
+            && property is { Set: null, ShouldSerialize: null }
+            && StoredMember.Of(property).Kind is not (JsonTypeInfoKind.Enumerable or JsonTypeInfoKind.Dictionary);
+        return property is { Get: not null, IsExtensionData: false } && !isIgnored;
+    }
+
+    private static bool IsPopulated(JsonTypeInfo contract, JsonPropertyInfo property)
+    {
+        var handling = property.ObjectCreationHandling
+            ?? contract.PreferredPropertyObjectCreationHandling
+            ?? contract.Options.PreferredObjectCreationHandling;
+        return handling == JsonObjectCreationHandling.Populate && StoredMember.Of(property).Kind != JsonTypeInfoKind.None;
+    }
+
+#if NET9_0_OR_GREATER
+    private static bool IsParameter(JsonTypeInfo contract, MemberInfo member) => FindOwn(contract, member)?.AssociatedParameter is not null;
+#else
+    /// <summary>A native program may know no constructors. The property then counts as stored.</summary>
+    private static bool IsParameter(JsonTypeInfo contract, MemberInfo member)
+    {
+        var constructors = contract.Type.GetConstructors(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic);
+        var names = constructors.SelectMany(constructor => constructor.GetParameters()).Select(parameter => parameter.Name);
+        return contract.CreateObject is null && (constructors is [] || names.Contains(member.Name, StringComparer.OrdinalIgnoreCase));
+    }
+#endif
+}

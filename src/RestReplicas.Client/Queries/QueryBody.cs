@@ -1,0 +1,88 @@
+using RestReplicas.Client.Filters;
+using RestReplicas.Client.Json;
+using RestReplicas.Client.Sending;
+
+namespace RestReplicas.Client.Queries;
+
+/// <summary>Moves a query from the URL into a body if it needs one. So each call takes both strings and translated lambdas.</summary>
+internal static class QueryBody
+{
+    private static readonly string[] InUrl = ["consistency", "maxStaleness", "minPosition", "timeout", "acks"];
+    private static readonly string[] Fields = ["sort", "fields", "cursor", "limit", "all", "preview", ".at", ".until"];
+    private static readonly string[] SummaryFields = [.. Fields, "group", "sum", "min", "max", ".avg", ".zone"];
+
+    public static bool IsWhere(string parameter) => FilterText.NameOf(parameter) == WhereJson.Parameter;
+
+    public static bool IsNeeded(Request request) => request.Method == HttpMethod.Patch || FilterText.Split(request.Query).Any(IsWhere);
+
+    /// <summary>A node of an earlier release lacks the route, or ignores the body of a restore and misses its time.</summary>
+    public static bool IsUnknownToNode(ReplicaStoreException refusal) =>
+        refusal.StatusCode == HttpStatusCode.MethodNotAllowed
+        || refusal.Message.Contains("Give a time before the mistake", StringComparison.Ordinal);
+
+    /// <summary>Returns the <c>POST</c> that does the same as a request with a query in its URL.</summary>
+    public static Request Convert(Request request)
+    {
+        var route = request.Method.Method switch
+        {
+            "DELETE" => "/_delete",
+            "PATCH" => "/_patch",
+            _ => request.Path == request.Route ? "/_find" : "",
+        };
+        var time = request.Consistency.IsHistorical ? request.Consistency.Query(minPosition: null) : null;
+        var parameters = FilterText.Split(FilterText.Query(request.Query, time));
+        var inUrl = parameters.Where(parameter => InUrl.Contains(FilterText.NameOf(parameter))).ToList();
+        return request with
+        {
+            Method = HttpMethod.Post,
+            Path = request.Path + route,
+            Query = FilterText.Query(inUrl),
+            Consistency = time is null ? request.Consistency : ReadConsistency.Local,
+            Body = Encoding.UTF8.GetBytes(JsonText.Write(json => Write(json, request, [.. parameters.Except(inUrl)]))),
+        };
+    }
+
+    private static void Write(Utf8JsonWriter json, Request request, List<string> parameters)
+    {
+        var names = request.Path.EndsWith("/_summary", StringComparison.Ordinal) ? SummaryFields : Fields;
+        var fields = parameters.FindAll(parameter => names.Contains(FilterText.NameOf(parameter)));
+        var wheres = parameters.FindAll(IsWhere);
+        json.WriteStartObject();
+        json.WritePropertyName("where");
+        var where = Condition.And(wheres.Select(parameter => WhereJson.Read(FilterText.ValueOf(parameter))));
+        json.WriteRawValue(WhereJson.Write(where), skipInputValidation: true);
+        if (FilterText.Query(parameters.Except(fields).Except(wheres)) is not "" and var filters)
+        {
+            json.WriteString("filters", filters);
+        }
+
+        foreach (var field in fields.GroupBy(FilterText.NameOf, FilterText.ValueOf))
+        {
+            WriteField(json, field.Key.TrimStart('.'), string.Join(',', field));
+        }
+
+        if (!request.Body.IsEmpty)
+        {
+            json.WritePropertyName("patch");
+            json.WriteRawValue(request.Body.Span, skipInputValidation: true);
+        }
+
+        json.WriteEndObject();
+    }
+
+    private static void WriteField(Utf8JsonWriter json, string name, string value)
+    {
+        if (name == "limit" && long.TryParse(value, CultureInfo.InvariantCulture, out var number))
+        {
+            json.WriteNumber(name, number);
+        }
+        else if (name is "all" or "preview" && bool.TryParse(value, out var truth))
+        {
+            json.WriteBoolean(name, truth);
+        }
+        else
+        {
+            json.WriteString(name, value);
+        }
+    }
+}

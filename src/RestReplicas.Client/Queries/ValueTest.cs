@@ -1,0 +1,40 @@
+using RestReplicas.Client.Filters;
+using RestReplicas.Client.Members;
+using static RestReplicas.Client.Filters.Condition;
+
+namespace RestReplicas.Client.Queries;
+
+/// <summary>A test of one member, in two forms that agree.</summary>
+/// <param name="Stored">The form for the cluster, which holds only if the field is stored.</param>
+/// <param name="Holds">The form for the value that a missing field reads as.</param>
+internal sealed record ValueTest(Condition Stored, Func<object?, bool> Holds)
+{
+    /// <summary>The values of which the member must have one; null if the test is no equality.</summary>
+    public IReadOnlyList<object?>? Values { get; init; }
+
+    /// <summary>Returns the condition for the documents that pass the test once they are read.</summary>
+    public Condition On(StoredMember member)
+    {
+        if (Stored.IsFalse)
+        {
+            return False;
+        }
+
+        var passes = Or(Absence.AllOf(member).Select(IfMissing).Prepend(Stored));
+        var hasTypes = And(member.Fields.Select(field => field.Parent!.CastTest ?? True));
+
+        // A test of the other spelling would keep the cluster from using an index, so such documents are only never selected wrongly.
+        var undecided = Or(member.Fields.Select(field => field.IsRespelled).Append(Not(hasTypes)));
+        return new Comparison(member, this, Or(And(hasTypes, passes), new Undecided(undecided)));
+    }
+
+    private Condition IfMissing(Absence absence)
+    {
+        if (!absence.IsKnown)
+        {
+            return absence.Undecided;
+        }
+
+        return absence.Meets(Holds) ? absence.Documents : False;
+    }
+}

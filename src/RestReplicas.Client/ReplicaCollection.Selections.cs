@@ -1,0 +1,91 @@
+using RestReplicas.Client.Json;
+using RestReplicas.Client.Patches;
+using RestReplicas.Client.Queries;
+using RestReplicas.Client.Sending;
+
+namespace RestReplicas.Client;
+
+// Deletes and patches the documents that a query selects.
+public sealed partial class ReplicaCollection<T>
+{
+    internal async Task<long> Delete(QueryParts query, bool all, string? idempotencyKey, CancellationToken cancelled)
+    {
+        var request = new Request(HttpMethod.Delete, _path) { IdempotencyKey = idempotencyKey };
+        if (!await MayChange(query, all, written: [], cancelled).ConfigureAwait(false))
+        {
+            return 0;
+        }
+
+        var result = await ChangeAll(request, query, cancelled).ConfigureAwait(false);
+        return result.Deleted;
+    }
+
+    internal async Task<PatchResult> Patch(
+        QueryParts query, IReadOnlyList<PatchStep> steps, bool all, string? idempotencyKey, CancellationToken cancelled)
+    {
+        var request = PatchRequest(steps.Select(step => step.Variants[0])) with { IdempotencyKey = idempotencyKey };
+        var written = steps.Where(step => !step.IsPreparation).Select(step => step.Path);
+        if (steps is [] || !await MayChange(query, all, written, cancelled).ConfigureAwait(false))
+        {
+            return new(Patched: 0, Unfit: 0);
+        }
+
+        // Documents of an earlier form are converted first. They read as before, so lambdas still select them, but strings may not.
+        var conversions = steps.Where(step => !query.HasStringAbout(step.Path)).SelectMany(step => step.Variants);
+        foreach (var conversion in conversions.Where(variant => variant.Documents is not null))
+        {
+            await ChangeAll(PatchRequest([conversion]), query.Where(conversion.Documents!), cancelled).ConfigureAwait(false);
+        }
+
+        var result = await ChangeAll(request, query, cancelled).ConfigureAwait(false);
+        return new(result.Patched, result.Unfit);
+    }
+
+    private Request PatchRequest(IEnumerable<PatchVariant> variants) =>
+        new(HttpMethod.Patch, _path) { Body = Encoding.UTF8.GetBytes(PatchVariant.ToJson(variants)) };
+
+    /// <summary>Throws if the query may select more than is meant. Returns false if it is known to select nothing.</summary>
+    private async Task<bool> MayChange(QueryParts query, bool all, IEnumerable<string> written, CancellationToken cancelled)
+    {
+        ChangeGuard.Check(query, all);
+        await CheckUndecided(query, cancelled).ConfigureAwait(false);
+        if (all || query.IsEmpty)
+        {
+            return !query.IsEmpty;
+        }
+
+        var refusal = await ChangeGuard.FindUnknownFields(query, written, Exists).ConfigureAwait(false);
+        if (refusal is not null && await Exists(query).ConfigureAwait(false))
+        {
+            throw refusal;
+        }
+
+        return refusal is null;
+
+        async Task<bool> Exists(QueryParts some) => await FindId(some, cancelled).ConfigureAwait(false) is not null;
+    }
+
+    /// <summary>Turns off the cluster's guard, which <see cref="ChangeGuard"/> replaces. A URL takes <c>all</c> only if needed.</summary>
+    private static Request Confirmed(Request change)
+    {
+        if (QueryBody.IsNeeded(change) || FilterText.Split(change.Query).Any(FilterText.HoldsIfMissing))
+        {
+            return change with { Query = FilterText.Query(change.Query, "all=true") };
+        }
+
+        return change.Query == "" ? change with { Query = "all=true&keep=indexes" } : change;
+    }
+
+    private async Task<SelectionAnswer> ChangeAll(Request change, QueryParts query, CancellationToken cancelled)
+    {
+        var request = Confirmed(change with { Query = WithType(query.Filters), IdempotencyKey = change.IdempotencyKey ?? Names.Create() });
+        var total = new SelectionAnswer(Deleted: 0, Patched: 0, Unfit: 0, Next: null);
+        for (var next = request; next is not null; next = request.After(total.Next))
+        {
+            var answer = await SendQuery(next, cancelled).ConfigureAwait(false);
+            total = total.Add(answer.Read(WireFormat.Default.SelectionAnswer));
+        }
+
+        return total;
+    }
+}

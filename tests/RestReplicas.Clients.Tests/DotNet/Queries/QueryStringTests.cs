@@ -1,0 +1,71 @@
+using RestReplicas.Client;
+
+namespace RestReplicas.Clients.Tests.DotNet.Queries;
+
+/// <summary>Lambdas together with strings, searches, and long lists of values.</summary>
+[Collection(OutsideClients.Name)]
+public sealed class QueryStringTests(ServedCluster cluster) : OlderDocumentTest(cluster)
+{
+    [Fact]
+    public async Task The_string_of_a_query_is_accepted_by_the_other_calls()
+    {
+        var accounts = await Given<Account>("""{"logins":1}""", """{"logins":2,"plan":"a&b+"}""", """{"logins":3,"plan":"x"}""", "{}");
+        var query = accounts.Where(a => a.Plan == "free" || a.Plan == "a&b+").Where($"logins[gt]={0}");
+        var text = query.ToString();
+
+        Assert.Equal("1 0", await Ids(accounts.ListAsync(query.OrderByDescending(a => a.Logins) + "&limit=1", default, Cancelled)));
+        Assert.Equal(3, Assert.Single(await accounts.SummarizeAsync(text + "&sum=logins", default, Cancelled)).Sum["logins"]);
+        var before = DateTimeOffset.UtcNow.AddMilliseconds(10);
+        await Task.Delay(50, Cancelled); // times have milliseconds
+        Assert.Equal(2, await Delete(accounts.Where(text)));
+        Assert.Equal("0 1", await Ids(query.WithConsistency(ReadConsistency.AsOf(before))));
+        Assert.Equal("0 1", await Ids(accounts.PreviewRestoreAsync(before, text, cancellationToken: Cancelled)));
+        Assert.Equal(2, (await accounts.RestoreAsync(before, text, cancellationToken: Cancelled)).Restored);
+    }
+
+    [Fact]
+    public async Task A_deletion_refuses_an_interpolated_value_that_the_cluster_would_parse_again()
+    {
+        var accounts = await Given<Account>("""{"plan":"sale","logins":10000}""", """{"plan":"10000"}""", """{"plan":"x"}""");
+        ListQuery[] ambiguous =
+        [
+            $"plan={Text(null)}", $"plan={Text("\"sale\"")}", $"logins={Text("10000")}", $"plan[ne]={(string[]?)null}",
+            $"plan[prefix]={Text("\"\"")}", $"plan[prefix]=\"{Text("")}\"", $"plan[in]={Text("sale,x")}",
+        ];
+
+        foreach (var filter in ambiguous)
+        {
+            await Assert.ThrowsAsync<InvalidOperationException>(() => Delete(accounts.Where(filter)));
+        }
+
+        Assert.Equal("0 2", await Ids(accounts.Where(ambiguous[^1])));
+        Assert.Equal(1, await Delete(accounts.Where($"plan={Text("sale")}&logins={10000}&.id={Text("0")}")));
+        Assert.Equal(1, await Delete(accounts.Where($"plan=\"{Text("10000")}\"")));
+
+        static string? Text(string? text) => text;
+    }
+
+    [Fact]
+    public async Task Thousands_of_values_can_be_excluded_and_thousands_of_ids_read()
+    {
+        var accounts = await Given<Account>("""{"email":"1"}""", """{"email":"x"}""", """{"email":"8999"}""");
+        var keep = Enumerable.Range(0, 9000).Select(number => $"{number}").ToList();
+
+        Assert.Equal(1, await Delete(accounts.Where(a => !keep.Contains(a.Email!))));
+
+        var found = await accounts.GetManyAsync(["2", "a@b", .. keep[2..2000], "1", "0"], default, Cancelled);
+        Assert.Equal(["2", "0"], found.Select(account => account.Id));
+    }
+
+    [Fact]
+    public async Task Like_ignores_accents_and_equality_tells_the_spellings_of_an_instant_apart()
+    {
+        var accounts = await Given<Account>(
+            """{"plan":"Müller","email":"2024-01-01T00:00:00Z"}""", """{"email":"2024-01-01T01:00:00+01:00"}""");
+
+        Assert.Equal("0", await Ids(accounts.Where(a => ReplicaFunctions.Like(a.Plan, "MUL"))));
+        Assert.Equal("1", await Ids(accounts.Where(a => ReplicaFunctions.Like(a.Plan, "FRE"))));
+        Assert.Equal("1", await Ids(accounts.Where(a => a.Email == "2024-01-01T01:00:00+01:00")));
+        await Assert.ThrowsAsync<InvalidOperationException>(() => Delete(accounts.Where(a => ReplicaFunctions.Like(a.Plan, ""))));
+    }
+}
