@@ -13,14 +13,25 @@ if [[ $(git rev-parse --is-shallow-repository) == true ]]; then
     step "skipped: this clone has no history to build the released client from"
     example 1
 else
-    step "The client has all that programs were compiled against in the release a5aa2d1"
+    step "The client has all that programs were compiled against in the release bbcd822e"
     mkdir /tmp/released
-    git archive a5aa2d1 Directory.* global.json docs/dotnet-client.md src/RestReplicas.Client src/RestReplicas/Configuration | tar -xC /tmp/released
+    git archive bbcd822e Directory.* global.json docs/dotnet-client.md src/RestReplicas.Client src/RestReplicas/Configuration | tar -xC /tmp/released
     dotnet pack /tmp/released/src/RestReplicas.Client --nologo --verbosity quiet
     released=$(echo /tmp/released/artifacts/packages/*.nupkg)
     rm -f src/RestReplicas.Client/obj/Release/*.semaphore # or a package that another script has made is not validated
     EnablePackageValidation=true ApiCompatEnableRuleCannotChangeParameterName=true PackageValidationBaselinePath=$released example 1
     compgen -G 'src/RestReplicas.Client/obj/Release/*ValidatePackage.semaphore'
+
+    step "A program that was compiled against that release runs with the new assembly, and again with its own"
+    dotnet new web --output /tmp/earlier --no-restore
+    cp tests/pages/released-program.cs /tmp/earlier/Program.cs
+    assembly=src/RestReplicas.Client/bin/Release/net10.0/RestReplicas.Client.dll
+    sed -i "s|</Project>|<ItemGroup><Reference Include=\"/tmp/released/$assembly\" /></ItemGroup>&|" /tmp/earlier/earlier.csproj
+    dotnet build /tmp/earlier --nologo --verbosity quiet --output /tmp/earlier/out
+    for folder in /tmp/released . /tmp/released; do
+        cp "$folder/$assembly" /tmp/earlier/out
+        [[ $(command dotnet /tmp/earlier/out/earlier.dll) == 'ann 3 1 1' ]]
+    done
 fi
 
 step "The shop and its test compile in empty projects, without a warning, and the test passes"
@@ -35,12 +46,12 @@ dotnet test --no-restore | tee /tmp/tested
 grep -E 'Failed: +0, Passed: +1,' /tmp/tested
 if compgen -G '/tmp/restreplicas-test-*'; then exit 1; fi
 
-# sells: the page's requests get the answers that it promises.
+# sells TOTAL: the page's requests get the answers that it promises.
 sells() {
     local said
     said=$(example 5)
     echo "$said"
-    [[ $said == *not-unique* && $said == *'"sold":300}'* && $said != *Saga* ]]
+    [[ $said == *not-unique* && $said == *'"sold":300,'* && $said == *"{\"key\":\"edda\",\"value\":$1}"* && $said != *Saga* ]]
 }
 # pages PORT: with 21 products, the cheapest is alone on the second page.
 pages() {
@@ -48,7 +59,6 @@ pages() {
     token=$(curl -sf "$list" | grep -oP '"continuationToken":"\K[^"]+')
     curl -sf "$list?page=$token" | grep -P '^\{"items":\[\{"id":"p1",(?!.*"id":).*"continuationToken":null'
 }
-runs_job() { grep 'This instance runs the job' "$1"; }
 has() { curl -s "$2" | grep -E "$1"; }
 # kill_leader: the one that leads now, which on a busy machine need not be the first.
 kill_leader() {
@@ -58,40 +68,35 @@ kill_leader() {
     process=$(awk -F│ -v name="$name" '$2 ~ name { print $5 + 0 }' /tmp/replicas)
     ((process > 1)) && kill -9 "$process"
 }
-prices() { for port in 8081 8082; do has "$1" "http://127.0.0.1:$port/v1/price-histories/edda" && return; done; }
-reports() { has "$1" http://127.0.0.1:8081/v1/reports/bestseller || has "$1" http://127.0.0.1:8082/v1/reports/bestseller; }
+stored() { has "$1" "http://127.0.0.1:8081/v1/$2" || has "$1" "http://127.0.0.1:8082/v1/$2"; }
 
-step "It sells everything once, though the leader is killed; it has pages, and its job runs"
+step "It sells everything once, though the leader is killed; it has pages, and an invoice for each order"
 cd /tmp/shop
 export RestReplicas__Timeout=00:03:00 # a failover on a busy machine
-(unset -f dotnet && example 4) > >(tee /tmp/first) & # in this network
+(unset -f dotnet && example 4) & # in this network
 until_true 180 curl -so /dev/null http://127.0.0.1:5000
-(until_true 60 has '"sold":[1-9]' http://127.0.0.1:5000/products/edda && until_true 60 kill_leader) &
+(until_true 60 has '"sold":[1-9]' http://127.0.0.1:5000/products && until_true 60 kill_leader) &
 killing=$!
-sells
+sells 300
 wait $killing
 for i in $(seq 20); do
     curl -sfo /dev/null -X PUT "http://127.0.0.1:5000/products/p$i" -H 'Content-Type: application/json' \
         -d "{\"sku\":\"P-$i\",\"name\":\"Pen\",\"price\":0.$((i + 10))}"
 done
 pages 5000
-until_true 60 reports '"sold":300'
-until_true 60 runs_job /tmp/first
-until_true 60 prices '\[9.95\]'
+until_true 60 stored '"count":100,"sum":\{"total":2985[.}]' 'invoices/_summary?sum=total'
 
-step "It does so as a native program, which takes over the job when the first instance ends"
+step "It does so as a native program, which migrates the products, and takes over the subscription when the first instance ends"
 sed -i 's/<PropertyGroup>/&<PublishAot>true<\/PublishAot>/' shop.csproj
 dotnet publish --nologo --output native -p:NativeDebugSymbols=false -p:DebugType=none -p:StripSymbols=false # symbols take long
 eval "$(block docs/dotnet-client.md 'The first ten minutes' 4 | grep ^export)"
-native/shop --urls http://127.0.0.1:5001 > >(tee /tmp/second) &
+native/shop --urls http://127.0.0.1:5001 &
 until_true 60 curl -so /dev/null http://127.0.0.1:5001
 fuser --kill -TERM --namespace tcp 5000
-here() { sed 's/:5000/:5001/'; }
-sells
-curl -sf -X POST http://127.0.0.1:5001/products/edda/sales
+until_true 60 stored '"currency":"EUR"' products/edda
+here() { sed 's/:5000/:5001/; s|orders/o|orders/n|'; }
+sells 600
 pages 5001
-until_true 60 runs_job /tmp/second
-curl -sf -X PUT http://127.0.0.1:5001/products/edda -H 'Content-Type: application/json' \
-    -d '{"sku":"B-1","name":"Edda","price":8,"sold":301}'
-until_true 60 prices '\[9.95,8\]'
-until_true 60 reports '"sold":301'
+has '"id":"n1"' 'http://127.0.0.1:5001/orders?product=edda&min=1'
+has '"items":\[\]' 'http://127.0.0.1:5001/orders?product=edda&min=4'
+until_true 60 stored '"count":200,"sum":\{"total":5970[.}]' 'invoices/_summary?sum=total'
