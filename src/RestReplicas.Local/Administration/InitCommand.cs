@@ -66,7 +66,7 @@ internal static class InitCommand
 
             Copy the single file 'restreplicas' to each machine, and beside it that node's folder:
             {new ClusterFolder(root).DeliveryCommands(nodes.Keys)}
-            Without systemd, run 'restreplicas serve' in the node's folder.
+            Without systemd, run 'restreplicas serve' in the node's folder; a directory for backups must then exist.
 
             When all nodes run, check them with 'restreplicas cluster status' in {output}.
             Clients need {FileNames.Authority} and an API key. Yours is in {FileNames.AdminKey}; 'restreplicas key create' makes more.

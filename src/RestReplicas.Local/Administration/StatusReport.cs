@@ -27,7 +27,9 @@ internal sealed record StatusReport(string? Leader, int Tolerates, IReadOnlyList
         TextTable.Print(["NODE", "ADDRESS", "ROLE", "LAG", "RELEASE", "CERTIFICATE UNTIL"], Nodes.Select(Cells));
         Console.WriteLine();
         var restorable = RestorableUntil is null ? "" : $" Writes can be restored until {RestorableUntil:u}.";
-        Console.WriteLine(LastBackup is null ? "Last backup: none is known." : $"Last backup: {LastBackup:u}.{restorable}");
+        Console.WriteLine(LastBackup is null
+            ? "No node reports a backup. 'restreplicas backups' looks in the backup location."
+            : $"Last backup: {LastBackup:u}.{restorable}");
         if (AuthorityExpires is not null)
         {
             Console.WriteLine($"The authority is valid until {Day(AuthorityExpires)}.");

@@ -1,3 +1,4 @@
+using RestReplicas.Backups;
 using RestReplicas.Local.Folders;
 
 namespace RestReplicas.Local.Administration;
@@ -18,7 +19,9 @@ internal sealed class StatusWarnings(ClusterState state, ClusterFolder? folder)
     {
         if (state.Cluster is null)
         {
-            yield return "The cluster has not started. For its first start, all voters must run, and reach each other's peer ports.";
+            yield return state.Nodes.SelectMany(node => node.Warnings ?? []).Any(BootstrapGuard.IsWaiting)
+                ? "The cluster has not started, because of its backup location."
+                : "The cluster has not started. For its first start, all voters must run, and reach each other's peer ports.";
             yield break;
         }
 

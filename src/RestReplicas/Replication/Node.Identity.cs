@@ -34,6 +34,9 @@ public sealed partial class Node
     /// <summary>Whether a disk without a cluster waits for <see cref="HoldBootstrap"/> to release it. Set before the start.</summary>
     internal bool StartsWithBootstrapHeld { get; set; }
 
+    /// <summary>Whether this node's empty state may stand in place of lost documents, so that nobody must read it.</summary>
+    internal bool AwaitsData => StartsWithBootstrapHeld && Status.Applied.Index == 0;
+
     /// <summary>Keeps a node without a cluster from campaigning, or releases it.</summary>
     internal void HoldBootstrap(bool holds) => Post(() =>
     {

@@ -176,7 +176,7 @@ public sealed partial class DataDirectory : IDisposable
         }
         catch (IOException e) when (File.Exists(file))
         {
-            throw new StartupException($"The data directory '{path}' is in use by another process.", e);
+            throw new StartupException($"The data directory '{path}' is in use by another process. If that is a node, stop it first.", e);
         }
     }
 }

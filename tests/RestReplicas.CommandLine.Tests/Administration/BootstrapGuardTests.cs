@@ -62,14 +62,17 @@ public sealed class BootstrapGuardTests : ClusterFolderTest
     }
 
     [Fact]
-    public async Task An_old_copy_of_a_new_folder_does_not_count_as_new()
+    public async Task A_node_from_an_old_copy_of_a_new_folder_waits_and_shows_no_empty_state()
     {
         await Init($"n1={Address()}");
         File.WriteAllText(PathOf("n1/data/first-start"), $"{DateTimeOffset.UtcNow.AddSeconds(-1):O}");
 
         await Serve("n1").WaitForLine("has no backups of");
 
-        Assert.Contains("The cluster has not started", await Run("cluster status", code: 1));
+        Assert.Contains("no data yet", await Run("backup", code: 1));
+        var url = $"{SettingsOf("n1")["Node"]!["PublicUrl"]}/v1/books/edda?timeout=100";
+        string[] read = ["curl", "-s", "--cacert", PathOf("authority.pem"), "-H", $"X-Api-Key: {Read("admin.key")}", url];
+        Assert.Equal(503, (int)JsonNode.Parse(await Cli.Output(read))!["status"]!);
     }
 
     private async Task StoreDocument()

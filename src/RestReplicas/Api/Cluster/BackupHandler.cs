@@ -33,6 +33,11 @@ public sealed partial class BackupHandler(Node node, BackupCreator creator, Admi
 
     private async Task<IResult> MakeBackup(HttpContext context)
     {
+        if (node.AwaitsData)
+        {
+            return Problems.NoData();
+        }
+
         if (admission.Hold(context, Resource.Backups) is { } full)
         {
             return full;

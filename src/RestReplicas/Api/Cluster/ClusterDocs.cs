@@ -143,7 +143,7 @@ public static class ClusterDocs
                 Text = (BackupHandler.MediaType, null),
             },
         ],
-        Problems = [ResourceLimit.Example(Resource.Backups), Problems.DamagedState(), Problems.StorageFull()],
+        Problems = [ResourceLimit.Example(Resource.Backups), Problems.NoData(), Problems.DamagedState(), Problems.StorageFull()],
     };
 
     public static readonly RouteDocs RolledBack = new(

@@ -91,6 +91,11 @@ public sealed class ReadCoordinator(
         bool inSession,
         Deadline deadline)
     {
+        if (node.AwaitsData)
+        {
+            return new FallbackAnswer(Problems.NoData());
+        }
+
         try
         {
             var decision = await Decide(context, requirements, deadline);

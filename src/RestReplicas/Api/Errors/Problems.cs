@@ -263,6 +263,8 @@ public static partial class Problems
     public static Problem NoLeader(string detail) =>
         new("no-leader", 503, "No node is known to lead.", detail) { RetryAfter = 1 };
 
+    public static Problem NoData() => NoLeader("This node has no data yet: it waits for its cluster. GET /cluster says why.");
+
     public static Problem DamagedState() =>
         new(
             "damaged-state",
