@@ -85,12 +85,15 @@ internal static class ServerCommand
     /// <summary>Returns the node whose settings name the backups; null for the settings of the working directory.</summary>
     private static NodeFolder? FindBackupSettings(string[] args)
     {
-        if (ClusterFolder.Current is { } folder)
+        var namesLocation = HasOption(args, "--from", "--Backups:To");
+        if (ClusterFolder.Current?.NodeFolders.FirstOrDefault(node => node.Exists) is not { } first)
         {
-            return folder.NodeFolders.FirstOrDefault(node => node.Exists);
+            return !namesLocation && ServiceRecovery.IsMeant() ? InstalledFolder() : null;
         }
 
-        return !HasOption(args, "--from", "--Backups:To") && ServiceRecovery.IsMeant() ? InstalledFolder() : null;
+        return !namesLocation && BackupDirectory.Of(first.Settings) is { Root: var root } && !Directory.Exists(root)
+            ? throw new UserErrorException($"This machine does not have the nodes' directory {root}. Run this on a node, with sudo.")
+            : first;
     }
 
     private static NodeFolder InstalledFolder() => Environment.IsPrivilegedProcess
