@@ -32,12 +32,13 @@ public sealed class PatchBuilder<T>
         var target = Find(member);
         var stored = Fit(value, target, member);
         var isLeftOut = target.Omits(stored) && Absence.Of(target, target).Meets(initial => Equals(initial, stored));
-        var writing = isLeftOut
-            ? PatchStep.Discard(target.Pointer)
-            : [PatchStep.Operation(target.IsElement ? "replace" : "add", target.Pointer, target.Write(stored))];
+        var put = PatchStep.Operation(target.IsElement ? "replace" : "add", target.Pointer, target.Write(stored));
+        string[] putAndRemove = [put, PatchStep.Operation("remove", target.Pointer)]; // "remove" alone fails for a missing field
+        var withoutOther = target.OtherPointer is { } other ? PatchStep.Discard(other) : [];
+        var step = PatchStep.Of(target, [.. withoutOther, .. isLeftOut ? putAndRemove : [put]]);
         Prepare(target.Parent!);
         _prepared.RemoveWhere(pointer => $"{pointer}/".StartsWith($"{target.Pointer}/", StringComparison.Ordinal));
-        return Add(target, target.OtherPointer is { } other ? [.. PatchStep.Discard(other), .. writing] : writing);
+        return Add(step with { Released = target.Omits(stored) ? putAndRemove : [put] });
     }
 
     /// <summary>Adds to a number. Concurrent increments are not lost. A stored null is refused.</summary>
@@ -150,9 +151,11 @@ public sealed class PatchBuilder<T>
         }
     }
 
-    private PatchBuilder<T> Add(StoredMember target, params string[] operations)
+    private PatchBuilder<T> Add(StoredMember target, string operation) => Add(PatchStep.Of(target, operation));
+
+    private PatchBuilder<T> Add(PatchStep step)
     {
-        _steps.Add(PatchStep.Of(target, operations) with { Call = _calls });
+        _steps.Add(step with { Call = _calls });
         _calls++;
         return this;
     }

@@ -124,10 +124,9 @@ public sealed class ReplicaBatch
         var request = new Request(HttpMethod.Post, "/v1/_batch") { IdempotencyKey = idempotencyKey ?? Names.Create() };
         var attempts = _patches.ToDictionary(patch => patch.Operation, patch => new PatchAttempt(patch.Steps, patch.IfVersion));
         Request Create() => request with { Body = CreateBody(attempts) };
-        PatchAttempt? FindAttempt(ReplicaStoreException refusal) => attempts.GetValueOrDefault(refusal.Operation ?? -1);
         try
         {
-            var answer = await PatchSender.Send(_store, Create, FindAttempt, cancellationToken).ConfigureAwait(false);
+            var answer = await PatchSender.Send(_store, Create, attempts, cancellationToken).ConfigureAwait(false);
             return answer.Read(WireFormat.Default.BatchAnswer).Position; // not from the header, which has the position of the last attempt
         }
         catch (ReplicaStoreException refusal) when (_fences.FindLost(refusal, _count) is { } lost)

@@ -44,7 +44,7 @@ public sealed partial class ReplicaCollection<T>
     private async Task<string> Patch(string id, PatchAttempt attempt, string idempotencyKey, CancellationToken cancelled)
     {
         Request Create() => PatchRequest(id, attempt.Json, attempt.IfVersion, idempotencyKey);
-        var answer = await PatchSender.Send(_store, Create, _ => attempt, cancelled).ConfigureAwait(false);
+        var answer = await PatchSender.Send(_store, Create, new() { [0] = attempt }, cancelled).ConfigureAwait(false);
         return answer.ReadVersion();
     }
 

@@ -126,12 +126,13 @@ internal sealed class MemberFinder
         var name = access.Member.Name;
         var property = Properties.Find(contract, access.Member) ?? throw Unsupported.InPredicate(
             access, $"{access.Member.DeclaringType!.Name}.{name} is not stored: it is ignored, hidden, or implemented explicitly.");
-        var readsName = owner.Options.PropertyNameCaseInsensitive && name.Equals(property.Name, StringComparison.OrdinalIgnoreCase);
+        var other = name == property.Name ? JsonNamingPolicy.CamelCase.ConvertName(name) : name;
+        var readsOther = owner.Options.PropertyNameCaseInsensitive && other.Equals(property.Name, StringComparison.OrdinalIgnoreCase);
         return StoredMember.Of(property) with
         {
             Names = [.. owner.Names, property.Name],
             Parent = owner,
-            OtherName = readsName && name != property.Name ? name : null,
+            OtherName = readsOther && other != property.Name ? other : null,
             IsComputed = Properties.IsComputed(contract, access.Member),
             NumberHandling = property.NumberHandling ?? contract.NumberHandling ?? owner.Options.NumberHandling,
         };

@@ -22,7 +22,7 @@ internal sealed partial record StoredMember
     /// <summary>Returns the member's value in the value of <see cref="Parent"/>.</summary>
     public Func<object, object?>? Getter { get; init; }
 
-    /// <summary>The name in C#, if reading accepts it beside the stored name; otherwise null.</summary>
+    /// <summary>The name in C#, or in camelCase if the stored name is that of C#. Null unless reading accepts it.</summary>
     public string? OtherName { get; init; }
 
     public bool IsElement { get; init; }

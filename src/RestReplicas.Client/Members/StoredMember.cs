@@ -97,6 +97,12 @@ internal sealed partial record StoredMember(JsonSerializerOptions Options, Type 
         _ => Options.DefaultIgnoreCondition == JsonIgnoreCondition.WhenWritingNull && value is null,
     };
 
+    /// <summary>Whether the value is an infinity that the serializer writes, as a string.</summary>
+    public bool WritesInfinity(object? value) =>
+        Numbers.IsInfinite(value)
+        && ValueType.IsInstanceOfType(value)
+        && NumberHandling.HasFlag(JsonNumberHandling.AllowNamedFloatingPointLiterals);
+
     /// <summary>Returns the JSON that a document has for this value.</summary>
     public string Write(object? value) => value is null ? "null" : Writer?.Invoke(value) ?? JsonText.Write(value, ContractForValues());
 

@@ -12,7 +12,10 @@ internal sealed class PatchAttempt(IReadOnlyList<PatchStep> steps, string? ifVer
     /// <summary>The version about which the refusals have told.</summary>
     private string? _examined;
 
-    public string Json => PatchVariant.ToJson(Variants);
+    /// <summary>Whether the patch is written as released clients write it.</summary>
+    public bool IsInReleasedForm { get; set; }
+
+    public string Json => PatchVariant.ToJson(IsInReleasedForm ? steps.Select(step => new PatchVariant(step.Released)) : Variants);
 
     public string? IfVersion => NeedsExaminedVersion ? _examined : ifVersion;
 

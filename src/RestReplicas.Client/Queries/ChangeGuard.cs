@@ -97,7 +97,7 @@ internal static class ChangeGuard
 
         Condition WithoutEmptySearch(FieldTest test, bool isNegated)
         {
-            var isNullCheck = test.Operator is "$exists" or "$type"
+            var isNullCheck = test is { Operator: "$exists" or "$type" } or { Operator: "$eq", Operand: "\"\"" }
                 && searched.Exists(path => path.StartsWith($"{test.Path}.", StringComparison.OrdinalIgnoreCase));
             return isNullCheck || (IsEmptySearch(test) && !isNegated) ? Constant(!isNegated) : test;
         }

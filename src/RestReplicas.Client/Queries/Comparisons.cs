@@ -22,6 +22,10 @@ internal static class Comparisons
             {
                 possible.Add(null);
             }
+            else if (member.WritesInfinity(value))
+            {
+                possible.Add(value);
+            }
             else if (value is not null && Fit(source, member, value) is { IsExact: true } nearest)
             {
                 possible.Add(nearest.Value);

@@ -9,11 +9,10 @@ internal static partial class HintLog
     public static partial void Hint(this ILogger log, HttpMethod method, string path, string hint);
 
     /// <summary>
-    /// Whether the hint misses a field that the client has asked for on its own: a C# spelling, or <c>$type</c>. A hint names it first.
+    /// Whether the hint misses a field that the client has asked for on its own: a spelling, or <c>$type</c>. A hint names it first.
     /// </summary>
     public static bool IsAboutOwnTest(string hint, string query) =>
         hint.Split('\'') is [_, var path, _, ..]
-        && path.Split('.')[^1].TrimStart('\\') is [var initial, ..] name
-        && !char.IsLower(initial)
-        && query.Contains(Uri.EscapeDataString(name + "\":{\"$exists\""), StringComparison.Ordinal);
+        && (path.EndsWith("$type", StringComparison.Ordinal)
+            || query.Contains(Uri.EscapeDataString(path.Split('.')[^1] + "\":{\"$exists\":true"), StringComparison.Ordinal));
 }

@@ -54,7 +54,7 @@ internal static class Numbers
         return new(type.IsEnum ? Enum.ToObject(type, nearest) : nearest, Math.Sign(((IComparable)widened).CompareTo(number)));
     }
 
-    private static bool IsInfinite(object value) =>
+    public static bool IsInfinite(object? value) =>
         value is double.PositiveInfinity or double.NegativeInfinity or float.PositiveInfinity or float.NegativeInfinity;
 
     private static object? ConvertInRange(object number, TypeCode code)

@@ -41,6 +41,16 @@ internal sealed partial class PredicateTranslator
     private static Condition HasElement(StoredMember array, Condition stored, Func<object?, bool> holds) =>
         new ValueTest(new AnyElement(array.Path, stored), value => StoredMember.ElementsOf(value).Any(holds)).On(array);
 
+    /// <summary>Equalities of one property become one condition, because a filter takes fewer conditions than values.</summary>
+    private static Condition JoinAlternatives(Expression source, List<Condition> alternatives)
+    {
+        var equalities = alternatives.OfType<Comparison>().Where(comparison => comparison.Test.Values is not null).ToList();
+        var tested = equalities.Select(equality => equality.Member).DistinctBy(member => (member.Path, member.Type, member.Property));
+        return equalities.Count == alternatives.Count && tested.ToList() is [var only]
+            ? Comparisons.Equal(source, only, equalities.SelectMany(equality => equality.Test.Values!))
+            : Or(alternatives);
+    }
+
     private Condition Call(MethodCallExpression call)
     {
         if (call.Method.DeclaringType == typeof(string) || call.Method.DeclaringType == typeof(ReplicaFunctions))
@@ -94,7 +104,7 @@ internal sealed partial class PredicateTranslator
     {
         if (!members.UsesDocument(collection))
         {
-            return Or(ValuesOf(collection).Cast<object?>().Select(For));
+            return JoinAlternatives(predicate, [.. ValuesOf(collection).Cast<object?>().Select(For)]);
         }
 
         var array = members.FindArray(collection);

@@ -24,9 +24,20 @@ internal sealed record ValueTest(Condition Stored, Func<object?, bool> Holds)
         var hasTypes = And(member.Fields.Select(field => field.Parent!.CastTest ?? True));
 
         // A test of the other spelling would keep the cluster from using an index, so such documents are only never selected wrongly.
-        var undecided = Or(member.Fields.Select(field => field.IsRespelled).Append(Not(hasTypes)));
+        var undecided = Or(member.Fields.Select(field => field.IsRespelled).Append(Not(hasTypes)).Append(HasOtherForm(member)));
         return new Comparison(member, this, Or(And(hasTypes, passes), new Undecided(undecided)));
     }
+
+    /// <summary>Reading accepts <c>"7"</c> for 7, and a number for a named value, but the cluster tells them apart.</summary>
+    private Condition HasOtherForm(StoredMember member) => member switch
+    {
+        _ when Values is [null] => False,
+        { IsPlainNumber: true } => FieldTest.HasType(member.Path, "string"),
+        { IsNumberAsText: true, HasOwnConverter: false } => FieldTest.HasType(member.Path, "number"),
+        { HasFewValues: true } when member.AllValues.All(value => member.Write(value) is ['"', ..]) =>
+            FieldTest.HasType(member.Path, "number"),
+        _ => False,
+    };
 
     private Condition IfMissing(Absence absence)
     {

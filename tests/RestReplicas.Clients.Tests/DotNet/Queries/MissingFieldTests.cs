@@ -43,6 +43,9 @@ public sealed class MissingFieldTests(ServedCluster cluster) : OlderDocumentTest
 
         Assert.Equal("0", await Ids(posts.Where(p => p.Stars == 3 && p.Author == "b")));
         await Assert.ThrowsAsync<NotSupportedException>(() => Ids(posts.Where(p => p.Slug == null)));
+        await Assert.ThrowsAsync<NotSupportedException>(() => Delete(posts.Where(p => p.Score == 0)));
+        await Assert.ThrowsAsync<NotSupportedException>(() => Delete(posts.Where(p => !p.IsPaid)));
+        await Assert.ThrowsAsync<NotSupportedException>(() => Delete(posts.Where(p => p.Byline != "b")));
     }
 
     [Fact]
@@ -111,10 +114,16 @@ public sealed class MissingFieldTests(ServedCluster cluster) : OlderDocumentTest
         Assert.Equal("refused", await ProblemOf(changed));
     }
 
-    private sealed record Post(string Title, int Stars = 3)
+    private sealed record Post(string Title, int[]? Votes, Stage Stage, int Stars = 3)
     {
         public required string Author { get; init; }
 
         public string Slug { get; init; } = Title;
+
+        public int Score { get; init; } = Votes?.Sum() ?? 0;
+
+        public bool IsPaid { get; init; } = Stage == Stage.Paid;
+
+        public string Byline { get => field ?? Author; init; }
     }
 }

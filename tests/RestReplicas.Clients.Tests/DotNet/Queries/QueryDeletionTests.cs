@@ -47,6 +47,7 @@ public sealed class QueryDeletionTests(ServedCluster cluster) : TypedCallTest(cl
         var withNote = articles.Where(a => a.Note != null && a.Note.StartsWith(text, StringComparison.Ordinal));
 
         await Assert.ThrowsAsync<InvalidOperationException>(() => Delete(withNote));
+        await Assert.ThrowsAsync<InvalidOperationException>(() => Delete(withNote.Where(a => !string.IsNullOrEmpty(a.Note))));
         await Assert.ThrowsAsync<InvalidOperationException>(() => Delete(articles.Where(a => a.Name.Contains(text))));
         await Assert.ThrowsAsync<InvalidOperationException>(() =>
             Delete(articles.Where(a => a.Name.Contains(text) || a.Odd.Contains(text))));

@@ -51,6 +51,7 @@ public sealed class QueryStringTests(ServedCluster cluster) : OlderDocumentTest(
         var accounts = await Given<Account>("""{"email":"1"}""", """{"email":"x"}""", """{"email":"8999"}""");
         var keep = Enumerable.Range(0, 9000).Select(number => $"{number}").ToList();
 
+        Assert.Equal("1", await Ids(accounts.Where(a => keep.All(email => email != a.Email))));
         Assert.Equal(1, await Delete(accounts.Where(a => !keep.Contains(a.Email!))));
 
         var found = await accounts.GetManyAsync(["2", "a@b", .. keep[2..2000], "1", "0"], default, Cancelled);

@@ -71,6 +71,22 @@ public sealed class StoredFormTests(ServedCluster cluster) : OlderDocumentTest(c
     }
 
     [Fact]
+    public async Task A_negation_does_not_select_a_value_in_another_form_that_reading_accepts()
+    {
+        var readings = await Given<Reading>("""{"no":"7","level":"Infinity","serial":7,"namedStage":1}""");
+        var options = new ReplicaStoreOptions { Nodes = Nodes, Timeout = Eventually.Limit };
+        options.SerializerOptions.PropertyNamingPolicy = null;
+        using var inPascalCase = new ReplicaStore(options);
+        var withoutSerial = inPascalCase.Collection<Reading>(Name).Where(r => r.Serial == null);
+
+        Assert.Equal("", await Ids(readings.Where(r => r.No != 7 || !(r.No > 5) || !(r.Level > 5) || r.Serial != 7)));
+        Assert.Equal("", await Ids(readings.Where(r => r.Level != double.PositiveInfinity)));
+        Assert.Equal("", await Ids(Store.Collection<Article>(Name).Where(a => a.NamedStage != Stage.Paid)));
+        Assert.Equal("", await Ids(withoutSerial.WithConsistency(ReadConsistency.Linearizable)));
+        Assert.Equal("0", await Ids(readings.Where(r => r.Level != null)));
+    }
+
+    [Fact]
     public async Task A_whole_number_with_decimals_is_read_as_an_integer()
     {
         var readings = await Given<Reading>("""{"no":2.0,"price":3.00,"counts":[1e2]}""", """{"no":2.5}""");
