@@ -23,6 +23,14 @@ public sealed partial class ReplicaCollection<T>
     internal async Task<PatchResult> Patch(
         QueryParts query, IReadOnlyList<PatchStep> steps, bool all, string? idempotencyKey, CancellationToken cancelled)
     {
+        var filled = steps.Where(step => step.Variants.Any(variant => variant.Overwrites)).Select(step => step.Path);
+        if (filled.Intersect(query.Given.SelectMany(FilterText.PathsHoldingIfMissing)).FirstOrDefault() is { } path)
+        {
+            throw new NotSupportedException(
+                $"The patch needs the value of '{path}', but a string selects documents that lack it. Nothing was changed. "
+                + "Select with a lambda, or Set the whole value.");
+        }
+
         var request = PatchRequest(steps.Select(step => step.Variants[0])) with { IdempotencyKey = idempotencyKey };
         var written = steps.Where(step => !step.IsPreparation).Select(step => step.Path);
         if (steps is [] || !await MayChange(query, all, written, cancelled).ConfigureAwait(false))

@@ -17,10 +17,12 @@ internal sealed record Absence(StoredMember Field, bool IsKnown, object? Value)
 
     public bool HasValue => IsKnown && Value is not null && Value != StoredMember.Unreachable;
 
-    public Undecided Undecided => new(
-        Documents,
-        $"lacks the field '{Field.Path}', and {Field.Parent!.ValueType.Name} gives it no constant value. Store a value first: with "
-        + "PatchAsync, or with UpdateAsync(id, document => document) for each such document.");
+    public Undecided Undecided =>
+        new(Documents, $"lacks the field '{Field.Path}', and {Field.Parent!.ValueType.Name} gives it no constant value. {Advice}");
+
+    private string Advice => Field.IsComputed
+        ? "Select by the properties that it is computed from, or write each such document again with UpdateAsync(id, d => d)."
+        : "Store a value first: with PatchAsync, or with UpdateAsync(id, d => d) for each such document.";
 
     /// <summary>Returns a case for each field on the member's path.</summary>
     public static IEnumerable<Absence> AllOf(StoredMember member) => member.Fields.Select(field => Of(field, member));

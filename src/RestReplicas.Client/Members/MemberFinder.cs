@@ -11,7 +11,9 @@ namespace RestReplicas.Client.Members;
 /// <summary>Finds the place in the JSON that an expression such as <c>order.Lines[0].Price</c> stands for.</summary>
 internal sealed class MemberFinder
 {
-    private const string IsComputed = "It is not a value that the documents store, and the cluster computes none.";
+    private const string IsComputed =
+        "It is not a stored value, and the cluster computes none. Store it in a property of its own, or name a stored one: "
+        + "At < now.AddDays(-30), Lines[0].Sku, Lines.Any(l => …).";
 
     /// <summary>The parameters of the nested lambdas: the document, and then the elements of <c>Any</c> and <c>All</c>.</summary>
     private readonly ParameterExpression[] _parameters;
@@ -101,7 +103,7 @@ internal sealed class MemberFinder
             FindItem(owner, key, item.Type, item),
         MethodCallExpression { Method.Name: "ToLower" or "ToUpper" or "ToLowerInvariant" or "ToUpperInvariant" } =>
             throw Unsupported.Because(expression, "To ignore case, pass StringComparison.OrdinalIgnoreCase to Equals or a search."),
-        _ => throw Unsupported.InPredicate(expression, IsComputed),
+        _ => throw Unsupported.Because(expression, IsComputed),
     };
 
     private static object? ItemIn(object items, object key) => (items, key) switch
@@ -120,7 +122,7 @@ internal sealed class MemberFinder
 
         if (owner.Contract is not { Kind: JsonTypeInfoKind.Object } contract)
         {
-            throw Unsupported.InPredicate(access, IsComputed);
+            throw Unsupported.Because(access, IsComputed);
         }
 
         var name = access.Member.Name;

@@ -73,7 +73,8 @@ internal static class ChangeGuard
 
         bool SelectsAll() => condition.Replace(leaf => unknown.Contains(PathOf(leaf)) ? False : leaf).IsTrue;
 
-        bool IsWritten(string path, StringComparison comparison) => written.Any(field => $"{path}.".StartsWith($"{field}.", comparison));
+        bool IsWritten(string path, StringComparison comparison) =>
+            written.Any(field => FilterText.IsWithin(path, field, comparison) || FilterText.IsWithin(field, path, comparison));
     }
 
     private static ReplicaStoreException Refusal(IEnumerable<string> paths)

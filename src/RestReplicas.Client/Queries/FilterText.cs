@@ -12,6 +12,9 @@ internal static class FilterText
     /// <summary>Joins two paths, of which either may be empty.</summary>
     public static string Join(string outer, string inner) => outer == "" || inner == "" ? outer + inner : $"{outer}.{inner}";
 
+    /// <summary>Whether a path is another one, or leads into it.</summary>
+    public static bool IsWithin(string path, string outer, StringComparison comparison) => $"{path}.".StartsWith($"{outer}.", comparison);
+
     /// <summary>Joins parameters, and leaves out the empty ones.</summary>
     public static string Query(params IEnumerable<string?> parameters) =>
         string.Join('&', parameters.Where(parameter => !string.IsNullOrEmpty(parameter)));

@@ -33,6 +33,14 @@ internal sealed partial class PredicateTranslator
         return variants.Except(texts, StringComparer.Ordinal).Any(texts.Contains);
     }
 
+    /// <summary>Returns the operands of a call such as <c>list.Where(lambda)</c>; null for other expressions.</summary>
+    private static (Expression List, LambdaExpression Lambda)? AsLinqCall(Expression expression, string name) =>
+        expression is MethodCallExpression { Arguments: [var list, LambdaExpression { Parameters: [_] } lambda] } call
+        && call.Method.Name == name
+        && IsOfDotNet(call)
+            ? (list, lambda)
+            : null;
+
     private static IEnumerable ValuesOf(Expression collection) =>
         !collection.Type.IsByRefLike && Evaluator.Evaluate(collection) is IEnumerable values
             ? values
@@ -65,7 +73,10 @@ internal sealed partial class PredicateTranslator
             ("Contains", [var values, var value, ..]) when Evaluator.IsStaticContains(call) =>
                 Contains(call, Evaluator.WithoutSpan(values), value),
             ("Contains", [var values, var value]) => Contains(call, values, value),
+            ("Contains", [_, _, _]) => throw Unsupported.Because(
+                call, "It takes no comparer. To ignore case, write Any(value => value.Equals(other, StringComparison.OrdinalIgnoreCase))."),
             ("ContainsKey", [var entries, var key]) when members.UsesDocument(entries) => ContainsKey(call, entries, key),
+            ("Any", [var some]) when AsLinqCall(some, "Where") is var (list, test) => Any(list, test.Parameters[0], test.Body),
             ("Any", [var array]) => Comparisons.AtLeast(members.FindArray(array), 1),
             ("Any" or "Exists", [var array, LambdaExpression predicate]) => Any(array, predicate.Parameters[0], predicate.Body),
             ("All" or "TrueForAll", [var array, LambdaExpression predicate]) =>
@@ -83,6 +94,15 @@ internal sealed partial class PredicateTranslator
     /// <summary>Translates both <c>skus.Contains(p.Sku)</c> and <c>p.Tags.Contains(tag)</c>.</summary>
     private Condition Contains(Expression source, Expression collection, Expression item)
     {
+        if (members.UsesDocument(collection) && AsLinqCall(collection, "Select") is var (list, selector))
+        {
+            var isEqual = Expression.Call(
+                new Func<object?, object?, bool>(Equals).Method,
+                Expression.Convert(selector.Body, typeof(object)),
+                Expression.Convert(item, typeof(object)));
+            return Any(list, selector.Parameters[0], isEqual);
+        }
+
         if (members.UsesDocument(collection))
         {
             var array = members.FindArray(collection);

@@ -56,6 +56,11 @@ internal sealed partial class PredicateTranslator
                 : Order(call, operands[0], relation, operands[1]);
         }
 
+        if (AsLinqCall(stored, "Count") is var (list, test) && (relation, value) is (Relation.Greater, 0) or (Relation.GreaterOrEqual, 1))
+        {
+            return Any(list, test.Parameters[0], test.Body);
+        }
+
         if (FindCountedArray(stored) is { } array && value is int count)
         {
             var hasEnough = Comparisons.AtLeast(array, relation is Relation.Greater or Relation.LessOrEqual ? count + 1L : count);

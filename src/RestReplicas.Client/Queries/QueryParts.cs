@@ -79,7 +79,7 @@ internal sealed record QueryParts(StoredMember Document)
     /// <summary>Whether a string may judge a document differently once this field is written.</summary>
     public bool HasStringAbout(string path) => Given.Select(FilterText.NameOf).Any(name => name.StartsWith('.')
         ? !name.StartsWith(".id", StringComparison.Ordinal)
-        : name.Split('[', ']', ',').Any(part => $"{part}.".StartsWith($"{path}.", StringComparison.OrdinalIgnoreCase)));
+        : name.Split('[', ']', ',').Any(part => FilterText.IsWithin(part, path, StringComparison.OrdinalIgnoreCase)));
 
     public QueryParts WithoutOrder() => this with { Order = [], KeysOfLastOrder = 0 };
 

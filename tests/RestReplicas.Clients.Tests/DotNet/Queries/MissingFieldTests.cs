@@ -62,6 +62,16 @@ public sealed class MissingFieldTests(ServedCluster cluster) : OlderDocumentTest
     }
 
     [Fact]
+    public async Task Other_ways_to_write_Any_select_the_same_documents()
+    {
+        var accounts = await Given<Account>("""{"lines":[{"sku":"a"}]}""", """{"lines":[{"count":2}]}""", "{}");
+
+        Assert.Equal("0", await Ids(accounts.Where(a => a.Lines.Select(l => l.Count).Contains(1))));
+        Assert.Equal("0", await Ids(accounts.Where(a => a.Lines.Where(l => l.Count == 1).Any())));
+        Assert.Equal("0", await Ids(accounts.Where(a => a.Lines.Count(l => l.Count == 1) > 0)));
+    }
+
+    [Fact]
     public async Task Totals_and_groups_are_those_of_the_documents_as_they_are_read()
     {
         var accounts = await Given<Account>(

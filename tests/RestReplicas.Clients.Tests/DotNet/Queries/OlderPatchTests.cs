@@ -90,8 +90,12 @@ public sealed class OlderPatchTests(ServedCluster cluster) : OlderDocumentTest(c
 
         await Assert.ThrowsAsync<InvalidOperationException>(() => Patch(accounts.Query()));
         await Assert.ThrowsAsync<ReplicaStoreException>(() => Patch(accounts.Where(a => a.Logins == 7 || a.DeletedAt == null)));
-        await Assert.ThrowsAsync<ReplicaStoreException>(() => Patch(accounts.Where("emial[exists]=false")));
+        await Assert.ThrowsAsync<ReplicaStoreException>(() => Patch(accounts.Where("Email[exists]=false")));
+        await Assert.ThrowsAsync<NotSupportedException>(() =>
+            accounts.Where("credits[exists]=false").PatchAsync(p => p.Increment(a => a.Credits, 5), false, null, Cancelled));
 
+        var nested = accounts.Where(a => a.Favorite.Count == 1);
+        Assert.Equal(new(2, 0), await nested.PatchAsync(p => p.Set(a => a.Favorite.Count, 2), false, null, Cancelled));
         Assert.Equal(new(2, 0), await Patch(accounts.Where(a => a.Email == null)));
         Assert.Equal(new(0, 0), await Patch(accounts.Where(a => a.Email == null)));
     }
