@@ -33,7 +33,7 @@ public sealed class DashboardDataTests(ServedCluster served) : DashboardTest(ser
         await Expect(Ids).ToHaveCountAsync(2);
         await Filter("arrival", "gte", "1/12/2026"); // in January, or in December
         await Expect(Page.Locator(".filter input:invalid")).ToHaveJSPropertyAsync(
-            "validationMessage", "Write a date like 2026-12-24, or put any other string in double quotes.");
+            "validationMessage", "Write a date like 2026-12-24, or put a string in double quotes.");
 
         await Filter("arrival", "gte", day);
         await Expect(Ids).ToHaveTextAsync(["2"]);

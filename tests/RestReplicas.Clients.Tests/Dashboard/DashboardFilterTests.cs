@@ -57,6 +57,8 @@ public sealed class DashboardFilterTests(ServedCluster served) : DashboardShopTe
         await Finds("lines.sku", "ne", "tea-1", "2 3");
         await Finds("lines.quantity", "gt", "1", "1 4 5 6");
         await Finds("total", "eq", "4,50", "5");
+        await Finds("lines.sku", "empty", value: null, "3");
+        await Finds("tags", "ne", "“vip”", "2 3 4 5 6");
         await Finds("$kind", "eq", "10", "1");
 
         await Filter("total", "eq", "1.000");
@@ -67,6 +69,33 @@ public sealed class DashboardFilterTests(ServedCluster served) : DashboardShopTe
         await Expect(Ids).ToHaveTextAsync(["1", "3"]);
         await Link("Totals").ClickAsync();
         await Expect(Page.Locator(".figures dd")).ToHaveTextAsync("2");
+    }
+
+    [Fact]
+    public async Task Filters_and_sorts_use_the_value_that_a_column_shows_and_refuse_a_value_of_another_kind()
+    {
+        await Place(
+            Order(1, """{"customer":{"name":"Nord"},"paid":true,"lines":[{"sku":"a"},{"sku":"b","note":"gift"}]}"""),
+            Order(2, """{"customer":{"name":"Linde"},"paid":false}"""));
+        await OpenOrders();
+
+        await Finds("customer", "ne", "Nord", "2");
+        await Finds("paid", "ne", "Yes", "2");
+        await Finds("lines.note", "filled", value: null, "1");
+        await Button("customer").ClickAsync();
+        await Expect(Ids).ToHaveTextAsync(["2", "1"]);
+
+        await Filter("lines", "ne", "tea-1");
+        await Expect(Field("Value")).ToHaveJSPropertyAsync("validationMessage", "Choose a field inside lines, such as lines.sku.");
+        await Filter("total", "ne", "21 €");
+        await Expect(Field("Value")).ToHaveJSPropertyAsync(
+            "validationMessage", "Write a number without a unit, or put a string in double quotes.");
+
+        await Filter("lines.note", "empty", value: null);
+        await Button("Delete 1 matching …").ClickAsync();
+        await Confirm("Delete");
+        await Link("Show all documents").ClickAsync();
+        await Expect(Ids).ToHaveTextAsync(["1"]);
     }
 
     [Theory]

@@ -78,6 +78,26 @@ public sealed class DashboardInputTests(ServedCluster served) : DashboardShopTes
     }
 
     [Fact]
+    public async Task Empty_inputs_store_no_row_keep_a_null_and_give_a_required_array_no_elements()
+    {
+        var paths = await Place(Order(1, """{"note":null}"""));
+        await Served.Put(
+            $"/v1/{Orders}/_schema",
+            """
+            {"required":["tags"],"properties":{"note":{},"tags":{"type":"array","items":{"type":"string"}},
+             "lines":{"items":{"properties":{"sku":{"type":"string"}}}}}}
+            """);
+        await Open($"data/{paths[0]}");
+        await Button("Edit").ClickAsync();
+
+        await Field("note").ClearAsync();
+        await Button("Add a row to lines").ClickAsync();
+        await Save();
+
+        Assert.Equal(Order(1, """{"note":null,"tags":[]}"""), await Read(paths[0]));
+    }
+
+    [Fact]
     public async Task Lines_are_edited_in_a_table_that_marks_a_refused_cell()
     {
         await Served.Put(

@@ -77,6 +77,20 @@ public sealed class DashboardMergeTests(ServedCluster served) : DashboardShopTes
         await Expect(Conflicts).ToContainTextAsync("lines was sku: tea-1");
     }
 
+    [Theory]
+    [InlineData("quantity", "10", """{"type":"item","sku":"pot","quantity":1}""")]
+    [InlineData("sku", "pot", """{"type":"item","sku":"tea","quantity":1},{"type":"item","sku":"pot","quantity":1}""")]
+    public async Task A_line_that_became_another_article_or_that_both_added_is_a_conflict(string field, string typed, string theirs)
+    {
+        var path = await Edit(Order(1, """{"lines":[{"type":"item","sku":"tea","quantity":1}]}"""));
+        await Field($"lines 1 {field}").FillAsync(typed);
+        await Send("PATCH", path, $$"""{"lines":[{{theirs}}]}""");
+
+        await Button("Save").ClickAsync();
+
+        await Expect(Conflicts).ToHaveTextAsync("lines was type: item, sku: tea, quantity: 1");
+    }
+
     [Fact]
     public async Task An_earlier_version_is_merged_as_a_change_of_the_current_version()
     {

@@ -78,11 +78,23 @@ public sealed class DashboardOrderTests(ServedCluster served) : DashboardShopTes
 
         await Button("Propose a schema").ClickAsync();
         await Expect(Page.GetByText("All stored documents fit (100).")).ToBeVisibleAsync();
+        await Expect(Page.GetByText("requires sku, quantity, price")).ToBeVisibleAsync();
         await Field("status: allow only open, paid").CheckAsync();
         await Button("Save the schema").ClickAsync();
 
         await Expect(Page.GetByText("one of:")).ToHaveTextAsync(["one of: open, paid"]);
         Assert.Single(await Place(Order(100, """{"customer":"somebody new","total":4.5}""")));
+    }
+
+    [Fact]
+    public async Task The_history_shows_a_removed_line_without_the_lines_that_moved_up()
+    {
+        await Store(Orders, [("a", Order(1))]);
+        await Store(Orders, [("a", Order(1, $$"""{"lines":[{{Mug}}]}"""))]);
+
+        await Open($"data/{Orders}/a");
+
+        await Expect(Page.Locator(".changes del")).ToHaveTextAsync(["tea-1", "2", "4.50"]);
     }
 
     private ILocator Cell(string column) => Page.Locator($".scroll:not(.stale) td[data-name={column}]");

@@ -5,7 +5,7 @@ import { button, input, make, replace } from '../shared/dom.js';
 import { Question } from '../values/question.js';
 import { linkWith } from './address.js';
 import { isDay } from './days.js';
-import { knownMembers, memberOptions, plainPath } from './members.js';
+import { knownMembers, memberOptions, plainPath, shownPathOf } from './members.js';
 import { readOperand } from './operands.js';
 import {
   describeFilter, filterGroupsOf, filtersOf, isSchemaFilter, matchesAny, OPERATORS, pathsIn, withFilter, without,
@@ -114,6 +114,10 @@ export class FilterBar {
       button('✕', remove, { class: 'plain', 'aria-label': `Remove the filter ${describeFilter(filter)}` }));
   }
 
+  #comparedPath() {
+    return shownPathOf(this.#page.collection, this.#path.value.trim());
+  }
+
   /** @param {string} path */
   #exampleOf(path) {
     const plain = plainPath(path.trim());
@@ -126,7 +130,7 @@ export class FilterBar {
    */
   #adapt(changed) {
     if (changed === this.#path && !this.#isOperatorChosen) {
-      const examples = pathsIn(this.#path.value).map(path => this.#exampleOf(path));
+      const examples = pathsIn(this.#comparedPath()).map(path => this.#exampleOf(path));
       const isText = examples.every(example => typeof example === 'string' && !isDay(example));
       this.#operator.value = isText ? 'like' : 'eq';
     }
@@ -144,24 +148,26 @@ export class FilterBar {
 
   #apply() {
     const operator = this.#operator.value;
+    const path = operator in EMPTINESS || operator === 'exists' ? this.#path.value.trim() : this.#comparedPath();
     if (operator in EMPTINESS) {
-      this.#add('empty', String(operator === 'empty'));
+      this.#add(path, 'empty', String(operator === 'empty'));
       return;
     }
 
-    const reading = readOperand(this.#value.value, operator, this.#exampleOf(this.#path.value));
-    this.#question.settle(reading, value => this.#add(operator, value));
+    const reading = readOperand(this.#value.value, operator, { path, example: this.#exampleOf(path) });
+    this.#question.settle(reading, value => this.#add(path, operator, value));
     if ('problem' in reading) {
       this.#value.reportValidity();
     }
   }
 
   /**
+   * @param {string} path
    * @param {string} operator
    * @param {string} value
    */
-  #add(operator, value) {
-    location.hash = linkWith(this.#page, withFilter(this.#page.query, this.#path.value.trim(), operator, value));
+  #add(path, operator, value) {
+    location.hash = linkWith(this.#page, withFilter(this.#page.query, path, operator, value));
     this.#setOpen(false);
   }
 }

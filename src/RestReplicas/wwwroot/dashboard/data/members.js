@@ -131,6 +131,16 @@ export function valueAt(document, path) {
 export const knownMembers = collection => membersByCollection.get(collection) ?? new Map();
 
 /**
+ * Returns the path of the value that a column shows, for filters and sorts. An object is shown by its name.
+ * @param {string} collection
+ * @param {string} column
+ */
+export function shownPathOf(collection, column) {
+  const example = knownMembers(collection).get(column)?.example;
+  return isObject(example) && typeof example.name === 'string' ? `${column}.name` : column;
+}
+
+/**
  * Returns the documents that were read last.
  * @param {string} collection
  */

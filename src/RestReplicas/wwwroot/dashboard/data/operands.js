@@ -1,24 +1,38 @@
 // @ts-check
-// Reads the value that the user has typed for a filter, by the kind of values that the field has.
+// Reads the value that the user has typed for a filter, by the kind of values that the field has. A value of another
+// kind is refused, because "is not" would select every document.
 
 import { numbersIn, readNumber } from '../values/numbers.js';
 import { isInstant, readLocalTime, readPeriod } from '../values/times.js';
 import { isDay, toIso } from './days.js';
-import { isNumber } from './members.js';
-import { splitValues } from './query.js';
+import { isNumber, isObject, pathOf } from './members.js';
+import { splitValues, withPlainQuotes } from './query.js';
 
 /** @import { Reading } from '../values/question.js' */
 
 const COMPARING = ['eq', 'ne', 'gt', 'gte', 'lt', 'lte'];
+const BOOLEANS = new Map([['true', 'true'], ['yes', 'true'], ['false', 'false'], ['no', 'false']]);
+
+/** Quotes around a whole value. Those within a value are part of it. */
+const QUOTED_VALUE = /(?<=^|,)\s*[“”„][^“”„]*[“”]\s*(?=,|$)/g;
+
+/** @param {string} kind */
+const expected = kind => ({ problem: `Write ${kind}, or put a string in double quotes.` });
 
 /**
  * Returns the value as the address has it.
- * @param {string} typed
+ * @param {string} input
  * @param {string} operator
- * @param {unknown} example a value of the field
+ * @param {{ path: string, example: unknown }} field
  * @returns {Reading}
  */
-export function readOperand(typed, operator, example) {
+export function readOperand(input, operator, { path, example }) {
+  if (isObject(example) && operator !== 'exists') {
+    const [name = 'name'] = Object.keys(example);
+    return { problem: `Choose a field inside ${path}, such as ${path}.${pathOf(name)}.` };
+  }
+
+  const typed = input.replace(QUOTED_VALUE, withPlainQuotes);
   if (operator === 'in' || operator === 'nin') {
     return readList(typed, example);
   }
@@ -67,7 +81,16 @@ function readValue(typed, example) {
     return readTime(toIso(typed), example);
   }
 
-  return isNumber(example) && numbersIn(typed).length ? readNumber(typed) : { value: typed };
+  if (isNumber(example)) {
+    return numbersIn(typed).length ? readNumber(typed) : expected('a number without a unit');
+  }
+
+  if (typeof example === 'boolean') {
+    const value = BOOLEANS.get(typed.toLowerCase());
+    return value ? { value } : expected('true or false');
+  }
+
+  return { value: typed };
 }
 
 /**
@@ -78,7 +101,7 @@ function readValue(typed, example) {
 function readTime(value, example) {
   const period = readPeriod(value);
   if (!period && !isInstant(value)) {
-    return { problem: `Write a date like ${example.slice(0, 10)}, or put any other string in double quotes.` };
+    return expected(`a date like ${example.slice(0, 10)}`);
   }
 
   const reading = period && value.includes(':') && isInstant(example) && readLocalTime(period.local[0]);

@@ -148,6 +148,12 @@ export function searchOf(query) {
 }
 
 /**
+ * Replaces the double quotes that phones type.
+ * @param {string} text
+ */
+export const withPlainQuotes = text => text.replace(/[“”„]/g, '"');
+
+/**
  * Replaces the search. Words in double quotes are looked for together.
  * @param {URLSearchParams} query
  * @param {string} text
@@ -155,7 +161,7 @@ export function searchOf(query) {
  */
 export function withSearch(query, text, pathsFor) {
   const changed = without(query, name => SEARCH.test(name));
-  const plain = text.replace(/[“”„]/g, '"').replaceAll('…', ''); // quotes from phones, and shortened ids
+  const plain = withPlainQuotes(text).replaceAll('…', ''); // a shortened id may have been copied
   for (const [word, phrase] of plain.matchAll(/"([^"]*[^"\s][^"]*)"|[^\s"]+/g)) {
     const value = phrase ? JSON.stringify(phrase) : toIso(word);
     changed.append(`[.id,${pathsFor(value).slice(0, MAX_SEARCHED_PATHS).join(',')}][like]`, value);

@@ -118,6 +118,18 @@ export function withMember(text, names, json) {
 }
 
 /**
+ * Sets a field if its object exists, and lacks it.
+ * @param {string} text
+ * @param {string[]} names
+ * @param {string} json
+ */
+export function withDefault(text, names, json) {
+  const root = readSpan(text);
+  const parent = spanAt(root, names.slice(0, -1));
+  return parent && text[parent.start] === '{' && !spanAt(root, names) ? withMember(text, names, json) : text;
+}
+
+/**
  * Appends an element to an array, which is created if it is missing.
  * @param {string} text
  * @param {string[]} names that lead to the array

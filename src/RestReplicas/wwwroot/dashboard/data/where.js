@@ -6,6 +6,7 @@ import { canonicalNumber, isJsonNumber, numbersIn } from '../values/numbers.js';
 import { readPeriod } from '../values/times.js';
 import { GENERATED_ID, SHORT_ID_LENGTH } from '../values/titles.js';
 import { Refusal } from './api.js';
+import { metByOneValue } from './elements.js';
 import { parse } from './json.js';
 import { isUsable, plainPath } from './members.js';
 import { comparedWithPeriod, IS_INSTANT } from './periods.js';
@@ -38,7 +39,7 @@ const CONDITIONS = {
   prefix: (path, value) => ({ [path]: { $prefix: stringIn(value) } }),
   contains: containing,
   exists: (path, value) => ({ [path]: { $exists: booleanIn(value) } }),
-  empty: (path, value) => booleanIn(value) ? empty(path) : not(empty(path)),
+  empty: (path, value) => booleanIn(value) ? not(filled(path)) : filled(path),
 };
 
 /**
@@ -163,15 +164,11 @@ function containing(path, value) {
 }
 
 /**
- * Matches a missing field, null, "", [] and {}, but no array that has such an element.
+ * Matches a value, or an element of an array, other than null, "" and {}.
  * @param {string} path
  */
-function empty(path) {
-  if (path.startsWith('.')) {
-    return { [path]: { $exists: false } };
-  }
-
-  return anyOf([{ [path]: { $in: [null, '', {}], $not: { $type: 'array' } } }, { [path]: { $size: 0 } }]);
+function filled(path) {
+  return isUsable(path) ? metByOneValue(path, { $nin: [null, '', {}] }) : { [path]: { $exists: true } };
 }
 
 /**

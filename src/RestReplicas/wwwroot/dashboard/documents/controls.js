@@ -204,7 +204,7 @@ function raw(json, change) {
   };
   const control = make('textarea', { class: 'json', spellcheck: 'false', autocapitalize: 'off', input: read });
   control.value = indent(json ?? '');
-  return { control, tip: 'As JSON' };
+  return { control, tip: 'As JSON', cleared: looksEmpty(json) ? json : undefined };
 }
 
 /** @param {string} entered */

@@ -184,6 +184,7 @@ export class Editor {
     }
 
     this.#resolveConflicts();
+    this.#form?.complete();
     const target = this.#options.target();
     const base = replaced ?? this.#base;
     this.#save.disabled = true;

@@ -1,19 +1,25 @@
 // @ts-check
 // A form for the fields of a document. The JSON beside it is the document: fields change its text.
 
-import { isJson, readSpan, spanAt, withElement, withMember, withoutMember } from '../data/spans.js';
+import { isJson, readSpan, spanAt, withDefault, withElement, withMember, withoutMember } from '../data/spans.js';
 import { describeDocument } from '../rules/proposal.js';
 import { itemsOf, labelOf, propertiesOf } from '../rules/schemas.js';
 import { make, replace, visible } from '../shared/dom.js';
 import { controlFor, looksEmpty } from './controls.js';
-import { linesTable } from './lines.js';
+import { linesTable, withoutEmptyRows } from './lines.js';
 
 /** @import { Span } from '../data/spans.js' */
 /** @import { Property, Schema } from '../rules/schemas.js' */
 /** @import { Control } from './controls.js' */
 /** @import { Mistake } from './mistakes.js' */
 
-/** @typedef {{ names: string[], control: Control['control'], error: HTMLElement }} Field */
+/**
+ * @typedef {object} Field
+ * @property {string[]} names
+ * @property {Control['control']} control
+ * @property {HTMLElement} error
+ * @property {string} [fallback] the JSON to save if a required field is missing, because the user has left it empty
+ */
 
 /** Deeper objects are edited as JSON. A schema may refer to itself. */
 const MAX_DEPTH = 3;
@@ -32,6 +38,12 @@ export class Form {
   #fields = [];
   /** The document's text when the fields were made. */
   #shown = '{}';
+
+  /**
+   * The arrays to which the user has added rows.
+   * @type {string[][]}
+   */
+  #extended = [];
 
   /**
    * @param {Schema | undefined} schema without one, the form has the fields that the document has
@@ -71,6 +83,23 @@ export class Form {
     const field = names ? this.#fieldOf(names) : this.#fields[0];
     field?.control.focus();
     return field !== undefined;
+  }
+
+  /** Prepares a save: removes the new rows that are still empty, and writes [] or null for required fields. */
+  complete() {
+    if (this.#fieldset.disabled) {
+      return;
+    }
+
+    for (const names of this.#extended.splice(0)) {
+      this.#render(this.#edit(text => withoutEmptyRows(text, names)));
+    }
+
+    for (const { names, fallback } of this.#fields) {
+      if (fallback) {
+        this.#edit(text => withDefault(text, names, fallback));
+      }
+    }
   }
 
   /** @param {Mistake[]} mistakes */
@@ -141,7 +170,10 @@ export class Form {
       columns,
       fieldFor: (index, column, label) =>
         this.#field(column, [...rowAt(index), column.name], this.#jsonAt(rows[index].children.get(column.name)), label),
-      add: () => this.#changeRow(rowAt(rows.length), text => withElement(text, names, '{}')),
+      add: () => {
+        this.#extended.push(names);
+        this.#changeRow(rowAt(rows.length), text => withElement(text, names, '{}'));
+      },
       remove: index => this.#changeRow(rowAt(index), text => withoutMember(text, rowAt(index))),
     });
   }
@@ -175,10 +207,11 @@ export class Form {
       setErrors(field, []);
       this.#edit(text => changed === undefined ? this.#clear(text, names, cleared) : withMember(text, names, changed));
     });
-    const field = { names, control, error: make('div', { class: 'mistake' }) };
+    const isRequired = property.isRequired && this.#hasOwnSchema;
+    const fallback = isRequired && cleared !== '""' ? cleared : undefined; // a missing string is rather forgotten
+    const field = { names, control, fallback, error: make('div', { class: 'mistake' }) };
     this.#fields.push(field);
     control.id = id;
-    const isRequired = property.isRequired && this.#hasOwnSchema;
     control.ariaRequired = String(isRequired);
     control.ariaLabel = label ? visible(label) : null;
     control.setAttribute('aria-describedby', `${id}-notes`);

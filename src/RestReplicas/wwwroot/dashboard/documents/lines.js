@@ -1,8 +1,10 @@
 // @ts-check
 // An array of objects in a form, such as the lines of an order: a table with a control in each cell.
 
+import { readSpan, spanAt, withoutMember } from '../data/spans.js';
 import { labelOf } from '../rules/schemas.js';
 import { button, make } from '../shared/dom.js';
+import { looksEmpty } from './controls.js';
 
 /** @import { Property } from '../rules/schemas.js' */
 
@@ -30,4 +32,20 @@ export function linesTable({ title, length, columns, fieldFor, add, remove }) {
     make('legend', {}, title),
     length > 0 && make('div', { class: 'scroll' }, table),
     button('Add a row', add, { class: 'icon plus', 'aria-label': `Add a row to ${title}` }));
+}
+
+/**
+ * @param {string} text of a document
+ * @param {string[]} names that lead to an array
+ */
+export function withoutEmptyRows(text, names) {
+  let rest = text;
+  for (const [index, row] of [...spanAt(readSpan(text), names)?.children ?? []].reverse()) {
+    const cells = [...row.children.values()].map(({ start, end }) => text.slice(start, end));
+    if (text[row.start] === '{' && cells.every(looksEmpty)) {
+      rest = withoutMember(rest, [...names, index]);
+    }
+  }
+
+  return rest;
 }

@@ -22,6 +22,8 @@ import { canonicalNumber, isJsonNumber } from '../values/numbers.js';
 /** @typedef {(string | number)[]} Path names of fields, and positions in arrays */
 /** @typedef {Sides<Value> & { path: Path }} Conflict */
 
+const ID_NAME = /(id|sku|ean|number|no|nr|product|article|item)$/i;
+
 /** @type {Value} */
 const MISSING = { json: '', canonical: '', children: new Map() };
 
@@ -94,26 +96,36 @@ export class Merge {
 }
 
 /**
- * Whether arrays can be merged by position: each line that both sides have changed is still the same line.
+ * Whether arrays can be merged by position: each line that both sides have changed is still the same line, and no
+ * line was added by both.
  * @param {Sides<Value>} arrays
  */
 function areAligned(arrays) {
   const lines = childrenOf(arrays).map(({ child }) => child);
   const linesByKey = Map.groupBy(lines, ({ base }) => keyOf(base));
+  const addedByMe = new Set(lines.map(({ mine }) => keyOf(mine)).filter(key => key && !linesByKey.has(key)));
+  if (lines.some(({ theirs }) => addedByMe.has(keyOf(theirs)))) {
+    return false;
+  }
+
   return lines.every(({ base, mine, theirs }) => {
     const key = keyOf(base);
-    const isIdentified = key !== undefined && linesByKey.get(key)?.length === 1;
+    const isIdentified = key !== '' && linesByKey.get(key)?.length === 1;
     return areEqual(base, mine) || areEqual(base, theirs)
       || (isIdentified && key === keyOf(mine) && key === keyOf(theirs));
   });
 }
 
 /**
- * Returns what identifies a line: its first id or string, such as an article's number.
+ * Returns what identifies a line: all its strings, objects and ids. Any of them may name the article.
  * @param {Value} line
  */
 function keyOf({ children }) {
-  return [...children].find(([name, { json }]) => /(^id|_id|Id)$/.test(name) || json.startsWith('"'))?.[1].canonical;
+  return [...children]
+    .filter(([name, { json }]) => ID_NAME.test(name) || /^["{]/.test(json))
+    .map(([name, { canonical }]) => `${name}:${canonical}`)
+    .sort()
+    .join();
 }
 
 /** @param {Sides<Value>} sides */

@@ -3,7 +3,7 @@
 
 import { asRefusal, PageReader, pathTo } from '../data/api.js';
 import { coloured, indent } from '../data/json.js';
-import { nameOf, valuesIn } from '../data/members.js';
+import { nameOf, valueAt, valuesIn } from '../data/members.js';
 import { attempt } from '../data/parts.js';
 import { authorOf, count, exactTime, shorten, textOf } from '../data/words.js';
 import { button, make, replace } from '../shared/dom.js';
@@ -140,8 +140,8 @@ function entryOf({ what, time, author, isCurrent, isEnd }, ...content) {
  * @param {Version} later
  */
 function changesBetween(earlier, later) {
-  const before = valuesOf(earlier);
-  const after = valuesOf(later);
+  const before = valuesOf(earlier, later);
+  const after = valuesOf(later, earlier);
   const paths = [...new Set([...after.keys(), ...before.keys()])]
     .filter(path => JSON.stringify(before.get(path)) !== JSON.stringify(after.get(path)));
   if (!paths.length) {
@@ -153,9 +153,13 @@ function changesBetween(earlier, later) {
   return make('ul', { class: 'changes' }, lines, rest > 0 && make('li', {}, `And ${count.format(rest)} more.`));
 }
 
-/** @param {Version} version */
-function valuesOf({ document, expiresAt }) {
-  const values = new Map(valuesIn(document).flatMap(([path, value]) => cellsOf(path, value)));
+/**
+ * @param {Version} version
+ * @param {Version} other with which it is compared
+ */
+function valuesOf({ document, expiresAt }, other) {
+  const cells = valuesIn(document).flatMap(([path, value]) => cellsOf(path, value, valueAt(other.document, path)));
+  const values = new Map(cells);
   return expiresAt ? values.set('.expiresAt', exactTime(expiresAt)) : values;
 }
 
@@ -163,15 +167,20 @@ function valuesOf({ document, expiresAt }) {
  * Splits an array of objects into their fields, so that a change shows as "lines 2 price".
  * @param {string} path
  * @param {unknown} value
+ * @param {unknown} other the value in the other version
  * @returns {[string, unknown][]}
  */
-function cellsOf(path, value) {
+function cellsOf(path, value, other) {
   if (!isTable(value) || value.some(line => !Object.keys(line).length)) {
     return [[path, value]];
   }
 
-  return value.flatMap((line, index) =>
-    valuesIn(line).flatMap(([inner, cell]) => cellsOf(`${path} ${index + 1} ${inner}`, cell)));
+  // Lines that have only moved up or down, because others were added or removed, are left out.
+  const others = isTable(other) && other.length !== value.length ? other : [];
+  const unmatched = Map.groupBy(others, textOf);
+  return value.flatMap((line, index) => unmatched.get(textOf(line))?.pop()
+    ? []
+    : valuesIn(line).flatMap(([inner, cell]) => cellsOf(`${path} ${index + 1} ${inner}`, cell, undefined)));
 }
 
 /**

@@ -2,7 +2,7 @@
 // A page of documents as a table, whose rows can be selected.
 
 import { linkWith } from '../data/address.js';
-import { isNumber, isUsable, nameOf, pathOf, valueAt } from '../data/members.js';
+import { isNumber, isUsable, nameOf, pathOf, shownPathOf, valueAt } from '../data/members.js';
 import { without } from '../data/query.js';
 import { button, make, placeChildren } from '../shared/dom.js';
 import { titleFieldOf } from '../values/titles.js';
@@ -139,7 +139,7 @@ export class DocumentTable {
    */
   #updateHeader({ path, name }, isNumeric) {
     const key = JSON.stringify([path, name]);
-    const header = this.#headers.get(key) ?? this.#header(path, name);
+    const header = this.#headers.get(key) ?? this.#header(shownPathOf(this.#page.collection, path), name);
     this.#headers.set(key, header);
     header.classList.toggle('number', isNumeric);
     return header;

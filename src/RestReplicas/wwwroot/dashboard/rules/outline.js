@@ -76,7 +76,9 @@ function requiredBox({ name, isRequired }, setRequired) {
 function constraintsOf(property, edits) {
   const values = edits?.valuesFor(property);
   if (!edits || !values) {
-    return make('div', { class: 'quiet' }, limitsOf(property.schema));
+    const inner = [property.schema, itemsOf(property)].flatMap(({ required = [] }) => required).map(textOf);
+    const requirement = inner.length > 0 && make('p', {}, `requires ${inner.join(', ')}`);
+    return make('div', { class: 'quiet' }, limitsOf(property.schema), requirement);
   }
 
   const { enum: list, ...others } = property.schema;
