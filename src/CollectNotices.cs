@@ -60,6 +60,11 @@ public sealed class CollectNotices : Microsoft.Build.Utilities.Task
         }
 
         _output.Append($"\n{id} {version}\n");
+        if (id == "Swashbuckle.AspNetCore.SwaggerUI") // its own files do not name what its assembly embeds
+        {
+            AddLine("Includes", "Swagger UI, copyright SmartBear Software, under Apache-2.0: https://github.com/swagger-api/swagger-ui");
+        }
+
         var files = Directory.GetFiles(folder).Where(file => NoticeName.IsMatch(Path.GetFileName(file))).ToList();
         foreach (var manifest in Directory.GetFiles(folder, "*.nuspec"))
         {

@@ -162,7 +162,7 @@ internal sealed partial class PatternParser(byte[] source, WorkBudget budget, bo
     {
         if (TryParseCount() is not { } min)
         {
-            if (TrySkip(","u8) && TryParseCount() is not null && TrySkip("}"u8))
+            if (TrySkip(","u8) && Rest.TrimStart("0123456789"u8).StartsWith("}"u8))
             {
                 Foreign |= ForeignSyntax.OmittedMinimum;
             }

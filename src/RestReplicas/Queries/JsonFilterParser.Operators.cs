@@ -79,9 +79,9 @@ internal sealed partial class JsonFilterParser
     /// <summary>Matches any of the values.</summary>
     private Filter Equal(FieldPath path, List<int> values)
     {
-        if (_isNegated && values is [var only] && tree.TypeOf(only) == JsonTypes.Array && tree.CountOf(only) > 0)
+        if (_isNegated && values.Exists(value => tree.TypeOf(value) == JsonTypes.Array && tree.CountOf(value) > 0))
         {
-            NoteCatchall("This excludes only that whole array. To exclude each of its values, use $nin with that array.");
+            NoteCatchall("""An array is excluded only as a whole. To exclude its values, use $nin with a flat list: "$nin": ["a", "b"].""");
         }
 
         var containers = path.IsMetadata ? [] : values.FindAll(tree.IsContainer);

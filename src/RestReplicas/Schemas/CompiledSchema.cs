@@ -103,6 +103,11 @@ public sealed class CompiledSchema
             hints.Add($"These keywords have no effect: {string.Join(", ", compiler.UnknownKeywords)}.");
         }
 
+        if (compiler.UnknownKeywords.Contains("schema"))
+        {
+            hints.Add("""Nothing inside "schema" is enforced. PUT takes the schema itself; only _validate takes {"schema": …}.""");
+        }
+
         return hints is [] ? null : string.Join(' ', hints);
     }
 }

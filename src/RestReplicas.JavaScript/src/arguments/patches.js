@@ -6,16 +6,7 @@ const UPDATE_OPERATORS = [
   '$pullAll', '$addToSet', '$bit',
 ];
 
-/** The fields of each operation of a JSON Patch, in alphabetical order. */
-const OPERATION_FIELDS = new Map([
-  ['add', 'op,path,value'],
-  ['replace', 'op,path,value'],
-  ['test', 'op,path,value'],
-  ['increment', 'op,path,value'],
-  ['remove', 'op,path'],
-  ['move', 'from,op,path'],
-  ['copy', 'from,op,path'],
-]);
+const OPERATION_FIELDS = ['op', 'path', 'from', 'value'];
 
 /**
  * Throws if a merge patch is meant as instructions. A node would store them as fields of the document.
@@ -33,9 +24,10 @@ export function checkMergePatch(patch) {
   }
 
   const names = Object.keys(patch);
-  if (names.length > 0 && names.every(name => UPDATE_OPERATORS.includes(name))) {
+  const stored = names.find(name => patch[name] !== null); // null removes an operator that was stored by mistake
+  if (stored && names.every(name => UPDATE_OPERATORS.includes(name))) {
     throw new TypeError(
-      `A patch has no operators of MongoDB, and would store ${names[0]} as a field. `
+      `A patch has no operators of MongoDB, and would store ${stored} as a field. `
       + "Write the new values, nested as in the document, and null to remove one: { customer: { name: 'Ann' } }. "
       + "To add to a number or an array, use a JSON Patch: [{ op: 'increment', path: '/total', value: 1 }].");
   }
@@ -43,11 +35,23 @@ export function checkMergePatch(patch) {
 
 /** @param {Record<string, unknown>} patch */
 function isPatchOperation(patch) {
-  const { op, path, from = '', value } = patch;
+  const { op, path, from, value } = patch;
   const isPointer = (/** @type {unknown} */ text) => typeof text === 'string' && /^(\/|$)(?!.*~(?![01]))/s.test(text);
-  return typeof op === 'string'
-    && Object.keys(patch).sort().join() === OPERATION_FIELDS.get(op)
-    && isPointer(path)
-    && isPointer(from)
-    && (op !== 'increment' || typeof value === 'number');
+  if (!isPointer(path) || !Object.keys(patch).every(name => OPERATION_FIELDS.includes(name))) {
+    return false;
+  }
+
+  switch (op) {
+    case 'add':
+    case 'replace':
+    case 'test':
+      return value !== undefined;
+    case 'increment':
+      return typeof value === 'number';
+    case 'move':
+    case 'copy':
+      return isPointer(from);
+    default:
+      return op === 'remove';
+  }
 }

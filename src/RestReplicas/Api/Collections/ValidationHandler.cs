@@ -3,6 +3,7 @@ using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Limits;
 using RestReplicas.Api.Lists;
+using RestReplicas.Api.Lists.Hints;
 using RestReplicas.Replication;
 using RestReplicas.Schemas;
 using RestReplicas.Storage.State;
@@ -26,10 +27,14 @@ public sealed class ValidationHandler(
 
     private async Task<IResult> Serve(string collection, QueryStringReader query, HttpContext context)
     {
-        var schema = query.Body!.Schema;
-        if (schema.IsEmpty)
+        if (query.Body!.Schema is not { Text: var schema, Depth: var depth })
         {
             return Problems.InvalidRequest(QueryField.Schema.Name, $"The body has no 'schema'. {QueryField.Schema.Rule}");
+        }
+
+        if (depth > limits.MaxDepth)
+        {
+            return Problems.InvalidSchema(new("#", $"The schema has more than {limits.MaxDepth} levels (Documents:MaxDepth)."));
         }
 
         var requirements = ReadRequirements.Read(context.Request, query, options);
@@ -65,7 +70,8 @@ public sealed class ValidationHandler(
         }
 
         var next = page.Next is null ? null : Cursor.After(page.Next, list.QueryKey.Span);
-        var body = new ValidationBody(tally.Checked, tally.Invalid, tally.Examples, next, schema.Hint);
+        var ofQuery = tally.Checked == 0 ? ListHints.Of(list, new([], page.Next, page.Cost), reader, context) : null;
+        var body = new ValidationBody(tally.Checked, tally.Invalid, tally.Examples, next, ofQuery ?? schema.Hint);
         return (applied, TypedResults.Bytes(WriteAnswer.Json(body), RequestBodyReader.MediaType));
     }
 }
@@ -75,7 +81,7 @@ public sealed class ValidationHandler(
 /// <param name="Invalid">The number of those that do not fit the schema.</param>
 /// <param name="Examples">Up to ten of the invalid documents.</param>
 /// <param name="Next">The <c>cursor</c> for the remaining documents; null if none remain.</param>
-/// <param name="Hint">The likely mistakes in the schema. It is text for people, and may change.</param>
+/// <param name="Hint">The likely mistakes in the schema, or why nothing was checked. It is text for people, and may change.</param>
 public sealed record ValidationBody(
     long Checked,
     long Invalid,

@@ -56,7 +56,8 @@ public sealed class DocumentReadHandler(
 
             var (seen, moment, then) = reader.Get(collection, id, at, context.RequestAborted);
             context.Response.Headers[ReplicaHeaders.At] = moment.Before.ToString();
-            return (seen, AnswerAt(at, then, context));
+            var mayBeVersion = at.Position is { } position && MayBeVersion(collection, id, position, then);
+            return (seen, AnswerAt(then, mayBeVersion, context));
         }
     }
 
@@ -108,10 +109,14 @@ public sealed class DocumentReadHandler(
     private static Ok<CollectionsBody> Answer(IEnumerable<CollectionCount> collections, HttpContext context) =>
         TypedResults.Ok(new CollectionsBody([.. collections.Where(c => ApiKey.Of(context)?.Includes(c.Name) != false)]));
 
-    /// <summary>Adds a hint if the position may be a version of the document, because both look the same.</summary>
-    private IResult AnswerAt(PastBound at, StoredDocument? document, HttpContext context)
+    /// <summary>Whether the client may have passed a version of the document, which looks like any other position.</summary>
+    /// <param name="then">The document before that position.</param>
+    private bool MayBeVersion(string collection, string id, Position position, StoredDocument? then) => then is null
+        ? reader.Get(collection, id).Document is not null || reader.FindEnd(collection, id, position) is not null
+        : then.End?.Index <= position.Index;
+
+    private IResult AnswerAt(StoredDocument? document, bool mayBeVersion, HttpContext context)
     {
-        var mayBeVersion = at.Position is { } position && (document is null || document.End?.Index <= position.Index);
         if (mayBeVersion)
         {
             context.Response.Headers[ReplicaHeaders.Hint] = PositionHint;

@@ -42,11 +42,11 @@ public sealed class QueryBody
     /// <summary>The object or array of <c>patch</c>; null if there is none.</summary>
     public JsonSlice? Patch { get; private set; }
 
-    /// <summary>The JSON object of <c>schema</c>; empty if there is none.</summary>
-    public ReadOnlyMemory<byte> Schema { get; private set; }
+    /// <summary>The JSON object of <c>schema</c>; null if there is none.</summary>
+    public JsonSlice? Schema { get; private set; }
 
     /// <summary>Whether the body is valid, and no field has a value.</summary>
-    public bool IsBlank => Fault is null && _parameters.Count == 0 && Where.IsEmpty && Patch is null && Schema.IsEmpty;
+    public bool IsBlank => Fault is null && _parameters.Count == 0 && Where.IsEmpty && Patch is null && Schema is null;
 
     /// <summary>The first error; null if there is none.</summary>
     public Problem? Fault { get; private set; }
@@ -115,7 +115,7 @@ public sealed class QueryBody
                 Patch = value;
                 return null;
             case QueryFieldType.Schema:
-                Schema = value.Text;
+                Schema = value;
                 return null;
             default:
                 return value.Text.Length > MaxParameterBytes

@@ -10,6 +10,8 @@ internal static class MistakenPatches
         """A JSON Patch is an array, even with one operation: [{"op": "increment", "path": "/total", "value": 1}]. """
         + "An object would be stored as fields.";
 
+    private static readonly string[] OperationFields = ["op", "path", "from", "value"];
+
     /// <summary>Other names that begin with $, such as <c>$type</c> and <c>$schema</c>, are ordinary fields.</summary>
     private static readonly string[] UpdateOperators =
     [
@@ -30,13 +32,14 @@ internal static class MistakenPatches
         // No name occurs twice, so an object with more fields has an ordinary one among these.
         using var patch = JsonTree.ParseTop(json, UpdateOperators.Length + 1);
         var names = patch.ChildrenOf(JsonTree.Root).ToList().ConvertAll(patch.StringOf);
-        if (names.Count > 0 && names.TrueForAll(UpdateOperators.Contains))
+        if (names.TrueForAll(UpdateOperators.Contains))
         {
-            return HasNoOperators(names[0]);
+            // A null removes the field, which repairs a document that has stored an operator.
+            var stored = names.Find(name => patch[name]?.Kind != JsonValueKind.Null);
+            return stored is null ? null : HasNoOperators(stored);
         }
 
-        var fieldsOfOperation = patch.FindString("op") == "remove" ? 2 : 3;
-        var isOperation = names.Contains("op") && names.Count == fieldsOfOperation && JsonPatch.IsOperation(patch.SliceOf(JsonTree.Root));
+        var isOperation = names.TrueForAll(OperationFields.Contains) && JsonPatch.IsOperation(patch.SliceOf(JsonTree.Root));
         return isOperation ? NeedsArray : null;
     }
 
@@ -45,7 +48,8 @@ internal static class MistakenPatches
     /// </summary>
     public static string? ExplainLikely(EditableValue merge)
     {
-        if (merge.Members.Select(member => member.Name).FirstOrDefault(UpdateOperators.Contains) is { } name)
+        var stored = merge.Members.Where(member => member.Value.Kind != JsonValueKind.Null).Select(member => member.Name);
+        if (stored.FirstOrDefault(UpdateOperators.Contains) is { } name)
         {
             return HasNoOperators(name);
         }
@@ -57,5 +61,6 @@ internal static class MistakenPatches
     private static string HasNoOperators(string name) =>
         $"A patch has no operators of MongoDB, and would store {name} as a field. "
         + """Write the new values, nested as in the document, and null to remove one: {"customer": {"name": "Ann"}}. """
-        + """To add to a number or an array, use a JSON Patch: [{"op": "increment", "path": "/total", "value": 1}].""";
+        + "To add to a number or an array, use a JSON Patch: "
+        + """[{"op": "increment", "path": "/total", "value": 1}, {"op": "add", "path": "/tags/-", "value": "new"}].""";
 }

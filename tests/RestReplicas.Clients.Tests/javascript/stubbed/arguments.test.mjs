@@ -73,6 +73,7 @@ const REFUSED = [
   ["'name[like]' is \"\"", books => books.patchWhere({ paid: false, 'name[like]': [''] }, {})],
   ["Write [{ op: 'increment', path: \"/n\"", books => books.patch('a', { op: 'increment', path: '/n', value: 1 })],
   ['is an array, even with one', books => books.patchWhere('n=1', '{"op":"remove","path":"/n"}')],
+  ['is an array, even with one', books => books.patch('a', { op: 'remove', path: '/n', from: null })],
   ['is an array, even with one', (_, store) => store.batch().patch('b', 'a', { op: 'move', from: '/a', path: '/b' })],
   ["[{ op: 'increment'", books => books.patch('a', { $inc: { n: 1 }, $set: { paid: true } })],
   ['would store $set', books => books.where({ n: 1 }).patch({ $set: { paid: true } })],

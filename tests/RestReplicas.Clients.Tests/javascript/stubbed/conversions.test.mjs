@@ -124,6 +124,11 @@ const CALLS = [
     'PATCH /a {"op":"add","path":"n","value":1}',
   ],
   [
+    'A merge patch removes an operator that was stored as a field',
+    books => books.patch('a', { $inc: null }),
+    'PATCH /a {"$inc":null}',
+  ],
+  [
     'A merge patch may have fields that begin with $',
     books => books.patch('a', { $type: 'circle', $max: 1 }),
     'PATCH /a {"$type":"circle","$max":1}',

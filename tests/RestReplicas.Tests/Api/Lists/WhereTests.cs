@@ -77,7 +77,7 @@ public sealed class WhereTests(WebNodeFixture fixture) : IClassFixture<WebNodeFi
     [InlineData("""{"$nor":[{"mail":["a","b"]}]}""", "use $nin")]
     [InlineData("""{"$nor":[{"mail":{"$eq":["a","b"]}}]}""", "use $nin")]
     [InlineData("""{"mail":{"$not":{"$eq":["a","b"]}}}""", "use $nin")]
-    [InlineData("""{"mail":{"$nin":[["a","b"]]}}""", "use $nin")]
+    [InlineData("""{"mail":{"$nin":[["a","b"],"c"]}}""", "a flat list")]
     [InlineData("""{"mail":{"$ne":["a","b"]}}""", "use $nin")]
     public async Task A_deletion_that_matches_everything_by_mistake_needs_all(string where, string detail)
     {

@@ -16,6 +16,7 @@ public sealed class VersionAsPositionTests(RuleNode fixture) : IClassFixture<Rul
         var earlier = await fixture.Node.Get($"/v1/books/edda?.at={replaced}");
 
         missing.IsProblem(404, "not-found").AssertDetailContains("before that write", "_versions");
+        Assert.Null((await fixture.Node.Get($"/v1/books/never?.at={created}")).Is(404)["Replica-Hint"]);
         Assert.Null(unrelated.Is(200)["Replica-Hint"]);
         Assert.Equal("""{"n":1}""", earlier.Is(200).Text);
         Assert.Contains("before that write", earlier["Replica-Hint"], StringComparison.Ordinal);

@@ -50,6 +50,21 @@ public sealed class MistakenPatchTests(WebNodeFixture fixture) : IClassFixture<W
         await AssertMerged(patch);
     }
 
+    [Fact]
+    public async Task An_operation_is_recognized_with_the_nulls_of_a_serializer() =>
+        (await PatchAsJson(Url, """{"op":"increment","path":"/n","value":1,"from":null}""")).IsProblem(400, "invalid-patch");
+
+    [Fact]
+    public async Task A_stored_operator_is_removed_with_null()
+    {
+        (await Node.Put(Url, """{"n":1,"$inc":{"n":1},"$set":{"n":2}}""")).Is(201);
+
+        (await PatchAsJson(Url, """{"$inc":null}""")).Is(200);
+        (await Node.Post($"/v1/{_collection}/_patch", """{"where":{"n":1},"patch":{"$set":null}}""")).Is(200);
+
+        Assert.Equal(Stored, (await Node.Get(Url)).Text);
+    }
+
     private Task<TestResponse> PatchAsJson(string url, string patch) => Node.Send("PATCH", url, WebNode.Content(patch, "application/json"));
 
     private async Task AssertMerged(string patch) => Assert.Equal($"{Stored[..^1]},{patch[1..]}", (await Node.Get(Url)).Text);

@@ -147,6 +147,7 @@ public sealed class SchemaHttpTests(RuleNode fixture) : IClassFixture<RuleNode>
     [Theory]
     [InlineData("^[[:alnum:]]$", "a]", "[A-Za-z0-9]")]
     [InlineData("^[_[:^digit:]]$", "_]", "POSIX")]
+    [InlineData("^b{,}$", "b{,}", "without a minimum")]
     [InlineData("^[a-z]{,3}$", "a{,3}", "{0,3}")]
     public async Task A_pattern_of_another_dialect_keeps_its_meaning_and_every_PUT_has_a_hint(string pattern, string match, string advice)
     {

@@ -70,6 +70,37 @@ public sealed class ValidationTests(ValidationTests.SmallPages fixture) : IClass
         """{"checked":0,"invalid":0,"examples":[],"next":null,"hint":"These keywords have no effect: requierd."}""",
         (await Validate("""{"requierd":["n"]}""")).Is(200).Text);
 
+    [Fact]
+    public async Task A_misspelt_field_or_collection_gets_a_hint()
+    {
+        await Node.FillNumbered(_collection, 2);
+
+        var ofField = await Node.Post($"{Url}/_validate", """{"schema":{},"where":{"N":1}}""");
+        var ofCollection = await Node.Post($"{Url}s/_validate", """{"schema":{}}""");
+
+        Assert.Contains("has a field 'N'", ofField.Field("hint"), StringComparison.Ordinal);
+        Assert.Contains($"'{_collection}'", ofCollection.Field("hint"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_PUT_of_the_same_body_gets_a_hint_about_its_wrapper()
+    {
+        var stored = await Node.Put($"{Url}/_schema", $$"""{"schema":{{UpToTen}}}""");
+
+        Assert.Contains("PUT takes the schema itself", stored.Field("hint"), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(64, 200, 201)]
+    [InlineData(65, 400, 400)]
+    public async Task A_schema_may_be_as_deep_as_in_a_PUT(int levels, int ofValidation, int ofPut)
+    {
+        var schema = Enumerable.Range(1, levels - 1).Aggregate("{}", (inner, _) => $$"""{"items":{{inner}}}""");
+
+        (await Validate(schema)).Is(ofValidation);
+        (await Node.Put($"{Url}/_schema", schema)).Is(ofPut);
+    }
+
     [Theory]
     [InlineData("", "invalid-request", """{"schema": """)]
     [InlineData("{}", "invalid-request", "no 'schema'")]

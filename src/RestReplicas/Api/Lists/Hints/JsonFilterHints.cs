@@ -42,6 +42,7 @@ internal static class JsonFilterHints
                 "$like has no wildcards: it finds its value anywhere in a string. For a beginning, use $prefix.",
             ValueTest.Matches { Pattern.Excerpt: ['/', .., '/'] or ['/', .., '/', 'i'] } =>
                 """Slashes count as part of a pattern. Write /^tea/i as {"$regex": "^tea", "$options": "i"}.""",
+            ValueTest.Matches matches => matches.Pattern.Hints().FirstOrDefault(),
             _ => null,
         };
         return hint is null || sample.Matches(field with { TriesElements = true }) ? null : hint;
