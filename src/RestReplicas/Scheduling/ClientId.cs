@@ -7,6 +7,9 @@ namespace RestReplicas.Scheduling;
 /// </param>
 public readonly record struct ClientId(string Name, bool IsKnown)
 {
+    /// <summary>The name for work whose result all clients share.</summary>
+    public static ClientId Everybody => new("everybody", IsKnown: false);
+
     public static ClientId OfKey(string name) => new($"key {name}", IsKnown: true);
 
     public static ClientId OfAddress(string address) => new($"address {address}", IsKnown: true);

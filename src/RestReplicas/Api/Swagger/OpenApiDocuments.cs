@@ -3,12 +3,16 @@ using Microsoft.OpenApi;
 using RestReplicas.Api.Cluster;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.OpenApi;
+using RestReplicas.Scheduling;
 using Swashbuckle.AspNetCore.Swagger;
 
 namespace RestReplicas.Api.Swagger;
 
-/// <summary>Generates the document once, because that takes a tenth of a second; only its servers are listed for each request.</summary>
-public sealed class OpenApiDocuments(IAsyncSwaggerProvider generator, ClusterStatusCollector collector, DocumentedLimits limits)
+/// <summary>
+/// Generates the document once, on the pool for reads, because that can take seconds. Only its servers are listed for each request.
+/// </summary>
+/// <param name="services">Provides the generator, whose creation is costly, too.</param>
+public sealed class OpenApiDocuments(IServiceProvider services, ClusterStatusCollector collector, Scheduler scheduler)
 {
     /// <summary>The maximum number of servers in the document, because Swagger UI shows them in a menu.</summary>
     private const int MaxServers = 32;
@@ -23,8 +27,8 @@ public sealed class OpenApiDocuments(IAsyncSwaggerProvider generator, ClusterSta
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
 
-    private readonly Lazy<Task<Parts>> _whole = new(() => Generate(generator, limits, _ => { }));
-    private readonly Lazy<Task<Parts>> _forGenerators = new(() => Generate(generator, limits, GeneratorDocument.Rewrite));
+    private readonly Lazy<Task<Parts>> _whole = new(() => GenerateOnPool(services, scheduler, _ => { }));
+    private readonly Lazy<Task<Parts>> _forGenerators = new(() => GenerateOnPool(services, scheduler, GeneratorDocument.Rewrite));
 
     /// <param name="toGenerator">Whether to send the document as <see cref="GeneratorDocument"/> rewrites it.</param>
     public async Task Send(HttpContext context, bool toGenerator) =>
@@ -51,11 +55,14 @@ public sealed class OpenApiDocuments(IAsyncSwaggerProvider generator, ClusterSta
         await ResponsePieces.Write(context, context.Response.Body, document.After, context.RequestAborted);
     }
 
-    private static async Task<Parts> Generate(IAsyncSwaggerProvider generator, DocumentedLimits limits, Action<JsonNode> rewrite)
+    private static Task<Parts> GenerateOnPool(IServiceProvider services, Scheduler scheduler, Action<JsonNode> rewrite) =>
+        scheduler.Reads.Run(ClientId.Everybody, () => Generate(services, rewrite)).AsTask();
+
+    private static Parts Generate(IServiceProvider services, Action<JsonNode> rewrite)
     {
-        var document = await generator.GetSwaggerAsync(OpenApiEndpoints.Version);
-        OpenApiEndpoints.Complete(document, limits);
-        await using var text = new StringWriter();
+        var document = services.GetRequiredService<ISwaggerProvider>().GetSwagger(OpenApiEndpoints.Version);
+        OpenApiEndpoints.Complete(document, services.GetRequiredService<DocumentedLimits>());
+        using var text = new StringWriter();
         document.SerializeAsV3(new OpenApiJsonWriter(text));
         var api = JsonNode.Parse(text.ToString())!.AsObject();
         rewrite(api);
