@@ -6,6 +6,7 @@ using RestReplicas.Benchmarks.Client;
 using RestReplicas.Benchmarks.Comparing;
 using RestReplicas.Benchmarks.Enduring;
 using RestReplicas.Benchmarks.Failover;
+using RestReplicas.Benchmarks.Features;
 using RestReplicas.Benchmarks.Growing;
 using RestReplicas.Benchmarks.Lists;
 using RestReplicas.Benchmarks.Mongo;
@@ -35,7 +36,7 @@ internal static class CommandLine
         {
             CompareCommand.Make(), StartCommand.Make(), GrowthCommand.Make(), CatchUpCommand.Make(), YcsbCommand.Make(),
             FailoverCommand.Make(), ListsCommand.Make(), EnduranceCommand.Make(), ClientCommand.Make(), ClustersCommand.Make(),
-            MongoCommand.Make(),
+            MongoCommand.Make(), FeaturesCommand.Make(),
         };
         foreach (var help in root.Options.OfType<HelpOption>())
         {

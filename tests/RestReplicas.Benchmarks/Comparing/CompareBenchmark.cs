@@ -8,6 +8,7 @@ internal sealed class CompareBenchmark(ComparePlan plan)
 {
     public async Task Run(CancellationToken cancelled)
     {
+        await Machine.WaitUntilIdle(cancelled);
         var machine = Machine.InWords;
         Console.WriteLine(machine);
         var rows = plan.Rows.Select(Wanted).ToList();
@@ -54,6 +55,7 @@ internal sealed class CompareBenchmark(ComparePlan plan)
             Medians of {plan.Rounds} rounds; in each, one cluster after the other was under load for {plan.Time.TotalSeconds:0} s,
             after {plan.WarmUp.TotalSeconds:0} s to warm up; the others were up and idle. One more round, before these, was not
             counted: .NET compiles what is hot in the first half minute of load, in which there is about half as much of everything.
+            "Halves" are the medians of the earlier and of the later rounds. If they differ by more than a tenth, use more rounds.
             Before all of them every document was written {ComparedStores.FirstWrites} times, on each cluster.
             The generator is wrk (closed loops, random keys of {Samples.Keys:N0}, documents of {Samples.Bytes} bytes), but for gRPC and PostgreSQL;
             it is on the same machine as all nodes. CPU is what all processes of a cluster took together, Redis included; of one dead or

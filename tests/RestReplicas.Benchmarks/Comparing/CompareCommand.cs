@@ -5,7 +5,7 @@ namespace RestReplicas.Benchmarks.Comparing;
 internal static class CompareCommand
 {
     private const string Examples = """
-        compare                                             everything, 3 rounds and one not counted; says how many minutes are left
+        compare                                             everything, 15 rounds and one not counted; says how many minutes are left
         compare --rounds 1 --seconds 2 --only writes-64     a first look at one row
         compare --only local,mix --without-etcd --without-postgresql
                                                             two rows, ours alone
@@ -14,9 +14,9 @@ internal static class CompareCommand
     public static Command Make()
     {
         var command = new BenchmarkCommand("compare", "Writes and reads beside a three-node etcd, a replicated PostgreSQL and a bare Kestrel: throughput, latency and processor time.", Examples);
-        var rounds = command.Number("--rounds", "Rounds of each row that count; one more comes before them", 1, 100, 3);
-        var seconds = command.Number("--seconds", "How long each cluster is measured in each round", 1, 600, 5);
-        var warmUp = command.Number("--warm-up", "Seconds of the same load before that", 1, 600, 3);
+        var rounds = command.Number("--rounds", "Rounds of each row that count; one more comes before them", 1, 100, 15);
+        var seconds = command.Number("--seconds", "How long each cluster is measured in each round", 1, 600, 2);
+        var warmUp = command.Number("--warm-up", "Seconds of the same load before that", 1, 600, 1);
         var only = command.Only("Only these rows", "ROWS", Row.All, r => r.Word);
         var withoutEtcd = command.WithoutEtcd();
         var withoutPostgres = command.Takes(new Option<bool>("--without-postgresql") { Description = "Leave out PostgreSQL" });

@@ -8,7 +8,7 @@ internal static class CompareTable
         var table = new MarkdownTable(
             2,
             "load", "cluster", "per second", "p50 ms", "p99 ms", "CPU s per 10,000",
-            "RestReplicas ÷ this, by round", "median");
+            "RestReplicas ÷ this", "range", "halves");
         foreach (var result in results)
         {
             for (var side = 0; side < result.Row.Sides.Count; side++)
@@ -35,7 +35,7 @@ internal static class CompareTable
         var quotients = row.Quotients.Where(quotient => quotient.Against == side).ToList();
         if (quotients.Count == 0)
         {
-            table.Add([.. figures, "", ""]);
+            table.Add([.. figures, "", "", ""]);
         }
 
         foreach (var quotient in quotients)
@@ -44,8 +44,9 @@ internal static class CompareTable
             var isValid = result.Fault(0) is null && result.Fault(side) is null;
             table.Add([
                 .. figures,
-                $"{quotient.Figure}: {string.Join("  ", ratios.Select(r => Text(r, "0.00")))}",
-                isValid ? Text(RowResult.Median(ratios), "0.00") : "invalid",
+                isValid ? $"{quotient.Figure}: {Text(RowResult.Median(ratios), "0.00")}" : "invalid",
+                $"{Text(ratios.Min(), "0.00")}–{Text(ratios.Max(), "0.00")}",
+                string.Join(", ", ratios.Chunk((ratios.Count + 1) / 2).Select(half => Text(RowResult.Median(half), "0.00"))),
             ]);
             figures = ["", "", "", "", "", ""];
         }

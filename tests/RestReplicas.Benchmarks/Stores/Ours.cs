@@ -94,6 +94,8 @@ internal class Ours(
         await base.DisposeAsync();
     }
 
+    protected virtual string PeerUrl(int member) => Origin(Testbed.ForPeers(member));
+
     protected override async Task<bool> Serves(int member) => await Yes(member, "/health/ready");
 
     protected override (string Program, IReadOnlyList<string> Arguments, IReadOnlyDictionary<string, string?> Environment) Command(int member)
@@ -103,15 +105,15 @@ internal class Ours(
             ["Node__Name"] = Name(member),
             ["Node__PublicUrl"] = Origin(Testbed.ForClients(member)),
             ["Node__PublicListen"] = Origin(Testbed.ForClients(member)),
-            ["Node__PeerUrl"] = Origin(Testbed.ForPeers(member)),
-            ["Node__PeerListen"] = Origin(Testbed.ForPeers(member)),
+            ["Node__PeerUrl"] = PeerUrl(member),
+            ["Node__PeerListen"] = PeerUrl(member),
             ["Node__DataDirectory"] = Folder(member),
             ["Cluster__Secret"] = "only for this benchmark",
             ["Lease__Redis__0"] = _redis,
         };
         for (var voter = 0; voter < Testbed.Members; voter++)
         {
-            environment[$"Cluster__Voters__{Name(voter)}"] = Origin(Testbed.ForPeers(voter));
+            environment[$"Cluster__Voters__{Name(voter)}"] = PeerUrl(voter);
         }
 
         return (Programs.DotNet, [Programs.Replica], environment);
