@@ -41,7 +41,8 @@ internal static class CampaignCommand
         var testbed = await Testbed.Create(members: 3);
         var kinds = (only.Length > 0 ? only : [.. Faults.Possible(testbed, WallClock.CanBeMoved)]).Union(also).Order().ToList();
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"A campaign of {minutes} minutes with seed {seed}: {testbed.About}"));
-        var cluster = new TestCluster(Campaign.Shape(testbed) with { HasDiskFaults = kinds.Contains(FaultKind.FailSync) });
+        var hasDiskFaults = kinds.Exists(kind => kind is FaultKind.FailSync or FaultKind.SlowSync);
+        var cluster = new TestCluster(Campaign.Shape(testbed) with { HasDiskFaults = hasDiskFaults });
         Console.WriteLine($"Faults: {string.Join(", ", kinds)}");
         try
         {

@@ -46,6 +46,9 @@ internal enum FaultKind
     HangDisk,
     FullDisk,
     FailSync,
+
+    /// <summary>Each sync takes up to 200 ms longer.</summary>
+    SlowSync,
 }
 
 /// <param name="Node">Null: Redis, or all nodes; <see cref="Leader"/>: who leads when it strikes.</param>

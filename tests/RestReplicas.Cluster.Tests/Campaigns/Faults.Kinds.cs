@@ -87,6 +87,11 @@ internal sealed partial class Faults
                 DiskFaults.FailSyncs(node!, once: false);
                 return Now(() => DiskFaults.End(node!));
 
+            case FaultKind.SlowSync:
+                MustRun(node!);
+                DiskFaults.DelaySyncs(node!, fault.Amount);
+                return Now(() => DiskFaults.End(node!));
+
             case FaultKind.PullCable:
                 var member = Index(node!.Name);
                 await cluster.Testbed!.Spaces!.Disconnect(member);

@@ -28,7 +28,7 @@ internal sealed partial class Faults(TestCluster cluster, Func<TimeSpan> clock)
             FaultKind.MoveClock => clocks,
             FaultKind.PullCable => testbed.Spaces is not null,
             FaultKind.HangDisk or FaultKind.FullDisk => testbed.Disks is not null,
-            FaultKind.FailSync => false,
+            FaultKind.FailSync or FaultKind.SlowSync => false,
             _ => true,
         }),
     ];
