@@ -23,7 +23,8 @@ public sealed partial class DatabaseWriter
 
     private bool HasEntriesToApply => !IsDamaged && Math.Min(_applyThrough, _log.LastIndex) > _stateMachine.LastIndex;
 
-    private bool HasWork => _queue.Count > 0 || _requests.Count > 0 || BuildsIndexes || TrimsHistory || TrimsLog || IsCommitDue;
+    private bool HasWork =>
+        _queue.Count > 0 || _requests.Count > 0 || BuildsIndexes || TrimsHistory || TrimsLog || IsCommitDue || _checkpointer.IsDue;
 
     /// <summary>Starts the writer thread and the state checker.</summary>
     public void Start(StoreCallbacks callbacks)
@@ -69,13 +70,16 @@ public sealed partial class DatabaseWriter
     /// <summary>Requests, without waiting, that committed entries up to this index are applied once they are saved.</summary>
     public void Apply(long through) => Wake(() => _applyThrough = Math.Max(_applyThrough, through));
 
-    /// <summary>Changes what the writer thread has to do, and wakes it.</summary>
+    /// <summary>Changes what the writer thread has to do, and wakes it. A borrower does that when it is done.</summary>
     private void Wake(Action change)
     {
         lock (_lock)
         {
             change();
-            Monitor.Pulse(_lock);
+            if (_user == ConnectionUser.Nobody)
+            {
+                Monitor.Pulse(_lock);
+            }
         }
     }
 
@@ -87,8 +91,7 @@ public sealed partial class DatabaseWriter
             CheckIndexWork();
             while (WaitForWork() is { } work)
             {
-                var applies = work.ApplyThrough > _stateMachine.LastIndex && !IsDamaged;
-                CommitWhatFits(work.Saves, applies ? work.ApplyThrough : 0);
+                CommitWhatFits(work.Commit.Saves, work.Commit.ApplyThrough);
                 if (work.TrimThrough > _log.Base)
                 {
                     TrimEntries(work.TrimThrough);
@@ -107,14 +110,19 @@ public sealed partial class DatabaseWriter
         }
         catch (Exception e)
         {
-            lock (_lock)
-            {
-                _stopping = true;
-                _queue = [];
-            }
-
-            _callbacks.Failed(e);
+            Fail(e);
         }
+    }
+
+    private void Fail(Exception cause)
+    {
+        lock (_lock)
+        {
+            _stopping = true;
+            _queue = [];
+        }
+
+        _callbacks.Failed(cause);
     }
 
     /// <summary>
@@ -125,22 +133,32 @@ public sealed partial class DatabaseWriter
     {
         lock (_lock)
         {
-            while (!_stopping && !HasWork)
+            _user = ConnectionUser.Nobody;
+            while (_user == ConnectionUser.Borrower || (!_stopping && !HasWork))
             {
                 Monitor.Wait(_lock, _outOfSpace ? SpaceRetryMilliseconds : Timeout.Infinite);
             }
 
+            _user = ConnectionUser.WriterThread;
             if (_stopping)
             {
                 return null;
             }
 
             var trimThrough = TrimsLog ? Trimmable : 0;
-            var work = new Work(_queue, _applyThrough, trimThrough, _requests.Values);
-            _queue = [];
+            var work = new Work(TakeCommitWork(), trimThrough, _requests.Values);
             _requests = [];
             return work;
         }
+    }
+
+    /// <summary>Must be called under the lock.</summary>
+    private CommitWork TakeCommitWork()
+    {
+        var applies = _applyThrough > _stateMachine.LastIndex && !IsDamaged;
+        var work = new CommitWork(_queue, applies ? _applyThrough : 0);
+        _queue = [];
+        return work;
     }
 
     // Step 4 of a write (PROTOCOL.md, The life of a write): all queued entries become durable in one transaction. The same transaction also
@@ -260,5 +278,8 @@ public sealed partial class DatabaseWriter
 
     /// <summary>What the writer thread does in one round.</summary>
     /// <param name="TrimThrough">The last index to trim; 0 to trim nothing.</param>
-    private readonly record struct Work(List<QueuedSave> Saves, long ApplyThrough, long TrimThrough, IEnumerable<Action> Requests);
+    private readonly record struct Work(CommitWork Commit, long TrimThrough, IEnumerable<Action> Requests);
+
+    /// <param name="ApplyThrough">The last committed index; 0 to apply nothing.</param>
+    private readonly record struct CommitWork(List<QueuedSave> Saves, long ApplyThrough);
 }

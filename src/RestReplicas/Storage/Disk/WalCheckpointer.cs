@@ -48,6 +48,9 @@ internal sealed class WalCheckpointer : IDisposable
         _thread.Start();
     }
 
+    /// <summary>Whether <see cref="AfterCommit"/> has something to do. Only the user of the writer's connection may ask.</summary>
+    public bool IsDue => _running ? _done.CurrentCount > 0 || PagesInWal() >= _maxPages : PagesInWal() >= _next;
+
     /// <summary>
     /// Starts a checkpoint if the WAL is large enough, or finishes one. Must be called on the writer thread, outside transactions. Throws
     /// errors of the background thread.
