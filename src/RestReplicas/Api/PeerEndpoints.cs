@@ -15,6 +15,8 @@ public static class PeerEndpoints
     {
         builder.Services
             .AddSingleton<PeerRequestHandler>()
+            .AddSingleton<StreamUpgradeHandler>()
+            .AddSingleton<StreamReceiver>()
             .AddSingleton<ConnectionListenerFactory>()
             .AddSingleton<IConnectionListenerFactory>(provider => provider.GetRequiredService<ConnectionListenerFactory>());
         builder.WebHost.ConfigureKestrel(kestrel => KestrelListeners.Bind(

@@ -22,6 +22,7 @@ public sealed class NodeCredentials
     private readonly FileValue<string>? _secret;
     private readonly FileValue<string>? _previousSecret;
     private volatile SslClientAuthenticationOptions? _toPeers;
+    private volatile Generation _generation = new(new CancellationTokenSource());
 
     /// <exception cref="StartupException">A file cannot be used.</exception>
     public NodeCredentials(TlsOptions tls, ClusterOptions cluster, BackupOptions? backups = null)
@@ -73,6 +74,17 @@ public sealed class NodeCredentials
 
     /// <summary>The TLS options for connections to peers; null without TLS. The same object until a file has changed.</summary>
     internal SslClientAuthenticationOptions? ToPeers => _toPeers;
+
+    /// <summary>A token that is cancelled at the next change of a secret, of the authority, or of the certificate for peers.</summary>
+    internal CancellationToken ChangedForPeers => _generation.Ended.Token;
+
+    /// <summary>Creates the TLS options for one connection to a peer. There must be an authority.</summary>
+    internal SslClientAuthenticationOptions ToPeer(string host)
+    {
+        var options = CreateToPeers()!;
+        options.TargetHost = host;
+        return options;
+    }
 
     /// <summary>Creates the TLS options for connections from clients. There must be a certificate.</summary>
     internal SslServerAuthenticationOptions FromClients() => new()
@@ -126,13 +138,20 @@ public sealed class NodeCredentials
     internal void Refresh()
     {
         _forClients?.Refresh();
-        _secret?.Refresh();
-        _previousSecret?.Refresh();
+        var hasSecret = _secret?.Refresh() == true;
+        var hasPreviousSecret = _previousSecret?.Refresh() == true;
         var hasCertificate = _forPeers?.Refresh() == true;
         var hasAuthority = _authority?.Refresh() == true;
         if (hasCertificate || hasAuthority)
         {
             _toPeers = CreateToPeers();
+        }
+
+        if (hasSecret || hasPreviousSecret || hasCertificate || hasAuthority)
+        {
+            var previous = _generation;
+            _generation = new Generation(new CancellationTokenSource());
+            previous.Ended.Cancel();
         }
     }
 
@@ -204,4 +223,7 @@ public sealed class NodeCredentials
 
         throw new StartupException($"The secret in '{file}' must have at least {ClusterOptions.MinSecretLength} characters.");
     }
+
+    /// <summary>The time between two changes of the credentials for peers.</summary>
+    private sealed record Generation(CancellationTokenSource Ended);
 }

@@ -195,7 +195,8 @@ public sealed class DocumentWriter(Node node, DocumentLocks locks, SchemaChecker
         WriteResult? result = null;
         try
         {
-            var (write, refusal) = node.Queue(CommandOf(attempt, changes), attempt.Acks, deadline.Remaining, earlier, turn);
+            var command = CommandOf(attempt, changes);
+            var (write, refusal) = node.Queue(command, attempt.Acks, deadline.Remaining, earlier, turn, attempt.OnlyResponds);
             if (write is null)
             {
                 return refusal!;

@@ -8,12 +8,12 @@ namespace RestReplicas.Peers;
 
 /// <summary>
 /// Sends requests to the other nodes. Retries batches and snapshots, and has a circuit breaker for batches. Sends heartbeats, votes and
-/// read-index requests on connections of their own, and only once, because the next one replaces a retry. Every request ends with a
-/// response or with <see cref="RequestFailed"/>.
+/// read-index requests on connections of their own, and only once, because the next one replaces a retry. A batch goes on the follower's
+/// stream if that is open, and otherwise as a <c>POST</c>. Every request ends with a response or with <see cref="RequestFailed"/>.
 /// </summary>
 public sealed partial class PeerClient : IDisposable
 {
-    private const int MaxResponseBytes = 64 * 1024;
+    internal const int MaxResponseBytes = 64 * 1024;
 
     private readonly ConcurrentDictionary<NodeName, PeerLink> _peers = new();
     private readonly NodeName _self;
@@ -104,6 +104,7 @@ public sealed partial class PeerClient : IDisposable
         if (url.Scheme == Uri.UriSchemeHttp || _hasTls)
         {
             link.Url = url;
+            link.Stream.Reset();
         }
         else if (link.UnusableUrl != peerUrl)
         {
@@ -199,6 +200,7 @@ public sealed partial class PeerClient : IDisposable
         foreach (var link in _peers.Values)
         {
             link.DropBatch();
+            link.Stream.Reset();
         }
     }
 
@@ -228,9 +230,8 @@ public sealed partial class PeerClient : IDisposable
         using var spans = BatchSpans.Send(Traces, filled, link.Name);
         try
         {
-            var bytes = WireFormat.Encode(filled);
-            return await link.Batches.ExecuteAsync(
-                async attempt => await Exchange(_batches, link, filled, bytes, attempt, spans), replaced);
+            var batch = new BatchFrame(filled, RestoredFrom, spans?.Names);
+            return await link.Batches.ExecuteAsync(attempt => new ValueTask<Response>(AttemptBatch(link, batch, attempt)), replaced);
         }
         catch (BrokenCircuitException)
         {
@@ -242,13 +243,35 @@ public sealed partial class PeerClient : IDisposable
         }
     }
 
+    private Task<Response> AttemptBatch(PeerLink link, BatchFrame batch, CancellationToken cancellation) =>
+        link.Stream.Current?.TrySend(batch, cancellation) ?? PostBatch(link, batch, cancellation);
+
+    private async Task<Response> PostBatch(PeerLink link, BatchFrame batch, CancellationToken cancellation)
+    {
+        using var message = CreatePost(link, batch.Request);
+        if (batch.Traces is { } traces)
+        {
+            message.Headers.TryAddWithoutValidation(BatchSpans.Header, traces);
+        }
+
+        if (link.Stream.Invitation is { } invitation)
+        {
+            message.Headers.TryAddWithoutValidation(StreamProtocol.InvitationHeader, invitation);
+        }
+
+        using var answer = await _batches.SendAsync(message, cancellation);
+        return await ReadResponse(link, batch.Request, answer, cancellation);
+    }
+
     private async Task<Response?> SendOnce(PeerLink link, Request request)
     {
         var limit = request is VoteRequest ? _options.CampaignLimit * Replica.MaxCampaignFactor : _options.QuorumTimeout;
         using var timeout = new CancellationTokenSource(limit, _time);
         try
         {
-            return await Exchange(_singleAttempt, link, request, WireFormat.Encode(request), timeout.Token);
+            using var message = CreatePost(link, request);
+            using var answer = await _singleAttempt.SendAsync(message, timeout.Token);
+            return await ReadResponse(link, request, answer, timeout.Token);
         }
         catch (OperationCanceledException)
         {
@@ -260,24 +283,18 @@ public sealed partial class PeerClient : IDisposable
         }
     }
 
-    private async Task<Response> Exchange(
-        HttpClient client,
-        PeerLink link,
-        Request request,
-        ReadOnlyMemory<byte> bytes,
-        CancellationToken cancellation,
-        BatchSpans? spans = null)
+    private HttpRequestMessage CreatePost(PeerLink link, Request request)
     {
-        using var message = CreateRequest(HttpMethod.Post, new Uri(link.Url!, PeerRoutes.For(request)));
-        message.Content = new ReadOnlyMemoryContent(bytes);
+        var message = CreateRequest(HttpMethod.Post, new Uri(link.Url!, PeerRoutes.For(request)));
+        message.Content = new ReadOnlyMemoryContent(WireFormat.Encode(request));
         message.Headers.TryAddWithoutValidation(PeerLevel.MaxLevelHeader, PeerLevel.Text(request.Header.MaxLevel));
         message.Headers.TryAddWithoutValidation(PeerLevel.LogHeader, PeerLevel.Text(request.Header.Level));
-        if (spans is not null)
-        {
-            message.Headers.TryAddWithoutValidation(BatchSpans.Header, spans.Names);
-        }
+        return message;
+    }
 
-        using var answer = await client.SendAsync(message, cancellation);
+    private static async Task<Response> ReadResponse(
+        PeerLink link, Request request, HttpResponseMessage answer, CancellationToken cancellation)
+    {
         if (answer.StatusCode != HttpStatusCode.OK)
         {
             throw new HttpRequestException($"{link.Name} responded with {(int)answer.StatusCode}", null, answer.StatusCode);

@@ -85,6 +85,8 @@ internal sealed class PeerLink
     /// <summary>Limits the single requests in progress, and so the cost of a peer that hangs.</summary>
     public SemaphoreSlim SingleRequests { get; } = new(MaxSingleRequests);
 
+    public StreamSlot Stream { get; } = new();
+
     public PeerState State { get; private set; }
 
     /// <summary>The URL of the peer; null if it is not known.</summary>

@@ -45,4 +45,13 @@ internal static partial class PeerLogMessages
     [LoggerMessage(
         114, LogLevel.Warning, "{Peer} reports the URL {Url}, but this node has no Tls:Authority, so it continues to use {Known}")]
     public static partial void PeerNeedsTls(this ILogger log, NodeName peer, string url, Uri? known);
+
+    [LoggerMessage(EventId = 115, Message = "No stream to {Peer} could be opened, so its batches come as single requests: {Reason}")]
+    public static partial void StreamNotOpened(this ILogger log, LogLevel level, NodeName peer, string reason);
+
+    [LoggerMessage(116, LogLevel.Debug, "The stream of batches from {Peer} has ended: {Reason}")]
+    public static partial void StreamEnded(this ILogger log, NodeName peer, string reason);
+
+    [LoggerMessage(117, LogLevel.Warning, "Closed the stream of {Peer}, which will repeat its batch: {Reason}")]
+    public static partial void FrameRefused(this ILogger log, NodeName peer, string reason);
 }

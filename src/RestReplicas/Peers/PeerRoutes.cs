@@ -10,6 +10,7 @@ internal static class PeerRoutes
     public const string Transfer = "/peer/transfer";
     public const string Announce = "/peer/announce";
     public const string Status = "/peer/status";
+    public const string Stream = "/peer/stream";
 
     private const string Snapshots = "/peer/snapshots/";
     private const string Entries = "/peer/entries/";

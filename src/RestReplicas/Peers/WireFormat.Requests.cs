@@ -9,7 +9,7 @@ internal static partial class WireFormat
     {
         var writer = request switch
         {
-            AppendRequest append => Begin(Kind.Append, 512 + append.Entries.Sum(entry => EntrySize + entry.Payload.Length)),
+            AppendRequest append => Begin(Kind.Append, ExpectedSize(append)),
             VoteRequest => Begin(Kind.Vote),
             ReadIndexRequest => Begin(Kind.ReadIndex),
             AnnounceRequest => Begin(Kind.Announce),
@@ -60,6 +60,8 @@ internal static partial class WireFormat
     /// <summary>Throws <see cref="WireFormatException"/>.</summary>
     public static Entry DecodeEntry(ReadOnlyMemory<byte> message) => Decode(message, (kind, reader) =>
         kind == Kind.Entry ? ReadEntry(reader) : throw new WireFormatException($"kind {(byte)kind} where an entry should be"));
+
+    private static int ExpectedSize(AppendRequest append) => 512 + append.Entries.Sum(entry => EntrySize + entry.Payload.Length);
 
     private static void Write(ByteWriter writer, AppendRequest append)
     {

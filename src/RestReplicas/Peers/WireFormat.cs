@@ -20,6 +20,7 @@ internal static partial class WireFormat
         ReadIndex = 3,
         Transfer = 4,
         Announce = 5,
+        StreamedAppend = 6,
         Refused = 128,
         Appended = 129,
         Voted = 130,
@@ -27,6 +28,7 @@ internal static partial class WireFormat
         Transferred = 132,
         Announced = 133,
         Entry = 134,
+        StreamedResponse = 135,
     }
 
     public static uint Checksum(ReadOnlySpan<byte> bytes) => ~Entry.Crc32C(uint.MaxValue, bytes);

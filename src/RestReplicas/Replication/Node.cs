@@ -142,8 +142,9 @@ public sealed partial class Node : IHostedService, IDisposable
     /// <summary>Like <see cref="Write"/>, but returns the queued write, or else the reason why nothing was queued.</summary>
     /// <param name="earlier">The write from whose document the command was computed (<see cref="WriteBasis"/>); null if none.</param>
     /// <param name="untilApplied">See <see cref="PendingWrite.UntilApplied"/>.</param>
+    /// <param name="onlyResponds">See <see cref="PendingWrite.OnlyResponds"/>.</param>
     internal (PendingWrite? Write, WriteResult? Refusal) Queue(
-        Command command, Acks acks, TimeSpan timeout, PendingWrite? earlier, IDisposable? untilApplied = null)
+        Command command, Acks acks, TimeSpan timeout, PendingWrite? earlier, IDisposable? untilApplied = null, bool onlyResponds = false)
     {
         if (Refuse(command) is { } refusal)
         {
@@ -178,6 +179,7 @@ public sealed partial class Node : IHostedService, IDisposable
             Basis = basis,
             Changes = command.Changes,
             UntilApplied = untilApplied,
+            OnlyResponds = onlyResponds,
         };
         return Post(write) ? (write, null) : (null, new WriteResult.NotLeader());
     }
@@ -271,5 +273,19 @@ public sealed partial class Node : IHostedService, IDisposable
 
     /// <summary>Handles a peer's request. Returns null if too many requests wait, or if this node cannot reply now.</summary>
     internal Task<Response?> HandlePeerRequest(Request request, CancellationToken cancellationToken) =>
-        _peerRequests.Wait(request, received => Post(() => OnPeerRequest(received)), cancellationToken);
+        _peerRequests.Wait(request, PostPeerRequest, cancellationToken);
+
+    /// <summary>
+    /// Like <see cref="HandlePeerRequest"/>, but writes the entries on this thread if the store is idle. It blocks while the disk hangs,
+    /// so only the thread of a stream may call it.
+    /// </summary>
+    internal Response? SaveBatch(AppendRequest batch, CancellationToken cancellationToken)
+    {
+        return _peerRequests.Wait(batch, PostAndCommit, cancellationToken).GetAwaiter().GetResult();
+
+        bool PostAndCommit(RequestReceived received) =>
+            Volatile.Read(ref _store) is { } store && store.CommitOnThisThread(() => PostPeerRequest(received));
+    }
+
+    private bool PostPeerRequest(RequestReceived received) => Post(() => OnPeerRequest(received));
 }

@@ -24,9 +24,10 @@ public sealed class BatchSpans : IDisposable
     }
 
     /// <summary>Returns null if the leader traces no write of the batch, or this node sends no traces.</summary>
-    public static BatchSpans? Receive(IHeaderDictionary headers, NodeName self)
+    /// <param name="names">The leader's <see cref="Names"/>.</param>
+    public static BatchSpans? Receive(string? names, NodeName self)
     {
-        if (!Spans.Source.HasListeners() || headers[Header].ToString() is not { Length: > 0 } names)
+        if (!Spans.Source.HasListeners() || string.IsNullOrEmpty(names))
         {
             return null;
         }

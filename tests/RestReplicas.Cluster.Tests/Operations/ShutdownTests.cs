@@ -41,6 +41,24 @@ public sealed class ShutdownTests : ClusterTest
         Assert.Equal(HttpStatusCode.OK, (await node.Http.Get("/v1/kept/d0")).Status);
     }
 
+    [Fact]
+    public async Task A_follower_whose_stream_waits_for_a_hanging_disk_answers_heartbeats_and_reads_and_can_stop()
+    {
+        var cluster = await StartCluster(new() { HasDiskFaults = true, HasLongTimeouts = true, Replicas = 2 });
+        var leader = await cluster.Leader();
+        var follower = Assert.Single(await cluster.Followers());
+        await Fill(cluster, documents: 5);
+        await cluster.WaitForDocumentOnAllNodes("/v1/kept/d4");
+
+        DiskFaults.HangSyncs(follower);
+        Assert.Equal(HttpStatusCode.GatewayTimeout, (await leader.Http.Put("/v1/kept/meanwhile?timeout=500", "{}")).Status);
+
+        // The leader confirms this read with a heartbeat.
+        Assert.Equal(HttpStatusCode.OK, (await leader.Http.Get("/v1/kept/d0?consistency=linearizable")).Status);
+        Assert.Equal(HttpStatusCode.OK, (await follower.Http.Get("/v1/kept/d0")).Status);
+        await Stop(follower);
+    }
+
     /// <summary>Whoever makes a snapshot waits for the disk, and the end of the process for him.</summary>
     [Fact, Trait("Speed", "Slow")]
     public async Task A_snapshot_stuck_on_a_hanging_disk_does_not_block_shutdown()

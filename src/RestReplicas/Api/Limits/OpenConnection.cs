@@ -61,6 +61,12 @@ public sealed class OpenConnection(ConnectionContext connection)
         Interlocked.Increment(ref connection._requests);
         try
         {
+            if (!Thread.CurrentThread.IsThreadPoolThread)
+            {
+                // The store's thread has answered a write, and found the client's next request. It must not run that, too.
+                await Task.Yield();
+            }
+
             await next(context);
         }
         finally
@@ -70,6 +76,8 @@ public sealed class OpenConnection(ConnectionContext connection)
             Interlocked.Decrement(ref connection._requests);
         }
     }
+
+    public void Abort() => connection.Abort();
 
     public void Close()
     {

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http.Features;
 using RestReplicas.Api.Limits;
+using RestReplicas.Credentials;
 using RestReplicas.Peers;
 using RestReplicas.Replication;
 using RestReplicas.Storage.Snapshots;
@@ -13,7 +14,10 @@ internal sealed class PeerRequestHandler(
     Node node,
     DocumentReader reader,
     SnapshotCreator snapshots,
+    StreamUpgradeHandler upgrades,
+    StreamReceiver streams,
     PeerSecret secret,
+    NodeCredentials credentials,
     ReplicationOptions replication,
     ILogger<PeerRequestHandler> log)
 {
@@ -22,6 +26,8 @@ internal sealed class PeerRequestHandler(
     // Step 5 of "The life of a write" (PROTOCOL.md): the leader's batch arrives at a follower.
     public async Task Serve(HttpContext context)
     {
+        // The token is taken before the secret is checked, so that a stream misses no change.
+        var credentialsChanged = credentials.ChangedForPeers;
         if (!IsAuthenticated(context))
         {
             context.Response.StatusCode = StatusCodes.Status401Unauthorized;
@@ -41,6 +47,10 @@ internal sealed class PeerRequestHandler(
             }
 
             await context.Response.WriteAsJsonAsync(status, context.RequestAborted);
+        }
+        else if (isGet && path == PeerRoutes.Stream && HasName(context, out var follower))
+        {
+            await upgrades.Serve(context, new NodeName(follower), credentialsChanged);
         }
         else if (isGet && PeerRoutes.SnapshotAt(path) is { } id && snapshots.Open(id) is { } file)
         {
@@ -121,6 +131,10 @@ internal sealed class PeerRequestHandler(
         if (response is AppendResponse && request.Header.Cluster is { } cluster)
         {
             node.RecordLineage(cluster, context.Request.Headers[PeerStatusHeaders.RestoredFromHeader]);
+            if (context.Request.Headers[StreamProtocol.InvitationHeader] is [{ } invitation])
+            {
+                streams.Accept(request.Header.From, invitation);
+            }
         }
 
         context.Response.Headers[PeerLevel.MaxLevelHeader] = PeerLevel.Text(response.Header.MaxLevel);
@@ -131,7 +145,7 @@ internal sealed class PeerRequestHandler(
     /// <summary>Ends the spans before the answer is sent, so that no trace shows a write as answered before it was durable.</summary>
     private async Task<Response?> HandleTraced(HttpContext context, Request request)
     {
-        using var spans = request is AppendRequest ? BatchSpans.Receive(context.Request.Headers, node.Status.Name) : null;
+        using var spans = request is AppendRequest ? BatchSpans.Receive(context.Request.Headers[BatchSpans.Header], node.Status.Name) : null;
         return await node.HandlePeerRequest(request, context.RequestAborted);
     }
 

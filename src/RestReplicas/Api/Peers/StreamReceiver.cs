@@ -1,0 +1,114 @@
+using RestReplicas.Credentials;
+using RestReplicas.Peers;
+using RestReplicas.Replication;
+using RestReplicas.Tracing;
+
+namespace RestReplicas.Api.Peers;
+
+/// <summary>
+/// Accepts a leader's invitation, and answers the batches of the stream on a thread of its own. That thread may wait for the disk, so
+/// nothing here waits for the thread. A follower has one stream at a time.
+/// </summary>
+internal sealed class StreamReceiver(
+    Node node, PeerClient peers, NodeCredentials credentials, ReplicationOptions options, TimeProvider time, ILogger<StreamReceiver> log)
+    : IDisposable
+{
+    /// <summary>The shortest time between two streams, in case each one ends immediately.</summary>
+    private static readonly TimeSpan ReopenInterval = TimeSpan.FromSeconds(1);
+
+    /// <summary>The time between attempts at one invitation. Behind a proxy that passes no upgrade, all of them fail.</summary>
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(30);
+
+    private readonly Lock _lock = new();
+    private Attempt? _latest;
+    private bool _isDisposed;
+
+    /// <summary>Replaces the stream, unless the last attempt is too recent. Does not block.</summary>
+    public void Accept(NodeName leader, string invitation)
+    {
+        lock (_lock)
+        {
+            var isRetry = invitation == _latest?.Invitation;
+            var interval = isRetry ? RetryInterval : ReopenInterval;
+            var isTooEarly = _latest is not null && time.GetElapsedTime(_latest.StartedAt) < interval;
+            if (_isDisposed || isTooEarly || peers.UrlOf(leader) is not { } url)
+            {
+                return;
+            }
+
+            _ = _latest?.Replaced.CancelAsync();
+            var attempt = new Attempt(leader, url, invitation, isRetry, time.GetTimestamp());
+            _latest = attempt;
+            new Thread(() => Run(attempt)) { Name = "stream", IsBackground = true }.UnsafeStart();
+        }
+    }
+
+    public void Dispose()
+    {
+        lock (_lock)
+        {
+            _isDisposed = true;
+            _ = _latest?.Replaced.CancelAsync();
+        }
+    }
+
+    private void Run(Attempt attempt)
+    {
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(attempt.Replaced.Token, credentials.ChangedForPeers);
+        using var stream = TryOpen(attempt, ended.Token);
+        if (stream is null)
+        {
+            return;
+        }
+
+        try
+        {
+            while (Answer(stream.Read(options.MessageBytes), ended.Token) is { } response)
+            {
+                stream.Write(response);
+            }
+        }
+        catch (WireFormatException e)
+        {
+            log.FrameRefused(attempt.Leader, e.Message);
+        }
+        catch (Exception e)
+        {
+            // As in a request, no exception may end the process. The leader repeats its batch as a POST.
+            log.StreamEnded(attempt.Leader, e.Message);
+        }
+    }
+
+    private FollowerStream? TryOpen(Attempt attempt, CancellationToken ended)
+    {
+        try
+        {
+            using var upgrade = peers.CreateUpgrade(attempt.Url, attempt.Invitation);
+            var tls = attempt.Url.Scheme == Uri.UriSchemeHttps ? credentials.ToPeer(attempt.Url.IdnHost) : null;
+            return FollowerStream.Open(upgrade, tls, ended);
+        }
+        catch (Exception e)
+        {
+            log.StreamNotOpened(attempt.IsRetry ? LogLevel.Debug : LogLevel.Information, attempt.Leader, e.Message);
+            return null;
+        }
+    }
+
+    // Step 5 of "The life of a write" (PROTOCOL.md): the leader's batch arrives at a follower.
+    private Response? Answer(BatchFrame batch, CancellationToken ended)
+    {
+        using var spans = BatchSpans.Receive(batch.Traces, node.Status.Name);
+        var response = node.SaveBatch(batch.Request, ended);
+        if (response is AppendResponse && batch.Request.Header.Cluster is { } cluster)
+        {
+            node.RecordLineage(cluster, batch.RestoredFrom);
+        }
+
+        return response;
+    }
+
+    private sealed record Attempt(NodeName Leader, Uri Url, string Invitation, bool IsRetry, long StartedAt)
+    {
+        public CancellationTokenSource Replaced { get; } = new();
+    }
+}
