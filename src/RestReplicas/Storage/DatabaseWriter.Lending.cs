@@ -1,6 +1,7 @@
 namespace RestReplicas.Storage;
 
-// Lets another thread commit in place of the idle writer thread, which saves waking it (docs/development.md, Threads).
+// Lets another thread commit in place of the idle writer thread, which saves waking it (docs/development.md, Threads). Until it
+// gives the connection back, the borrower counts as the writer thread.
 public sealed partial class DatabaseWriter
 {
     private ConnectionUser _user = ConnectionUser.WriterThread;

@@ -63,7 +63,7 @@ public sealed class StreamTests : FolderTest
 
         Assert.Null(Slot.Current);
         Assert.Equal(0, proxy.Batches);
-        Assert.InRange(proxy.Upgrades, 1, 3);
+        Assert.InRange(proxy.Upgrades, 1, 8);
     }
 
     [Fact]
@@ -101,6 +101,33 @@ public sealed class StreamTests : FolderTest
             await File.AppendAllTextAsync(file, text, Cancelled);
             await WriteUntil(() => stream.IsClosed);
         }
+    }
+
+    [Fact]
+    public async Task A_follower_with_TLS_opens_no_stream_to_a_leader_without_it()
+    {
+        var authority = Own(new TestAuthority(Folder));
+        authority.Issue("node");
+        var voters = WebNode.Voters(2);
+        voters["n2"] = voters["n2"].Replace("http:", "https:", StringComparison.Ordinal);
+        await Start(voters, _ =>
+        [
+            ("Tls:PeerCertificate", authority.Certificate("node")), ("Tls:PeerKey", authority.Key("node")),
+            ("Tls:Authority", authority.File),
+        ]);
+        if (_leader.Name == "n2")
+        {
+            await Eventually.Holds(async () =>
+            {
+                await _leader.Send("POST", "/cluster/transfer?to=n1");
+                return _follower.Status.Leads;
+            });
+            (_leader, _follower) = (_follower, _leader);
+        }
+
+        await WriteUntil(() => _writes == 20);
+
+        Assert.Null(Slot.Current);
     }
 
     [Theory]

@@ -133,7 +133,7 @@ internal sealed class PeerRequestHandler(
             node.RecordLineage(cluster, context.Request.Headers[PeerStatusHeaders.RestoredFromHeader]);
             if (context.Request.Headers[StreamProtocol.InvitationHeader] is [{ } invitation])
             {
-                streams.Accept(request.Header.From, invitation);
+                streams.Accept(request.Header.From, invitation, needsTls: context.Request.IsHttps);
             }
         }
 

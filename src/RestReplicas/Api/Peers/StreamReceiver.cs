@@ -14,30 +14,36 @@ internal sealed class StreamReceiver(
     : IDisposable
 {
     /// <summary>The shortest time between two streams, in case each one ends immediately.</summary>
-    private static readonly TimeSpan ReopenInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MinPause = TimeSpan.FromSeconds(1);
 
-    /// <summary>The time between attempts at one invitation. Behind a proxy that passes no upgrade, all of them fail.</summary>
-    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(30);
+    /// <summary>The longest time between attempts at one invitation. Behind a proxy that passes no upgrade, all of them fail.</summary>
+    private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(30);
 
     private readonly Lock _lock = new();
     private Attempt? _latest;
     private bool _isDisposed;
 
     /// <summary>Replaces the stream, unless the last attempt is too recent. Does not block.</summary>
-    public void Accept(NodeName leader, string invitation)
+    /// <param name="needsTls">Whether the invitation came over TLS. The stream then must not carry the batches without it.</param>
+    public void Accept(NodeName leader, string invitation, bool needsTls)
     {
+        if (peers.UrlOf(leader) is not { } url || (needsTls && url.Scheme != Uri.UriSchemeHttps))
+        {
+            return;
+        }
+
         lock (_lock)
         {
-            var isRetry = invitation == _latest?.Invitation;
-            var interval = isRetry ? RetryInterval : ReopenInterval;
-            var isTooEarly = _latest is not null && time.GetElapsedTime(_latest.StartedAt) < interval;
-            if (_isDisposed || isTooEarly || peers.UrlOf(leader) is not { } url)
+            var failures = invitation == _latest?.Invitation ? _latest.Failures + 1 : 0;
+            var pause = TimeSpan.FromSeconds(Math.Min(MinPause.TotalSeconds * Math.Pow(2, failures), MaxPause.TotalSeconds));
+            var isTooEarly = _latest is not null && time.GetElapsedTime(_latest.StartedAt) < pause;
+            if (_isDisposed || isTooEarly)
             {
                 return;
             }
 
             _ = _latest?.Replaced.CancelAsync();
-            var attempt = new Attempt(leader, url, invitation, isRetry, time.GetTimestamp());
+            var attempt = new Attempt(leader, url, invitation, failures, time.GetTimestamp());
             _latest = attempt;
             new Thread(() => Run(attempt)) { Name = "stream", IsBackground = true }.UnsafeStart();
         }
@@ -89,7 +95,7 @@ internal sealed class StreamReceiver(
         }
         catch (Exception e)
         {
-            log.StreamNotOpened(attempt.IsRetry ? LogLevel.Debug : LogLevel.Information, attempt.Leader, e.Message);
+            log.StreamNotOpened(attempt.Failures > 0 ? LogLevel.Debug : LogLevel.Information, attempt.Leader, e.Message);
             return null;
         }
     }
@@ -107,7 +113,8 @@ internal sealed class StreamReceiver(
         return response;
     }
 
-    private sealed record Attempt(NodeName Leader, Uri Url, string Invitation, bool IsRetry, long StartedAt)
+    /// <param name="Failures">The number of earlier attempts at this invitation.</param>
+    private sealed record Attempt(NodeName Leader, Uri Url, string Invitation, int Failures, long StartedAt)
     {
         public CancellationTokenSource Replaced { get; } = new();
     }

@@ -25,9 +25,11 @@ internal sealed class PendingWrite(ReadOnlyMemory<byte> payload, Acks acks, Time
     /// <summary>Whether the caller does nothing but send a response once the write is applied.</summary>
     public bool OnlyResponds { get; init; }
 
-    /// <summary>Whether the caller's remaining work is so small that the store's thread may do it. A stale write is repeated.</summary>
+    /// <summary>
+    /// Whether the caller's remaining work is so small that the store's thread may do it. Other outcomes may make it read the disk.
+    /// </summary>
     public bool IsQuickToAnswer =>
-        OnlyResponds && Payload.Length <= SmallBytes && Result is WriteResult.Applied { Outcome: not Commands.Outcome.Stale };
+        OnlyResponds && Payload.Length <= SmallBytes && Result is WriteResult.Applied { Outcome: Commands.Outcome.Done };
 
     /// <summary>Null if its request is not traced.</summary>
     public WriteTrace? Trace { get; } = WriteTrace.Begin();
