@@ -195,8 +195,7 @@ public sealed class DocumentWriter(Node node, DocumentLocks locks, SchemaChecker
         WriteResult? result = null;
         try
         {
-            var command = CommandOf(attempt, changes);
-            var (write, refusal) = node.Queue(command, attempt.Acks, deadline.Remaining, earlier, turn, attempt.OnlyResponds);
+            var (write, refusal) = node.Queue(CommandOf(attempt, changes), attempt.Acks, deadline.Remaining, earlier, turn);
             if (write is null)
             {
                 return refusal!;

@@ -14,7 +14,6 @@ internal sealed record QueuedPut(Change.Put Put, PendingWrite Write)
         try
         {
             await Write.Answer.WaitAsync(deadline.Remaining, cancelled);
-            await Task.Yield(); // the store's thread may have completed the write, and must not compute the next one
             return true;
         }
         catch (TimeoutException)

@@ -11,9 +11,6 @@ public readonly record struct WriteAttempt(Caller Caller, IdempotencyKey? Key, A
 {
     /// <summary>Whether the write changes many documents.</summary>
     public CommandKind Kind { get; init; }
-
-    /// <inheritdoc cref="PendingWrite.OnlyResponds"/>
-    public bool OnlyResponds { get; init; }
 }
 
 /// <summary>The client that sent a request.</summary>

@@ -166,7 +166,7 @@ public sealed partial class Node
             DigestEvery = _options.DigestEvery,
             Report = PostForIncarnation(incarnation),
             SaveTook = took => SaveCompleted?.Invoke(took),
-            Applied = (entries, digests) => PostAndAnswer(incarnation, () => OnApplied(entries, digests)),
+            Applied = (entries, digests) => Post(incarnation, () => OnApplied(entries, digests)),
             Failed = cause => Post(incarnation, () => OnStoreFailed(cause)),
         });
         _store = store;

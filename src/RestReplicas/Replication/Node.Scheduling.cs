@@ -66,28 +66,6 @@ public sealed partial class Node
         return true;
     }
 
-    /// <summary>
-    /// Posts a message. If this thread handles it, and it completes the only pending write, this thread also answers the client: after it
-    /// has published the status, and left the loop.
-    /// </summary>
-    private void PostAndAnswer(int incarnation, Action message)
-    {
-        Thread? answering = Thread.CurrentThread;
-        PendingWrite? lone = null;
-        Post(incarnation, () =>
-        {
-            message();
-            if (answering == Thread.CurrentThread)
-            {
-                lone = _writes!.TakeLoneWrite();
-            }
-        });
-
-        // This thread may still handle the message in a later iteration, after which it answers nobody.
-        answering = null;
-        lone?.NotifyInline();
-    }
-
     private void RunIterations()
     {
         for (var iterations = 1; !_loopLock.IsHeldByCurrentThread && HasWork && _loopLock.TryEnter(); iterations++)

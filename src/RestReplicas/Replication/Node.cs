@@ -142,9 +142,8 @@ public sealed partial class Node : IHostedService, IDisposable
     /// <summary>Like <see cref="Write"/>, but returns the queued write, or else the reason why nothing was queued.</summary>
     /// <param name="earlier">The write from whose document the command was computed (<see cref="WriteBasis"/>); null if none.</param>
     /// <param name="untilApplied">See <see cref="PendingWrite.UntilApplied"/>.</param>
-    /// <param name="onlyResponds">See <see cref="PendingWrite.OnlyResponds"/>.</param>
     internal (PendingWrite? Write, WriteResult? Refusal) Queue(
-        Command command, Acks acks, TimeSpan timeout, PendingWrite? earlier, IDisposable? untilApplied = null, bool onlyResponds = false)
+        Command command, Acks acks, TimeSpan timeout, PendingWrite? earlier, IDisposable? untilApplied = null)
     {
         if (Refuse(command) is { } refusal)
         {
@@ -179,7 +178,6 @@ public sealed partial class Node : IHostedService, IDisposable
             Basis = basis,
             Changes = command.Changes,
             UntilApplied = untilApplied,
-            OnlyResponds = onlyResponds,
         };
         return Post(write) ? (write, null) : (null, new WriteResult.NotLeader());
     }

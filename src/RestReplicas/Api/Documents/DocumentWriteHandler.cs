@@ -96,7 +96,7 @@ public sealed class DocumentWriteHandler(
 public record DocumentWriteRequest(Change Change, WriteConditions Conditions, string? Hint = null) : WriteRequest(Conditions)
 {
     public override ValueTask<WriteResult> Propose(DocumentWriter writer, WriteAttempt attempt, MemoryReserver reserve) =>
-        writer.Write(attempt with { OnlyResponds = Change is Change.Put or Change.Delete }, [Change]);
+        writer.Write(attempt, [Change]);
 
     public override WriteAnswer Answer(WriteAnswer result) => result.ForDocument(
         Change is Change.PutIndex or RuleChange.PutUniqueIndex ? $"{Change.Collection}/_indexes" : Change.Collection,
@@ -114,7 +114,7 @@ public sealed record PatchWriteRequest(DocumentPatch Patch, WriteConditions Cond
     public override bool HasPatches => true;
 
     public override ValueTask<WriteResult> Propose(DocumentWriter writer, WriteAttempt attempt, MemoryReserver reserve) =>
-        writer.Patch(attempt with { OnlyResponds = true }, Patch, reserve);
+        writer.Patch(attempt, Patch, reserve);
 
     public override WriteAnswer Answer(WriteAnswer result)
     {

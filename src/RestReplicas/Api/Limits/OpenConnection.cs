@@ -61,12 +61,6 @@ public sealed class OpenConnection(ConnectionContext connection)
         Interlocked.Increment(ref connection._requests);
         try
         {
-            if (!Thread.CurrentThread.IsThreadPoolThread)
-            {
-                // The store's thread has answered a write, and found the client's next request. It must not run that, too.
-                await Task.Yield();
-            }
-
             await next(context);
         }
         finally

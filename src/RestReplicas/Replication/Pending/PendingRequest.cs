@@ -34,8 +34,6 @@ internal abstract class PendingRequest<TResult>(TimeSpan deadline)
         completed.Clear();
     }
 
-    /// <summary>Runs the client's continuation on this thread.</summary>
-    public void NotifyInline() => _answer.TrySetResult(Result!);
-
-    private static void Notify(PendingRequest<TResult>[] requests) => Array.ForEach(requests, request => request.NotifyInline());
+    private static void Notify(PendingRequest<TResult>[] requests) =>
+        Array.ForEach(requests, request => request._answer.TrySetResult(request.Result!));
 }

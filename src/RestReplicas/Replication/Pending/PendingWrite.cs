@@ -5,9 +5,6 @@ namespace RestReplicas.Replication.Pending;
 /// <summary>A client's write, from the queue to its result.</summary>
 internal sealed class PendingWrite(ReadOnlyMemory<byte> payload, Acks acks, TimeSpan deadline) : PendingRequest<WriteResult>(deadline)
 {
-    /// <summary>The size up to which a response with the document takes less time than waking a thread.</summary>
-    private const int SmallBytes = 16 * 1024;
-
     public ReadOnlyMemory<byte> Payload { get; private set; } = payload;
 
     /// <summary>Null unless the command was computed from an earlier write, and is not proposed yet.</summary>
@@ -21,15 +18,6 @@ internal sealed class PendingWrite(ReadOnlyMemory<byte> payload, Acks acks, Time
 
     /// <summary>Disposed on the loop if the write is applied, but its answer still waits for disks. The caller disposes it too.</summary>
     public IDisposable? UntilApplied { get; init; }
-
-    /// <summary>Whether the caller does nothing but send a response once the write is applied.</summary>
-    public bool OnlyResponds { get; init; }
-
-    /// <summary>
-    /// Whether the caller's remaining work is so small that the store's thread may do it. Other outcomes may make it read the disk.
-    /// </summary>
-    public bool IsQuickToAnswer =>
-        OnlyResponds && Payload.Length <= SmallBytes && Result is WriteResult.Applied { Outcome: Commands.Outcome.Done };
 
     /// <summary>Null if its request is not traced.</summary>
     public WriteTrace? Trace { get; } = WriteTrace.Begin();

@@ -256,18 +256,6 @@ internal sealed class PendingWrites(NodeName self, DiskId disk, WriteInbox inbox
     /// <summary>Passes the results to the clients. Call this only after publishing the status that the results rely on.</summary>
     public void Notify() => PendingWrite.Notify(_completed);
 
-    /// <summary>Takes a completed write for the caller to notify, if that is quick and no other write waits; otherwise null.</summary>
-    public PendingWrite? TakeLoneWrite()
-    {
-        if (inbox.PendingCount > 0 || _completed is not [PendingWrite { IsQuickToAnswer: true } write])
-        {
-            return null;
-        }
-
-        _completed.Clear();
-        return write;
-    }
-
     private void Applied(PendingWrite write, Outcome? outcome, ReplicaView view)
     {
         Ensure.That(outcome is not null, "an applied command has an outcome");
