@@ -88,6 +88,11 @@ public sealed class ConnectionListenerFactory : IConnectionListenerFactory
     private sealed class Listener(ConnectionListenerFactory factory, ConnectionLimit limit, IConnectionListener inner, ListenSocket socket)
         : IConnectionListener
     {
+        /// <summary>With a turn for each connection, a client behind a burst would wait for the thread pool hundreds of times.</summary>
+        private const int ConnectionsPerTurn = 32;
+
+        private long _accepted;
+
         public EndPoint EndPoint => inner.EndPoint;
 
         public async ValueTask<ConnectionContext?> AcceptAsync(CancellationToken cancellationToken = default)
@@ -98,7 +103,11 @@ public sealed class ConnectionListenerFactory : IConnectionListenerFactory
             }
 
             // A new connection is read at once. A thousand of them must not all come before the cluster's messages.
-            await Task.Yield();
+            if (++_accepted % ConnectionsPerTurn == 0)
+            {
+                await Task.Yield();
+            }
+
             var connection = await inner.AcceptAsync(cancellationToken);
             if (connection is not null)
             {
