@@ -11,12 +11,12 @@ internal static class RuleClients
     [
         WithSchema(
             "schema-pattern",
-            "12 texts of 1 MB under a pattern with 2,000 states",
+            "12 strings of 1 MB under a pattern with 2,000 states",
             """{"properties":{"a":{"pattern":"[ab]*a[ab]{2000}c"}}}""",
             $$"""{"a":"{{string.Concat(Enumerable.Range(0, 1_000_000).Select(i => int.PopCount(i) % 2 == 0 ? 'a' : 'b'))}}"}"""),
         WithSchema(
             "schema-unique-items",
-            "12 arrays of 100,000 members under 100 times uniqueItems",
+            "12 arrays of 100,000 elements under 100 times uniqueItems",
             $$"""{"properties":{"a":{"allOf":[{{string.Join(',', Enumerable.Repeat("""{"uniqueItems":true}""", 100))}}]} } }""",
             $$"""{"a":[{{string.Join(',', Enumerable.Range(0, 100_000).Select(i => $"[{i}]"))}}]}"""),
         WithSchema("schema-references", "12 small documents under 2^40 nested alternatives", NestedAlternatives(40), """{"a":1}"""),

@@ -21,16 +21,16 @@ public class SchemaMessageTests
     [InlineData("""{"maxLength":1}""", "\"😀😀\"", "#: The string must have at most 1 character, but has 2.")]
     [InlineData("""{"minItems":2}""", "[1]", "#: The array must have at least 2 items, but has 1.")]
     [InlineData("""{"uniqueItems":true}""", "[1,2,1.0]", "#: The items must be unique, but those at the indexes 0 and 2 are equal.")]
-    [InlineData("""{"required":["a","b"]}""", """{"a":1}""", "#: The member \"b\" is required.")]
-    [InlineData("""{"dependentRequired":{"a":["b"]}}""", """{"a":1}""", "#: The member \"b\" is required if \"a\" is present.")]
+    [InlineData("""{"required":["a","b"]}""", """{"a":1}""", "#: The field \"b\" is required.")]
+    [InlineData("""{"dependentRequired":{"a":["b"]}}""", """{"a":1}""", "#: The field \"b\" is required if \"a\" is present.")]
     [InlineData(
         """{"additionalProperties":false}""",
         """{"a/~ é":1}""",
-        "#/a~1~0%20%C3%A9: The schema does not allow the member \"a/~ é\".")]
+        "#/a~1~0%20%C3%A9: The schema does not allow the field \"a/~ é\".")]
     [InlineData(
         """{"propertyNames":{"pattern":"^a"}}""",
         """{"b":1}""",
-        "#/b: The member's name is not allowed. The string must match the pattern ^a")]
+        "#/b: The field's name is not allowed. The string must match the pattern ^a")]
     [InlineData(NullableDate, "1", "#: The value must be a string or null, but is a number.")]
     [InlineData(NullableDate, "\"today\"", "#: The string must be a date such as 2030-12-31.")]
     [InlineData("""{"anyOf":[{"const":"a"},{"const":"b"}]}""", "\"c\"", "#: The value must be \"a\" or \"b\".")]
@@ -40,7 +40,7 @@ public class SchemaMessageTests
         Shapes,
         """{"radius":1}""",
         "#: The value fits no alternative of oneOf. The next errors are those of the closest one.",
-        "#: The member \"kind\" is required.")]
+        "#: The field \"kind\" is required.")]
     [InlineData(
         """{"oneOf":[{},false,{}]}""",
         "1",

@@ -41,7 +41,7 @@ internal sealed class PropertiesKeyword(ByteTable<SchemaNode> named, (Pattern Na
     {
         if (run.WantsFailures && schema is { IsFalse: true })
         {
-            run.Report(name, $"The schema does not allow the member {Wording.Quote(run.Document.TextOf(name))}.");
+            run.Report(name, $"The schema does not allow the field {Wording.Quote(run.Document.TextOf(name))}.");
             return false;
         }
 
@@ -78,7 +78,7 @@ internal sealed class RequiredKeyword(ByteTable<bool> names, string? cause) : Ke
         {
             if (run.FindMember(value, name) is null)
             {
-                run.Report(value, $"The member {Wording.Quote(name)} is required{condition}.");
+                run.Report(value, $"The field {Wording.Quote(name)} is required{condition}.");
             }
         }
     }
@@ -120,7 +120,7 @@ internal sealed class PropertyNamesKeyword(SchemaNode schema) : Keyword(JsonType
             fits = false;
             if (run.WantsFailures && run.Explain(schema, names.Current) is [var reason, ..])
             {
-                run.Report(names.Current, $"The member's name is not allowed. {reason.Detail}");
+                run.Report(names.Current, $"The field's name is not allowed. {reason.Detail}");
             }
         }
 

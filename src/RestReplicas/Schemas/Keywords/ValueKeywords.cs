@@ -68,7 +68,7 @@ internal sealed class SizeKeyword(JsonTypes type, long min, long max) : Assertio
         {
             JsonTypes.String => ("string", "character"),
             JsonTypes.Array => ("array", "item"),
-            _ => ("object", "member"),
+            _ => ("object", "field"),
         };
         var size = Measure(run, value);
         var limit = size < min ? $"at least {Wording.Count(min, part)}" : $"at most {Wording.Count(max, part)}";
