@@ -6,6 +6,7 @@ namespace RestReplicas.Clients.Tests.DotNet.Queries;
 
 /// <summary>Generates predicates. Their parts are written in C#, so that they have the conversions that the compiler adds.</summary>
 [SuppressMessage("Globalization", "CA1309", Justification = "The predicates are written as programs write them.")]
+[SuppressMessage("Usage", "CA2251", Justification = "The predicates are written as programs write them.")]
 internal sealed class Predicates(RandomValues draw)
 {
     private static readonly ExpressionType[] Equalities = [ExpressionType.Equal, ExpressionType.NotEqual];
