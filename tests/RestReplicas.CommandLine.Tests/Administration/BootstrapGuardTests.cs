@@ -2,7 +2,7 @@ namespace RestReplicas.CommandLine.Tests.Administration;
 
 public sealed class BootstrapGuardTests : ClusterFolderTest
 {
-    [Fact]
+    [Fact, Trait("Speed", "Slow")]
     public async Task Nodes_without_disks_wait_until_one_has_restored_the_backups()
     {
         await Init($"n1={Address()} n2={Address()}");
