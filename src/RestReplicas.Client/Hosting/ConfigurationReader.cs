@@ -79,7 +79,7 @@ internal static class ConfigurationReader
             var laterKeys = sources.Skip(ofText + 1).SelectMany(source => source.GetChildKeys([], nodes.Path)).ToList();
             if (laterKeys is [] && (ofText < 0 || sources[ofText].GetChildKeys([], nodes.Path).Any()))
             {
-                options.IgnoredSettings.Enqueue(new(elements[0].Path, $"{nodes.Path} is also set as a text. Remove one of the two."));
+                options.IgnoredSettings.Enqueue(new(elements[0].Path, $"{nodes.Path} is also set as a string. Remove one of the two."));
             }
 
             elements.RemoveAll(element => !laterKeys.Contains(element.Key, StringComparer.OrdinalIgnoreCase));
@@ -92,7 +92,7 @@ internal static class ConfigurationReader
 
         if (elements.Find(element => element.GetChildren().Any()) is { } nested)
         {
-            throw new FormatException($"{nested.Path} is not a text. Each element is a node's address, such as http://n1:8081.");
+            throw new FormatException($"{nested.Path} is not a string. Each element is a node's address, such as http://n1:8081.");
         }
 
         return string.Join(',', elements.Select(element => element.Value));

@@ -47,7 +47,7 @@ internal static class ImportCommand
     private static readonly Option<string[]> Skip = Texts("--skip", "LINE", "The number of a line to skip, or 'none'; may be repeated");
 
     private static readonly Option<string[]> Missing =
-        Texts("--missing", "TEXT", "A text that stands for a missing value, such as n/a; may be repeated");
+        Texts("--missing", "TEXT", "A string that stands for a missing value, such as n/a; may be repeated");
 
     private static readonly Option<string[]> Types =
         Texts("--type", "COLUMN=KIND", "A column's type: text, number, boolean or date; may be repeated");
