@@ -1,6 +1,4 @@
 using System.Net.Http.Headers;
-using System.Security.Authentication;
-using Polly.CircuitBreaker;
 using RestReplicas.Credentials;
 using RestReplicas.Tracing;
 
@@ -144,66 +142,6 @@ public sealed partial class PeerClient : IDisposable
             send.IsBatch ? SendBatch(link, (AppendRequest)send.Request, fill, cancellation) : SendOnce(link, send.Request);
     }
 
-    /// <summary>Null if the peer does not respond within the timeout.</summary>
-    public Task<PeerStatus?> GetStatus(NodeName name, TimeSpan limit, CancellationToken cancellationToken) =>
-        UrlOf(name) is { } url ? GetStatus(url, limit, cancellationToken) : Task.FromResult<PeerStatus?>(null);
-
-    public async Task<PeerStatus?> GetStatus(Uri url, TimeSpan limit, CancellationToken cancellationToken)
-    {
-        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        timeout.CancelAfter(limit);
-        try
-        {
-            using var request = CreateRequest(HttpMethod.Get, new Uri(url, PeerRoutes.Status));
-            using var response = await _singleAttempt.SendAsync(request, timeout.Token);
-            if (!response.IsSuccessStatusCode)
-            {
-                return null;
-            }
-
-            var status = await response.Content.ReadFromJsonAsync<PeerStatus>(timeout.Token);
-            return status is null ? null : PeerStatusHeaders.Read(status, response.Headers);
-        }
-        catch (Exception e) when (e is HttpRequestException or IOException or JsonException
-            || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
-        {
-            return null;
-        }
-    }
-
-    /// <summary>False also if the peer does not respond within the timeout, or has an earlier release.</summary>
-    public async Task<bool> HasMoment(NodeName name, MomentQuestion question, TimeSpan limit, CancellationToken cancellationToken)
-    {
-        if (UrlOf(name) is not { } url)
-        {
-            return false;
-        }
-
-        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        timeout.CancelAfter(limit);
-        try
-        {
-            using var request = CreateRequest(HttpMethod.Get, new Uri(url, PeerRoutes.Status));
-            request.Headers.Add(MomentQuestion.Header, question.ToString());
-            using var response = await _singleAttempt.SendAsync(request, timeout.Token);
-            return response.IsSuccessStatusCode && response.Headers.Contains(MomentQuestion.AnswerHeader);
-        }
-        catch (Exception e) when (e is HttpRequestException or IOException or OperationCanceledException)
-        {
-            return false;
-        }
-    }
-
-    /// <summary>Cancels all batches and their retries, because a former leader must stop sending.</summary>
-    public void CancelBatches()
-    {
-        foreach (var link in _peers.Values)
-        {
-            link.DropBatch();
-            link.Stream.Reset();
-        }
-    }
-
     public void Dispose()
     {
         _batches.Dispose();
@@ -217,51 +155,6 @@ public sealed partial class PeerClient : IDisposable
         Timeout = Timeout.InfiniteTimeSpan,
         MaxResponseContentBufferSize = MaxResponseBytes,
     };
-
-    /// <summary>Returns null if this node did not send the batch, or canceled it. That says nothing about the peer.</summary>
-    private async Task<Response?> SendBatch(
-        PeerLink link, AppendRequest append, Func<AppendRequest, AppendRequest?> fill, CancellationToken replaced)
-    {
-        if (fill(append) is not { } filled)
-        {
-            return null;
-        }
-
-        using var spans = BatchSpans.Send(Traces, filled, link.Name);
-        try
-        {
-            var batch = new BatchFrame(filled, RestoredFrom, spans?.Names);
-            return await link.Batches.ExecuteAsync(attempt => new ValueTask<Response>(AttemptBatch(link, batch, attempt)), replaced);
-        }
-        catch (BrokenCircuitException)
-        {
-            return null;
-        }
-        catch (OperationCanceledException) when (replaced.IsCancellationRequested)
-        {
-            return null;
-        }
-    }
-
-    private Task<Response> AttemptBatch(PeerLink link, BatchFrame batch, CancellationToken cancellation) =>
-        link.Stream.Current?.TrySend(batch, cancellation) ?? PostBatch(link, batch, cancellation);
-
-    private async Task<Response> PostBatch(PeerLink link, BatchFrame batch, CancellationToken cancellation)
-    {
-        using var message = CreatePost(link, batch.Request);
-        if (batch.Traces is { } traces)
-        {
-            message.Headers.TryAddWithoutValidation(BatchSpans.Header, traces);
-        }
-
-        if (link.Stream.Invitation is { } invitation)
-        {
-            message.Headers.TryAddWithoutValidation(StreamProtocol.InvitationHeader, invitation);
-        }
-
-        using var answer = await _batches.SendAsync(message, cancellation);
-        return await ReadResponse(link, batch.Request, answer, cancellation);
-    }
 
     private async Task<Response?> SendOnce(PeerLink link, Request request)
     {
@@ -328,82 +221,5 @@ public sealed partial class PeerClient : IDisposable
         }
 
         return message;
-    }
-
-    /// <summary>Waits for the result of an exchange, updates the peer's state, and informs the replica. Every exchange ends here.</summary>
-    private async Task CompleteExchange(PeerLink link, Send send, Task<Response?> exchange, Action<Input> answer)
-    {
-        Response? response = null;
-        try
-        {
-            response = await exchange;
-            if (response is not null)
-            {
-                var otherCluster = response is RefusedResponse { Why: RequestRefusal.OtherCluster };
-                UpdatePeerState(link, otherCluster ? PeerState.OtherCluster : PeerState.Answers);
-                if (otherCluster)
-                {
-                    OtherClusterReported?.Invoke(link.Name);
-                }
-            }
-        }
-        catch (HttpRequestException e) when (e.StatusCode == HttpStatusCode.Unauthorized)
-        {
-            UpdatePeerState(link, PeerState.RefusesSecret);
-        }
-        catch (HttpRequestException e) when (e.InnerException is AuthenticationException untrusted)
-        {
-            UpdatePeerState(link, PeerState.Untrusted, untrusted.Message);
-        }
-        catch (WireFormatException e)
-        {
-            UpdatePeerState(link, PeerState.Malformed, e.Message);
-        }
-        catch (Exception e)
-        {
-            // Any other exception is an outage. The replica is notified, and no exception may escape.
-            UpdatePeerState(link, PeerState.Silent, e.Message);
-        }
-
-        answer(response is null ? new RequestFailed(send.To, send.Sequence) : new ResponseReceived(send.To, send.Sequence, response));
-    }
-
-    private void UpdatePeerState(PeerLink link, PeerState state, string? detail = null)
-    {
-        var changed = link.Notice(state);
-        if (state == PeerState.Untrusted)
-        {
-            // Warn even if the peer was untrusted before, because the reason may have changed.
-            WarningChanged?.Invoke($"tls-{link.Name}", $"{link.Name} at {link.Url?.OriginalString} {detail}.");
-            return;
-        }
-
-        if (!changed)
-        {
-            return;
-        }
-
-        WarningChanged?.Invoke($"tls-{link.Name}", null);
-        switch (state)
-        {
-            case PeerState.Answers:
-                _log.PeerAnswers(link.Name);
-                break;
-            case PeerState.RefusesSecret:
-                _log.PeerRefusesSecret(link.Name, link.Url);
-                ErrorReported?.Invoke($"{link.Name} refuses this node's Cluster:Secret.");
-                break;
-            case PeerState.OtherCluster:
-                _log.PeerOfOtherCluster(link.Name, link.Url);
-                ErrorReported?.Invoke($"{link.Name} belongs to another cluster.");
-                break;
-            case PeerState.Malformed:
-                _log.PeerMalformed(link.Name, detail);
-                ErrorReported?.Invoke($"{link.Name} sent a response that this node cannot read: {detail}.");
-                break;
-            default:
-                _log.PeerSilent(link.Name, detail);
-                break;
-        }
     }
 }
