@@ -4,7 +4,7 @@ namespace RestReplicas.Local.Services;
 
 /// <summary>Decides whether a node may restart now.</summary>
 /// <param name="Obstacle">Why it must wait; null if it need not.</param>
-/// <param name="Note">What the restart costs, if no wait can avoid that.</param>
+/// <param name="Note">The cost of the restart, if waiting cannot avoid it.</param>
 internal sealed record RestartCheck(string? Obstacle = null, string? Note = null)
 {
     private const string FewVoters = "With fewer than three voters, writes pause while this node restarts.";

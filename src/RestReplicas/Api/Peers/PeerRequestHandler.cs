@@ -145,7 +145,8 @@ internal sealed class PeerRequestHandler(
     /// <summary>Ends the spans before the answer is sent, so that no trace shows a write as answered before it was durable.</summary>
     private async Task<Response?> HandleTraced(HttpContext context, Request request)
     {
-        using var spans = request is AppendRequest ? BatchSpans.Receive(context.Request.Headers[BatchSpans.Header], node.Status.Name) : null;
+        var traces = context.Request.Headers[BatchSpans.Header];
+        using var spans = request is AppendRequest ? BatchSpans.Receive(traces, node.Status.Name) : null;
         return await node.HandlePeerRequest(request, context.RequestAborted);
     }
 

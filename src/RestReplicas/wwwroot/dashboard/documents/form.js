@@ -179,7 +179,7 @@ export class Form {
   }
 
   /**
-   * Adds or removes a row. All controls are then made anew, so those outside the row must have no unfinished input.
+   * Adds or removes a row. All controls are then rebuilt, so those outside the row must have no unfinished input.
    * @param {string[]} row
    * @param {(text: string) => string} change
    */
