@@ -11,6 +11,12 @@ public sealed partial class DatabaseWriter
     /// <summary>The shorter limit for a transaction that also saves entries, because clients wait for these.</summary>
     private static readonly TimeSpan ApplyLimitBesideSaves = TimeSpan.FromMilliseconds(5);
 
+    /// <summary>
+    /// The size from which one entry may take far longer than these limits, for example with thousands of unique values. Saves and small
+    /// entries are committed before such an entry begins, so that their clients do not wait for it.
+    /// </summary>
+    private const int LargeEntryBytes = 32 * 1024;
+
     private const int ReadAheadBytes = 1 << 20;
 
     private StoreCallbacks _callbacks = null!; // until the start
@@ -18,14 +24,25 @@ public sealed partial class DatabaseWriter
 
     private bool IsDamaged => Volatile.Read(ref _damaged) != 0;
 
+    private bool IsNextEntryLarge => _unapplied.Find(_stateMachine.LastIndex + 1) is { } next && IsLarge(next);
+
+    private static bool IsLarge(Entry entry) => entry.Payload.Length >= LargeEntryBytes;
+
     /// <summary>Applies committed entries inside a transaction: at least one, and more until the time limit.</summary>
     private AppliedRun ApplyEntries(long through, TimeSpan limit)
     {
         var run = new AppliedRun(Entries: [], Bytes: [], Digests: []);
         var started = _time.GetTimestamp();
+        Entry? first = null;
         _stateMachine.Begin();
         foreach (var entry in ReadCommitted(_stateMachine.LastIndex + 1, through))
         {
+            first ??= entry;
+            if (IsLarge(entry) && !IsLarge(first))
+            {
+                break;
+            }
+
             run.Entries.Add(_stateMachine.Apply(entry));
             run.Bytes.Add(entry.Payload.Length + _stateMachine.OutcomeBytes);
             _unapplied.Remove(entry.Index);

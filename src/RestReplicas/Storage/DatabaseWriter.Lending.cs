@@ -53,7 +53,9 @@ public sealed partial class DatabaseWriter
     /// <summary>Whether the writer thread has work, must end, or must watch the time until the next attempt on a full disk.</summary>
     private bool NeedsWriterThread => _stopping || _outOfSpace || HasWork;
 
-    /// <summary>Trimming, indexes and checkpoints are left to the writer thread, because the borrower has a reply to send.</summary>
+    /// <summary>
+    /// Large entries, trimming, indexes and checkpoints are left to the writer thread, because the borrower has a reply to send.
+    /// </summary>
     private void CommitBorrowed()
     {
         CommitWork work;
@@ -69,7 +71,7 @@ public sealed partial class DatabaseWriter
 
         try
         {
-            CommitWhatFits(work.Saves, work.ApplyThrough);
+            CommitWhatFits(work.Saves, IsNextEntryLarge ? 0 : work.ApplyThrough);
             CheckIndexWork();
         }
         catch (Exception e)

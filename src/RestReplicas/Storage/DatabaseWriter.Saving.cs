@@ -91,7 +91,7 @@ public sealed partial class DatabaseWriter
             CheckIndexWork();
             while (WaitForWork() is { } work)
             {
-                CommitWhatFits(work.Commit.Saves, work.Commit.ApplyThrough);
+                SaveAndApply(work.Commit);
                 if (work.TrimThrough > _log.Base)
                 {
                     TrimEntries(work.TrimThrough);
@@ -111,6 +111,19 @@ public sealed partial class DatabaseWriter
         catch (Exception e)
         {
             Fail(e);
+        }
+    }
+
+    private void SaveAndApply(CommitWork work)
+    {
+        if (IsNextEntryLarge && !_outOfSpace)
+        {
+            CommitWhatFits(work.Saves, applyThrough: 0);
+            CommitWhatFits([], work.ApplyThrough);
+        }
+        else
+        {
+            CommitWhatFits(work.Saves, work.ApplyThrough);
         }
     }
 
