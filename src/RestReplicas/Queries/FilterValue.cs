@@ -30,7 +30,7 @@ internal static partial class FilterValue
             return null;
         }
 
-        return value[0] != '"' && path.Names.Count > 0 && ParseScalar(Encoding.UTF8.GetBytes(value.ToString())) is { } typed
+        return MayBeLiteral(value) && path.Names.Count > 0 && ParseScalar(Encoding.UTF8.GetBytes(value.ToString())) is { } typed
             ? [KeyRange.Of(typed), KeyRange.Of(text)]
             : [KeyRange.Of(text)];
     }
@@ -81,6 +81,10 @@ internal static partial class FilterValue
     [GeneratedRegex(
         """^((?<item> *"([^"\\]|\\.)*" *|(?! *")[^,]+)(,(?!\z)|\z))+\z""", RegexOptions.ExplicitCapture | RegexOptions.Singleline),]
     private static partial Regex Items();
+
+    /// <summary>The JSON reader throws for other text, and an exception in each request would slow down small pages.</summary>
+    private static bool MayBeLiteral(ReadOnlySpan<char> value) =>
+        value is "true" or "false" or "null" || double.TryParse(value, NumberStyles.Float, CultureInfo.InvariantCulture, out _);
 
     /// <summary>Returns null unless the text is one JSON scalar, without whitespace around it.</summary>
     private static byte[]? ParseScalar(byte[] text)
