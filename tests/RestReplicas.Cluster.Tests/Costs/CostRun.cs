@@ -24,6 +24,7 @@ internal sealed class CostRun
             Settings = new()
             {
                 ["DOTNET_GCHeapHardLimit"] = HeapBytes.ToString("x", CultureInfo.InvariantCulture),
+                ["Node__Rehearse"] = "true", // as in production: otherwise the first write is measured while its code is compiled
                 ["Access__Proxies__0"] = "127.0.0.1", // so that a load can be one client, by X-Forwarded-For
                 ["Writes__OnFollower"] = client.IsForwarded ? "Forward" : "Redirect",
             },
