@@ -13,6 +13,7 @@ public sealed partial class PeerClient
         {
             link.DropBatch();
             link.Stream.Reset();
+            WarningChanged?.Invoke(link.BatchesTopic, null);
         }
     }
 
@@ -29,7 +30,19 @@ public sealed partial class PeerClient
         try
         {
             var batch = new BatchFrame(filled, RestoredFrom, spans?.Names);
-            return await link.Batches.ExecuteAsync(attempt => new ValueTask<Response>(AttemptBatch(link, batch, attempt)), replaced);
+            var response = await link.Batches.ExecuteAsync(
+                attempt => new ValueTask<Response>(AttemptBatch(link, batch, attempt)), replaced);
+            WarningChanged?.Invoke(link.BatchesTopic, null);
+            return response;
+        }
+        catch (HttpRequestException e) when (e.StatusCode == HttpStatusCode.RequestEntityTooLarge)
+        {
+            // Heartbeats are small and still pass, so the peer looks healthy.
+            WarningChanged?.Invoke(
+                link.BatchesTopic,
+                $"{link.Name} receives no writes, because {link.Url?.OriginalString} refuses a batch as too large (413). That node, and "
+                + $"any proxy in front of it, must accept requests of {_options.MessageBytes} bytes (Replication:MessageBytes).");
+            throw;
         }
         catch (BrokenCircuitException)
         {

@@ -39,6 +39,7 @@ internal sealed class PeerLink
     public PeerLink(NodeName name, ReplicationOptions options, TimeProvider time)
     {
         Name = name;
+        BatchesTopic = $"batches-{name}";
         Batches = Retrying(options.BatchRetries, TimeSpan.FromMilliseconds(20))
             .AddCircuitBreaker(new CircuitBreakerStrategyOptions
             {
@@ -74,6 +75,9 @@ internal sealed class PeerLink
     }
 
     public NodeName Name { get; }
+
+    /// <summary>The topic of the warning that the peer refuses batches.</summary>
+    public string BatchesTopic { get; }
 
     public ResiliencePipeline Batches { get; }
 

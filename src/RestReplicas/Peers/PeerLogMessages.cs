@@ -49,6 +49,9 @@ internal static partial class PeerLogMessages
     [LoggerMessage(EventId = 115, Message = "No stream to {Peer} could be opened, so its batches come as single requests: {Reason}")]
     public static partial void StreamNotOpened(this ILogger log, LogLevel level, NodeName peer, string reason);
 
+    [LoggerMessage(118, LogLevel.Information, "A stream to {Peer} is open now, and carries its batches")]
+    public static partial void StreamRecovered(this ILogger log, NodeName peer);
+
     [LoggerMessage(116, LogLevel.Debug, "The stream of batches from {Peer} has ended: {Reason}")]
     public static partial void StreamEnded(this ILogger log, NodeName peer, string reason);
 

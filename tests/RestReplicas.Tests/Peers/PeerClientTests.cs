@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using RestReplicas.Peers;
+using RestReplicas.Replication.Status;
 
 namespace RestReplicas.Tests.Peers;
 
@@ -41,6 +42,21 @@ public sealed class PeerClientTests : IDisposable
         Assert.IsType<ResponseReceived>(SendBatch());
 
         Assert.Equal(3, _wire.Sent.Count);
+    }
+
+    [Fact]
+    public void A_batch_that_is_refused_as_too_large_causes_a_warning_until_a_batch_passes()
+    {
+        var warnings = new NodeWarnings(NullLogger.Instance);
+        _client.WarningChanged = warnings.Set;
+        _wire.Answer = attempt => attempt == 1 ? new(HttpStatusCode.RequestEntityTooLarge) : Ok(Messages.Responses["matched"]);
+
+        Assert.IsType<RequestFailed>(SendBatch());
+        Send(Heartbeat);
+        Assert.StartsWith("n2 receives no writes, because http://n2:2 refuses", Assert.Single(warnings.Messages), StringComparison.Ordinal);
+
+        SendBatch();
+        Assert.Empty(warnings.Messages);
     }
 
     [Theory]

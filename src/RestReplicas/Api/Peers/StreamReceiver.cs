@@ -22,6 +22,7 @@ internal sealed class StreamReceiver(
     private readonly Lock _lock = new();
     private Attempt? _latest;
     private bool _isDisposed;
+    private bool _hasFailedToOpen;
 
     /// <summary>Replaces the stream, unless the last attempt is too recent. Does not block.</summary>
     /// <param name="needsTls">Whether the invitation came over TLS. The stream then must not carry the batches without it.</param>
@@ -91,10 +92,17 @@ internal sealed class StreamReceiver(
         {
             using var upgrade = peers.CreateUpgrade(attempt.Url, attempt.Invitation);
             var tls = attempt.Url.Scheme == Uri.UriSchemeHttps ? credentials.ToPeer(attempt.Url.IdnHost) : null;
-            return FollowerStream.Open(upgrade, tls, ended);
+            var stream = FollowerStream.Open(upgrade, tls, ended);
+            if (Interlocked.Exchange(ref _hasFailedToOpen, false))
+            {
+                log.StreamRecovered(attempt.Leader);
+            }
+
+            return stream;
         }
         catch (Exception e)
         {
+            Volatile.Write(ref _hasFailedToOpen, true);
             log.StreamNotOpened(attempt.Failures > 0 ? LogLevel.Debug : LogLevel.Information, attempt.Leader, e.Message);
             return null;
         }
