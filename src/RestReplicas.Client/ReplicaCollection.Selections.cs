@@ -57,6 +57,7 @@ public sealed partial class ReplicaCollection<T>
     {
         ChangeGuard.Check(query, all);
         await CheckUndecided(query, cancelled).ConfigureAwait(false);
+        await CheckComputed(query, cancelled).ConfigureAwait(false);
         if (all || query.IsEmpty)
         {
             return !query.IsEmpty;
@@ -71,6 +72,21 @@ public sealed partial class ReplicaCollection<T>
         return refusal is null;
 
         async Task<bool> Exists(QueryParts some) => await FindId(some, cancelled).ConfigureAwait(false) is not null;
+    }
+
+    /// <summary>Throws if a document matches only by the outdated value of a computed property.</summary>
+    private async Task CheckComputed(QueryParts query, CancellationToken cancelled)
+    {
+        var computed = new ComputedConditions(query.Predicate);
+        if (computed.IsEmpty)
+        {
+            return;
+        }
+
+        await foreach (var document in List(RequestFor(query.WithoutOrder()), id: null, cancelled).ConfigureAwait(false))
+        {
+            computed.Check(document.Id, document.Value);
+        }
     }
 
     /// <summary>Turns off the cluster's guard, which <see cref="ChangeGuard"/> replaces. A URL takes <c>all</c> only if needed.</summary>

@@ -137,5 +137,6 @@ public sealed class ReplicaQuery<T> : IAsyncEnumerable<Document<T>>
         _collection.List(_parts, cancellationToken).GetAsyncEnumerator(cancellationToken);
 
     /// <summary>Returns the filters and the sort, as a string that this client's other calls take.</summary>
+    /// <remarks>The string also works in a URL, unless a condition needs JSON. It then has <c>.where=</c>, which nodes refuse.</remarks>
     public override string ToString() => _parts.IsEmpty ? ListQuery.NoDocument : _parts.Text;
 }

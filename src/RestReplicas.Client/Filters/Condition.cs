@@ -23,6 +23,9 @@ internal abstract record Condition
         _ => [this],
     };
 
+    /// <summary>The conditions that must all hold for this one to hold.</summary>
+    public IReadOnlyList<Condition> Conjuncts() => this is AllOf(var parts) ? parts : [this];
+
     public static Condition Constant(bool isTrue) => isTrue ? True : False;
 
     public static Condition And(params IEnumerable<Condition> conditions)
@@ -82,6 +85,13 @@ internal sealed record FieldTest(string Path, string Operator, string Operand) :
         [var only] => new FieldTest(path, "$eq", only),
         var several => new FieldTest(path, "$in", $"[{string.Join(',', several)}]"),
     };
+
+    /// <summary>Returns the JSON of each value of <c>$in</c>, or the single operand of another operator.</summary>
+    public string[] Operands()
+    {
+        using var json = JsonDocument.Parse(Operator == "$in" ? Operand : $"[{Operand}]");
+        return [.. json.RootElement.EnumerateArray().Select(value => value.GetRawText())];
+    }
 }
 
 /// <summary>An element of the array meets a condition, whose paths begin at the element.</summary>

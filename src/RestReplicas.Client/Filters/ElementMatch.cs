@@ -12,6 +12,8 @@ internal static class ElementMatch
 {
     private const int MaxAlternatives = 500;
 
+    private static readonly FieldTest NullElement = FieldTest.HasType("", "null");
+
     /// <param name="element">A tree of <see cref="FieldTest"/>.</param>
     public static Condition Of(string path, Condition element)
     {
@@ -24,37 +26,70 @@ internal static class ElementMatch
         var ofElement = tests.FindAll(test => test.Path == "");
         if (ofElement.Count == tests.Count)
         {
-            return Or(Alternatives(element, isNegated: false).Select(operators => Match(path, Write([.. operators.Distinct()]))));
+            var alternatives = Alternatives(element, isNegated: false);
+            var objects = alternatives.Select(operators => Write([.. operators.Distinct()]));
+            return Or(objects.Select(json => Match(path, json)));
         }
 
-        if (!ofElement.TrueForAll(test => test.IsNullTest))
+        if (!ofElement.TrueForAll(IsNullElement))
         {
             throw TooComplex();
         }
 
-        // A filter on fields matches no null element, so that case is decided here.
-        var ofObjects = element.Replace(leaf => ofElement.Contains(leaf) ? False : leaf);
-        var matchesNull = ofElement.Count > 0 && element.Replace(leaf => Constant(ofElement.Contains(leaf))).IsTrue;
-        return Or(ofObjects.IsFalse ? False : Match(path, WhereJson.Write(ofObjects)), matchesNull ? Of(path, ofElement[0]) : False);
+        return Or(MatchObjects(path, element), MatchNull(path, element));
+    }
+
+    private static bool IsNullElement(Condition leaf) => leaf == NullElement;
+
+    private static Condition MatchObjects(string path, Condition element)
+    {
+        var ofObjects = element.Replace(leaf => IsNullElement(leaf) ? False : leaf);
+        return ofObjects.IsFalse ? False : Match(path, WhereJson.Write(ofObjects));
+    }
+
+    /// <summary>A filter on fields matches no null element, so that case needs a condition of its own.</summary>
+    private static Condition MatchNull(string path, Condition element)
+    {
+        var testsForNull = element.Leaves().Any(IsNullElement);
+        var resultForNull = element.Replace(leaf => Constant(IsNullElement(leaf)));
+        return testsForNull && resultForNull.IsTrue ? Of(path, NullElement) : False;
     }
 
     private static FieldTest Match(string path, string json) => new(path, "$elemMatch", json);
 
-    /// <summary>Returns the disjunctive normal form.</summary>
-    private static List<FieldTest[]> Alternatives(Condition condition, bool isNegated) => (condition, isNegated) switch
+    /// <summary>Returns the disjunctive normal form: alternatives, each with tests that must all hold.</summary>
+    private static List<FieldTest[]> Alternatives(Condition condition, bool isNegated)
     {
-        (Negation(var part), _) => Alternatives(part, !isNegated),
-        (AllOf(var parts), false) => parts.Select(part => Alternatives(part, isNegated)).Aggregate(Product),
-        (AnyOf(var parts), true) => parts.Select(part => Alternatives(part, isNegated)).Aggregate(Product),
-        (AllOf(var parts), true) => [.. parts.SelectMany(part => Alternatives(part, isNegated))],
-        (AnyOf(var parts), false) => [.. parts.SelectMany(part => Alternatives(part, isNegated))],
-        (_, true) => Opposite((FieldTest)condition),
-        _ => [[(FieldTest)condition]],
-    };
+        return condition switch
+        {
+            Negation(var part) => Alternatives(part, !isNegated),
+            AllOf(var parts) => isNegated ? OfAny(parts) : OfAll(parts),
+            AnyOf(var parts) => isNegated ? OfAll(parts) : OfAny(parts),
+            FieldTest test => isNegated ? Opposite(test) : [[test]],
+            _ => throw new UnreachableException(),
+        };
 
-    private static List<FieldTest[]> Product(List<FieldTest[]> left, List<FieldTest[]> right) => left.Count * right.Count > MaxAlternatives
-        ? throw TooComplex()
-        : [.. left.SelectMany(_ => right, (first, second) => first.Concat(second).ToArray())];
+        List<FieldTest[]> OfPart(Condition part) => Alternatives(part, isNegated);
+
+        List<FieldTest[]> OfAll(IEnumerable<Condition> parts) => parts.Select(OfPart).Aggregate(Product);
+
+        List<FieldTest[]> OfAny(IEnumerable<Condition> parts) => [.. parts.SelectMany(OfPart)];
+    }
+
+    /// <summary>Combines each alternative on the left with each alternative on the right.</summary>
+    private static List<FieldTest[]> Product(List<FieldTest[]> left, List<FieldTest[]> right)
+    {
+        if (left.Count * right.Count > MaxAlternatives)
+        {
+            throw TooComplex();
+        }
+
+        var pairs =
+            from first in left
+            from second in right
+            select first.Concat(second).ToArray();
+        return [.. pairs];
+    }
 
     /// <summary>Avoids <c>$not</c>, which an object can have only once. A range or a pattern also fails for null.</summary>
     private static List<FieldTest[]> Opposite(FieldTest test) => test.Operator switch
@@ -66,13 +101,15 @@ internal static class ElementMatch
         "$lt" => OrNull(test with { Operator = "$gte" }),
         "$lte" => OrNull(test with { Operator = "$gt" }),
         "$regex" => Without(JsonText.Unquote(test.Operand)),
-        "$prefix" => Without($"^{Patterns.Literal(JsonText.Unquote(test.Operand), ignoresCase: false)}"),
-        "$ieq" => Without($"^{Patterns.Literal(JsonText.Unquote(test.Operand), ignoresCase: true)}$"),
+        "$prefix" => Without($"^{LiteralOf(test, ignoresCase: false)}"),
+        "$ieq" => Without($"^{LiteralOf(test, ignoresCase: true)}$"),
         _ when test.IsNullTest => [[new("", "$ne", "null")]],
         _ => [[new("", "$not", Write([test]))]],
     };
 
-    private static List<FieldTest[]> OrNull(FieldTest test) => [[test], [FieldTest.HasType("", "null")]];
+    private static string LiteralOf(FieldTest test, bool ignoresCase) => Patterns.Literal(JsonText.Unquote(test.Operand), ignoresCase);
+
+    private static List<FieldTest[]> OrNull(FieldTest test) => [[test], [NullElement]];
 
     private static List<FieldTest[]> Without(string pattern) => OrNull(Patterns.Test("", $@"^(?![\s\S]*{pattern})"));
 
@@ -92,7 +129,8 @@ internal static class ElementMatch
             written.Add(new("", "$not", $$"""{"$not":{{others}}}"""));
         }
 
-        return $"{{{string.Join(',', written.Select(test => $"\"{test.Operator}\":{test.Operand}"))}}}";
+        var fields = written.Select(test => $"\"{test.Operator}\":{test.Operand}");
+        return "{" + string.Join(',', fields) + "}";
     }
 
     private static NotSupportedException TooComplex() =>

@@ -9,9 +9,19 @@ namespace RestReplicas.Client.Indexes;
 /// The condition of a unique index as URL filters. Released programs have stored these, and the cluster refuses another definition under
 /// the same name, so the filters for a lambda must never change.
 /// </summary>
-/// <param name="IsExact">Whether the filters agree with the lambda about null and missing fields.</param>
-internal sealed record UrlCondition(string Text, bool IsExact)
+internal sealed class UrlCondition(List<UrlTerm> allTerms)
 {
+    public string Text => FilterText.Query(AllFilters.Select(filter => filter.Text));
+
+    /// <summary>Whether the filters agree with the lambda about null and missing fields.</summary>
+    public bool IsExact => allTerms.TrueForAll(IsExactFor);
+
+    /// <summary>Whether the filters select documents that lack a field, although the lambda is false for them.</summary>
+    public bool SelectsTooMany => allTerms.Exists(term =>
+        term.MatchesMissing && Absence.AllOf(term.Member).Any(absence => absence.IsKnown && !term.HoldsFor(absence)));
+
+    private IEnumerable<UrlFilter> AllFilters => allTerms.SelectMany(term => term.Filters()!);
+
     /// <summary>Returns null if URL filters cannot express the condition.</summary>
     public static UrlCondition? Of(Condition condition)
     {
@@ -24,8 +34,11 @@ internal sealed record UrlCondition(string Text, bool IsExact)
         var needed = terms.FindAll(term => term is not { Values: [null], IsNegated: true } || !terms.Exists(other => other.Needs(term)));
         var filters = needed.SelectMany(term => term.Filters()!).ToList();
         var hasAlternatives = filters.Where(filter => filter.Operator != "ne").GroupBy(filter => filter.Name).Any(same => same.Count() > 1);
-        return hasAlternatives ? null : new(FilterText.Query(filters.Select(filter => filter.Text)), needed.TrueForAll(IsExactFor));
+        return hasAlternatives ? null : new(needed);
     }
+
+    /// <summary>Returns a condition in JSON that holds for every document that the filters select.</summary>
+    public Condition ToCondition() => Condition.And(AllFilters.Select(filter => filter.ToCondition()));
 
     private static bool IsExactFor(UrlTerm term) =>
         !(term is { IsNegated: false, Values: { } values } && values.Any(value => value is null || term.Member.Omits(value)))

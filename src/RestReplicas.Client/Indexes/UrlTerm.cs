@@ -30,7 +30,7 @@ internal sealed record UrlTerm(StoredMember Member, ValueTest Test, bool IsNegat
             && (Values, IsNegated, other.IsNegated) is (null, false, false)
             && one.Path == two.Path)
         {
-            var types = FieldTest.In(one.Path, [.. OperandsOf(one), .. OperandsOf(two)]);
+            var types = FieldTest.In(one.Path, [.. one.Operands(), .. two.Operands()]);
             return this with { Test = new(types, value => Test.Holds(value) || other.Test.Holds(value)) };
         }
 
@@ -55,15 +55,9 @@ internal sealed record UrlTerm(StoredMember Member, ValueTest Test, bool IsNegat
         { Values: { } values } => IsNegated ? Excluding(values) : Including(values),
         { Stored: FieldTest { Operator: "$exists" } test } => [UrlFilter.Exists(test.Path, !IsNegated)],
         { Stored: FieldTest { Operator: "$eq" or "$in" } test } =>
-            IsNegated ? UrlFilter.NoneOf(test.Path, OperandsOf(test)) : [UrlFilter.OneOf(test.Path, OperandsOf(test))],
+            IsNegated ? UrlFilter.NoneOf(test.Path, test.Operands()) : [UrlFilter.OneOf(test.Path, test.Operands())],
         _ => null,
     };
-
-    private static string[] OperandsOf(FieldTest test)
-    {
-        using var json = JsonDocument.Parse(test.Operator == "$in" ? test.Operand : $"[{test.Operand}]");
-        return [.. json.RootElement.EnumerateArray().Select(value => value.GetRawText())];
-    }
 
     private List<UrlFilter>? Including(IReadOnlyList<object?> values)
     {
@@ -92,21 +86,4 @@ internal sealed record UrlTerm(StoredMember Member, ValueTest Test, bool IsNegat
     }
 
     private string[] FormsOf(IEnumerable<object?> values) => [.. values.SelectMany(value => Comparisons.FormsOf(Member, value))];
-}
-
-/// <param name="Values">As JSON. Only <c>in</c> has more than one.</param>
-internal sealed record UrlFilter(string Path, string Operator, params string[] Values)
-{
-    public string Name => $"{FilterText.Encode(Path)}[{Operator}]";
-
-    public string Text => FilterText.Query(
-        Values.Select(Uri.EscapeDataString).Chunk(FilterText.MaxValues).Select(some => $"{Name}={string.Join(',', some)}"));
-
-    public static UrlFilter Exists(string path, bool exists) => new(path, "exists", exists ? "true" : "false");
-
-    public static UrlFilter OneOf(string path, string[] values) => new(path, values is [_] ? "eq" : "in", values);
-
-    public static List<UrlFilter> NoneOf(string path, string[] values) => [.. values.Select(value => new UrlFilter(path, "ne", value))];
-
-    public bool IsInside(StoredMember member) => Path.StartsWith($"{member.Path}.", StringComparison.Ordinal);
 }

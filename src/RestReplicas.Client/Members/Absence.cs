@@ -3,7 +3,7 @@ using static RestReplicas.Client.Filters.Condition;
 
 namespace RestReplicas.Client.Members;
 
-/// <summary>What a member reads as if a field on its path is missing.</summary>
+/// <summary>The value that a member gets when a field on its path is missing from the document.</summary>
 /// <param name="Field">The missing field: the member itself, or an object that contains it.</param>
 /// <param name="IsKnown">False if the value differs between instances, is computed, or cannot be found out.</param>
 /// <param name="Value">The member's value, or <see cref="StoredMember.Unreachable"/>.</param>

@@ -9,7 +9,7 @@ internal sealed class PatchAttempt(IReadOnlyList<PatchStep> steps, string? ifVer
 {
     private readonly int[] _chosen = new int[steps.Count];
 
-    /// <summary>The version about which the refusals have told.</summary>
+    /// <summary>The version that the document had when the earlier variants were refused.</summary>
     private string? _examined;
 
     /// <summary>Whether the patch is written as released clients write it.</summary>

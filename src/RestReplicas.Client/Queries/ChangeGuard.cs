@@ -25,14 +25,6 @@ internal static class ChangeGuard
                 $"{ambiguity} Nothing was changed. Use a lambda, such as Where(p => p.Note == text), or interpolate an array of values.");
         }
 
-        var fields = Matches.FindComparisons(query.Predicate).SelectMany(comparison => comparison.Member.Fields);
-        if (fields.FirstOrDefault(field => field.IsComputed) is { } computed)
-        {
-            throw new NotSupportedException(
-                $"'{computed.Path}' is computed when a document is read, so its stored value may be outdated. Nothing was changed. "
-                + $"Select by the properties that it is computed from. {Unsupported.FilterInProgram}");
-        }
-
         if (!all && NarrowingPartOf(query).IsTrue)
         {
             throw new InvalidOperationException($"The query has no condition, or only looks for an empty string. {Confirm}");

@@ -66,7 +66,8 @@ internal sealed partial class PredicateTranslator
             _ => text => ReplicaFunctions.Like(text, part),
         };
         var stored = SearchTest(member.Path, call.Method.Name, part, ignoresCase);
-        return new ValueTest(stored, value => value is string text && holds(text)).On(member);
+        var substring = call.Method.Name == "Contains" && !ignoresCase ? part : null;
+        return new ValueTest(stored, value => value is string text && holds(text)) { Substring = substring }.On(member);
     }
 
     private static Condition SearchTest(string path, string method, string part, bool ignoresCase)

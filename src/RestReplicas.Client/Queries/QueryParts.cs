@@ -21,7 +21,7 @@ internal sealed record QueryParts(StoredMember Document)
     /// <summary>The translated lambdas.</summary>
     public Condition Predicate { get; private init; } = Condition.True;
 
-    /// <summary>The form of <see cref="Predicate"/> that is sent.</summary>
+    /// <summary>The form of <see cref="Predicate"/> that tests only stored fields.</summary>
     public Condition Filter { get; private init; } = Condition.True;
 
     /// <summary>The filters that the program wrote as strings.</summary>
@@ -31,7 +31,7 @@ internal sealed record QueryParts(StoredMember Document)
     public string? Ambiguity { get; private init; }
 
     /// <summary>All filters, as in a URL; empty if all documents match.</summary>
-    public string Filters => FilterText.Query(Given.Append(WhereJson.ToParameter(Filter)));
+    public string Filters => UrlForm.Write(Predicate, Given);
 
     /// <summary>Whether no document can match, so that no request is needed.</summary>
     public bool IsEmpty => Filter.IsFalse;

@@ -12,6 +12,9 @@ internal sealed record ValueTest(Condition Stored, Func<object?, bool> Holds)
     /// <summary>The values of which the member must have one; null if the test is no equality.</summary>
     public IReadOnlyList<object?>? Values { get; init; }
 
+    /// <summary>The string that the member must contain, in the same case; null for other tests.</summary>
+    public string? Substring { get; init; }
+
     /// <summary>Returns the condition for the documents that pass the test once they are read.</summary>
     public Condition On(StoredMember member)
     {

@@ -27,6 +27,10 @@ public sealed class IndexHandler(
 
     private const string StaysUnique = "The index is defined as unique, and nothing was changed. For a plain one, DELETE it first.";
 
+    private const string KeepsFilter =
+        "The index keeps its 'filter', which covers all documents that this 'where' selects, and may cover more. "
+        + "To change the index, create it under another name, and then delete the old one.";
+
     /// <summary>The share of its timeout that a request waits for a unique index. A node that forwards it needs the rest.</summary>
     private const double WaitingShare = 0.9;
 
@@ -58,8 +62,11 @@ public sealed class IndexHandler(
         }
 
         var deadline = Deadline.After(conditions.Timeout * WaitingShare);
-        var put = new RuleChange.PutUniqueIndex(collection, name, unique.Text) { Level = unique.Level };
-        var answer = await writes.Execute(context, new DocumentWriteRequest(put, conditions, request.Hint));
+        var covering = FindCovering(collection, name, unique);
+        var definition = covering ?? unique;
+        var put = new RuleChange.PutUniqueIndex(collection, name, definition.Text) { Level = definition.Level };
+        var write = new DocumentWriteRequest(put, conditions, covering is null ? request.Hint : KeepsFilter);
+        var answer = await writes.Execute(context, write);
         return answer is WriteAnswer written ? await WaitForCheck(put, written, deadline, context) : answer;
     }
 
@@ -86,6 +93,13 @@ public sealed class IndexHandler(
         var found = Describe(collection, indexes.Where(index => index.Name == name));
         return (applied, found is [var body] ? TypedResults.Ok(body) : Problems.NotFound(Missing));
     });
+
+    /// <summary>Returns the stored definition if it enforces the wanted one in another form; otherwise null.</summary>
+    private UniqueDefinition? FindCovering(string collection, string name, UniqueDefinition wanted) =>
+        reader.Rules[collection].Find(name) is { Row.State: RuleState.Ready or RuleState.Checking } index
+        && IndexCoverage.Covers(index.Definition, wanted)
+            ? index.Definition
+            : null;
 
     /// <summary>The hint tells of stored documents, so a key that may only write gets none.</summary>
     private WriteAnswer WithArrayHint(Change.PutIndex put, IndexPaths paths, WriteAnswer written, HttpContext context)

@@ -107,8 +107,13 @@ public sealed class OlderPatchTests(ServedCluster cluster) : OlderDocumentTest(c
 
         await Assert.ThrowsAsync<NotSupportedException>(() =>
             accounts.PatchAsync("0", patch => patch.Set(a => a.IsBroke, true), cancellationToken: Cancelled));
-        await Assert.ThrowsAsync<NotSupportedException>(() => accounts.Where(a => a.IsBroke).DeleteAsync(all: true, null, Cancelled));
+        var broke = accounts.Where(a => a.IsBroke);
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => broke.DeleteAsync(all: true, null, Cancelled));
 
+        Assert.True(refusal.Message.ContainsAll("'0'", "'isBroke'", "UpdateAsync"), refusal.Message);
         Assert.Equal([new(false, 1)], await accounts.Query().GroupBy(a => a.IsBroke).CountAsync(Cancelled));
+
+        await accounts.UpdateAsync("0", account => account, cancellationToken: Cancelled);
+        Assert.Equal(0, await Delete(broke));
     }
 }

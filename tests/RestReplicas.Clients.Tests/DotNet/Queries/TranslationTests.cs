@@ -21,8 +21,7 @@ public sealed class TranslationTests : IDisposable
         var query = Articles.Where(a => a.Price >= min && names.Contains(a.Name)).Where(a => a.IsActive && a.Tags.Contains("red"));
 
         Assert.Equal(
-            "{$and:[{price:{$gte:9.95}},{name:{$in:[Smith, John,10]}},{isActive:{$eq:true}},{tags:{$elemMatch:{$eq:red}}}]}"
-            + "&sort=-price,maker.homeTown",
+            "price[gte]=9.95&name[in]=Smith, John,10&isActive[eq]=true&tags[][eq]=red&sort=-price,maker.homeTown",
             Sent(query.OrderByDescending(a => a.Price).ThenBy(a => a.Maker!.HomeTown)));
     }
 
@@ -41,14 +40,14 @@ public sealed class TranslationTests : IDisposable
         var query = Articles.Where(a => a.Limit > min);
         min = 2;
 
-        Assert.Equal("{$and:[{limit:{$gt:1}},{limit:{$gt:2}}]}", Sent(query.Where(a => a.Limit > min)));
-        Assert.Equal("{limit:{$gt:1}}", Sent(query));
+        Assert.Equal("limit[gt]=1&limit[gt]=2", Sent(query.Where(a => a.Limit > min)));
+        Assert.Equal("limit[gt]=1", Sent(query));
     }
 
     [Fact]
     public void A_second_filter_on_a_field_is_combined_with_AND_but_a_duplicate_raw_query_parameter_throws()
     {
-        Assert.Equal("name[eq]=a&{name:{$eq:b}}", Sent(Articles.Where("name[eq]=a").Where(a => a.Name == "b")));
+        Assert.Equal("name[eq]=a&[name,name][eq]=b", Sent(Articles.Where("name[eq]=a").Where(a => a.Name == "b")));
         Assert.Throws<ArgumentException>(() => Articles.Where("name=a").Where("name=b"));
         Assert.Throws<ArgumentException>(() => Articles.Where("all=true"));
     }
@@ -87,7 +86,7 @@ public sealed class TranslationTests : IDisposable
     {
         var shapes = _nodes.Store().Collection<Shape>("shapes");
 
-        Assert.Equal(@"{\\$type:{$in:[circle,ring]}}", Sent(shapes.Where(shape => shape is Circle)));
+        Assert.Equal("$type[in]=circle,ring", Sent(shapes.Where(shape => shape is Circle)));
         Assert.Equal(@"{$nor:[{\\$type:{$eq:4}}]}", Sent(shapes.Where(shape => !(shape is Square))));
     }
 
@@ -98,7 +97,7 @@ public sealed class TranslationTests : IDisposable
         var time = DateTimeOffset.FromUnixTimeSeconds(1234);
 
         Assert.Equal(
-            """.where={"$and":[{"number":{"$eq":"7"}},{"seenAt":{"$eq":1234}}]}""",
+            """number[eq]="7"&seenAt[eq]=1234""",
             Uri.UnescapeDataString(accounts.Where(account => account.Number == 7 && account.SeenAt == time).ToString()));
         Assert.Throws<NotSupportedException>(() => accounts.Where(account => account.Number > 7));
         Assert.Throws<NotSupportedException>(() => accounts.Where(account => account.SeenAt > time));
@@ -154,14 +153,14 @@ public sealed class TranslationTests : IDisposable
     [InlineData("2024-01-01 10:00-11:00")]
     [InlineData("2024-01-01T00:00:00Z.log")]
     public void Strings_that_contain_a_date_but_are_not_timestamps_can_be_compared(string text) =>
-        Assert.Equal("{name:{$eq:" + text + "}}", Sent(Articles.Where(a => a.Name == text)));
+        Assert.Equal($"name[eq]={text}", Sent(Articles.Where(a => a.Name == text)));
 
     [Fact]
     public async Task The_exception_for_a_node_of_an_earlier_release_says_to_upgrade_nodes_first()
     {
         using var nodes = new ScriptedNodes(_ => ScriptedNodes.Refusal(HttpStatusCode.MethodNotAllowed, "method-not-allowed"));
 
-        var refusal = await Assert.ThrowsAsync<ReplicaStoreException>(() => nodes.Counters().Where(c => c.Count > 0).CountAsync(Cancelled));
+        var refusal = await Assert.ThrowsAsync<ReplicaStoreException>(() => nodes.Counters().Where(c => c.Count < 9).CountAsync(Cancelled));
 
         Assert.Contains("Upgrade all nodes before the programs", refusal.Message, StringComparison.Ordinal);
     }

@@ -1,0 +1,53 @@
+using RestReplicas.Client.Filters;
+using RestReplicas.Client.Json;
+using RestReplicas.Client.Members;
+using RestReplicas.Client.Queries;
+using static RestReplicas.Client.Filters.Condition;
+
+namespace RestReplicas.Client.Indexes;
+
+/// <summary>One filter in the <c>where</c> of a unique index.</summary>
+/// <param name="Values">As JSON. Only <c>in</c> has more than one.</param>
+internal sealed partial record UrlFilter(string Path, string Operator, params string[] Values)
+{
+    public string Name => $"{FilterText.Encode(Path)}[{Operator}]";
+
+    public string Text => FilterText.Query(
+        Values.Select(Uri.EscapeDataString).Chunk(FilterText.MaxValues).Select(some => $"{Name}={string.Join(',', some)}"));
+
+    public static UrlFilter Exists(string path, bool exists) => new(path, "exists", exists ? "true" : "false");
+
+    public static UrlFilter OneOf(string path, string[] values) => new(path, values is [_] ? "eq" : "in", values);
+
+    public static List<UrlFilter> NoneOf(string path, string[] values) => [.. values.Select(value => new UrlFilter(path, "ne", value))];
+
+    public bool IsInside(StoredMember member) => Path.StartsWith($"{member.Path}.", StringComparison.Ordinal);
+
+    /// <summary>Returns a condition in JSON that holds for every document that this filter selects.</summary>
+    /// <remarks>A URL filter does not look into arrays, so its negation holds for every array.</remarks>
+    public Condition ToCondition() => (Operator, Values) switch
+    {
+        ("exists", ["true"]) => FieldTest.Exists(Path),
+        ("exists", _) => Or(Not(FieldTest.Exists(Path)), CrossesArray()),
+        ("ne", _) => And(HasValue().Leaves().Select(test => Or(Not(test), FieldTest.HasType(Path, "array"), CrossesArray()))),
+        _ => HasValue(),
+    };
+
+    [GeneratedRegex(@"(\\.|[^.\\])+", RegexOptions.ExplicitCapture)]
+    private static partial Regex NameInPath();
+
+    /// <summary>A value without quotes also matches the string with the same characters.</summary>
+    private Condition HasValue()
+    {
+        var strings = Values.Where(value => !value.StartsWith('"')).Select(JsonText.Quote);
+        var isNull = Values.Contains("null") ? FieldTest.HasType(Path, "null") : False;
+        return Or(isNull, FieldTest.In(Path, Values.Except(["null"]).Concat(strings)));
+    }
+
+    /// <summary>Returns the condition that the path meets an array where it expects an object.</summary>
+    private Condition CrossesArray()
+    {
+        var innerNames = NameInPath().Matches(Path).Skip(1).Where(name => !name.Value.All(char.IsAsciiDigit));
+        return Or(innerNames.Select(name => FieldTest.HasType(Path[..(name.Index - 1)], "array")));
+    }
+}
