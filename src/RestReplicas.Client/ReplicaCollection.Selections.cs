@@ -16,6 +16,7 @@ public sealed partial class ReplicaCollection<T>
             return 0;
         }
 
+        await CheckComputed(query, cancelled).ConfigureAwait(false);
         var result = await ChangeAll(request, query, cancelled).ConfigureAwait(false);
         return result.Deleted;
     }
@@ -23,6 +24,7 @@ public sealed partial class ReplicaCollection<T>
     internal async Task<PatchResult> Patch(
         QueryParts query, IReadOnlyList<PatchStep> steps, bool all, string? idempotencyKey, CancellationToken cancelled)
     {
+        new ComputedConditions(query.Predicate).RefuseForPatch();
         var filled = steps.Where(step => step.Variants.Any(variant => variant.Overwrites)).Select(step => step.Path);
         if (filled.Intersect(query.Given.SelectMany(FilterText.PathsHoldingIfMissing)).FirstOrDefault() is { } path)
         {
@@ -57,7 +59,6 @@ public sealed partial class ReplicaCollection<T>
     {
         ChangeGuard.Check(query, all);
         await CheckUndecided(query, cancelled).ConfigureAwait(false);
-        await CheckComputed(query, cancelled).ConfigureAwait(false);
         if (all || query.IsEmpty)
         {
             return !query.IsEmpty;
@@ -83,7 +84,8 @@ public sealed partial class ReplicaCollection<T>
             return;
         }
 
-        await foreach (var document in List(RequestFor(query.WithoutOrder()), id: null, cancelled).ConfigureAwait(false))
+        var latest = query.WithoutOrder() with { Consistency = ReadConsistency.Linearizable };
+        await foreach (var document in List(RequestFor(latest), id: null, cancelled).ConfigureAwait(false))
         {
             computed.Check(document.Id, document.Value);
         }

@@ -10,6 +10,17 @@ internal sealed class ComputedConditions(Condition predicate)
 
     public bool IsEmpty => _condition.IsTrue;
 
+    /// <summary>Throws if there are such conditions. A patch may itself outdate the values, and could then not be repeated.</summary>
+    public void RefuseForPatch()
+    {
+        if (ComputedPathsOf(_condition).FirstOrDefault() is { } path)
+        {
+            throw new NotSupportedException(
+                $"'{path}' is computed when a document is read, and a patch does not update its stored value. Nothing was changed. "
+                + "Select by the properties that it is computed from.");
+        }
+    }
+
     /// <summary>Throws if a document that the cluster has selected does not meet the conditions once it is read.</summary>
     public void Check(string id, object document)
     {

@@ -108,6 +108,8 @@ public sealed class OlderPatchTests(ServedCluster cluster) : OlderDocumentTest(c
         await Assert.ThrowsAsync<NotSupportedException>(() =>
             accounts.PatchAsync("0", patch => patch.Set(a => a.IsBroke, true), cancellationToken: Cancelled));
         var broke = accounts.Where(a => a.IsBroke);
+        await Assert.ThrowsAsync<NotSupportedException>(() =>
+            broke.PatchAsync(patch => patch.Increment(a => a.Credits, 1), cancellationToken: Cancelled));
         var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => broke.DeleteAsync(all: true, null, Cancelled));
 
         Assert.True(refusal.Message.ContainsAll("'0'", "'isBroke'", "UpdateAsync"), refusal.Message);
