@@ -1,3 +1,4 @@
+using RestReplicas.Client;
 using static RestReplicas.Clients.Tests.DotNet.ScriptedNodes;
 
 namespace RestReplicas.Clients.Tests.DotNet.Queries;
@@ -14,7 +15,7 @@ public sealed class ContinuationTests
         using var nodes = new ScriptedNodes(got =>
             Answer(HttpStatusCode.OK, $$"""{"items":[{{items[got.Number - 1]}}],"next":"c{{got.Number}}"}"""));
 
-        var page = await nodes.Counters().Where(counter => counter.Count > 0).GetPageAsync(3, "c0", Cancelled);
+        var page = await nodes.Counters().Where(counter => ReplicaFunctions.Like(counter.Owner, "o")).GetPageAsync(3, "c0", Cancelled);
 
         Assert.Equal((3, "c3"), (page.Items.Count, page.ContinuationToken));
         var bodies = nodes.Received.Select(got => JsonNode.Parse(got.Body)!);
@@ -29,17 +30,17 @@ public sealed class ContinuationTests
             var next = got.Body.Contains("cursor", StringComparison.Ordinal) ? "null" : "\"x\"";
             return Answer(HttpStatusCode.OK, $$"""{"items":[{"by":{},"count":100000}],"deleted":200,"next":{{next}}}""");
         });
-        var query = nodes.Counters().Where(counter => counter.Count > 0).OrderBy(counter => counter.Owner);
+        var query = nodes.Counters().Where(counter => ReplicaFunctions.Like(counter.Owner, "o")).OrderBy(counter => counter.Owner);
 
         Assert.Equal(200_000, await query.CountAsync(Cancelled));
         Assert.Equal(400, await query.DeleteAsync(idempotencyKey: "mine", cancellationToken: Cancelled));
 
         Assert.Equal(
             [
-                """/v1/counters/_summary  {"where":{"count":{"$gt":0}}}""",
-                """/v1/counters/_summary  {"where":{"count":{"$gt":0}},"cursor":"x"}""",
-                """/v1/counters/_delete mine {"where":{"count":{"$gt":0}},"all":true}""",
-                """/v1/counters/_delete mine {"where":{"count":{"$gt":0}},"cursor":"x","all":true}""",
+                """/v1/counters/_summary  {"where":{"owner":{"$like":"o"}}}""",
+                """/v1/counters/_summary  {"where":{"owner":{"$like":"o"}},"cursor":"x"}""",
+                """/v1/counters/_delete mine {"where":{"owner":{"$like":"o"}},"all":true}""",
+                """/v1/counters/_delete mine {"where":{"owner":{"$like":"o"}},"cursor":"x","all":true}""",
             ],
             nodes.Received.Select(got => $"{got.Target} {got.Key} {got.Body}"));
     }
