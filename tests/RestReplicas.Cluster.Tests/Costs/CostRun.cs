@@ -24,7 +24,6 @@ internal sealed class CostRun
             Settings = new()
             {
                 ["DOTNET_GCHeapHardLimit"] = HeapBytes.ToString("x", CultureInfo.InvariantCulture),
-                ["Node__Rehearse"] = "true", // as in production: otherwise the first write is measured while its code is compiled
                 ["Access__Proxies__0"] = "127.0.0.1", // so that a load can be one client, by X-Forwarded-For
                 ["Writes__OnFollower"] = client.IsForwarded ? "Forward" : "Redirect",
             },
@@ -48,12 +47,23 @@ internal sealed class CostRun
     {
         var leader = await _cluster.Leader();
         await client.Prepare(leader);
+        await WarmUp(client);
         var before = await Term();
         using var end = new CancellationTokenSource(duration);
         var writers = Enumerable.Range(0, Writers).Select(i => Task.Run(() => Write(client.Others(i), i % 2 == 0, end.Token))).ToList();
         await Task.WhenAll(writers.Append(Task.Run(() => client.Load(client.IsForwarded ? _cluster.Nodes.First(node => node != leader) : leader, end.Token))));
         var ended = _cluster.Nodes.Count(node => !node.Runs);
         return new(client.Text, _took.DefaultIfEmpty().Max(), _took.Count, _failures, ended, ended == 0 ? await Term() - before : 0, _cluster.Nodes.Max(MostMemory));
+    }
+
+    /// <summary>Sends the ordinary writes once, so that they are not timed while the nodes compile their code.</summary>
+    private async Task WarmUp(CostlyClient client)
+    {
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        foreach (var write in client.Others(0))
+        {
+            await TryWrite(http, _cluster.Nodes[0].Url, write);
+        }
     }
 
     /// <summary>One write after the other, each repeated at another node until it succeeds.</summary>
