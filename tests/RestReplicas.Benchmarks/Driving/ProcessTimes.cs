@@ -10,17 +10,14 @@ internal static class ProcessTimes
     /// <summary>
     /// Seconds of processor time that they took since they began, in user mode and in the kernel; and what their children took that have ended.
     /// </summary>
-    public static double Cpu(IEnumerable<int> processes) => processes.Sum(p =>
-    {
-        // The second field is the name in parentheses, and may hold anything; utime, stime, cutime and cstime are fields 14 to 17.
-        var stat = File.ReadAllText(string.Create(CultureInfo.InvariantCulture, $"/proc/{p}/stat"));
-        var fields = stat[(stat.LastIndexOf(')') + 2)..].Split(' ');
-        return fields[11..15].Sum(ticks => long.Parse(ticks, CultureInfo.InvariantCulture)) / TicksPerSecond;
-    });
+    public static double Cpu(IEnumerable<int> processes) => processes.Sum(Cpu);
 
+    /// <summary>The parent comes last, so that its time includes a child that ends before it is read.</summary>
     public static IEnumerable<int> WithChildren(int process) =>
         File.ReadAllText(string.Create(CultureInfo.InvariantCulture, $"/proc/{process}/task/{process}/children"))
-            .Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(child => int.Parse(child, CultureInfo.InvariantCulture)).Prepend(process);
+            .Split(' ', StringSplitOptions.RemoveEmptyEntries)
+            .Select(child => int.Parse(child, CultureInfo.InvariantCulture))
+            .Append(process);
 
     /// <summary>Megabytes (10⁶ bytes) of memory that it has now.</summary>
     public static double ResidentMegabytes(int process) =>
@@ -28,4 +25,21 @@ internal static class ProcessTimes
             .Where(l => l.StartsWith("VmRSS:", StringComparison.Ordinal))
             .Select(l => long.Parse(l["VmRSS:".Length..^"kB".Length], CultureInfo.InvariantCulture) * 1024 / BytesPerMegabyte)
             .Single();
+
+    private static double Cpu(int process)
+    {
+        string stat;
+        try
+        {
+            stat = File.ReadAllText(string.Create(CultureInfo.InvariantCulture, $"/proc/{process}/stat"));
+        }
+        catch (IOException)
+        {
+            return 0; // the process has ended since it was listed
+        }
+
+        // The second field is the name in parentheses, and may hold anything; utime, stime, cutime and cstime are fields 14 to 17.
+        var fields = stat[(stat.LastIndexOf(')') + 2)..].Split(' ');
+        return fields[11..15].Sum(ticks => long.Parse(ticks, CultureInfo.InvariantCulture)) / TicksPerSecond;
+    }
 }
