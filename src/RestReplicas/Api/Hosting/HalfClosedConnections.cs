@@ -41,28 +41,23 @@ internal sealed class ClientPipeReader(PipeReader input, Scheduler scheduler, Cl
     private const int FullRead = 4096;
 
     /// <summary>
-    /// A connection waits for its turn after its first full read, and then after this many, because reads run inline and Kestrel reads
-    /// even a refused body to its end.
+    /// A connection waits for its turn before Kestrel gets its first full read, and again after this many. The reason is that reads run
+    /// inline, and that Kestrel reads even a refused body to its end.
     /// </summary>
     private const int FullReadsPerTurn = 16;
 
     private SequencePosition _examined;
-    private int _fullReads = FullReadsPerTurn - 1;
+    private long _fullReads;
 
     /// <summary>Every request waits here, so the memory for waiting is pooled.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public override async ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default)
     {
-        if (_fullReads == FullReadsPerTurn)
-        {
-            _fullReads = 0;
-            await scheduler.WaitForPiece(connection, cancellationToken);
-        }
-
         var result = await input.ReadAsync(cancellationToken);
-        if (result.Buffer.Length >= FullRead)
+        if (result.Buffer.Length >= FullRead && _fullReads++ % FullReadsPerTurn == 0)
         {
-            _fullReads++;
+            // The wait cannot be canceled, because the caller must get the result to end the read.
+            await scheduler.WaitForPiece(connection, CancellationToken.None);
         }
 
         return WithoutEnd(result);

@@ -35,8 +35,9 @@ public static class ServerSetup
             // number, and the clients try again a second later. Linux has the same limit (net.core.somaxconn). Kestrel's default is 512.
             sockets.Backlog = 4096;
 
-            // The unread input per connection. Kestrel's default is 1 MiB.
-            sockets.MaxReadBufferSize = 64 * 1024;
+            // The unread input per connection. A connection reads this much while it waits for its turn, and the cluster's own messages
+            // wait behind those reads. Kestrel's default is 1 MiB.
+            sockets.MaxReadBufferSize = 8 * 1024;
         });
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
