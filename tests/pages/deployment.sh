@@ -15,7 +15,7 @@ step "Only their owner can read the secret and the data"
 
 step "Redis lets a user with the page's rights hold the lease, and refuses nothing"
 # shellcheck disable=SC2016 # These are the page's quotes.
-rights=$(sed -n 's/^- An ACL user needs `\([^`]*\)`.*/\1/p' "$clone/docs/deployment.md")
+rights=$(sed -n 's/.*`\(~restreplicas:[^`]*\)`.*/\1/p' "$clone/docs/deployment.md")
 read -ra rights <<<"${rights//restreplicas/other}"
 redis-cli -h 10.0.0.9 ACL SETUSER lease on '>pw' "${rights[@]}"
 mkdir /tmp/n4 && cp secret keys.json /tmp/n4
