@@ -140,14 +140,19 @@ public sealed class HistoryAndClaimsTests : FolderTest
     public async Task Entries_that_failed_to_apply_on_a_full_disk_give_the_correct_state_once_space_is_freed(int seed)
     {
         var large = new string('1', 1_000_000);
-        var log = new MixedLog(seed).Add(PutOther("a", large)).AddRandom(200).Add(PutOther("b", large)).AddRandom(100).Entries;
+        var mixed = new MixedLog(seed).Add(PutOther("a", large)).AddRandom(100);
+        var applied = mixed.Entries.Length;
+
+        // Small entries share a transaction with a large one, and are rolled back with it, only if it begins with a large one.
+        var first = PutOther("first", large[..40_000]);
+        var log = mixed.Add(first).AddRandom(100).Add(PutOther("b", large)).AddRandom(100).Entries;
         var world = NewDisk(new() { MaxDatabaseBytes = 3_800_000, Reserve = 0 });
         await world.Save(log);
-        await world.ApplyThrough(100);
+        await world.ApplyThrough(applied);
 
         world.Store.Apply(log.Length);
-        await Eventually.Holds(() => world.IsOutOfSpace || world.Applied.Count > 100 || world.Failure is not null);
-        Assert.Equal((true, 100), (world.IsOutOfSpace, world.Applied.Count));
+        await Eventually.Holds(() => world.IsOutOfSpace || world.Applied.Count > applied || world.Failure is not null);
+        Assert.Equal((true, applied), (world.IsOutOfSpace, world.Applied.Count));
 
         await world.Trim(100);
         await world.ApplyThrough(log.Length);
