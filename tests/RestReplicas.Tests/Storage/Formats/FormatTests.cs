@@ -20,18 +20,20 @@ public sealed class FormatTests : FolderTest
 
     /// <summary>
     /// Each directory has odd bytes, an index, a remembered key, a change of voters, a trimmed log and a damaged entry in what is left of it.
-    /// expected.json has what that version answered itself.
+    /// expected.json has what that version answered itself. write-directory.py makes new directories.
     /// </summary>
     [Theory]
     [InlineData("1.0.297", 1)]
     [InlineData("1.0.488", 1)]
     [InlineData("1.0.629", 2)]
     [InlineData("1.0.1070", 3)]
+    [InlineData("1.0.1210", 4)]
     [InlineData("1.0.1517", 5)]
+    [InlineData("1.0.1785", 6)]
     public async Task A_data_directory_of_an_earlier_release_keeps_all_its_data_before_and_after_format_upgrades(string version, int level)
     {
         await Extract(version);
-        using var expected = JsonDocument.Parse(await File.ReadAllTextAsync(Path.Combine(Node, "expected.json"), TestContext.Current.CancellationToken));
+        using var expected = ReadExpected();
         await Check(expected.RootElement, level);
         Assert.Equal(5 + level, Format()); // that version could still go on with it
 
@@ -41,6 +43,63 @@ public sealed class FormatTests : FolderTest
             await Check(expected.RootElement, level);
             Assert.Equal(5 + raised, Format());
         }
+    }
+
+    /// <summary>The reads show the features of the release's level. write-directory.py lists those features.</summary>
+    [Theory]
+    [InlineData("1.0.1210", 4)]
+    [InlineData("1.0.1785", 6)]
+    public async Task History_indexes_and_metadata_are_read_as_the_earlier_release_read_them(string version, int level)
+    {
+        await Extract(version);
+        using var expected = ReadExpected();
+        foreach (var raised in (int[])[level, ClusterLevel.Newest])
+        {
+            Write(connection => Schema.Raise(connection, raised));
+            await using var node = await Start();
+            foreach (var read in expected.RootElement.GetProperty("reads").EnumerateObject())
+            {
+                AssertIncludes(read.Value, (await node.Get(read.Name)).Is(200).Json, read.Name);
+            }
+        }
+    }
+
+    /// <summary>Each of the two lists has a client's key and a relay's key.</summary>
+    [Theory]
+    [InlineData("1.0.1210", 4)]
+    [InlineData("1.0.1785", 6)]
+    public async Task Idempotency_keys_of_an_earlier_release_are_read_from_saved_rows_and_from_the_log(string version, int level)
+    {
+        await Extract(version);
+        using var expected = ReadExpected();
+        var saved = expected.RootElement.GetProperty("savedKeys").Deserialize<UsedKey[]>(JsonSerializerOptions.Web)!;
+        var logged = expected.RootElement.GetProperty("loggedKeys").Deserialize<UsedKey[]>(JsonSerializerOptions.Web)!;
+        var trimmedThrough = ReadNumber("SELECT idx FROM base");
+        var savedThrough = ReadNumber("SELECT max(last) FROM (SELECT last FROM client_keys UNION SELECT last FROM relay_keys)");
+        Assert.True(saved.Max(key => key.Index) <= trimmedThrough, "the saved keys are no longer in the log");
+        Assert.True(logged.Min(key => key.Index) > savedThrough, "the other keys are only in the log");
+
+        foreach (var raised in (int[])[level, ClusterLevel.Newest])
+        {
+            Write(connection => Schema.Raise(connection, raised));
+            await using var node = await Start();
+            foreach (var used in saved.Concat(logged))
+            {
+                var again = (await node.Post("/v1/payments", "{}", ("Idempotency-Key", used.Key))).Is(201);
+                Assert.Equal(("true", used.Position), (again["Idempotency-Replayed"], again.Field("version")));
+            }
+        }
+    }
+
+    [Fact]
+    public async Task The_unique_index_and_the_schema_of_an_earlier_release_are_still_enforced()
+    {
+        await Extract("1.0.1785");
+        await using var node = await Start();
+
+        (await node.Put("/v1/users/new", """{"email":"a@example.org"}""")).IsProblem(409, "not-unique");
+        (await node.Put("/v1/users/new", """{"tone":"dark"}""")).Is(422);
+        (await node.Put("/v1/users/new", """{"email":"a@example.org","left":true,"tone":"\ud83c\udfff"}""")).Is(201);
     }
 
     /// <summary>The file is the snapshot that a learner of that version was sent: a backup is made in the same way.</summary>
@@ -158,12 +217,53 @@ public sealed class FormatTests : FolderTest
         Assert.Contains("term and vote", refused.Message, StringComparison.Ordinal);
     }
 
-    private async Task Check(JsonElement expected, int level)
+    /// <summary>Compares two responses. A later release may add fields.</summary>
+    private static void AssertIncludes(JsonElement expected, JsonElement actual, string path)
+    {
+        var difference = $"{path}: expected {expected}, but found {actual}";
+        Assert.True(expected.ValueKind == actual.ValueKind, difference);
+        switch (expected.ValueKind)
+        {
+            case JsonValueKind.Object:
+                foreach (var field in expected.EnumerateObject())
+                {
+                    Assert.True(actual.TryGetProperty(field.Name, out var value), difference);
+                    AssertIncludes(field.Value, value, $"{path} {field.Name}");
+                }
+
+                break;
+            case JsonValueKind.Array:
+                Assert.True(expected.GetArrayLength() == actual.GetArrayLength(), difference);
+                Assert.All(expected.EnumerateArray(), (element, i) => AssertIncludes(element, actual[i], $"{path}[{i}]"));
+                break;
+            default:
+                Assert.True(JsonElement.DeepEquals(expected, actual), difference);
+                break;
+        }
+    }
+
+    private JsonDocument ReadExpected() => JsonDocument.Parse(File.ReadAllText(Path.Combine(Node, "expected.json")));
+
+    private async Task<WebNode> Start()
     {
         // As soon after its last write as today's keys still live.
         var ahead = File.GetLastWriteTimeUtc(Path.Combine(Node, "expected.json")) - DateTime.UtcNow;
-        await using var node = await WebNode.Start("n1", Folder, WebNode.Voters(1), ahead, [("Cluster:Name", "archive"), .. Patient]);
-        await node.Until(status => status.Leads);
+        var node = await WebNode.Start("n1", Folder, WebNode.Voters(1), ahead, [("Cluster:Name", "archive"), .. Patient]);
+        try
+        {
+            await node.Until(status => status.Leads);
+            return node;
+        }
+        catch
+        {
+            await node.DisposeAsync();
+            throw;
+        }
+    }
+
+    private async Task Check(JsonElement expected, int level)
+    {
+        await using var node = await Start();
         foreach (var document in expected.GetProperty("documents").EnumerateObject())
         {
             var answer = await node.Get($"/v1/{document.Name}");
@@ -198,10 +298,12 @@ public sealed class FormatTests : FolderTest
         await TarFile.ExtractToDirectoryAsync(files, Node, overwriteFiles: false, TestContext.Current.CancellationToken);
     }
 
-    private int Format()
+    private int Format() => ReadNumber("PRAGMA user_version");
+
+    private int ReadNumber(string sql)
     {
         using var connection = Open();
-        return connection.QuerySingle<int>("PRAGMA user_version");
+        return connection.QuerySingle<int>(sql);
     }
 
     private void Write(Action<SqliteConnection> change)
@@ -217,5 +319,10 @@ public sealed class FormatTests : FolderTest
         var connection = new SqliteConnection($"Data Source={Database};Pooling=False");
         connection.Open();
         return connection;
+    }
+
+    private sealed record UsedKey(string Key, string Position)
+    {
+        public int Index => int.Parse(Position.Split('.')[1], CultureInfo.InvariantCulture);
     }
 }
