@@ -14,6 +14,12 @@ public sealed class UpgradeTests : ClusterTest
 
     private static readonly string Earlier = Environment.GetEnvironmentVariable("RESTREPLICAS_EARLIER") ?? "";
 
+    /// <summary>The first release with queries in JSON and with the setting <c>Replication:KeepSlowLeader</c>.</summary>
+    private static readonly Version ReleaseOfLevel6 = new(1, 0, 1785);
+
+    /// <summary>The oldest releases have the version 1.0.0, followed by a plus sign and their commit.</summary>
+    private static Version EarlierVersion => Version.Parse(FileVersionInfo.GetVersionInfo(Earlier).ProductVersion!.Split('+')[0]);
+
     /// <summary>The leader goes first, and the new release does not prove itself.</summary>
     [Fact(Explicit = true)]
     public async Task Nodes_can_be_downgraded_to_the_earlier_release_until_the_cluster_level_is_raised()
@@ -31,15 +37,15 @@ public sealed class UpgradeTests : ClusterTest
         await load.End();
     }
 
-    /// <summary>The leader goes last, and the level rises.</summary>
+    /// <summary>The leader goes last. The level rises, unless the earlier release has the newest level already.</summary>
     [Fact(Explicit = true)]
-    public async Task Finishing_an_upgrade_raises_the_cluster_level_and_the_earlier_release_then_refuses_to_start()
+    public async Task After_an_upgrade_is_finished_the_earlier_release_starts_only_if_it_has_the_newest_level()
     {
         await using var load = await Upgrade.Start(PrepareCluster(new() { RedisServers = 1, HasStableLeader = true }));
         var cluster = load.Cluster;
         var status = (await Ask(await cluster.Leader(), "GET", "/cluster")).Json;
         var level = status.TryGetProperty("level", out var field) ? field.GetInt32() : Protocol.ClusterLevel.First;
-        Assert.SkipWhen(level == Protocol.ClusterLevel.Newest, "The earlier release has the newest level already.");
+        var hasNewestLevel = level == Protocol.ClusterLevel.Newest;
         var isFoundedWithHistory = level >= Protocol.ClusterLevel.History;
         var beforeFounding = isFoundedWithHistory ? """{"collections":[]}""" : "only in backups";
         for (var upgraded = new HashSet<ReplicaProcess>(); upgraded.Count < cluster.Nodes.Count;)
@@ -53,7 +59,11 @@ public sealed class UpgradeTests : ClusterTest
             upgraded.Add(next);
         }
 
-        await Eventually.Holds(async () => (await Raise(cluster.Nodes[0])).Status == HttpStatusCode.OK, () => "the level rises");
+        if (!hasNewestLevel)
+        {
+            await Eventually.Holds(async () => (await Raise(cluster.Nodes[0])).Status == HttpStatusCode.OK, () => "the level rises");
+        }
+
         Assert.Contains($"level {Protocol.ClusterLevel.Newest}", (await Raise(cluster.Nodes[0])).Text, StringComparison.Ordinal);
         var now = DateTimeOffset.UtcNow;
         var longAgo = await Ask(await cluster.Leader(), "GET", "/v1?.at=2026-01-01");
@@ -65,19 +75,21 @@ public sealed class UpgradeTests : ClusterTest
         }
 
         var back = (await cluster.Followers())[0];
-        await back.Process.Stop();
-        Install(back, Earlier);
-        back.Start();
-        Assert.NotEqual(0, await back.Process.WaitForExit());
-        Install(back, Programs.Replica);
-        back.Start();
-        await back.WaitUntilLive();
+        if (hasNewestLevel)
+        {
+            await load.Replace(back, Earlier);
+        }
+        else
+        {
+            await AssertEarlierReleaseRefusesToStart(back);
+        }
+
         await load.End();
     }
 
-    /// <summary>A node that ignored the body would select all documents.</summary>
+    /// <summary>A release without these queries must refuse them. A node that ignored the body would select all documents.</summary>
     [Fact(Explicit = true)]
-    public async Task An_earlier_release_refuses_every_query_in_JSON_also_if_a_new_node_forwards_it()
+    public async Task An_earlier_release_never_ignores_a_query_in_JSON_also_if_a_new_node_forwards_it()
     {
         var cluster = PrepareCluster(new() { HasStableLeader = true });
         foreach (var node in cluster.Nodes)
@@ -105,12 +117,16 @@ public sealed class UpgradeTests : ClusterTest
             ("_patch", """{"where":{"n":2},"patch":{"n":3}}"""),
             ("_restore", """{"where":{"n":2},"at":"2026-01-01"}"""),
         ];
+        HttpStatusCode[] expected = EarlierVersion >= ReleaseOfLevel6
+            ? [HttpStatusCode.OK]
+            : [HttpStatusCode.MethodNotAllowed, HttpStatusCode.BadRequest];
         foreach (var node in (ReplicaProcess[])[leader, upgraded])
         {
             foreach (var (route, query) in requests)
             {
                 var answer = await Ask(node, "POST", $"/v1/books/{route}", query);
-                Assert.True(answer.Status is HttpStatusCode.MethodNotAllowed or HttpStatusCode.BadRequest, $"{route}: {answer.Text}");
+                Assert.True(expected.Contains(answer.Status), $"{route}: {answer.Text}");
+                Assert.DoesNotMatch("\"edda\"|\"count\":1", answer.Text);
             }
         }
 
@@ -121,8 +137,20 @@ public sealed class UpgradeTests : ClusterTest
     private static void Install(ReplicaProcess node, string program)
     {
         node.Program = program;
-        node.Settings[TestCluster.KeepSlowLeader] = program == Earlier ? null : "true";
+        node.Settings[TestCluster.KeepSlowLeader] = program == Earlier && EarlierVersion < ReleaseOfLevel6 ? null : "true";
         node.Settings[RestReplicas.Tests.Common.NextLevel.Variable] = program == Earlier ? null : "1";
+    }
+
+    /// <summary>Afterwards, the node runs this release again.</summary>
+    private static async Task AssertEarlierReleaseRefusesToStart(ReplicaProcess node)
+    {
+        await node.Process.Stop();
+        Install(node, Earlier);
+        node.Start();
+        Assert.NotEqual(0, await node.Process.WaitForExit());
+        Install(node, Programs.Replica);
+        node.Start();
+        await node.WaitUntilLive();
     }
 
     private static Task<Reply> Raise(ReplicaProcess node) => Ask(node, "POST", "/cluster/level");
@@ -161,6 +189,10 @@ public sealed class UpgradeTests : ClusterTest
             await node.WaitUntilLive();
             await cluster.AllReady();
             await AssertLeaderKeepsLease(cluster, load);
+
+            // The leader repeats a refused frame as a POST, so clients would not notice that the streams of two releases differ.
+            var output = cluster.Nodes.SelectMany(running => running.Process.Output);
+            Assert.DoesNotContain(output, line => line.Contains("Closed the stream of", StringComparison.Ordinal));
         }
 
         /// <summary>No request has failed, nothing is lost, and all nodes have the same.</summary>

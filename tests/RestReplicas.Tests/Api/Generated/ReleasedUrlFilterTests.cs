@@ -1,8 +1,8 @@
 namespace RestReplicas.Tests.Api.Generated;
 
 /// <summary>
-/// Filters in URLs keep their meaning. tests/pages/upgrade.sh builds the last release without JSON filters, and names its RestReplicas.dll
-/// in RESTREPLICAS_EARLIER. Two changes are intended: a range treats a space and a T in a time alike, and a change
+/// Filters in URLs keep their meaning. tests/pages/upgrade-others.sh builds the last release without JSON filters, and names its
+/// RestReplicas.dll in RESTREPLICAS_EARLIER. Two changes are intended: a range treats a space and a T in a time alike, and a change
 /// with <c>ne</c> is refused where stored arrays have the value.
 /// </summary>
 public sealed class ReleasedUrlFilterTests : FolderTest
