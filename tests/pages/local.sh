@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# LIMIT 1200
 source tests/pages/lib.bash
 # A cluster on this machine, from a clone: README.md, an import, and docs/tutorial.md. ExampleTests runs the guides' requests.
 dotnet build --nologo --verbosity quiet src/RestReplicas.Local

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# LIMIT 1500
 source tests/pages/lib.bash
 # A node as a systemd service (docs/installation.md), and what its operators do (docs/backup-and-restore.md).
 
