@@ -21,7 +21,7 @@ public sealed class FailoverTests : ClusterTest
     [Fact, Trait("Speed", "Slow")]
     public async Task Failovers_lose_no_acknowledged_write_or_update_and_no_change_feed_event()
     {
-        var cluster = await StartCluster();
+        var cluster = await StartCluster(new() { HasDefaultTimeouts = true });
         using var store = new ReplicaStore(new ReplicaStoreOptions { Nodes = cluster.Nodes[0].Url, Timeout = Eventually.Limit }); // it learns of the others
         var counters = store.Collection<Counter>("counters");
         var shared = Enumerable.Range(0, Callers / Sharing).Select(i => $"shared{i}").ToList();

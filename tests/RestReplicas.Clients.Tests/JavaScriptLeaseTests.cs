@@ -8,7 +8,7 @@ public sealed class JavaScriptLeaseTests : ClusterTest
     [Fact, Trait("Speed", "Slow")]
     public async Task Writes_of_a_JavaScript_client_that_has_lost_its_lease_are_not_applied()
     {
-        var cluster = await StartCluster();
+        var cluster = await StartCluster(new() { HasDefaultTimeouts = true });
         var nodes = string.Join(',', cluster.Nodes.Select(node => node.Url));
         await using var first = JavaScript.StartOnNodeHttp("leading.mjs", "lead", nodes);
         await using var second = JavaScript.StartOnNodeHttp("leading.mjs", "lead", nodes);

@@ -9,7 +9,7 @@ public sealed class JavaScriptTests(ServedCluster served) : ClusterTest
     [Fact, Trait("Speed", "Slow")]
     public async Task Concurrent_JavaScript_clients_never_double_book_a_room_while_the_leader_is_killed()
     {
-        var cluster = await StartCluster();
+        var cluster = await StartCluster(new() { HasDefaultTimeouts = true });
         var nodes = string.Join(',', cluster.Nodes.Select(node => node.Url));
         using var store = new ReplicaStore(new ReplicaStoreOptions { Nodes = nodes, Timeout = Eventually.Limit });
         var bookings = store.Collection<JsonElement>("bookings");

@@ -8,7 +8,7 @@ public sealed class JavaScriptWatchTests : BrowserTest
     [Fact, Trait("Speed", "Slow")]
     public async Task Twenty_live_lists_on_a_page_equal_fresh_queries_after_their_node_the_leader_is_killed()
     {
-        var cluster = await StartCluster();
+        var cluster = await StartCluster(new() { HasDefaultTimeouts = true });
         var nodes = string.Join(',', cluster.Nodes.Select(node => node.Url));
         var leader = await cluster.Leader();
         await JavaScript.InPage(Page, Site.UrlFor("127.0.0.1"), leader.Url, Module, "open", leader.Url);

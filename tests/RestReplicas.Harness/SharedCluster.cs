@@ -47,7 +47,7 @@ public abstract class SharedCluster : IAsyncLifetime
 }
 
 /// <summary>For failovers by cut links. Followers wait until they have what is asked for.</summary>
-public sealed class ProxiedCluster() : SharedCluster(new() { HasProxies = true, HasLongTimeouts = true, ReplacesSlowLeader = true });
+public sealed class ProxiedCluster() : SharedCluster(new() { HasProxies = true, ReplacesSlowLeader = true });
 
 /// <summary>Its links can be cut, and its leader stays. For tests that cut off only followers.</summary>
 public sealed class StableLeaderProxiedCluster() : SharedCluster(new() { HasProxies = true, HasStableLeader = true });

@@ -23,19 +23,18 @@ internal sealed record ClusterShape
     public Testbed? Testbed { get; init; }
 
     /// <summary>
-    /// A machine that is busy for seconds deposes no healthy leader, and ends no write and no read. For tests in which one leader is to stay;
-    /// those of failovers run with the timing that users get, or add <see cref="ReplacesSlowLeader"/>.
+    /// The nodes have the timing that users get, so a busy machine may move the leader or fail a request at any time. Otherwise they have
+    /// <see cref="TestCluster.LongTimeouts"/>.
     /// </summary>
-    public bool HasLongTimeouts { get; init; }
+    public bool HasDefaultTimeouts { get; init; }
 
     /// <summary>
-    /// <see cref="HasLongTimeouts"/>, and the leader also stays through a stall of 14 s. It needs Redis,
-    /// without which the first election takes
+    /// The leader stays through a stall of 14 s instead of 3 s. It needs Redis, without which the first election takes
     /// as long. So does one in the first 15 s, or after a leader that falls silent.
     /// </summary>
     public bool HasStableLeader { get; init; }
 
-    /// <summary>Leaves <c>Replication:KeepSlowLeader</c> at its default despite long timeouts. For tests of failovers.</summary>
+    /// <summary>Leaves <c>Replication:KeepSlowLeader</c> at its default despite long timeouts, so the leader may move at any time.</summary>
     public bool ReplacesSlowLeader { get; init; }
 
     /// <summary>Words before the command of every replica: <c>prlimit --nofile=1024</c>.</summary>
@@ -50,7 +49,7 @@ internal sealed class TestCluster
 {
     public const string KeepSlowLeader = "Replication__KeepSlowLeader";
 
-    /// <summary>The settings of a <see cref="ClusterShape.HasLongTimeouts"/> cluster.</summary>
+    /// <summary>With these settings, a machine that is busy for seconds deposes no healthy leader, and fails no request.</summary>
     public static readonly IReadOnlyDictionary<string, string> LongTimeouts = new Dictionary<string, string>
     {
         ["Replication__QuorumTimeout"] = "00:00:03",
@@ -77,7 +76,7 @@ internal sealed class TestCluster
     public TestCluster(ClusterShape shape)
     {
         (Testbed, _hasDiskFaults) = (shape.Testbed, shape.HasDiskFaults);
-        HasLongTimeouts = shape.HasLongTimeouts || shape.HasStableLeader;
+        HasLongTimeouts = !shape.HasDefaultTimeouts || shape.HasStableLeader;
         var timing = shape.HasStableLeader ? LongTimeouts.Concat(StableLeaderTimeouts) : LongTimeouts;
         timing = timing.Where(setting => setting.Key != KeepSlowLeader || !shape.ReplacesSlowLeader);
         var ports = new Queue<int>(Ports.Free((shape.Replicas * 2) + shape.RedisServers));

@@ -90,7 +90,7 @@ public sealed class DashboardConstraintTests(ServedCluster served) : DashboardTe
     [Fact]
     public async Task The_dashboard_offers_to_create_the_index_that_a_refused_list_query_needs()
     {
-        var cluster = await StartCluster(new() { Replicas = 1, HasLongTimeouts = true, Settings = { ["Documents__MaxScan"] = "1000" } });
+        var cluster = await StartCluster(new() { Replicas = 1, Settings = { ["Documents__MaxScan"] = "1000" } });
         var leader = await cluster.Leader();
         foreach (var first in (int[])[0, 600])
         {

@@ -69,7 +69,7 @@ public sealed class DashboardSafetyTests(ServedCluster served) : DashboardTest(s
     [Fact]
     public async Task Undo_restores_a_deleted_document_that_violates_the_schema_also_on_a_busy_cluster()
     {
-        var cluster = await StartCluster(new() { Replicas = 1, HasLongTimeouts = true });
+        var cluster = await StartCluster(new() { Replicas = 1 });
         var leader = await cluster.Leader();
         await Page.GotoAsync(leader.Url);
         await Parallel.ForAsync(0, 250, Cancelled, async (i, _) => (await cluster.Put($"/v1/busy/{i}", "{}")).Dispose());

@@ -40,7 +40,7 @@ public sealed class DashboardSchemaTests(ServedCluster served) : DashboardTest(s
     [Fact]
     public async Task A_draft_is_checked_by_the_node_on_all_pages_and_with_exact_numbers()
     {
-        var cluster = await StartCluster(new() { Replicas = 1, HasLongTimeouts = true, Settings = { ["Documents__MaxScan"] = "1000" } });
+        var cluster = await StartCluster(new() { Replicas = 1, Settings = { ["Documents__MaxScan"] = "1000" } });
         var leader = await cluster.Leader();
         var posts = Enumerable.Range(0, 600).Select(i =>
             $$$"""{"op":"post","collection":"many","document":{"n":{{{9007199254740992 + (i % 3)}}}}}""");

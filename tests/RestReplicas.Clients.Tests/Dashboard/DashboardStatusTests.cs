@@ -11,7 +11,7 @@ public sealed class DashboardStatusTests(ServedCluster served) : BrowserTest
     public async Task The_dashboard_names_the_secret_setting_when_a_node_has_the_wrong_cluster_secret()
     {
         var cluster = await StartCluster(
-            new() { HasLongTimeouts = true, Settings = { ["Cluster__Secret"] = "the secret of this cluster" } });
+            new() { Settings = { ["Cluster__Secret"] = "the secret of this cluster" } });
         var leader = await cluster.Leader();
         var odd = cluster.Nodes.First(node => node != leader);
         await odd.Kill();
@@ -29,7 +29,7 @@ public sealed class DashboardStatusTests(ServedCluster served) : BrowserTest
     [Fact]
     public async Task The_dashboard_shows_why_a_save_is_waiting_when_the_cluster_has_no_majority()
     {
-        var cluster = await StartCluster(new() { HasLongTimeouts = true });
+        var cluster = await StartCluster();
         var leader = await cluster.Leader();
         await Page.GotoAsync($"{leader.Url}/#/new?collection=books");
         await Expect(Button("Save")).ToBeVisibleAsync();

@@ -29,7 +29,7 @@ public sealed class DashboardTests(ServedCluster served) : DashboardTest(served)
     [Fact]
     public async Task The_dashboard_keeps_working_after_the_node_that_served_it_is_killed()
     {
-        var cluster = await StartCluster(new() { HasLongTimeouts = true, ReplacesSlowLeader = true });
+        var cluster = await StartCluster(new() { ReplacesSlowLeader = true });
         var leader = await cluster.Leader();
         await Page.GotoAsync(leader.Url);
         await Expect(Verdict()).ToHaveTextAsync($"{leader.Name} leads.");
@@ -50,7 +50,7 @@ public sealed class DashboardTests(ServedCluster served) : DashboardTest(served)
     [Fact]
     public async Task Behind_a_load_balancer_the_dashboard_hides_admin_buttons_and_links_to_the_nodes()
     {
-        var cluster = await StartCluster(new() { HasLongTimeouts = true, Settings = { ["Writes__OnFollower"] = "Forward" } });
+        var cluster = await StartCluster(new() { Settings = { ["Writes__OnFollower"] = "Forward" } });
         await using var proxy = await HaproxyProcess.Start(cluster);
 
         await Page.GotoAsync(proxy.Url);

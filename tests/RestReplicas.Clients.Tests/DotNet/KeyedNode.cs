@@ -4,7 +4,7 @@ namespace RestReplicas.Clients.Tests.DotNet;
 
 /// <summary>One node that asks for a key, for tests that need collections with fixed names, or a key's name.</summary>
 public sealed class KeyedNode() : ServedCluster(
-    new() { Replicas = 1, RedisServers = 0, HasLongTimeouts = true, Settings = ApiKeys.Settings("shop", "read,write") })
+    new() { Replicas = 1, RedisServers = 0, Settings = ApiKeys.Settings("shop", "read,write") })
 {
     internal string ConnectionString => $"Endpoint={Urls[0]};Key={ApiKeys.Of("shop")};Timeout={Eventually.Limit}";
 

@@ -11,7 +11,7 @@ public sealed class SharedLeaseTests : ClusterTest
     [Fact, Trait("Speed", "Slow")]
     public async Task Writes_under_a_shared_lease_never_interleave_between_DotNet_and_JavaScript_clients()
     {
-        var cluster = await StartCluster();
+        var cluster = await StartCluster(new() { HasDefaultTimeouts = true });
         var nodes = string.Join(',', cluster.Nodes.Select(node => node.Url));
         var dotNet = Own(LeaseHolder.Start(nodes));
         await Eventually.Holds(() => Tenure(dotNet) > 0, () => string.Join('\n', dotNet.Output));

@@ -29,7 +29,7 @@ public sealed class BalancedCluster : SkippingFixture
     protected override async Task StartAsync()
     {
         var shape = BalancerCampaign.Shape(testbed: null);
-        Cluster = new(shape with { HasSeparateAddresses = true, HasLongTimeouts = _hasLongTimeouts, ReplacesSlowLeader = true });
+        Cluster = new(shape with { HasSeparateAddresses = true, HasDefaultTimeouts = !_hasLongTimeouts, ReplacesSlowLeader = true });
         await Cluster.Start();
         Names = await NameServer.Start(Hosts);
         Haproxy = await HaproxyProcess.Start(Cluster, names: Names);

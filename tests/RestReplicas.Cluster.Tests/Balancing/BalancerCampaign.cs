@@ -25,8 +25,13 @@ internal sealed class BalancerCampaign(TestCluster cluster, IReadOnlyList<string
     public static IReadOnlyList<FaultKind> Kinds(Testbed? testbed) =>
         [FaultKind.Kill, FaultKind.Freeze, FaultKind.Isolate, FaultKind.Terminate, .. testbed?.Spaces is null ? Array.Empty<FaultKind>() : [FaultKind.PullCable]];
 
-    public static ClusterShape Shape(Testbed? testbed) =>
-        new() { Testbed = testbed, HasProxies = testbed?.Spaces is null, Settings = { ["Writes__OnFollower"] = "Forward", ["Access__Proxies__0"] = "127.0.0.1" } };
+    public static ClusterShape Shape(Testbed? testbed) => new()
+    {
+        Testbed = testbed,
+        HasDefaultTimeouts = true,
+        HasProxies = testbed?.Spaces is null,
+        Settings = { ["Writes__OnFollower"] = "Forward", ["Access__Proxies__0"] = "127.0.0.1" },
+    };
 
     public List<string> Errors { get; } = [];
 

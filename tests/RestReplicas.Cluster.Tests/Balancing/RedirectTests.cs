@@ -15,7 +15,7 @@ public sealed class RedirectTests : ClusterTest
         var page = await File.ReadAllTextAsync(Path.Combine(Programs.Repository, "docs", "retries.md"), Cancelled);
         var command = $"`curl {string.Join(' ', Options)} -H \"Idempotency-Key: $(openssl rand -hex 16)\"`";
         Assert.Contains(command, page, StringComparison.Ordinal);
-        var cluster = await StartCluster();
+        var cluster = await StartCluster(new() { HasDefaultTimeouts = true });
         var followers = await cluster.Followers();
         await (await cluster.Leader()).Kill();
 

@@ -20,7 +20,7 @@ public sealed class RoutedClusters : SkippingFixture
     protected override async Task StartAsync()
     {
         _folder = TemporaryFolders.CreateFolder().FullName;
-        var shape = BalancerCampaign.Shape(testbed: null) with { HasProxies = false, HasLongTimeouts = true };
+        var shape = BalancerCampaign.Shape(testbed: null) with { HasProxies = false, HasDefaultTimeouts = false };
         First = new(shape with { HasStableLeader = true });
         Second = new(shape with { Replicas = 1, RedisServers = 0 });
         await Task.WhenAll(First.Start(), Second.Start());

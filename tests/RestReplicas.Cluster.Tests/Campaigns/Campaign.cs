@@ -14,8 +14,13 @@ internal sealed class Campaign(TestCluster cluster, int seed, Action<string> tel
     private int _round;
 
     /// <summary>A wiped voter is replaced soon, so that it has its vote back at the end of a round.</summary>
-    public static ClusterShape Shape(Testbed testbed) =>
-        new() { Testbed = testbed, HasProxies = testbed.Spaces is null, Settings = { ["Replication__ReplaceAfter"] = "00:00:02" } };
+    public static ClusterShape Shape(Testbed testbed) => new()
+    {
+        Testbed = testbed,
+        HasDefaultTimeouts = true,
+        HasProxies = testbed.Spaces is null,
+        Settings = { ["Replication__ReplaceAfter"] = "00:00:02" },
+    };
 
     public CampaignTable Table { get; } = new();
 

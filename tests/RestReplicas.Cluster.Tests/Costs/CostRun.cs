@@ -21,6 +21,7 @@ internal sealed class CostRun
     {
         var cluster = new TestCluster(new()
         {
+            HasDefaultTimeouts = true,
             Settings = new()
             {
                 ["DOTNET_GCHeapHardLimit"] = HeapBytes.ToString("x", CultureInfo.InvariantCulture),

@@ -11,7 +11,8 @@ public sealed class DegradedLeaderTests : ClusterTest
     [InlineData("room", 128)]
     public async Task A_leader_with_a_slow_disk_slow_CPU_or_little_disk_space_transfers_leadership_under_load(string lacks, int amount)
     {
-        var cluster = PrepareCluster(new() { HasDiskFaults = true, Settings = { ["Writes__TimeLimit"] = "00:00:50" } });
+        var cluster = PrepareCluster(
+            new() { HasDefaultTimeouts = true, HasDiskFaults = true, Settings = { ["Writes__TimeLimit"] = "00:00:50" } });
         cluster.Nodes[0].Settings["Storage__MaxDatabaseBytes"] = lacks == "room" ? $"{amount << 20}" : null;
         cluster.Nodes[0].Settings["Storage__Reserve"] = $"{32 << 20}"; // more than what is written until the next leader is chosen, as the default is
         await cluster.Start();
@@ -45,6 +46,7 @@ public sealed class DegradedLeaderTests : ClusterTest
     {
         var cluster = PrepareCluster(new()
         {
+            HasDefaultTimeouts = true,
             RedisServers = 0,
             HasProxies = true,
             Settings =

@@ -9,6 +9,7 @@ public sealed class DeposedLeaderTests : ClusterTest
     {
         var cluster = PrepareCluster(new()
         {
+            HasDefaultTimeouts = true,
             Replicas = 5,
             RedisServers = 0,
             HasProxies = true,

@@ -8,7 +8,12 @@ public sealed class FailedSyncTests : ClusterTest
 
     public override async ValueTask InitializeAsync()
     {
-        _cluster = await StartCluster(new() { HasDiskFaults = true, Settings = { ["Reads__CatchUp"] = "00:00:10" } }); // no follower is too slow to answer a read
+        _cluster = await StartCluster(new()
+        {
+            HasDefaultTimeouts = true,
+            HasDiskFaults = true,
+            Settings = { ["Reads__CatchUp"] = "00:00:10" }, // no follower is too slow to answer a read
+        });
         await WriteSome();
     }
 

@@ -11,7 +11,7 @@ public sealed class KeepSlowLeaderTests : ClusterTest
     public async Task With_KeepSlowLeader_a_leader_with_a_slow_disk_warns_but_keeps_leading()
     {
         var shape =
-            new ClusterShape { HasDiskFaults = true, HasLongTimeouts = true, Settings = { ["Replication__KeepSlowLeader"] = "true" } };
+            new ClusterShape { HasDiskFaults = true, Settings = { ["Replication__KeepSlowLeader"] = "true" } };
         var cluster = await StartCluster(shape);
         var leader = await cluster.Leader();
 

@@ -177,6 +177,7 @@ public sealed class NodeRecoveryTests(NodeRecoveryTests.ShortLogCluster shared) 
     /// <summary>Keeps little of its log, and waits for nobody.</summary>
     public sealed class ShortLogCluster() : SharedCluster(new()
     {
+        HasDefaultTimeouts = true,
         Settings =
         {
             ["Storage__LogWindowBytes"] = "65536",

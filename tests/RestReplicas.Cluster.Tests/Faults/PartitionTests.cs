@@ -33,7 +33,7 @@ public sealed class PartitionTests(ProxiedCluster shared) : ClusterTest, IClassF
     [Fact, Trait("Speed", "Slow")]
     public async Task A_leader_that_can_send_but_not_receive_is_replaced()
     {
-        var cluster = await StartCluster(new() { HasProxies = true });
+        var cluster = await StartCluster(new() { HasProxies = true, HasDefaultTimeouts = true });
         await using var load = await Workload.Start(cluster);
         await load.WaitForProgress();
         var old = await cluster.Leader();
@@ -52,7 +52,7 @@ public sealed class PartitionTests(ProxiedCluster shared) : ClusterTest, IClassF
     [Fact]
     public async Task A_flapping_link_to_a_follower_causes_no_leader_change_and_no_failed_request_on_other_nodes()
     {
-        var cluster = await StartCluster(new() { HasProxies = true, HasLongTimeouts = true });
+        var cluster = await StartCluster(new() { HasProxies = true });
         await using var load = await Workload.Start(cluster);
         await load.WaitForProgress();
         var leader = await cluster.Leader();

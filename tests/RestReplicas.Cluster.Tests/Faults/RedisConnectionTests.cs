@@ -25,7 +25,7 @@ public sealed class RedisConnectionTests : ClusterTest
                 "--user", "replica", "on", ">s3cret", "~restreplicas:lease*", "&restreplicas:lease-events", "+@all",
             ]);
         await redis.WaitForLine("Ready to accept connections");
-        var cluster = PrepareCluster(new() { Replicas = 1, RedisServers = 0 });
+        var cluster = PrepareCluster(new() { Replicas = 1, RedisServers = 0, HasDefaultTimeouts = true });
         var node = cluster.Nodes[0];
         node.Settings["Lease__Redis__0"] = string.Format(CultureInfo.InvariantCulture, setting, ports[0], ports[1]);
         node.Settings["SSL_CERT_FILE"] = certificate; // whom the node trusts

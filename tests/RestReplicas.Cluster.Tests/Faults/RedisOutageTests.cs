@@ -16,7 +16,7 @@ public sealed class RedisOutageTests : ClusterTest
     [Fact, Trait("Speed", "Slow")]
     public async Task No_write_fails_under_a_healthy_leader_when_Redis_is_flushed_frozen_or_killed()
     {
-        var cluster = await StartCluster(new() { HasLongTimeouts = true });
+        var cluster = await StartCluster();
         var redis = cluster.Redis[0];
         var leader = await cluster.Leader();
         await using var load = await Workload.Start(cluster, clients: 0);
@@ -48,7 +48,7 @@ public sealed class RedisOutageTests : ClusterTest
     [Fact]
     public async Task Writes_resume_while_Redis_is_still_down_after_Redis_and_the_leader_are_killed_together()
     {
-        var cluster = await StartCluster(new() { HasLongTimeouts = true, ReplacesSlowLeader = true });
+        var cluster = await StartCluster(new() { ReplacesSlowLeader = true });
         await using var load = await Workload.Start(cluster);
         await load.WaitForProgress();
         var leader = await cluster.Leader();
@@ -65,7 +65,7 @@ public sealed class RedisOutageTests : ClusterTest
     [Fact, Trait("Speed", "Slow")]
     public async Task A_majority_of_three_Redis_servers_is_enough_for_elections()
     {
-        var cluster = PrepareCluster(new() { RedisServers = 3 });
+        var cluster = PrepareCluster(new() { RedisServers = 3, HasDefaultTimeouts = true });
         await cluster.Start(cluster.Redis.Skip(1)); // nobody listens where the first should be
         await using var load = await Workload.Start(cluster);
         await load.WaitForProgress();

@@ -18,7 +18,6 @@ public sealed class SilentNameServerTests : ClusterTest
     {
         var cluster = PrepareCluster(new()
         {
-            HasLongTimeouts = true,
             ReplacesSlowLeader = process == "leader",
             Settings = { ["Writes__OnFollower"] = "Forward" },
         });

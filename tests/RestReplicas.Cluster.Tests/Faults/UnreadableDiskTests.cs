@@ -9,7 +9,7 @@ public sealed class UnreadableDiskTests : ClusterTest
     [InlineData(false)]
     public async Task A_start_with_disk_read_errors_exits_with_code_1_and_loses_no_data(bool stopped)
     {
-        var cluster = await StartCluster(new() { HasDiskFaults = true, Replicas = 1, RedisServers = 0 });
+        var cluster = await StartCluster(new() { HasDiskFaults = true, Replicas = 1, RedisServers = 0, HasDefaultTimeouts = true });
         var node = cluster.Nodes[0];
         (await node.Http.Put("/v1/kept/a?timeout=60000", "{\"a\":1}")).Succeeded();
         await (stopped ? node.Process.Stop() : node.Kill());
@@ -56,7 +56,7 @@ public sealed class UnreadableDiskTests : ClusterTest
         (await node.Http.Put("/v1/kept/a?timeout=60000", $"{{\"a\":\"{new string('x', 1 << 16)}\"}}")).Succeeded();
 
         DiskFaults.FailReads(node, after: 0);
-        Assert.Equal(HttpStatusCode.ServiceUnavailable, (await node.Http.Get("/v1/kept/a")).Status);
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, (await node.Http.Get("/v1/kept/a?timeout=5000")).Status);
         await node.Process.WaitForLine("is no longer read: The file cannot be read");
         await node.Process.Stop();
 

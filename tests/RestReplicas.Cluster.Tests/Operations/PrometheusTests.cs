@@ -13,7 +13,7 @@ public sealed class PrometheusTests : ClusterTest
     [Fact]
     public async Task Prometheus_finds_the_leader_feeds_the_Grafana_panels_and_alerts_on_outages_and_overdue_backups()
     {
-        var cluster = PrepareCluster(new() { HasLongTimeouts = true, Settings = ApiKeys.Settings("prometheus", "monitor") });
+        var cluster = PrepareCluster(new() { Settings = ApiKeys.Settings("prometheus", "monitor") });
         foreach (var (key, value) in ApiKeys.Settings("shop", "read,write").Append(new("Documents__MaxBytes", "1024")))
         {
             cluster.Nodes.ToList().ForEach(node => node.Settings[key] = value);

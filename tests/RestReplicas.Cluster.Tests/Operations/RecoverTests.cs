@@ -6,7 +6,7 @@ public sealed class RecoverTests : ClusterTest
     [Fact, Trait("Speed", "Slow")]
     public async Task Recover_makes_one_surviving_node_the_only_voter_and_the_wiped_nodes_can_rejoin()
     {
-        var cluster = await StartCluster(new() { RedisServers = 0, HasLongTimeouts = true });
+        var cluster = await StartCluster(new() { RedisServers = 0 });
         var documents = await Write(cluster, 200);
         var (one, others) = (cluster.Nodes[0], cluster.Nodes.Skip(1).ToList());
         await cluster.AllReady();
@@ -45,7 +45,7 @@ public sealed class RecoverTests : ClusterTest
     [Fact, Trait("Speed", "Slow")]
     public async Task A_backup_taken_under_load_bootstraps_a_new_cluster()
     {
-        var cluster = await StartCluster(new() { RedisServers = 0, HasLongTimeouts = true });
+        var cluster = await StartCluster(new() { RedisServers = 0 });
         var documents = await Write(cluster, 100);
         await cluster.AllReady();
         var follower = (await cluster.Followers())[0];
@@ -64,7 +64,7 @@ public sealed class RecoverTests : ClusterTest
         await Eventually.Holds(
             () => !Directory.EnumerateFiles(Path.Combine(follower.Settings["Node__DataDirectory"]!, "snapshots"), "backup-*").Any(), () => "the copy is removed once it was sent");
 
-        var elsewhere = PrepareCluster(new() { Replicas = 1, RedisServers = 0, HasLongTimeouts = true });
+        var elsewhere = PrepareCluster(new() { Replicas = 1, RedisServers = 0 });
         var node = elsewhere.Nodes[0];
         Assert.Contains(backup + ".not", await Recover(node, code: 1, "--from", backup + ".not"), StringComparison.Ordinal);
         await Recover(node, code: 1, "--from", node.Log);

@@ -22,7 +22,7 @@ public sealed class RestoreDrillTests(CephServer ceph) : ClusterTest, IClassFixt
         var settings = place.Append(("Backups:KeyFile", key)).ToDictionary(s => s.Item1.Replace(":", "__", StringComparison.Ordinal), s => s.Item2);
         settings["AWS_USE_FIPS_ENDPOINT"] = settings["AWS_USE_DUALSTACK_ENDPOINT"] = "true"; // a machine may ask for them, and only Amazon has them
         var cluster = await StartCluster(
-            new() { RedisServers = 0, HasLongTimeouts = true, ReplacesSlowLeader = true, Settings = settings });
+            new() { RedisServers = 0, ReplacesSlowLeader = true, Settings = settings });
         await Load(cluster, () => Task.Delay(TimeSpan.FromSeconds(5), Cancelled));
         (await cluster.Put("/v1/drill/brief?expires=30s", "{}")).Dispose();
         var (moment, digest) = (await Pause(), await Digest(await cluster.Leader()));

@@ -11,7 +11,7 @@ public sealed class RollingRestartTests : ClusterTest
     [Theory, MemberData(nameof(Seeds))]
     public async Task A_rolling_restart_fails_no_request_of_clients_that_follow_redirects(int seed)
     {
-        var cluster = await StartCluster(new() { HasLongTimeouts = true, ReplacesSlowLeader = true });
+        var cluster = await StartCluster(new() { ReplacesSlowLeader = true });
         await using var load = await Workload.Start(cluster, clients: 0, seed);
         load.AddClients(4, cluster.Nodes);
         foreach (var node in cluster.Nodes)

@@ -12,7 +12,6 @@ public sealed class SecretsTests : ClusterTest
     {
         var cluster = await StartCluster(new()
         {
-            HasLongTimeouts = true,
             Settings = new(ApiKeys.Settings("ops", "read,write,monitor,admin"))
             {
                 ["Cluster__Secret"] = Secret,

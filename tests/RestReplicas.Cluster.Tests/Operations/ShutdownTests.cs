@@ -9,7 +9,7 @@ public sealed class ShutdownTests : ClusterTest
     [Fact, Trait("Speed", "Slow")]
     public async Task A_slow_backup_download_does_not_block_shutdown_or_leave_temporary_files()
     {
-        var cluster = await StartCluster(new() { Replicas = 1, RedisServers = 0 });
+        var cluster = await StartCluster(new() { Replicas = 1, RedisServers = 0, HasDefaultTimeouts = true });
         var node = cluster.Nodes[0];
         await Fill(cluster, documents: 40);
         using (var download = await node.Http.GetAsync(new Uri("/cluster/backup", UriKind.Relative), HttpCompletionOption.ResponseHeadersRead, Cancelled))
@@ -27,7 +27,7 @@ public sealed class ShutdownTests : ClusterTest
     [Fact]
     public async Task A_hanging_disk_does_not_block_shutdown()
     {
-        var cluster = await StartCluster(new() { HasDiskFaults = true, Replicas = 1, RedisServers = 0 });
+        var cluster = await StartCluster(new() { HasDiskFaults = true, Replicas = 1, RedisServers = 0, HasDefaultTimeouts = true });
         var node = cluster.Nodes[0];
         await Fill(cluster, documents: 1);
         DiskFaults.HangSyncs(node);
@@ -44,7 +44,7 @@ public sealed class ShutdownTests : ClusterTest
     [Fact]
     public async Task A_follower_whose_stream_waits_for_a_hanging_disk_answers_heartbeats_and_reads_and_can_stop()
     {
-        var cluster = await StartCluster(new() { HasDiskFaults = true, HasLongTimeouts = true, Replicas = 2 });
+        var cluster = await StartCluster(new() { HasDiskFaults = true, Replicas = 2 });
         var leader = await cluster.Leader();
         var follower = Assert.Single(await cluster.Followers());
         await Fill(cluster, documents: 5);
@@ -68,7 +68,6 @@ public sealed class ShutdownTests : ClusterTest
             {
                 HasDiskFaults = true,
                 RedisServers = 0,
-                HasLongTimeouts = true,
                 Settings =
                 { ["Storage__LogWindowBytes"] = "65536", ["Storage__LogBytes"] = "1048576" }
             });

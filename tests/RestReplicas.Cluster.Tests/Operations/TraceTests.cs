@@ -15,7 +15,6 @@ public sealed class TraceTests : ClusterTest
         await using var collector = new TraceCollector();
         var cluster = await StartCluster(new()
         {
-            HasLongTimeouts = true,
             ReplacesSlowLeader = true,
             Settings =
             {
@@ -70,7 +69,7 @@ public sealed class TraceTests : ClusterTest
         const int OfClients = 100;
         const int OfOthers = 2;
         var collector = new TraceCollector();
-        var cluster = PrepareCluster(new() { Replicas = 2, RedisServers = 0, HasLongTimeouts = true });
+        var cluster = PrepareCluster(new() { Replicas = 2, RedisServers = 0 });
         var (on, off) = (cluster.Nodes[0], cluster.Nodes[1]);
         on.Settings["Traces__To"] = collector.Url;
         on.Settings["Traces__PerSecond"] = $"{OfOthers}";

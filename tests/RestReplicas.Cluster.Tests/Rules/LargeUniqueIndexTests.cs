@@ -16,7 +16,7 @@ public sealed class LargeUniqueIndexTests(ITestOutputHelper output) : ClusterTes
     [Fact(Explicit = true)]
     public async Task A_large_unique_index_checks_every_document_despite_concurrent_writes_and_failovers()
     {
-        var cluster = await StartCluster();
+        var cluster = await StartCluster(new() { HasDefaultTimeouts = true });
         using var client = new RetryingClient(cluster);
         foreach (var numbers in Enumerable.Range(0, Documents).Chunk(1000))
         {

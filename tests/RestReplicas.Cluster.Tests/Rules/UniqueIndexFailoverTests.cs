@@ -15,7 +15,7 @@ public sealed class UniqueIndexFailoverTests : ClusterTest
     [Fact, Trait("Speed", "Slow")]
     public async Task A_unique_index_prevents_duplicates_and_a_restore_reports_its_conflicts_during_a_failover()
     {
-        var cluster = await StartCluster(new() { HasLongTimeouts = true, ReplacesSlowLeader = true });
+        var cluster = await StartCluster(new() { ReplacesSlowLeader = true });
         using var client = new RetryingClient(cluster);
         var index = """{"paths":["room","nights[]"],"unique":true,"where":"status[ne]=cancelled"}""";
         (await client.Ask("PUT", $"{Bookings}/_indexes/night", index)).Succeeded();

@@ -88,7 +88,7 @@ public sealed class SecureImportTests : ClusterTest
     private async Task<TestCluster> StartWithTls(TestAuthority authority)
     {
         authority.Issue("node");
-        var cluster = PrepareCluster(new() { HasLongTimeouts = true, Settings = ApiKeys.Settings("data", "read,write") });
+        var cluster = PrepareCluster(new() { Settings = ApiKeys.Settings("data", "read,write") });
         foreach (var (node, port) in cluster.Nodes.Zip(Ports.Free(cluster.Nodes.Count)))
         {
             node.Settings["Node__PublicUrl"] = string.Create(CultureInfo.InvariantCulture, $"https://127.0.0.1:{port}");

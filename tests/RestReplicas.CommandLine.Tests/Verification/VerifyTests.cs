@@ -40,7 +40,7 @@ public sealed partial class VerifyTests(ServedCluster served) : ClusterTest
     [Fact, Trait("Speed", "Slow")]
     public async Task Verify_fails_on_a_cluster_without_a_majority()
     {
-        var cluster = await StartCluster(new() { Replicas = 2, RedisServers = 0 });
+        var cluster = await StartCluster(new() { Replicas = 2, RedisServers = 0, HasDefaultTimeouts = true });
         await (await cluster.Followers())[0].Kill();
 
         var (code, output) = await Verify([cluster.Nodes.Single(node => node.Runs).Url]);

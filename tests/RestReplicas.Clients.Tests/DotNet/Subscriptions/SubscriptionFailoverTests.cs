@@ -12,7 +12,7 @@ public sealed class SubscriptionFailoverTests : ClusterTest
     [InlineData("C#", "JavaScript")]
     public async Task Each_order_gets_one_invoice_in_order_although_instances_and_leaders_fail(string first, string second)
     {
-        var cluster = await StartCluster();
+        var cluster = await StartCluster(new() { HasDefaultTimeouts = true });
         var nodes = string.Join(',', cluster.Nodes.Select(node => node.Url));
         using var store = new ReplicaStore(new ReplicaStoreOptions { Nodes = nodes, Timeout = Eventually.Limit });
         var orders = new List<string>();

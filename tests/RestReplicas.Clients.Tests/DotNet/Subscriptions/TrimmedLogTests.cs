@@ -40,5 +40,5 @@ public sealed class TrimmedLogTests(TrimmedLogTests.Node node)
     });
 
     public sealed class Node() : ServedCluster(
-        new() { Replicas = 1, RedisServers = 0, HasLongTimeouts = true, Settings = { ["Storage__LogWindowBytes"] = "1048576" } });
+        new() { Replicas = 1, RedisServers = 0, Settings = { ["Storage__LogWindowBytes"] = "1048576" } });
 }
