@@ -29,7 +29,7 @@ public sealed class DashboardTests(ServedCluster served) : DashboardTest(served)
     [Fact]
     public async Task The_dashboard_keeps_working_after_the_node_that_served_it_is_killed()
     {
-        var cluster = await StartCluster(new() { ReplacesSlowLeader = true });
+        var cluster = await StartCluster();
         var leader = await cluster.Leader();
         await Page.GotoAsync(leader.Url);
         await Expect(Verdict()).ToHaveTextAsync($"{leader.Name} leads.");

@@ -16,8 +16,9 @@ public sealed class RedirectTests : ClusterTest
         var command = $"`curl {string.Join(' ', Options)} -H \"Idempotency-Key: $(openssl rand -hex 16)\"`";
         Assert.Contains(command, page, StringComparison.Ordinal);
         var cluster = await StartCluster(new() { HasDefaultTimeouts = true });
-        var followers = await cluster.Followers();
-        await (await cluster.Leader()).Kill();
+        var leader = await cluster.Leader();
+        var followers = cluster.Nodes.Except([leader]).ToList();
+        await leader.Kill();
 
         var results = new List<Task<string>>();
         for (var i = 0; i < Writes; i++)

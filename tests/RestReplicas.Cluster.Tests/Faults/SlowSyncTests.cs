@@ -9,7 +9,7 @@ public sealed class SlowSyncTests : ClusterTest
     public async Task A_write_is_not_acknowledged_until_a_follower_has_synced_it_to_disk(bool joins)
     {
         var cluster = await StartCluster(
-            new() { HasDiskFaults = true, Settings = { ["Storage__JoinWalWrites"] = $"{joins}" } });
+            new() { HasDiskFaults = true, HasStableLeader = true, Settings = { ["Storage__JoinWalWrites"] = $"{joins}" } });
         var (leader, followers) = (await cluster.Leader(), await cluster.Followers());
         await followers[0].Kill();
         Assert.Equal(HttpStatusCode.Created, await Put(leader, "before", 60_000));

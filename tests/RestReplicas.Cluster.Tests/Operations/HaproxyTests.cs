@@ -143,7 +143,6 @@ public sealed class HaproxyTests(HaproxyTests.ForwardingCluster shared) : IClass
     public sealed class ForwardingCluster() : SharedCluster(new()
     {
         HasStableLeader = true,
-        ReplacesSlowLeader = true,
         Settings = { ["Writes__OnFollower"] = "Forward", ["Sessions__Cookie"] = "true" },
     });
 }

@@ -15,7 +15,7 @@ public sealed class TraceTests : ClusterTest
         await using var collector = new TraceCollector();
         var cluster = await StartCluster(new()
         {
-            ReplacesSlowLeader = true,
+            HasStableLeader = true,
             Settings =
             {
                 ["Traces__To"] = collector.Url,

@@ -10,7 +10,7 @@ public class ClusterEventsTests
     [Fact]
     public async Task The_cluster_event_stream_reports_a_leader_change_and_ends_when_its_node_stops()
     {
-        await using var cluster = await WebCluster.Start(3, WebNode.ReplacesSlowLeader, ("Changes:Heartbeat", "00:00:00.200"));
+        await using var cluster = await WebCluster.Start(3, ("Changes:Heartbeat", "00:00:00.200"));
         var (leader, follower) = (await cluster.Leader(), await cluster.Follower());
         await using var there = await Subscription.Open(leader, "/cluster/events");
         await using var here = await Subscription.Open(follower, "/cluster/events");

@@ -11,7 +11,7 @@ public sealed class RemovalClusterTests : FolderTest
     [Fact]
     public async Task Bulk_deleted_and_expired_documents_stay_deleted_after_a_failover_a_restart_and_a_restore()
     {
-        await using var cluster = await WebCluster.Start(3, WebNode.ReplacesSlowLeader, ("Writes:TimeLimit", "00:00:50"));
+        await using var cluster = await WebCluster.Start(3);
         var leader = await cluster.Leader();
         var books = Enumerable.Range(0, Books).Select(i => $$$"""{"op":"put","collection":"books","id":"b{{{i}}}","document":{}}""");
         (await leader.Post("/v1/_batch", $$"""{"operations":[{{string.Join(',', books)}}]}""")).Is(200);

@@ -178,7 +178,7 @@ public sealed class ForwardingTests(ForwardingTests.TrustedProxyCluster fixture)
         internal WebCluster Cluster { get; private set; } = null!;
 
         public async ValueTask InitializeAsync() =>
-            Cluster = await WebCluster.Start(3, ("Access:Proxies:0", "127.0.0.1"), ("Sessions:Cookie", "true"));
+            Cluster = await WebCluster.Start(3, WebNode.KeepsLeading, ("Access:Proxies:0", "127.0.0.1"), ("Sessions:Cookie", "true"));
 
         public ValueTask DisposeAsync() => Cluster.DisposeAsync();
     }

@@ -160,8 +160,7 @@ public sealed class PastHttpTests
     [Fact]
     public async Task A_restore_retried_after_a_failover_completes_once_and_keeps_concurrent_writes()
     {
-        await using var cluster = await WebCluster.Start(
-            3, WebNode.ReplacesSlowLeader, WebNode.KeepsLeading, ("Writes:LongestTimeLimit", "00:05:00"));
+        await using var cluster = await WebCluster.Start(3, WebNode.KeepsLeading, ("Writes:LongestTimeLimit", "00:05:00"));
         var leader = await cluster.Leader();
         for (var i = 0; i < 30; i++)
         {
