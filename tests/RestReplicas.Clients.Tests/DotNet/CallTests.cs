@@ -88,7 +88,8 @@ public sealed class CallTests
 
         var counters = nodes.Counters();
         await Assert.ThrowsAsync<InvalidOperationException>(() => counters.UpdateAsync("a", _ => throw new InvalidOperationException(), Cancelled)); // and lets the next one go on
-        var updated = await counters.UpdateAsync("a", counter => counter with { Count = counter.Count + 10 }, Cancelled).WaitAsync(TimeSpan.FromSeconds(20), Cancelled);
+        var updated = await counters.UpdateAsync("a", counter => counter with { Count = counter.Count + 10 }, Cancelled)
+            .WaitAsync(Eventually.Limit, Cancelled);
 
         Assert.Equal(new("a", new("one", 12), "1.2"), updated);
         Assert.Equal(

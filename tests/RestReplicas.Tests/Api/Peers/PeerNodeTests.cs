@@ -37,7 +37,7 @@ public sealed class PeerNodeTests : FolderTest
                 Assert.False(port.Pending());
             }
 
-            using var looked = await port.AcceptTcpClientAsync(Cancelled).AsTask().WaitAsync(TimeSpan.FromSeconds(20), Cancelled);
+            using var looked = await port.AcceptTcpClientAsync(Cancelled).AsTask().WaitAsync(Eventually.Limit, Cancelled);
             Assert.True(node.Status.View.LeaderHeard);
         }
     }
