@@ -136,9 +136,7 @@ public sealed class MetadataAndConstraintTests(KeyedNode node) : IDisposable
         var counters = _store.Collection<Counter>("restores");
         await Define("restores/_indexes/owner", UniqueOwner);
         await _store.CreateBatch().Put(counters, "a", One).Put(counters, "b", new("two", 6)).ExecuteAsync(cancellationToken: Cancelled);
-        var written = await counters.ListAsync(cancellationToken: Cancelled).FirstAsync(Cancelled);
-        var before = written.UpdatedAt!.Value.AddMilliseconds(1);
-        await Eventually.Holds(() => DateTimeOffset.UtcNow > before.AddMilliseconds(1));
+        var before = await _store.CreateRestorePoint();
         await _store.CreateBatch().Delete(counters, "a").Delete(counters, "b").ExecuteAsync(cancellationToken: Cancelled);
         await counters.PutAsync("c", One, cancellationToken: Cancelled);
         await Define("restores/_schema", SmallCount);

@@ -104,8 +104,7 @@ public sealed class StoreTests(ServedCluster cluster) : IDisposable
     {
         var counters = _store.Collection<Counter>("dotnet-past");
         await _store.CreateBatch().Put(counters, "a", new("one", 1)).Put(counters, "b", new("one", 2)).Put(counters, "c", new("two", 3)).ExecuteAsync(cancellationToken: Cancelled);
-        await Task.Delay(10, Cancelled); // a time means the beginning of its millisecond
-        var before = DateTimeOffset.Now;
+        var before = (await _store.CreateRestorePoint()).ToLocalTime();
         await _store.CreateBatch().Delete(counters, "a").Delete(counters, "b").Delete(counters, "c").ExecuteAsync(cancellationToken: Cancelled);
         await counters.PutAsync("b", new("later", 4), cancellationToken: Cancelled);
 
@@ -119,7 +118,8 @@ public sealed class StoreTests(ServedCluster cluster) : IDisposable
         Assert.Equal(new("later", 4), (await counters.GetAsync("b", cancellationToken: Cancelled))!.Value);
         var versions = await counters.VersionsAsync("a", Cancelled).ToListAsync(Cancelled);
         Assert.Equal(["a now", "a before"], versions.Select(version => $"{version.Id} {(version.Until is null ? "now" : "before")}"));
-        Assert.Equal(new(Restored: 2, Changed: 0), await counters.RestoreAsync(before, until: DateTimeOffset.Now, cancellationToken: Cancelled));
+        var until = await _store.CreateRestorePoint();
+        Assert.Equal(new(Restored: 2, Changed: 0), await counters.RestoreAsync(before, until: until, cancellationToken: Cancelled));
     }
 
     /// <summary>Else each write would have all others begin again: 5,000 times for 100 of them.</summary>

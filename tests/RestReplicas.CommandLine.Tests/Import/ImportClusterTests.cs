@@ -123,8 +123,8 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
         var (file, documents) = (Path.Combine(Folder, "then.ndjson"), new[] { """{"id":"a","document":{"n":1}}""", """{"id":"b","document":{"n":2}}""" });
         await File.WriteAllLinesAsync(file, documents, Cancelled);
         Assert.Equal(0, await ImportRun.Run(new([file], served.Urls[0], "gone", new(), Replace: true, Strict: false, DryRun: false, Connection)));
-        await Task.Delay(10, Cancelled); // a time means the beginning of its millisecond
-        var before = $"{DateTime.UtcNow:yyyy-MM-ddTHH:mm:ss.fffZ}";
+        using var store = new ReplicaStore(new ReplicaStoreOptions { Nodes = $"{served.Urls[0]}", Timeout = Eventually.Limit });
+        var before = $"{(await store.CreateRestorePoint()).UtcDateTime:yyyy-MM-ddTHH:mm:ss.fffZ}";
         (await Http.DeleteAsync("/v1/gone?all=true&timeout=60000", Cancelled)).EnsureSuccessStatusCode().Dispose();
 
         Assert.Equal(0, await new ExportRun(served.Urls[0], "gone", ExportFormat.Ndjson, file, Connection, at: before).Run());

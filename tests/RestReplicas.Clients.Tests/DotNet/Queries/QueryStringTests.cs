@@ -15,8 +15,7 @@ public sealed class QueryStringTests(ServedCluster cluster) : OlderDocumentTest(
 
         Assert.Equal("1 0", await Ids(accounts.ListAsync(query.OrderByDescending(a => a.Logins) + "&limit=1", default, Cancelled)));
         Assert.Equal(3, Assert.Single(await accounts.SummarizeAsync(text + "&sum=logins", default, Cancelled)).Sum["logins"]);
-        var before = DateTimeOffset.UtcNow.AddMilliseconds(10);
-        await Task.Delay(50, Cancelled); // times have milliseconds
+        var before = await Store.CreateRestorePoint();
         Assert.Equal(2, await Delete(accounts.Where(text)));
         Assert.Equal("0 1", await Ids(query.WithConsistency(ReadConsistency.AsOf(before))));
         Assert.Equal("0 1", await Ids(accounts.PreviewRestoreAsync(before, text, cancellationToken: Cancelled)));

@@ -1,6 +1,6 @@
 // Reads of earlier states, and restores, on real nodes.
-import { refused, same, sleep, toArray } from '../support/checks.mjs';
-import { connect, newCollection } from '../support/cluster.mjs';
+import { refused, same, toArray } from '../support/checks.mjs';
+import { connect, createRestorePoint, newCollection } from '../support/cluster.mjs';
 import { test } from '../support/test.mjs';
 
 test('restore previews and undoes a patchWhere, and keeps later changes', async () => {
@@ -19,8 +19,7 @@ test('A deleted document is read at an earlier time, is restored once, and then 
   const store = connect();
   const bookings = newCollection(store);
   await store.batch().put(bookings, 'a', { n: 1 }).put(bookings, 'b', { n: 2 }).execute();
-  await sleep(1_100); // the history of a whole collection has a resolution of one second
-  const before = new Date();
+  const before = await createRestorePoint(store);
   await store.batch().delete(bookings, 'a').delete(bookings, 'b').execute();
   same([await bookings.get('a'), (await bookings.get('a', { '.at': before }))?.value], [null, { n: 1 }]);
   same(await bookings.restore(before, { n: 1 }), { restored: 1, skipped: 0, changed: 0 });

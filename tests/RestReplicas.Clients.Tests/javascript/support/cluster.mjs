@@ -44,6 +44,19 @@ export async function tenBookings(store = connect()) {
   return bookings;
 }
 
+/**
+ * Returns a time at which the history has all earlier writes and no later ones, however busy the cluster is.
+ * @param {ReplicaStore} store
+ */
+export async function createRestorePoint(store) {
+  const markers = newCollection(store);
+  await store.batch().put(markers, 'a', {}).execute(); // the state before a batch is always a restore point
+  const [{ updatedAt }] = await toArray(markers.list());
+  const time = new Date(new Date(updatedAt).getTime() + 1);
+  await markers.get('a', { '.at': time }); // waits until the log has reached the time
+  return time;
+}
+
 /** @param {{ id: string }[]} items */
 export function idsOf(items) {
   return items.map(({ id }) => id).join(' ');
