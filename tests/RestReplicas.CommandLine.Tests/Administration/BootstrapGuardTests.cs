@@ -2,7 +2,7 @@ namespace RestReplicas.CommandLine.Tests.Administration;
 
 public sealed class BootstrapGuardTests : ClusterFolderTest
 {
-    [Fact, Trait("Speed", "Slow")]
+    [Fact]
     public async Task Nodes_without_disks_wait_until_one_has_restored_the_backups()
     {
         await Init($"n1={Address()} n2={Address()}");
@@ -21,9 +21,10 @@ public sealed class BootstrapGuardTests : ClusterFolderTest
         File.WriteAllText(PathOf("n2/data/first-start"), $"{DateTimeOffset.UtcNow.AddDays(1):O}");
         var unmounted = Directory.CreateDirectory(Path.Combine(Folder, "unmounted"));
         await Serve("n2", $"--Backups:To={unmounted}").WaitForLine("is checking");
-        await Eventually.HoldFaultFor(TimeSpan.FromSeconds(8));
-        Assert.Contains("The cluster has not started", await Run("cluster status", code: 1));
+        var timeToBootstrap = Eventually.HoldFaultFor(TimeSpan.FromSeconds(8));
         Assert.Contains("restorable", await Run("backups"));
+        await timeToBootstrap;
+        Assert.Contains("The cluster has not started", await Run("cluster status", code: 1));
         await first.Stop();
         Assert.Contains("The plan is complete", await RunIn(PathOf("n1"), "recover --dry-run"));
         Assert.Contains("has no cluster, so the source is", await RunIn(PathOf("n1"), "recover"));

@@ -2,7 +2,7 @@ namespace RestReplicas.CommandLine.Tests.Administration;
 
 public sealed class ClusterCommandTests : ClusterFolderTest
 {
-    [Fact, Trait("Speed", "Slow")]
+    [Fact]
     public async Task A_node_is_added_promoted_and_removed_and_each_command_can_be_repeated()
     {
         var first = Address("localhost");

@@ -11,6 +11,15 @@ public abstract class ClusterFolderTest : FolderTest
         "--Writes:TimeLimit=00:00:50", "--Reads:TimeLimit=00:00:50", "--Backups:LogEvery=00:00:01",
     ];
 
+    /// <summary>
+    /// Hides the system's root certificates, which a cluster with its own authority does not need. Loading them takes a third or more of
+    /// a command's processor time, and counts towards the ten seconds in which the command expects a status.
+    /// </summary>
+    private static readonly string[] NoSystemRoots = ["SSL_CERT_FILE=/nonexistent", "SSL_CERT_DIR=/nonexistent"];
+
+    /// <summary>Each poll starts a process, which competes with the nodes for the processors.</summary>
+    private static readonly TimeSpan StatusPause = TimeSpan.FromMilliseconds(500);
+
     protected string Shop => Path.Combine(Folder, "shop");
 
     protected string BackupLocation => Path.Combine(Folder, "backups");
@@ -18,7 +27,7 @@ public abstract class ClusterFolderTest : FolderTest
     protected static string Address(string host = "127.0.0.1") => $"{host}:{Ports.FreeForLocal()}";
 
     protected static Task<string> RunIn(string folder, string words, int code = 0) =>
-        Cli.Output([.. Cli.In(folder), .. Cli.Local, .. words.Split(' ')], code);
+        Cli.Output(CommandIn(folder, words.Split(' ')), code);
 
     protected Task<string> Run(string words, int code = 0) => RunIn(Shop, words, code);
 
@@ -43,17 +52,25 @@ public abstract class ClusterFolderTest : FolderTest
 
         async Task<bool> IsWell()
         {
-            var (code, output) = await Cli.Run([.. Cli.In(Shop), .. Cli.Local, "cluster", "status", "--json"]);
+            var (code, output) = await Cli.Run(CommandIn(Shop, ["cluster", "status", "--json"]));
             status = JsonNode.Parse(output)!;
             var warnings = status["warnings"]!.AsArray().GetValues<string>().ToList();
             Assert.Equal(warnings.Count == 0 ? 0 : 1, code);
-            return warnings.TrueForAll(warning => warning.Contains(" is slow", StringComparison.Ordinal));
+            if (warnings.TrueForAll(warning => warning.Contains(" is slow", StringComparison.Ordinal)))
+            {
+                return true;
+            }
+
+            await Task.Delay(StatusPause, Cancelled);
+            return false;
         }
     }
 
     private protected ChildProcess Serve(string node, params string[] settings)
     {
-        string[] command = [.. Cli.In(PathOf(node)), .. Cli.Local, "serve", .. Patience, .. settings];
+        var command = CommandIn(PathOf(node), ["serve", .. Patience, .. settings]);
         return Own(new ChildProcess(command[0], command[1..]));
     }
+
+    private static string[] CommandIn(string folder, string[] words) => [.. Cli.In(folder), .. NoSystemRoots, .. Cli.Local, .. words];
 }
