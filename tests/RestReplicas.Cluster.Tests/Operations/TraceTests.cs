@@ -21,6 +21,7 @@ public sealed class TraceTests : ClusterTest
                 ["Traces__To"] = collector.Url,
                 ["Traces__PerSecond"] = "0",
                 ["Writes__OnFollower"] = "Forward",
+                ["Replication__Heartbeat"] = "00:00:02", // a follower forwards to a frozen leader only until heartbeats are overdue
                 ["Replication__BatchLimit"] = "00:00:50", // none is sent twice
                 ["Documents__MaxBatchBytes"] = "1024", // a change by filter writes each document by itself
             },
