@@ -34,7 +34,7 @@ internal sealed record ClusterShape
     /// </summary>
     public bool HasStableLeader { get; init; }
 
-    /// <summary>Leaves <c>Replication:KeepSlowLeader</c> at its default despite long timeouts, so the leader may move at any time.</summary>
+    /// <summary>Leaves <c>Replication:KeepSlowLeader</c> at its default despite long timeouts, so the leader may move.</summary>
     public bool ReplacesSlowLeader { get; init; }
 
     /// <summary>Words before the command of every replica: <c>prlimit --nofile=1024</c>.</summary>
