@@ -10,7 +10,12 @@ public sealed partial class DatabaseWriter
     /// <summary>Removes a damaged version of a document, and all earlier versions in its collection.</summary>
     /// <param name="through">The index of the entry that replaced or deleted the version.</param>
     public void DropHistory(string collection, long through) => Request($"history {collection}", () =>
-        RunTransaction(syncs: false, () => _stateMachine.History.Drop(collection, through)));
+    {
+        if (!IsDamaged)
+        {
+            RunTransaction(syncs: false, () => _stateMachine.History.Drop(collection, through));
+        }
+    });
 
     private void TrimHistory()
     {
@@ -21,7 +26,7 @@ public sealed partial class DatabaseWriter
 
         var started = _time.GetTimestamp();
         var history = _stateMachine.History;
-        WithIndexes(() => RunTransaction(syncs: false, () =>
+        RunOptional(() => RunTransaction(syncs: false, () =>
         {
             do
             {

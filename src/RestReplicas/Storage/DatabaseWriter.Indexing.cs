@@ -17,7 +17,7 @@ public sealed partial class DatabaseWriter
     /// <summary>Whether the writer thread has index work to do, even if nothing is requested.</summary>
     private bool BuildsIndexes => _hasIndexWork && !_storageLow && !_outOfSpace && !_diskFull && !IsDamaged;
 
-    private void CheckIndexWork() => WithIndexes(() => _hasIndexWork = !IsDamaged && _stateMachine.Indexes.HasWork);
+    private void CheckIndexWork() => RunOptional(() => _hasIndexWork = !IsDamaged && _stateMachine.Indexes.HasWork);
 
     private void BuildIndexes()
     {
@@ -27,7 +27,7 @@ public sealed partial class DatabaseWriter
         }
 
         var started = _time.GetTimestamp();
-        WithIndexes(() => RunTransactionOnce(syncs: false, () => _stateMachine.Indexes.Continue(IsTimeOver)));
+        RunOptional(() => RunTransactionOnce(syncs: false, () => _stateMachine.Indexes.Continue(IsTimeOver)));
 
         bool IsTimeOver() => _time.GetElapsedTime(started) >= BuildLimit;
     }
@@ -35,7 +35,7 @@ public sealed partial class DatabaseWriter
     /// <summary>
     /// Runs work whose failure must not stop the log or the documents. A failed transaction is rolled back, and tried again later.
     /// </summary>
-    private void WithIndexes(Action work)
+    private void RunOptional(Action work)
     {
         try
         {

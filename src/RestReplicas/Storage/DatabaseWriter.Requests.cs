@@ -28,7 +28,7 @@ public sealed partial class DatabaseWriter
     {
         if (!IsDamaged)
         {
-            WithIndexes(() => RunTransactionOnce(syncs: false, () => _stateMachine.Indexes.Rebuild(number)));
+            RunOptional(() => RunTransactionOnce(syncs: false, () => _stateMachine.Indexes.Rebuild(number)));
         }
     });
 

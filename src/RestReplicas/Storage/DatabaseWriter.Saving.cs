@@ -1,4 +1,5 @@
 using RestReplicas.Storage.Log;
+using RestReplicas.Storage.State;
 
 namespace RestReplicas.Storage;
 
@@ -88,11 +89,12 @@ public sealed partial class DatabaseWriter
         try
         {
             _callbacks.Report(_logSizes.Bounds);
+            RunOptional(() => SavedKeys.Check(_connection));
             CheckIndexWork();
             while (WaitForWork() is { } work)
             {
                 SaveAndApply(work.Commit);
-                if (work.TrimThrough > _log.Base)
+                if (work.TrimThrough > _log.Base && !IsDamaged)
                 {
                     TrimEntries(work.TrimThrough);
                 }

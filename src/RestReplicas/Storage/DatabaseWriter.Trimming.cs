@@ -40,8 +40,11 @@ public sealed partial class DatabaseWriter
         }
     }
 
-    /// <summary>Whether there are entries to trim. Trimming needs a little space itself, and pauses if it has found none.</summary>
-    private bool TrimsLog => Trimmable > _log.Base && Environment.TickCount64 >= _trimAgainAt;
+    /// <summary>
+    /// Whether there are entries to trim. Trimming needs a little space itself, and pauses if it has found none. A damaged state cannot
+    /// save the entries' idempotency keys, and a restart needs them if the damage was only a failed read.
+    /// </summary>
+    private bool TrimsLog => !IsDamaged && Trimmable > _log.Base && Environment.TickCount64 >= _trimAgainAt;
 
     /// <summary>Keeps entries after this index while the disk is not low, up to <see cref="StorageOptions.LogBytes"/>.</summary>
     public void KeepAfter(long index) => Wake(() => _keepAfter = index);
@@ -61,10 +64,10 @@ public sealed partial class DatabaseWriter
         {
             RunTransaction(syncs: false, () => TrimAndSaveKeys(through, started));
         }
-        catch (DamagedStateException e) when (IsRolledBack)
+        catch (Exception e) when (DamageEvidence.Evidence(e) is { } reason && IsRolledBack)
         {
             _log.Load();
-            OnDamaged(e.Message);
+            OnDamaged(reason);
             return;
         }
         catch (SqliteException e) when (DiskErrors.IsFull(e) && IsRolledBack)
@@ -85,8 +88,7 @@ public sealed partial class DatabaseWriter
     /// </summary>
     private void TrimAndSaveKeys(long through, long started)
     {
-        var savesKeys = !IsDamaged;
-        var keyBytes = savesKeys ? _stateMachine.Keys.PrepareTrim(through) : 0;
+        var keyBytes = _stateMachine.Keys.PrepareTrim(through);
         do
         {
             _log.TrimThrough(Math.Min(_log.Base + TrimBatch, through));
@@ -94,10 +96,7 @@ public sealed partial class DatabaseWriter
         while (_log.Base < through && (_time.GetElapsedTime(started) < TrimLimit || LacksSpaceForKeys()));
 
         _stateMachine.Erasures.TrimThrough(_log.Base);
-        if (savesKeys)
-        {
-            _stateMachine.Keys.SaveThrough(through, _stateMachine.LastIndex);
-        }
+        _stateMachine.Keys.SaveThrough(through, _stateMachine.LastIndex);
 
         bool LacksSpaceForKeys() =>
             _trimFoundNoSpace && keyBytes > 0 && DatabaseSize.Of(_connection).Unused < keyBytes + (KeyRowPages * _pageSize);

@@ -83,6 +83,7 @@ public sealed class ReplacementTests : FolderTest
     {
         using var world = new StoreWorld();
         await world.SaveAndApply(CommandEntry(1, 1, Put("a")), CommandEntry(1, 2, Put("b"), 77), CommandEntry(1, 3, Put("c"), 99));
+        await world.Trim(1); // saves the idempotency keys, so that the next start does not need these entries
         world.Tamper("UPDATE log SET payload = x'00' WHERE idx = 3");
         world.Reopen();
         Assert.Equal((3L, 77L, false), (world.State.Applied.Index, world.State.LastTimestamp, world.State.Replacement));

@@ -325,6 +325,23 @@ internal sealed class StoreWorld : IDisposable
         Assert.NotEqual(0, Execute(Data.Database, sql));
     }
 
+    /// <summary>Reports a read error as the background check does, and passes the report back to the store as a node does.</summary>
+    public void FailBackgroundRead()
+    {
+        var failure = new ReadFailureException("Input/output error", new SqliteException("", SQLitePCL.raw.SQLITE_CORRUPT));
+        var evidence = DamageEvidence.Evidence(failure)!;
+        OnDamaged(Store, evidence);
+        Store.MarkDamaged(evidence);
+    }
+
+    /// <summary>Waits until the writer thread has finished a round that began after this call.</summary>
+    public async Task WaitForWriter()
+    {
+        // A round reports its saves first, so only the next round's report shows that it has ended.
+        await Save();
+        await Save();
+    }
+
     /// <summary>Waits until the store begins no more transactions to trim the history, as it does after a start or a new moment.</summary>
     public void WaitUntilHistoryIsTrimmed() =>
         Assert.True(SpinWait.SpinUntil(() => WriterOf(Store) is not { IsAlive: true } || !TrimsHistory(Store), Eventually.Limit));
@@ -365,6 +382,9 @@ internal sealed class StoreWorld : IDisposable
 
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_TrimsHistory")]
     private static extern bool TrimsHistory(DatabaseWriter store);
+
+    [UnsafeAccessor(UnsafeAccessorKind.Method)]
+    private static extern void OnDamaged(DatabaseWriter store, string reason);
 
     /// <summary>The next entry, as a leader on this store would write it.</summary>
     private Entry Next(Command command, long? timestamp)

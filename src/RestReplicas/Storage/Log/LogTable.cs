@@ -6,6 +6,9 @@ namespace RestReplicas.Storage.Log;
 /// <summary>Writes the log: entries, and the first index of every term. Used inside transactions of the writer thread.</summary>
 internal sealed class LogTable(SqliteConnection connection)
 {
+    /// <summary>The minimum number of terms that a restored cluster skips (PROTOCOL.md, Restored clusters).</summary>
+    public const long RestoreTermGap = 1_000_000;
+
     private readonly SqliteStatement _append = connection.Prepare(
         "INSERT INTO log (idx, term, kind, timestamp, checksum, payload) VALUES (?1, ?2, ?3, ?4, ?5, ?6)");
     private readonly SqliteStatement _appendTerm = connection.Prepare("INSERT INTO terms (first, term) VALUES (?1, ?2)");
@@ -27,6 +30,22 @@ internal sealed class LogTable(SqliteConnection connection)
 
     /// <summary>The index of the last entry; <see cref="Base"/> if the log is empty.</summary>
     public long LastIndex => _ends.LastIndex;
+
+    /// <summary>Reads <see cref="Base"/> from a database.</summary>
+    public static long BaseOf(SqliteConnection connection)
+    {
+        using var query = new SqliteStatement(connection, "SELECT idx FROM base");
+        query.Step();
+        return query.Long(0);
+    }
+
+    /// <summary>Whether the log still has the first entry of a restored cluster.</summary>
+    public static bool ContainsRestore(SqliteConnection connection)
+    {
+        using var query = new SqliteStatement(
+            connection, "SELECT 1 FROM base WHERE (SELECT term FROM terms ORDER BY first DESC LIMIT 1) - base.term >= ?1");
+        return query.Bind(1, RestoreTermGap).Step();
+    }
 
     /// <summary>Loads the ends of the log from the database again, after a rollback.</summary>
     public void Load() => _ends = ReadEnds(connection);

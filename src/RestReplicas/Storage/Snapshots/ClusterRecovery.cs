@@ -1,6 +1,7 @@
 using Dapper;
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Log;
+using RestReplicas.Storage.State;
 
 namespace RestReplicas.Storage.Snapshots;
 
@@ -41,7 +42,7 @@ internal static class ClusterRecovery
     /// Number of terms skipped, so large that the old cluster never reaches the terms of the new one. It is random, so that
     /// two recoveries of one backup do not give the same version to different documents.
     /// </summary>
-    private static long TermGap => 1_000_000L + RandomNumberGenerator.GetInt32(int.MaxValue);
+    private static long TermGap => LogTable.RestoreTermGap + RandomNumberGenerator.GetInt32(int.MaxValue);
 
     /// <param name="source">A backup, or the database of a stopped node.</param>
     /// <param name="database">The file to create. It is synced when this returns.</param>
@@ -59,6 +60,7 @@ internal static class ClusterRecovery
         {
             SnapshotFile.CheckPages(connection);
             CheckState(connection, options.AcceptsDamage);
+            IdempotencyKeys.SaveReadable(connection);
             connection.Execute(
                 """
                 INSERT INTO node (only, cluster_name, disk, term, starts, replacement) VALUES (1, @clusterName, zeroblob(0), 0, 0, 0)
@@ -124,6 +126,11 @@ internal static class ClusterRecovery
 
     private static void CheckState(SqliteConnection connection, bool acceptsDamage)
     {
+        if (acceptsDamage)
+        {
+            SavedKeys.AcceptLosses(connection);
+        }
+
         try
         {
             SnapshotFile.CheckRows(connection);

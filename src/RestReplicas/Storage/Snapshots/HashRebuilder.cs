@@ -30,11 +30,6 @@ internal static class HashRebuilder
         digest += DeleteDamagedRecords(connection);
         digest += RebuildIndexDefinitions(connection);
         digest += level >= ClusterLevel.Rules ? RebuildRules(connection) : UInt128.Zero;
-        foreach (var table in level >= ClusterLevel.KeysInMemory ? IdempotencyKeys.Tables : [])
-        {
-            DeleteDamagedKeys(connection, table);
-        }
-
         connection.Execute($"UPDATE index_contents SET state = {(int)IndexState.Clearing}");
         using var reindex = new SqliteStatement(connection, "REINDEX");
         reindex.Run();
@@ -99,23 +94,6 @@ internal static class HashRebuilder
 
         damaged.ForEach(index => connection.Execute("DELETE FROM idempotency WHERE idx = @index", new { index }));
         return sum;
-    }
-
-    /// <summary>Rows before a damaged one are deleted too, because a gap between rows counts as damage.</summary>
-    private static void DeleteDamagedKeys(SqliteConnection connection, string table)
-    {
-        long last = 0;
-        using var rows = new SqliteStatement(connection, RecentKeys.SelectFrom(table));
-        while (rows.Step())
-        {
-            var row = new RecentKeys.Row(rows);
-            if (!row.IsIntact)
-            {
-                last = Math.Max(last, row.Last);
-            }
-        }
-
-        connection.Execute($"DELETE FROM {table} WHERE last <= @last", new { last });
     }
 
     /// <summary>Unique indexes check all documents again, because these may have changed. Returns the sum of the new hashes.</summary>

@@ -57,7 +57,7 @@ internal static class SnapshotFile
         }
 
         // The latest idempotency keys are only in the log, and so are the last configuration and timestamp.
-        const string LastSaved = "(SELECT ifnull(max(last), 0) FROM old.client_keys)";
+        const string LastSaved = "ifnull(min((SELECT max(last) FROM old.client_keys), (SELECT max(last) FROM old.relay_keys)), 0)";
         CopyTables(connection, into, check, rowsOf: table => table switch
         {
             "log" => $"idx >= {LastSaved} OR kind = {(int)EntryKind.Configuration}",
@@ -78,7 +78,7 @@ internal static class SnapshotFile
         var log = new LogTable(connection);
         if (log.LastIndex > log.Base)
         {
-            new StateMachine(connection).Keys.SaveThrough(log.LastIndex, log.LastIndex);
+            IdempotencyKeys.SaveReadable(connection);
             log.TrimThrough(log.LastIndex);
         }
 

@@ -1,3 +1,4 @@
+using Dapper;
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Hashes;
 using RestReplicas.Storage.Log;
@@ -46,6 +47,23 @@ internal sealed class IdempotencyKeys(
     /// </summary>
     public bool AreInMemory { get; private set; }
 
+    private bool SkipsDamagedEntries { get; init; }
+
+    /// <summary>The index up to which both tables are saved; null below <see cref="ClusterLevel.KeysInMemory"/>.</summary>
+    private long? SavedThrough => _clients is null ? null : Math.Min(_clients.SavedThrough, _relays!.SavedThrough);
+
+    /// <summary>
+    /// Saves the keys of all applied entries in a backup or a recovered database. A damaged entry loses its key, because the documents
+    /// matter more there, and no other node can supply the key.
+    /// </summary>
+    public static void SaveReadable(SqliteConnection connection)
+    {
+        var applied = connection.QuerySingle<long>("SELECT idx FROM applied");
+        var keys = new IdempotencyKeys(connection, new RunningDigest()) { SkipsDamagedEntries = true };
+        keys.Reload(applied);
+        keys.SaveThrough(applied, applied);
+    }
+
     /// <summary>
     /// Discards the cached keys. The tables are read only when needed, because damage to them must not prevent reading the log.
     /// </summary>
@@ -69,14 +87,12 @@ internal sealed class IdempotencyKeys(
     /// </summary>
     public void Begin(long index)
     {
-        Reload(applied: 0);
+        SavedKeys.BeginAfter(connection, index);
+        Reload(applied: index);
         lock (_lock)
         {
             Load();
         }
-
-        _clients?.Save(index);
-        _relays?.Save(index);
     }
 
     /// <summary>
@@ -142,7 +158,7 @@ internal sealed class IdempotencyKeys(
     public void Write(long last)
     {
         var unsavedKeys = _clients?.Unsaved + _relays?.Unsaved;
-        var entriesSinceSave = last - _clients?.SavedThrough;
+        var entriesSinceSave = last - SavedThrough;
         if (unsavedKeys >= savedAtOnce || entriesSinceSave >= 4 * savedAtOnce)
         {
             SaveThrough(last, last);
@@ -158,7 +174,7 @@ internal sealed class IdempotencyKeys(
         lock (_lock)
         {
             Load();
-            return index > _clients?.SavedThrough ? _clients.UnsavedBytes + _relays!.UnsavedBytes : 0;
+            return index > SavedThrough ? _clients!.UnsavedBytes + _relays!.UnsavedBytes : 0;
         }
     }
 
@@ -171,15 +187,10 @@ internal sealed class IdempotencyKeys(
             Load();
         }
 
-        if (index > _clients?.SavedThrough)
+        if (index > SavedThrough)
         {
-            _clients.Save(last);
-
-            // A forced recovery deletes the damaged rows of each table, so the relays' keys may be saved further than the clients'.
-            if (last > _relays!.SavedThrough)
-            {
-                _relays.Save(last);
-            }
+            _clients!.Save(last);
+            _relays!.Save(last);
         }
     }
 
@@ -210,9 +221,10 @@ internal sealed class IdempotencyKeys(
     {
         if (!_isLoaded && Schema.LevelOf(connection) >= ClusterLevel.KeysInMemory)
         {
+            SavedKeys.Check(connection);
             _clients = new(connection, Tables[0], IdempotencyTable.Lifetime, most);
             _relays = new(connection, Tables[1], RelayLifetime, most);
-            ReadLog(_clients.SavedThrough + 1);
+            ReadLog(Math.Max(SavedThrough!.Value, LogTable.BaseOf(connection)) + 1);
         }
 
         _isLoaded = true;
@@ -220,8 +232,7 @@ internal sealed class IdempotencyKeys(
     }
 
     /// <summary>
-    /// Reads the keys of applied entries from the log, and skips damaged entries. If the key of a skipped entry is used again, this node's
-    /// state differs from that of the others, and is replaced.
+    /// Reads the keys of applied entries from the log. Throws <see cref="DamagedStateException"/> if that may lose a key.
     /// </summary>
     private void ReadLog(long first)
     {
@@ -241,14 +252,20 @@ internal sealed class IdempotencyKeys(
 
         for (var index = first; index <= _applied; index++)
         {
-            if (!outcomes.TryGetValue(index, out var outcome) || !IsFirst(outcome))
+            var entry = entries.ReadIntact(index);
+            var key = entry?.Kind == EntryKind.Command ? CommandCodec.Decode(entry.Payload).Key : null;
+            var outcome = outcomes.GetValueOrDefault(index);
+            var storesKey = outcome is not null && IsFirst(outcome);
+            if (key is not null && storesKey)
             {
-                continue;
+                Add(key.Hash, entry!, OutcomeCodec.Encode(outcome!));
             }
 
-            if (entries.ReadIntact(index) is { } entry && CommandCodec.Decode(entry.Payload).Key is { } key)
+            var lacksEntry = storesKey && entry is null;
+            var lacksOutcome = key is not null && outcome is null;
+            if ((lacksEntry || lacksOutcome) && !SkipsDamagedEntries)
             {
-                Add(key.Hash, entry, OutcomeCodec.Encode(outcome));
+                throw new DamagedStateException($"The log entry at index {index} is damaged, so its idempotency record is unknown.");
             }
         }
     }

@@ -103,6 +103,11 @@ internal sealed class RecentKeys
     /// </summary>
     public void Save(long last)
     {
+        if (last <= SavedThrough)
+        {
+            return;
+        }
+
         var keys = _new.Written.Span;
         var hash = RowHash.OfKeys(last, SavedThrough, _forgotten, keys);
         _save.Bind(1, last).Bind(2, SavedThrough).Bind(3, _forgotten).Bind(4, hash).Bind(5, keys).Run();
@@ -138,15 +143,9 @@ internal sealed class RecentKeys
         _delete.Dispose();
     }
 
-    /// <summary>Adds the keys of a saved row to the index. The row must begin where the one before it ends.</summary>
+    /// <summary>Adds the keys of a saved row to the index.</summary>
     private void Load(Row row)
     {
-        if (SavedThrough > 0 && row.After != SavedThrough)
-        {
-            throw new DamagedStateException(
-                $"The idempotency records of the entries from index {SavedThrough + 1} to {row.After} are missing.");
-        }
-
         SavedThrough = row.Last;
         _forgotten = Math.Max(_forgotten, row.Forgotten);
         var keys = new ByteReader(row.Keys.ToArray());
@@ -204,7 +203,10 @@ internal sealed class RecentKeys
     /// <summary>The current row of a statement that selects <see cref="Columns"/>: the keys of a range of entries.</summary>
     public readonly struct Row(SqliteStatement row)
     {
-        public const string Columns = "last, after, forgotten, hash, keys";
+        /// <summary>The first columns, which are enough for <see cref="Last"/> and <see cref="After"/>.</summary>
+        public const string RangeColumns = "last, after";
+
+        public const string Columns = $"{RangeColumns}, forgotten, hash, keys";
 
         /// <summary>The last index of the range.</summary>
         public long Last => row.Long(0);

@@ -89,13 +89,23 @@ internal sealed class StateCheckPass : IDisposable
             AddNewTables();
             Indexes?.Begin();
             read = Read(bytes);
-            if (IsDone && _sum != digest)
+            if (IsDone)
             {
-                throw new DamagedStateException($"The sum of all row hashes differs from the digest of the state at index {index}.");
+                CheckThatNoRowIsMissing(index, digest);
             }
         }
 
         return read;
+    }
+
+    private void CheckThatNoRowIsMissing(long index, UInt128 digest)
+    {
+        if (_sum != digest)
+        {
+            throw new DamagedStateException($"The sum of all row hashes differs from the digest of the state at index {index}.");
+        }
+
+        SavedKeys.Check(_connection);
     }
 
     /// <summary>The cluster's level may rise during a pass, and the digest then covers more tables.</summary>

@@ -5,6 +5,7 @@ using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.Logging.Abstractions;
 using RestReplicas.Recovery;
 using RestReplicas.Storage;
+using RestReplicas.Storage.State;
 
 namespace RestReplicas.Tests.Storage.Formats;
 
@@ -39,7 +40,7 @@ public sealed class FormatTests : FolderTest
 
         foreach (var raised in (int[])[Math.Max(level, ClusterLevel.History), ClusterLevel.Newest])
         {
-            Write(connection => Schema.Raise(connection, raised));
+            RaiseFormat(raised);
             await Check(expected.RootElement, level);
             Assert.Equal(5 + raised, Format());
         }
@@ -55,7 +56,7 @@ public sealed class FormatTests : FolderTest
         using var expected = ReadExpected();
         foreach (var raised in (int[])[level, ClusterLevel.Newest])
         {
-            Write(connection => Schema.Raise(connection, raised));
+            RaiseFormat(raised);
             await using var node = await Start();
             foreach (var read in expected.RootElement.GetProperty("reads").EnumerateObject())
             {
@@ -81,7 +82,7 @@ public sealed class FormatTests : FolderTest
 
         foreach (var raised in (int[])[level, ClusterLevel.Newest])
         {
-            Write(connection => Schema.Raise(connection, raised));
+            RaiseFormat(raised);
             await using var node = await Start();
             foreach (var used in saved.Concat(logged))
             {
@@ -305,6 +306,17 @@ public sealed class FormatTests : FolderTest
         using var connection = Open();
         return connection.QuerySingle<int>(sql);
     }
+
+    /// <summary>Changes the file as applying that level does.</summary>
+    private void RaiseFormat(int level) => Write(connection =>
+    {
+        var hadKeyTables = Schema.LevelOf(connection) >= ClusterLevel.KeysInMemory;
+        Schema.Raise(connection, level);
+        if (!hadKeyTables)
+        {
+            SavedKeys.BeginAfter(connection, connection.QuerySingle<long>("SELECT idx FROM applied"));
+        }
+    });
 
     private void Write(Action<SqliteConnection> change)
     {

@@ -141,7 +141,8 @@ public sealed class RecoveryTests : StoreTest, IAsyncLifetime
         DataDirectory.Recover(World.Path, null, "test", new("n1"), _ => { }, force: true);
         World.Open();
         await World.ApplyThrough(5);
-        Assert.Equal(("7", "2", 0), (World.Body("a"), World.Body("b"), World.Query($"SELECT 1 FROM {table}").Count));
+        Assert.Equal(("7", "2"), (World.Body("a"), World.Body("b")));
+        Assert.Empty(World.Query($"SELECT 1 FROM {table} WHERE {column} = x'00'"));
         using var connection = SqliteConnections.OpenReader(World.Data.Database);
         SnapshotFile.CheckRows(connection);
     }

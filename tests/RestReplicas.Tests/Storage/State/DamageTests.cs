@@ -1,6 +1,7 @@
 using RestReplicas.Storage;
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Hashes;
+using RestReplicas.Storage.Log;
 using RestReplicas.Storage.State;
 using static RestReplicas.Tests.Storage.Rules.RuleCommands;
 using static RestReplicas.Tests.Storage.StoreWorld;
@@ -146,6 +147,7 @@ public sealed class DamageTests : StoreTest
         using var connection = SqliteConnections.OpenWriter(World.Data.Database, create: false);
         using var reader = SqliteConnections.OpenReader(World.Data.Database);
         var (random, changes, state) = (new Random(7), new RowChanges(), new StateMachine(connection));
+        var log = new LogTable(connection);
         state.Attach(changes);
         for (var passes = 0; passes < 10; passes++)
         {
@@ -157,7 +159,9 @@ public sealed class DamageTests : StoreTest
                 state.Begin();
                 for (var i = random.Next(5); i >= 0; i--)
                 {
-                    state.Apply(CommandEntry(1, state.LastIndex + 1, Draw(random, level), timestamp: state.LastIndex * 900_000, level));
+                    var entry = CommandEntry(1, state.LastIndex + 1, Draw(random, level), timestamp: state.LastIndex * 900_000, level);
+                    log.Append(entry);
+                    state.Apply(entry);
                 }
 
                 var bytes = random.Next(8000);
@@ -165,6 +169,7 @@ public sealed class DamageTests : StoreTest
                 if (random.Next(5) == 0)
                 {
                     transaction.Rollback();
+                    log.Load();
                     state.Load();
                     continue;
                 }

@@ -3,7 +3,6 @@ using Microsoft.Data.Sqlite;
 using RestReplicas.Storage;
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Log;
-using RestReplicas.Storage.Snapshots;
 using RestReplicas.Storage.State;
 using static RestReplicas.Tests.Storage.StoreWorld;
 
@@ -116,7 +115,7 @@ public sealed class IdempotencyKeysTests : FolderTest
             Assert.Throws<DamagedStateException>(() => keys.Reopen().Apply([(Key("another"), Minute)]));
             using var forced = SqliteConnections.OpenWriter(Path.Combine(Folder, table), create: false);
             Assert.Equal(1, forced.Execute($"UPDATE {table} SET forgotten = 9 WHERE last = 80"));
-            HashRebuilder.Rebuild(forced);
+            SavedKeys.AcceptLosses(forced);
             Assert.Equal(["done"], keys.Reopen().Apply([(Key("another"), Minute)]));
         }
     }
@@ -131,7 +130,7 @@ public sealed class IdempotencyKeysTests : FolderTest
         world.Tamper("UPDATE client_keys SET keys = x'00'");
         using (var forced = SqliteConnections.OpenWriter(world.Data.Database, create: false))
         {
-            HashRebuilder.Rebuild(forced);
+            SavedKeys.AcceptLosses(forced);
         }
 
         world.Open();
