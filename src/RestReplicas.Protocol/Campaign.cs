@@ -101,6 +101,11 @@ internal sealed class Campaign(ClusterConfiguration? configuration, IReadOnlyLis
             return "another took the lease first, or Redis did not answer";
         }
 
+        if (Stage == CampaignStage.SaveVote)
+        {
+            return "this node's disk did not save its own vote in time";
+        }
+
         var refusals = _refused.Select(r => $"{r.Key}: {Reason(r.Value.Refusal)}");
         return $"{(configuration is null ? "bootstrap" : Stage == CampaignStage.Vote ? "vote" : "pre-vote")} got "
             + $"{_granted.Count} of {Needed}; {string.Join(", ", refusals.DefaultIfEmpty("no answer in time"))}";

@@ -31,6 +31,17 @@ public sealed class CampaignTests : ReplicaTestBase
     }
 
     [Fact]
+    public void A_campaign_that_ends_before_its_own_vote_is_saved_names_the_disk()
+    {
+        Driver.StartCampaign();
+        Driver.Grant(2);
+
+        Driver.TickFor((int)Driver.Options.CampaignLimit.TotalMilliseconds);
+
+        Assert.Equal("this node's disk did not save its own vote in time", Driver.View.Refusal);
+    }
+
+    [Fact]
     public void An_elected_candidate_becomes_leader_and_appends_a_noop_in_its_term()
     {
         Driver = new(terms: [1, 1]);
