@@ -1,3 +1,4 @@
+using Microsoft.AspNetCore.Connections;
 using RestReplicas.Api.Access;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
@@ -42,9 +43,8 @@ public static partial class ProblemMiddleware
                 : Problems.KeyEnded();
             await problem.ExecuteAsync(context);
         }
-        catch (Exception e) when (context.RequestAborted.IsCancellationRequested && e is OperationCanceledException or IOException)
+        catch (Exception e) when (HasClientLeft(context, e))
         {
-            // The client has disconnected.
             context.Abort();
         }
         catch (Exception e) when (!context.Response.HasStarted)
@@ -54,6 +54,11 @@ public static partial class ProblemMiddleware
             await Problems.InternalError(mayHaveWritten: !context.Request.IsRead()).ExecuteAsync(context);
         }
     }
+
+    /// <summary>A read of the body fails before Kestrel cancels the request, which <see cref="HalfClosedConnections"/> delays.</summary>
+    private static bool HasClientLeft(HttpContext context, Exception e) =>
+        e is ConnectionResetException or ConnectionAbortedException
+        || (context.RequestAborted.IsCancellationRequested && e is OperationCanceledException or IOException);
 
     private static bool IsKeyRevoked(HttpContext context) => ApiKey.Of(context) is { Revoked.IsCancellationRequested: true };
 

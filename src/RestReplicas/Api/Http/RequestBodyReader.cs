@@ -1,3 +1,4 @@
+using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Options;
 using Microsoft.Net.Http.Headers;
@@ -172,6 +173,11 @@ public sealed class RequestBodyReader(Admission admission, RepeatedWrites repeat
         {
             // Kestrel does this itself for other errors in chunks.
             throw new BadHttpRequestException("The length of a chunk is larger than any body.", e);
+        }
+        catch (IOException e) when (e is not BadHttpRequestException)
+        {
+            // TCP, TLS and HTTP/2 each have their own exception for that.
+            throw new ConnectionAbortedException("The client broke off the request.", e);
         }
 
         Array.Resize(ref bytes, total);

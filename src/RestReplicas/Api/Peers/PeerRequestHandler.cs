@@ -166,8 +166,16 @@ internal sealed class PeerRequestHandler(
         }
 
         var body = GC.AllocateUninitializedArray<byte>((int)length);
-        await context.Request.Body.ReadExactlyAsync(body, context.RequestAborted);
-        return body;
+        try
+        {
+            await context.Request.Body.ReadExactlyAsync(body, context.RequestAborted);
+            return body;
+        }
+        catch (IOException)
+        {
+            context.Abort(); // the peer has stopped sending
+            return null;
+        }
     }
 
     private bool IsAuthenticated(HttpContext context)
