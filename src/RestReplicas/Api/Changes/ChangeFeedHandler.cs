@@ -49,6 +49,8 @@ public sealed class ChangeFeedHandler(
             ChangePageHttpResult page when request.Streams => await Stream(request, page.Next, context),
             ChangePageHttpResult page =>
                 admission.HoldResponse(context, page.Events.Sum(committed => committed.Bytes)) is { } refusal ? refusal : page,
+            // A stream from the beginning has no position to wait for, so it would claim that an empty state is current.
+            Problem when request.Since is { Index: 0 } && node.AwaitsData => answer,
             // A browser's EventSource never reconnects after an error response. So start the stream anyway: it sends
             // a reset event, or waits for a leader.
             Problem { Type: Problems.WriteLostType or Problems.HistoryGoneType } when request.Streams =>

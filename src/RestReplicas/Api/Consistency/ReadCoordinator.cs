@@ -45,11 +45,6 @@ public sealed class ReadCoordinator(
     public async Task<IResult> Serve(
         HttpContext context, ReadRequirements requirements, Func<ValueTask<(Position Applied, IResult Answer)>> read, bool inSession = true)
     {
-        if (requirements.NeedsHistory && node.Status.View.Level < ClusterLevel.History)
-        {
-            return Problems.NoHistory();
-        }
-
         if (inSession && session.Read(context.Request) is { } seen)
         {
             requirements = requirements with { Seen = seen };
@@ -91,9 +86,15 @@ public sealed class ReadCoordinator(
         bool inSession,
         Deadline deadline)
     {
-        if (node.AwaitsData)
+        var level = node.Status.KnownLevel;
+        if (node.AwaitsData || (requirements.NeedsHistory && level is null))
         {
             return new FallbackAnswer(Problems.NoData());
+        }
+
+        if (requirements.NeedsHistory && level < ClusterLevel.History)
+        {
+            return Problems.NoHistory();
         }
 
         try

@@ -38,8 +38,8 @@ public sealed partial class QueryStringReader(HttpRequest request, QueryBody? bo
     /// <summary>The JSON of the body's <c>where</c>; empty if there is none.</summary>
     public ReadOnlyMemory<byte> Where => body?.Where ?? default;
 
-    /// <summary>The level of the cluster, on which some parameters depend.</summary>
-    public int Level => Service<Node>().Status.View.Level;
+    /// <summary>The level of the cluster, on which some parameters depend; null if this node has no data yet.</summary>
+    public int? Level => Service<Node>().Status.KnownLevel;
 
     /// <summary>Returns the name that the client knows a parameter by: <c>.avg</c> is <c>avg</c> in a body.</summary>
     public string NameOf(string parameter) => body?.Route.Fields.FirstOrDefault(field => field.Parameter == parameter)?.Name ?? parameter;
