@@ -6,6 +6,7 @@ namespace RestReplicas.Backups;
 /// Makes a backup in every period in which the cluster has none yet. The files in <see cref="BackupOptions.To"/> alone show whether one is
 /// due, so nodes need not remember or coordinate their backups. Followers take turns, and the leader comes last.
 /// </summary>
+[LogCategory("RestReplicas.Backups.BackupSchedule")]
 internal sealed partial class BackupSchedule(
     BackupOptions options, IBackupNode node, LocationCache location, TimeProvider time, ILogger<BackupSchedule> log)
 {

@@ -31,7 +31,7 @@ public sealed class ScheduledBackups : BackgroundService
         _node = node;
         var own = new BackupNode(options, node, creator, directory);
         _location = new(options, cluster, TimeProvider.System);
-        _schedule = new(options, own, _location, TimeProvider.System, logs.CreateLogger<BackupSchedule>());
+        _schedule = new(options, own, _location, TimeProvider.System, new CategoryLogger<BackupSchedule>(logs));
         _archiver = new(options, own, _location, TimeProvider.System);
         if (options.To is not null)
         {

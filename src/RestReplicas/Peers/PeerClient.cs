@@ -9,6 +9,7 @@ namespace RestReplicas.Peers;
 /// read-index requests on connections of their own, and only once, because the next one replaces a retry. A batch goes on the follower's
 /// stream if that is open, and otherwise as a <c>POST</c>. Every request ends with a response or with <see cref="RequestFailed"/>.
 /// </summary>
+[LogCategory("RestReplicas.Peers.PeerClient")]
 public sealed partial class PeerClient : IDisposable
 {
     internal const int MaxResponseBytes = 64 * 1024;

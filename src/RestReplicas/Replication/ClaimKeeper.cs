@@ -10,6 +10,7 @@ namespace RestReplicas.Replication;
 /// While this node leads, proposes the steps that check the documents of new unique indexes, and that remove the claims of deleted and
 /// failed ones. The progress is part of the replicated state, so the next leader continues.
 /// </summary>
+[LogCategory("RestReplicas.Replication.ClaimKeeper")]
 internal sealed partial class ClaimKeeper(Node node, DocumentReader reader, ILogger<ClaimKeeper> log) : BackgroundService
 {
     private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(10);

@@ -52,7 +52,7 @@ public sealed partial class Node
                 () => _status?.View.Configuration?.Cluster,
                 () => Post(() => Step(new LeaseFreed())),
                 Warnings.Set,
-                _logs.CreateLogger<LeaseClient>());
+                new CategoryLogger<LeaseClient>(_logs));
             _lease = new LeaseClient(lease, _leaseOptions.Ttl) { Name = leaseName };
         }
     }
@@ -136,7 +136,7 @@ public sealed partial class Node
     /// <summary>Starts a new incarnation: opens the store, and creates a replica from what it contains.</summary>
     private void Open(bool saveFailed)
     {
-        var store = DatabaseWriter.Open(_directory, _storage, TimeProvider.System, _logs.CreateLogger<DatabaseWriter>());
+        var store = DatabaseWriter.Open(_directory, _storage, TimeProvider.System, new CategoryLogger<DatabaseWriter>(_logs));
         var state = store.Load(_cluster.Found);
         var incarnation = ++_incarnation;
         _disk = state.Disk;

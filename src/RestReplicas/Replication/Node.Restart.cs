@@ -123,7 +123,7 @@ public sealed partial class Node
     private void Install(InstallSnapshot install) =>
         SwitchDatabase($"the snapshot at {install.Snapshot.At} replaces its database", () =>
         {
-            var rolledBack = _directory.Install(install.Snapshot, install.Hard, install.KeepsLog, _logs.CreateLogger<Node>());
+            var rolledBack = _directory.Install(install.Snapshot, install.Hard, install.KeepsLog, _log);
             _log.Installed(install.Snapshot.At);
             if (rolledBack > 0)
             {

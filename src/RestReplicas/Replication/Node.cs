@@ -11,6 +11,7 @@ namespace RestReplicas.Replication;
 /// One node: the loop that passes inputs to its replica and executes the effects that the replica returns. The loop owns all
 /// mutable state. Public members may be called from any thread.
 /// </summary>
+[LogCategory("RestReplicas.Replication.Node")]
 public sealed partial class Node : IHostedService, IDisposable
 {
     /// <summary>The longest time for which a relay repeats a request.</summary>
@@ -64,7 +65,7 @@ public sealed partial class Node : IHostedService, IDisposable
         _peers = peers;
         _lifetime = lifetime;
         _logs = logs;
-        _log = logs.CreateLogger<Node>();
+        _log = new CategoryLogger<Node>(logs);
 
         Warnings = new NodeWarnings(_log);
         Warnings.Changed = PublishWarnings;

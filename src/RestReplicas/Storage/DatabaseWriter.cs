@@ -9,6 +9,7 @@ namespace RestReplicas.Storage;
 /// The only connection that writes to a node's database, and the thread that uses it. Callers request saves and applies
 /// without waiting; callbacks report when these are done.
 /// </summary>
+[LogCategory("RestReplicas.Storage.DatabaseWriter")]
 public sealed partial class DatabaseWriter : IDisposable
 {
     private readonly DataDirectory _directory;

@@ -7,15 +7,14 @@ using RestReplicas.Api.LeaderRouting;
 namespace RestReplicas.Api.Hosting;
 
 /// <summary>Returns a problem for errors outside routes: unknown routes and methods, unreadable requests, unhandled exceptions.</summary>
+[LogCategory("RestReplicas.Api.Errors.ProblemMiddleware")]
 public static partial class ProblemMiddleware
 {
-    /// <summary>Operators set log levels and search their logs by this name, so it stays the same when this class is moved.</summary>
-    internal const string LogCategory = "RestReplicas.Api.Errors.ProblemMiddleware";
-
     public static IApplicationBuilder UseProblems(this IApplicationBuilder app)
     {
         BadRequestResponder.Subscribe(app.ApplicationServices);
-        var log = app.ApplicationServices.GetRequiredService<ILoggerFactory>().CreateLogger(LogCategory);
+        var logs = app.ApplicationServices.GetRequiredService<ILoggerFactory>();
+        var log = logs.CreateLogger(LogCategoryAttribute.Of(typeof(ProblemMiddleware))!);
         return app.Use((context, next) => Guard(context, next, log));
     }
 

@@ -10,6 +10,7 @@ using RestReplicas.Tracing;
 namespace RestReplicas.Api.Peers;
 
 /// <summary>Handles requests of peers: authenticates them, decodes the message and passes it to the node.</summary>
+[LogCategory("RestReplicas.Api.Peers.PeerRequestHandler")]
 internal sealed class PeerRequestHandler(
     Node node,
     DocumentReader reader,

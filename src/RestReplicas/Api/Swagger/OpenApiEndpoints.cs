@@ -66,7 +66,7 @@ public static class OpenApiEndpoints
                 Description = $"{key} Clients drop it when they are redirected, so a follower forwards a request that has it.",
             });
             swagger.CustomOperationIds(RouteOperationFilter.IdOf);
-            swagger.CustomSchemaIds(type => type.Name.EndsWith("Body", StringComparison.Ordinal) ? type.Name[..^"Body".Length] : type.Name);
+            swagger.CustomSchemaIds(SchemaNames.Of);
             swagger.SupportNonNullableReferenceTypes();
             swagger.NonNullableReferenceTypesAsRequired();
             swagger.MapType<object>(() => AnyObject); // object is the type of documents

@@ -1,6 +1,6 @@
 namespace RestReplicas.Configuration.Loading;
 
-/// <summary>Applies log levels that users have set for the former name of a type: a log category is the full name of a type.</summary>
+/// <summary>Applies log levels that users have set for the name that a category had in an earlier release.</summary>
 internal static class FormerLogCategories
 {
     internal static readonly IReadOnlyList<(string Former, string Current)> Renamed =

@@ -19,6 +19,7 @@ public static class SettingsRegistration
             builder.Services.TryAdd(ServiceDescriptor.Singleton(section.PropertyType, section.GetValue(settings)!));
         }
 
+        builder.Services.AddSingleton(typeof(ILogger<>), typeof(CategoryLogger<>));
         builder.Services.PostConfigure<LoggerFilterOptions>(FormerLogCategories.Apply);
         PrintableConsoleFormatter.Add(builder.Services);
         return builder;

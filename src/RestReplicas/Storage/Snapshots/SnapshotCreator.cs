@@ -6,6 +6,7 @@ namespace RestReplicas.Storage.Snapshots;
 /// Creates snapshots for other nodes (PROTOCOL.md, Trimming and snapshots), one at a time, while writes continue. Only the last complete
 /// snapshot can be read.
 /// </summary>
+[LogCategory("RestReplicas.Storage.Snapshots.SnapshotCreator")]
 public sealed partial class SnapshotCreator(DataDirectory directory, StorageOptions options, ILogger<SnapshotCreator> logger) : IDisposable
 {
     private readonly Lock _lock = new();

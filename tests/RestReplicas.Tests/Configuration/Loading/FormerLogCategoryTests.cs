@@ -1,7 +1,6 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging;
-using RestReplicas.Api.Hosting;
 using RestReplicas.Configuration.Loading;
 
 namespace RestReplicas.Tests.Configuration.Loading;
@@ -10,7 +9,7 @@ public sealed class FormerLogCategoryTests
 {
     private const string Node = "RestReplicas.Replication.Node";
     private const string ChangeFeed = "RestReplicas.Api.Changes.ChangeFeedHandler";
-    private const string Problems = ProblemMiddleware.LogCategory;
+    private const string Problems = "RestReplicas.Api.Errors.ProblemMiddleware";
     private const string Warmup = "RestReplicas.Warmup.FailoverWarmup";
     private const string PeerRequests = "RestReplicas.Api.Peers.PeerRequestHandler";
     private const string Snapshots = "RestReplicas.Replication.SnapshotFetcher";
@@ -57,9 +56,8 @@ public sealed class FormerLogCategoryTests
         Assert.True(IsLogged(Node, LogLevel.Debug, ("RestReplicas.Cluster.Node", "None"), ("RestReplicas.Replication", "Debug")));
 
     [Fact]
-    public void Every_renamed_log_category_names_an_existing_type() =>
-        Assert.All(
-            FormerLogCategories.Renamed, renamed => Assert.True(renamed.Current == Problems || typeof(Program).Assembly.GetType(renamed.Current) is not null));
+    public void Every_renamed_log_category_exists() =>
+        Assert.All(FormerLogCategories.Renamed, renamed => Assert.Contains(renamed.Current, LogCategoryTests.Released));
 
     private static bool IsLogged(string category, LogLevel level, params (string Category, string Level)[] levels)
     {

@@ -1,0 +1,75 @@
+using RestReplicas.Api.Batches;
+using RestReplicas.Api.Changes;
+using RestReplicas.Api.Cluster;
+using RestReplicas.Api.Collections;
+using RestReplicas.Api.Consistency;
+using RestReplicas.Api.Documents;
+using RestReplicas.Api.Errors;
+using RestReplicas.Api.Health;
+using RestReplicas.Api.Indexes;
+using RestReplicas.Api.Lists;
+using RestReplicas.Api.Past;
+using RestReplicas.Peers;
+using RestReplicas.Storage.Rules;
+
+namespace RestReplicas.Api.Swagger;
+
+/// <summary>
+/// The names of the OpenAPI schemas. Generated clients name their classes after them, so they stay when a type is renamed.
+/// </summary>
+internal static class SchemaNames
+{
+    private static readonly Dictionary<Type, string> Names = new()
+    {
+        [typeof(NodeReport.BackupStatus)] = "BackupStatus",
+        [typeof(BatchBody)] = "Batch",
+        [typeof(BatchResultBody)] = "BatchResult",
+        [typeof(BatchToRun)] = "BatchToRun",
+        [typeof(BatchToRunOperation)] = "BatchToRunOperation",
+        [typeof(ChangeEvent)] = "ChangeEvent",
+        [typeof(ChangesBody)] = "Changes",
+        [typeof(ClusterBody)] = "Cluster",
+        [typeof(ClusterNode)] = "ClusterNode",
+        [typeof(CollectionCount)] = "CollectionCount",
+        [typeof(CollectionsBody)] = "Collections",
+        [typeof(Conflict)] = "Conflict",
+        [typeof(DeleteQuery)] = "DeleteQuery",
+        [typeof(NodeReport.DigestStatus)] = "DigestStatus",
+        [typeof(DocumentChange)] = "DocumentChange",
+        [typeof(ErrorBody)] = "Error",
+        [typeof(EventHistoryBody)] = "EventHistory",
+        [typeof(EventHistoryItem)] = "EventHistoryItem",
+        [typeof(FindQuery)] = "FindQuery",
+        [typeof(HealthBody)] = "Health",
+        [typeof(IndexBody)] = "Index",
+        [typeof(IndexPath)] = "IndexPath",
+        [typeof(IndexesBody)] = "Indexes",
+        [typeof(InvalidDocumentBody)] = "InvalidDocument",
+        [typeof(LevelBody)] = "Level",
+        [typeof(NeighbourCluster)] = "NeighbourCluster",
+        [typeof(OutcomeBody)] = "Outcome",
+        [typeof(OutcomeResult)] = "OutcomeResult",
+        [typeof(PageBody)] = "Page",
+        [typeof(PageItem)] = "PageItem",
+        [typeof(PatchQuery)] = "PatchQuery",
+        [typeof(PositionBody)] = "Position",
+        [typeof(ProblemBody)] = "Problem",
+        [typeof(RestoreQuery)] = "RestoreQuery",
+        [typeof(RolledBackBody)] = "RolledBack",
+        [typeof(RolledBackItem)] = "RolledBackItem",
+        [typeof(SelectionBody)] = "Selection",
+        [typeof(SummaryBody)] = "Summary",
+        [typeof(SummaryItem)] = "SummaryItem",
+        [typeof(SummaryQuery)] = "SummaryQuery",
+        [typeof(TransferBody)] = "Transfer",
+        [typeof(ValidationBody)] = "Validation",
+        [typeof(ValidationQuery)] = "ValidationQuery",
+        [typeof(VersionItem)] = "VersionItem",
+        [typeof(VersionsBody)] = "Versions",
+        [typeof(VotersBody)] = "Voters",
+        [typeof(WrittenBody)] = "Written",
+    };
+
+    public static string Of(Type type) =>
+        Names.GetValueOrDefault(type) ?? throw new InvalidOperationException($"Add a name for {type} to {nameof(SchemaNames)}.");
+}
