@@ -1,6 +1,6 @@
 using RestReplicas.Tests;
 using RestReplicas.Tests.Backups;
-using RestReplicas.Tests.Storage.Past;
+using RestReplicas.Tests.Storage.History;
 using Xunit.Sdk;
 using Xunit.v3;
 

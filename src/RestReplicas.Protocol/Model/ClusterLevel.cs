@@ -1,8 +1,8 @@
 namespace RestReplicas.Protocol;
 
 /// <summary>
-/// Determines what the nodes of a cluster may write: the log entries, the rules for applying them, and the format of files. Releases with different
-/// newest levels can form one cluster, which stays at its level until its operator raises it (PROTOCOL.md, Levels).
+/// Determines what the nodes of a cluster may write: the log entries, the rules for applying them, and the format of files. Releases with
+/// different newest levels can form one cluster, which stays at its level until its operator raises it (PROTOCOL.md, Levels).
 /// </summary>
 public static class ClusterLevel
 {
@@ -15,7 +15,9 @@ public static class ClusterLevel
     /// <summary>Idempotency keys are stored in bulk and looked up in memory, and those of relays are counted separately.</summary>
     public const int KeysInMemory = 3;
 
-    /// <summary>Indexes can have paths that earlier releases cannot read: into arrays, and to the time when a document was written.</summary>
+    /// <summary>
+    /// Indexes can have paths that earlier releases cannot read: into arrays, and to the time when a document was written.
+    /// </summary>
     public const int MoreIndexPaths = 3;
 
     /// <summary>Documents can expire, and one log entry can empty a collection.</summary>
@@ -27,7 +29,7 @@ public static class ClusterLevel
     /// <summary>Indexes store a time with an offset as its instant in UTC.</summary>
     public const int Instants = 4;
 
-    /// <summary>Changes of many documents always have a moment, and so does every entry of a quiet cluster.</summary>
+    /// <summary>Changes of many documents always have a restore point, and so does every entry of a quiet cluster.</summary>
     public const int ExactUndo = 5;
 
     /// <summary>Commands and versions name their author.</summary>

@@ -3,13 +3,13 @@ using RestReplicas.Api.Changes;
 using RestReplicas.Api.Collections;
 using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Documents;
+using RestReplicas.Api.History;
 using RestReplicas.Api.Hosting;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Indexes;
 using RestReplicas.Api.LeaderRouting;
 using RestReplicas.Api.Limits;
 using RestReplicas.Api.Lists;
-using RestReplicas.Api.Past;
 using RestReplicas.Api.Patches;
 using RestReplicas.Documents;
 using RestReplicas.Documents.Patches;
@@ -51,8 +51,8 @@ public static class ApiRegistration
             .AddSingleton<IndexHandler>()
             .AddSingleton<SchemaHandler>()
             .AddSingleton<ValidationHandler>()
-            .AddSingleton<PastHandler>()
-            .AddSingleton<MomentFinder>()
+            .AddSingleton<HistoryHandler>()
+            .AddSingleton<RestorePointFinder>()
             .AddSingleton<RestoreHandler>()
             .AddSingleton<BatchHandler>()
             .AddSingleton<CollectionWriteHandler>();
@@ -65,7 +65,7 @@ public static class ApiRegistration
             .AddSingleton<DocumentWriter>()
             .AddSingleton<DocumentPatcher>()
             .AddSingleton<ClusterClock>()
-            .AddSingleton<MomentWaiter>()
+            .AddSingleton<RestorePointWaiter>()
             .AddSingleton<HistoryMonitor>()
             .AddHostedService(services => services.GetRequiredService<HistoryMonitor>())
             .AddSingleton<SelectionReader>()

@@ -3,10 +3,10 @@ using RestReplicas.Api.Batches;
 using RestReplicas.Api.Changes;
 using RestReplicas.Api.Collections;
 using RestReplicas.Api.Documents;
+using RestReplicas.Api.History;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Indexes;
 using RestReplicas.Api.Lists;
-using RestReplicas.Api.Past;
 
 namespace RestReplicas.Api;
 
@@ -36,7 +36,7 @@ public static class V1Endpoints
         var services = routes.ServiceProvider;
         MapStore(v1, services);
         MapCollections(v1, services);
-        MapPast(v1, services);
+        MapHistory(v1, services);
         MapIndexes(v1, services);
         MapSchemas(v1, services);
         MapSingleDocuments(v1, services);
@@ -94,14 +94,14 @@ public static class V1Endpoints
         v1.MapPost("/{collection}/_validate", validation.Post).WithMetadata(SchemaDocs.Validate, KeyRequirement.Read, new OnlyReads());
     }
 
-    private static void MapPast(RouteGroupBuilder v1, IServiceProvider services)
+    private static void MapHistory(RouteGroupBuilder v1, IServiceProvider services)
     {
         var restores = services.GetRequiredService<RestoreHandler>();
-        var past = services.GetRequiredService<PastHandler>();
+        var history = services.GetRequiredService<HistoryHandler>();
 
-        v1.MapPost("/{collection}/_restore", restores.Restore).WithMetadata(PastDocs.Restore, KeyRequirement.Write);
-        v1.MapMethods("/{collection}/{id}/_versions", Read, past.Versions).WithMetadata(PastDocs.Versions, KeyRequirement.Read);
-        v1.MapDelete("/{collection}/{id}/_versions", past.Forget).WithMetadata(PastDocs.Forget, KeyRequirement.Write);
+        v1.MapPost("/{collection}/_restore", restores.Restore).WithMetadata(HistoryDocs.Restore, KeyRequirement.Write);
+        v1.MapMethods("/{collection}/{id}/_versions", Read, history.Versions).WithMetadata(HistoryDocs.Versions, KeyRequirement.Read);
+        v1.MapDelete("/{collection}/{id}/_versions", history.Forget).WithMetadata(HistoryDocs.Forget, KeyRequirement.Write);
     }
 
     private static void MapIndexes(RouteGroupBuilder v1, IServiceProvider services)

@@ -46,7 +46,9 @@ public sealed record Command(IdempotencyKey? Key, IReadOnlyList<Change> Changes)
     };
 }
 
-/// <summary>Marks the commands that change many documents, so that the state before them is a moment. The numbers are stored.</summary>
+/// <summary>
+/// Marks the commands that change many documents, so that the state before them is a restore point. The numbers are stored.
+/// </summary>
 public enum CommandKind : byte
 {
     Plain = 0,

@@ -17,6 +17,6 @@ public sealed record HistoryOptions
     /// <summary>Without <see cref="Bytes"/>, the history may be as large as the rest of the file, or this large.</summary>
     internal long LeastDefaultBytes { get; init; } = 1L << 30;
 
-    /// <summary>The number of moments that are kept for batches and for the entries of a quiet cluster.</summary>
-    internal long BriefMoments { get; init; } = 1_000_000;
+    /// <summary>The number of restore points that are kept for batches and for the entries of a quiet cluster.</summary>
+    internal long BriefRestorePoints { get; init; } = 1_000_000;
 }

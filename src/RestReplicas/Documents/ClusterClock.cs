@@ -1,6 +1,6 @@
 using RestReplicas.Replication;
 using RestReplicas.Replication.Pending;
-using RestReplicas.Storage.Past;
+using RestReplicas.Storage.History;
 using RestReplicas.Storage.State;
 using RestReplicas.Timing;
 
@@ -60,7 +60,7 @@ public sealed class ClusterClock(Node node, DocumentReader reader, DocumentWrite
     /// On the leader, refuses a time that has two meanings. After clocks were ahead, a time by the true clock is an earlier one by the
     /// cluster's. A time that the true clock has not reached can only be the cluster's. Returns null if there is one meaning.
     /// </summary>
-    public async ValueTask<WriteResult?> RefuseAmbiguous(PastBound bound, Deadline deadline)
+    public async ValueTask<WriteResult?> RefuseAmbiguous(PointInTime bound, Deadline deadline)
     {
         if (!MayBeAmbiguous(bound.Time))
         {
@@ -86,11 +86,11 @@ public sealed class ClusterClock(Node node, DocumentReader reader, DocumentWrite
             + $"For a time before the clocks were wrong, or one from updatedAt, {AdvisePosition(bound)}.");
     }
 
-    private string AdvisePosition(PastBound bound)
+    private string AdvisePosition(PointInTime bound)
     {
         try
         {
-            return $"use {bound.Parameter}={reader.FindMoment(collection: "", bound).Before}";
+            return $"use {bound.Parameter}={reader.FindRestorePoint(collection: "", bound).Before}";
         }
         catch (HistoryGoneException)
         {

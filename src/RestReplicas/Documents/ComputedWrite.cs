@@ -2,7 +2,7 @@ using RestReplicas.Json;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Scheduling;
 using RestReplicas.Storage;
-using RestReplicas.Storage.Past;
+using RestReplicas.Storage.History;
 
 namespace RestReplicas.Documents;
 
@@ -21,7 +21,7 @@ public abstract class ComputedWrite
     /// <summary>Computes the changes from the documents as they are now.</summary>
     /// <exception cref="DamagedStateException">A stored row is damaged.</exception>
     /// <exception cref="WorkBudgetException">The patches take too much work.</exception>
-    /// <exception cref="HistoryGoneException">The moment to read is no longer stored.</exception>
+    /// <exception cref="HistoryGoneException">The restore point to read is no longer stored.</exception>
     public abstract ValueTask<Computation> Compute(ClientId client);
 }
 

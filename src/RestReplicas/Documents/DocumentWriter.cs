@@ -4,7 +4,7 @@ using RestReplicas.Replication;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Scheduling;
 using RestReplicas.Storage;
-using RestReplicas.Storage.Past;
+using RestReplicas.Storage.History;
 using RestReplicas.Storage.State;
 
 namespace RestReplicas.Documents;

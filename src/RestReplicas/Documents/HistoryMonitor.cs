@@ -1,6 +1,6 @@
 using RestReplicas.Replication;
 using RestReplicas.Storage;
-using RestReplicas.Storage.Past;
+using RestReplicas.Storage.History;
 using RestReplicas.Storage.State;
 using RestReplicas.Timing;
 
@@ -43,12 +43,12 @@ public sealed class HistoryMonitor(Node node, DocumentReader reader, ClusterCloc
     }
 
     /// <summary>
-    /// Nodes trim by the earlier of their clock and the log's time, so that a wrong clock removes nothing. They do so at each new moment,
-    /// which takes an entry in a later interval than the last one.
+    /// Nodes trim by the earlier of their clock and the log's time, so that a wrong clock removes nothing. They do so at each new restore
+    /// point, which takes an entry in a later interval than the last one.
     /// </summary>
     private bool IsOverdue(HistoryStatus history)
     {
-        var now = Math.Min(clock.Now, node.Now.Wall) - MomentTable.Interval;
+        var now = Math.Min(clock.Now, node.Now.Wall) - RestorePointTable.Interval;
         return history.OldestEnd < now - (long)options.Keep.TotalMilliseconds && reader.Time < now;
     }
 

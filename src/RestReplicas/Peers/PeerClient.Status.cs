@@ -31,7 +31,8 @@ public sealed partial class PeerClient
     }
 
     /// <summary>False also if the peer does not respond within the timeout, or has an earlier release.</summary>
-    public async Task<bool> HasMoment(NodeName name, MomentQuestion question, TimeSpan limit, CancellationToken cancellationToken)
+    public async Task<bool> HasRestorePoint(
+        NodeName name, RestorePointQuestion question, TimeSpan limit, CancellationToken cancellationToken)
     {
         if (UrlOf(name) is not { } url)
         {
@@ -43,9 +44,9 @@ public sealed partial class PeerClient
         try
         {
             using var request = CreateRequest(HttpMethod.Get, new Uri(url, PeerRoutes.Status));
-            request.Headers.Add(MomentQuestion.Header, question.ToString());
+            request.Headers.Add(RestorePointQuestion.Header, question.ToString());
             using var response = await _singleAttempt.SendAsync(request, timeout.Token);
-            return response.IsSuccessStatusCode && response.Headers.Contains(MomentQuestion.AnswerHeader);
+            return response.IsSuccessStatusCode && response.Headers.Contains(RestorePointQuestion.AnswerHeader);
         }
         catch (Exception e) when (e is HttpRequestException or IOException or OperationCanceledException)
         {

@@ -11,7 +11,7 @@ public sealed record ListQuery(string Collection, IReadOnlyList<Filter> Filters,
 
     public required ListLimits Limits { get; init; }
 
-    /// <summary>Whether the past includes documents that have expired since, so that a wrong expiry can be undone.</summary>
+    /// <summary>Whether the history includes documents that have expired since, so that a wrong expiry can be undone.</summary>
     public bool IncludesExpired { get; init; }
 
     /// <summary>Whether the query filters or sorts by <see cref="FieldPath.UpdatedBy"/>.</summary>
@@ -31,8 +31,8 @@ public sealed record ListQuery(string Collection, IReadOnlyList<Filter> Filters,
     /// <summary>Whether all documents that match are counted, too.</summary>
     public bool IsCounted { get; init; }
 
-    /// <summary>The moment of the past to read; null for the present.</summary>
-    public PastBound? At { get; init; }
+    /// <summary>The point in time to read; null for the present.</summary>
+    public PointInTime? At { get; init; }
 
     /// <summary>If not null, all stored versions of the document with this id are listed, the newest first.</summary>
     public string? VersionsOf { get; init; }

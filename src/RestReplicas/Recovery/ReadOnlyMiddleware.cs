@@ -1,6 +1,6 @@
 using RestReplicas.Api.Errors;
+using RestReplicas.Api.History;
 using RestReplicas.Api.Http;
-using RestReplicas.Api.Past;
 
 namespace RestReplicas.Recovery;
 
@@ -12,7 +12,7 @@ internal static class ReadOnlyMiddleware
     public static Task Serve(HttpContext context, RequestDelegate next)
     {
         // Only the handler knows whether a restore is a preview, because the body may say so.
-        if (context.GetEndpoint()?.Metadata.Contains(PastDocs.Restore) == true)
+        if (context.GetEndpoint()?.Metadata.Contains(HistoryDocs.Restore) == true)
         {
             context.Features.Set(new OnlyPreview());
             return next(context);

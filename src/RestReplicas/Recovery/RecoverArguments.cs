@@ -134,7 +134,7 @@ internal sealed record RecoverArguments(string Data, string? From, NodeName Name
             return RestoreTarget.Before(time.UtcDateTime);
         }
 
-        return PastBound.Parse(text, isTerm) switch
+        return PointInTime.Parse(text, isTerm) switch
         {
             { Position: { } position } => RestoreTarget.Before(position),
             { Time: var milliseconds } => RestoreTarget.Before(Times.Of(milliseconds)),

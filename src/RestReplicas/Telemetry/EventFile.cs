@@ -5,7 +5,7 @@ namespace RestReplicas.Telemetry;
 /// <param name="Number">The number of the event among all events of this process. Events of earlier processes have negative numbers, which
 /// are unique only within their file.</param>
 /// <param name="Json">The whole event as a JSON object on one line.</param>
-public readonly record struct PastEvent(long Number, string Name, DateTimeOffset At, ReadOnlyMemory<byte> Json);
+public readonly record struct RecordedEvent(long Number, string Name, DateTimeOffset At, ReadOnlyMemory<byte> Json);
 
 /// <summary>
 /// The latest events of one name, in memory and in a file of JSON lines. The file is written in the background, so a hanging disk does not
@@ -19,7 +19,7 @@ internal sealed class EventFile
     public const int MaxBytes = 1 << 20;
 
     private readonly Lock _lock = new();
-    private readonly Queue<PastEvent> _events = [];
+    private readonly Queue<RecordedEvent> _events = [];
     private readonly string _path;
     private readonly Action<string, Exception> _failed;
     private Task _saving = Task.CompletedTask;
@@ -48,7 +48,7 @@ internal sealed class EventFile
         }
     }
 
-    public void Add(PastEvent added)
+    public void Add(RecordedEvent added)
     {
         lock (_lock)
         {
@@ -61,7 +61,7 @@ internal sealed class EventFile
     }
 
     /// <summary>Returns the latest events, in the order in which they were added.</summary>
-    public IReadOnlyList<PastEvent> Latest(int limit)
+    public IReadOnlyList<RecordedEvent> Latest(int limit)
     {
         lock (_lock)
         {
@@ -78,7 +78,7 @@ internal sealed class EventFile
         }
     }
 
-    private void Enqueue(PastEvent added)
+    private void Enqueue(RecordedEvent added)
     {
         _events.Enqueue(added);
         _bytes += added.Json.Length + 1;
@@ -105,7 +105,7 @@ internal sealed class EventFile
         }
     }
 
-    private PastEvent? Parse(ReadOnlyMemory<byte> line, long number)
+    private RecordedEvent? Parse(ReadOnlyMemory<byte> line, long number)
     {
         try
         {
@@ -124,7 +124,7 @@ internal sealed class EventFile
     private void Save()
     {
         bool replaces;
-        List<PastEvent> events;
+        List<RecordedEvent> events;
         lock (_lock)
         {
             replaces = _length is not <= 2 * MaxBytes;

@@ -65,7 +65,7 @@ public sealed partial class EventJournal : IDisposable
     /// <summary>Returns the latest events, the latest first.</summary>
     /// <param name="name">The name of the events; null for all.</param>
     /// <param name="limit">The maximum number of events of each name.</param>
-    public IReadOnlyList<PastEvent> Latest(string? name, int limit) =>
+    public IReadOnlyList<RecordedEvent> Latest(string? name, int limit) =>
     [
         .. _files
             .Where(file => name is null || file.Key == name)
@@ -75,7 +75,7 @@ public sealed partial class EventJournal : IDisposable
     ];
 
     /// <summary>Returns the events after the one with this number, in order.</summary>
-    public IReadOnlyList<PastEvent> After(long number)
+    public IReadOnlyList<RecordedEvent> After(long number)
     {
         if (number == Last)
         {

@@ -24,7 +24,7 @@ public sealed class TimePeriodTests
     [InlineData("2026-12-22T17:27", "2026-12-22T17:27:00.000Z")]
     public void History_filter_and_expiry_parameters_parse_the_same_timestamp_formats(string text, string expected)
     {
-        Assert.Equal(expected, Rfc3339.Of(PastBound.Parse(text)!.Time));
+        Assert.Equal(expected, Rfc3339.Of(PointInTime.Parse(text)!.Time));
         Assert.Equal(expected, Rfc3339.Of(ValueKey.TimeOf(FilterValue.Read(FieldPath.UpdatedAt, text, out _)![0].From)));
         Assert.Null(ExpiryText.Read(text, out var expiry));
         Assert.Equal(expected, Rfc3339.Of(expiry.Milliseconds));
@@ -49,9 +49,9 @@ public sealed class TimePeriodTests
     [Fact]
     public void A_Unix_time_with_decimals_is_read_as_a_log_position_only_if_the_cluster_has_that_term()
     {
-        Assert.Equal(1_766_400_000_250, PastBound.Parse("1766400000.25", isTerm: _ => false)!.Time);
-        Assert.Equal(25, PastBound.Parse("1766400000.25", isTerm: _ => true)!.Position!.Value.Index);
-        Assert.Equal(25, PastBound.Parse("7.25", isTerm: _ => false)!.Position!.Value.Index);
+        Assert.Equal(1_766_400_000_250, PointInTime.Parse("1766400000.25", isTerm: _ => false)!.Time);
+        Assert.Equal(25, PointInTime.Parse("1766400000.25", isTerm: _ => true)!.Position!.Value.Index);
+        Assert.Equal(25, PointInTime.Parse("7.25", isTerm: _ => false)!.Position!.Value.Index);
     }
 
     [Fact]

@@ -30,7 +30,7 @@ public static class SchemaDocs
                 answer.Status == StatusCodes.Status200OK ? answer with { Description = "The schema.", Example = Schema } : answer),
         ],
         Headers = [.. DocumentDocs.Get.Headers.Where(header => header.Name is not (ReplicaHeaders.At or ReplicaHeaders.Hint))],
-        Problems = [.. DocumentDocs.Get.Problems.Where(problem => problem != Missing).Except(PastProblems), NoSchema],
+        Problems = [.. DocumentDocs.Get.Problems.Where(problem => problem != Missing).Except(HistoryProblems), NoSchema],
     };
 
     public static readonly RouteDocs Put = new(

@@ -6,7 +6,7 @@ using RestReplicas.Replication;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Replication.Status;
 using RestReplicas.Storage;
-using RestReplicas.Storage.Past;
+using RestReplicas.Storage.History;
 using RestReplicas.Storage.State;
 using RestReplicas.Timing;
 
@@ -19,7 +19,7 @@ namespace RestReplicas.Api.Consistency;
 public sealed class ReadCoordinator(
     Node node,
     DocumentReader reader,
-    MomentWaiter moments,
+    RestorePointWaiter restorePoints,
     ClusterClock clock,
     SessionCookie session,
     ReadOptions options,
@@ -119,7 +119,7 @@ public sealed class ReadCoordinator(
         }
         catch (HistoryGoneException e)
         {
-            var gone = Problems.PastGone(e.First);
+            var gone = Problems.RestorePointGone(e.First);
             return node.Status.Leads ? gone : new FallbackAnswer(gone); // the leader may know more
         }
         catch (CostlyDocumentException e)
@@ -209,7 +209,7 @@ public sealed class ReadCoordinator(
 
         if (requirements.At is { } at)
         {
-            if (await moments.WaitFor(at, deadline) is { } notFinal)
+            if (await restorePoints.WaitFor(at, deadline) is { } notFinal)
             {
                 return new(Explain(notFinal));
             }
@@ -257,7 +257,7 @@ public sealed class ReadCoordinator(
     /// <summary>Whether this node knows the state at a time without the leader.</summary>
     private bool IsSettled(long time) => reader.Time >= time && !clock.MayBeAmbiguous(time);
 
-    /// <summary>Converts the reason why a moment cannot be read (<see cref="MomentWaiter"/>) to a response.</summary>
+    /// <summary>Converts the reason why a restore point cannot be read (<see cref="RestorePointWaiter"/>) to a response.</summary>
     internal Problem Explain(WriteResult notFinal) =>
         notFinal is WriteResult.Unclear(var parameter, var why) ? Problems.InvalidRequest(parameter, why) : NotConfirmed();
 

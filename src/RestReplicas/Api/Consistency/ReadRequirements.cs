@@ -32,11 +32,11 @@ public sealed record ReadRequirements(
     /// <summary>Whether a leader has confirmed that this state is current, which satisfies every staleness bound.</summary>
     public bool Confirmed { get; init; }
 
-    /// <summary>Whether the past is read, which clusters of earlier levels do not store.</summary>
+    /// <summary>Whether the history is read, which clusters of earlier levels do not store.</summary>
     public bool NeedsHistory { get; init; }
 
     /// <summary>The time up to which this node must have applied all entries; null for none.</summary>
-    public PastBound? At { get; init; }
+    public PointInTime? At { get; init; }
 
     public static readonly TimeSpan LargestStaleness = TimeSpan.FromDays(365);
 
@@ -76,8 +76,8 @@ public sealed record ReadRequirements(
         return new(consistency, maxStaleness, minPosition, timeout ?? options.TimeLimit, onlyIfCached);
     }
 
-    /// <param name="at">The moment to read; null for the present.</param>
-    public ReadRequirements With(PastBound? at) => at is null ? this : this with
+    /// <param name="at">The restore point to read; null for the present.</param>
+    public ReadRequirements With(PointInTime? at) => at is null ? this : this with
     {
         NeedsHistory = true,
         At = at.Position is null ? at : null,

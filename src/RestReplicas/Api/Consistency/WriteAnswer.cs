@@ -106,7 +106,7 @@ public sealed record WriteAnswer(Position At, int Status) : IResult
                 return Problems.NoHistory();
 
             case WriteResult.HistoryGone(var first):
-                return Problems.PastGone(first);
+                return Problems.RestorePointGone(first);
 
             case WriteResult.Lost(var position):
                 var lost = Problems.NoLeader(

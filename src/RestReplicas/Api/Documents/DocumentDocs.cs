@@ -27,7 +27,7 @@ public static class DocumentDocs
         Parameters = [.. ReadParameters, At],
         Answers = [new(200, "The collections.", """{"collections":[{"name":"books","count":2}]}""", typeof(CollectionsBody))],
         Headers = [AtHeader with { On = [200] }],
-        Problems = [.. ReadProblems, .. PastProblems, ResourceLimit.Example(Resource.Lists)],
+        Problems = [.. ReadProblems, .. HistoryProblems, ResourceLimit.Example(Resource.Lists)],
     };
 
     public static readonly RouteDocs Position = new(
@@ -96,7 +96,7 @@ public static class DocumentDocs
         ],
         Problems =
         [
-            .. ReadProblems, .. PastProblems, Missing, Problems.NoCoding(), Problems.PreconditionFailed(Sample),
+            .. ReadProblems, .. HistoryProblems, Missing, Problems.NoCoding(), Problems.PreconditionFailed(Sample),
             ResourceLimit.Example(Resource.ResponseBytes),
         ],
     };

@@ -30,7 +30,7 @@ public sealed class DocumentReadHandler(
         // Step 2 of "The life of a read" (docs/development.md): what the client requires of the state.
         var query = new QueryStringReader(context.Request);
         var requirements = ReadRequirements.Read(context.Request, query, options);
-        var at = query.Moment(".at");
+        var at = query.TimeOrPosition(".at");
         if (query.Finish() is { } problem)
         {
             return Task.FromResult<IResult>(ForeignParameters.AddTo(problem));
@@ -54,8 +54,8 @@ public sealed class DocumentReadHandler(
                 return (applied, Answer(document, context));
             }
 
-            var (seen, moment, then) = reader.Get(collection, id, at, context.RequestAborted);
-            context.Response.Headers[ReplicaHeaders.At] = moment.Before.ToString();
+            var (seen, point, then) = reader.Get(collection, id, at, context.RequestAborted);
+            context.Response.Headers[ReplicaHeaders.At] = point.Before.ToString();
             var mayBeVersion = at.Position is { } position && MayBeVersion(collection, id, position, then);
             return (seen, AnswerAt(then, mayBeVersion, context));
         }
@@ -65,7 +65,7 @@ public sealed class DocumentReadHandler(
     {
         var query = new QueryStringReader(context.Request);
         var requirements = ReadRequirements.Read(context.Request, query, options);
-        var at = query.Moment(".at");
+        var at = query.TimeOrPosition(".at");
         if (query.Finish() is { } problem)
         {
             return Task.FromResult<IResult>(problem);
@@ -74,7 +74,7 @@ public sealed class DocumentReadHandler(
         var deadline = Deadline.After(requirements.Timeout);
         if (at is not null)
         {
-            return coordinator.Serve(context, requirements.With(at), () => ReadPast(at, deadline, context));
+            return coordinator.Serve(context, requirements.With(at), () => ReadHistory(at, deadline, context));
         }
 
         return coordinator.Serve(context, requirements, () => ReadPresent(deadline, context));
@@ -93,7 +93,7 @@ public sealed class DocumentReadHandler(
         return (read.Applied, Answer(read.Collections.Select(each => new CollectionCount(each.Collection, each.Count)), context));
     }
 
-    private async ValueTask<(Position Applied, IResult Answer)> ReadPast(PastBound at, Deadline deadline, HttpContext context)
+    private async ValueTask<(Position Applied, IResult Answer)> ReadHistory(PointInTime at, Deadline deadline, HttpContext context)
     {
         var bounds = new ListLimits(Documents: 1, limits.MaxScan, limits.MaxScanBytes);
         var (read, full) = await work.List(context, deadline, () => reader.Collections(at, bounds, context.RequestAborted));

@@ -1,6 +1,6 @@
 using RestReplicas.Documents.Json;
 using RestReplicas.Json;
-using RestReplicas.Storage.Past;
+using RestReplicas.Storage.History;
 
 namespace RestReplicas.Api.Errors;
 
@@ -148,8 +148,8 @@ public static partial class Problems
             Oldest = oldest,
         };
 
-    /// <param name="first">The first moment that is still stored; null if none is stored yet.</param>
-    public static Problem PastGone(PastMoment? first) =>
+    /// <param name="first">The first restore point that is still stored; null if none is stored yet.</param>
+    public static Problem RestorePointGone(RestorePoint? first) =>
         new(
             HistoryGoneType,
             410,

@@ -145,16 +145,16 @@ public sealed partial class QueryStringReader(HttpRequest request, QueryBody? bo
             : Refuse<Position?>(name, $"'{name}' must be a position of the form term.index, such as 7.48213.");
     }
 
-    /// <summary>Parses a moment of the past: a time or a position.</summary>
-    public PastBound? Moment(string name)
+    /// <summary>Parses a point in time: a time or a position.</summary>
+    public PointInTime? TimeOrPosition(string name)
     {
         if (Text(name) is not { } text)
         {
             return null;
         }
 
-        var bound = PastBound.Parse(text, term => Service<DocumentReader>().MayHaveTerm(term));
-        return bound is null ? Refuse<PastBound>(name, PastBound.Rule) : bound with { Parameter = NameOf(name) };
+        var bound = PointInTime.Parse(text, term => Service<DocumentReader>().MayHaveTerm(term));
+        return bound is null ? Refuse<PointInTime>(name, PointInTime.Rule) : bound with { Parameter = NameOf(name) };
     }
 
     public void Refuse(string name, string detail) => Refuse(Problems.InvalidRequest(NameOf(name), detail));

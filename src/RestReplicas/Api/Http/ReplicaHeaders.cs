@@ -22,7 +22,8 @@ public sealed class ReplicaHeaders(Node node, SessionCookie? session, HttpContex
     public const string Expires = "Replica-Expires";
 
     /// <summary>
-    /// The moment whose state the response shows. In the response to a change of many documents, the moment before the change.
+    /// The restore point whose state the response shows. In the response to a change of many documents, the restore point before the
+    /// change.
     /// </summary>
     public const string At = "Replica-At";
 

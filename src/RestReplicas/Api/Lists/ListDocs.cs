@@ -85,7 +85,7 @@ public static class ListDocs
         Problems =
         [
             .. ReadProblems,
-            .. PastProblems,
+            .. HistoryProblems,
             Problems.NoCoding(),
             ResourceLimit.Example(Resource.Lists),
             IndexAdvice.For(SortedQuery, new(Building: null, new(Rows: 0, Index: null)), ClusterLevel.Newest, new([])),

@@ -36,7 +36,7 @@ public sealed class ListHandler(
     private async Task<IResult> Serve(string collection, QueryStringReader query, HttpContext context)
     {
         var requirements = ReadRequirements.Read(context.Request, query, options);
-        var at = query.Moment(".at");
+        var at = query.TimeOrPosition(".at");
         var list = await bodies.Parse(context, query, () => ListRequest.Read(query, collection, limits, at), parsed => parsed.Where);
         list = list is null ? null : list with { Query = list.Query with { IsCounted = PreferHeader.WantsCount(context.Request) } };
         var deadline = Deadline.After(requirements.Timeout);

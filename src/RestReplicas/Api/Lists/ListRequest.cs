@@ -34,10 +34,10 @@ public sealed record ListRequest(
     /// <summary>
     /// Call this last: all parameters that were not read yet are filters. Errors are recorded in <paramref name="query"/>.
     /// </summary>
-    /// <param name="at">The moment to read; null for the present.</param>
+    /// <param name="at">The restore point to read; null for the present.</param>
     /// <param name="shared">Further parameters that must be the same for all pages.</param>
     public static ListRequest? Read(
-        QueryStringReader query, string collection, DocumentOptions options, PastBound? at = null, params IEnumerable<string> shared)
+        QueryStringReader query, string collection, DocumentOptions options, PointInTime? at = null, params IEnumerable<string> shared)
     {
         var limit = (int?)query.Number("limit", 1, options.MaxPageSize, "documents") ?? options.PageSize;
         var sort = query.Text("sort");

@@ -57,7 +57,7 @@ public static class SummaryDocs
                 typeof(SummaryBody)),
         ],
         Headers = [ListDocs.Cost with { On = [200, 429] }, AtHeader with { On = [200] }],
-        Problems = [.. ReadProblems, .. PastProblems, ResourceLimit.Example(Resource.Lists)],
+        Problems = [.. ReadProblems, .. HistoryProblems, ResourceLimit.Example(Resource.Lists)],
     };
 
     public static readonly RouteDocs Post = Get with

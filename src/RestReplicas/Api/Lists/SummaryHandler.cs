@@ -31,7 +31,7 @@ public sealed class SummaryHandler(
     private async Task<IResult> Serve(string collection, QueryStringReader query, HttpContext context)
     {
         var requirements = ReadRequirements.Read(context.Request, query, options);
-        var at = query.Moment(".at");
+        var at = query.TimeOrPosition(".at");
         var request = await bodies.Parse(
             context, query, () => SummaryRequest.Read(query, collection, limits, at), parsed => parsed.List.Where);
         var deadline = Deadline.After(requirements.Timeout);

@@ -21,7 +21,7 @@ public sealed partial record SummaryRequest(
     public IReadOnlyList<FieldPath> Numbers { get; } = [.. Sums.Concat(Minima).Concat(Maxima).Concat(Averages).Distinct()];
 
     /// <summary>Parses the parameters. Returns null after an error, which is recorded in <paramref name="query"/>.</summary>
-    public static SummaryRequest? Read(QueryStringReader query, string collection, DocumentOptions limits, PastBound? at)
+    public static SummaryRequest? Read(QueryStringReader query, string collection, DocumentOptions limits, PointInTime? at)
     {
         foreach (var name in (string[])["sort", "fields", "limit"])
         {

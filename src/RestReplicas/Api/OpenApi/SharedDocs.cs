@@ -190,9 +190,9 @@ internal static class SharedDocs
         + "Send it as .at to read that state on any node.",
         "7.48213");
 
-    public static readonly Problem[] PastProblems =
+    public static readonly Problem[] HistoryProblems =
     [
-        Problems.PastGone(new(new(new(7), 41000), 1_795_000_000_000)),
+        Problems.RestorePointGone(new(new(new(7), 41000), 1_795_000_000_000)),
         Problems.NoHistory(),
     ];
 

@@ -41,10 +41,10 @@ internal sealed class PeerRequestHandler(
         {
             var status = node.Report;
             PeerStatusHeaders.Write(status, context.Response.Headers);
-            var question = MomentQuestion.Parse(context.Request.Headers[MomentQuestion.Header]);
-            if (question is not null && status.Damage is null && reader.HasMoment(question.Collection, question.At))
+            var question = RestorePointQuestion.Parse(context.Request.Headers[RestorePointQuestion.Header]);
+            if (question is not null && status.Damage is null && reader.HasRestorePoint(question.Collection, question.At))
             {
-                context.Response.Headers[MomentQuestion.AnswerHeader] = "true";
+                context.Response.Headers[RestorePointQuestion.AnswerHeader] = "true";
             }
 
             await context.Response.WriteAsJsonAsync(status, context.RequestAborted);

@@ -6,9 +6,9 @@ using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Documents;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Health;
+using RestReplicas.Api.History;
 using RestReplicas.Api.Indexes;
 using RestReplicas.Api.Lists;
-using RestReplicas.Api.Past;
 using RestReplicas.Peers;
 using RestReplicas.Storage.Rules;
 

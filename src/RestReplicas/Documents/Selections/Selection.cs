@@ -4,7 +4,7 @@ using RestReplicas.Storage;
 namespace RestReplicas.Documents.Selections;
 
 /// <summary>The documents that match filters, and what is done to each of them.</summary>
-/// <param name="Query">The filters, in the order of ids. For <see cref="SelectionRestore"/>, it reads the past.</param>
+/// <param name="Query">The filters, in the order of ids. For <see cref="SelectionRestore"/>, it reads the history.</param>
 /// <param name="MaxDocuments">The maximum number of documents to change.</param>
 public sealed record Selection(ListQuery Query, SelectionOperation Operation, int MaxDocuments)
 {

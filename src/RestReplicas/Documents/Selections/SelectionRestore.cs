@@ -3,19 +3,19 @@ using RestReplicas.Json;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Storage;
-using RestReplicas.Storage.Past;
+using RestReplicas.Storage.History;
 using RestReplicas.Storage.State;
 using RestReplicas.Timing;
 
 namespace RestReplicas.Documents.Selections;
 
-/// <summary>Writes documents of the past again, and skips those that exist with other content or would expire immediately.</summary>
-/// <param name="at">The moment whose documents are restored.</param>
+/// <summary>Writes documents of the history again, and skips those that exist with other content or would expire immediately.</summary>
+/// <param name="at">The restore point whose documents are restored.</param>
 /// <param name="until">
 /// The end of the period to undo: documents that were deleted or last written before it get their earlier version back. If null, all
 /// missing documents are restored, and nothing else changes.
 /// </param>
-public sealed class SelectionRestore(PastBound at, PastBound? until, Node node, DocumentReader reader, MomentWaiter moments)
+public sealed class SelectionRestore(PointInTime at, PointInTime? until, Node node, DocumentReader reader, RestorePointWaiter restorePoints)
     : SelectionOperation
 {
     /// <summary>Null if there is no period.</summary>
@@ -37,12 +37,12 @@ public sealed class SelectionRestore(PastBound at, PastBound? until, Node node, 
     /// <summary>Waits until the period is over, because otherwise later writes would be undone, too.</summary>
     public override async ValueTask<WriteResult?> Prepare(Deadline deadline)
     {
-        if (await moments.WaitFor(at, deadline) is { } notFinal)
+        if (await restorePoints.WaitFor(at, deadline) is { } notFinal)
         {
             return notFinal;
         }
 
-        if (until is not null && await moments.WaitForEnd(until, deadline) is { } notOver)
+        if (until is not null && await restorePoints.WaitForEnd(until, deadline) is { } notOver)
         {
             return notOver;
         }
@@ -51,8 +51,8 @@ public sealed class SelectionRestore(PastBound at, PastBound? until, Node node, 
         {
             _now = Math.Max(reader.Time, node.Status.View.Time.At(node.Now.Clock));
             _period = until is null ? null : new UndonePeriod(reader.TimeOf(until), IsExact ? until.Position?.Index : null);
-            var moment = reader.FindMoment(collection: "", at);
-            return RefuseBackwards(moment) ?? RefuseOtherMoment(moment);
+            var point = reader.FindRestorePoint(collection: "", at);
+            return RefuseBackwards(point) ?? RefuseOtherRestorePoint(point);
         }
         catch (HistoryGoneException e)
         {
@@ -83,7 +83,7 @@ public sealed class SelectionRestore(PastBound at, PastBound? until, Node node, 
         return hasSameBody ? Decision.NothingToDo : Decision.Skip;
     }
 
-    /// <summary>Defines the indexes again that were deleted since the moment, unless filters select only some documents.</summary>
+    /// <summary>Defines the indexes again that were deleted since the restore point, unless filters select only some documents.</summary>
     public override IEnumerable<Change> FinalChanges(ListQuery query)
     {
         if (query.Filters.Count > 0)
@@ -124,27 +124,29 @@ public sealed class SelectionRestore(PastBound at, PastBound? until, Node node, 
     }
 
     /// <summary>The handler has compared the two bounds if they have the same form. A time and a position are compared here.</summary>
-    private WriteResult.Unclear? RefuseBackwards(PastMoment moment)
+    private WriteResult.Unclear? RefuseBackwards(RestorePoint point)
     {
-        var isBackwards = until?.Position is { } end ? end.Index < moment.Before.Index : until?.Time <= moment.Time;
+        var isBackwards = until?.Position is { } end ? end.Index < point.Before.Index : until?.Time <= point.Time;
         return isBackwards ? new(until!.Parameter, ExplainBackwards(at, until)) : null;
     }
 
-    public static string ExplainBackwards(PastBound at, PastBound until) =>
+    public static string ExplainBackwards(PointInTime at, PointInTime until) =>
         $"'{until.Parameter}' ends the period to undo, so it must be later than '{at.Parameter}'.";
 
-    /// <summary>If a position has no moment of its own, an earlier one would be restored, and more undone than the client means.</summary>
-    private WriteResult.Unclear? RefuseOtherMoment(PastMoment moment)
+    /// <summary>
+    /// If a position has no restore point of its own, an earlier one would be restored, and more undone than the client means.
+    /// </summary>
+    private WriteResult.Unclear? RefuseOtherRestorePoint(RestorePoint point)
     {
-        if (!IsExact || at.Position is not { } position || position.Index == moment.Before.Index)
+        if (!IsExact || at.Position is not { } position || position.Index == point.Before.Index)
         {
             return null;
         }
 
         return new WriteResult.Unclear(
             at.Parameter,
-            $"The state just before {position} is not stored. The last point in time before it is {at.Parameter}={moment.Before}, "
-            + $"of {Rfc3339.Of(moment.Time)}. Restoring that one also undoes the changes between the two.");
+            $"The state just before {position} is not stored. The last point in time before it is {at.Parameter}={point.Before}, "
+            + $"of {Rfc3339.Of(point.Time)}. Restoring that one also undoes the changes between the two.");
     }
 
     private static Change.Put PutOf(string collection, StoredDocument former, Position? present) =>

@@ -1,5 +1,5 @@
 using RestReplicas.Replication.Status;
-using RestReplicas.Storage.Past;
+using RestReplicas.Storage.History;
 
 namespace RestReplicas.Replication.Pending;
 
@@ -32,9 +32,9 @@ public abstract record WriteResult
     /// <summary>With <c>acks=all</c>: committed, but not known to be on all disks at the timeout, or when leadership ended.</summary>
     public sealed record AcksIncomplete(Position Position, Outcome Outcome, int Acks, int Voters) : WriteResult;
 
-    /// <summary>Nothing was written, because the moment is no longer stored.</summary>
-    /// <param name="First">The first moment that is still stored; null if there is none yet.</param>
-    public sealed record HistoryGone(PastMoment? First) : WriteResult;
+    /// <summary>Nothing was written, because the restore point is no longer stored.</summary>
+    /// <param name="First">The first restore point that is still stored; null if there is none yet.</param>
+    public sealed record HistoryGone(RestorePoint? First) : WriteResult;
 
     /// <summary>Nothing was written. <see cref="NodeStatus"/> shows the leader, if there is one.</summary>
     public sealed record NotLeader : WriteResult;
@@ -64,7 +64,7 @@ public abstract record WriteResult
     /// <summary>The cluster must be raised to this level first, so that all nodes can read the write. Nothing was queued.</summary>
     public sealed record NeedsLevel(int Level) : WriteResult;
 
-    /// <summary>Nothing was written, because the cluster is below <see cref="ClusterLevel.History"/>, and has no past to read.</summary>
+    /// <summary>Nothing was written, because the cluster is below <see cref="ClusterLevel.History"/>, and has no history to read.</summary>
     public sealed record NoHistory : WriteResult;
 
     /// <summary>The write had no effect: another leader's entries replaced it in the log.</summary>

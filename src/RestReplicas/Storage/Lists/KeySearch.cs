@@ -89,7 +89,7 @@ internal sealed class KeySearch(SqliteConnection connection, ListQuery query, Li
 
     private IEnumerable<DocumentRow> Read(List<string> ids)
     {
-        using var finder = new RowFinder(connection, isPast: false);
+        using var finder = new RowFinder(connection, readsHistory: false);
         foreach (var id in ids)
         {
             var (number, index) = _found[id];

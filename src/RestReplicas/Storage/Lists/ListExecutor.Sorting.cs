@@ -94,7 +94,7 @@ internal sealed partial class ListExecutor
 
     private ListResult.Page Fetch(IReadOnlyList<(RowAddress Address, ListPosition Position)> sorted)
     {
-        using var finder = new RowFinder(connection, isPast: past is not null);
+        using var finder = new RowFinder(connection, readsHistory: view is not null);
         var items = new List<StoredDocument>();
         long bytes = 0;
         foreach (var (address, position) in sorted)

@@ -68,7 +68,7 @@ internal sealed partial class ListExecutor
             return new(page.Items.Count, IsExact: true);
         }
 
-        if (query.Filters is [] && past is null)
+        if (query.Filters is [] && view is null)
         {
             var expired = hidden.CountExpired(connection).GetValueOrDefault(query.Collection);
             return new(CollectionCounts.Read(connection, query.Collection) - expired, IsExact: true);

@@ -1,4 +1,4 @@
-using RestReplicas.Storage.Past;
+using RestReplicas.Storage.History;
 using RestReplicas.Storage.Rows;
 using RestReplicas.Timing;
 
@@ -9,18 +9,18 @@ namespace RestReplicas.Storage.Lists;
 /// the page says where to continue. Otherwise all matching documents are read and sorted. Every document that is read is verified against
 /// its hash.
 /// </summary>
-/// <param name="past">Null if only present documents are read.</param>
+/// <param name="view">Null if only present documents are read.</param>
 /// <param name="distrusted">Numbers of damaged indexes, which are not used.</param>
 internal sealed partial class ListExecutor(
     SqliteConnection connection,
     ListQuery query,
-    PastView? past,
+    HistoryView? view,
     HiddenDocuments hidden,
     IReadOnlySet<long> distrusted,
     long maxPageBytes,
     CancellationToken cancelled) : IDisposable
 {
-    private readonly ListRows _rows = new(connection, query.Collection, past);
+    private readonly ListRows _rows = new(connection, query.Collection, view);
     private readonly ListPlanner _planner = new(connection, query, distrusted);
     private readonly ListBudget _budget = new(query, cancelled);
     private readonly FilterEvaluator _evaluator = new() { FitsSchema = query.FitsSchema };
@@ -195,7 +195,7 @@ internal sealed partial class ListExecutor(
     }
 
     private bool IsVisible(DocumentRow row, Position version) =>
-        past?.Shows(row) ?? !hidden.Contains(query.Collection, version, row.Meta.ExpiresAt);
+        view?.Shows(row) ?? !hidden.Contains(query.Collection, version, row.Meta.ExpiresAt);
 
     private static bool IsAmong(ReadOnlySpan<byte> key, IReadOnlyList<byte[]> keys)
     {

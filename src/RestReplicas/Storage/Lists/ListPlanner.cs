@@ -156,7 +156,7 @@ internal sealed partial class ListPlanner(SqliteConnection connection, ListQuery
         return canScan ? Math.Min(breakEven, query.Limits.Rows) : query.Limits.Rows;
     }
 
-    /// <summary>Returns no indexes for a list of the past, because indexes contain only present documents.</summary>
+    /// <summary>Returns no indexes for a list of the history, because indexes contain only present documents.</summary>
     private List<LocalIndex> ReadIndexes() => query.At is null ? LocalIndex.ReadAll(connection, query.Collection) : [];
 
     /// <summary>The slice with the fewest entries; null if all have more than <paramref name="max"/>.</summary>

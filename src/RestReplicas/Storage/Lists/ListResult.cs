@@ -1,12 +1,12 @@
-using RestReplicas.Storage.Past;
+using RestReplicas.Storage.History;
 
 namespace RestReplicas.Storage.Lists;
 
 /// <summary>The result of a list request. A closed set.</summary>
 public abstract record ListResult(ListCost Cost)
 {
-    /// <summary>The moment that was read; null for the present.</summary>
-    public PastMoment? At { get; init; }
+    /// <summary>The restore point that was read; null for the present.</summary>
+    public RestorePoint? At { get; init; }
 
     /// <param name="Next">The position after which the next page begins; null if this is the last page.</param>
     public sealed record Page(IReadOnlyList<StoredDocument> Items, ListPosition? Next, ListCost Cost) : ListResult(Cost)
@@ -17,7 +17,7 @@ public abstract record ListResult(ListCost Cost)
 
     /// <summary>
     /// The previous page had another order: since then, the cluster's level changed the comparison of times
-    /// (<see cref="Queries.InstantKey"/>).
+    /// (<see cref="InstantKey"/>).
     /// </summary>
     public sealed record OtherOrder() : ListResult(new ListCost(0, Index: null));
 

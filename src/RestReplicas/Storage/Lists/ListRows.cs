@@ -1,12 +1,12 @@
 using RestReplicas.Storage.Disk;
-using RestReplicas.Storage.Past;
+using RestReplicas.Storage.History;
 using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Storage.Lists;
 
 /// <summary>Reads the rows of a collection without an index. Each row is valid until the next one is read.</summary>
-/// <param name="past">Null if only present documents are read.</param>
-internal sealed class ListRows(SqliteConnection connection, string collection, PastView? past)
+/// <param name="view">Null if only present documents are read.</param>
+internal sealed class ListRows(SqliteConnection connection, string collection, HistoryView? view)
 {
     internal const string ById = $"""
         SELECT {DocumentRow.Present} FROM documents d
@@ -28,7 +28,7 @@ internal sealed class ListRows(SqliteConnection connection, string collection, P
     {
         var before = after is { Keys: [var key] } ? ValueKey.TimeOf(key) : long.MaxValue;
         using var history = new HistoryReader(connection, collection);
-        foreach (var row in history.VersionsOf(past!, id, before))
+        foreach (var row in history.VersionsOf(view!, id, before))
         {
             yield return row;
         }
@@ -45,11 +45,11 @@ internal sealed class ListRows(SqliteConnection connection, string collection, P
             ranges = KeyRange.Intersect(ranges, [rest]);
         }
 
-        using var history = past is null ? null : new HistoryReader(connection, collection);
+        using var history = view is null ? null : new HistoryReader(connection, collection);
         foreach (var range in isDescending ? ranges.Reverse() : ranges)
         {
             var (from, to) = BoundsOf(range);
-            foreach (var row in history?.At(past!, from, to, isDescending) ?? InIdRange(from, to, isDescending))
+            foreach (var row in history?.At(view!, from, to, isDescending) ?? InIdRange(from, to, isDescending))
             {
                 yield return row;
             }

@@ -14,7 +14,7 @@ internal readonly partial struct DocumentRow(SqliteStatement statement)
     public const string Present = $"{Shared}, FALSE, NULL, NULL, NULL";
 
     /// <summary>
-    /// The columns of a row of <c>documents</c>, for reading the past: its version has ended if its collection was emptied.
+    /// The columns of a row of <c>documents</c>, for reading the history: its version has ended if its collection was emptied.
     /// </summary>
     public const string PresentWithEnd = $"{Shared}, FALSE, (SELECT idx {Emptying}), (SELECT timestamp {Emptying}), NULL";
 

@@ -3,21 +3,21 @@ using RestReplicas.Storage.Disk;
 namespace RestReplicas.Storage.Rows;
 
 /// <summary>Reads rows by their address.</summary>
-/// <param name="isPast">
+/// <param name="readsHistory">
 /// False to read only present documents. Files of earlier levels lack the tables that tell when a version ended.
 /// </param>
-internal sealed class RowFinder(SqliteConnection connection, bool isPast) : IDisposable
+internal sealed class RowFinder(SqliteConnection connection, bool readsHistory) : IDisposable
 {
     private const string ByNumber = "FROM documents d WHERE d.number = ?1";
 
     private readonly SqliteStatement _present =
-        connection.Rent(isPast ? $"SELECT {DocumentRow.PresentWithEnd} {ByNumber}" : $"SELECT {DocumentRow.Present} {ByNumber}");
+        connection.Rent(readsHistory ? $"SELECT {DocumentRow.PresentWithEnd} {ByNumber}" : $"SELECT {DocumentRow.Present} {ByNumber}");
     private SqliteStatement? _former;
 
     private SqliteStatement Former => _former ??= new(connection, $"SELECT {DocumentRow.Former} FROM versions d WHERE d.number = ?1");
 
     /// <summary>Returns a finder of present documents that is disposed with its connection.</summary>
-    public static RowFinder Prepare(SqliteConnection connection) => new(connection, isPast: false);
+    public static RowFinder Prepare(SqliteConnection connection) => new(connection, readsHistory: false);
 
     /// <summary>
     /// Returns null if the row is no longer stored. The row is valid until the next one is read, or until <see cref="Reset"/>.

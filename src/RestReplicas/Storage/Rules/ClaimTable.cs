@@ -146,7 +146,7 @@ internal sealed class ClaimTable(SqliteConnection connection, RunningDigest dige
     /// <summary>Returns the values of a document's stored row.</summary>
     private List<Claim> StoredClaims(Claimant claimant, long number)
     {
-        using var finder = new RowFinder(connection, isPast: false);
+        using var finder = new RowFinder(connection, readsHistory: false);
         var row = finder.Read(RowAddress.OfPresent(number));
         row.Verify(claimant.Collection, row.ToListed(claimant.Id));
         var claims = new List<Claim>();

@@ -1,9 +1,9 @@
+using RestReplicas.Storage.History;
 using RestReplicas.Storage.Lists;
-using RestReplicas.Storage.Past;
 
 namespace RestReplicas.Storage.State;
 
-// Lists and summaries, of the present or of a moment.
+// Lists and summaries, of the present or of a restore point.
 public sealed partial class DocumentReader
 {
     /// <summary>Called on the reading thread with the number of an index that does not match the documents.</summary>
@@ -18,7 +18,7 @@ public sealed partial class DocumentReader
     /// Reads one page of a list. If the bodies would exceed <see cref="StorageOptions.MaxPageBytes"/>, the page has fewer documents than
     /// its limit, but at least one.
     /// </summary>
-    /// <exception cref="HistoryGoneException">The query is for a moment that is no longer stored.</exception>
+    /// <exception cref="HistoryGoneException">The query is for a restore point that is no longer stored.</exception>
     public (Position Applied, ListResult Result) List(ListQuery query, CancellationToken cancelled)
     {
         var (applied, at, result) = Execute(query, executor => executor.Read(), cancelled);
@@ -32,26 +32,26 @@ public sealed partial class DocumentReader
 
     /// <summary>Adds up one page of the documents that match. The query must be in the order of ids.</summary>
     /// <param name="create">Creates an empty summary.</param>
-    /// <exception cref="HistoryGoneException">The query is for a moment that is no longer stored.</exception>
-    public (Position Applied, PastMoment? At, SummaryPage<T> Result) Summarize<T>(
+    /// <exception cref="HistoryGoneException">The query is for a restore point that is no longer stored.</exception>
+    public (Position Applied, RestorePoint? At, SummaryPage<T> Result) Summarize<T>(
         ListQuery query, Func<T> create, CancellationToken cancelled)
         where T : IAggregation =>
         Execute(query, executor => executor.Summarize(create), cancelled);
 
-    private (Position Applied, PastMoment? At, T Result) Execute<T>(
+    private (Position Applied, RestorePoint? At, T Result) Execute<T>(
         ListQuery query, Func<ListExecutor, T> execute, CancellationToken cancelled) =>
         Read((reader, applied) =>
         {
             var comparesValues = query is not { Filters: [], Order.Paths: [] };
             var atLevel = comparesValues ? query.WithInstants(reader.Instants) : query;
-            var past = PastView.Of(reader.Connection, query, directory.Hidden.Now);
+            var view = HistoryView.Of(reader.Connection, query, directory.Hidden.Now);
             var withSchema = WithSchema(reader.Connection, atLevel);
-            return (applied, past?.Moment, AvoidDamage(reader.Connection, withSchema, past, execute, cancelled));
+            return (applied, view?.RestorePoint, AvoidDamage(reader.Connection, withSchema, view, execute, cancelled));
         });
 
     /// <summary>Executes a query, and again without each index that proves to be damaged.</summary>
     private T AvoidDamage<T>(
-        SqliteConnection connection, ListQuery query, PastView? past, Func<ListExecutor, T> execute, CancellationToken cancelled)
+        SqliteConnection connection, ListQuery query, HistoryView? view, Func<ListExecutor, T> execute, CancellationToken cancelled)
     {
         var pageBytes = Math.Min(options.MaxPageBytes, query.Limits.PageBytes);
         var distrusted = new HashSet<long>();
@@ -59,7 +59,7 @@ public sealed partial class DocumentReader
         {
             try
             {
-                using var executor = new ListExecutor(connection, query, past, directory.Hidden, distrusted, pageBytes, cancelled);
+                using var executor = new ListExecutor(connection, query, view, directory.Hidden, distrusted, pageBytes, cancelled);
                 return execute(executor);
             }
             catch (DamagedVersionException e)

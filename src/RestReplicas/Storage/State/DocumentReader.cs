@@ -17,7 +17,7 @@ public sealed partial class DocumentReader(DataDirectory directory, StorageOptio
     /// <summary>The last entry that readers see.</summary>
     public Position Applied => Read((_, applied) => applied);
 
-    /// <summary>The timestamp of the last entry that readers see. The states of all earlier moments are final.</summary>
+    /// <summary>The timestamp of the last entry that readers see. The states of all earlier restore points are final.</summary>
     public long Time => Read((reader, _) => HiddenDocuments.Read(reader.Connection).Now);
 
     /// <inheritdoc cref="DataDirectory.LastErasure"/>

@@ -1,8 +1,8 @@
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Hashes;
+using RestReplicas.Storage.History;
 using RestReplicas.Storage.Indexes;
 using RestReplicas.Storage.Log;
-using RestReplicas.Storage.Past;
 using RestReplicas.Storage.Rows;
 using RestReplicas.Storage.Rules;
 

@@ -1,4 +1,4 @@
-using RestReplicas.Tests.Api.Past;
+using RestReplicas.Tests.Api.History;
 using RestReplicas.Tests.Api.Rules;
 using static RestReplicas.Tests.Api.Rules.RuleRequests;
 

@@ -1,6 +1,6 @@
 using System.IO.Compression;
 using RestReplicas.Api.Http;
-using RestReplicas.Tests.Api.Past;
+using RestReplicas.Tests.Api.History;
 
 namespace RestReplicas.Tests.Api.Http;
 

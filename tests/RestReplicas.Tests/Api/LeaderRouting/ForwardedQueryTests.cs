@@ -1,4 +1,4 @@
-using RestReplicas.Tests.Api.Past;
+using RestReplicas.Tests.Api.History;
 
 namespace RestReplicas.Tests.Api.LeaderRouting;
 

@@ -1,4 +1,4 @@
-using RestReplicas.Tests.Api.Past;
+using RestReplicas.Tests.Api.History;
 using static RestReplicas.Tests.Api.Rules.RuleRequests;
 
 namespace RestReplicas.Tests.Api.Rules;

@@ -6,7 +6,7 @@ using RestReplicas.Queries;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Storage.Disk;
-using RestReplicas.Tests.Api.Past;
+using RestReplicas.Tests.Api.History;
 using RestReplicas.Timing;
 
 namespace RestReplicas.Tests.Api.Rules;
@@ -88,10 +88,10 @@ internal static class RuleRequests
     public static async Task<SelectionProgress> RestoreWithKey(
         this WebNode node, string collection, string at, string? until, MemoryReserver reserve)
     {
-        var moment = PastBound.Parse(at, isTerm: _ => true)!;
-        var end = until is null ? null : PastBound.Parse(until, isTerm: _ => true);
+        var moment = PointInTime.Parse(at, isTerm: _ => true)!;
+        var end = until is null ? null : PointInTime.Parse(until, isTerm: _ => true);
         var query = new ListQuery(collection, [], new([]), After: null) { At = moment, Limits = new(1000, 1000, long.MaxValue) };
-        var restore = new SelectionRestore(moment, end, node.Node, node.Reader, node.Services.GetRequiredService<MomentWaiter>());
+        var restore = new SelectionRestore(moment, end, node.Node, node.Reader, node.Services.GetRequiredService<RestorePointWaiter>());
         var progress = new SelectionProgress(new Selection(query, restore, int.MaxValue));
         var key = Storage.StoreWorld.Key(collection);
         var attempt = new WriteAttempt(Caller: default, key, Acks.Majority, Deadline.After(Eventually.Limit));

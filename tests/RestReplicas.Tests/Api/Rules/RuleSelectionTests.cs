@@ -1,5 +1,5 @@
 using System.IO.Compression;
-using RestReplicas.Tests.Api.Past;
+using RestReplicas.Tests.Api.History;
 using static RestReplicas.Tests.Api.Rules.RuleRequests;
 
 namespace RestReplicas.Tests.Api.Rules;

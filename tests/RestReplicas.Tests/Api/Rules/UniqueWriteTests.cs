@@ -150,7 +150,7 @@ public sealed class UniqueWriteTests(RuleNode fixture) : IClassFixture<RuleNode>
         (await Node.Put($"/v1/{_c}/b", $$"""{"n":1,"s":{{outside}}}""")).Is(201);
         (await Node.Put($"/v1/{_c}/c", $$"""{"n":1,"s":{{inside}}}""")).IsUniqueConflictWith("a");
 
-        Assert.Equal("a", Past.HistoryRequests.JoinItemField(await Node.Get($"/v1/{_c}?{where}"), "id"));
+        Assert.Equal("a", History.HistoryRequests.JoinItemField(await Node.Get($"/v1/{_c}?{where}"), "id"));
     }
 
     [Fact]

@@ -124,6 +124,6 @@ public sealed class ValidationTests(ValidationTests.SmallPages fixture) : IClass
 
     public sealed class SmallPages : WebNodeFixture
     {
-        protected override (string Key, string Value)[] Settings => [Past.HistoryRequests.LongReadTimeout, ("Documents:MaxScan", "1000")];
+        protected override (string Key, string Value)[] Settings => [History.HistoryRequests.LongReadTimeout, ("Documents:MaxScan", "1000")];
     }
 }

@@ -89,7 +89,7 @@ internal sealed class DocumentSample(IReadOnlyList<StoredDocument> documents)
         return null;
     }
 
-    private static DocumentSample Read(DocumentReader reader, string collection, PastBound? at, int rows)
+    private static DocumentSample Read(DocumentReader reader, string collection, PointInTime? at, int rows)
     {
         var all = new ListQuery(collection, [], new([]), null) { At = at, Limits = new(rows, rows, MaxBytes, MaxBytes) };
         return new(reader.List(all, CancellationToken.None).Result is ListResult.Page found ? found.Items : []);

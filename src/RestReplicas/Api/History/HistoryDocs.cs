@@ -1,0 +1,133 @@
+using RestReplicas.Api.Collections;
+using RestReplicas.Api.Errors;
+using RestReplicas.Api.Limits;
+using RestReplicas.Api.Lists;
+using RestReplicas.Api.OpenApi;
+using static RestReplicas.Api.OpenApi.SharedDocs;
+
+namespace RestReplicas.Api.History;
+
+/// <summary>OpenAPI documentation of reading and restoring the history.</summary>
+public static class HistoryDocs
+{
+    public static readonly RouteDocs Versions = new(
+        "listVersions",
+        "List the versions of a document",
+        "The stored versions, the newest first, also of a deleted document. "
+        + "'until' is the time when a version was replaced or deleted; null for the present one.")
+    {
+        Parameters =
+        [
+            Collection, Id,
+            new("limit", "query", "The maximum number of versions.", "100") { Range = limits => (1, limits.Documents.MaxPageSize) },
+            new("cursor", "query", "The position at which to continue: 'next' of the previous page.", "MS9ib29rcy9lZGRh")
+            {
+                Length = (1, 4096),
+            },
+            .. ReadParameters, AcceptEncoding,
+        ],
+        Answers =
+        [
+            new(
+                200,
+                "The versions; an empty list if none is stored for this id.",
+                """{"items":[{"version":"7.48213","updatedAt":"2026-12-22T18:20:00.000Z","until":null"""
+                + ""","document":{"title":"Edda","pages":300}}],"next":null}""",
+                typeof(VersionsBody),
+                new HeaderDocs(
+                    "Link", "The next page, if there is one.", "</v1/books/edda/_versions?cursor=MS9ib29rcy9lZGRh>; rel=\"next\""),
+                ContentEncodingHeader),
+        ],
+        Headers = ListDocs.List.Headers,
+        Problems = [.. ReadProblems, .. HistoryProblems, Problems.NoCoding(), ResourceLimit.Example(Resource.Lists)],
+    };
+
+    public static readonly RouteDocs Forget = new(
+        "forgetVersions",
+        "Remove the former versions of a document",
+        "Removes them from every node, for the right to be forgotten. The document itself stays. "
+        + "Older backups and the archived log keep the versions until they are deleted.")
+    {
+        Parameters = [Collection, Id, .. WriteParameters[..^1]],
+        Answers = [Accepted("""{"id":"edda","version":"7.48213"}"""), new(204, "The versions were removed.")],
+        Problems = [.. UnconditionalProblems, HistoryProblems[1]],
+    };
+
+    public static readonly RouteDocs Restore = new(
+        "restoreDocuments",
+        "Restore deleted documents",
+        "Restores documents that existed at a time and were deleted since, with their ids. Existing documents stay as they are. "
+        + "Filters select documents by their content at that time. Without filters, deleted plain indexes are defined again, too. "
+        + "The query is in the body or in the URL, never in both. It needs the time: `at` in the body, or `.at` in the URL.")
+    {
+        Parameters =
+        [
+            .. CollectionDocs.Delete.Parameters.Where(
+                parameter => parameter.Name is not ("all" or "keep" or "filters") && parameter != Actor),
+            At,
+            new(
+                ".until",
+                "query",
+                "A time after the mistake, or its Replica-Until, to undo changes too. "
+                + "Documents that were deleted or last written before this time get their content of .at back.",
+                "2026-12-22T18:29"),
+            new("preview", "query", "Only lists the documents that would be restored.", "true", "true"),
+            CollectionDocs.AllowsAll,
+            Actor,
+            ListDocs.Filters with { Prefilled = null }, // the example is in the body
+        ],
+        Bodies = [Query(typeof(RestoreQuery), $$"""{"at":"{{BodyDocs.Now}}",{{CollectionDocs.WhereOfChange}}}""")],
+        IsBodyOptional = true,
+        Answers =
+        [
+            new(
+                200,
+                "'skipped' counts documents that stay as they are, because they exist with other content or their expiry time has passed. "
+                + "'conflicting' names documents that were left out because of a unique index. "
+                + "If 'next' is not null, send the same request again with it as cursor.",
+                """{"restored":155,"skipped":12,"changed":12,"conflicts":1"""
+                + ""","conflicting":[{"id":"edda","index":"isbn","holder":"edda-2"}],"invalid":0,"next":null}""",
+                typeof(SelectionBody)),
+        ],
+        Headers = [AtHeader with { On = [200] }, UntilHeader with { On = [200] }],
+        Problems = [.. WriteProblems, .. HistoryProblems, Problems.StorageFull(), .. QueryProblems],
+    };
+}
+
+/// <summary>The documents to restore. Filters select them by their content at that time.</summary>
+/// <param name="At">A time before the mistake, or its Replica-At. Required, unless the query is in the URL.</param>
+/// <param name="Until">A time after the mistake, or its Replica-Until, to undo changes too.</param>
+/// <param name="Where">The filter, in MongoDB's language.</param>
+/// <param name="Filters">Filters that must hold too, written as in a URL: <c>author=Snorri</c>.</param>
+/// <param name="Preview">Only lists the documents that would be restored.</param>
+/// <param name="Limit">The maximum number of documents.</param>
+/// <param name="Cursor">'next' of the previous response. The filter must be the same.</param>
+/// <param name="All">Confirms that the filter may select all documents.</param>
+public sealed record RestoreQuery(
+    string? At = null,
+    string? Until = null,
+    object? Where = null,
+    string? Filters = null,
+    bool? Preview = null,
+    int? Limit = null,
+    string? Cursor = null,
+    bool? All = null);
+
+/// <summary>A page of the versions of a document.</summary>
+/// <param name="Next">The <c>cursor</c> of the next page; null after the last.</param>
+public sealed record VersionsBody(IReadOnlyList<VersionItem> Items, string? Next);
+
+/// <param name="UpdatedAt">The time when the version was written, by the cluster's clock.</param>
+/// <param name="Until">The time when the version was replaced or deleted; null for the present one.</param>
+/// <param name="Document">The document as it was stored, byte by byte.</param>
+/// <param name="ExpiresAt">The time when the version was to expire; null if never.</param>
+/// <param name="UpdatedBy">Who wrote the version: the name of the API key, then <c>/</c> and the user, if the program named one.</param>
+/// <param name="DeletedBy">Who deleted the version, in the same form.</param>
+public sealed record VersionItem(
+    string Version,
+    DateTimeOffset UpdatedAt,
+    DateTimeOffset? Until,
+    object Document,
+    DateTimeOffset? ExpiresAt,
+    string? UpdatedBy,
+    string? DeletedBy);

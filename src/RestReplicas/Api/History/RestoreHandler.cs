@@ -1,0 +1,173 @@
+using RestReplicas.Api.Access;
+using RestReplicas.Api.Collections;
+using RestReplicas.Api.Consistency;
+using RestReplicas.Api.Errors;
+using RestReplicas.Api.Http;
+using RestReplicas.Api.Limits;
+using RestReplicas.Api.Lists;
+using RestReplicas.Documents;
+using RestReplicas.Documents.Selections;
+using RestReplicas.Replication;
+using RestReplicas.Replication.Pending;
+using RestReplicas.Storage.State;
+using RestReplicas.Timing;
+
+namespace RestReplicas.Api.History;
+
+/// <summary>Handles POST <c>_restore</c>, and its preview.</summary>
+public sealed class RestoreHandler(
+    Node node,
+    ReadCoordinator reads,
+    WriteCoordinator writes,
+    QueryBodyReader bodies,
+    ListHandler lists,
+    DocumentReader reader,
+    SelectionReader selectionReader,
+    SelectionWriter selectionWriter,
+    RestorePointWaiter restorePoints,
+    RestorePointFinder finder,
+    Admission admission,
+    StorageOptions storage,
+    DocumentOptions limits,
+    WriteOptions options)
+{
+    public Task<IResult> Restore(string collection, HttpContext context) =>
+        bodies.Serve(context, QueryRoute.Restore, query => Restore(collection, query, context));
+
+    private async Task<IResult> Restore(string collection, QueryStringReader query, HttpContext context)
+    {
+        var isPreview = query.OneOf("preview", "true") is not null;
+        if (!isPreview && context.Features.Get<OnlyPreview>() is not null)
+        {
+            return Problems.ReadOnly();
+        }
+
+        var conditions = WriteConditions.Read(query, options);
+        var at = query.TimeOrPosition(".at");
+        var until = query.TimeOrPosition(".until");
+        var isLimited = query.Text("limit") is not null;
+        var meansAll = CollectionWriteHandler.MeansAll(query);
+        CheckPeriod(query, at, until);
+        var list = await bodies.Parse(
+            context, query, () => ListRequest.Read(query, collection, limits, at, until?.Text ?? ""), parsed => parsed.Where);
+        if (list is null)
+        {
+            return query.Finish()!;
+        }
+
+        if (Validate(list, conditions, context) is { } problem)
+        {
+            return problem;
+        }
+
+        var route = $"/v1/{collection}/_restore";
+        var (key, keyProblem) = await bodies.Run(context, query, () => SelectionKey.Read(context.Request, route, query, list));
+        if (keyProblem is not null)
+        {
+            return keyProblem;
+        }
+
+        var maxDocuments = isLimited || isPreview ? list.Query.Limits.Documents : int.MaxValue;
+        var past = list.Query with { IncludesExpired = until is not null };
+        var selection = new Selection(past, new SelectionRestore(at!, until, node, reader, restorePoints), maxDocuments)
+        {
+            CheckFilters = new SelectionGuard(list, meansAll, patch: null, reader, limits).Check,
+        };
+        var answer = isPreview
+            ? await Preview(list, selection, conditions.Timeout, context)
+            : await Write(list, selection, conditions with { Key = key }, context);
+        return answer is Problem { Type: Problems.HistoryGoneType } gone
+            ? await finder.AddAdvice(gone, collection, at!, context.RequestAborted)
+            : answer;
+    }
+
+    private static void CheckPeriod(QueryStringReader query, PointInTime? at, PointInTime? until)
+    {
+        if (at is null)
+        {
+            var example = query.IsFromBody ? "\"at\": \"2026-11-21T20:00\"" : ".at=2026-11-21T20:00";
+            query.Refuse(
+                ".at",
+                "Give a time before the mistake: the documents that existed then and are missing now are restored. "
+                + $"For example, {example}.");
+        }
+
+        var endsAtEarlierTime = until is { Position: null } && until.Time <= at?.Time;
+        var endsAtEarlierEntry = until?.Position?.Index <= at?.Position?.Index;
+        if (endsAtEarlierTime || endsAtEarlierEntry)
+        {
+            query.Refuse(".until", SelectionRestore.ExplainBackwards(at!, until!));
+        }
+    }
+
+    private static Problem? Validate(ListRequest list, WriteConditions conditions, HttpContext context)
+    {
+        if (CollectionWriteHandler.CheckConditions(context, conditions.Acks) is { } problem)
+        {
+            return problem;
+        }
+
+        if (list.Query.Order.Paths.Count > 0 || list.Fields is not null)
+        {
+            return Problems.InvalidRequest("sort", "Whole documents are restored, in the order of their ids.");
+        }
+
+        return ApiKey.Of(context)?.Check(KeyScopes.Read, list.Query.Collection);
+    }
+
+    private async Task<IResult> Write(ListRequest list, Selection selection, WriteConditions conditions, HttpContext context)
+    {
+        var progress = new SelectionProgress(selection);
+        var answer = await writes.Execute(context, new SelectionWriteRequest(selectionWriter, progress, list.QueryKey, conditions));
+        if (answer is Problem { Outcome: Problems.Outcomes.None } refusal && progress.FailedFinalChange is Change.PutIndex index)
+        {
+            var subject = $"No document is left to restore, but the deleted index '{index.Name}' could not be defined again.";
+            return refusal with { Detail = $"{subject} {refusal.Detail}" };
+        }
+
+        return answer;
+    }
+
+    /// <summary>Lists the documents that would be restored: a full page, or those that are found in half of the time.</summary>
+    private Task<IResult> Preview(ListRequest list, Selection selection, TimeSpan timeout, HttpContext context)
+    {
+        var requirements = new ReadRequirements(
+            ReadConsistency.Leader, MaxStaleness: null, MinPosition: null, timeout, OnlyIfCached: false);
+        return reads.Serve(context, requirements.With(list.Query.At), Read);
+
+        async ValueTask<(Position Applied, IResult Answer)> Read()
+        {
+            var deadline = Deadline.After(timeout / 2);
+            if (await selection.Operation.Prepare(deadline) is { } notFinal)
+            {
+                return (default, Explain(notFinal));
+            }
+
+            if (admission.Hold(context, Resource.Lists) is { } full)
+            {
+                return (default, full);
+            }
+
+            var pageBytes = admission.HoldPage(context, storage.MaxPageBytes);
+            var (preview, refusal) = await selectionReader.Preview(admission.ClientOf(context), selection, pageBytes, deadline);
+            admission.Hold(context, Resource.Lists, 0);
+            if (preview is null)
+            {
+                return (default, Explain(refusal!));
+            }
+
+            var answer = lists.Answer(list, preview.Page, context);
+            return (reader.Applied, answer is ListHttpResult page ? page with { Tally = preview.Tally } : answer);
+        }
+    }
+
+    private Problem Explain(WriteResult refusal) => refusal switch
+    {
+        WriteResult.Overloaded or WriteResult.TooSlow => Problems.Busy("Too many lists are being read."),
+        WriteResult.HistoryGone(var first) => Problems.RestorePointGone(first),
+        _ => reads.Explain(refusal),
+    };
+}
+
+/// <summary>A feature of a request to a read-only node: <c>_restore</c> is refused unless it is a preview.</summary>
+public sealed record OnlyPreview;

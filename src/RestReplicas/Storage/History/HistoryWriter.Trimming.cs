@@ -1,0 +1,258 @@
+using Dapper;
+using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Rows;
+
+namespace RestReplicas.Storage.History;
+
+// Trims the history by age and size. The oldest versions of the collection with the largest history are removed first.
+internal sealed partial class HistoryWriter
+{
+    /// <summary>The number of rows that one step reads. It is small, so that the writer soon checks its time limit again.</summary>
+    private const int StepRows = 200;
+
+    /// <summary>
+    /// For each collection, the number up to which all its versions are removed. It cannot be derived from where the history begins: a
+    /// short disk or a damaged version moves that beginning, and leaves the rows before it.
+    /// </summary>
+    private readonly Dictionary<string, long> _searched = [];
+
+    /// <summary>
+    /// For each collection whose oldest versions must stay so that a deletion can be undone, the time until which they stay.
+    /// </summary>
+    private readonly Dictionary<string, long> _protectedUntil = [];
+    private bool _isDue;
+
+    /// <summary>Whether there may be something to trim.</summary>
+    public bool IsDue => _isDue || Bytes > DiskLimit;
+
+    /// <summary>The size of the whole history. Can be read from any thread.</summary>
+    public long Bytes => _sizes.Total;
+
+    /// <summary>
+    /// Whether the disk is short of space. The history is then removed, and nothing is added to it. Can be set from any thread.
+    /// </summary>
+    public bool IsShort { get; set; }
+
+    /// <summary>The size up to which the history leaves room for copies (<see cref="HistoryRoom"/>). Can be set from any thread.</summary>
+    public long Room { get; set; } = long.MaxValue;
+
+    private long DiskLimit => IsShort ? 0 : Room;
+
+    /// <summary>Removes some of the versions that exceed the limits.</summary>
+    /// <param name="now">
+    /// The time by this node's clock. The log's time is used if it is earlier, so that nothing is removed too early.
+    /// </param>
+    /// <param name="others">The number of bytes in the file that are not history.</param>
+    public void Trim(long now, long others)
+    {
+        now = Math.Min(now, removals.Hidden.Now);
+        var (firstPoint, hasMorePoints) = _restorePoints.Trim(now - (long)options.Keep.TotalMilliseconds);
+        if (hasMorePoints || RemoveForgotten() || RemoveUnreachable(firstPoint))
+        {
+            return;
+        }
+
+        _isDue = TrimToHardLimit() || TrimToDefaultLimit(now, Math.Max(others, options.LeastDefaultBytes));
+        _sizes.Write();
+    }
+
+    /// <summary>Removes versions until the history takes at most this many bytes, however long that takes.</summary>
+    public void TrimTo(long bytes)
+    {
+        while (Bytes > bytes)
+        {
+            RemoveOldestOf(_sizes.Largest);
+        }
+
+        _sizes.Write();
+    }
+
+    /// <summary>Drops the history of a collection up to and including a damaged version.</summary>
+    public void Drop(string collection, long through)
+    {
+        _sizes.BeginAt(collection, through + 1);
+        _sizes.Write();
+    }
+
+    /// <summary>Marks the former versions of a document as forgotten, so that nobody can read them.</summary>
+    /// <param name="trail">The document's links to its former versions, if the document exists.</param>
+    public void Forget(string collection, string id, ReadOnlySpan<byte> trail)
+    {
+        var last = VersionTrail.Last(trail);
+        if (last == 0 && FindLast(collection, id) is var (deleted, _))
+        {
+            last = deleted.Number;
+            rows.UnmarkLast(last);
+        }
+
+        MarkForgotten(last, kept: 0);
+    }
+
+    /// <summary>Marks a version, and with it the earlier ones of its document.</summary>
+    /// <param name="number">0 if there is no version.</param>
+    /// <param name="kept">The newest earlier version that stays; 0 if none does, as always below <see cref="ClusterLevel.Lives"/>.</param>
+    private void MarkForgotten(long number, long kept)
+    {
+        if (number > kept)
+        {
+            var values = RecordsLives ? "@number, @kept" : "@number";
+            connection.Execute($"INSERT OR IGNORE INTO forgotten VALUES ({values})", new { number, kept });
+            _isDue = true;
+        }
+    }
+
+    /// <summary>Removes some of the versions that are marked as forgotten. Returns false if there are none.</summary>
+    private bool RemoveForgotten()
+    {
+        var (marked, kept) = connection.QueryFirstOrDefault<(long, long)>($"SELECT number, {(RecordsLives ? "kept" : "0")} FROM forgotten");
+        var next = marked;
+        var bytesBefore = Bytes;
+        for (var left = StepRows; next > kept && left > 0 && bytesBefore - Bytes < RemovalStep.MaxBytes; left--)
+        {
+            next = RemoveAndFindPrevious(next);
+        }
+
+        connection.Execute("DELETE FROM forgotten WHERE number = @marked", new { marked });
+        MarkForgotten(next, kept);
+        _sizes.Write();
+        return marked != 0;
+    }
+
+    /// <summary>
+    /// Removes a version. Returns the number of the previous one; 0 if there is none, or if the version was removed before.
+    /// </summary>
+    private long RemoveAndFindPrevious(long number)
+    {
+        if (FindFormer(number) is not var (version, collection))
+        {
+            return 0;
+        }
+
+        Remove(number, collection, version.Bytes);
+        return VersionTrail.Last(version.Meta.Trail);
+    }
+
+    /// <summary>Removes some of the versions that ended before the first restore point. Returns false if there are none.</summary>
+    private bool RemoveUnreachable(long firstPoint)
+    {
+        if (_level >= ClusterLevel.Authors)
+        {
+            connection.Execute("DELETE FROM emptiers WHERE idx < @firstPoint", new { firstPoint });
+        }
+
+        var versions = ReadOldest(from: 0, to: VersionTrail.FirstNumber(firstPoint));
+        foreach (var version in RemovalStep.Take(versions, version => version.Bytes))
+        {
+            Remove(version.Number, version.Collection, version.Bytes);
+        }
+
+        _sizes.Write();
+        return versions.Count > 0;
+    }
+
+    /// <summary>Takes one step toward the limits of the disk and the settings. Returns false if the history is within them.</summary>
+    private bool TrimToHardLimit()
+    {
+        if (Bytes <= Math.Min(DiskLimit, options.Bytes > 0 ? options.Bytes : long.MaxValue))
+        {
+            return false;
+        }
+
+        RemoveOldestOf(_sizes.Largest);
+        return true;
+    }
+
+    /// <summary>
+    /// Takes one step toward the default limit. That limit shrinks when documents are deleted, so it spares a collection whose oldest
+    /// versions were deleted lately, and does not count it against the others. Returns false if the history is within the limit.
+    /// </summary>
+    private bool TrimToDefaultLimit(long now, long limit)
+    {
+        if (options.Bytes > 0 || Bytes <= limit)
+        {
+            return false;
+        }
+
+        var (largest, total) = _sizes.Measure(isLeftOut: collection => _protectedUntil.GetValueOrDefault(collection) > now);
+        if (largest is null || total <= limit)
+        {
+            return false;
+        }
+
+        var undoTime = (long)options.UndoTime.TotalMilliseconds;
+        var versions = ReadOldestOf(largest);
+        var deletions = versions.FindAll(old => old.Collection == largest && old.DeletedAt + undoTime > now);
+        if (deletions.Count > 0)
+        {
+            _protectedUntil[largest] = deletions.Max(old => old.DeletedAt) + undoTime;
+        }
+        else
+        {
+            Remove(largest, versions);
+        }
+
+        return true;
+    }
+
+    private void RemoveOldestOf(string collection) => Remove(collection, ReadOldestOf(collection));
+
+    /// <summary>Reads the next versions that may belong to a collection, with those of others between them.</summary>
+    private List<OldVersion> ReadOldestOf(string collection) =>
+        ReadOldest(from: _searched.GetValueOrDefault(collection) + 1, to: long.MaxValue);
+
+    /// <param name="oldest">The result of <see cref="ReadOldestOf"/>.</param>
+    private void Remove(string collection, List<OldVersion> oldest)
+    {
+        var versions = RemovalStep.Take(oldest, version => version.Collection == collection ? version.Bytes : 0);
+        foreach (var version in versions.Where(version => version.Collection == collection))
+        {
+            Remove(version.Number, collection, version.Bytes);
+            _sizes.BeginAt(collection, VersionTrail.IndexOf(version.Number) + 1);
+        }
+
+        if (versions.Count == 0)
+        {
+            _sizes.Clear(collection);
+        }
+
+        _searched[collection] = versions.Count == 0 ? 0 : versions[^1].Number;
+    }
+
+    /// <summary>Reads the first versions of all collections with numbers in a range.</summary>
+    private List<OldVersion> ReadOldest(long from, long to)
+    {
+        var found = connection.Query<(long Number, string Collection, long Bytes, long? Deleted, long EndIndex, long Ended, byte[] Meta)>(
+            """
+            SELECT number, collection, length(body), deleted_at, until, ended_at, hash FROM versions
+            WHERE number >= @from AND number < @to ORDER BY number LIMIT @StepRows
+            """,
+            new { from, to, StepRows });
+        var versions = new List<OldVersion>();
+        foreach (var row in found)
+        {
+            var deletedAt = row.Deleted ?? 0;
+            if (row.EndIndex < VersionTrail.IndexOf(row.Number))
+            {
+                deletedAt = row.Ended; // its collection was emptied before the entry that replaced or removed its row
+            }
+            else if (DocumentRow.Metadata.Parse(row.Meta).IsIdReused)
+            {
+                // Versions that were not stored may lie between its end and the deletion.
+                deletedAt = Math.Max(deletedAt, row.Ended + RestorePointTable.Interval);
+            }
+
+            versions.Add(new(row.Number, row.Collection, row.Bytes, deletedAt));
+        }
+
+        return versions;
+    }
+
+    private void Remove(long number, string collection, long bodyBytes)
+    {
+        rows.DeleteFormer(number);
+        _sizes.RemoveVersion(collection, bodyBytes, isRecent: VersionTrail.IndexOf(number) >= _restorePoints.LastLastingIndex);
+    }
+
+    /// <param name="DeletedAt">When its document was deleted, in Unix milliseconds; 0 if it was not.</param>
+    private readonly record struct OldVersion(long Number, string Collection, long Bytes, long DeletedAt);
+}
