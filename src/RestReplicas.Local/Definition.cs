@@ -10,7 +10,7 @@ internal abstract record Definition(string Name)
     public const string SchemaName = "_schema";
 
     /// <summary>Whether writes must obey the definition.</summary>
-    public bool IsRule => this is Schema or Index { IsUnique: true };
+    public bool IsConstraint => this is Schema or Index { IsUnique: true };
 
     /// <summary>The definition for messages: <c>unique index night</c>.</summary>
     public string Title => this switch

@@ -55,7 +55,7 @@ internal sealed class PostgreSqlScript(TextWriter script, bool areChanges, Actio
         script.WriteLine("COMMIT;\n\\set ON_ERROR_STOP off");
         foreach (var table in definitions.GroupBy(each => each.Collection, each => each.Definition))
         {
-            WarnOfRules(table.Key, table);
+            WarnOfConstraints(table.Key, table);
             WriteIndexes(table.Key, table.OfType<Definition.Index>());
         }
 
@@ -112,11 +112,11 @@ internal sealed class PostgreSqlScript(TextWriter script, bool areChanges, Actio
         }
     }
 
-    private void WarnOfRules(string collection, IEnumerable<Definition> definitions)
+    private void WarnOfConstraints(string collection, IEnumerable<Definition> definitions)
     {
-        foreach (var rule in definitions.Where(definition => definition.IsRule))
+        foreach (var constraint in definitions.Where(definition => definition.IsConstraint))
         {
-            warn($"The {rule.Title} of {collection} is not carried over: PostgreSQL will accept documents that break it.");
+            warn($"The {constraint.Title} of {collection} is not carried over: PostgreSQL will accept documents that break it.");
         }
     }
 

@@ -154,7 +154,7 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile 
             throw new OperationCanceledException();
         }
 
-        // Step 9 of "The life of an import" (docs/development.md): what a rule has refused may be accepted now.
+        // Step 9 of "The life of an import" (docs/development.md): what a constraint has refused may be accepted now.
         var withNewSchema = await definitions.ReplaceSchemas();
         var again = postponed.Take(refusal => !refusal.IsBySchema || withNewSchema.Contains(refusal.Document.Collection));
         await Parallel.ForEachAsync(BatchSender.Split(again), parallel, async (batch, _) => await sender.Send(batch));

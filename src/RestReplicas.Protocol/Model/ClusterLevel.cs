@@ -45,7 +45,7 @@ public static class ClusterLevel
     public const int ShortOffsets = 5;
 
     /// <summary>Collections can have unique indexes and a schema.</summary>
-    public const int Rules = 5;
+    public const int Constraints = 5;
 
     /// <summary>Indexes can have paths into the elements of an array, such as <c>lines[].sku</c>, and folded paths.</summary>
     public const int ElementPaths = 6;

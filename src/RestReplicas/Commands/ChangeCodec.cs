@@ -58,11 +58,11 @@ internal static class ChangeCodec
             Change.PutIndex => ChangeTag.PutIndex,
             Change.DeleteIndex => ChangeTag.DeleteIndex,
             Change.Invalid => ChangeTag.Invalid,
-            RuleChange.PutUniqueIndex => ChangeTag.PutUniqueIndex,
-            RuleChange.CheckUniqueIndex => ChangeTag.CheckUniqueIndex,
-            RuleChange.RemoveClaims => ChangeTag.RemoveClaims,
-            RuleChange.PutSchema => ChangeTag.PutSchema,
-            RuleChange.DeleteSchema => ChangeTag.DeleteSchema,
+            ConstraintChange.PutUniqueIndex => ChangeTag.PutUniqueIndex,
+            ConstraintChange.CheckUniqueIndex => ChangeTag.CheckUniqueIndex,
+            ConstraintChange.RemoveClaims => ChangeTag.RemoveClaims,
+            ConstraintChange.PutSchema => ChangeTag.PutSchema,
+            ConstraintChange.DeleteSchema => ChangeTag.DeleteSchema,
             _ => throw new InvariantBrokenException("a change is of a known kind"),
         }));
         writer.Text(change.Collection);
@@ -94,16 +94,16 @@ internal static class ChangeCodec
                 writer.Long(invalid.Schema);
                 Violation.Write(writer, invalid.Violations);
                 break;
-            case RuleChange.PutUniqueIndex index:
+            case ConstraintChange.PutUniqueIndex index:
                 writer.Text(index.Definition);
                 break;
-            case RuleChange.CheckUniqueIndex step:
-                writer.Long(step.Rule);
+            case ConstraintChange.CheckUniqueIndex step:
+                writer.Long(step.Constraint);
                 break;
-            case RuleChange.RemoveClaims removal:
-                writer.Long(removal.Rule);
+            case ConstraintChange.RemoveClaims removal:
+                writer.Long(removal.Constraint);
                 break;
-            case RuleChange.PutSchema schema:
+            case ConstraintChange.PutSchema schema:
                 writer.Blob(schema.Body.Span);
                 break;
         }
@@ -144,11 +144,11 @@ internal static class ChangeCodec
                 UndoesExpiry = tag == ChangeTag.PutUndoingExpiry,
             },
             ChangeTag.Invalid => new Change.Invalid(collection, id, condition, reader.Natural(), Violation.Read(reader)),
-            ChangeTag.PutUniqueIndex => new RuleChange.PutUniqueIndex(collection, id, reader.Text()),
-            ChangeTag.CheckUniqueIndex => new RuleChange.CheckUniqueIndex(collection, id, reader.Natural()),
-            ChangeTag.RemoveClaims => new RuleChange.RemoveClaims(reader.Natural()),
-            ChangeTag.PutSchema => new RuleChange.PutSchema(collection, condition, reader.Blob()),
-            ChangeTag.DeleteSchema => new RuleChange.DeleteSchema(collection, condition),
+            ChangeTag.PutUniqueIndex => new ConstraintChange.PutUniqueIndex(collection, id, reader.Text()),
+            ChangeTag.CheckUniqueIndex => new ConstraintChange.CheckUniqueIndex(collection, id, reader.Natural()),
+            ChangeTag.RemoveClaims => new ConstraintChange.RemoveClaims(reader.Natural()),
+            ChangeTag.PutSchema => new ConstraintChange.PutSchema(collection, condition, reader.Blob()),
+            ChangeTag.DeleteSchema => new ConstraintChange.DeleteSchema(collection, condition),
             ChangeTag.DeleteAll => new Change.DeleteAll(collection, reader.Flag()),
             ChangeTag.RemoveHidden => new Change.RemoveHidden(collection, id, reader.Position()),
             ChangeTag.Delete => new Change.Delete(collection, id, condition),

@@ -35,10 +35,10 @@ public sealed record Command(IdempotencyKey? Key, IReadOnlyList<Change> Changes)
 
     private static int LevelOf(Change change) => change switch
     {
-        RuleChange.PutSchema schema => schema.Level,
-        RuleChange.PutUniqueIndex unique => unique.Level,
+        ConstraintChange.PutSchema schema => schema.Level,
+        ConstraintChange.PutUniqueIndex unique => unique.Level,
         Change.Put { UndoesExpiry: true } => ClusterLevel.Lives,
-        RuleChange or Change.Invalid or Change.Put { Schema: not 0 } => ClusterLevel.Rules,
+        ConstraintChange or Change.Invalid or Change.Put { Schema: not 0 } => ClusterLevel.Constraints,
         Change.Put { Expiry: not null } or Change.DeleteAll or Change.RemoveHidden => ClusterLevel.Expiry,
         Change.Forget => ClusterLevel.History,
         Change.PutIndex index => index.Level,

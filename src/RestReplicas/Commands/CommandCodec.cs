@@ -30,7 +30,7 @@ public static class CommandCodec
             command.Changes.Count == 1 || command.Changes.DistinctBy(c => (c.Collection, c.Id)).Count() == command.Changes.Count,
             "a command names a document at most once");
         var changesCollection = command.Changes.Count > 1
-            && command.Changes.Any(change => change is Change.PutIndex or Change.DeleteIndex or Change.DeleteAll or RuleChange);
+            && command.Changes.Any(change => change is Change.PutIndex or Change.DeleteIndex or Change.DeleteAll or ConstraintChange);
         Ensure.That(!changesCollection, "a change of a whole collection comes alone");
         var writer = new ByteWriter(256 + command.Changes.Sum(change => (change as Change.Put)?.Body.Length ?? 0));
         WriteHead(writer, command);

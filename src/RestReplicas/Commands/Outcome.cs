@@ -26,7 +26,7 @@ public abstract record Outcome
 
     /// <summary>
     /// Nothing was changed, and no idempotency record was stored: the document of change number <paramref name="Change"/>
-    /// is not the version that the leader computed the change from, or the collection's rules are not those that the leader applied.
+    /// is not the version that the leader computed the change from, or the collection's constraints are not those that the leader applied.
     /// The leader computes it again.
     /// </summary>
     public sealed record Stale(int Change) : Outcome;

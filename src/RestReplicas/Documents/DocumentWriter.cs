@@ -128,7 +128,7 @@ public sealed class DocumentWriter(Node node, DocumentLocks locks, SchemaChecker
         try
         {
             var computed = await compute(attempt.Caller.Client);
-            if (computed.Result is null && attempt.Kind != CommandKind.Selection) // a step applies the rules itself
+            if (computed.Result is null && attempt.Kind != CommandKind.Selection) // a step applies the constraints itself
             {
                 computed = await CheckSchemas(attempt, computed.Changes);
             }
@@ -185,7 +185,7 @@ public sealed class DocumentWriter(Node node, DocumentLocks locks, SchemaChecker
     {
         var caller = attempt.Caller;
         var deadline = attempt.Deadline;
-        var seats = UniqueValues.SeatsOf(changes, reader.Rules);
+        var seats = UniqueValues.SeatsOf(changes, reader.Constraints);
         var turn = seats == 0 ? null : await scheduler.UniqueValues.TryTake(caller.Client, seats, deadline.Remaining, caller.Revoked);
         if (seats > 0 && turn is null)
         {

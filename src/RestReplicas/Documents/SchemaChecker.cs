@@ -8,8 +8,8 @@ using RestReplicas.Timing;
 namespace RestReplicas.Documents;
 
 /// <summary>
-/// Checks the documents of a write against the schemas of their collections, on the leader and before the log (PROTOCOL.md, Rules). Each
-/// put then names its schema. The first document that does not fit becomes a refusal, which goes through the log like that of a patch.
+/// Checks the documents of a write against the schemas of their collections, on the leader and before the log (PROTOCOL.md, Constraints).
+/// Each put then names its schema. The first document that does not fit becomes a refusal, which goes through the log like that of a patch.
 /// </summary>
 public sealed class SchemaChecker(DocumentReader reader, Scheduler scheduler)
 {
@@ -20,8 +20,8 @@ public sealed class SchemaChecker(DocumentReader reader, Scheduler scheduler)
     /// <exception cref="Storage.DamagedStateException">A stored schema is damaged.</exception>
     public ValueTask<Computation> Check(WriteAttempt attempt, IReadOnlyList<Change> changes)
     {
-        var rules = reader.Rules;
-        var puts = rules.IsEmpty ? null : changes.OfType<Change.Put>().Where(put => rules[put.Collection].Schema != 0).ToList();
+        var constraints = reader.Constraints;
+        var puts = constraints.IsEmpty ? null : changes.OfType<Change.Put>().Where(put => constraints[put.Collection].Schema != 0).ToList();
         if (puts is null or [])
         {
             return new(Computation.Of(changes));
@@ -68,7 +68,7 @@ public sealed class SchemaChecker(DocumentReader reader, Scheduler scheduler)
     /// <param name="bytes">The size of all documents that share the work.</param>
     private Change? CheckOne(Change.Put put, WorkBudget work, long bytes)
     {
-        var number = reader.Rules[put.Collection].Schema;
+        var number = reader.Constraints[put.Collection].Schema;
         if (number == 0)
         {
             return put;

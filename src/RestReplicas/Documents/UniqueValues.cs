@@ -1,4 +1,4 @@
-using RestReplicas.Storage.Rules;
+using RestReplicas.Storage.Constraints;
 
 namespace RestReplicas.Documents;
 
@@ -9,9 +9,9 @@ internal static class UniqueValues
     private const int Few = 100;
 
     /// <summary>Estimates the values in arrays that the changes claim or release, without parsing or reading a document.</summary>
-    public static int SeatsOf(IReadOnlyList<Change> changes, RuleSet rules)
+    public static int SeatsOf(IReadOnlyList<Change> changes, ConstraintSet constraints)
     {
-        if (rules.IsEmpty)
+        if (constraints.IsEmpty)
         {
             return 0;
         }
@@ -19,7 +19,7 @@ internal static class UniqueValues
         var values = 0L;
         foreach (var change in changes)
         {
-            var indexes = rules[change.Collection].Enforced.Count(index => index.Definition.Paths.HasEach);
+            var indexes = constraints[change.Collection].Enforced.Count(index => index.Definition.Paths.HasEach);
             values += indexes == 0 ? 0 : indexes * InOneIndex(change, isAlone: changes.Count == 1);
         }
 

@@ -23,7 +23,7 @@ public sealed record UniqueDefinition(IndexPaths Paths, bool IgnoresCase, WhereC
     public string Text => $"{Paths.Text}\n{(IgnoresCase ? "i" : "")}{(Where.IsJson ? "j" : "")}\n{Where.Text}";
 
     /// <summary>The lowest level of the cluster at which all nodes can read <see cref="Text"/>.</summary>
-    public int Level => Math.Max(Paths.Level, Where.IsJson ? ClusterLevel.UniqueFilters : ClusterLevel.Rules);
+    public int Level => Math.Max(Paths.Level, Where.IsJson ? ClusterLevel.UniqueFilters : ClusterLevel.Constraints);
 
     /// <summary>Parses <see cref="Text"/>. Returns null if it is not valid.</summary>
     public static UniqueDefinition? Parse(string text) =>

@@ -1,7 +1,7 @@
 using RestReplicas.Replication.Pending;
 using RestReplicas.Replication.Status;
 using RestReplicas.Storage;
-using RestReplicas.Storage.Rules;
+using RestReplicas.Storage.Constraints;
 using RestReplicas.Storage.State;
 
 namespace RestReplicas.Replication;
@@ -29,18 +29,18 @@ internal sealed partial class ClaimKeeper(Node node, DocumentReader reader, ILog
         }
     }
 
-    private static bool CanPropose(NodeStatus status) => status is { Leads: true, Damage: null, View.Level: >= ClusterLevel.Rules };
+    private static bool CanPropose(NodeStatus status) => status is { Leads: true, Damage: null, View.Level: >= ClusterLevel.Constraints };
 
     private async Task Keep(CancellationToken stoppingToken)
     {
-        // The rules for which nothing was left to do.
-        RuleSet? finished = null;
+        // The constraints for which nothing was left to do.
+        ConstraintSet? finished = null;
         while (!stoppingToken.IsCancellationRequested)
         {
-            var status = await node.WaitForStatus(s => CanPropose(s) && reader.Rules != finished, MaxWait, stoppingToken);
-            var rules = reader.Rules;
-            var steps = CanPropose(status) ? FindSteps(rules) : null;
-            finished = steps is [] ? rules : null;
+            var status = await node.WaitForStatus(s => CanPropose(s) && reader.Constraints != finished, MaxWait, stoppingToken);
+            var constraints = reader.Constraints;
+            var steps = CanPropose(status) ? FindSteps(constraints) : null;
+            finished = steps is [] ? constraints : null;
             if (steps is null or [] || !await Propose(steps, stoppingToken))
             {
                 await Task.Delay(RetryPause, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -51,13 +51,14 @@ internal sealed partial class ClaimKeeper(Node node, DocumentReader reader, ILog
     /// <summary>
     /// Returns a step for each index that is being checked, and one that removes claims. Null if the file cannot be read.
     /// </summary>
-    private List<RuleChange>? FindSteps(RuleSet rules)
+    private List<ConstraintChange>? FindSteps(ConstraintSet constraints)
     {
-        var checking = rules.Indexes.Where(index => index.State == RuleState.Checking);
-        List<RuleChange> steps = [.. checking.Select(index => new RuleChange.CheckUniqueIndex(index.Collection, index.Name, index.Number))];
+        var checking = constraints.Indexes.Where(index => index.State == ConstraintState.Checking);
+        List<ConstraintChange> steps =
+            [.. checking.Select(index => new ConstraintChange.CheckUniqueIndex(index.Collection, index.Name, index.Number))];
         try
         {
-            return reader.FindAbandonedClaims() is { } rule ? [.. steps, new RuleChange.RemoveClaims(rule)] : steps;
+            return reader.FindAbandonedClaims() is { } constraint ? [.. steps, new ConstraintChange.RemoveClaims(constraint)] : steps;
         }
         catch (DamagedStateException e)
         {
@@ -72,7 +73,7 @@ internal sealed partial class ClaimKeeper(Node node, DocumentReader reader, ILog
     }
 
     /// <summary>Proposes one step at a time, so that clients' writes wait for at most one. Returns whether all were applied.</summary>
-    private async Task<bool> Propose(List<RuleChange> steps, CancellationToken stop)
+    private async Task<bool> Propose(List<ConstraintChange> steps, CancellationToken stop)
     {
         var areApplied = true;
         foreach (var step in steps)

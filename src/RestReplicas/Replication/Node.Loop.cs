@@ -205,7 +205,7 @@ public sealed partial class Node
 
         RecordTracedPositions(batch);
         var next = new Position(View.Term, View.Last.Index + 1);
-        _rules.Review(batch, next.Index, _applied.Index, _directory.Rules);
+        _constraints.Review(batch, next.Index, _applied.Index, _directory.Constraints);
         var namesPositions = PendingWrite.ResolveBases(batch, next);
         var proposal = new Propose([.. batch.Select(write => write.Payload)], ToAll: batch.Exists(write => write.Acks == Acks.All));
         var answer = Step(namesPositions ? proposal with { OnlyAt = next } : proposal);

@@ -25,7 +25,7 @@ public sealed partial class Node : IHostedService, IDisposable
     private readonly StorageOptions _storage;
     private readonly LeaseOptions _leaseOptions;
     private readonly DataDirectory _directory;
-    private readonly RuleTracker _rules = new();
+    private readonly ConstraintTracker _constraints = new();
     private readonly SnapshotCreator _snapshots;
     private readonly SnapshotFetcher _fetcher;
     private readonly PeerClient _peers;
@@ -192,7 +192,7 @@ public sealed partial class Node : IHostedService, IDisposable
     }
 
     private static bool NeedsSpace(Change change) =>
-        change is Change.Put or Change.PutIndex or RuleChange.PutUniqueIndex or RuleChange.CheckUniqueIndex or RuleChange.PutSchema;
+        change is Change.Put or Change.PutIndex or ConstraintChange.PutUniqueIndex or ConstraintChange.CheckUniqueIndex or ConstraintChange.PutSchema;
 
     private WriteResult? Refuse(Command command)
     {

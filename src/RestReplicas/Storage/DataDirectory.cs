@@ -1,7 +1,7 @@
 using RestReplicas.Credentials;
+using RestReplicas.Storage.Constraints;
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.State;
-using RestReplicas.Storage.Rules;
 
 namespace RestReplicas.Storage;
 
@@ -91,11 +91,11 @@ public sealed partial class DataDirectory : IDisposable
     /// The unique indexes and schemas. Updated before a transaction that applies entries commits. So a leader always has them, but another
     /// node may have none until it applies an entry.
     /// </summary>
-    internal RuleSet Rules
+    internal ConstraintSet Constraints
     {
         get => Volatile.Read(ref field);
         set => Volatile.Write(ref field, value);
-    } = RuleSet.None;
+    } = ConstraintSet.None;
 
     /// <summary>Free bytes on this disk. Tests replace it.</summary>
     internal Func<long> FreeBytes { get; set; }

@@ -60,7 +60,7 @@ public sealed partial class DatabaseWriter
         _stateMachine.Finish();
         _directory.Cache.Change(_stateMachine.Changed);
         _directory.Hidden = _stateMachine.Hidden;
-        _directory.Rules = _stateMachine.Rules;
+        _directory.Constraints = _stateMachine.Constraints;
         _directory.LastErasure = _stateMachine.Erasures.LastIndex;
         if (run.Digests.Count == 0 || run.Digests[^1] != _stateMachine.Digest)
         {

@@ -165,7 +165,7 @@ internal static class Schema
         UPDATE index_contents SET state = iif(state = 2, 3, 0);
         """,
 
-        // To the fifth level: for ClusterLevel.ExactUndo, Authors, Erasure, ShortOffsets and Rules.
+        // To the fifth level: for ClusterLevel.ExactUndo, Authors, Erasure, ShortOffsets and Constraints.
         """
         CREATE TABLE brief_moments (
             idx INTEGER PRIMARY KEY,

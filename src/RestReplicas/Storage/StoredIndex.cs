@@ -1,4 +1,4 @@
-using RestReplicas.Storage.Rules;
+using RestReplicas.Storage.Constraints;
 
 namespace RestReplicas.Storage;
 
@@ -12,4 +12,4 @@ public sealed record StoredIndex(string Name, IReadOnlyList<string> Paths, Posit
 
 /// <param name="Progress">The fraction of the documents that is checked, from 0 to 1.</param>
 /// <param name="BrokenBy">The documents because of which the index has failed, if it has.</param>
-public sealed record StoredUniqueness(UniqueDefinition Definition, RuleState State, double Progress, IReadOnlyList<string> BrokenBy);
+public sealed record StoredUniqueness(UniqueDefinition Definition, ConstraintState State, double Progress, IReadOnlyList<string> BrokenBy);

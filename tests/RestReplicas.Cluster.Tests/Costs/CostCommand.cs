@@ -6,7 +6,7 @@ internal static class CostCommand
     public const string Name = "costs";
 
     private static readonly IReadOnlyList<CostlyClient> All =
-        [.. SendingClients.All, .. ReadingClients.All, .. QueryingClients.All, .. RuleClients.All, .. StepClients.All];
+        [.. SendingClients.All, .. ReadingClients.All, .. QueryingClients.All, .. ConstraintClients.All, .. StepClients.All];
 
     private static readonly string Help = $"""
         costs [--seconds N] [--only NAME,NAME] [--program RestReplicas.dll]

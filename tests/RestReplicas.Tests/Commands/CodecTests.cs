@@ -108,11 +108,11 @@ public sealed class CodecTests
         [
             new Change.Put("a", "b", null, "{}"u8.ToArray(), new(5, IsRelative: true)) { Schema = 7 },
             new Change.Invalid("a", "b", null, 7, violations),
-            new RuleChange.PutUniqueIndex("a", "b", "n"),
-            new RuleChange.CheckUniqueIndex("a", "b", 7),
-            new RuleChange.RemoveClaims(7),
-            new RuleChange.PutSchema("a", null, "{}"u8.ToArray()),
-            new RuleChange.DeleteSchema("a", null),
+            new ConstraintChange.PutUniqueIndex("a", "b", "n"),
+            new ConstraintChange.CheckUniqueIndex("a", "b", 7),
+            new ConstraintChange.RemoveClaims(7),
+            new ConstraintChange.PutSchema("a", null, "{}"u8.ToArray()),
+            new ConstraintChange.DeleteSchema("a", null),
         ];
         Outcome[] outcomes =
         [
@@ -168,13 +168,13 @@ public sealed class CodecTests
             _ => [.. Enumerable.Range(0, random.Next(1, 5)).Select(i => DrawChange(random, i))],
         });
 
-    private static RuleChange DrawRuleChange(Random random) => random.Next(5) switch
+    private static ConstraintChange DrawRuleChange(Random random) => random.Next(5) switch
     {
-        0 => new RuleChange.PutUniqueIndex(DrawText(random), DrawText(random), DrawText(random)),
-        1 => new RuleChange.CheckUniqueIndex(DrawText(random), DrawText(random), random.NextInt64()),
-        2 => new RuleChange.RemoveClaims(random.NextInt64()),
-        3 => new RuleChange.PutSchema(DrawText(random), DrawCondition(random), DrawBytes(random, 300)),
-        _ => new RuleChange.DeleteSchema(DrawText(random), DrawCondition(random)),
+        0 => new ConstraintChange.PutUniqueIndex(DrawText(random), DrawText(random), DrawText(random)),
+        1 => new ConstraintChange.CheckUniqueIndex(DrawText(random), DrawText(random), random.NextInt64()),
+        2 => new ConstraintChange.RemoveClaims(random.NextInt64()),
+        3 => new ConstraintChange.PutSchema(DrawText(random), DrawCondition(random), DrawBytes(random, 300)),
+        _ => new ConstraintChange.DeleteSchema(DrawText(random), DrawCondition(random)),
     };
 
     private static Change.Put DrawPut(Random random, string id) => new(DrawText(random), id, DrawCondition(random), DrawBytes(random, 300))
@@ -264,7 +264,7 @@ public sealed class CodecTests
     private static string DescribeContent(Change change) => change switch
     {
         Change.Put put => Convert.ToHexString(put.Body.Span),
-        RuleChange.PutSchema schema => Convert.ToHexString(schema.Body.Span),
+        ConstraintChange.PutSchema schema => Convert.ToHexString(schema.Body.Span),
         Change.Invalid invalid => string.Join(',', invalid.Violations),
         _ => "",
     };

@@ -1,6 +1,6 @@
 using RestReplicas.Documents;
 using RestReplicas.Tests.Storage;
-using static RestReplicas.Tests.Storage.Rules.RuleCommands;
+using static RestReplicas.Tests.Storage.Constraints.ConstraintCommands;
 
 namespace RestReplicas.Tests.Documents;
 
@@ -16,7 +16,7 @@ public sealed class UniqueValuesTests : StoreTest
         string path, int ofPut, int ofDelete, int ofBatch)
     {
         await World.RunAll(Unique(path));
-        var rules = World.Reader.Rules;
+        var rules = World.Reader.Constraints;
 
         Assert.Equal(0, UniqueValues.SeatsOf([PutOf("b", "[1,2,3]")], rules));
         Assert.Equal(ofPut, UniqueValues.SeatsOf(LongArray, rules));

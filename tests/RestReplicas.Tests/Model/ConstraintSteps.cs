@@ -126,7 +126,7 @@ internal sealed class ConstraintSteps(World world, Writing writing)
 
     private sealed record Request(string Method, string Collection, string Path, string? Json)
     {
-        public int Level { get; init; } = ClusterLevel.Rules;
+        public int Level { get; init; } = ClusterLevel.Constraints;
 
         public HttpContent? Content() => Json is null ? null : WebNode.Content(Json);
     }

@@ -23,7 +23,7 @@ internal sealed record UniqueRule(string[] Paths, string Options, Func<SmallDocu
     ];
 
     /// <summary>The lowest level of a cluster that takes it.</summary>
-    public int Level { get; private init; } = ClusterLevel.Rules;
+    public int Level { get; private init; } = ClusterLevel.Constraints;
 
     /// <summary>The member that gives the index its name.</summary>
     public string Member => Paths[0][..1];

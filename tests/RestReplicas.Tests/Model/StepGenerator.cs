@@ -67,7 +67,7 @@ internal static class StepGenerator
 
     /// <summary>Each unique index of level 6 meets writes, a change by a JSON filter, and its undo.</summary>
     private static IEnumerable<Step> ArrayAndFilterConflicts(Random random) =>
-        UniqueRule.All.Index().Where(rule => rule.Item.Level > ClusterLevel.Rules).SelectMany(rule => (Step[])
+        UniqueRule.All.Index().Where(rule => rule.Item.Level > ClusterLevel.Constraints).SelectMany(rule => (Step[])
         [
             new EmptyStep("b", KeepsIndexes: false, HasKey: false),
             new UniqueStep("b", rule.Index, IsBesideWrites: true),

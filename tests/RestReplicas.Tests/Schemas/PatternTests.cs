@@ -52,7 +52,7 @@ public class PatternTests
     }
 
     [Theory]
-    [InlineData(@"^\p{Emoji}\p{Emoji_Component}$", ClusterLevel.Rules)]
+    [InlineData(@"^\p{Emoji}\p{Emoji_Component}$", ClusterLevel.Constraints)]
     [InlineData(@"^\p{Emoji_Modifier_Base}.$", ClusterLevel.EmojiModifiers)]
     [InlineData(@"(?<=[^\p{Emoji_Modifier}])\p{Emoji}", ClusterLevel.EmojiModifiers)]
     [InlineData(@"^(?=\p{ExtPict}\p{EComp})(?=\p{EPres}\P{RI})\p{EBase}\p{EMod}$", ClusterLevel.EmojiModifiers)]

@@ -1,7 +1,7 @@
 using Dapper;
 using RestReplicas.Storage;
 using RestReplicas.Storage.Disk;
-using RestReplicas.Tests.Storage.Rules;
+using RestReplicas.Tests.Storage.Constraints;
 
 namespace RestReplicas.Tests.Storage;
 
@@ -98,7 +98,7 @@ public sealed class HistoryAndClaimsTests : FolderTest
     public async Task A_transaction_that_finds_a_damaged_row_is_rolled_back_completely_and_a_snapshot_repairs_the_node(int seed)
     {
         var mixed = new MixedLog(seed).Add(PutOther("a", "1")).AddRandom(200);
-        var log = mixed.Add(RuleCommands.CommandOf(new Change.Delete("others", "a", new Condition.Present()))).AddRandom(100).Entries;
+        var log = mixed.Add(ConstraintCommands.CommandOf(new Change.Delete("others", "a", new Condition.Present()))).AddRandom(100).Entries;
         var world = Own(new StoreWorld(isChecked: false, level: ClusterLevel.First));
         await world.Save(log);
         await world.ApplyThrough(100);
@@ -160,7 +160,7 @@ public sealed class HistoryAndClaimsTests : FolderTest
     }
 
     private static Command PutOther(string id, string body) =>
-        RuleCommands.CommandOf(new Change.Put("others", id, null, Encoding.UTF8.GetBytes(body)));
+        ConstraintCommands.CommandOf(new Change.Put("others", id, null, Encoding.UTF8.GetBytes(body)));
 
     private static List<string> ReadRows(StoreWorld world)
     {

@@ -1,4 +1,4 @@
-using static RestReplicas.Tests.Storage.Rules.RuleCommands;
+using static RestReplicas.Tests.Storage.Constraints.ConstraintCommands;
 using static RestReplicas.Tests.Storage.StoreWorld;
 
 namespace RestReplicas.Tests.Storage;

@@ -22,7 +22,7 @@ internal sealed class DefinitionSender(ReplicaStore store, bool replaces, Import
     /// <summary>The collections for which the input has a schema.</summary>
     public IReadOnlySet<string> WithSchema => _withSchema;
 
-    /// <summary>Keeps a definition for later. A removal is sent immediately: the documents after it need not obey the rule.</summary>
+    /// <summary>Keeps a definition for later. A removal is sent immediately: the documents after it need not obey the constraint.</summary>
     public async Task Add(string collection, Definition definition)
     {
         if (definition is Definition.Removal)

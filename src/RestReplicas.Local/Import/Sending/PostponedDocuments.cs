@@ -1,8 +1,8 @@
 namespace RestReplicas.Local.Import.Sending;
 
 /// <summary>
-/// Keeps documents that a rule has refused, to be sent again at the end. With <c>--replace</c>, a later line may free the value that a
-/// document needs, and the input's schema replaces that of the collection.
+/// Keeps documents that a constraint has refused, to be sent again at the end. With <c>--replace</c>, a later line may free the value that
+/// a document needs, and the input's schema replaces that of the collection.
 /// </summary>
 internal sealed class PostponedDocuments(ImportReport report)
 {
@@ -18,8 +18,8 @@ internal sealed class PostponedDocuments(ImportReport report)
     /// <summary>Postpones the document, or puts it aside if a second attempt cannot succeed.</summary>
     public void Add(Refusal refusal)
     {
-        var isByRule = refusal.Holder is not null || refusal.IsBySchema;
-        if (isByRule && Interlocked.Add(ref _bytes, refusal.Document.Body.Length + Overhead) <= MaxBytes)
+        var isByConstraint = refusal.Holder is not null || refusal.IsBySchema;
+        if (isByConstraint && Interlocked.Add(ref _bytes, refusal.Document.Body.Length + Overhead) <= MaxBytes)
         {
             _refusals[refusal.Document.Key] = refusal;
         }

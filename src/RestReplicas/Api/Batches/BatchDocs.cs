@@ -63,7 +63,7 @@ public static class BatchDocs
         [
             .. SharedDocs.WriteProblems,
             .. SharedDocs.BodyProblems[1..],
-            .. SharedDocs.RuleProblems,
+            .. SharedDocs.ConstraintProblems,
             Problems.InvalidBatch(
                 new(
                     "'put' takes only these fields: op, collection, id, document, ifMatch, ifNoneMatch, expires.",

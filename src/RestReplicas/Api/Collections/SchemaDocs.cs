@@ -51,7 +51,7 @@ public static class SchemaDocs
             .. WriteProblems,
             .. BodyProblems,
             InvalidSchema,
-            WriteAnswer.NeedsLevel(ClusterLevel.Rules),
+            WriteAnswer.NeedsLevel(ClusterLevel.Constraints),
         ],
     };
 
@@ -59,7 +59,7 @@ public static class SchemaDocs
     {
         Parameters = [.. WithoutDocument(DocumentDocs.Delete.Parameters)],
         Answers = [new(204, "Removed.")],
-        Problems = [.. WriteProblems, NoSchema, WriteAnswer.NeedsLevel(ClusterLevel.Rules)],
+        Problems = [.. WriteProblems, NoSchema, WriteAnswer.NeedsLevel(ClusterLevel.Constraints)],
     };
 
     public static readonly RouteDocs Validate = new(

@@ -49,15 +49,15 @@ public sealed class SchemaHandler(
             return Problems.InvalidSchema(error!);
         }
 
-        var change = new RuleChange.PutSchema(collection, conditions.Condition, body.Bytes) { Level = schema.Level };
+        var change = new ConstraintChange.PutSchema(collection, conditions.Condition, body.Bytes) { Level = schema.Level };
         return await Execute(change, conditions, schema.Hint, context);
     }
 
     public async Task<IResult> Delete(string collection, HttpContext context) =>
         WriteConditions.Read(context.Request, PathOf(collection), body: default, options, out var conditions)
-            ?? await Execute(new RuleChange.DeleteSchema(collection, conditions.Condition), conditions, hint: null, context);
+            ?? await Execute(new ConstraintChange.DeleteSchema(collection, conditions.Condition), conditions, hint: null, context);
 
-    private static string PathOf(string collection) => $"/v1/{collection}/{RuleChange.SchemaId}";
+    private static string PathOf(string collection) => $"/v1/{collection}/{ConstraintChange.SchemaId}";
 
     private static (ExaminedSchema? Schema, SchemaError? Error) Examine(byte[] body)
     {
@@ -69,7 +69,7 @@ public sealed class SchemaHandler(
         return (new ExaminedSchema(schema.Level, schema.Hint), null);
     }
 
-    private async Task<IResult> Execute(RuleChange change, WriteConditions conditions, string? hint, HttpContext context)
+    private async Task<IResult> Execute(ConstraintChange change, WriteConditions conditions, string? hint, HttpContext context)
     {
         var write = new DocumentWriteRequest(change, conditions with { Return = ReturnPreference.Unstated }, hint);
         return await writes.Execute(context, write) switch

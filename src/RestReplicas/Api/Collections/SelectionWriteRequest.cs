@@ -3,7 +3,7 @@ using RestReplicas.Api.Lists;
 using RestReplicas.Documents;
 using RestReplicas.Documents.Selections;
 using RestReplicas.Replication.Pending;
-using RestReplicas.Storage.Rules;
+using RestReplicas.Storage.Constraints;
 
 namespace RestReplicas.Api.Collections;
 
@@ -57,7 +57,7 @@ public sealed record SelectionBody
     public long? Patched { get; init; }
 
     /// <summary>
-    /// The number of documents that were not changed because the patch does not fit them, or its result would break a rule.
+    /// The number of documents that were not changed because the patch does not fit them, or its result would break a constraint.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Unfit { get; init; }

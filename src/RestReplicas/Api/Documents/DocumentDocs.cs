@@ -66,7 +66,7 @@ public static class DocumentDocs
         Parameters = [Collection, .. WriteParameters, Expires, BodyCoding, Actor],
         Bodies = [DocumentToSend],
         Answers = [Written(201, "Stored.", WrittenExample, Location, ETag, Preference), Accepted(WrittenExample, Preference)],
-        Problems = [.. UnconditionalProblems, .. BodyProblems, .. RuleProblems],
+        Problems = [.. UnconditionalProblems, .. BodyProblems, .. ConstraintProblems],
     };
 
     public static readonly RouteDocs Get = new(
@@ -122,7 +122,7 @@ public static class DocumentDocs
             Written(201, "Created.", WrittenExample, Location, ETag, Preference),
             Accepted(WrittenExample, Preference),
         ],
-        Problems = [.. WriteProblems, .. BodyProblems, .. RuleProblems],
+        Problems = [.. WriteProblems, .. BodyProblems, .. ConstraintProblems],
     };
 
     public static readonly RouteDocs Patch = new(
@@ -166,7 +166,7 @@ public static class DocumentDocs
             Problems.PatchFailed(new(new(7), 48100), new(PatchErrorKind.TestFailed, 0, "/pages")),
             Problems.PatchFailed(new(new(7), 48100), new(PatchErrorKind.TooLarge, 1, "/chapters/-")),
             .. BodyProblems[1..^1],
-            .. RuleProblems,
+            .. ConstraintProblems,
             Problems.UnsupportedMediaType(
                 $"Send it with Content-Type: {PatchBodyReader.MergePatchType} or {PatchBodyReader.JsonPatchType}."),
             Problems.Contended(Sample),

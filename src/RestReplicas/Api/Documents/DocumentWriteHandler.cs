@@ -99,7 +99,7 @@ public record DocumentWriteRequest(Change Change, WriteConditions Conditions, st
         writer.Write(attempt, [Change]);
 
     public override WriteAnswer Answer(WriteAnswer result) => result.ForDocument(
-        Change is Change.PutIndex or RuleChange.PutUniqueIndex ? $"{Change.Collection}/_indexes" : Change.Collection,
+        Change is Change.PutIndex or ConstraintChange.PutUniqueIndex ? $"{Change.Collection}/_indexes" : Change.Collection,
         result.Id ?? Change.Id, // a repeated POST proposed a new id, but the document has the id of the first request
         Conditions,
         Conditions.WantsDocument ? (Change as Change.Put)?.Body : null,

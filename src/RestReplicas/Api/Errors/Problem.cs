@@ -31,7 +31,7 @@ public sealed record Problem(string Type, int Status, string Title, string Detai
 
     public CurrentVersion? Current { get; init; }
 
-    /// <summary>This and the next three properties say which rule was broken, as described in <see cref="ProblemBody"/>.</summary>
+    /// <summary>This and the next three properties say which constraint was broken, as described in <see cref="ProblemBody"/>.</summary>
     public string? Index { get; init; }
 
     public string? Holder { get; init; }

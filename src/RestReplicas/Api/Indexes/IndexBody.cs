@@ -1,5 +1,5 @@
 using RestReplicas.Storage;
-using RestReplicas.Storage.Rules;
+using RestReplicas.Storage.Constraints;
 
 namespace RestReplicas.Api.Indexes;
 
@@ -59,8 +59,8 @@ public sealed record IndexBody(
         var unique = index.Unique;
         var (state, progress) = unique?.State switch
         {
-            RuleState.Checking => ("checking", unique.Progress),
-            RuleState.Failed => ("failed", unique.Progress),
+            ConstraintState.Checking => ("checking", unique.Progress),
+            ConstraintState.Failed => ("failed", unique.Progress),
             _ => (index.Progress is null ? "ready" : "building", index.Progress ?? 1),
         };
         return new(index.Name, index.Paths[0], index.Version.ToString(), state, Math.Round(progress, 2), index.Paths, unique is not null)
@@ -68,7 +68,7 @@ public sealed record IndexBody(
             IgnoreCase = unique?.Definition.IgnoresCase,
             Where = unique?.Definition.Where is { IsJson: false, Text: { Length: > 0 } where } ? where : null,
             Filter = unique?.Definition.Where is { IsJson: true } filter ? FieldsOf(filter.Text) : null,
-            Ids = unique?.State == RuleState.Failed ? unique.BrokenBy : null,
+            Ids = unique?.State == ConstraintState.Failed ? unique.BrokenBy : null,
         };
     }
 

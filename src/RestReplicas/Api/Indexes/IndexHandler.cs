@@ -6,7 +6,7 @@ using RestReplicas.Api.Http;
 using RestReplicas.Api.Lists.Hints;
 using RestReplicas.Replication;
 using RestReplicas.Storage;
-using RestReplicas.Storage.Rules;
+using RestReplicas.Storage.Constraints;
 using RestReplicas.Storage.State;
 using RestReplicas.Timing;
 
@@ -56,7 +56,7 @@ public sealed class IndexHandler(
         if (request.Unique is not { } unique)
         {
             var plain = new Change.PutIndex(collection, name, request.Paths!.Text, request.Paths.Level);
-            var hint = reader.Rules[collection].Find(name) is null ? request.Hint : StaysUnique;
+            var hint = reader.Constraints[collection].Find(name) is null ? request.Hint : StaysUnique;
             var defined = await writes.Execute(context, new DocumentWriteRequest(plain, conditions, hint));
             return hint is null && defined is WriteAnswer stored ? WithArrayHint(plain, request.Paths, stored, context) : defined;
         }
@@ -64,7 +64,7 @@ public sealed class IndexHandler(
         var deadline = Deadline.After(conditions.Timeout * WaitingShare);
         var covering = FindCovering(collection, name, unique);
         var definition = covering ?? unique;
-        var put = new RuleChange.PutUniqueIndex(collection, name, definition.Text) { Level = definition.Level };
+        var put = new ConstraintChange.PutUniqueIndex(collection, name, definition.Text) { Level = definition.Level };
         var write = new DocumentWriteRequest(put, conditions, covering is null ? request.Hint : KeepsFilter);
         var answer = await writes.Execute(context, write);
         return answer is WriteAnswer written ? await WaitForCheck(put, written, deadline, context) : answer;
@@ -96,7 +96,7 @@ public sealed class IndexHandler(
 
     /// <summary>Returns the stored definition if it enforces the wanted one in another form; otherwise null.</summary>
     private UniqueDefinition? FindCovering(string collection, string name, UniqueDefinition wanted) =>
-        reader.Rules[collection].Find(name) is { Row.State: RuleState.Ready or RuleState.Checking } index
+        reader.Constraints[collection].Find(name) is { Row.State: ConstraintState.Ready or ConstraintState.Checking } index
         && IndexCoverage.Covers(index.Definition, wanted)
             ? index.Definition
             : null;
@@ -118,7 +118,7 @@ public sealed class IndexHandler(
 
     /// <summary>Returns a hint if the index is unique, and the collection has documents, of which none holds a value.</summary>
     private string? OfHolders(string collection, string name, Lazy<DocumentSample> sample) =>
-        reader.Rules[collection].Find(name) is { Row.State: not (RuleState.Checking or RuleState.Failed) } index
+        reader.Constraints[collection].Find(name) is { Row.State: not (ConstraintState.Checking or ConstraintState.Failed) } index
         && !reader.HasClaims(index.Row.Number)
         && sample.Value.Count > 0
             ? IndexHints.OfNoHolders(index.Definition, sample.Value)
@@ -139,15 +139,16 @@ public sealed class IndexHandler(
     }
 
     /// <summary>Waits until the stored documents are checked, and reports the present state, also if the request is a repetition.</summary>
-    private async Task<IResult> WaitForCheck(RuleChange.PutUniqueIndex put, WriteAnswer written, Deadline deadline, HttpContext context)
+    private async Task<IResult> WaitForCheck(
+        ConstraintChange.PutUniqueIndex put, WriteAnswer written, Deadline deadline, HttpContext context)
     {
-        bool IsChecked() => Find()?.State != RuleState.Checking;
+        bool IsChecked() => Find()?.State != ConstraintState.Checking;
         await node.WaitForStatus(status => status.Draining || IsChecked(), deadline.Remaining, context.RequestAborted);
-        var rule = Find();
-        Problem? problem = rule?.State switch
+        var constraint = Find();
+        Problem? problem = constraint?.State switch
         {
             null => Problems.NotFound("The index was defined, but has been deleted since.") with { Outcome = Problems.Outcomes.Committed },
-            RuleState.Failed => ApiKey.Disclose(context, Problems.IndexFailed(put.Name, rule.BrokenBy)),
+            ConstraintState.Failed => ApiKey.Disclose(context, Problems.IndexFailed(put.Name, constraint.BrokenBy)),
             _ => null,
         };
         if (problem is not null)
@@ -155,7 +156,7 @@ public sealed class IndexHandler(
             return problem with { Position = written.At, Replayed = written.Replayed };
         }
 
-        if (rule!.State == RuleState.Checking)
+        if (constraint!.State == ConstraintState.Checking)
         {
             var location = $"/v1/{put.Collection}/_indexes/{put.Name}";
             return written with { Status = StatusCodes.Status202Accepted, Location = location, ETag = null };
@@ -170,6 +171,6 @@ public sealed class IndexHandler(
         var hint = ApiKey.Of(context)?.Has(KeyScopes.Read) == false ? IndexHints.NoHolders : explained;
         return written with { Body = WriteAnswer.Json(new WrittenBody(put.Name, written.At.ToString(), hint)) };
 
-        RuleRow? Find() => reader.Rules[put.Collection].Find(put.Name)?.Row;
+        ConstraintRow? Find() => reader.Constraints[put.Collection].Find(put.Name)?.Row;
     }
 }

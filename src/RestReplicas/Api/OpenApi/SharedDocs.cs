@@ -233,7 +233,7 @@ internal static class SharedDocs
     ];
 
     /// <summary>The problems of writes of documents that break a rule of their collection.</summary>
-    public static readonly Problem[] RuleProblems =
+    public static readonly Problem[] ConstraintProblems =
     [
         Problems.NotUnique("isbn", "edda"),
         Problems.TooManyValues("tags"),

@@ -10,7 +10,7 @@ using RestReplicas.Api.History;
 using RestReplicas.Api.Indexes;
 using RestReplicas.Api.Lists;
 using RestReplicas.Peers;
-using RestReplicas.Storage.Rules;
+using RestReplicas.Storage.Constraints;
 
 namespace RestReplicas.Api.Swagger;
 

@@ -9,7 +9,8 @@ namespace RestReplicas.Documents.Selections;
 /// </summary>
 /// <param name="blocked">See <see cref="StepBounds.Blocked"/>.</param>
 /// <param name="limit">The size of the largest group.</param>
-internal sealed class HolderSearch(DocumentReader reader, Selection selection, StepRules rules, HashSet<string> blocked, StepSize limit)
+internal sealed class HolderSearch(
+    DocumentReader reader, Selection selection, StepConstraints constraints, HashSet<string> blocked, StepSize limit)
 {
     /// <summary>
     /// Returns a document with the holders of its values, the holders of theirs, and so on. Returns it alone if one of them is not
@@ -51,7 +52,7 @@ internal sealed class HolderSearch(DocumentReader reader, Selection selection, S
     }
 
     /// <summary>Returns null if the selection does not have the document.</summary>
-    private StepItem? Decide(string id) => !blocked.Contains(id) && Find(id) is { } document ? rules.Decide(document) : null;
+    private StepItem? Decide(string id) => !blocked.Contains(id) && Find(id) is { } document ? constraints.Decide(document) : null;
 
     private StoredDocument? Find(string id) =>
         reader.FindMatch(selection.Query, id) is { } document && selection.CheckFilters([document], false) is null ? document : null;

@@ -3,8 +3,8 @@ using RestReplicas.Json;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Scheduling;
 using RestReplicas.Storage;
+using RestReplicas.Storage.Constraints;
 using RestReplicas.Storage.Lists;
-using RestReplicas.Storage.Rules;
 using RestReplicas.Storage.State;
 using RestReplicas.Timing;
 

@@ -1,6 +1,6 @@
 using RestReplicas.Storage;
+using RestReplicas.Storage.Constraints;
 using RestReplicas.Storage.Lists;
-using RestReplicas.Storage.Rules;
 
 namespace RestReplicas.Documents.Selections;
 

@@ -217,7 +217,7 @@ public sealed class SelectionWriter(Node node, DocumentWriter writer, SelectionR
             }
 
             // Earlier releases would take the note for the end of the request.
-            var note = node.Status.View.Level >= ClusterLevel.Rules ? progress.NoteOf(step) : null;
+            var note = node.Status.View.Level >= ClusterLevel.Constraints ? progress.NoteOf(step) : null;
             return Computation.Of(note is null ? changes : [.. changes, note.ToCheck(_selection.Query.Collection)]);
         }
     }

@@ -19,7 +19,7 @@ internal sealed class StepBuilder
     private readonly Deadline _lastPage = Deadline.After(MaxTime);
     private readonly StepBounds _bounds;
     private readonly StepSize _limit;
-    private readonly StepRules _rules;
+    private readonly StepConstraints _constraints;
     private readonly HolderSearch _holders;
 
     public StepBuilder(DocumentReader reader, Selection selection, StepBounds bounds, DocumentOptions limits)
@@ -27,8 +27,8 @@ internal sealed class StepBuilder
         var limit = StepSize.OfStep(limits);
         _limit = limit with { Documents = Math.Min(limit.Documents, bounds.MaxDocuments) };
         _bounds = bounds;
-        _rules = new StepRules(reader, selection, bounds);
-        _holders = new HolderSearch(reader, selection, _rules, bounds.Blocked, StepSize.OfBatch(limits));
+        _constraints = new StepConstraints(reader, selection, bounds);
+        _holders = new HolderSearch(reader, selection, _constraints, bounds.Blocked, StepSize.OfBatch(limits));
         Step = new SelectionStep(bounds.After);
     }
 
@@ -43,7 +43,7 @@ internal sealed class StepBuilder
         var isComplete = !TryAddAll(page) || Step.IsLast || Step.Size.Documents >= MaxDocuments || _lastPage.IsOver;
         if (isComplete)
         {
-            Step.LeaveOut(_rules.FindConflicts(Step.Claimants));
+            Step.LeaveOut(_constraints.FindConflicts(Step.Claimants));
         }
 
         return isComplete;
@@ -86,7 +86,7 @@ internal sealed class StepBuilder
             return true;
         }
 
-        var group = _holders.GroupOf(_rules.Decide(document), isInStep: id => Step.Contains(id) || _bounds.Assumed.ContainsKey(id));
+        var group = _holders.GroupOf(_constraints.Decide(document), isInStep: id => Step.Contains(id) || _bounds.Assumed.ContainsKey(id));
         if (!HasRoomFor(group.Aggregate(default(StepSize), (size, item) => size.Add(item.Size))))
         {
             return false;

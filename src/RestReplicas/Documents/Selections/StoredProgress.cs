@@ -1,11 +1,11 @@
-using RestReplicas.Storage.Rules;
+using RestReplicas.Storage.Constraints;
 
 namespace RestReplicas.Documents.Selections;
 
 /// <summary>
 /// How far a request has come, for a repetition with the same key. All releases store the ids of a command with its key, so this record is
 /// stored as the id of a document that a check requires not to exist. Nodes of earlier releases read the id, too, so its form must not
-/// change. What concerns rules follows only if there is any, which needs <see cref="ClusterLevel.Rules"/>.
+/// change. What concerns constraints follows only if there is any, which needs <see cref="ClusterLevel.Constraints"/>.
 /// </summary>
 /// <param name="MaxDocuments">The limit of the request.</param>
 /// <param name="Tally">At the end of a request, that of all its steps. In a step, what was counted since the previous entry.</param>
@@ -19,12 +19,12 @@ public sealed record StoredProgress(int MaxDocuments, Tally Tally, string? Next)
     public static StoredProgress? Parse(string id)
     {
         if (!id.StartsWith(Prefix, StringComparison.Ordinal)
-            || id[Prefix.Length..].Split(' ') is not [var max, var skipped, var next, .. var ofRules])
+            || id[Prefix.Length..].Split(' ') is not [var max, var skipped, var next, .. var ofConstraints])
         {
             return null;
         }
 
-        var tally = ofRules is [var invalid, var conflicts, .. var named]
+        var tally = ofConstraints is [var invalid, var conflicts, .. var named]
             ? new Tally(Number(skipped), Number(invalid), Number(conflicts), [.. named.Select(ParseConflict)])
             : Tally.None with { Skipped = Number(skipped) };
         return new StoredProgress(Number(max), tally, Next: next.Length == 0 ? null : next);
@@ -45,7 +45,9 @@ public sealed record StoredProgress(int MaxDocuments, Tally Tally, string? Next)
     {
         var text = string.Create(CultureInfo.InvariantCulture, $"{Prefix}{MaxDocuments} {Tally.Skipped} {Next}");
         var named = string.Concat(Tally.Conflicting.Select(conflict => $" {conflict.Id}/{conflict.Index}/{conflict.Holder}"));
-        return Tally.ConcernsRules ? string.Create(CultureInfo.InvariantCulture, $"{text} {Tally.Invalid} {Tally.Conflicts}{named}") : text;
+        return Tally.ConcernsConstraints
+            ? string.Create(CultureInfo.InvariantCulture, $"{text} {Tally.Invalid} {Tally.Conflicts}{named}")
+            : text;
     }
 
     private static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);

@@ -1,4 +1,4 @@
-using RestReplicas.Storage.Rules;
+using RestReplicas.Storage.Constraints;
 
 namespace RestReplicas.Documents.Selections;
 
@@ -13,9 +13,9 @@ public sealed record Tally(int Skipped, int Invalid, int Conflicts, IReadOnlyLis
 
     public static readonly Tally None = new(0, 0, 0, []);
 
-    public bool IsEmpty => this is { Skipped: 0, ConcernsRules: false };
+    public bool IsEmpty => this is { Skipped: 0, ConcernsConstraints: false };
 
-    public bool ConcernsRules => Invalid > 0 || Conflicts > 0;
+    public bool ConcernsConstraints => Invalid > 0 || Conflicts > 0;
 
     public Tally Add(Tally more) => new(
         Skipped + more.Skipped,

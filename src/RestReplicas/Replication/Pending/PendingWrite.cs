@@ -13,7 +13,7 @@ internal sealed class PendingWrite(ReadOnlyMemory<byte> payload, Acks acks, Time
     /// <summary>The changes in the payload.</summary>
     public IReadOnlyList<Change> Changes { get; init; } = [];
 
-    /// <summary><see cref="RuleTracker"/> may raise it before the write is proposed.</summary>
+    /// <summary><see cref="ConstraintTracker"/> may raise it before the write is proposed.</summary>
     public Acks Acks { get; set; } = acks;
 
     /// <summary>Disposed on the loop if the write is applied, but its answer still waits for disks. The caller disposes it too.</summary>

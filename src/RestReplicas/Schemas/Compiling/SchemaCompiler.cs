@@ -28,7 +28,7 @@ internal sealed class SchemaCompiler(SchemaSource source)
 
     public List<string> PatternHints { get; } = [];
 
-    public int Level { get; private set; } = ClusterLevel.Rules;
+    public int Level { get; private set; } = ClusterLevel.Constraints;
 
     public SchemaNode Compile()
     {

@@ -44,7 +44,7 @@ internal ref struct RowHash
     public static UInt128 OfIndex(string collection, string name, string path, Position version, long updatedAt) =>
         new RowHash('i').Add(collection).Add(name).Add(path).Add(version).Add(updatedAt).Finish();
 
-    public static UInt128 OfRule(
+    public static UInt128 OfConstraint(
         string collection,
         string name,
         Position version,
@@ -57,7 +57,8 @@ internal ref struct RowHash
         new RowHash('r').Add(collection).Add(name).Add(version).Add(updatedAt).Add(definition)
             .Add(state).Add(reached).Add(holder).Add(documents).Finish();
 
-    public static UInt128 OfClaim(long rule, ReadOnlySpan<byte> key, string id) => new RowHash('c').Add(rule).Add(key).Add(id).Finish();
+    public static UInt128 OfClaim(long constraint, ReadOnlySpan<byte> key, string id) =>
+        new RowHash('c').Add(constraint).Add(key).Add(id).Finish();
 
     public static UInt128 OfNode(
         string clusterName,

@@ -8,7 +8,7 @@ internal enum DigestTable
     Indexes = 2,
     ClientKeys = 3,
     RelayKeys = 4,
-    Rules = 5,
+    Constraints = 5,
     Claims = 6,
 }
 

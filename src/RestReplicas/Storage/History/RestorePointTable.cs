@@ -5,7 +5,7 @@ namespace RestReplicas.Storage.History;
 
 /// <summary>
 /// Chooses the restore points and stores them (PROTOCOL.md, History). The choice depends only on the log, so all nodes have the same
-/// moments. Lasting restore points are in the table <c>moments</c>. Of the others, in <c>brief_moments</c>, only the newest are kept, and
+/// ones. Lasting restore points are in the table <c>moments</c>. Of the others, in <c>brief_moments</c>, only the newest are kept, and
 /// backups have none.
 /// </summary>
 /// <param name="maxBrief">The number of brief restore points that are kept.</param>
@@ -149,7 +149,8 @@ internal sealed class RestorePointTable(SqliteConnection connection, long maxBri
         }
 
         var wasQuiet = _activity is { Previous: <= QuietEntries, Current: <= QuietEntries };
-        var isOfLeader = command?.Changes is [Change.RemoveHidden or RuleChange.CheckUniqueIndex or RuleChange.RemoveClaims, ..];
+        var isOfLeader =
+            command?.Changes is [Change.RemoveHidden or ConstraintChange.CheckUniqueIndex or ConstraintChange.RemoveClaims, ..];
         var isOfClient = !isOfLeader && command?.Changes is not (null or [Change.Check]);
         if (isOfClient && _activity.Current <= QuietEntries)
         {

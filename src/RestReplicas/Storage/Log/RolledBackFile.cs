@@ -102,7 +102,7 @@ internal static class RolledBackFile
         {
             described["path"] = index.Path;
         }
-        else if (change is RuleChange.PutUniqueIndex { Definition: var text } && UniqueDefinition.Parse(text) is { } unique)
+        else if (change is ConstraintChange.PutUniqueIndex { Definition: var text } && UniqueDefinition.Parse(text) is { } unique)
         {
             described["path"] = unique.Paths.Text;
             described["ignoreCase"] = unique.IgnoresCase;
@@ -110,7 +110,7 @@ internal static class RolledBackFile
                 ? JsonNode.Parse(unique.Where.Text, documentOptions: new() { MaxDepth = WhereClause.MaxLength })
                 : unique.Where.Text;
         }
-        else if (change is RuleChange.PutSchema schema)
+        else if (change is ConstraintChange.PutSchema schema)
         {
             described["body"] = Text.GetString(schema.Body.Span);
         }
@@ -125,10 +125,10 @@ internal static class RolledBackFile
         Change.PutIndex => "putIndex",
         Change.DeleteIndex => "deleteIndex",
         Change.DeleteAll => "empty",
-        RuleChange.PutUniqueIndex => "putUniqueIndex",
-        RuleChange.PutSchema => "putSchema",
-        RuleChange.DeleteSchema => "deleteSchema",
-        Change.RemoveHidden or RuleChange.RemoveClaims => "sweep",
+        ConstraintChange.PutUniqueIndex => "putUniqueIndex",
+        ConstraintChange.PutSchema => "putSchema",
+        ConstraintChange.DeleteSchema => "deleteSchema",
+        Change.RemoveHidden or ConstraintChange.RemoveClaims => "sweep",
         Change.Forget => "forget",
         _ => "check",
     };

@@ -1,9 +1,9 @@
 using Dapper;
+using RestReplicas.Storage.Constraints;
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Hashes;
 using RestReplicas.Storage.Indexes;
 using RestReplicas.Storage.Rows;
-using RestReplicas.Storage.Rules;
 using RestReplicas.Storage.State;
 
 namespace RestReplicas.Storage.Snapshots;
@@ -29,7 +29,7 @@ internal static class HashRebuilder
         var digest = RebuildDocuments(connection, level);
         digest += DeleteDamagedRecords(connection);
         digest += RebuildIndexDefinitions(connection);
-        digest += level >= ClusterLevel.Rules ? RebuildRules(connection) : UInt128.Zero;
+        digest += level >= ClusterLevel.Constraints ? RebuildConstraints(connection) : UInt128.Zero;
         connection.Execute($"UPDATE index_contents SET state = {(int)IndexState.Clearing}");
         using var reindex = new SqliteStatement(connection, "REINDEX");
         reindex.Run();
@@ -97,26 +97,26 @@ internal static class HashRebuilder
     }
 
     /// <summary>Unique indexes check all documents again, because these may have changed. Returns the sum of the new hashes.</summary>
-    private static UInt128 RebuildRules(SqliteConnection connection)
+    private static UInt128 RebuildConstraints(SqliteConnection connection)
     {
-        var rules = new List<RuleRow>();
-        using var rows = new SqliteStatement(connection, RuleRow.Query);
+        var constraints = new List<ConstraintRow>();
+        using var rows = new SqliteStatement(connection, ConstraintRow.Query);
         while (rows.Step())
         {
-            var rule = RuleRow.ReadUnverified(rows) with { Reached = "", Holder = "", Documents = 0 };
-            var isSchema = rule.Name == RuleChange.SchemaId;
+            var constraint = ConstraintRow.ReadUnverified(rows) with { Reached = "", Holder = "", Documents = 0 };
+            var isSchema = constraint.Name == ConstraintChange.SchemaId;
             object? parsed = isSchema
-                ? Schemas.CompiledSchema.Compile(rule.Definition, out _)
-                : UniqueDefinition.Parse(Encoding.UTF8.GetString(rule.Definition));
+                ? Schemas.CompiledSchema.Compile(constraint.Definition, out _)
+                : UniqueDefinition.Parse(Encoding.UTF8.GetString(constraint.Definition));
             if (parsed is not null)
             {
-                rules.Add(rule with { State = isSchema ? RuleState.Ready : RuleState.Checking });
+                constraints.Add(constraint with { State = isSchema ? ConstraintState.Ready : ConstraintState.Checking });
             }
         }
 
         connection.Execute("DELETE FROM claims; DELETE FROM rules");
-        rules.ForEach(rule => rule.Write(connection));
-        return rules.Aggregate(UInt128.Zero, (sum, rule) => sum + rule.Hash);
+        constraints.ForEach(constraint => constraint.Write(connection));
+        return constraints.Aggregate(UInt128.Zero, (sum, constraint) => sum + constraint.Hash);
     }
 
     /// <summary>Returns the sum of the new hashes.</summary>

@@ -64,7 +64,7 @@ public sealed partial class DocumentReader(DataDirectory directory, StorageOptio
 
     /// <inheritdoc cref="DueRemovals.Read"/>
     public DueRemovals ReadDue(long now, DueRemovals? before, int most) =>
-        Read((reader, _) => DueRemovals.Read(reader.Connection, now, before, most, Rules));
+        Read((reader, _) => DueRemovals.Read(reader.Connection, now, before, most, Constraints));
 
     /// <inheritdoc cref="PositionReader.MayHaveTerm"/>
     public bool MayHaveTerm(Term term) => Read((reader, _) => PositionReader.MayHaveTerm(reader.Connection, term));
@@ -123,10 +123,10 @@ public sealed partial class DocumentReader(DataDirectory directory, StorageOptio
 
     private List<(string Collection, long Count)> ReadCollections(SqliteConnection connection)
     {
-        var ofRules = Schema.LevelOf(connection) >= ClusterLevel.Rules ? "UNION SELECT collection FROM rules" : "";
+        var ofConstraints = Schema.LevelOf(connection) >= ClusterLevel.Constraints ? "UNION SELECT collection FROM rules" : "";
         var stored = connection.Query<(string Name, long Rows, bool IsDefined)>(
             $"""
-            WITH defined AS (SELECT DISTINCT collection FROM indexes {ofRules})
+            WITH defined AS (SELECT DISTINCT collection FROM indexes {ofConstraints})
             SELECT name, documents, name IN defined FROM collections
             UNION ALL SELECT collection, 0, 1 FROM defined WHERE collection NOT IN (SELECT name FROM collections)
             ORDER BY 1

@@ -1,6 +1,6 @@
 using Dapper;
+using RestReplicas.Storage.Constraints;
 using RestReplicas.Storage.Rows;
-using RestReplicas.Storage.Rules;
 
 namespace RestReplicas.Storage.State;
 
@@ -22,7 +22,7 @@ public sealed record DueRemovals(IReadOnlyList<Change.RemoveHidden> Due, Change.
     /// <see cref="RemovalStep"/>.
     /// </summary>
     /// <param name="before">The previous result, if all its documents have been removed; otherwise null.</param>
-    internal static DueRemovals Read(SqliteConnection connection, long now, DueRemovals? before, int most, RuleSet rules)
+    internal static DueRemovals Read(SqliteConnection connection, long now, DueRemovals? before, int most, ConstraintSet constraints)
     {
         if (Schema.LevelOf(connection) < ClusterLevel.Expiry)
         {
@@ -31,20 +31,20 @@ public sealed record DueRemovals(IReadOnlyList<Change.RemoveHidden> Due, Change.
 
         var (collection, index) = connection.QueryFirstOrDefault<(string?, long)>("SELECT collection, idx FROM removals WHERE at = 0");
         return collection is null
-            ? ReadExpired(connection, now, most, rules)
-            : ReadEmptied(connection, collection, index, before, most, rules);
+            ? ReadExpired(connection, now, most, constraints)
+            : ReadEmptied(connection, collection, index, before, most, constraints);
     }
 
     /// <param name="index">The index of the entry that emptied the collection.</param>
     private static DueRemovals ReadEmptied(
-        SqliteConnection connection, string collection, long index, DueRemovals? before, int most, RuleSet rules)
+        SqliteConnection connection, string collection, long index, DueRemovals? before, int most, ConstraintSet constraints)
     {
         var marker = new Change.RemoveHidden(collection, Id: "", new Position(new Term(0), index));
         var after = before?.Emptied == marker ? before.Due[^1].Id : "";
         var (due, isFull) = Query(
             connection,
             most,
-            rules,
+            constraints,
             """
             SELECT collection, id, term, idx, length(body) FROM documents
             WHERE collection = @collection AND id > @after AND idx < @index ORDER BY id LIMIT @most
@@ -66,12 +66,12 @@ public sealed record DueRemovals(IReadOnlyList<Change.RemoveHidden> Due, Change.
         return authors.AsList() is [var only] ? only : null;
     }
 
-    private static DueRemovals ReadExpired(SqliteConnection connection, long now, int most, RuleSet rules)
+    private static DueRemovals ReadExpired(SqliteConnection connection, long now, int most, ConstraintSet constraints)
     {
         var (due, isFull) = Query(
             connection,
             most,
-            rules,
+            constraints,
             """
             SELECT r.collection, r.id, d.term, d.idx, length(d.body)
             FROM (SELECT * FROM removals WHERE at <= @now ORDER BY at LIMIT @most) r
@@ -82,17 +82,17 @@ public sealed record DueRemovals(IReadOnlyList<Change.RemoveHidden> Due, Change.
     }
 
     private static (List<Change.RemoveHidden> Due, bool IsFull) Query(
-        SqliteConnection connection, int most, RuleSet rules, string sql, object values)
+        SqliteConnection connection, int most, ConstraintSet constraints, string sql, object values)
     {
         var found = connection.Query<(string Collection, string Id, long Term, long Index, long Bytes)>(sql, values);
-        var rows = RemovalStep.Take(found, row => WeightOf(rules[row.Collection], row.Bytes));
+        var rows = RemovalStep.Take(found, row => WeightOf(constraints[row.Collection], row.Bytes));
         var due = rows.ConvertAll(row => new Change.RemoveHidden(row.Collection, row.Id, new Position(new Term(row.Term), row.Index)));
-        return (due, IsFull: rows.Count == most || rows.Sum(row => WeightOf(rules[row.Collection], row.Bytes)) >= RemovalStep.MaxBytes);
+        return (due, IsFull: rows.Count == most || rows.Sum(row => WeightOf(constraints[row.Collection], row.Bytes)) >= RemovalStep.MaxBytes);
     }
 
     /// <summary>
     /// Returns what a document counts toward the size of a step, which also releases only so many values of unique indexes.
     /// </summary>
-    private static long WeightOf(CollectionRules rules, long bytes) =>
-        Math.Max(bytes, rules.MaxValuesIn(bytes) * RemovalStep.MaxBytes / UniqueDefinition.MaxValuesInEntry);
+    private static long WeightOf(CollectionConstraints constraints, long bytes) =>
+        Math.Max(bytes, constraints.MaxValuesIn(bytes) * RemovalStep.MaxBytes / UniqueDefinition.MaxValuesInEntry);
 }

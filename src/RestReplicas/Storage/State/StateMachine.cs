@@ -1,10 +1,10 @@
+using RestReplicas.Storage.Constraints;
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Hashes;
 using RestReplicas.Storage.History;
 using RestReplicas.Storage.Indexes;
 using RestReplicas.Storage.Log;
 using RestReplicas.Storage.Rows;
-using RestReplicas.Storage.Rules;
 
 namespace RestReplicas.Storage.State;
 
@@ -19,7 +19,7 @@ internal sealed class StateMachine
     private readonly CollectionCounts _counts;
     private readonly DocumentTable _documents;
     private readonly IndexTable _indexes;
-    private readonly RuleTable _rules;
+    private readonly ConstraintTable _constraints;
     private readonly ClaimTable _claims;
     private readonly UniqueIndexBuilder _uniqueIndexes;
     private readonly OutcomeRow _outcomeRow = new();
@@ -38,11 +38,11 @@ internal sealed class StateMachine
         Erasures = new(connection);
         var rows = new DocumentRow.Writer(connection);
         History = new(connection, history ?? new HistoryOptions(), rows, _removals);
-        _rules = new(connection, _digest);
-        _claims = new(connection, _digest, _rules, _removals);
+        _constraints = new(connection, _digest);
+        _claims = new(connection, _digest, _constraints, _removals);
         _documents = new(connection, rows, _digest, Indexes, _claims, _removals, History, _counts, Erasures);
         _indexes = new(connection, _digest, Indexes);
-        _uniqueIndexes = new(connection, _indexes, _rules, _claims, _removals);
+        _uniqueIndexes = new(connection, _indexes, _constraints, _claims, _removals);
         Keys = new(connection, _digest);
         _outcomes = connection.Prepare("INSERT INTO outcomes (last, first, outcomes) VALUES (?1, ?2, ?3)");
         _position = connection.Prepare("UPDATE applied SET idx = ?1, term = ?2, digest = ?3");
@@ -69,8 +69,8 @@ internal sealed class StateMachine
     /// <summary>See <see cref="DataDirectory.Hidden"/>.</summary>
     public HiddenDocuments Hidden => _removals.Hidden;
 
-    /// <summary>See <see cref="DataDirectory.Rules"/>. Throws <see cref="DamagedStateException"/>.</summary>
-    public RuleSet Rules => _rules.Rules;
+    /// <summary>See <see cref="DataDirectory.Constraints"/>. Throws <see cref="DamagedStateException"/>.</summary>
+    public ConstraintSet Constraints => _constraints.Constraints;
 
     public IdempotencyKeys Keys { get; }
 
@@ -141,7 +141,7 @@ internal sealed class StateMachine
         History.Load();
         Erasures.Load();
         Keys.Reload(LastIndex);
-        _rules.Reset();
+        _constraints.Reset();
         Indexes.Reset();
     }
 
@@ -182,23 +182,23 @@ internal sealed class StateMachine
         [Change.PutIndex put] => _uniqueIndexes.Apply(put, entry),
         [Change.DeleteIndex deletion] => DeleteIndex(deletion, entry),
         [Change.DeleteAll empty] => Empty(empty, entry),
-        [RuleChange.PutUniqueIndex put] => _uniqueIndexes.Apply(put, entry),
-        [RuleChange.CheckUniqueIndex step] => _uniqueIndexes.Apply(step),
-        [RuleChange.RemoveClaims removal] => _claims.Apply(removal),
-        [RuleChange schema] => _rules.ChangeSchema(schema, entry),
+        [ConstraintChange.PutUniqueIndex put] => _uniqueIndexes.Apply(put, entry),
+        [ConstraintChange.CheckUniqueIndex step] => _uniqueIndexes.Apply(step),
+        [ConstraintChange.RemoveClaims removal] => _claims.Apply(removal),
+        [ConstraintChange schema] => _constraints.ChangeSchema(schema, entry),
         _ => ApplyDocuments(command, entry),
     };
 
-    /// <summary>The history has only plain indexes, because a restore must not bring a rule back.</summary>
+    /// <summary>The history has only plain indexes, because a restore must not bring a constraint back.</summary>
     private Outcome DeleteIndex(Change change, Entry entry)
     {
-        if (Rules[change.Collection].Find(change.Id) is null)
+        if (Constraints[change.Collection].Find(change.Id) is null)
         {
             History.KeepIndex(change);
         }
         else
         {
-            _rules.Remove(change.Collection, change.Id);
+            _constraints.Remove(change.Collection, change.Id);
         }
 
         return _indexes.Apply(change, entry);
@@ -208,7 +208,7 @@ internal sealed class StateMachine
     {
         var removed = _documents.Empty(empty.Collection, entry);
         var names = empty.KeepsIndexes ? [] : _indexes.NamesIn(empty.Collection);
-        foreach (var name in names.Where(name => Rules[empty.Collection].Find(name) is null))
+        foreach (var name in names.Where(name => Constraints[empty.Collection].Find(name) is null))
         {
             DeleteIndex(new Change.DeleteIndex(empty.Collection, name), entry);
         }
@@ -260,8 +260,8 @@ internal sealed class StateMachine
 
         return change switch
         {
-            Change.Put put when put.Schema != Rules[put.Collection].Schema => new Outcome.Stale(number),
-            Change.Invalid invalid when invalid.Schema != Rules[invalid.Collection].Schema => new Outcome.Stale(number),
+            Change.Put put when put.Schema != Constraints[put.Collection].Schema => new Outcome.Stale(number),
+            Change.Invalid invalid when invalid.Schema != Constraints[invalid.Collection].Schema => new Outcome.Stale(number),
             Change.Invalid invalid => new Outcome.SchemaViolation(number, invalid.Violations),
             Change.Delete when version is null => new Outcome.NotFound(number),
             Change.Check { Refusal: Refusal.NotFound } => new Outcome.NotFound(number),

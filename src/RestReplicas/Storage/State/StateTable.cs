@@ -1,8 +1,8 @@
+using RestReplicas.Storage.Constraints;
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Hashes;
 using RestReplicas.Storage.Indexes;
 using RestReplicas.Storage.Rows;
-using RestReplicas.Storage.Rules;
 
 namespace RestReplicas.Storage.State;
 
@@ -28,9 +28,9 @@ internal sealed record StateTable(string Rows, string Number, Func<SqliteStateme
             tables.AddRange(IdempotencyKeys.Tables.Select(table => new StateTable(RecentKeys.SelectFrom(table), "last", CheckKeys)));
         }
 
-        if (level >= ClusterLevel.Rules)
+        if (level >= ClusterLevel.Constraints)
         {
-            tables.Add(new(RuleRow.Query, "number", CheckRule));
+            tables.Add(new(ConstraintRow.Query, "number", CheckConstraint));
             tables.Add(new(ClaimRow.Query, "number", CheckClaim));
         }
 
@@ -59,10 +59,10 @@ internal sealed record StateTable(string Rows, string Number, Func<SqliteStateme
         return new(index.Number, index.Hash, HashColumn.Size);
     }
 
-    private static CheckedRow CheckRule(SqliteStatement statement)
+    private static CheckedRow CheckConstraint(SqliteStatement statement)
     {
-        var rule = RuleRow.Read(statement);
-        return new(rule.Number, rule.Hash, rule.Definition.Length);
+        var constraint = ConstraintRow.Read(statement);
+        return new(constraint.Number, constraint.Hash, constraint.Definition.Length);
     }
 
     private static CheckedRow CheckClaim(SqliteStatement statement)

@@ -1,4 +1,4 @@
-using static RestReplicas.Tests.Api.Rules.RuleRequests;
+using static RestReplicas.Tests.Api.Constraints.ConstraintRequests;
 
 namespace RestReplicas.Tests.Api.Batches;
 

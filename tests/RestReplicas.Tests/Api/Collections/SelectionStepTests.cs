@@ -1,11 +1,11 @@
+using RestReplicas.Tests.Api.Constraints;
 using RestReplicas.Tests.Api.History;
-using RestReplicas.Tests.Api.Rules;
-using static RestReplicas.Tests.Api.Rules.RuleRequests;
+using static RestReplicas.Tests.Api.Constraints.ConstraintRequests;
 
 namespace RestReplicas.Tests.Api.Collections;
 
 /// <summary>The steps of changes by filter and of restores: their size, their documents' other writers, and what clients see.</summary>
-public sealed class SelectionStepTests(RuleNode fixture) : IClassFixture<RuleNode>
+public sealed class SelectionStepTests(ConstraintNode fixture) : IClassFixture<ConstraintNode>
 {
     private const string Increment = """[{"op":"increment","path":"/views","value":1}]""";
 

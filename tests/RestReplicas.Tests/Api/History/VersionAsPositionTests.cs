@@ -1,8 +1,8 @@
-using RestReplicas.Tests.Api.Rules;
+using RestReplicas.Tests.Api.Constraints;
 
 namespace RestReplicas.Tests.Api.History;
 
-public sealed class VersionAsPositionTests(RuleNode fixture) : IClassFixture<RuleNode>
+public sealed class VersionAsPositionTests(ConstraintNode fixture) : IClassFixture<ConstraintNode>
 {
     [Fact]
     public async Task A_read_at_a_version_of_the_document_returns_the_state_before_it_with_a_hint()
@@ -24,5 +24,5 @@ public sealed class VersionAsPositionTests(RuleNode fixture) : IClassFixture<Rul
 
     /// <summary>Writes in a batch, because the state before a batch is stored at any rate of writes.</summary>
     private async Task<string?> Write(string id, int n) =>
-        (await fixture.Node.Batch(RuleRequests.PutOf("books", id, RuleRequests.N(n)))).Is(200).Field("position");
+        (await fixture.Node.Batch(ConstraintRequests.PutOf("books", id, ConstraintRequests.N(n)))).Is(200).Field("position");
 }

@@ -1,4 +1,4 @@
-using RestReplicas.Tests.Api.Rules;
+using RestReplicas.Tests.Api.Constraints;
 
 namespace RestReplicas.Tests.Api.Patches;
 

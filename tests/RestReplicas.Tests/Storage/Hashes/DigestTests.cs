@@ -1,5 +1,5 @@
 using RestReplicas.Storage.Hashes;
-using static RestReplicas.Tests.Storage.Rules.RuleCommands;
+using static RestReplicas.Tests.Storage.Constraints.ConstraintCommands;
 using static RestReplicas.Tests.Storage.StoreWorld;
 
 namespace RestReplicas.Tests.Storage.Hashes;

@@ -3,7 +3,7 @@ using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Hashes;
 using RestReplicas.Storage.Log;
 using RestReplicas.Storage.State;
-using static RestReplicas.Tests.Storage.Rules.RuleCommands;
+using static RestReplicas.Tests.Storage.Constraints.ConstraintCommands;
 using static RestReplicas.Tests.Storage.StoreWorld;
 
 namespace RestReplicas.Tests.Storage.State;
@@ -184,7 +184,7 @@ public sealed class DamageTests : StoreTest
             }
         }
 
-        Assert.True(level < ClusterLevel.Rules || World.CountClaims() > 0, "there are claims");
+        Assert.True(level < ClusterLevel.Constraints || World.CountClaims() > 0, "there are claims");
         Assert.Throws<InvariantBrokenException>(() => state.Apply(Noop(1, state.LastIndex + 2)));
         using var last = new StateCheckPass(reader);
         World.Tamper("UPDATE applied SET digest = x'00000000000000000000000000000001'");
@@ -194,7 +194,7 @@ public sealed class DamageTests : StoreTest
         {
             0 => new(null, [new Change.PutIndex("things", $"i{random.Next(3)}", $"p{random.Next(9)}")]),
             1 => new(null, [new Change.DeleteIndex("things", $"i{random.Next(3)}")]),
-            2 when level >= ClusterLevel.Rules => Unique(),
+            2 when level >= ClusterLevel.Constraints => Unique(),
             < 6 => Delete($"d{random.Next(99)}"),
             < 10 => PutN($"d{random.Next(99)}", random.Next(1000)),
             _ => Put($"d{random.Next(99)}", $$"""{"p{{random.Next(9)}}":"{{new string('x', random.Next(900))}}"}""", key: random.Next(3) == 0 ? Key($"k{random.Next(50)}") : null),

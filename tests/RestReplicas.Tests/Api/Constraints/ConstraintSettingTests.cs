@@ -1,0 +1,96 @@
+using RestReplicas.Tests.Api.Access;
+using RestReplicas.Tests.Api.History;
+using static RestReplicas.Tests.Api.Constraints.ConstraintRequests;
+
+namespace RestReplicas.Tests.Api.Constraints;
+
+/// <summary>Rules on nodes with keys, with a clock that is moved, and at an earlier level.</summary>
+public sealed class ConstraintSettingTests : FolderTest
+{
+    [Fact]
+    public async Task An_API_key_can_read_or_change_schemas_and_see_ids_in_uniqueness_conflicts_only_as_its_permissions_allow()
+    {
+        var (all, reader, writer) = (Keys.Header("all"), Keys.Header("reader"), Keys.Header("writer"));
+        await using var node = await WebNode.StartAlone(
+            Folder, [.. Keys.Setting("all", "read,write", "c,d"), .. Keys.Setting("reader", "read"), .. Keys.Setting("writer", "write")]);
+        (await node.Put("/v1/c/_schema", "{}", reader)).IsProblem(403, "key-refused");
+        (await node.Put("/v1/other/_schema", "{}", all)).IsProblem(403, "key-refused");
+        (await node.Put("/v1/c/_schema", "{}", writer)).Is(201);
+        (await node.Get("/v1/c/_schema", writer)).IsProblem(403, "key-refused");
+        (await node.Get("/v1/c/_schema", reader)).Is(200);
+        (await node.Delete("/v1/c/_schema", reader)).IsProblem(403, "key-refused");
+
+        (await node.DefineIndex("c", UniqueN, writer)).Is(201);
+        (await node.PutN("c", "secret", 1, writer)).Is(201);
+        (await node.PutN("c", "b", 1, all)).IsUniqueConflictWith("secret");
+        (await node.Post("/v1/_batch", BatchOf(PutOf("d", "secret", N(1)), PutOf("d", "b", N(1))), writer)).Is(200);
+        (await node.DefineIndex("d", UniqueN, all)).IsFailedUniqueIndex("""["b","secret"]""");
+        TestResponse[] hidden =
+        [
+            (await node.PutN("c", "b", 1, writer, ("Idempotency-Key", "k"))).IsUniqueConflictWith(null),
+            (await node.PutN("c", "b", 1, writer, ("Idempotency-Key", "k"))).IsUniqueConflictWith(null),
+            (await node.Post("/v1/_batch", BatchOf(PutOf("c", "b", N(1))), writer)).IsUniqueConflictWith(null),
+            (await node.DefineIndex("d", UniqueN, writer)).IsFailedUniqueIndex(null),
+        ];
+        Assert.All(hidden, answer => Assert.DoesNotContain("secret", answer.Text, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task The_hint_for_a_unique_index_names_stored_fields_only_to_a_key_that_can_read()
+    {
+        const string Misspelt = """{"path":"diagnosi","unique":true}""";
+        await using var node = await WebNode.StartAlone(Folder, [.. Keys.Setting("all", "read,write"), .. Keys.Setting("writer", "write")]);
+        (await node.Put("/v1/c/a", """{"diagnosis":1}""", Keys.Header("all"))).Is(201);
+
+        var toWriter = (await node.DefineIndex("c", Misspelt, Keys.Header("writer"))).Is(201);
+        var toReader = (await node.DefineIndex("c", Misspelt, Keys.Header("all"))).Is(200);
+
+        Assert.Equal("None of the stored documents holds a value of this index.", toWriter.Field("hint"));
+        Assert.Contains("They have 'diagnosis'", toReader.Field("hint"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_unique_value_of_an_expired_document_can_be_reused()
+    {
+        await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1);
+        var node = await cluster.Leader();
+        var version = (await node.DefineIndex("c")).Is(201).Field("version")!;
+        (await node.PutN("c", "a?expires=1h", 1)).Is(201);
+        (await node.PutN("c", "unused?expires=1h", 2)).Is(201);
+        (await node.PutN("c", "b", 1)).IsUniqueConflictWith("a");
+
+        await cluster.AdvanceClocks(TimeSpan.FromHours(2));
+
+        (await node.PutN("c", "b", 1)).Is(201);
+        await Eventually.Holds(() => node.CountClaims(version) == 1);
+        (await node.PutN("c", "a", 1)).IsUniqueConflictWith("b");
+    }
+
+    [Fact]
+    public async Task Below_cluster_feature_level_5_a_schema_or_unique_index_change_gets_409_with_advice_to_upgrade()
+    {
+        await using var node = await WebNode.StartAlone(Folder, WebNode.StaysAtLevel4);
+        (await node.PutN("c", "a", 1)).Is(201);
+
+        TestResponse[] refusals = [await node.DefineIndex("c"), await node.Put("/v1/c/_schema", "{}"), await node.Delete("/v1/c/_schema")];
+
+        Assert.All(refusals, refusal => refusal.IsProblem(409, "refused").AssertDetailContains("POST /cluster/level", "5"));
+        (await node.Get("/v1/c/_schema")).IsProblem(404, "not-found");
+        Assert.Equal("[]", (await node.Get("/v1/c/_indexes")).Field("indexes"));
+        Assert.Equal("a", (await node.ReadAsSinglePage("/v1/c?.valid=true")).JoinItemField("id"));
+    }
+
+    [Fact]
+    public async Task A_schema_with_emoji_modifiers_is_stored_only_from_level_6_on()
+    {
+        const string Schema = """{"properties":{"mood":{"pattern":"^\\p{Emoji_Modifier_Base}\\p{Emoji_Modifier}?$"}}}""";
+        await using var earlier = await WebNode.StartAlone(Path.Combine(Folder, "earlier"), WebNode.StaysAtLevel5);
+        await using var node = await WebNode.StartAlone(Folder);
+
+        (await earlier.Put("/v1/c/_schema", Schema)).IsProblem(409, "refused").AssertDetailContains("POST /cluster/level", "level 6");
+        (await earlier.Put("/v1/c/_schema", """{"properties":{"mood":{"pattern":"\\p{Emoji}"}}}""")).Is(201);
+        (await node.Put("/v1/c/_schema", Schema)).Is(201);
+        (await node.Put("/v1/c/a", """{"mood":"👍🏽"}""")).Is(201);
+        (await node.Put("/v1/c/b", """{"mood":"ok"}""")).IsProblem(422, "schema-violation");
+    }
+}
