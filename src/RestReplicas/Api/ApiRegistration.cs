@@ -9,8 +9,8 @@ using RestReplicas.Api.Http;
 using RestReplicas.Api.Indexes;
 using RestReplicas.Api.LeaderRouting;
 using RestReplicas.Api.Limits;
-using RestReplicas.Api.Lists;
 using RestReplicas.Api.Patches;
+using RestReplicas.Api.Queries;
 using RestReplicas.Documents;
 using RestReplicas.Documents.Patches;
 using RestReplicas.Documents.Selections;
@@ -33,8 +33,8 @@ public static class ApiRegistration
             .AddSingleton<SessionCookie>()
             .AddSingleton<ReadCoordinator>()
             .AddSingleton<DocumentReadHandler>()
-            .AddSingleton<ListHandler>()
-            .AddSingleton<SummaryHandler>()
+            .AddSingleton<QueryHandler>()
+            .AddSingleton<AggregationHandler>()
             .AddSingleton<PositionHandler>()
             .AddSingleton<ClientIdentifier>()
             .AddSingleton<LimitSettings>()

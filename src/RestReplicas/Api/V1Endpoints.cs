@@ -6,7 +6,7 @@ using RestReplicas.Api.Documents;
 using RestReplicas.Api.History;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Indexes;
-using RestReplicas.Api.Lists;
+using RestReplicas.Api.Queries;
 
 namespace RestReplicas.Api;
 
@@ -64,21 +64,21 @@ public static class V1Endpoints
     private static void MapCollections(RouteGroupBuilder v1, IServiceProvider services)
     {
         var feed = services.GetRequiredService<ChangeFeedHandler>();
-        var lists = services.GetRequiredService<ListHandler>();
-        var summaries = services.GetRequiredService<SummaryHandler>();
+        var lists = services.GetRequiredService<QueryHandler>();
+        var aggregations = services.GetRequiredService<AggregationHandler>();
         var writes = services.GetRequiredService<DocumentWriteHandler>();
         var collections = services.GetRequiredService<CollectionWriteHandler>();
 
         v1.MapMethods("/{collection}/_changes", Read, feed.Get).WithMetadata(ChangeDocs.OfCollection, KeyRequirement.Read);
-        v1.MapMethods("/{collection}", Read, lists.List).WithMetadata(ListDocs.List, KeyRequirement.Read);
-        v1.MapMethods("/{collection}/_summary", Read, summaries.Get).WithMetadata(SummaryDocs.Get, KeyRequirement.Read);
+        v1.MapMethods("/{collection}", Read, lists.List).WithMetadata(QueryDocs.List, KeyRequirement.Read);
+        v1.MapMethods("/{collection}/_summary", Read, aggregations.Get).WithMetadata(AggregationDocs.Get, KeyRequirement.Read);
         v1.MapPost("/{collection}", writes.Post).WithMetadata(DocumentDocs.Post, KeyRequirement.Write);
         v1.MapDelete("/{collection}", collections.Delete).WithMetadata(CollectionDocs.Delete, KeyRequirement.Write);
         v1.MapPatch("/{collection}", collections.PatchMatching).WithMetadata(CollectionDocs.Patch, KeyRequirement.Write);
 
         // The same, with the query in the body.
-        v1.MapPost("/{collection}/_find", lists.Find).WithMetadata(ListDocs.Find, KeyRequirement.Read, new OnlyReads());
-        v1.MapPost("/{collection}/_summary", summaries.Post).WithMetadata(SummaryDocs.Post, KeyRequirement.Read, new OnlyReads());
+        v1.MapPost("/{collection}/_find", lists.Find).WithMetadata(QueryDocs.Find, KeyRequirement.Read, new OnlyReads());
+        v1.MapPost("/{collection}/_summary", aggregations.Post).WithMetadata(AggregationDocs.Post, KeyRequirement.Read, new OnlyReads());
         v1.MapPost("/{collection}/_delete", collections.DeleteWhere).WithMetadata(CollectionDocs.DeleteWhere, KeyRequirement.Write);
         v1.MapPost("/{collection}/_patch", collections.PatchWhere).WithMetadata(CollectionDocs.PatchWhere, KeyRequirement.Write);
     }

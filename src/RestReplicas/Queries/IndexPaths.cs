@@ -3,7 +3,7 @@ namespace RestReplicas.Queries;
 /// <summary>The paths of an index. An entry's key has a part for each path (<see cref="IndexKey"/>).</summary>
 public sealed class IndexPaths
 {
-    public const int MaxPaths = ListOrder.MaxPaths;
+    public const int MaxPaths = QueryOrder.MaxPaths;
 
     private const int MaxName = 64;
 

@@ -1,6 +1,6 @@
 using RestReplicas.Queries;
-using RestReplicas.Storage.Lists;
-using RestReplicas.Tests.Api.Lists;
+using RestReplicas.Storage.Queries;
+using RestReplicas.Tests.Api.Queries;
 using RestReplicas.Tests.Storage;
 using static RestReplicas.Tests.Storage.StoreWorld;
 
@@ -25,10 +25,10 @@ public sealed class FillingTests
 
             long[] counts = [.. world.Query("SELECT count(*) FROM documents UNION ALL SELECT count(*) FROM index_entries UNION ALL SELECT count(*) FROM index_entries e JOIN documents d ON d.number = e.document AND d.id = e.id")];
             Assert.True(counts.Distinct().Count() == 1, $"seed {seed}: {counts[0]} documents, {counts[1]} entries, {counts[2]} of them right");
-            var sorted = new ListQuery("things", [], new([new(FieldPath.Parse("n", out _)!, Descending: false)]), null) { Limits = new(100, 1000, long.MaxValue) };
-            var page = Assert.IsType<ListResult.Page>(world.Reader.List(sorted, TestContext.Current.CancellationToken).Result);
+            var sorted = new DocumentQuery("things", [], new([new(FieldPath.Parse("n", out _)!, Descending: false)]), null) { Limits = new(100, 1000, long.MaxValue) };
+            var page = Assert.IsType<QueryResult.Page>(world.Reader.List(sorted, TestContext.Current.CancellationToken).Result);
             var expected = world.List("things", null, 100).Items.ToList();
-            expected.Sort((a, b) => NaiveList.Compare(Encoding.UTF8.GetString(a.Body), Encoding.UTF8.GetString(b.Body), "n") is not 0 and var order ? order : string.CompareOrdinal(a.Id, b.Id));
+            expected.Sort((a, b) => NaiveQuery.Compare(Encoding.UTF8.GetString(a.Body), Encoding.UTF8.GetString(b.Body), "n") is not 0 and var order ? order : string.CompareOrdinal(a.Id, b.Id));
             Assert.Equal(("by-n", string.Join(' ', expected.Select(d => d.Id))), (page.Cost.Index, string.Join(' ', page.Items.Select(d => d.Id))));
         }
     }

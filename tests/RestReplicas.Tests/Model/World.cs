@@ -1,5 +1,5 @@
 using RestReplicas.Tests.Api.Generated;
-using RestReplicas.Tests.Api.Lists;
+using RestReplicas.Tests.Api.Queries;
 
 namespace RestReplicas.Tests.Model;
 
@@ -74,9 +74,9 @@ internal sealed class World : IAsyncDisposable
             filter == Invalid ? !Model.Fits(collection, document) : Holds(document.Text, filter);
     }
 
-    public Comparer<(string Id, Stored Stored)> OrderOf(string sort) => Comparer<(string Id, Stored Stored)>.Create((a, b) => NaiveList.Compare((a.Id, Sorted(a.Stored)), (b.Id, Sorted(b.Stored)), sort));
+    public Comparer<(string Id, Stored Stored)> OrderOf(string sort) => Comparer<(string Id, Stored Stored)>.Create((a, b) => NaiveQuery.Compare((a.Id, Sorted(a.Stored)), (b.Id, Sorted(b.Stored)), sort));
 
-    private string Sorted(Stored stored) => NaiveList.Instants(Nodes.Level, stored.Document.Text);
+    private string Sorted(Stored stored) => NaiveQuery.Instants(Nodes.Level, stored.Document.Text);
 
     private bool Holds(string document, string filter)
     {
@@ -87,7 +87,7 @@ internal sealed class World : IAsyncDisposable
 
         var (name, value) = (filter.Split('=')[0].Split('[', ']'), filter.Split('=')[1]);
         var relation = name.ElementAtOrDefault(1) ?? "eq";
-        return NaiveList.HoldsAt(Nodes.Level, document, name[0], relation, value);
+        return NaiveQuery.HoldsAt(Nodes.Level, document, name[0], relation, value);
     }
 
     private Task Do(Step step) => step switch

@@ -1,4 +1,4 @@
-using RestReplicas.Api.Lists;
+using RestReplicas.Api.Queries;
 using RestReplicas.Queries;
 
 namespace RestReplicas.Tests.Queries;

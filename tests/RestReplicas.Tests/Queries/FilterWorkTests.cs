@@ -1,6 +1,6 @@
 using RestReplicas.Json;
 using RestReplicas.Queries;
-using RestReplicas.Storage.Lists;
+using RestReplicas.Storage.Queries;
 
 namespace RestReplicas.Tests.Queries;
 

@@ -4,7 +4,7 @@ using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.Logging.Abstractions;
 using RestReplicas.Storage;
 using RestReplicas.Storage.Disk;
-using RestReplicas.Storage.Lists;
+using RestReplicas.Storage.Queries;
 using RestReplicas.Storage.Snapshots;
 using RestReplicas.Storage.State;
 
@@ -298,7 +298,7 @@ internal sealed class StoreWorld : IDisposable
     {
         var (applied, result) = Reader.List(
             new(collection, [], new([]), after is null ? null : new([], after)) { Limits = new(limit, int.MaxValue, long.MaxValue) }, Cancelled);
-        var page = Assert.IsType<ListResult.Page>(result);
+        var page = Assert.IsType<QueryResult.Page>(result);
         return (applied, page.Items, page.Next is not null);
     }
 

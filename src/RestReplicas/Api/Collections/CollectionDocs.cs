@@ -1,7 +1,7 @@
 using RestReplicas.Api.Documents;
 using RestReplicas.Api.Errors;
-using RestReplicas.Api.Lists;
 using RestReplicas.Api.OpenApi;
+using RestReplicas.Api.Queries;
 
 namespace RestReplicas.Api.Collections;
 
@@ -38,7 +38,7 @@ public static class CollectionDocs
             new("all", "query", "Deletes all documents of the collection in one step.", "true"),
             new("keep", "query", "With all=true: keeps the indexes.", "indexes", "indexes"),
             SharedDocs.Actor,
-            ListDocs.FiltersOfChange, // last, because generated clients pass parameters by position
+            QueryDocs.FiltersOfChange, // last, because generated clients pass parameters by position
         ],
         Answers =
         [
@@ -60,7 +60,7 @@ public static class CollectionDocs
         + "Documents that the patch does not fit stay unchanged. A filter that selects all documents because none has its field is "
         + "refused, unless the patch sets that field or `all=true` is also given.")
     {
-        Parameters = [.. Parameters, SharedDocs.BodyCoding, AllowsAll, SharedDocs.Actor, ListDocs.FiltersOfChange],
+        Parameters = [.. Parameters, SharedDocs.BodyCoding, AllowsAll, SharedDocs.Actor, QueryDocs.FiltersOfChange],
         Bodies = DocumentDocs.Patch.Bodies,
         Answers =
         [

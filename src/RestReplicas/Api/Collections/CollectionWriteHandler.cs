@@ -3,8 +3,8 @@ using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Documents;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
-using RestReplicas.Api.Lists;
 using RestReplicas.Api.Patches;
+using RestReplicas.Api.Queries;
 using RestReplicas.Documents.Selections;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Storage.State;
@@ -84,7 +84,7 @@ public sealed class CollectionWriteHandler(
         || (given.Key.EndsWith("[exists]", StringComparison.Ordinal) && given.Value == "false"));
 
     /// <summary>Refuses a request without filters: a URL whose id got lost (<c>/v1/books/</c>) must not delete all books.</summary>
-    private static Problem? CheckSelection(QueryStringReader query, ListRequest list, SelectionOperation operation)
+    private static Problem? CheckSelection(QueryStringReader query, QueryRequest list, SelectionOperation operation)
     {
         if (list.Query.Order.Paths.Count > 0 || list.Fields is not null)
         {
@@ -134,7 +134,7 @@ public sealed class CollectionWriteHandler(
         var conditions = WriteConditions.Read(query, options);
         var meansAll = MeansAll(query);
         var isLimited = query.Text("limit") is not null;
-        if (await bodies.Parse(context, query, () => ListRequest.Read(query, collection, limits), parsed => parsed.Where) is not { } list)
+        if (await bodies.Parse(context, query, () => QueryRequest.Read(query, collection, limits), parsed => parsed.Where) is not { } list)
         {
             return query.Finish()!;
         }

@@ -3,8 +3,8 @@ using RestReplicas.Api.Documents;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Limits;
-using RestReplicas.Api.Lists;
 using RestReplicas.Api.OpenApi;
+using RestReplicas.Api.Queries;
 using static RestReplicas.Api.OpenApi.SharedDocs;
 
 namespace RestReplicas.Api.Collections;
@@ -83,7 +83,7 @@ public static class SchemaDocs
                 + """{"pointer":"#/pages","detail":"The number must be at least 1."}]}],"next":null}""",
                 typeof(ValidationBody)),
         ],
-        Headers = [ListDocs.Cost with { On = [200, 429] }],
+        Headers = [QueryDocs.Cost with { On = [200, 429] }],
         Problems = [.. ReadProblems, .. QueryProblems, InvalidSchema, ResourceLimit.Example(Resource.Lists)],
     };
 

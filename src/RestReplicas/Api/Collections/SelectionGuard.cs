@@ -1,9 +1,9 @@
-using RestReplicas.Api.Lists;
-using RestReplicas.Api.Lists.Hints;
+using RestReplicas.Api.Queries;
+using RestReplicas.Api.Queries.Hints;
 using RestReplicas.Documents.Patches;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Storage;
-using RestReplicas.Storage.Lists;
+using RestReplicas.Storage.Queries;
 using RestReplicas.Storage.State;
 using RestReplicas.Timing;
 
@@ -12,13 +12,13 @@ namespace RestReplicas.Api.Collections;
 /// <summary>Refuses a change of many documents whose filters select more than the client seems to mean.</summary>
 /// <param name="meansAll">Whether the client has confirmed that the filters may select all documents.</param>
 /// <param name="patch">Null for other changes.</param>
-internal sealed class SelectionGuard(ListRequest list, bool meansAll, Patch? patch, DocumentReader reader, DocumentOptions limits)
+internal sealed class SelectionGuard(QueryRequest list, bool meansAll, Patch? patch, DocumentReader reader, DocumentOptions limits)
 {
     /// <param name="found">The documents of a step.</param>
     /// <param name="isFirst">Whether nothing was changed yet.</param>
     public WriteResult.Unclear? Check(IReadOnlyList<StoredDocument> found, bool isFirst)
     {
-        var deadline = Deadline.After(ListLimits.PageTime);
+        var deadline = Deadline.After(QueryLimits.PageTime);
         var refusal = meansAll ? null : FindCatchall();
         if (isFirst && !meansAll)
         {
@@ -95,10 +95,10 @@ internal sealed class SelectionGuard(ListRequest list, bool meansAll, Patch? pat
             ? FindExcludedValue(FindOne([.. list.Query.Filters, Filter.Any(inArrays)], deadline).Items)
             : null;
 
-    private ListResult.Page FindOne(IReadOnlyList<Filter> filters, Deadline deadline)
+    private QueryResult.Page FindOne(IReadOnlyList<Filter> filters, Deadline deadline)
     {
-        var one = new ListLimits(1, limits.MaxScan, limits.MaxScanBytes) { Time = deadline.Remaining };
+        var one = new QueryLimits(1, limits.MaxScan, limits.MaxScanBytes) { Time = deadline.Remaining };
         var query = list.Query with { Filters = filters, After = null, Limits = one };
-        return (ListResult.Page)reader.List(query, CancellationToken.None).Result;
+        return (QueryResult.Page)reader.List(query, CancellationToken.None).Result;
     }
 }

@@ -1,6 +1,6 @@
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
-using RestReplicas.Api.Lists;
+using RestReplicas.Api.Queries;
 
 namespace RestReplicas.Api.Collections;
 
@@ -10,7 +10,7 @@ internal static class SelectionKey
     /// <param name="route">The path of the request in its usual spelling.</param>
     /// <param name="patch">The text of the patch; empty for other changes.</param>
     public static (IdempotencyKey? Key, Problem? Problem) Read(
-        HttpRequest request, string route, QueryStringReader query, ListRequest list, ReadOnlyMemory<byte> patch = default)
+        HttpRequest request, string route, QueryStringReader query, QueryRequest list, ReadOnlyMemory<byte> patch = default)
     {
         // A query from a body may be large, and the path stays in memory until the response is sent.
         var path = query.IsFromBody

@@ -1,5 +1,5 @@
 using RestReplicas.Api.Consistency;
-using RestReplicas.Api.Lists;
+using RestReplicas.Api.Queries;
 using RestReplicas.Documents;
 using RestReplicas.Documents.Selections;
 using RestReplicas.Replication.Pending;

@@ -2,8 +2,8 @@ using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Limits;
-using RestReplicas.Api.Lists;
-using RestReplicas.Api.Lists.Hints;
+using RestReplicas.Api.Queries;
+using RestReplicas.Api.Queries.Hints;
 using RestReplicas.Replication;
 using RestReplicas.Schemas;
 using RestReplicas.Storage.State;
@@ -43,7 +43,8 @@ public sealed class ValidationHandler(
         return query.Finish() ?? await coordinator.Serve(context, requirements, ReadOnPool);
 
         // The cursor covers the schema, because counts for different schemas must not be added up.
-        ListRequest? ReadList() => ListRequest.Read(query, collection, limits, at: null, Convert.ToHexString(SHA256.HashData(schema.Span)));
+        QueryRequest? ReadList() =>
+            QueryRequest.Read(query, collection, limits, at: null, Convert.ToHexString(SHA256.HashData(schema.Span)));
 
         async ValueTask<(Position Applied, IResult Answer)> ReadOnPool()
         {
@@ -53,7 +54,7 @@ public sealed class ValidationHandler(
     }
 
     /// <summary>Compiles the schema in the page's turn, because the result is too large to keep while a request waits.</summary>
-    private (Position Applied, IResult Answer) Read(ListRequest list, ReadOnlyMemory<byte> source, HttpContext context)
+    private (Position Applied, IResult Answer) Read(QueryRequest list, ReadOnlyMemory<byte> source, HttpContext context)
     {
         var started = Stopwatch.GetTimestamp();
         if (CompiledSchema.Compile(source, out var error) is not { } schema)
@@ -61,16 +62,16 @@ public sealed class ValidationHandler(
             return (node.Status.Applied, Problems.InvalidSchema(error!));
         }
 
-        var (applied, _, page) = reader.Summarize(list.Query, () => new ValidationTally(schema), context.RequestAborted);
-        ListHandler.WriteCost(context, started, page.Cost);
-        var tally = page.Summary;
+        var (applied, _, page) = reader.Aggregate(list.Query, () => new ValidationTally(schema), context.RequestAborted);
+        QueryHandler.WriteCost(context, started, page.Cost);
+        var tally = page.Aggregation;
         if (admission.HoldResponse(context, tally.Bytes) is { } full)
         {
             return (applied, full);
         }
 
         var next = page.Next is null ? null : Cursor.After(page.Next, list.QueryKey.Span);
-        var ofQuery = tally.Checked == 0 ? ListHints.Of(list, new([], page.Next, page.Cost), reader, context) : null;
+        var ofQuery = tally.Checked == 0 ? QueryHints.Of(list, new([], page.Next, page.Cost), reader, context) : null;
         var body = new ValidationBody(tally.Checked, tally.Invalid, tally.Examples, next, ofQuery ?? schema.Hint);
         return (applied, TypedResults.Bytes(WriteAnswer.Json(body), RequestBodyReader.MediaType));
     }

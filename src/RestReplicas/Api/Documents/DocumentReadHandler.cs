@@ -4,8 +4,7 @@ using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Limits;
-using RestReplicas.Api.Lists;
-using RestReplicas.Api.Lists.Hints;
+using RestReplicas.Api.Queries.Hints;
 using RestReplicas.Storage;
 using RestReplicas.Storage.State;
 using RestReplicas.Timing;
@@ -95,7 +94,7 @@ public sealed class DocumentReadHandler(
 
     private async ValueTask<(Position Applied, IResult Answer)> ReadHistory(PointInTime at, Deadline deadline, HttpContext context)
     {
-        var bounds = new ListLimits(Documents: 1, limits.MaxScan, limits.MaxScanBytes);
+        var bounds = new QueryLimits(Documents: 1, limits.MaxScan, limits.MaxScanBytes);
         var (read, full) = await work.List(context, deadline, () => reader.Collections(at, bounds, context.RequestAborted));
         context.Response.Headers[ReplicaHeaders.At] = read.At?.Before.ToString();
         if (full is not null)

@@ -1,8 +1,8 @@
 using RestReplicas.Api.Collections;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Limits;
-using RestReplicas.Api.Lists;
 using RestReplicas.Api.OpenApi;
+using RestReplicas.Api.Queries;
 using static RestReplicas.Api.OpenApi.SharedDocs;
 
 namespace RestReplicas.Api.History;
@@ -38,7 +38,7 @@ public static class HistoryDocs
                     "Link", "The next page, if there is one.", "</v1/books/edda/_versions?cursor=MS9ib29rcy9lZGRh>; rel=\"next\""),
                 ContentEncodingHeader),
         ],
-        Headers = ListDocs.List.Headers,
+        Headers = QueryDocs.List.Headers,
         Problems = [.. ReadProblems, .. HistoryProblems, Problems.NoCoding(), ResourceLimit.Example(Resource.Lists)],
     };
 
@@ -74,7 +74,7 @@ public static class HistoryDocs
             new("preview", "query", "Only lists the documents that would be restored.", "true", "true"),
             CollectionDocs.AllowsAll,
             Actor,
-            ListDocs.Filters with { Prefilled = null }, // the example is in the body
+            QueryDocs.Filters with { Prefilled = null }, // the example is in the body
         ],
         Bodies = [Query(typeof(RestoreQuery), $$"""{"at":"{{BodyDocs.Now}}",{{CollectionDocs.WhereOfChange}}}""")],
         IsBodyOptional = true,

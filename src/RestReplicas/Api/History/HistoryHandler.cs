@@ -4,7 +4,7 @@ using RestReplicas.Api.Documents;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.LeaderRouting;
-using RestReplicas.Api.Lists;
+using RestReplicas.Api.Queries;
 using RestReplicas.Timing;
 
 namespace RestReplicas.Api.History;
@@ -13,7 +13,7 @@ namespace RestReplicas.Api.History;
 public sealed class HistoryHandler(
     ReadCoordinator reads,
     WriteCoordinator writes,
-    ListHandler lists,
+    QueryHandler lists,
     DocumentOptions limits,
     ReadOptions readOptions,
     WriteOptions writeOptions)
@@ -36,13 +36,13 @@ public sealed class HistoryHandler(
             return Task.FromResult<IResult>(problem);
         }
 
-        var newestFirst = new ListOrder([new SortPath(FieldPath.Version, Descending: true)]);
-        var versions = new ListQuery(collection, Filters: [], newestFirst, after)
+        var newestFirst = new QueryOrder([new SortPath(FieldPath.Version, Descending: true)]);
+        var versions = new DocumentQuery(collection, Filters: [], newestFirst, after)
         {
             VersionsOf = id,
-            Limits = new ListLimits(limit, limits.MaxScan, limits.MaxScanBytes),
+            Limits = new QueryLimits(limit, limits.MaxScan, limits.MaxScanBytes),
         };
-        var list = new ListRequest(versions, Filters: [], Fields: null, queryKey);
+        var list = new QueryRequest(versions, Filters: [], Fields: null, queryKey);
         var deadline = Deadline.After(requirements.Timeout);
         return reads.Serve(context, requirements, () => lists.Read(list, deadline, context));
     }

@@ -4,7 +4,7 @@ using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Limits;
-using RestReplicas.Api.Lists;
+using RestReplicas.Api.Queries;
 using RestReplicas.Documents;
 using RestReplicas.Documents.Selections;
 using RestReplicas.Replication;
@@ -20,7 +20,7 @@ public sealed class RestoreHandler(
     ReadCoordinator reads,
     WriteCoordinator writes,
     QueryBodyReader bodies,
-    ListHandler lists,
+    QueryHandler lists,
     DocumentReader reader,
     SelectionReader selectionReader,
     SelectionWriter selectionWriter,
@@ -49,7 +49,7 @@ public sealed class RestoreHandler(
         var meansAll = CollectionWriteHandler.MeansAll(query);
         CheckPeriod(query, at, until);
         var list = await bodies.Parse(
-            context, query, () => ListRequest.Read(query, collection, limits, at, until?.Text ?? ""), parsed => parsed.Where);
+            context, query, () => QueryRequest.Read(query, collection, limits, at, until?.Text ?? ""), parsed => parsed.Where);
         if (list is null)
         {
             return query.Finish()!;
@@ -100,7 +100,7 @@ public sealed class RestoreHandler(
         }
     }
 
-    private static Problem? Validate(ListRequest list, WriteConditions conditions, HttpContext context)
+    private static Problem? Validate(QueryRequest list, WriteConditions conditions, HttpContext context)
     {
         if (CollectionWriteHandler.CheckConditions(context, conditions.Acks) is { } problem)
         {
@@ -115,7 +115,7 @@ public sealed class RestoreHandler(
         return ApiKey.Of(context)?.Check(KeyScopes.Read, list.Query.Collection);
     }
 
-    private async Task<IResult> Write(ListRequest list, Selection selection, WriteConditions conditions, HttpContext context)
+    private async Task<IResult> Write(QueryRequest list, Selection selection, WriteConditions conditions, HttpContext context)
     {
         var progress = new SelectionProgress(selection);
         var answer = await writes.Execute(context, new SelectionWriteRequest(selectionWriter, progress, list.QueryKey, conditions));
@@ -129,7 +129,7 @@ public sealed class RestoreHandler(
     }
 
     /// <summary>Lists the documents that would be restored: a full page, or those that are found in half of the time.</summary>
-    private Task<IResult> Preview(ListRequest list, Selection selection, TimeSpan timeout, HttpContext context)
+    private Task<IResult> Preview(QueryRequest list, Selection selection, TimeSpan timeout, HttpContext context)
     {
         var requirements = new ReadRequirements(
             ReadConsistency.Leader, MaxStaleness: null, MinPosition: null, timeout, OnlyIfCached: false);
@@ -157,7 +157,7 @@ public sealed class RestoreHandler(
             }
 
             var answer = lists.Answer(list, preview.Page, context);
-            return (reader.Applied, answer is ListHttpResult page ? page with { Tally = preview.Tally } : answer);
+            return (reader.Applied, answer is PageHttpResult page ? page with { Tally = preview.Tally } : answer);
         }
     }
 

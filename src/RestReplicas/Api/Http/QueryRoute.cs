@@ -14,7 +14,7 @@ public sealed record QueryRoute(string Name, IReadOnlyList<QueryField> Fields, I
     public static readonly QueryRoute Find = new(
         "_find", [.. Selecting, QueryField.Sort, QueryField.Fields, QueryField.Limit, QueryField.Cursor, QueryField.At], OfReads);
 
-    public static readonly QueryRoute Summary = new(
+    public static readonly QueryRoute Aggregation = new(
         "_summary",
         [
             .. Selecting, QueryField.Group, QueryField.Sum, QueryField.Min, QueryField.Max, QueryField.Avg, QueryField.Zone,

@@ -3,7 +3,7 @@ using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Documents;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
-using RestReplicas.Api.Lists.Hints;
+using RestReplicas.Api.Queries.Hints;
 using RestReplicas.Replication;
 using RestReplicas.Storage;
 using RestReplicas.Storage.Constraints;

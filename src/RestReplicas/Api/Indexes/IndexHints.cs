@@ -1,4 +1,4 @@
-using RestReplicas.Api.Lists.Hints;
+using RestReplicas.Api.Queries.Hints;
 
 namespace RestReplicas.Api.Indexes;
 

@@ -1,5 +1,5 @@
 using RestReplicas.Api.Http;
-using RestReplicas.Api.Lists;
+using RestReplicas.Api.Queries;
 
 namespace RestReplicas.Api.Swagger;
 
@@ -85,13 +85,13 @@ internal static class GeneratorDocument
     /// </summary>
     private static void RenameFilters(JsonObject parameter)
     {
-        if ((string?)parameter["name"] != ListDocs.Filters.Name)
+        if ((string?)parameter["name"] != QueryDocs.Filters.Name)
         {
             return;
         }
 
         parameter["name"] = QueryStringReader.PackedFilters;
-        parameter["x-originalName"] = ListDocs.Filters.Name;
+        parameter["x-originalName"] = QueryDocs.Filters.Name;
         const string AsOneString = "As one string, filters are written as in a URL: `author=Snorri&pages[lt]=100`.";
         parameter["description"] = $"{AsOneString} {parameter["description"]}";
     }

@@ -8,7 +8,7 @@ using RestReplicas.Api.Errors;
 using RestReplicas.Api.Health;
 using RestReplicas.Api.History;
 using RestReplicas.Api.Indexes;
-using RestReplicas.Api.Lists;
+using RestReplicas.Api.Queries;
 using RestReplicas.Peers;
 using RestReplicas.Storage.Constraints;
 
@@ -58,9 +58,9 @@ internal static class SchemaNames
         [typeof(RolledBackBody)] = "RolledBack",
         [typeof(RolledBackItem)] = "RolledBackItem",
         [typeof(SelectionBody)] = "Selection",
-        [typeof(SummaryBody)] = "Summary",
-        [typeof(SummaryItem)] = "SummaryItem",
-        [typeof(SummaryQuery)] = "SummaryQuery",
+        [typeof(AggregationBody)] = "Summary",
+        [typeof(AggregationItem)] = "SummaryItem",
+        [typeof(AggregationQuery)] = "SummaryQuery",
         [typeof(TransferBody)] = "Transfer",
         [typeof(ValidationBody)] = "Validation",
         [typeof(ValidationQuery)] = "ValidationQuery",

@@ -6,7 +6,7 @@ namespace RestReplicas.Documents.Selections;
 /// <summary>The documents that match filters, and what is done to each of them.</summary>
 /// <param name="Query">The filters, in the order of ids. For <see cref="SelectionRestore"/>, it reads the history.</param>
 /// <param name="MaxDocuments">The maximum number of documents to change.</param>
-public sealed record Selection(ListQuery Query, SelectionOperation Operation, int MaxDocuments)
+public sealed record Selection(DocumentQuery Query, SelectionOperation Operation, int MaxDocuments)
 {
     /// <summary>
     /// Returns a refusal if the filters select more than the client seems to mean; otherwise null. It is called on a thread for lists,
@@ -15,5 +15,5 @@ public sealed record Selection(ListQuery Query, SelectionOperation Operation, in
     public Func<IReadOnlyList<StoredDocument>, bool, WriteResult.Unclear?> CheckFilters { get; init; } = (_, _) => null;
 
     /// <summary>The position after which the first document follows.</summary>
-    public ListPosition Start => Query.After ?? new ListPosition([], "");
+    public QueryPosition Start => Query.After ?? new QueryPosition([], "");
 }

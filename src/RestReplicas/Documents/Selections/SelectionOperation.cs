@@ -26,7 +26,7 @@ public abstract class SelectionOperation
     public abstract Decision Decide(string collection, StoredDocument document, WorkBudget work);
 
     /// <summary>Returns the changes that follow the last document. Each gets a log entry of its own, and must be safe to repeat.</summary>
-    public virtual IEnumerable<Change> FinalChanges(ListQuery query) => [];
+    public virtual IEnumerable<Change> FinalChanges(DocumentQuery query) => [];
 
     /// <summary>What happens to one document.</summary>
     /// <param name="Change">Null if the document stays as it is.</param>

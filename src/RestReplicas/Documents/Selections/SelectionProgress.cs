@@ -16,7 +16,7 @@ public sealed class SelectionProgress(Selection selection)
     /// <summary>The key of this part of the request. With another cursor or limit, a client's key stands for another part.</summary>
     private IdempotencyKey? _partKey;
 
-    private ListPosition _position = selection.Start;
+    private QueryPosition _position = selection.Start;
     private bool _isComplete;
 
     /// <summary>The counts up to the end of the latest step that changed documents.</summary>
@@ -42,7 +42,7 @@ public sealed class SelectionProgress(Selection selection)
     public Tally Tally => _stored.Add(_unstored);
 
     /// <summary>The position after which the remaining documents follow; null if nothing remains to do.</summary>
-    public ListPosition? Next => _isComplete ? null : _position;
+    public QueryPosition? Next => _isComplete ? null : _position;
 
     /// <summary>The one of <see cref="SelectionOperation.FinalChanges"/> that ended the attempt; null if none did.</summary>
     public Change? FailedFinalChange { get; private set; }
@@ -110,14 +110,14 @@ public sealed class SelectionProgress(Selection selection)
 
         if (StoredProgress.Parse(lastId) is not { } stored)
         {
-            _position = new ListPosition([], lastId);
+            _position = new QueryPosition([], lastId);
             CountStep(result, replay.At, ids.Count);
             return true;
         }
 
         if (ids.Count > 1)
         {
-            _position = new ListPosition([], stored.Next!);
+            _position = new QueryPosition([], stored.Next!);
             _stored = _stored.Add(stored.Tally);
             CountStep(result, replay.At, ids.Count - 1);
             return true;
@@ -131,7 +131,7 @@ public sealed class SelectionProgress(Selection selection)
 
         _stored = stored.Tally;
         _unstored = Tally.None;
-        _position = new ListPosition([], stored.Next ?? "");
+        _position = new QueryPosition([], stored.Next ?? "");
         _isComplete = stored.Next is null;
         return false;
     }
@@ -143,7 +143,7 @@ public sealed class SelectionProgress(Selection selection)
         _isComplete = false;
         if (_position.Id.Length == 0)
         {
-            _position = new ListPosition([], AnyId); // the selection has no documents at all
+            _position = new QueryPosition([], AnyId); // the selection has no documents at all
         }
     }
 

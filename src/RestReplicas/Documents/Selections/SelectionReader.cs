@@ -4,7 +4,7 @@ using RestReplicas.Replication.Pending;
 using RestReplicas.Scheduling;
 using RestReplicas.Storage;
 using RestReplicas.Storage.Constraints;
-using RestReplicas.Storage.Lists;
+using RestReplicas.Storage.Queries;
 using RestReplicas.Storage.State;
 using RestReplicas.Timing;
 
@@ -53,7 +53,7 @@ public sealed class SelectionReader(DocumentReader reader, Scheduler scheduler, 
         var bytes = 0L;
         var start = selection.Start;
         var bounds = new StepBounds(start, selection.MaxDocuments, WorkBudget.OfBytes(limits.MaxPatchWork), deadline);
-        ListPosition? next = start;
+        QueryPosition? next = start;
         do
         {
             var isFirst = found.Count == 0 && selection.Query.After is null;
@@ -70,7 +70,7 @@ public sealed class SelectionReader(DocumentReader reader, Scheduler scheduler, 
                 if (found.Count > 0 && bytes > maxBytes)
                 {
                     // The next page begins after all that was counted.
-                    var last = string.CompareOrdinal(found[^1].Id, next.Id) > 0 ? new ListPosition([], found[^1].Id) : next;
+                    var last = string.CompareOrdinal(found[^1].Id, next.Id) > 0 ? new QueryPosition([], found[^1].Id) : next;
                     tally = tally.Add(step.TallyThrough(last.Id));
                     return (Page(last), null);
                 }
@@ -86,21 +86,21 @@ public sealed class SelectionReader(DocumentReader reader, Scheduler scheduler, 
 
         return (Page(next), null);
 
-        SelectionPreview Page(ListPosition? end)
+        SelectionPreview Page(QueryPosition? end)
         {
-            var count = new ListCount(found.Count, IsExact: end is null && selection.Query.After is null);
-            return new(new ListResult.Page(found, end, new ListCost(found.Count, Index: null)) { Count = count }, tally);
+            var count = new MatchCount(found.Count, IsExact: end is null && selection.Query.After is null);
+            return new(new QueryResult.Page(found, end, new QueryCost(found.Count, Index: null)) { Count = count }, tally);
         }
     }
 
     private Matches FindMatches(Selection selection, StepBounds bounds, StepBuilder builder)
     {
-        var pageLimits = new ListLimits(builder.MaxDocuments, limits.MaxScan, limits.MaxScanBytes, PageBytes: limits.MaxBatchBytes / 2)
+        var pageLimits = new QueryLimits(builder.MaxDocuments, limits.MaxScan, limits.MaxScanBytes, PageBytes: limits.MaxBatchBytes / 2)
         {
-            Time = bounds.Deadline.AtMost(ListLimits.PageTime * PagesInTimeout) / PagesInTimeout,
+            Time = bounds.Deadline.AtMost(QueryLimits.PageTime * PagesInTimeout) / PagesInTimeout,
         };
         var query = selection.Query with { After = builder.Step.End, Limits = pageLimits };
-        var page = (ListResult.Page)reader.List(query, CancellationToken.None).Result;
+        var page = (QueryResult.Page)reader.List(query, CancellationToken.None).Result;
         return new Matches(page, page.Items.Count > 0 ? selection.CheckFilters(page.Items, bounds.IsFirst) : null);
     }
 }
@@ -110,7 +110,7 @@ public sealed class SelectionReader(DocumentReader reader, Scheduler scheduler, 
 /// <param name="MaxDocuments">The number of documents that the request may still change.</param>
 /// <param name="Work">The work that the request's patches may still take.</param>
 /// <param name="Deadline">The request's deadline.</param>
-public sealed record StepBounds(ListPosition After, int MaxDocuments, WorkBudget Work, Deadline Deadline)
+public sealed record StepBounds(QueryPosition After, int MaxDocuments, WorkBudget Work, Deadline Deadline)
 {
     /// <summary>Documents that were written after this position are skipped; null if none are.</summary>
     public Position? SkipWrittenAfter { get; init; }
@@ -126,8 +126,8 @@ public sealed record StepBounds(ListPosition After, int MaxDocuments, WorkBudget
 }
 
 /// <summary>The documents that would be changed, and what would be counted among those that were read for them.</summary>
-public sealed record SelectionPreview(ListResult.Page Page, Tally Tally);
+public sealed record SelectionPreview(QueryResult.Page Page, Tally Tally);
 
 /// <summary>A page of a selection's documents.</summary>
 /// <param name="Refusal">The reason why they must not be changed; null if there is none.</param>
-public sealed record Matches(ListResult.Page Page, WriteResult? Refusal);
+public sealed record Matches(QueryResult.Page Page, WriteResult? Refusal);

@@ -84,7 +84,7 @@ public sealed class SelectionRestore(PointInTime at, PointInTime? until, Node no
     }
 
     /// <summary>Defines the indexes again that were deleted since the restore point, unless filters select only some documents.</summary>
-    public override IEnumerable<Change> FinalChanges(ListQuery query)
+    public override IEnumerable<Change> FinalChanges(DocumentQuery query)
     {
         if (query.Filters.Count > 0)
         {

@@ -1,6 +1,6 @@
 using RestReplicas.Storage;
 using RestReplicas.Storage.Constraints;
-using RestReplicas.Storage.Lists;
+using RestReplicas.Storage.Queries;
 
 namespace RestReplicas.Documents.Selections;
 
@@ -9,7 +9,7 @@ namespace RestReplicas.Documents.Selections;
 /// values that these need (<see cref="HolderSearch"/>).
 /// </summary>
 /// <param name="after">The position after which the step begins.</param>
-public sealed class SelectionStep(ListPosition after)
+public sealed class SelectionStep(QueryPosition after)
 {
     private readonly SortedDictionary<string, StepItem> _items = new(StringComparer.Ordinal);
     private readonly string _afterId = after.Id;
@@ -28,7 +28,7 @@ public sealed class SelectionStep(ListPosition after)
     public bool IsEmpty => _items.Count == 0;
 
     /// <summary>The position after which the next step begins.</summary>
-    public ListPosition End { get; private set; } = after;
+    public QueryPosition End { get; private set; } = after;
 
     /// <summary>Whether no document of the selection follows.</summary>
     public bool IsLast { get; private set; }
@@ -57,10 +57,10 @@ public sealed class SelectionStep(ListPosition after)
         Size = Size.Add(item.Size);
     }
 
-    internal void EndWith(StoredDocument document) => End = new ListPosition([], document.Id);
+    internal void EndWith(StoredDocument document) => End = new QueryPosition([], document.Id);
 
     /// <summary>Ends the step where the page ends, whose documents were all added. The page may have read past its last match.</summary>
-    internal void EndWith(ListResult.Page page)
+    internal void EndWith(QueryResult.Page page)
     {
         End = page.Next ?? End;
         IsLast = page.Next is null;

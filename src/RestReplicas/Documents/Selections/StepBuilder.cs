@@ -1,7 +1,7 @@
 using RestReplicas.Documents.Patches;
 using RestReplicas.Json;
 using RestReplicas.Storage;
-using RestReplicas.Storage.Lists;
+using RestReplicas.Storage.Queries;
 using RestReplicas.Storage.State;
 using RestReplicas.Timing;
 
@@ -38,7 +38,7 @@ internal sealed class StepBuilder
 
     /// <summary>Adds the page that follows the step's end. Returns whether the step is complete.</summary>
     /// <exception cref="WorkBudgetException">The step's first document alone takes more work than is left.</exception>
-    public bool Add(ListResult.Page page)
+    public bool Add(QueryResult.Page page)
     {
         var isComplete = !TryAddAll(page) || Step.IsLast || Step.Size.Documents >= MaxDocuments || _lastPage.IsOver;
         if (isComplete)
@@ -49,7 +49,7 @@ internal sealed class StepBuilder
         return isComplete;
     }
 
-    private bool TryAddAll(ListResult.Page page)
+    private bool TryAddAll(QueryResult.Page page)
     {
         var deadline = Deadline.After(MaxTime);
         try

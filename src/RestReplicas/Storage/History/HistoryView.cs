@@ -10,7 +10,7 @@ internal sealed record HistoryView(RestorePoint? RestorePoint, long Now, ExpiryR
 {
     /// <summary>Returns the view for a query; null if it reads only present documents.</summary>
     /// <exception cref="HistoryGoneException">The query is for a restore point that is no longer stored.</exception>
-    public static HistoryView? Of(SqliteConnection connection, ListQuery query, long now)
+    public static HistoryView? Of(SqliteConnection connection, DocumentQuery query, long now)
     {
         if (query is { At: null, VersionsOf: null })
         {

@@ -80,7 +80,7 @@ public sealed partial class DocumentReader
         ConstraintRow.Find(connection, collection, ConstraintChange.SchemaId) is { } row ? _schemas.Compile(row) : null;
 
     /// <summary>Returns the query with the schema that its filters on <see cref="FieldPath.Valid"/> ask about.</summary>
-    private ListQuery WithSchema(SqliteConnection connection, ListQuery query) =>
+    private DocumentQuery WithSchema(SqliteConnection connection, DocumentQuery query) =>
         query.UsesSchema && CompileSchema(connection, query.Collection) is { } schema
             ? query with { FitsSchema = schema.Fits }
             : query;

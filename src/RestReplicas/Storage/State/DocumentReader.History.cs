@@ -1,26 +1,26 @@
 using RestReplicas.Storage.History;
 using RestReplicas.Storage.Indexes;
-using RestReplicas.Storage.Lists;
+using RestReplicas.Storage.Queries;
 
 namespace RestReplicas.Storage.State;
 
 // Questions about the history. Most are lists at a restore point.
 public sealed partial class DocumentReader
 {
-    private static readonly ListLimits OneDocument = new(Documents: 1, Rows: 1, Bytes: 1);
-    private static readonly ListLimits AllIndexes = new(Documents: IndexTable.MaxIndexes, Rows: 100_000, Bytes: 1 << 20);
+    private static readonly QueryLimits OneDocument = new(Documents: 1, Rows: 1, Bytes: 1);
+    private static readonly QueryLimits AllIndexes = new(Documents: IndexTable.MaxIndexes, Rows: 100_000, Bytes: 1 << 20);
 
     /// <summary>Returns a document as it was at a restore point.</summary>
     public (Position Applied, RestorePoint At, StoredDocument? Document) Get(
         string collection, string id, PointInTime at, CancellationToken cancelled)
     {
         var (applied, found) = List(OnlyId(ListAt(collection, at, OneDocument), id), cancelled);
-        return (applied, found.At!, found is ListResult.Page { Items: [var document] } ? document : null);
+        return (applied, found.At!, found is QueryResult.Page { Items: [var document] } ? document : null);
     }
 
     /// <summary>Returns the document with an id if a query has it, on any of its pages.</summary>
-    public StoredDocument? FindMatch(ListQuery query, string id) =>
-        List(OnlyId(query, id), CancellationToken.None).Result is ListResult.Page { Items: [var document] } ? document : null;
+    public StoredDocument? FindMatch(DocumentQuery query, string id) =>
+        List(OnlyId(query, id), CancellationToken.None).Result is QueryResult.Page { Items: [var document] } ? document : null;
 
     /// <inheritdoc cref="RestorePoint.Find"/>
     /// <param name="collection">Empty for no collection in particular.</param>
@@ -52,7 +52,7 @@ public sealed partial class DocumentReader
     /// counting would exceed the limits.
     /// </summary>
     public (Position Applied, RestorePoint At, IReadOnlyList<(string Collection, long? Count)> Collections) Collections(
-        PointInTime at, ListLimits limits, CancellationToken cancelled) => Read((reader, applied) =>
+        PointInTime at, QueryLimits limits, CancellationToken cancelled) => Read((reader, applied) =>
     {
         var point = RestorePoint.Find(reader.Connection, at, collection: "");
         var rowsLeft = limits.Rows;
@@ -67,9 +67,9 @@ public sealed partial class DocumentReader
 
             var query = ListAt(name, at, limits with { Documents = 1, Rows = Math.Max(1, rowsLeft) }) with { IsCounted = true };
             var view = HistoryView.Of(reader.Connection, query, directory.Hidden.Now);
-            using var executor = new ListExecutor(
+            using var executor = new QueryExecutor(
                 reader.Connection, query, view, directory.Hidden, new HashSet<long>(), long.MaxValue, cancelled);
-            var page = (ListResult.Page)executor.Read();
+            var page = (QueryResult.Page)executor.Read();
             rowsLeft -= (int)page.Cost.Rows;
             if (page.Count is not { Documents: 0, IsExact: true })
             {
@@ -89,7 +89,7 @@ public sealed partial class DocumentReader
         try
         {
             var present = Indexes(collection).Indexes.Select(index => index.Name).ToHashSet();
-            var former = (ListResult.Page)List(ListAt(RestorePoint.IndexesOf(collection), at, AllIndexes), CancellationToken.None).Result;
+            var former = (QueryResult.Page)List(ListAt(RestorePoint.IndexesOf(collection), at, AllIndexes), CancellationToken.None).Result;
             return former.Items.Where(index => !present.Contains(index.Id));
         }
         catch (HistoryGoneException)
@@ -106,9 +106,9 @@ public sealed partial class DocumentReader
             : version),
     ];
 
-    private static ListQuery OnlyId(ListQuery query, string id) =>
+    private static DocumentQuery OnlyId(DocumentQuery query, string id) =>
         query with { Filters = [UrlFilter.Parse(".id", $"\"{id}\"", out _)!, .. query.Filters], After = null, Limits = OneDocument };
 
-    private static ListQuery ListAt(string collection, PointInTime at, ListLimits limits) =>
-        new(collection, Filters: [], new ListOrder([]), After: null) { At = at, Limits = limits };
+    private static DocumentQuery ListAt(string collection, PointInTime at, QueryLimits limits) =>
+        new(collection, Filters: [], new QueryOrder([]), After: null) { At = at, Limits = limits };
 }

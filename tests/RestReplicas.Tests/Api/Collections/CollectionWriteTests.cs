@@ -1,5 +1,5 @@
 using Microsoft.AspNetCore.Http;
-using RestReplicas.Api.Lists;
+using RestReplicas.Api.Queries;
 using RestReplicas.Documents;
 using RestReplicas.Documents.Selections;
 using RestReplicas.Json;
@@ -130,7 +130,7 @@ public sealed class CollectionWriteTests : FolderTest, IAsyncLifetime
     [Fact]
     public async Task A_write_by_filter_does_not_delete_or_patch_a_document_changed_after_it_was_selected()
     {
-        var list = ListRequest.Read(new(new DefaultHttpContext { Request = { QueryString = new("?even=true") } }.Request), "books", new())!;
+        var list = QueryRequest.Read(new(new DefaultHttpContext { Request = { QueryString = new("?even=true") } }.Request), "books", new())!;
         var limits = new DocumentOptions();
         var reader = _node.Services.GetRequiredService<SelectionReader>();
         foreach (var operation in (SelectionOperation[])[new SelectionDelete(), new SelectionPatch(Patched.Read("""{"x":1}"""), limits)])

@@ -90,7 +90,7 @@ internal static class ConstraintRequests
     {
         var moment = PointInTime.Parse(at, isTerm: _ => true)!;
         var end = until is null ? null : PointInTime.Parse(until, isTerm: _ => true);
-        var query = new ListQuery(collection, [], new([]), After: null) { At = moment, Limits = new(1000, 1000, long.MaxValue) };
+        var query = new DocumentQuery(collection, [], new([]), After: null) { At = moment, Limits = new(1000, 1000, long.MaxValue) };
         var restore = new SelectionRestore(moment, end, node.Node, node.Reader, node.Services.GetRequiredService<RestorePointWaiter>());
         var progress = new SelectionProgress(new Selection(query, restore, int.MaxValue));
         var key = Storage.StoreWorld.Key(collection);

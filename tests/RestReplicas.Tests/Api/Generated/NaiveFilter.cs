@@ -1,4 +1,4 @@
-using RestReplicas.Tests.Api.Lists;
+using RestReplicas.Tests.Api.Queries;
 using static RestReplicas.Tests.Api.Generated.NaiveValues;
 
 namespace RestReplicas.Tests.Api.Generated;
@@ -128,7 +128,7 @@ internal sealed partial class NaiveFilter(bool numbersAreAlsoNames)
     {
         "$regex" => PatternOf(operand, ignoresCase: $"{FieldOf(operators, "$options")}" == "i").IsMatch(text),
         "$prefix" => text.StartsWith(operand, StringComparison.Ordinal),
-        "$like" => NaiveList.Plain(text).Contains(NaiveList.Plain(operand), StringComparison.Ordinal),
+        "$like" => NaiveQuery.Plain(text).Contains(NaiveQuery.Plain(operand), StringComparison.Ordinal),
         "$ieq" => LowerAscii(Instant(text)) == LowerAscii(Instant(operand)),
         _ => throw new ArgumentException($"{name} is no operator.", nameof(name)),
     };

@@ -1,4 +1,4 @@
-using RestReplicas.Tests.Api.Lists;
+using RestReplicas.Tests.Api.Queries;
 
 namespace RestReplicas.Tests.Api.Generated;
 
@@ -27,8 +27,8 @@ internal static class NaiveOrder
             return JsonSerializer.SerializeToElement(document.Id);
         }
 
-        var value = NaiveList.At(document.Json.GetRawText(), path.Replace(Folded, "", StringComparison.Ordinal)) ?? default;
+        var value = NaiveQuery.At(document.Json.GetRawText(), path.Replace(Folded, "", StringComparison.Ordinal)) ?? default;
         var isFolded = path.EndsWith(Folded, StringComparison.Ordinal) && value.ValueKind == JsonValueKind.String;
-        return isFolded ? JsonSerializer.SerializeToElement(NaiveList.Plain(value.GetString()!)) : value;
+        return isFolded ? JsonSerializer.SerializeToElement(NaiveQuery.Plain(value.GetString()!)) : value;
     }
 }

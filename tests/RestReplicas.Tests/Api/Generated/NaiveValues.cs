@@ -1,4 +1,4 @@
-using RestReplicas.Tests.Api.Lists;
+using RestReplicas.Tests.Api.Queries;
 
 namespace RestReplicas.Tests.Api.Generated;
 
@@ -54,7 +54,7 @@ internal static partial class NaiveValues
     };
 
     /// <summary>Returns a time with an offset in UTC, and any other string as it is.</summary>
-    public static string Instant(string text) => NaiveList.Instant(ClusterLevel.Newest, text);
+    public static string Instant(string text) => NaiveQuery.Instant(ClusterLevel.Newest, text);
 
     /// <summary>Replaces the space between each date and its time of day.</summary>
     public static string WithT(string text) => SpaceAfterDate().Replace(text, "T");

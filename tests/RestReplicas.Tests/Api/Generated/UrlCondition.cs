@@ -1,4 +1,4 @@
-using RestReplicas.Tests.Api.Lists;
+using RestReplicas.Tests.Api.Queries;
 
 namespace RestReplicas.Tests.Api.Generated;
 
@@ -18,7 +18,7 @@ internal sealed record UrlCondition(string Path, string Operator, string Value)
     public bool Holds(SampleDocument document)
     {
         var isSearchInElements = Path.EndsWith("[]", StringComparison.Ordinal) && Operator is "contains" or "like";
-        if (isSearchInElements && NaiveList.At($"{document.Json}", Path[..^2]) is { ValueKind: JsonValueKind.Array } searched)
+        if (isSearchInElements && NaiveQuery.At($"{document.Json}", Path[..^2]) is { ValueKind: JsonValueKind.Array } searched)
         {
             // Unlike a path without [], it does not look into an array that it finds.
             var texts = searched.EnumerateArray().Where(element => element.ValueKind == JsonValueKind.String);
@@ -31,7 +31,7 @@ internal sealed record UrlCondition(string Path, string Operator, string Value)
         }
 
         // A value that is no array counts as its only element, as for tags[].
-        var array = NaiveList.At(document.Json.GetRawText(), arrayPath);
+        var array = NaiveQuery.At(document.Json.GetRawText(), arrayPath);
         IEnumerable<JsonElement> elements = array switch
         {
             null => [],
@@ -71,6 +71,6 @@ internal sealed record UrlCondition(string Path, string Operator, string Value)
     }
 
     private bool HoldsIn(string json) => IsRange
-        ? NaiveList.HoldsAt(ClusterLevel.Newest, NaiveValues.WithT(json), Path, Operator, NaiveValues.WithT(Value))
-        : NaiveList.HoldsAt(ClusterLevel.Newest, json, Path, Operator, Value);
+        ? NaiveQuery.HoldsAt(ClusterLevel.Newest, NaiveValues.WithT(json), Path, Operator, NaiveValues.WithT(Value))
+        : NaiveQuery.HoldsAt(ClusterLevel.Newest, json, Path, Operator, Value);
 }

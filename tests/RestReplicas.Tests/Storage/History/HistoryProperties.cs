@@ -2,9 +2,9 @@ using Dapper;
 using RestReplicas.Queries;
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.History;
-using RestReplicas.Storage.Lists;
+using RestReplicas.Storage.Queries;
 using RestReplicas.Storage.State;
-using RestReplicas.Tests.Api.Lists;
+using RestReplicas.Tests.Api.Queries;
 
 namespace RestReplicas.Tests.Storage.History;
 
@@ -77,8 +77,8 @@ public sealed class HistoryProperties
         await world.Save([.. indexes.Select(i => StoreWorld.CommandEntry(1, i, StoreWorld.Put("a", $"{i}"), i * 10_000L))]);
         await world.ApplyThrough(indexes[^1]);
         Assert.All(indexes[1..], i => Assert.Equal($"{i - 1}", Encoding.UTF8.GetString(world.Reader.Get("things", "a", PointInTime.Parse($"1.{i}")!, Cancelled).Document!.Body)));
-        var versions = new ListQuery("things", [], new([new(FieldPath.Version, Descending: true)]), null) { VersionsOf = "a", Limits = new(1000, 1000, 1 << 30) };
-        Assert.Equal(indexes.AsEnumerable().Reverse(), Assert.IsType<ListResult.Page>(world.Reader.List(versions, Cancelled).Result).Items.Select(item => (int)item.Version.Index));
+        var versions = new DocumentQuery("things", [], new([new(FieldPath.Version, Descending: true)]), null) { VersionsOf = "a", Limits = new(1000, 1000, 1 << 30) };
+        Assert.Equal(indexes.AsEnumerable().Reverse(), Assert.IsType<QueryResult.Page>(world.Reader.List(versions, Cancelled).Result).Items.Select(item => (int)item.Version.Index));
 
         world.Reopen();
         await world.Run(new(null, [new Change.Forget("things", "a")]), indexes[^1] * 10_000L);
@@ -201,7 +201,7 @@ public sealed class HistoryProperties
                 try
                 {
                     Assert.Equal(
-                        expected.Where(d => NaiveList.Holds(d.Body, "n", "gte", $"{least}")).Order(Comparer<(string Id, string Body)>.Create((a, b) => NaiveList.Compare((a.Id, NaiveList.Instants(ClusterLevel.Instants, a.Body)), (b.Id, NaiveList.Instants(ClusterLevel.Instants, b.Body)), sort))),
+                        expected.Where(d => NaiveQuery.Holds(d.Body, "n", "gte", $"{least}")).Order(Comparer<(string Id, string Body)>.Create((a, b) => NaiveQuery.Compare((a.Id, NaiveQuery.Instants(ClusterLevel.Instants, a.Body)), (b.Id, NaiveQuery.Instants(ClusterLevel.Instants, b.Body)), sort))),
                         Walk(world, collection, at!, least, sort, random.Next(1, 5)));
                 }
                 catch (HistoryGoneException gone) when (!isWhole)
@@ -221,12 +221,12 @@ public sealed class HistoryProperties
 
     private static List<(string Id, string Body)> Walk(StoreWorld world, string collection, PointInTime at, int least, string sort, int limit)
     {
-        var (found, after) = (new List<(string, string)>(), default(ListPosition));
-        var order = new ListOrder([.. sort.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(path => new SortPath(FieldPath.Parse(path.TrimStart('-'), out _)!, path.StartsWith('-')))]);
+        var (found, after) = (new List<(string, string)>(), default(QueryPosition));
+        var order = new QueryOrder([.. sort.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(path => new SortPath(FieldPath.Parse(path.TrimStart('-'), out _)!, path.StartsWith('-')))]);
         do
         {
-            var query = new ListQuery(collection, [UrlFilter.Parse("n[gte]", $"{least}", out _)!], order, after) { At = at, IsCounted = true, Limits = new(limit, 1000, 1 << 30) };
-            var page = Assert.IsType<ListResult.Page>(world.Reader.List(query, TestContext.Current.CancellationToken).Result);
+            var query = new DocumentQuery(collection, [UrlFilter.Parse("n[gte]", $"{least}", out _)!], order, after) { At = at, IsCounted = true, Limits = new(limit, 1000, 1 << 30) };
+            var page = Assert.IsType<QueryResult.Page>(world.Reader.List(query, TestContext.Current.CancellationToken).Result);
             found.AddRange(page.Items.Select(item => (item.Id, Encoding.UTF8.GetString(item.Body))));
             after = page.Next;
             Assert.True(after is not null || page.Count!.Documents == found.Count);
@@ -236,10 +236,10 @@ public sealed class HistoryProperties
         var sum = 0L;
         do
         {
-            var query = new ListQuery(collection, [UrlFilter.Parse("n[gte]", $"{least}", out _)!], new([]), after) { At = at, Limits = new(1, limit, 1 << 30) };
-            var page = world.Reader.Summarize(query, () => new Summary([], [FieldPath.Of("n")]), TestContext.Current.CancellationToken)
+            var query = new DocumentQuery(collection, [UrlFilter.Parse("n[gte]", $"{least}", out _)!], new([]), after) { At = at, Limits = new(1, limit, 1 << 30) };
+            var page = world.Reader.Aggregate(query, () => new Aggregation([], [FieldPath.Of("n")]), TestContext.Current.CancellationToken)
                 .Result;
-            (sum, after) = (sum + page.Summary.Groups.Sum(group => long.Parse(group.Numbers[0].Sum, CultureInfo.InvariantCulture)), page.Next);
+            (sum, after) = (sum + page.Aggregation.Groups.Sum(group => long.Parse(group.Numbers[0].Sum, CultureInfo.InvariantCulture)), page.Next);
         }
         while (after is not null);
 

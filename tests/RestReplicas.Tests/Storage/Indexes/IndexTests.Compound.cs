@@ -1,5 +1,5 @@
 using RestReplicas.Queries;
-using RestReplicas.Storage.Lists;
+using RestReplicas.Storage.Queries;
 using static RestReplicas.Tests.Storage.StoreWorld;
 
 namespace RestReplicas.Tests.Storage.Indexes;
@@ -28,7 +28,7 @@ public sealed partial class IndexTests
         await RunAndFill([Index("i", paths), .. Enumerable.Range(0, 1000).Select(Order)]);
 
         var query = Query(sort, filters) with { Limits = new(Documents: 3, Rows: 5, long.MaxValue) };
-        var page = Assert.IsType<ListResult.Page>(World.Reader.List(query, Cancelled).Result);
+        var page = Assert.IsType<QueryResult.Page>(World.Reader.List(query, Cancelled).Result);
 
         Assert.Equal(ids, IdsOf(page));
         Assert.Equal("i", page.Cost.Index);
@@ -41,9 +41,9 @@ public sealed partial class IndexTests
         Command[] indexes = [Index("a", "at"), Index("b", "status"), Index("c", "status,at"), Index("d", "name")];
         await RunAndFill([.. indexes, .. Enumerable.Range(0, 1000).Select(Order)]);
 
-        Assert.Equal(new ListCost(3, "c"), Page(World, "-at", "status=open", limit: 3).Cost);
-        Assert.Equal(new ListCost(1, "d"), Page(World, "-at", "status=paid&name=Müller 7", limit: 3).Cost);
-        Assert.Equal(new ListCost(1, "d"), Page(World, "", "status=paid&name=Müller 7", limit: 3).Cost);
+        Assert.Equal(new QueryCost(3, "c"), Page(World, "-at", "status=open", limit: 3).Cost);
+        Assert.Equal(new QueryCost(1, "d"), Page(World, "-at", "status=paid&name=Müller 7", limit: 3).Cost);
+        Assert.Equal(new QueryCost(1, "d"), Page(World, "", "status=paid&name=Müller 7", limit: 3).Cost);
     }
 
     [Fact]
@@ -52,9 +52,9 @@ public sealed partial class IndexTests
         await RunAndFill([Index("a", "at"), Index("b", "status"), Index("c", "tags[]"), .. Enumerable.Range(0, 1000).Select(Order)]);
 
         var sorted = Query("status,g", "tags[]=t7") with { Limits = new(Documents: 2, Rows: 200, long.MaxValue) };
-        Assert.Equal(new ListCost(100, "c"), Assert.IsType<ListResult.Page>(World.Reader.List(sorted, Cancelled).Result).Cost);
-        Assert.Equal(new ListCost(2, Index: null), Page(World, "at,.id", ".id[in]=d0990,d0991").Cost);
-        Assert.Equal(new ListCost(10, Index: null), Page(World, "-.id", "status=paid&.id[prefix]=d001").Cost);
+        Assert.Equal(new QueryCost(100, "c"), Assert.IsType<QueryResult.Page>(World.Reader.List(sorted, Cancelled).Result).Cost);
+        Assert.Equal(new QueryCost(2, Index: null), Page(World, "at,.id", ".id[in]=d0990,d0991").Cost);
+        Assert.Equal(new QueryCost(10, Index: null), Page(World, "-.id", "status=paid&.id[prefix]=d001").Cost);
     }
 
     [Fact]
@@ -63,9 +63,9 @@ public sealed partial class IndexTests
         await RunAndFill([Index("i", "status,name"), .. Enumerable.Range(0, 1000).Select(Order)]);
         var query = Query("", "status=paid&name[contains]=999");
 
-        Assert.Equal(new ListCost(1, "i"),
+        Assert.Equal(new QueryCost(1, "i"),
             World.Reader.List(query with { Limits = new(5, Rows: 20, long.MaxValue) }, Cancelled).Result.Cost);
-        Assert.Empty(Assert.IsType<ListResult.Page>(World.Reader.List(query with { Limits = new(5, 19, long.MaxValue) }, Cancelled).Result)
+        Assert.Empty(Assert.IsType<QueryResult.Page>(World.Reader.List(query with { Limits = new(5, 19, long.MaxValue) }, Cancelled).Result)
             .Items);
     }
 
@@ -75,7 +75,7 @@ public sealed partial class IndexTests
         var name = string.Concat(Enumerable.Repeat("a-", 100));
         await RunAndFill([Index("i", FieldPath.Of(name).Text), Put("a", $$"""{"{{name}}":1}""")]);
 
-        Assert.Equal(new ListCost(1, "i"), Page(World, "", $"{name}=1").Cost);
+        Assert.Equal(new QueryCost(1, "i"), Page(World, "", $"{name}=1").Cost);
     }
 
     [Theory]
@@ -93,7 +93,7 @@ public sealed partial class IndexTests
         var page = Page(World, sort, filters);
 
         Assert.Equal(found, page.Items.Count);
-        Assert.Equal(new ListCost(found, "i"), page.Cost);
+        Assert.Equal(new QueryCost(found, "i"), page.Cost);
     }
 
     [Theory]
@@ -114,7 +114,7 @@ public sealed partial class IndexTests
         var page = Page(World, "", "[name,status][like]=needle");
 
         Assert.Equal("array long other", IdsOf(page));
-        Assert.Equal(new ListCost(4, "i, j"), page.Cost);
+        Assert.Equal(new QueryCost(4, "i, j"), page.Cost);
         Assert.Equal("time", IdsOf(Page(World, "", "name[contains]=10:30:00+01")));
         Assert.Null(Page(World, "", "[name,at][like]=needle").Cost.Index);
     }
@@ -125,9 +125,9 @@ public sealed partial class IndexTests
         var late = Enumerable.Range(0, 150).Select(i => Put($"e{i:D3}", """{"name":"urgent"}"""));
         await RunAndFill([Index("i", "name"), .. Enumerable.Range(0, 800).Select(Order), .. late]);
 
-        Assert.Equal(new ListCost(1, Index: null), Page(World, "", "name[like]=muller", limit: 1).Cost);
+        Assert.Equal(new QueryCost(1, Index: null), Page(World, "", "name[like]=muller", limit: 1).Cost);
         Assert.Equal("e000", IdsOf(Page(World, "", "name[like]=urgent", limit: 1)));
-        Assert.Equal(new ListCost(95 + 1, "i"), Page(World, "", "name[like]=urgent", limit: 1).Cost);
+        Assert.Equal(new QueryCost(95 + 1, "i"), Page(World, "", "name[like]=urgent", limit: 1).Cost);
     }
 
     [Fact]
@@ -147,23 +147,23 @@ public sealed partial class IndexTests
         var costly = Query("", "text[contains]=19");
         var limits = costly.Limits with { Time = TimeSpan.Zero, SortTime = TimeSpan.Zero };
 
-        var pages = new List<ListResult.Page>();
+        var pages = new List<QueryResult.Page>();
         do
         {
             var query = costly with { Limits = limits, After = pages.LastOrDefault()?.Next };
-            pages.Add(Assert.IsType<ListResult.Page>(World.Reader.List(query, Cancelled).Result));
+            pages.Add(Assert.IsType<QueryResult.Page>(World.Reader.List(query, Cancelled).Result));
         }
         while (pages[^1].Next is not null);
 
         Assert.Equal(["", "", "d19"], pages.Select(IdsOf));
         var sorted = costly with { Limits = limits, Order = Query("n", "").Order };
-        Assert.True(Assert.IsType<ListResult.NeedsIndex>(World.Reader.List(sorted, Cancelled).Result).IsOutOfTime);
+        Assert.True(Assert.IsType<QueryResult.NeedsIndex>(World.Reader.List(sorted, Cancelled).Result).IsOutOfTime);
         var counted = costly with { Limits = limits, IsCounted = true };
-        Assert.Equal(new ListCount(0, IsExact: false), ((ListResult.Page)World.Reader.List(counted, Cancelled).Result).Count);
-        Assert.Equal("d19", IdsOf((ListResult.Page)World.Reader.List(Query("n", "n=19") with { Limits = limits }, Cancelled).Result));
+        Assert.Equal(new MatchCount(0, IsExact: false), ((QueryResult.Page)World.Reader.List(counted, Cancelled).Result).Count);
+        Assert.Equal("d19", IdsOf((QueryResult.Page)World.Reader.List(Query("n", "n=19") with { Limits = limits }, Cancelled).Result));
     }
 
-    private static string IdsOf(ListResult.Page page) => string.Join(' ', page.Items.Select(item => item.Id));
+    private static string IdsOf(QueryResult.Page page) => string.Join(' ', page.Items.Select(item => item.Id));
 
     private static Command Order(int i) => Put(
         $"d{i:D4}",

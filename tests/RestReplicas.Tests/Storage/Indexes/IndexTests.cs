@@ -1,7 +1,7 @@
 using RestReplicas.Queries;
 using RestReplicas.Storage;
 using RestReplicas.Storage.Hashes;
-using RestReplicas.Storage.Lists;
+using RestReplicas.Storage.Queries;
 using static RestReplicas.Tests.Storage.StoreWorld;
 
 namespace RestReplicas.Tests.Storage.Indexes;
@@ -169,10 +169,10 @@ public sealed partial class IndexTests : StoreTest
     private static Task Ready(StoreWorld world) =>
         Eventually.Holds(() => world.Query($"SELECT count(*) FROM index_contents WHERE state != {Complete}").Single() == 0);
 
-    private static ListResult.Page Page(StoreWorld world, string sort, string filters = "", int limit = 100) =>
-        Assert.IsType<ListResult.Page>(world.Reader.List(Query(sort, filters, limit), Cancelled).Result);
+    private static QueryResult.Page Page(StoreWorld world, string sort, string filters = "", int limit = 100) =>
+        Assert.IsType<QueryResult.Page>(world.Reader.List(Query(sort, filters, limit), Cancelled).Result);
 
-    private static ListQuery Query(string sort, string filters, int limit = 100) => new(
+    private static DocumentQuery Query(string sort, string filters, int limit = 100) => new(
         "things",
         [.. Filters(filters)],
         new([.. sort.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(p => new SortPath(FieldPath.Parse(p.TrimStart('-'), out _)!, p.StartsWith('-')))]),

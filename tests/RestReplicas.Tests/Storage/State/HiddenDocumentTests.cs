@@ -1,6 +1,6 @@
 using RestReplicas.Storage;
 using RestReplicas.Storage.Hashes;
-using RestReplicas.Storage.Lists;
+using RestReplicas.Storage.Queries;
 using RestReplicas.Storage.State;
 using static RestReplicas.Tests.Storage.StoreWorld;
 
@@ -124,7 +124,7 @@ public sealed class HiddenDocumentTests
     /// <summary>As the list of collections says it, and a page of the documents.</summary>
     private static long Count(StoreWorld world)
     {
-        var page = (ListResult.Page)world.Reader.List(new("things", [], new([]), null) { Limits = new(1, int.MaxValue, long.MaxValue), IsCounted = true }, Cancelled).Result;
+        var page = (QueryResult.Page)world.Reader.List(new("things", [], new([]), null) { Limits = new(1, int.MaxValue, long.MaxValue), IsCounted = true }, Cancelled).Result;
         Assert.Equal(world.Reader.Collections().Collections.Where(c => c.Collection == "things").Sum(c => c.Count), page.Count!.Documents);
         return page.Count.Documents;
     }

@@ -1,0 +1,95 @@
+using RestReplicas.Api.Limits;
+using RestReplicas.Api.OpenApi;
+using static RestReplicas.Api.OpenApi.SharedDocs;
+
+namespace RestReplicas.Api.Queries;
+
+/// <summary>OpenAPI documentation of <see cref="AggregationHandler"/>.</summary>
+public static class AggregationDocs
+{
+    public static readonly RouteDocs Get = new(
+        "getSummary",
+        "Aggregate documents",
+        "Counts the matching documents by group, with sums, averages, minima and maxima of their numbers. "
+        + "Decimals are added exactly. "
+        + "If there are more documents than a page may read, continue with 'next', and combine the results of all pages by group.")
+    {
+        Parameters =
+        [
+            Collection,
+            new(
+                "group",
+                "query",
+                "Up to 3 paths to group by; by default there is one group. Times can be grouped by the year, month or day in their string.",
+                "date[month],status"),
+            new(
+                ".zone",
+                "query",
+                "The time zone whose years, months or days group the times that have an offset: a name from the tz database, or +05:30. "
+                + "Times without an offset are grouped by their string. Filters do not use the zone.",
+                "Europe/Berlin"),
+            new("sum", "query", "Up to 8 paths of numbers to add up.", "price"),
+            new("min", "query", "Up to 8 paths of numbers. The minimum of each is returned.", "price"),
+            new("max", "query", "Up to 8 paths of numbers. The maximum of each is returned.", "price"),
+            new(
+                ".avg",
+                "query",
+                "Up to 8 paths of numbers. The average of each is returned in 'avg', and its sum in 'sum'. If the documents take several "
+                + "pages, no page has 'avg': add up the pages, and divide 'sum' by 'count' minus 'skipped'.",
+                "price"),
+            new("cursor", "query", "'next' of the previous page. The other parameters must be the same.", "MS9ib29rcy9lZGRh")
+            {
+                Length = (1, 4096),
+            },
+            QueryDocs.Filters,
+            .. ReadParameters, At,
+        ],
+        Answers =
+        [
+            new(
+                200,
+                "The groups, in the order of their values. Missing fields, null, arrays and objects form the group null. "
+                + "'skipped' counts the documents that have no number at a path, or one with more than 400 digits "
+                + "before or after the point. "
+                + "'hint' may say why there are no groups or numbers.",
+                """{"items":[{"by":{"date":"2026-12","status":"paid"},"count":312,"sum":{"price":34320.50},"max":{"price":149}"""
+                + ""","avg":{"price":110.711290322580645161},"skipped":{"price":2}}],"next":null}""",
+                typeof(AggregationBody)),
+        ],
+        Headers = [QueryDocs.Cost with { On = [200, 429] }, AtHeader with { On = [200] }],
+        Problems = [.. ReadProblems, .. HistoryProblems, ResourceLimit.Example(Resource.Lists)],
+    };
+
+    public static readonly RouteDocs Post = Get with
+    {
+        Id = "summarizeDocuments",
+        Summary = "Aggregate the documents that match a query in JSON",
+        Description = $"{Get.Description} This is a read: any node responds, and it can be repeated.",
+        Parameters = [Collection, .. ReadParameters, BodyCoding],
+        Bodies = [Query(typeof(AggregationQuery), """{"where":{"pages":{"$gte":100}},"group":["author"],"avg":["pages"]}""")],
+        Problems = [.. Get.Problems, .. QueryProblems],
+    };
+}
+
+/// <summary>A query for an aggregation.</summary>
+/// <param name="Where">The filter, in MongoDB's language.</param>
+/// <param name="Filters">Filters that must hold too, written as in a URL: <c>author=Snorri</c>.</param>
+/// <param name="Group">Up to 3 paths to group by. Times can be grouped by year, month or day: <c>date[month]</c>.</param>
+/// <param name="Sum">Up to 8 paths of numbers to add up.</param>
+/// <param name="Min">Up to 8 paths of numbers. The minimum of each is returned.</param>
+/// <param name="Max">Up to 8 paths of numbers. The maximum of each is returned.</param>
+/// <param name="Avg">Up to 8 paths of numbers. The average of each is returned in 'avg', and its sum in 'sum'.</param>
+/// <param name="Zone">The time zone whose years, months or days group the times: a name from the tz database, or +05:30.</param>
+/// <param name="Cursor">'next' of the previous page. The other fields must be the same.</param>
+/// <param name="At">A time, or the position in a Replica-At header, to read the history.</param>
+public sealed record AggregationQuery(
+    object? Where = null,
+    string? Filters = null,
+    IReadOnlyList<string>? Group = null,
+    IReadOnlyList<string>? Sum = null,
+    IReadOnlyList<string>? Min = null,
+    IReadOnlyList<string>? Max = null,
+    IReadOnlyList<string>? Avg = null,
+    string? Zone = null,
+    string? Cursor = null,
+    string? At = null);

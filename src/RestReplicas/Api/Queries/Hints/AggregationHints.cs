@@ -1,0 +1,119 @@
+using System.Collections.Frozen;
+using RestReplicas.Api.Errors;
+using RestReplicas.Storage.Queries;
+using RestReplicas.Storage.State;
+
+namespace RestReplicas.Api.Queries.Hints;
+
+/// <summary>Explains why sums have no groups, no numbers or no averages. <see cref="QueryHints"/> explains the filters.</summary>
+internal static class AggregationHints
+{
+    private const string AveragesOfPages =
+        "The documents take several pages, so no page has 'avg'. Add up 'sum', 'count' and 'skipped' of each group over all pages: "
+        + "its average is sum / (count - skipped).";
+
+    private static readonly string[] OwnParameters = ["group", "sum", "min", "max", ".avg", ".zone", "sort", "fields", "limit"];
+
+    /// <summary>Parameters of other APIs. Without a dot they are filters here, because documents may have such members.</summary>
+    private static readonly FrozenDictionary<string, string> Advice = new (string Names, string Advice)[]
+    {
+        ("avg average averages mean", "For averages, write .avg=price, with the dot."),
+        ("tz zone timezone time_zone offset utcOffset",
+            "To group times by the days of a zone, write group=at[day]&.zone=Europe/Berlin, with the dot."),
+        ("group groups groupBy group_by group-by by apply", "To group, write group=status, or group=at[month],status."),
+        ("interval bucket granularity period", "To group times, write group=at[day], at[month] or at[year]."),
+        ("distinct unique", "For the different values of a field, write group=status."),
+        ("sum sums total min minimum max maximum aggregate aggregates agg metric metrics",
+            "Name the numbers with sum=price, min=price, max=price or .avg=price."),
+        ("count", "Every group has 'count', without a parameter."),
+        ("having", "Filters select documents, not groups: select the groups from the response."),
+    }
+    .SelectMany(row => row.Names.Split(' ').Select(name => KeyValuePair.Create(name, row.Advice)))
+    .ToFrozenDictionary(StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>If the problem is a parameter of another API, adds what to write instead.</summary>
+    public static Problem AddTo(Problem problem)
+    {
+        if (problem.Parameter is not { } name || OwnParameters.Contains(name))
+        {
+            return problem;
+        }
+
+        return Find(name) is { } advice ? problem with { Detail = $"{problem.Detail} {advice}" } : ForeignParameters.AddTo(problem);
+    }
+
+    public static string? Of(AggregationRequest request, AggregationPage<Aggregation> page, DocumentReader reader, HttpContext context)
+    {
+        var list = request.List;
+        var withoutItems = new QueryResult.Page([], page.Next, page.Cost);
+        var sample = new Lazy<DocumentSample>(() => DocumentSample.Read(reader, list.Query, page.Cost));
+        var groups = page.Aggregation.UnsortedGroups.ToList();
+        if (groups.Count == 0)
+        {
+            return OfForeignFilters(list, sample) ?? QueryHints.Of(list, withoutItems, reader, context);
+        }
+
+        if (request.Averages.Count > 0 && !request.IsWhole(page))
+        {
+            return AveragesOfPages;
+        }
+
+        var withoutValues = request.Groups.Where((_, i) => groups.TrueForAll(group => group.Values[i].ValueKind == JsonValueKind.Null));
+        var withoutNumbers = request.Numbers.Where((_, i) => groups.TrueForAll(group => group.Numbers[i].Count == 0));
+        var hints = withoutValues.Select(by => OfGroup(by, sample.Value))
+            .Concat(withoutNumbers.Select(path => OfNumber(path, sample.Value)))
+            .Concat(list.Filters.Where(given => given.Operator == "ne").Select(given => ExcludedValues.Find([given], sample.Value)?.Hint));
+        return list.Query.After is null ? hints.FirstOrDefault(hint => hint is not null) : null;
+    }
+
+    private static string? Find(string name) => Advice.GetValueOrDefault(name.TrimStart('.', '$', '_').Split('[')[0]);
+
+    private static string? OfForeignFilters(QueryRequest list, Lazy<DocumentSample> sample)
+    {
+        foreach (var given in list.Filters)
+        {
+            if (Find(given.Name) is { } advice && given.Field is { } field && sample.Value.Count > 0 && !sample.Value.Has(field.Path))
+            {
+                return $"'{given.Name}' is a filter, and none of the {sample.Value.Count} documents examined has such a field. {advice}";
+            }
+        }
+
+        return null;
+    }
+
+    private static string? OfGroup(GroupPath by, DocumentSample sample)
+    {
+        if (by.Path.Names.Count == 0)
+        {
+            return null;
+        }
+
+        if (!sample.Has(by.Path))
+        {
+            return FieldHints.OfMissing([by.Path], sample, takesArrays: true);
+        }
+
+        if (!by.Path.IsEach && sample.HasArray(by.Path))
+        {
+            return $"'{by.Path}' is an array, and arrays are in the group null. To group by each of its elements, write {by.Path}[].";
+        }
+
+        return by.TimeLength is null ? null : $"No matching document has a time in '{by.Path}': a string that begins like 2026-12-22.";
+    }
+
+    private static string? OfNumber(FieldPath path, DocumentSample sample)
+    {
+        if (!sample.Has(path))
+        {
+            return FieldHints.OfMissing([path], sample, takesArrays: true);
+        }
+
+        if (!path.IsEach && sample.HasArray(path))
+        {
+            return $"'{path}' is an array. For the numbers in it, write {path}[].";
+        }
+
+        var hasOnlyTexts = sample.Example(path) is null && sample.Texts(path).Any();
+        return hasOnlyTexts ? $"Documents have strings in '{path}', and strings are skipped: only numbers without quotes count." : null;
+    }
+}

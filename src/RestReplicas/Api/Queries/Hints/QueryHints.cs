@@ -1,0 +1,101 @@
+using RestReplicas.Api.Access;
+using RestReplicas.Configuration.Loading;
+using RestReplicas.Storage.Queries;
+using RestReplicas.Storage.State;
+
+namespace RestReplicas.Api.Queries.Hints;
+
+/// <summary>
+/// Explains why a list is empty or in an unexpected order: no document has such a member or value, but perhaps one with another spelling.
+/// There are hints only for pages without documents, whose documents all lack a requested member, or that have an excluded value.
+/// </summary>
+internal static class QueryHints
+{
+    /// <summary>
+    /// The maximum number of missing members to find, because each takes a search of the whole page, which may have megabytes.
+    /// </summary>
+    private const int MaxWords = 4;
+
+    /// <summary>The maximum number of collections whose names are compared.</summary>
+    private const int MaxCollections = 1000;
+
+    public static string? Of(QueryRequest list, QueryResult.Page page, DocumentReader reader, HttpContext context)
+    {
+        var sample = new Lazy<DocumentSample>(() => DocumentSample.Read(reader, list.Query, page.Cost));
+        if (page.Items.Count > 0)
+        {
+            var shown = new DocumentSample(page.Items);
+            return ExcludedValues.Find(list.Filters, shown)?.Hint ?? OfSortAndFields(list, shown, sample);
+        }
+
+        var ofFilters = list.HasFilter && sample.Value.Count > 0 ? OfFilters(list, page, sample.Value, reader) : null;
+        return ofFilters ?? OfCollection(list, page, reader, context);
+    }
+
+    /// <summary>'fields' looks into arrays by itself, and a sort does not.</summary>
+    private static string? OfSortAndFields(QueryRequest list, DocumentSample shown, Lazy<DocumentSample> sample)
+    {
+        if (list.Query.After is not null)
+        {
+            return null;
+        }
+
+        var unsorted = list.Query.Order.Paths.Select(by => by.Path).Where(path => !path.IsMetadata && !shown.Has(path));
+        var unselected = (list.Fields ?? []).Where(path =>
+            !path.IsMetadata && !shown.Matches(new Filter.Field(path.Plain, ValueTest.Exists) { CrossesArrays = true }));
+        var missing = unsorted.Concat(unselected).Take(MaxWords).ToList();
+        return missing is [] ? null : FieldHints.OfMissing(missing, sample.Value, takesArrays: false);
+    }
+
+    private static string? OfFilters(QueryRequest list, QueryResult.Page page, DocumentSample sample, DocumentReader reader)
+    {
+        if (list.Query.UsesSchema && reader.GetSchema(list.Query.Collection).Schema is null)
+        {
+            return $"The collection has no schema, so all documents are valid. PUT /v1/{list.Query.Collection}/_schema defines one.";
+        }
+
+        var unmatched = list.Filters.Where(given => given.Field is not null && !sample.Matches(given.Filter));
+        var ofFilter = unmatched.Select(given => Of(given, sample)).FirstOrDefault(hint => hint is not null)
+            ?? (list.Where is null ? null : JsonFilterHints.Of(list.Where.Filter, sample));
+        if (ofFilter is not null || page.Next is null)
+        {
+            return ofFilter;
+        }
+
+        return $"None of the {page.Cost.Rows} documents read for this page matches, and there are more: continue with 'next'."
+            + OfMissingIndexes(list.Query, sample, reader);
+    }
+
+    private static string? Of(GivenFilter given, DocumentSample sample) => sample.Has(given.Field!.Path)
+        ? ValueHints.Of(given, sample)
+        : FieldHints.None(given.Field.Path, sample.Count) + FieldHints.ForFilter(given.Name, given.Field, sample);
+
+    /// <summary>Names the paths of a filter that an index would serve, and that have none. Empty if there is no such filter.</summary>
+    private static string OfMissingIndexes(DocumentQuery query, DocumentSample sample, DocumentReader reader) =>
+        query.At is null && new WantedIndexes(sample).Missing(query.Filters, reader.Indexes(query.Collection).Indexes) is [_, ..] missing
+            ? $" An index on {string.Join(" and one on ", missing.Select(path => $"'{path}'"))} would find matches directly."
+            : "";
+
+    /// <summary>Suggests a collection with a similar name if the requested one has no documents.</summary>
+    private static string? OfCollection(QueryRequest list, QueryResult.Page page, DocumentReader reader, HttpContext context)
+    {
+        if (page.Cost.Rows > 0 || page.Next is not null || list.Query.After is not null)
+        {
+            return null;
+        }
+
+        var asked = list.Query.Collection;
+        var key = ApiKey.Of(context);
+        var names = reader.Collections().Collections.Take(MaxCollections)
+            .Select(collection => collection.Collection)
+            .Where(name => key?.Includes(name) != false)
+            .ToList();
+        if (names.Count == 0 || names.Contains(asked))
+        {
+            return null;
+        }
+
+        var hint = SpellingSuggestion.Suggest(asked, names, $"There are no documents in '{asked}', but there are in '{{0}}'.");
+        return hint.Length > 0 ? hint : null;
+    }
+}

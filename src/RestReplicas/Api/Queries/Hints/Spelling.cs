@@ -1,0 +1,19 @@
+namespace RestReplicas.Api.Queries.Hints;
+
+/// <summary>Compares texts as people do, who see no difference between <c>Malmö</c>, <c>malmö</c> and a decomposed <c>Malmö</c>.</summary>
+internal static class Spelling
+{
+    /// <summary>Normalizes a text for comparison: ignores case, accents and surrounding white space.</summary>
+    public static string Plain(string text) => FoldedText.Of(text.Trim());
+
+    /// <summary>Whether the texts are equal for <c>$ieq</c>.</summary>
+    public static bool DiffersInCase(string one, string other) => ValueKey.Comparer.Equals(WithoutCase(one), WithoutCase(other));
+
+    public static string ComparedExactly(string stored, FieldPath path) =>
+        $"Values are compared exactly, and documents have '{stored}' in '{path}'.";
+
+    /// <summary>Makes naming styles equal: <c>firstName</c>, <c>first_name</c>, <c>First Name</c>.</summary>
+    public static string PlainName(string name) => string.Concat(Plain(name).Where(c => c is not ('_' or '-' or ' ' or '\\')));
+
+    private static byte[] WithoutCase(string text) => UniqueDefinition.WithoutCase(ValueKey.OfString(Encoding.UTF8.GetBytes(text)));
+}

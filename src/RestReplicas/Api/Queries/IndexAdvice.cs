@@ -1,0 +1,59 @@
+using System.Text.Encodings.Web;
+using RestReplicas.Api.Errors;
+using RestReplicas.Api.Queries.Hints;
+using RestReplicas.Storage.Queries;
+
+namespace RestReplicas.Api.Queries;
+
+/// <summary>Explains why a list could not be sorted, and which index would sort it.</summary>
+internal static class IndexAdvice
+{
+    private static readonly JsonSerializerOptions Readable = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+
+    /// <param name="level">The level of the cluster.</param>
+    public static Problem For(DocumentQuery query, QueryResult.NeedsIndex refusal, int level, DocumentSample sample)
+    {
+        var limit = refusal.IsOutOfTime
+            ? "The sort took longer than the request's timeout, which you can raise."
+            : $"A page may read at most {query.Limits.Rows} documents (Documents:MaxScan), and no more bytes than Documents:MaxScanBytes.";
+        return Problems.NeedsIndex($"{limit} {Remedy(query, refusal.Building, level, sample)}");
+    }
+
+    private static string Remedy(DocumentQuery query, string? building, int level, DocumentSample sample)
+    {
+        if (query.At is not null)
+        {
+            return "Indexes do not contain the history. Read the list without sort and sort it yourself, "
+                + "or narrow it to a range of ids: .id[gte]=a&.id[lt]=b.";
+        }
+
+        if (building is not null)
+        {
+            return $"The index '{building}' will serve this sort once it is filled on this node: "
+                + $"GET /v1/{query.Collection}/_indexes/{building} shows its progress.";
+        }
+
+        var sorted = query.Order.ValuePaths.ToList();
+        var first = level >= ClusterLevel.CompoundIndexes ? FixedPaths(query, sorted, level, sample) : [];
+        var paths = IndexPaths.Of([.. first, .. sorted], out _)!;
+        object body = paths.Count == 1 ? new { path = paths.Text } : new { paths = paths.Paths.Select(path => path.Text) };
+        var request = $"PUT /v1/{query.Collection}/_indexes/{paths.SuggestName()} with Content-Type: application/json and the body "
+            + $"{JsonSerializer.Serialize(body, Readable)} makes an index that serves this sort.";
+        var kind = paths.Level == ClusterLevel.CompoundIndexes ? "Indexes on several paths" : "Such indexes";
+        return paths.Level switch
+        {
+            var needed when needed <= level => request,
+            var needed when needed <= OfferedLevel.Value => $"{kind} need cluster level {needed} (POST /cluster/level). Then {request}",
+            _ => "This release has no index for this sort. Sort by the plain path, or narrow the list with filters that an index serves.",
+        };
+    }
+
+    /// <summary>The paths of filters for one value, as many as an index has room for before the sorted paths.</summary>
+    private static IEnumerable<FieldPath> FixedPaths(DocumentQuery query, List<FieldPath> sorted, int level, DocumentSample sample)
+    {
+        var paths = new WantedIndexes(sample).OfSingleValues(query.Filters).Except(sorted)
+            .Where(path => IndexPaths.Of([path], out _)!.Level <= level)
+            .ToList();
+        return paths.Where(path => !path.IsEach).Concat(paths.Where(path => path.IsEach).Take(1)).Take(IndexPaths.MaxPaths - sorted.Count);
+    }
+}

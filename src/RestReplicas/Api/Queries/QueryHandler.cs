@@ -1,0 +1,161 @@
+using RestReplicas.Api.Consistency;
+using RestReplicas.Api.Errors;
+using RestReplicas.Api.Http;
+using RestReplicas.Api.Limits;
+using RestReplicas.Api.Queries.Hints;
+using RestReplicas.Replication;
+using RestReplicas.Storage.Queries;
+using RestReplicas.Storage.State;
+using RestReplicas.Timing;
+
+namespace RestReplicas.Api.Queries;
+
+/// <summary>Handles requests for a page of documents: GET and HEAD of a collection, and POST <c>_find</c>.</summary>
+public sealed class QueryHandler(
+    Node node,
+    ReadCoordinator coordinator,
+    QueryBodyReader bodies,
+    RequestWork work,
+    DocumentReader reader,
+    Admission admission,
+    ReadOptions options,
+    DocumentOptions limits,
+    StorageOptions storage)
+{
+    /// <summary>A page with more filtered paths is not small, because each of them takes a search of each document.</summary>
+    private const int MaxSmallPaths = 4;
+
+    /// <summary>Nor is one whose filters have more combinations of ranges, because each of them takes a search in an index.</summary>
+    private const int MaxSmallCombinations = 16;
+
+    public Task<IResult> List(string collection, HttpContext context) => Serve(collection, new(context.Request), context);
+
+    public Task<IResult> Find(string collection, HttpContext context) =>
+        bodies.Serve(context, QueryRoute.Find, query => Serve(collection, query, context));
+
+    private async Task<IResult> Serve(string collection, QueryStringReader query, HttpContext context)
+    {
+        var requirements = ReadRequirements.Read(context.Request, query, options);
+        var at = query.TimeOrPosition(".at");
+        var list = await bodies.Parse(context, query, () => QueryRequest.Read(query, collection, limits, at), parsed => parsed.Where);
+        list = list is null ? null : list with { Query = list.Query with { IsCounted = PreferHeader.WantsCount(context.Request) } };
+        var deadline = Deadline.After(requirements.Timeout);
+        if (query.Finish() is { } problem)
+        {
+            return query.IsFromBody ? problem : ForeignParameters.AddTo(problem);
+        }
+
+        return await coordinator.Serve(context, requirements.With(at), () => Read(list!, deadline, context));
+    }
+
+    /// <summary>
+    /// Reads a small page on this thread while few are in progress. It stops as soon as the page proves to be large, or to read other
+    /// documents than its own. Such pages, and all others, are read on the pool, so that heartbeats do not wait for a thread.
+    /// </summary>
+    internal async ValueTask<(Position Applied, IResult Answer)> Read(QueryRequest list, Deadline deadline, HttpContext context)
+    {
+        if (MayBeSmall(list.Query) && admission.Hold(context, Resource.SmallLists) is null)
+        {
+            var documents = list.Query.Limits.Documents;
+            var smallLimits = list.Query.Limits with
+            {
+                Rows = Math.Min(documents + 1, list.Query.Limits.Rows),
+                PageBytes = ResourceLimit.SmallResponseBytes,
+                Bytes = Math.Min(2 * ResourceLimit.SmallResponseBytes, list.Query.Limits.Bytes),
+            };
+            var small = Read(list, smallLimits, context);
+            if (small.Result is QueryResult.Page page && IsComplete(page, list.Query))
+            {
+                return (small.Applied, Answer(list, page, context));
+            }
+        }
+
+        var (read, full) = await work.List(context, deadline, () =>
+        {
+            var pageBytes = admission.HoldPage(context, storage.MaxPageBytes);
+            var sortTime = deadline.AtLeast(QueryLimits.PageTime);
+            var (applied, result) = Read(list, list.Query.Limits with { PageBytes = pageBytes, SortTime = sortTime }, context);
+            return (applied, Answer(list, result, context));
+        });
+        return full is null ? read : (default, full);
+    }
+
+    /// <summary>An empty page also needs a hint, for which documents are examined and the collections are counted.</summary>
+    private bool IsComplete(QueryResult.Page page, DocumentQuery query)
+    {
+        if (page.Items.Count == 0)
+        {
+            return page.Next is null && query.Filters is [] && !reader.HasManyExpired();
+        }
+
+        return page.Next is null || page.Items.Count == query.Limits.Documents;
+    }
+
+    private bool MayBeSmall(DocumentQuery query)
+    {
+        if (query.At is not null || query.VersionsOf is not null || query.UsesSchema)
+        {
+            return false;
+        }
+
+        if (query.IsCounted)
+        {
+            return query.Filters is [] && !reader.HasManyExpired();
+        }
+
+        var tests = query.Leaves.OfType<Filter.Field>().Select(field => field.Test).Take(MaxSmallPaths + 1).ToList();
+        return tests.Count <= MaxSmallPaths
+            && tests.TrueForAll(test => test is ValueTest.InRanges or ValueTest.Contains or ValueTest.Size or ValueTest.AnyElement)
+            && tests.OfType<ValueTest.InRanges>().Aggregate(1L, (product, test) => product * test.Ranges.Count) <= MaxSmallCombinations;
+    }
+
+    private (Position Applied, QueryResult Result) Read(QueryRequest list, QueryLimits pageLimits, HttpContext context)
+    {
+        var started = Stopwatch.GetTimestamp();
+        var (applied, result) = reader.List(list.Query with { Limits = pageLimits }, context.RequestAborted);
+        WriteCost(context, started, result.Cost);
+        return (applied, result);
+    }
+
+    internal static void WriteCost(HttpContext context, long started, QueryCost cost)
+    {
+        var way = cost.Index is { } index ? $"index {index}" : "without an index";
+        context.Response.Headers["Server-Timing"] = string.Create(
+            CultureInfo.InvariantCulture,
+            $"list;dur={Stopwatch.GetElapsedTime(started).TotalMilliseconds:F1};desc=\"{cost.Rows} documents read, {way}\"");
+    }
+
+    internal IResult Answer(QueryRequest list, QueryResult result, HttpContext context)
+    {
+        context.Response.Headers[ReplicaHeaders.At] = result.At?.Before.ToString();
+        if (result is QueryResult.OtherOrder)
+        {
+            return Problems.InvalidRequest(
+                "cursor",
+                "The cluster was upgraded after the previous page, and now sorts times chronologically. Start again without a cursor.");
+        }
+
+        if (result is not QueryResult.Page page)
+        {
+            var sample = DocumentSample.Read(reader, list.Query, result.Cost);
+            return IndexAdvice.For(list.Query, (QueryResult.NeedsIndex)result, node.Status.View.Level, sample);
+        }
+
+        var bytes = page.Items.Sum(item => (long)item.Body.Length);
+        if (admission.HoldResponse(context, bytes) is { } full)
+        {
+            return full;
+        }
+
+        var next = page.Next is null ? null : Cursor.After(page.Next, list.QueryKey.Span);
+        if (ContentEncodings.Choose(context, bytes >= options.CompressFrom) is not { } encoding)
+        {
+            return Problems.NoCoding();
+        }
+
+        var isOfVersions = list.Query.VersionsOf is not null;
+        var projection = list.Fields is { } fields ? new Projection(fields) : null;
+        var hint = isOfVersions ? null : QueryHints.Of(list, page, reader, context);
+        return new PageHttpResult(page, next, projection, encoding, hint) { IsOfVersions = isOfVersions };
+    }
+}

@@ -1,0 +1,52 @@
+namespace RestReplicas.Storage.Queries;
+
+/// <summary>One way to find the documents of a list. A closed set.</summary>
+internal abstract record QueryPlan
+{
+    /// <summary>The maximum number of documents to read, if it is lower than that of a page.</summary>
+    public long MaxRows { get; init; } = long.MaxValue;
+
+    /// <summary>The slice whose entries are joined with their documents; null if there is none.</summary>
+    public IndexSlice? Scanned => this switch
+    {
+        InOrder plan => plan.Slice,
+        PartlyInOrder plan => plan.Slice,
+        NearlyInOrder plan => plan.Slice,
+        Unordered plan => plan.Slice,
+        _ => null,
+    };
+
+    /// <summary>Null if the plan uses no index.</summary>
+    public string? IndexNames => this is Search(var sources) && sources.OfType<SearchSource.OfIndex>().ToList() is [_, ..] indexes
+        ? string.Join(", ", indexes.Select(source => source.Slice.Name).Distinct())
+        : Scanned?.Name;
+
+    /// <summary>Reads ranges of the collection, in the order of ids.</summary>
+    public sealed record ByIds(IReadOnlyList<KeyRange> Ranges) : QueryPlan;
+
+    /// <summary>Reads a slice of an index whose free paths are those of the sort.</summary>
+    public sealed record InOrder(IndexSlice Slice) : QueryPlan;
+
+    /// <summary>Reads a slice whose free paths begin as the sort does, and sorts the documents that have the same values there.</summary>
+    /// <param name="SortedPaths">The number of paths that both begin with.</param>
+    public sealed record PartlyInOrder(IndexSlice Slice, int SortedPaths) : QueryPlan;
+
+    /// <summary>Reads an index on the sort's first path that is being converted: documents can be up to a day from their place.</summary>
+    public sealed record NearlyInOrder(IndexSlice Slice) : QueryPlan;
+
+    /// <summary>Reads all documents in a slice, and sorts them.</summary>
+    public sealed record Unordered(IndexSlice Slice) : QueryPlan;
+
+    /// <summary>Collects ids from the keys of indexes, and reads those documents.</summary>
+    /// <param name="Sources">One for each alternative of a filter.</param>
+    public sealed record Search(IReadOnlyList<SearchSource> Sources) : QueryPlan;
+}
+
+/// <summary>Where a search finds the documents that may meet one alternative. A closed set.</summary>
+internal abstract record SearchSource
+{
+    /// <param name="Text">Null if all entries of the slice count.</param>
+    public sealed record OfIndex(IndexSlice Slice, SearchedText? Text) : SearchSource;
+
+    public sealed record OfIds(IReadOnlyList<KeyRange> Ranges) : SearchSource;
+}

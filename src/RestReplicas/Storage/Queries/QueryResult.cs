@@ -1,0 +1,39 @@
+using RestReplicas.Storage.History;
+
+namespace RestReplicas.Storage.Queries;
+
+/// <summary>The result of a list request. A closed set.</summary>
+public abstract record QueryResult(QueryCost Cost)
+{
+    /// <summary>The restore point that was read; null for the present.</summary>
+    public RestorePoint? At { get; init; }
+
+    /// <param name="Next">The position after which the next page begins; null if this is the last page.</param>
+    public sealed record Page(IReadOnlyList<StoredDocument> Items, QueryPosition? Next, QueryCost Cost) : QueryResult(Cost)
+    {
+        /// <summary>Null if the query does not ask for the count.</summary>
+        public MatchCount? Count { get; init; }
+    }
+
+    /// <summary>
+    /// The previous page had another order: since then, the cluster's level changed the comparison of times
+    /// (<see cref="InstantKey"/>).
+    /// </summary>
+    public sealed record OtherOrder() : QueryResult(new QueryCost(0, Index: null));
+
+    /// <summary>The list cannot be sorted, because that would exceed the number of documents that may be read.</summary>
+    /// <param name="Building">The index that can sort the list once it is complete on this node; null if there is none.</param>
+    public sealed record NeedsIndex(string? Building, QueryCost Cost) : QueryResult(Cost)
+    {
+        /// <summary>Whether the sort was given up because of <see cref="QueryLimits.SortTime"/> instead.</summary>
+        public bool IsOutOfTime { get; init; }
+    }
+}
+
+/// <summary>The number of documents that match, on all pages.</summary>
+/// <param name="IsExact">False if there may be more, because counting them would exceed the number of documents that may be read.</param>
+public sealed record MatchCount(long Documents, bool IsExact);
+
+/// <param name="Rows">Number of documents read.</param>
+/// <param name="Index">The names of the indexes that were used; null if none was.</param>
+public sealed record QueryCost(long Rows, string? Index);

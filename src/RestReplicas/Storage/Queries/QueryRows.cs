@@ -1,0 +1,68 @@
+using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.History;
+using RestReplicas.Storage.Rows;
+
+namespace RestReplicas.Storage.Queries;
+
+/// <summary>Reads the rows of a collection without an index. Each row is valid until the next one is read.</summary>
+/// <param name="view">Null if only present documents are read.</param>
+internal sealed class QueryRows(SqliteConnection connection, string collection, HistoryView? view)
+{
+    internal const string ById = $"""
+        SELECT {DocumentRow.Present} FROM documents d
+        WHERE d.collection = ?1 AND d.id >= CAST(?2 AS TEXT) AND d.id < CAST(?3 AS TEXT) ORDER BY d.id
+        """;
+
+    internal const string ByIdDownwards = $"{ById} DESC";
+
+    /// <summary>Greater than every character of an id.</summary>
+    private static readonly byte[] AboveIds = [byte.MaxValue];
+
+    /// <summary>The first id of a range of keys, and the one before which it ends, in UTF-8.</summary>
+    public static (byte[] From, byte[] To) BoundsOf(KeyRange ids) =>
+        (ValueKey.TextOf(ids.From).ToArray(), ValueKey.TextOf(ids.To) is { IsEmpty: false } end ? end.ToArray() : AboveIds);
+
+    /// <summary>Reads the versions of a document, the newest first.</summary>
+    /// <param name="after">The position after which the page begins, by <c>.version</c>.</param>
+    public IEnumerable<DocumentRow> VersionsOf(string id, QueryPosition? after)
+    {
+        var before = after is { Keys: [var key] } ? ValueKey.TimeOf(key) : long.MaxValue;
+        using var history = new HistoryReader(connection, collection);
+        foreach (var row in history.VersionsOf(view!, id, before))
+        {
+            yield return row;
+        }
+    }
+
+    /// <summary>Reads ranges of ids, in their order.</summary>
+    /// <param name="afterId">The id after which the rows begin; null for all.</param>
+    public IEnumerable<DocumentRow> InRanges(IReadOnlyList<KeyRange> ranges, bool isDescending, string? afterId)
+    {
+        if (afterId is not null)
+        {
+            var last = ValueKey.OfString(Encoding.UTF8.GetBytes(afterId));
+            var rest = isDescending ? KeyRange.All with { To = last } : KeyRange.All with { From = ValueKey.Next(last) };
+            ranges = KeyRange.Intersect(ranges, [rest]);
+        }
+
+        using var history = view is null ? null : new HistoryReader(connection, collection);
+        foreach (var range in isDescending ? ranges.Reverse() : ranges)
+        {
+            var (from, to) = BoundsOf(range);
+            foreach (var row in history?.At(view!, from, to, isDescending) ?? InIdRange(from, to, isDescending))
+            {
+                yield return row;
+            }
+        }
+    }
+
+    private IEnumerable<DocumentRow> InIdRange(byte[] from, byte[] to, bool isDescending)
+    {
+        using var rows = connection.Rent(isDescending ? ByIdDownwards : ById);
+        rows.Bind(1, collection).Bind(2, from).Bind(3, to);
+        while (rows.Step())
+        {
+            yield return new(rows);
+        }
+    }
+}
