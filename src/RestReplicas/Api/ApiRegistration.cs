@@ -1,7 +1,8 @@
 using RestReplicas.Api.Batches;
+using RestReplicas.Api.BulkChanges;
 using RestReplicas.Api.Changes;
-using RestReplicas.Api.Collections;
 using RestReplicas.Api.Consistency;
+using RestReplicas.Api.Constraints;
 using RestReplicas.Api.Documents;
 using RestReplicas.Api.History;
 using RestReplicas.Api.Hosting;
@@ -12,8 +13,8 @@ using RestReplicas.Api.Limits;
 using RestReplicas.Api.Patches;
 using RestReplicas.Api.Queries;
 using RestReplicas.Documents;
+using RestReplicas.Documents.BulkChanges;
 using RestReplicas.Documents.Patches;
-using RestReplicas.Documents.Selections;
 using RestReplicas.Replication;
 using RestReplicas.Scheduling;
 
@@ -55,7 +56,7 @@ public static class ApiRegistration
             .AddSingleton<RestorePointFinder>()
             .AddSingleton<RestoreHandler>()
             .AddSingleton<BatchHandler>()
-            .AddSingleton<CollectionWriteHandler>();
+            .AddSingleton<BulkChangeHandler>();
 
         // The layer below, which the handlers call.
         builder.Services
@@ -68,8 +69,8 @@ public static class ApiRegistration
             .AddSingleton<RestorePointWaiter>()
             .AddSingleton<HistoryMonitor>()
             .AddHostedService(services => services.GetRequiredService<HistoryMonitor>())
-            .AddSingleton<SelectionReader>()
-            .AddSingleton<SelectionWriter>();
+            .AddSingleton<BulkChangeReader>()
+            .AddSingleton<BulkChangeWriter>();
         return builder;
     }
 

@@ -1,7 +1,8 @@
 using RestReplicas.Api.Access;
 using RestReplicas.Api.Batches;
+using RestReplicas.Api.BulkChanges;
 using RestReplicas.Api.Changes;
-using RestReplicas.Api.Collections;
+using RestReplicas.Api.Constraints;
 using RestReplicas.Api.Documents;
 using RestReplicas.Api.History;
 using RestReplicas.Api.Http;
@@ -67,20 +68,20 @@ public static class V1Endpoints
         var lists = services.GetRequiredService<QueryHandler>();
         var aggregations = services.GetRequiredService<AggregationHandler>();
         var writes = services.GetRequiredService<DocumentWriteHandler>();
-        var collections = services.GetRequiredService<CollectionWriteHandler>();
+        var collections = services.GetRequiredService<BulkChangeHandler>();
 
         v1.MapMethods("/{collection}/_changes", Read, feed.Get).WithMetadata(ChangeDocs.OfCollection, KeyRequirement.Read);
         v1.MapMethods("/{collection}", Read, lists.List).WithMetadata(QueryDocs.List, KeyRequirement.Read);
         v1.MapMethods("/{collection}/_summary", Read, aggregations.Get).WithMetadata(AggregationDocs.Get, KeyRequirement.Read);
         v1.MapPost("/{collection}", writes.Post).WithMetadata(DocumentDocs.Post, KeyRequirement.Write);
-        v1.MapDelete("/{collection}", collections.Delete).WithMetadata(CollectionDocs.Delete, KeyRequirement.Write);
-        v1.MapPatch("/{collection}", collections.PatchMatching).WithMetadata(CollectionDocs.Patch, KeyRequirement.Write);
+        v1.MapDelete("/{collection}", collections.Delete).WithMetadata(BulkChangeDocs.Delete, KeyRequirement.Write);
+        v1.MapPatch("/{collection}", collections.PatchMatching).WithMetadata(BulkChangeDocs.Patch, KeyRequirement.Write);
 
         // The same, with the query in the body.
         v1.MapPost("/{collection}/_find", lists.Find).WithMetadata(QueryDocs.Find, KeyRequirement.Read, new OnlyReads());
         v1.MapPost("/{collection}/_summary", aggregations.Post).WithMetadata(AggregationDocs.Post, KeyRequirement.Read, new OnlyReads());
-        v1.MapPost("/{collection}/_delete", collections.DeleteWhere).WithMetadata(CollectionDocs.DeleteWhere, KeyRequirement.Write);
-        v1.MapPost("/{collection}/_patch", collections.PatchWhere).WithMetadata(CollectionDocs.PatchWhere, KeyRequirement.Write);
+        v1.MapPost("/{collection}/_delete", collections.DeleteWhere).WithMetadata(BulkChangeDocs.DeleteWhere, KeyRequirement.Write);
+        v1.MapPost("/{collection}/_patch", collections.PatchWhere).WithMetadata(BulkChangeDocs.PatchWhere, KeyRequirement.Write);
     }
 
     private static void MapSchemas(RouteGroupBuilder v1, IServiceProvider services)

@@ -56,6 +56,6 @@ public enum CommandKind : byte
     /// <summary>A client's batch.</summary>
     Batch = 1,
 
-    /// <summary>A step of a change by filter or of a restore, or the emptying of a collection.</summary>
-    Selection = 2,
+    /// <summary>A step of a bulk change, or the emptying of a collection.</summary>
+    BulkChange = 2,
 }

@@ -86,7 +86,7 @@ public static class CommandCodec
         Ensure.That(format == FormatWithAuthor, "a command is of a known format");
         var kind = (CommandKind)reader.Byte();
         var author = reader.Blob();
-        Ensure.That(kind <= CommandKind.Selection, "a command is of a known kind");
+        Ensure.That(kind <= CommandKind.BulkChange, "a command is of a known kind");
         Ensure.That(author.Length <= Command.MaxAuthorBytes, "an author fits into a row");
         return (kind, author);
     }

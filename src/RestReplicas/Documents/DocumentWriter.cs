@@ -128,7 +128,7 @@ public sealed class DocumentWriter(Node node, DocumentLocks locks, SchemaChecker
         try
         {
             var computed = await compute(attempt.Caller.Client);
-            if (computed.Result is null && attempt.Kind != CommandKind.Selection) // a step applies the constraints itself
+            if (computed.Result is null && attempt.Kind != CommandKind.BulkChange) // a step applies the constraints itself
             {
                 computed = await CheckSchemas(attempt, computed.Changes);
             }

@@ -16,6 +16,6 @@ public readonly record struct ClientId(string Name, bool IsKnown)
 
     public static ClientId OfConnection(string id) => new(id, IsKnown: false);
 
-    /// <summary>The name for steps of changes by filter. Others may wait for their locks, so they do not queue behind its lists.</summary>
+    /// <summary>The name for steps of bulk changes. Others may wait for their locks, so they do not queue behind its lists.</summary>
     public ClientId ForSteps() => this with { Name = $"steps of {Name}" };
 }

@@ -3,7 +3,7 @@ namespace RestReplicas.Scheduling;
 /// <summary>Everything for which clients take turns on a node ("Limits and turns" in docs/development.md).</summary>
 public sealed class Scheduler : IDisposable
 {
-    /// <summary>For long lists, also those of changes by filter, and for large queries and compressed responses.</summary>
+    /// <summary>For long lists, also those of bulk changes, and for large queries and compressed responses.</summary>
     public WorkPool Reads { get; } = new("reads");
 
     /// <summary>For large bodies, patches, and checks against schemas.</summary>

@@ -44,7 +44,7 @@ internal sealed class MixedLog
         var id = $"d{_random.Next(12)}";
         return _random.Next(100) switch
         {
-            0 => CommandOf(new Change.DeleteAll("things", KeepsIndexes: true)) with { Kind = CommandKind.Selection },
+            0 => CommandOf(new Change.DeleteAll("things", KeepsIndexes: true)) with { Kind = CommandKind.BulkChange },
             < 4 => CommandOf(new Change.Forget("things", id)),
             < 20 => Delete(id),
             < 30 => CommandOf(DrawPut(id) with { Expiry = Expiry.At(_time + _random.Next(30_000)) }),

@@ -1,7 +1,7 @@
 using RestReplicas.Api.Access;
 using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Http;
-using RestReplicas.Documents.Selections;
+using RestReplicas.Documents.BulkChanges;
 using RestReplicas.Replication;
 using RestReplicas.Storage;
 using RestReplicas.Storage.State;

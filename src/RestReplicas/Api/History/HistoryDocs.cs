@@ -1,4 +1,4 @@
-using RestReplicas.Api.Collections;
+using RestReplicas.Api.BulkChanges;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Limits;
 using RestReplicas.Api.OpenApi;
@@ -62,7 +62,7 @@ public static class HistoryDocs
     {
         Parameters =
         [
-            .. CollectionDocs.Delete.Parameters.Where(
+            .. BulkChangeDocs.Delete.Parameters.Where(
                 parameter => parameter.Name is not ("all" or "keep" or "filters") && parameter != Actor),
             At,
             new(
@@ -72,11 +72,11 @@ public static class HistoryDocs
                 + "Documents that were deleted or last written before this time get their content of .at back.",
                 "2026-12-22T18:29"),
             new("preview", "query", "Only lists the documents that would be restored.", "true", "true"),
-            CollectionDocs.AllowsAll,
+            BulkChangeDocs.AllowsAll,
             Actor,
             QueryDocs.Filters with { Prefilled = null }, // the example is in the body
         ],
-        Bodies = [Query(typeof(RestoreQuery), $$"""{"at":"{{BodyDocs.Now}}",{{CollectionDocs.WhereOfChange}}}""")],
+        Bodies = [Query(typeof(RestoreQuery), $$"""{"at":"{{BodyDocs.Now}}",{{BulkChangeDocs.WhereOfChange}}}""")],
         IsBodyOptional = true,
         Answers =
         [
@@ -87,7 +87,7 @@ public static class HistoryDocs
                 + "If 'next' is not null, send the same request again with it as cursor.",
                 """{"restored":155,"skipped":12,"changed":12,"conflicts":1"""
                 + ""","conflicting":[{"id":"edda","index":"isbn","holder":"edda-2"}],"invalid":0,"next":null}""",
-                typeof(SelectionBody)),
+                typeof(BulkChangeBody)),
         ],
         Headers = [AtHeader with { On = [200] }, UntilHeader with { On = [200] }],
         Problems = [.. WriteProblems, .. HistoryProblems, Problems.StorageFull(), .. QueryProblems],

@@ -1,12 +1,12 @@
 using RestReplicas.Api.Access;
-using RestReplicas.Api.Collections;
+using RestReplicas.Api.BulkChanges;
 using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Limits;
 using RestReplicas.Api.Queries;
 using RestReplicas.Documents;
-using RestReplicas.Documents.Selections;
+using RestReplicas.Documents.BulkChanges;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Storage.State;
@@ -22,8 +22,8 @@ public sealed class RestoreHandler(
     QueryBodyReader bodies,
     QueryHandler lists,
     DocumentReader reader,
-    SelectionReader selectionReader,
-    SelectionWriter selectionWriter,
+    BulkChangeReader bulkChangeReader,
+    BulkChangeWriter bulkChangeWriter,
     RestorePointWaiter restorePoints,
     RestorePointFinder finder,
     Admission admission,
@@ -46,7 +46,7 @@ public sealed class RestoreHandler(
         var at = query.TimeOrPosition(".at");
         var until = query.TimeOrPosition(".until");
         var isLimited = query.Text("limit") is not null;
-        var meansAll = CollectionWriteHandler.MeansAll(query);
+        var meansAll = BulkChangeHandler.MeansAll(query);
         CheckPeriod(query, at, until);
         var list = await bodies.Parse(
             context, query, () => QueryRequest.Read(query, collection, limits, at, until?.Text ?? ""), parsed => parsed.Where);
@@ -61,7 +61,7 @@ public sealed class RestoreHandler(
         }
 
         var route = $"/v1/{collection}/_restore";
-        var (key, keyProblem) = await bodies.Run(context, query, () => SelectionKey.Read(context.Request, route, query, list));
+        var (key, keyProblem) = await bodies.Run(context, query, () => BulkChangeKey.Read(context.Request, route, query, list));
         if (keyProblem is not null)
         {
             return keyProblem;
@@ -69,13 +69,13 @@ public sealed class RestoreHandler(
 
         var maxDocuments = isLimited || isPreview ? list.Query.Limits.Documents : int.MaxValue;
         var past = list.Query with { IncludesExpired = until is not null };
-        var selection = new Selection(past, new SelectionRestore(at!, until, node, reader, restorePoints), maxDocuments)
+        var bulkChange = new BulkChange(past, new BulkRestore(at!, until, node, reader, restorePoints), maxDocuments)
         {
-            CheckFilters = new SelectionGuard(list, meansAll, patch: null, reader, limits).Check,
+            CheckFilters = new BulkChangeGuard(list, meansAll, patch: null, reader, limits).Check,
         };
         var answer = isPreview
-            ? await Preview(list, selection, conditions.Timeout, context)
-            : await Write(list, selection, conditions with { Key = key }, context);
+            ? await Preview(list, bulkChange, conditions.Timeout, context)
+            : await Write(list, bulkChange, conditions with { Key = key }, context);
         return answer is Problem { Type: Problems.HistoryGoneType } gone
             ? await finder.AddAdvice(gone, collection, at!, context.RequestAborted)
             : answer;
@@ -96,13 +96,13 @@ public sealed class RestoreHandler(
         var endsAtEarlierEntry = until?.Position?.Index <= at?.Position?.Index;
         if (endsAtEarlierTime || endsAtEarlierEntry)
         {
-            query.Refuse(".until", SelectionRestore.ExplainBackwards(at!, until!));
+            query.Refuse(".until", BulkRestore.ExplainBackwards(at!, until!));
         }
     }
 
     private static Problem? Validate(QueryRequest list, WriteConditions conditions, HttpContext context)
     {
-        if (CollectionWriteHandler.CheckConditions(context, conditions.Acks) is { } problem)
+        if (BulkChangeHandler.CheckConditions(context, conditions.Acks) is { } problem)
         {
             return problem;
         }
@@ -115,10 +115,10 @@ public sealed class RestoreHandler(
         return ApiKey.Of(context)?.Check(KeyScopes.Read, list.Query.Collection);
     }
 
-    private async Task<IResult> Write(QueryRequest list, Selection selection, WriteConditions conditions, HttpContext context)
+    private async Task<IResult> Write(QueryRequest list, BulkChange bulkChange, WriteConditions conditions, HttpContext context)
     {
-        var progress = new SelectionProgress(selection);
-        var answer = await writes.Execute(context, new SelectionWriteRequest(selectionWriter, progress, list.QueryKey, conditions));
+        var progress = new BulkChangeProgress(bulkChange);
+        var answer = await writes.Execute(context, new BulkChangeRequest(bulkChangeWriter, progress, list.QueryKey, conditions));
         if (answer is Problem { Outcome: Problems.Outcomes.None } refusal && progress.FailedFinalChange is Change.PutIndex index)
         {
             var subject = $"No document is left to restore, but the deleted index '{index.Name}' could not be defined again.";
@@ -129,7 +129,7 @@ public sealed class RestoreHandler(
     }
 
     /// <summary>Lists the documents that would be restored: a full page, or those that are found in half of the time.</summary>
-    private Task<IResult> Preview(QueryRequest list, Selection selection, TimeSpan timeout, HttpContext context)
+    private Task<IResult> Preview(QueryRequest list, BulkChange bulkChange, TimeSpan timeout, HttpContext context)
     {
         var requirements = new ReadRequirements(
             ReadConsistency.Leader, MaxStaleness: null, MinPosition: null, timeout, OnlyIfCached: false);
@@ -138,7 +138,7 @@ public sealed class RestoreHandler(
         async ValueTask<(Position Applied, IResult Answer)> Read()
         {
             var deadline = Deadline.After(timeout / 2);
-            if (await selection.Operation.Prepare(deadline) is { } notFinal)
+            if (await bulkChange.Operation.Prepare(deadline) is { } notFinal)
             {
                 return (default, Explain(notFinal));
             }
@@ -149,7 +149,7 @@ public sealed class RestoreHandler(
             }
 
             var pageBytes = admission.HoldPage(context, storage.MaxPageBytes);
-            var (preview, refusal) = await selectionReader.Preview(admission.ClientOf(context), selection, pageBytes, deadline);
+            var (preview, refusal) = await bulkChangeReader.Preview(admission.ClientOf(context), bulkChange, pageBytes, deadline);
             admission.Hold(context, Resource.Lists, 0);
             if (preview is null)
             {

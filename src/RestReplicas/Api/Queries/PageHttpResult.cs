@@ -2,7 +2,7 @@ using System.Text.Encodings.Web;
 using Microsoft.AspNetCore.Http.Extensions;
 using Microsoft.AspNetCore.WebUtilities;
 using RestReplicas.Api.Http;
-using RestReplicas.Documents.Selections;
+using RestReplicas.Documents.BulkChanges;
 using RestReplicas.Storage;
 using RestReplicas.Storage.Queries;
 

@@ -1,8 +1,9 @@
 using RestReplicas.Api.Batches;
+using RestReplicas.Api.BulkChanges;
 using RestReplicas.Api.Changes;
 using RestReplicas.Api.Cluster;
-using RestReplicas.Api.Collections;
 using RestReplicas.Api.Consistency;
+using RestReplicas.Api.Constraints;
 using RestReplicas.Api.Documents;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Health;
@@ -57,7 +58,7 @@ internal static class SchemaNames
         [typeof(RestoreQuery)] = "RestoreQuery",
         [typeof(RolledBackBody)] = "RolledBack",
         [typeof(RolledBackItem)] = "RolledBackItem",
-        [typeof(SelectionBody)] = "Selection",
+        [typeof(BulkChangeBody)] = "Selection",
         [typeof(AggregationBody)] = "Summary",
         [typeof(AggregationItem)] = "SummaryItem",
         [typeof(AggregationQuery)] = "SummaryQuery",

@@ -61,8 +61,8 @@ internal sealed class ClaimTable(SqliteConnection connection, RunningDigest dige
                 former.AddRange(StoredClaims(claimant, stored.Number).Select(claim => (claimant, claim)));
             }
 
-            // The leader limits the steps of a selection itself, and could not act on a refusal.
-            if (former.Count > UniqueDefinition.MaxFormerValuesInEntry && command.Kind != CommandKind.Selection)
+            // The leader limits the steps of a bulk change itself, and could not act on a refusal.
+            if (former.Count > UniqueDefinition.MaxFormerValuesInEntry && command.Kind != CommandKind.BulkChange)
             {
                 return new Outcome.TooManyValues(number, constraints.Constraints[claimant.Collection].Enforced[0].Row.Name);
             }

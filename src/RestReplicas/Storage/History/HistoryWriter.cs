@@ -212,8 +212,8 @@ internal sealed partial class HistoryWriter(
         }
     }
 
-    /// <summary>Below <see cref="ClusterLevel.Lives"/>, every selection counts: only a restore writes an expired document.</summary>
-    private bool UndoesExpiry(Change.Put put) => RecordsLives ? put.UndoesExpiry : _kind == CommandKind.Selection;
+    /// <summary>Below <see cref="ClusterLevel.Lives"/>, every bulk change counts: only a restore writes an expired document.</summary>
+    private bool UndoesExpiry(Change.Put put) => RecordsLives ? put.UndoesExpiry : _kind == CommandKind.BulkChange;
 
     /// <param name="lastVersion">0 if no version is stored.</param>
     private EarlierLife? LifeOf(long lastVersion, long endedAt) => RecordsLives && lastVersion != 0 ? new(lastVersion, endedAt) : null;

@@ -132,7 +132,7 @@ internal sealed class RestorePointTable(SqliteConnection connection, long maxBri
     {
         if (_isExact)
         {
-            return command?.Kind == CommandKind.Selection;
+            return command?.Kind == CommandKind.BulkChange;
         }
 
         var changesMany = command?.Changes is [Change.DeleteAll] or [not Change.RemoveHidden, _, ..];

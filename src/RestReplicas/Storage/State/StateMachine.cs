@@ -231,10 +231,10 @@ internal sealed class StateMachine
             }
         }
 
-        // The leader leaves conflicts out of a selection's step. If there is one, it has to compute the step again.
+        // The leader leaves conflicts out of a bulk change's step. If there is one, it has to compute the step again.
         if (_claims.Claim(command, found) is { } conflict)
         {
-            return command.Kind == CommandKind.Selection ? new Outcome.Stale(0) : conflict;
+            return command.Kind == CommandKind.BulkChange ? new Outcome.Stale(0) : conflict;
         }
 
         var results = new ChangeResult[found.Length];

@@ -1,7 +1,7 @@
 using Dapper;
 using Microsoft.Extensions.Hosting;
 using RestReplicas.Documents;
-using RestReplicas.Documents.Selections;
+using RestReplicas.Documents.BulkChanges;
 using RestReplicas.Queries;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Pending;
@@ -85,17 +85,17 @@ internal static class ConstraintRequests
 
     /// <summary>Makes one attempt of a restore with an idempotency key.</summary>
     /// <param name="reserve">Is called before each step. If it refuses, the attempt ends as when its leader fails.</param>
-    public static async Task<SelectionProgress> RestoreWithKey(
+    public static async Task<BulkChangeProgress> RestoreWithKey(
         this WebNode node, string collection, string at, string? until, MemoryReserver reserve)
     {
         var moment = PointInTime.Parse(at, isTerm: _ => true)!;
         var end = until is null ? null : PointInTime.Parse(until, isTerm: _ => true);
         var query = new DocumentQuery(collection, [], new([]), After: null) { At = moment, Limits = new(1000, 1000, long.MaxValue) };
-        var restore = new SelectionRestore(moment, end, node.Node, node.Reader, node.Services.GetRequiredService<RestorePointWaiter>());
-        var progress = new SelectionProgress(new Selection(query, restore, int.MaxValue));
+        var restore = new BulkRestore(moment, end, node.Node, node.Reader, node.Services.GetRequiredService<RestorePointWaiter>());
+        var progress = new BulkChangeProgress(new BulkChange(query, restore, int.MaxValue));
         var key = Storage.StoreWorld.Key(collection);
         var attempt = new WriteAttempt(Caller: default, key, Acks.Majority, Deadline.After(Eventually.Limit));
-        await node.Services.GetRequiredService<SelectionWriter>().Write(attempt, progress, reserve);
+        await node.Services.GetRequiredService<BulkChangeWriter>().Write(attempt, progress, reserve);
         return progress;
     }
 

@@ -92,8 +92,8 @@ public sealed class ClaimTests : StoreTest
     {
         await World.RunAll(Unique(), PutN("a", 1));
 
-        var conflicting = await World.Run(PutN("b", 1) with { Kind = CommandKind.Selection, Key = Key("k") });
-        var computedAgain = await World.Run(PutN("c", 2) with { Kind = CommandKind.Selection, Key = Key("k") });
+        var conflicting = await World.Run(PutN("b", 1) with { Kind = CommandKind.BulkChange, Key = Key("k") });
+        var computedAgain = await World.Run(PutN("c", 2) with { Kind = CommandKind.BulkChange, Key = Key("k") });
 
         Assert.IsType<Outcome.Stale>(conflicting);
         Assert.IsType<Outcome.Done>(computedAgain);

@@ -1,4 +1,4 @@
-using RestReplicas.Documents.Selections;
+using RestReplicas.Documents.BulkChanges;
 
 namespace RestReplicas.Tests.Storage.Constraints;
 

@@ -60,7 +60,7 @@ public sealed class RestorePointTests
         using var world = await StoreWorld.AtLevel(ClusterLevel.Newest, new() { History = new() { BriefRestorePoints = 5 } });
         for (var index = 2; index <= 22; index++)
         {
-            await world.Run(StoreWorld.Put("a") with { Kind = index == 4 ? CommandKind.Selection : CommandKind.Batch }, index);
+            await world.Run(StoreWorld.Put("a") with { Kind = index == 4 ? CommandKind.BulkChange : CommandKind.Batch }, index);
         }
 
         await Eventually.Holds(() => world.Query("SELECT idx FROM brief_moments") is [18, 19, 20, 21, 22]);
@@ -170,7 +170,7 @@ public sealed class RestorePointTests
     private static Command Draw(Random random) => random.Next(40) switch
     {
         0 => StoreWorld.Put("a") with { Kind = CommandKind.Batch },
-        1 => StoreWorld.Put("a") with { Kind = CommandKind.Selection },
+        1 => StoreWorld.Put("a") with { Kind = CommandKind.BulkChange },
         2 or 3 => new(null, [new Change.RemoveHidden("things", "a", new(new(1), 1))]),
         4 or 5 => new(null, [new Change.Check("moments", "-", new Condition.Absent())]),
         _ => StoreWorld.Put("a"),

@@ -1,0 +1,126 @@
+using RestReplicas.Api.Documents;
+using RestReplicas.Api.Errors;
+using RestReplicas.Api.OpenApi;
+using RestReplicas.Api.Queries;
+
+namespace RestReplicas.Api.BulkChanges;
+
+/// <summary>OpenAPI documentation of the routes of <see cref="BulkChangeHandler"/>.</summary>
+public static class BulkChangeDocs
+{
+    public static readonly ParameterDocs AllowsAll = new("all", "query", "Allows filters that select all documents.", "true");
+
+    /// <summary>The filter in examples of changes. Tools send an example as it is, so it selects no document.</summary>
+    internal const string WhereOfChange = """ "where":{".updatedAt":{"$lt":"2000-01-01T00:00:00Z"}}""";
+
+    private static readonly ParameterDocs[] Serving =
+        [SharedDocs.Collection, SharedDocs.CommittedAcks, .. SharedDocs.WriteParameters[1..^1]];
+
+    private static readonly ParameterDocs[] Parameters =
+    [
+        .. Serving,
+        new("limit", "query", "The maximum number of documents.", "100") { Range = limits => (1, limits.Documents.MaxPageSize) },
+        new("cursor", "query", "'next' of the previous response. The filters must be the same.", "MS9ib29rcy9lZGRh") { Length = (1, 4096) },
+    ];
+
+    public static readonly RouteDocs Delete = new(
+        "deleteDocuments",
+        "Delete matching documents, or all",
+        "Filters select the documents, as in a list: `author=Snorri`, `pages[lt]=100`. The documents are deleted in steps, "
+        + "and each step is atomic. `all=true` empties the collection in one step, and also deletes its indexes, "
+        + "unless `keep=indexes` is given. A filter that selects all documents because none has its field is refused, "
+        + "unless `all=true` is also given.")
+    {
+        Parameters =
+        [
+            .. Parameters,
+            // Postman would send the only allowed value by default.
+            new("all", "query", "Deletes all documents of the collection in one step.", "true"),
+            new("keep", "query", "With all=true: keeps the indexes.", "indexes", "indexes"),
+            SharedDocs.Actor,
+            QueryDocs.FiltersOfChange, // last, because generated clients pass parameters by position
+        ],
+        Answers =
+        [
+            new(
+                200,
+                "The number deleted. If 'next' is not null, the timeout or the limit was reached: "
+                + "repeat the request with 'next' as cursor.",
+                """{"deleted":118,"next":null}""",
+                typeof(BulkChangeBody)),
+        ],
+        Headers = [SharedDocs.AtHeader with { On = [200] }, SharedDocs.UntilHeader with { On = [200] }],
+        Problems = [.. SharedDocs.WriteProblems],
+    };
+
+    public static readonly RouteDocs Patch = new(
+        "patchDocuments",
+        "Patch matching documents",
+        "Filters select the documents, as in a list. They are patched in steps, and each step is atomic. "
+        + "Documents that the patch does not fit stay unchanged. A filter that selects all documents because none has its field is "
+        + "refused, unless the patch sets that field or `all=true` is also given.")
+    {
+        Parameters = [.. Parameters, SharedDocs.BodyCoding, AllowsAll, SharedDocs.Actor, QueryDocs.FiltersOfChange],
+        Bodies = DocumentDocs.Patch.Bodies,
+        Answers =
+        [
+            new(200, "The numbers of patched and of unfit documents. If 'next' is not null, repeat the request with 'next' as cursor.",
+                """{"patched":118,"unfit":0,"next":null}""", typeof(BulkChangeBody)),
+        ],
+        Headers = [SharedDocs.AtHeader with { On = [200] }, SharedDocs.UntilHeader with { On = [200] }, .. DocumentDocs.Patch.Headers],
+        Problems =
+        [
+            .. SharedDocs.WriteProblems,
+            Problems.InvalidPatch(new("'op' is one of: add, remove, replace, move, copy, test.", 8, "/0/op")),
+            .. SharedDocs.BodyProblems[1..],
+        ],
+    };
+
+    public static readonly RouteDocs DeleteWhere = Delete with
+    {
+        Id = "deleteDocumentsWhere",
+        Summary = "Delete the documents that match a query in JSON",
+        Description = "The documents are deleted in steps, and each step is atomic. Indexes are kept. "
+            + "Without a filter, or with one that selects all documents because none has its field, the body needs `\"all\": true`.",
+        Parameters = [.. Serving, SharedDocs.BodyCoding, SharedDocs.Actor],
+        Bodies = [SharedDocs.Query(typeof(DeleteQuery), $"{{{WhereOfChange}}}")],
+        Problems = [.. Delete.Problems, .. SharedDocs.QueryProblems],
+    };
+
+    public static readonly RouteDocs PatchWhere = Patch with
+    {
+        Id = "patchDocumentsWhere",
+        Summary = "Patch the documents that match a query in JSON",
+        Description = "The documents are patched in steps, and each step is atomic. Documents that the patch does not fit stay unchanged. "
+            + "Without a filter, or with one that selects all documents because none has its field, the body needs `\"all\": true`.",
+        Parameters = DeleteWhere.Parameters,
+        Bodies = [SharedDocs.Query(typeof(PatchQuery), $$"""{"patch":{"archived":true},{{WhereOfChange}}}""")],
+        Headers = Delete.Headers,
+        Problems = [.. Patch.Problems.Where(problem => problem.Status is not (413 or 415)), .. SharedDocs.QueryProblems],
+    };
+}
+
+/// <summary>The documents to delete.</summary>
+/// <param name="Where">The filter, in MongoDB's language.</param>
+/// <param name="Filters">Filters that must hold too, written as in a URL: <c>author=Snorri</c>.</param>
+/// <param name="Limit">The maximum number of documents.</param>
+/// <param name="Cursor">'next' of the previous response. The filter must be the same.</param>
+/// <param name="All">Confirms that all documents may be selected, by a filter or because there is none.</param>
+public sealed record DeleteQuery(object? Where = null, string? Filters = null, int? Limit = null, string? Cursor = null, bool? All = null);
+
+/// <summary>The documents to patch, and the patch.</summary>
+/// <param name="Patch">Required. An object is merged (RFC 7396), an array is a JSON Patch (RFC 6902), also with increment.</param>
+/// <param name="Where">The filter, in MongoDB's language.</param>
+/// <param name="Filters">Filters that must hold too, written as in a URL: <c>author=Snorri</c>.</param>
+/// <param name="Expires">When the patched documents expire, like the parameter of PUT. By default each keeps its expiry.</param>
+/// <param name="Limit">The maximum number of documents.</param>
+/// <param name="Cursor">'next' of the previous response. The filter must be the same.</param>
+/// <param name="All">Confirms that all documents may be selected, by a filter or because there is none.</param>
+public sealed record PatchQuery(
+    JsonElement? Patch = null,
+    object? Where = null,
+    string? Filters = null,
+    string? Expires = null,
+    int? Limit = null,
+    string? Cursor = null,
+    bool? All = null);

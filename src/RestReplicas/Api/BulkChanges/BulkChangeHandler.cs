@@ -1,0 +1,180 @@
+using RestReplicas.Api.Access;
+using RestReplicas.Api.Consistency;
+using RestReplicas.Api.Documents;
+using RestReplicas.Api.Errors;
+using RestReplicas.Api.Http;
+using RestReplicas.Api.Patches;
+using RestReplicas.Api.Queries;
+using RestReplicas.Documents.BulkChanges;
+using RestReplicas.Replication.Pending;
+using RestReplicas.Storage.State;
+
+namespace RestReplicas.Api.BulkChanges;
+
+/// <summary>Deletes or patches all documents that match filters, in the URL or in the body, and deletes a whole collection.</summary>
+public sealed class BulkChangeHandler(
+    WriteCoordinator coordinator,
+    BulkChangeWriter bulkChanges,
+    DocumentReader reader,
+    QueryBodyReader bodies,
+    PatchBodyReader patches,
+    DocumentOptions limits,
+    WriteOptions options)
+{
+    public Task<IResult> Delete(string collection, HttpContext context)
+    {
+        var query = new QueryStringReader(context.Request);
+        return query.OneOf("all", "true") is null || MaySelectAll(query)
+            ? ChangeMatching(collection, query, new BulkDelete(), patch: default, context)
+            : Empty(collection, query, context);
+    }
+
+    public async Task<IResult> PatchMatching(string collection, HttpContext context)
+    {
+        var (patch, body, problem) = await patches.Read(context.Request);
+        if (problem is not null)
+        {
+            return problem;
+        }
+
+        return await ChangeMatching(collection, new QueryStringReader(context.Request), new BulkPatch(patch!, limits), body, context);
+    }
+
+    public Task<IResult> DeleteWhere(string collection, HttpContext context) => bodies.Serve(
+        context, QueryRoute.Delete, query => ChangeMatching(collection, query, new BulkDelete(), patch: default, context));
+
+    public Task<IResult> PatchWhere(string collection, HttpContext context) => bodies.Serve(context, QueryRoute.Patch, async query =>
+    {
+        var (patch, problem) = await bodies.Run(context, query, () => patches.Read(query.Body!));
+        if (problem is not null)
+        {
+            return problem;
+        }
+
+        var operation = new BulkPatch(patch!, limits, WriteConditions.ReadExpiry(query));
+        return await ChangeMatching(collection, query, operation, query.Body!.Patch!.Value.Text, context);
+    });
+
+    /// <summary>Refuses the conditions and parameters that no change of several documents takes.</summary>
+    internal static Problem? CheckConditions(HttpContext context, Acks acks)
+    {
+        if (EntityTags.HeaderOfCondition(context.Request) is { } condition)
+        {
+            return Problems.InvalidRequest(condition, "Several documents have no common version. Use a batch, with a condition for each.");
+        }
+
+        if (acks == Acks.Leader)
+        {
+            return Problems.InvalidRequest(
+                "acks", "acks=leader responds before the outcome is known, so it cannot report the number of documents.");
+        }
+
+        return null;
+    }
+
+    /// <summary>
+    /// Whether the client confirms, with <c>all</c>, a query that may select all documents. Beside other filters in a URL, it is a filter.
+    /// </summary>
+    internal static bool MeansAll(QueryStringReader query) =>
+        (query.IsFromBody || MaySelectAll(query)) && query.OneOf("all", "true") is not null;
+
+    /// <summary>Whether a filter also selects documents without its member. A misspelled name then selects all of them.</summary>
+    private static bool MaySelectAll(QueryStringReader query) => query.All.Any(given =>
+        given.Key.EndsWith("[ne]", StringComparison.Ordinal)
+        || (given.Key.EndsWith("[exists]", StringComparison.Ordinal) && given.Value == "false"));
+
+    /// <summary>Refuses a request without filters: a URL whose id got lost (<c>/v1/books/</c>) must not delete all books.</summary>
+    private static Problem? CheckBulkChange(QueryStringReader query, QueryRequest list, BulkOperation operation)
+    {
+        if (list.Query.Order.Paths.Count > 0 || list.Fields is not null)
+        {
+            return Problems.InvalidRequest("sort", "Documents are changed in the order of their ids, and are not returned.");
+        }
+
+        if (list.HasFilter)
+        {
+            return null;
+        }
+
+        if (query.IsFromBody)
+        {
+            const string Advice =
+                "The body has no filter, so nothing was changed. Select documents with 'where', or all with \"all\": true.";
+            return MeansAll(query) ? null : Problems.InvalidRequest(QueryField.Where.Name, Advice);
+        }
+
+        var advice = operation is BulkDelete
+            ? "Select documents with filters in the URL (author=Snorri), or POST a filter in JSON to _delete: a DELETE ignores its body. "
+                + "all=true deletes the whole collection."
+            : "Select documents with filters in the URL (author=Snorri), or POST a filter in JSON, or \"all\": true, to _patch.";
+        return Problems.InvalidRequest("query", advice);
+    }
+
+    private async Task<IResult> Empty(string collection, QueryStringReader query, HttpContext context)
+    {
+        var empty = new Change.DeleteAll(collection, KeepsIndexes: query.OneOf("keep", "indexes") is not null);
+        var conditions = WriteConditions.Read(query, options);
+        if ((query.Finish() ?? CheckConditions(context, conditions.Acks)) is { } problem)
+        {
+            return problem;
+        }
+
+        var path = $"/v1/{collection}?all&{empty.KeepsIndexes}";
+        if (IdempotencyKeyHeader.Read(context.Request, path, body: default, out var key) is { } keyProblem)
+        {
+            return keyProblem;
+        }
+
+        return await coordinator.Execute(context, new CollectionEmptyRequest(empty, conditions with { Key = key }));
+    }
+
+    private async Task<IResult> ChangeMatching(
+        string collection, QueryStringReader query, BulkOperation operation, ReadOnlyMemory<byte> patch, HttpContext context)
+    {
+        var conditions = WriteConditions.Read(query, options);
+        var meansAll = MeansAll(query);
+        var isLimited = query.Text("limit") is not null;
+        if (await bodies.Parse(context, query, () => QueryRequest.Read(query, collection, limits), parsed => parsed.Where) is not { } list)
+        {
+            return query.Finish()!;
+        }
+
+        if ((CheckConditions(context, conditions.Acks) ?? CheckBulkChange(query, list, operation)) is { } problem)
+        {
+            return problem;
+        }
+
+        // The number of matches reveals what the documents contain.
+        if (ApiKey.Of(context)?.Check(KeyScopes.Read, collection) is { } forbidden)
+        {
+            return forbidden;
+        }
+
+        var route = query.Body is { } body ? $"/v1/{collection}/{body.Route.Name}" : $"/v1/{collection}";
+        var (key, keyProblem) = await bodies.Run(context, query, () => BulkChangeKey.Read(context.Request, route, query, list, patch));
+        if (keyProblem is not null)
+        {
+            return keyProblem;
+        }
+
+        var bulkChange = new BulkChange(list.Query, operation, isLimited ? list.Query.Limits.Documents : int.MaxValue)
+        {
+            CheckFilters = new BulkChangeGuard(list, meansAll, (operation as BulkPatch)?.Patch, reader, limits).Check,
+        };
+        var write = new BulkChangeRequest(bulkChanges, new BulkChangeProgress(bulkChange), list.QueryKey, conditions with { Key = key });
+        return await coordinator.Execute(context, write);
+    }
+}
+
+/// <summary>Deletes all documents of a collection in one change, whose result is their number.</summary>
+internal sealed record CollectionEmptyRequest(Change.DeleteAll Empty, WriteConditions Conditions) : DocumentWriteRequest(Empty, Conditions)
+{
+    public override CommandKind Kind => CommandKind.BulkChange;
+
+    public override WriteAnswer Answer(WriteAnswer result)
+    {
+        var body = new BulkChangeBody { Deleted = long.Parse(result.Id!, CultureInfo.InvariantCulture) };
+        var entries = new EntryRange(result.At, result.At);
+        return new(result.At, StatusCodes.Status200OK) { Body = WriteAnswer.Json(body), Entries = entries, Replayed = result.Replayed };
+    }
+}

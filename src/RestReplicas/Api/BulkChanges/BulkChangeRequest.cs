@@ -1,0 +1,92 @@
+using RestReplicas.Api.Consistency;
+using RestReplicas.Api.Queries;
+using RestReplicas.Documents;
+using RestReplicas.Documents.BulkChanges;
+using RestReplicas.Replication.Pending;
+using RestReplicas.Storage.Constraints;
+
+namespace RestReplicas.Api.BulkChanges;
+
+/// <summary>A request to delete, patch or restore the documents that match filters.</summary>
+/// <param name="Progress">The bulk change, and what the latest attempt has done to it.</param>
+/// <param name="QueryKey">The parts of the query that the cursor of the response belongs to.</param>
+public sealed record BulkChangeRequest(
+    BulkChangeWriter Selections, BulkChangeProgress Progress, ReadOnlyMemory<byte> QueryKey, WriteConditions Conditions)
+    : WriteRequest(Conditions)
+{
+    public override bool HasPatches => Progress.BulkChange.Operation.WritesDocuments;
+
+    public override bool MayHaveWritten => Progress.Changed > 0;
+
+    public override ValueTask<WriteResult> Propose(DocumentWriter writer, WriteAttempt attempt, MemoryReserver reserve) =>
+        Selections.Write(attempt, Progress, reserve);
+
+    public override WriteAnswer Answer(WriteAnswer result)
+    {
+        var next = Progress.Next is { } position ? Cursor.After(position, QueryKey.Span) : null;
+        var tally = Progress.Tally;
+        var unfit = tally.Skipped + tally.Invalid + tally.Conflicts;
+        var body = Progress.BulkChange.Operation switch
+        {
+            BulkDelete => new BulkChangeBody { Deleted = Progress.Changed, Next = next },
+            BulkPatch => new BulkChangeBody { Patched = Progress.Changed, Unfit = unfit, Next = next },
+            BulkRestore => new BulkChangeBody
+            {
+                Restored = Progress.Changed,
+                Skipped = tally.Skipped,
+                Changed = tally.Skipped,
+                Conflicts = tally.Conflicts,
+                Conflicting = tally.Conflicting,
+                Invalid = tally.Invalid,
+                Next = next,
+            },
+            var other => throw new InvalidOperationException($"no answer for {other.GetType().Name}"),
+        };
+        var entries = Progress is { Began: { } first, Ended: { } last } ? new EntryRange(first, last) : null;
+        return new(result.At, StatusCodes.Status200OK) { Body = WriteAnswer.Json(body), Entries = entries, Replayed = result.Replayed };
+    }
+}
+
+/// <summary>The response to a change of all documents that match filters.</summary>
+public sealed record BulkChangeBody
+{
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Deleted { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Patched { get; init; }
+
+    /// <summary>
+    /// The number of documents that were not changed because the patch does not fit them, or its result would break a constraint.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Unfit { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Restored { get; init; }
+
+    /// <summary>The number of documents that were not restored: they exist with other content, or their expiry time has passed.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Skipped { get; init; }
+
+    /// <summary>The former name of <c>skipped</c>, with the same number.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Changed { get; init; }
+
+    /// <summary>The number of documents that were not restored because they would break a unique index.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Conflicts { get; init; }
+
+    /// <summary>The first 100 of those.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<Conflict>? Conflicting { get; init; }
+
+    /// <summary>The number of restored documents that do not fit the present schema.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Invalid { get; init; }
+
+    /// <summary>
+    /// Null if all are done. Otherwise the timeout or the limit was reached: send the same request with this <c>cursor</c>.
+    /// </summary>
+    public string? Next { get; init; }
+}

@@ -1,0 +1,19 @@
+using RestReplicas.Replication.Pending;
+using RestReplicas.Storage;
+
+namespace RestReplicas.Documents.BulkChanges;
+
+/// <summary>The documents that match filters, and what is done to each of them.</summary>
+/// <param name="Query">The filters, in the order of ids. For <see cref="BulkRestore"/>, it reads the history.</param>
+/// <param name="MaxDocuments">The maximum number of documents to change.</param>
+public sealed record BulkChange(DocumentQuery Query, BulkOperation Operation, int MaxDocuments)
+{
+    /// <summary>
+    /// Returns a refusal if the filters select more than the client seems to mean; otherwise null. It is called on a thread for lists,
+    /// with the documents of each step that has some, and with whether nothing was changed yet.
+    /// </summary>
+    public Func<IReadOnlyList<StoredDocument>, bool, WriteResult.Unclear?> CheckFilters { get; init; } = (_, _) => null;
+
+    /// <summary>The position after which the first document follows.</summary>
+    public QueryPosition Start => Query.After ?? new QueryPosition([], "");
+}

@@ -1,0 +1,179 @@
+using RestReplicas.Replication.Pending;
+
+namespace RestReplicas.Documents.BulkChanges;
+
+/// <summary>
+/// How far a request has come with its bulk change. Each step has an idempotency key that is derived from the request's, so every
+/// attempt finds the steps that are done, on any leader.
+/// </summary>
+public sealed class BulkChangeProgress(BulkChange bulkChange)
+{
+    /// <summary>A valid id, for a cursor that no document follows.</summary>
+    private const string AnyId = "0";
+
+    private IdempotencyKey? _requestKey;
+
+    /// <summary>The key of this part of the request. With another cursor or limit, a client's key stands for another part.</summary>
+    private IdempotencyKey? _partKey;
+
+    private QueryPosition _position = bulkChange.Start;
+    private bool _isComplete;
+
+    /// <summary>The counts up to the end of the latest step that changed documents.</summary>
+    private Tally _stored = Tally.None;
+
+    /// <summary>The counts since then.</summary>
+    private Tally _unstored = Tally.None;
+
+    public BulkChange BulkChange => bulkChange;
+
+    /// <summary>The position of the first step of any attempt; null if there is none.</summary>
+    public Position? Began { get; private set; }
+
+    /// <summary>The position of the last step of any attempt; null if there is none.</summary>
+    public Position? Ended { get; private set; }
+
+    /// <summary>The number of steps that changed documents, including those of earlier attempts.</summary>
+    public int Steps { get; private set; }
+
+    /// <summary>The number of documents that were deleted, patched or restored.</summary>
+    public int Changed { get; private set; }
+
+    public Tally Tally => _stored.Add(_unstored);
+
+    /// <summary>The position after which the remaining documents follow; null if nothing remains to do.</summary>
+    public QueryPosition? Next => _isComplete ? null : _position;
+
+    /// <summary>The one of <see cref="BulkOperation.FinalChanges"/> that ended the attempt; null if none did.</summary>
+    public Change? FailedFinalChange { get; private set; }
+
+    /// <summary>The position of the first step with this cursor and limit; null if there is none.</summary>
+    internal Position? FirstStep { get; private set; }
+
+    /// <summary>The result of the latest step that changed documents; null if there is none.</summary>
+    internal WriteResult? LatestStep { get; private set; }
+
+    /// <summary>Whether the client made the key. It may then retry a day later, when other documents match.</summary>
+    internal bool HasKeyOfClient => _requestKey is { Hash.IsRelays: false };
+
+    internal bool HasKeyOfRelay => _requestKey is { Hash.IsRelays: true };
+
+    /// <summary>
+    /// The key of the next step. The first step has the request's own key, which tells other nodes whether anything was written.
+    /// </summary>
+    internal IdempotencyKey? StepKey => _partKey is null || Steps == 0 ? _partKey : Derive(_partKey, $" {Steps}");
+
+    private string CursorPart => bulkChange.Query.After is { } after ? $" after {after.Id}" : "";
+
+    /// <summary>Begins an attempt, which knows no step yet.</summary>
+    internal void Begin(IdempotencyKey? requestKey)
+    {
+        _requestKey = requestKey;
+        BeginPart(CursorPart);
+    }
+
+    /// <summary>Counts a step that this attempt has computed.</summary>
+    internal void Add(BulkChangeStep step, WriteResult.Applied result)
+    {
+        var changed = step.Changes.Count;
+        _unstored = _unstored.Add(step.Tally);
+        _position = step.End;
+        _isComplete = step.IsLast;
+        if (changed > 0)
+        {
+            _stored = Tally;
+            CountStep(result, result.Position, changed);
+        }
+    }
+
+    /// <summary>
+    /// Returns what a step stores after its changes, so that another attempt counts the documents before it, too, and knows where it
+    /// ended. Null if the changes tell all that, or if there is no key by which an attempt could find it.
+    /// </summary>
+    internal StoredProgress? NoteOf(BulkChangeStep step)
+    {
+        var tally = _unstored.Add(step.Tally);
+        var isNeeded = _partKey is not null && (!tally.IsEmpty || step.HasHolders);
+        return isNeeded ? new StoredProgress(bulkChange.MaxDocuments, tally, step.End.Id) : null;
+    }
+
+    /// <summary>
+    /// Continues from what an earlier attempt stored under <see cref="StepKey"/>. Returns false if the request ends with this result:
+    /// it is not the replay of a step, or it is the stored end of the earlier attempt.
+    /// </summary>
+    internal bool TryContinueAfter(WriteResult result)
+    {
+        if (result is not WriteResult.Applied { Outcome: Outcome.Replayed { First: Outcome.Done { Ids: [.., var lastId] ids } } replay })
+        {
+            return false;
+        }
+
+        if (StoredProgress.Parse(lastId) is not { } stored)
+        {
+            _position = new QueryPosition([], lastId);
+            CountStep(result, replay.At, ids.Count);
+            return true;
+        }
+
+        if (ids.Count > 1)
+        {
+            _position = new QueryPosition([], stored.Next!);
+            _stored = _stored.Add(stored.Tally);
+            CountStep(result, replay.At, ids.Count - 1);
+            return true;
+        }
+
+        if (stored.MaxDocuments != bulkChange.MaxDocuments)
+        {
+            BeginPart($"{CursorPart} limit {bulkChange.MaxDocuments}");
+            return true;
+        }
+
+        _stored = stored.Tally;
+        _unstored = Tally.None;
+        _position = new QueryPosition([], stored.Next ?? "");
+        _isComplete = stored.Next is null;
+        return false;
+    }
+
+    /// <summary>Leaves a final change to the request that continues this one, which will find no more documents.</summary>
+    internal void FailAt(Change finalChange)
+    {
+        FailedFinalChange = finalChange;
+        _isComplete = false;
+        if (_position.Id.Length == 0)
+        {
+            _position = new QueryPosition([], AnyId); // the bulk change has no documents at all
+        }
+    }
+
+    internal StoredProgress ToStored() => new(bulkChange.MaxDocuments, Tally, Next?.Id);
+
+    /// <summary>Each suffix contains a space, so no client can use the same key.</summary>
+    private static IdempotencyKey Derive(IdempotencyKey key, string suffix) => new(key.Owner, key.Value + suffix, () => key.Fingerprint);
+
+    private void BeginPart(string suffix)
+    {
+        _partKey = HasKeyOfClient && suffix.Length > 0 ? Derive(_requestKey!, suffix) : _requestKey;
+        _position = bulkChange.Start;
+        _isComplete = false;
+        Steps = 0;
+        Changed = 0;
+        _stored = Tally.None;
+        _unstored = Tally.None;
+        FirstStep = null;
+        LatestStep = null;
+        FailedFinalChange = null;
+    }
+
+    private void CountStep(WriteResult result, Position written, int documents)
+    {
+        _unstored = Tally.None;
+        Began ??= written;
+        Ended = written;
+        FirstStep ??= written;
+        LatestStep = result;
+        Steps++;
+        Changed += documents;
+    }
+}

@@ -1,0 +1,133 @@
+using RestReplicas.Documents.Patches;
+using RestReplicas.Json;
+using RestReplicas.Replication.Pending;
+using RestReplicas.Scheduling;
+using RestReplicas.Storage;
+using RestReplicas.Storage.Constraints;
+using RestReplicas.Storage.Queries;
+using RestReplicas.Storage.State;
+using RestReplicas.Timing;
+
+namespace RestReplicas.Documents.BulkChanges;
+
+/// <summary>Reads the documents of a bulk change and computes their changes, in steps.</summary>
+public sealed class BulkChangeReader(DocumentReader reader, Scheduler scheduler, DocumentOptions limits)
+{
+    /// <summary>Finding a step's documents takes at most this share of the time that is left, so that the step can be written.</summary>
+    private const int PagesInTimeout = 4;
+
+    /// <summary>Returns the next step, or the reason why there is none.</summary>
+    /// <exception cref="WorkBudgetException">The first document alone takes more work than is left.</exception>
+    public async ValueTask<(BulkChangeStep? Step, WriteResult? Refusal)> Read(ClientId client, BulkChange bulkChange, StepBounds bounds)
+    {
+        var builder = new StepBuilder(reader, bulkChange, bounds, limits);
+        while (true)
+        {
+            var (_, matches) = await scheduler.Reads.TryRun(client, bounds.Deadline, () => FindMatches(bulkChange, bounds, builder));
+            if (matches is null)
+            {
+                return (null, new WriteResult.TooSlow());
+            }
+
+            if (matches.Refusal is not null)
+            {
+                return (null, matches.Refusal);
+            }
+
+            if (await scheduler.Writes.Run(client, () => builder.Add(matches.Page)))
+            {
+                return (builder.Step, null);
+            }
+        }
+    }
+
+    /// <summary>
+    /// Lists the documents that would be changed, as they were read: as many as the bulk change allows, as fit into a size, or as are found
+    /// in time. Returns the reason instead if there is no list.
+    /// </summary>
+    public async ValueTask<(BulkChangePreview? Preview, WriteResult? Refusal)> Preview(
+        ClientId client, BulkChange bulkChange, long maxBytes, Deadline deadline)
+    {
+        var found = new List<StoredDocument>();
+        var tally = Tally.None;
+        var bytes = 0L;
+        var start = bulkChange.Start;
+        var bounds = new StepBounds(start, bulkChange.MaxDocuments, WorkBudget.OfBytes(limits.MaxPatchWork), deadline);
+        QueryPosition? next = start;
+        do
+        {
+            var isFirst = found.Count == 0 && bulkChange.Query.After is null;
+            var missing = bulkChange.MaxDocuments - found.Count;
+            var (step, refusal) = await Read(client, bulkChange, bounds with { After = next, MaxDocuments = missing, IsFirst = isFirst });
+            if (step is null)
+            {
+                return refusal is WriteResult.TooSlow && next != start ? (Page(next), null) : (null, refusal);
+            }
+
+            foreach (var document in step.Documents)
+            {
+                bytes += document.Body.Length;
+                if (found.Count > 0 && bytes > maxBytes)
+                {
+                    // The next page begins after all that was counted.
+                    var last = string.CompareOrdinal(found[^1].Id, next.Id) > 0 ? new QueryPosition([], found[^1].Id) : next;
+                    tally = tally.Add(step.TallyThrough(last.Id));
+                    return (Page(last), null);
+                }
+
+                found.Add(document);
+            }
+
+            tally = tally.Add(step.TallyThrough(step.End.Id));
+            step.Claimants.ForEach(claimant => bounds.Assumed[claimant.Id] = claimant);
+            next = step.IsLast ? null : step.End;
+        }
+        while (next is not null && found.Count < bulkChange.MaxDocuments && !deadline.IsOver);
+
+        return (Page(next), null);
+
+        BulkChangePreview Page(QueryPosition? end)
+        {
+            var count = new MatchCount(found.Count, IsExact: end is null && bulkChange.Query.After is null);
+            return new(new QueryResult.Page(found, end, new QueryCost(found.Count, Index: null)) { Count = count }, tally);
+        }
+    }
+
+    private Matches FindMatches(BulkChange bulkChange, StepBounds bounds, StepBuilder builder)
+    {
+        var pageLimits = new QueryLimits(builder.MaxDocuments, limits.MaxScan, limits.MaxScanBytes, PageBytes: limits.MaxBatchBytes / 2)
+        {
+            Time = bounds.Deadline.AtMost(QueryLimits.PageTime * PagesInTimeout) / PagesInTimeout,
+        };
+        var query = bulkChange.Query with { After = builder.Step.End, Limits = pageLimits };
+        var page = (QueryResult.Page)reader.List(query, CancellationToken.None).Result;
+        return new Matches(page, page.Items.Count > 0 ? bulkChange.CheckFilters(page.Items, bounds.IsFirst) : null);
+    }
+}
+
+/// <summary>Where a step begins, and what it may do. The steps of an attempt use copies of one instance.</summary>
+/// <param name="After">The position after which its documents follow.</param>
+/// <param name="MaxDocuments">The number of documents that the request may still change.</param>
+/// <param name="Work">The work that the request's patches may still take.</param>
+/// <param name="Deadline">The request's deadline.</param>
+public sealed record StepBounds(QueryPosition After, int MaxDocuments, WorkBudget Work, Deadline Deadline)
+{
+    /// <summary>Documents that were written after this position are skipped; null if none are.</summary>
+    public Position? SkipWrittenAfter { get; init; }
+
+    /// <summary>Whether nothing was changed yet, so that the filters are checked (<see cref="BulkChange.CheckFilters"/>).</summary>
+    public bool IsFirst { get; init; }
+
+    /// <summary>For a preview: the documents of earlier steps, which count as written.</summary>
+    internal Dictionary<string, Claimant> Assumed { get; } = [];
+
+    /// <summary>The ids of documents whose values earlier steps could not free, so that nobody searches their holders again.</summary>
+    internal HashSet<string> Blocked { get; } = [];
+}
+
+/// <summary>The documents that would be changed, and what would be counted among those that were read for them.</summary>
+public sealed record BulkChangePreview(QueryResult.Page Page, Tally Tally);
+
+/// <summary>A page of a bulk change's documents.</summary>
+/// <param name="Refusal">The reason why they must not be changed; null if there is none.</param>
+public sealed record Matches(QueryResult.Page Page, WriteResult? Refusal);

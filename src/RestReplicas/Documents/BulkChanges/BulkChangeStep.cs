@@ -1,0 +1,78 @@
+using RestReplicas.Storage;
+using RestReplicas.Storage.Constraints;
+using RestReplicas.Storage.Queries;
+
+namespace RestReplicas.Documents.BulkChanges;
+
+/// <summary>
+/// The changes of some documents of a bulk change, which are one log entry: the documents between two positions, and the holders of
+/// values that these need (<see cref="HolderSearch"/>).
+/// </summary>
+/// <param name="after">The position after which the step begins.</param>
+public sealed class BulkChangeStep(QueryPosition after)
+{
+    private readonly SortedDictionary<string, StepItem> _items = new(StringComparer.Ordinal);
+    private readonly string _afterId = after.Id;
+    private List<Conflict> _conflicts = [];
+
+    public IReadOnlyList<Change> Changes => [.. _items.Values.Select(item => item.Change).OfType<Change>()];
+
+    /// <summary>The documents between the step's positions that are changed, as they were read.</summary>
+    public IEnumerable<StoredDocument> Documents =>
+        ItemsThrough(End.Id).Where(item => item.Change is not null).Select(item => item.Document);
+
+    /// <summary>A holder that is left out is not counted, because its own step does that.</summary>
+    public Tally Tally => TallyThrough(End.Id) with { Invalid = _items.Values.Count(item => item.IsInvalid) };
+
+    /// <summary>Whether no document was added yet.</summary>
+    public bool IsEmpty => _items.Count == 0;
+
+    /// <summary>The position after which the next step begins.</summary>
+    public QueryPosition End { get; private set; } = after;
+
+    /// <summary>Whether no document of the bulk change follows.</summary>
+    public bool IsLast { get; private set; }
+
+    /// <summary>Whether the step changes a document outside its positions.</summary>
+    internal bool HasHolders => _items.Keys.Any(id => !IsBetween(id, End.Id));
+
+    internal StepSize Size { get; private set; }
+
+    internal List<Claimant> Claimants => [.. _items.Values.Select(item => item.Claimant).OfType<Claimant>()];
+
+    /// <summary>Counts the documents from the beginning of the step up to an id.</summary>
+    internal Tally TallyThrough(string id)
+    {
+        var items = ItemsThrough(id).ToList();
+        var conflicts = _conflicts.FindAll(conflict => IsBetween(conflict.Id, id));
+        var invalid = items.Count(item => item.IsInvalid);
+        return new(items.Count(item => item.IsSkipped), invalid, conflicts.Count, [.. conflicts.Take(Tally.MaxNamed)]);
+    }
+
+    internal bool Contains(string id) => _items.ContainsKey(id);
+
+    internal void Add(StepItem item)
+    {
+        _items.Add(item.Document.Id, item);
+        Size = Size.Add(item.Size);
+    }
+
+    internal void EndWith(StoredDocument document) => End = new QueryPosition([], document.Id);
+
+    /// <summary>Ends the step where the page ends, whose documents were all added. The page may have read past its last match.</summary>
+    internal void EndWith(QueryResult.Page page)
+    {
+        End = page.Next ?? End;
+        IsLast = page.Next is null;
+    }
+
+    internal void LeaveOut(List<Conflict> conflicts)
+    {
+        _conflicts = conflicts;
+        conflicts.ForEach(conflict => _items.Remove(conflict.Id));
+    }
+
+    private IEnumerable<StepItem> ItemsThrough(string lastId) => _items.Values.Where(item => IsBetween(item.Document.Id, lastId));
+
+    private bool IsBetween(string id, string lastId) => string.CompareOrdinal(id, _afterId) > 0 && string.CompareOrdinal(id, lastId) <= 0;
+}

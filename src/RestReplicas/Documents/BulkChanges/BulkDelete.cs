@@ -1,0 +1,14 @@
+using RestReplicas.Documents.Patches;
+using RestReplicas.Json;
+using RestReplicas.Storage;
+
+namespace RestReplicas.Documents.BulkChanges;
+
+/// <summary>Deletes each document.</summary>
+public sealed class BulkDelete : BulkOperation
+{
+    public override bool WritesDocuments => false;
+
+    public override Decision Decide(string collection, StoredDocument document, WorkBudget work) =>
+        Decision.Write(new Change.Delete(collection, document.Id, new Condition.Unchanged(document.Version)), document);
+}

@@ -1,0 +1,45 @@
+using RestReplicas.Documents.Patches;
+using RestReplicas.Json;
+using RestReplicas.Replication.Pending;
+using RestReplicas.Storage;
+using RestReplicas.Timing;
+
+namespace RestReplicas.Documents.BulkChanges;
+
+/// <summary>What a request does to each document of a <see cref="BulkChange"/>. An instance belongs to one request.</summary>
+public abstract class BulkOperation
+{
+    /// <summary>Whether the operation writes documents, so that the request counts among the patches of a node.</summary>
+    public abstract bool WritesDocuments { get; }
+
+    /// <summary>Whether documents that do not fit the schema are written nevertheless.</summary>
+    public virtual bool WritesInvalidDocuments => false;
+
+    /// <summary>Whether a document can be changed before or after its turn, because a second decision finds nothing to do.</summary>
+    public virtual bool CanChangeInAnyOrder => false;
+
+    /// <summary>Called on the leader before each attempt. Returns null if the operation can begin, otherwise the reason why not.</summary>
+    public virtual ValueTask<WriteResult?> Prepare(Deadline deadline) => default;
+
+    /// <summary>Decides about one document. A change must require the version from which it was computed.</summary>
+    /// <exception cref="WorkBudgetException">The document takes more work than is left.</exception>
+    public abstract Decision Decide(string collection, StoredDocument document, WorkBudget work);
+
+    /// <summary>Returns the changes that follow the last document. Each gets a log entry of its own, and must be safe to repeat.</summary>
+    public virtual IEnumerable<Change> FinalChanges(DocumentQuery query) => [];
+
+    /// <summary>What happens to one document.</summary>
+    /// <param name="Change">Null if the document stays as it is.</param>
+    /// <param name="IsSkipped">Whether it stays although it is not as the client wants it. The response counts such documents.</param>
+    public readonly record struct Decision(Change? Change, bool IsSkipped)
+    {
+        /// <summary>The stored row that the change replaces or deletes, even if it is hidden; null if there is none.</summary>
+        public StoredDocument? Replaced { get; private init; }
+
+        public static Decision NothingToDo => new(Change: null, IsSkipped: false);
+
+        public static Decision Skip => new(Change: null, IsSkipped: true);
+
+        public static Decision Write(Change change, StoredDocument? replaced) => new(change, IsSkipped: false) { Replaced = replaced };
+    }
+}

@@ -1,0 +1,27 @@
+using RestReplicas.Documents.Patches;
+using RestReplicas.Json;
+using RestReplicas.Storage;
+
+namespace RestReplicas.Documents.BulkChanges;
+
+/// <summary>Patches each document, and skips those that the patch does not fit.</summary>
+/// <param name="expiry">When the patched documents expire; null if each keeps its own expiry.</param>
+public sealed class BulkPatch(Patch patch, DocumentOptions limits, Expiry? expiry = null) : BulkOperation
+{
+    public Patch Patch => patch;
+
+    public override bool WritesDocuments => true;
+
+    public override Decision Decide(string collection, StoredDocument document, WorkBudget work)
+    {
+        work.Allow(4L * document.Body.Length); // enough for ordinary patches, so that only costly ones use up the limit
+        if (patch.Apply(document.Body, limits, work).Body is not { } body)
+        {
+            return Decision.Skip;
+        }
+
+        var unchanged = new Condition.Unchanged(document.Version);
+        var put = new Change.Put(collection, document.Id, unchanged, body, expiry ?? Expiry.At(document.ExpiresAt));
+        return Decision.Write(put, document);
+    }
+}

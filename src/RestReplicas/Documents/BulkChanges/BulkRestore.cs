@@ -1,0 +1,154 @@
+using RestReplicas.Documents.Patches;
+using RestReplicas.Json;
+using RestReplicas.Replication;
+using RestReplicas.Replication.Pending;
+using RestReplicas.Storage;
+using RestReplicas.Storage.History;
+using RestReplicas.Storage.State;
+using RestReplicas.Timing;
+
+namespace RestReplicas.Documents.BulkChanges;
+
+/// <summary>Writes documents of the history again, and skips those that exist with other content or would expire immediately.</summary>
+/// <param name="at">The restore point whose documents are restored.</param>
+/// <param name="until">
+/// The end of the period to undo: documents that were deleted or last written before it get their earlier version back. If null, all
+/// missing documents are restored, and nothing else changes.
+/// </param>
+public sealed class BulkRestore(PointInTime at, PointInTime? until, Node node, DocumentReader reader, RestorePointWaiter restorePoints)
+    : BulkOperation
+{
+    /// <summary>Null if there is no period.</summary>
+    private UndonePeriod? _period;
+
+    /// <summary>The cluster's time when the attempt began, in Unix milliseconds.</summary>
+    private long _now;
+
+    public override bool WritesDocuments => true;
+
+    /// <summary>Losing such a document would be worse.</summary>
+    public override bool WritesInvalidDocuments => true;
+
+    /// <summary>Without a period, that is of no use: a holder exists, and so is not changed.</summary>
+    public override bool CanChangeInAnyOrder => until is not null;
+
+    private bool IsExact => node.Status.View.Level >= ClusterLevel.ExactUndo;
+
+    /// <summary>Waits until the period is over, because otherwise later writes would be undone, too.</summary>
+    public override async ValueTask<WriteResult?> Prepare(Deadline deadline)
+    {
+        if (await restorePoints.WaitFor(at, deadline) is { } notFinal)
+        {
+            return notFinal;
+        }
+
+        if (until is not null && await restorePoints.WaitForEnd(until, deadline) is { } notOver)
+        {
+            return notOver;
+        }
+
+        try
+        {
+            _now = Math.Max(reader.Time, node.Status.View.Time.At(node.Now.Clock));
+            _period = until is null ? null : new UndonePeriod(reader.TimeOf(until), IsExact ? until.Position?.Index : null);
+            var point = reader.FindRestorePoint(collection: "", at);
+            return RefuseBackwards(point) ?? RefuseOtherRestorePoint(point);
+        }
+        catch (HistoryGoneException e)
+        {
+            return new WriteResult.HistoryGone(e.First);
+        }
+    }
+
+    /// <param name="document">The document as it was.</param>
+    public override Decision Decide(string collection, StoredDocument document, WorkBudget work)
+    {
+        if (reader.Get(collection, document.Id).Document is not { } present)
+        {
+            return DecideAboutMissing(collection, document);
+        }
+
+        var hasSameBody = present.Body.AsSpan().SequenceEqual(document.Body);
+        if (hasSameBody && present.ExpiresAt == document.ExpiresAt)
+        {
+            return Decision.NothingToDo;
+        }
+
+        var isChangedInPeriod = _period?.Includes(new LastChange(present.Version.Index, present.UpdatedAt)) == true;
+        if (isChangedInPeriod && !HasExpired(document))
+        {
+            return Decision.Write(PutOf(collection, document, present.Version), present);
+        }
+
+        return hasSameBody ? Decision.NothingToDo : Decision.Skip;
+    }
+
+    /// <summary>Defines the indexes again that were deleted since the restore point, unless filters select only some documents.</summary>
+    public override IEnumerable<Change> FinalChanges(DocumentQuery query)
+    {
+        if (query.Filters.Count > 0)
+        {
+            return [];
+        }
+
+        var period = IsExact ? _period : null;
+        return
+            from index in reader.FormerIndexes(query.Collection, at)
+            where period is null || period.Includes(new LastChange(index.End!.Value.Index, index.End.Value.Time))
+            select new Change.PutIndex(query.Collection, index.Id, Encoding.UTF8.GetString(index.Body));
+    }
+
+    /// <summary>Such a version is never restored: it would vanish immediately, and take a living document with it.</summary>
+    private bool HasExpired(StoredDocument former) => former.ExpiresAt <= _now;
+
+    private Decision DecideAboutMissing(string collection, StoredDocument former)
+    {
+        var end = _period is null ? null : reader.FindEnd(collection, former.Id, former.Version);
+        if (end?.LastChange is { } last)
+        {
+            var hasExpiredUnchanged = last.Index == former.Version.Index;
+            if (hasExpiredUnchanged || !_period!.Includes(last))
+            {
+                return Decision.NothingToDo;
+            }
+        }
+
+        if (HasExpired(former))
+        {
+            return Decision.Skip;
+        }
+
+        var undoesExpiry = end is { HasExpired: true } && node.Status.View.Level >= ClusterLevel.Lives;
+        var put = PutOf(collection, former, present: null) with { UndoesExpiry = undoesExpiry };
+        return Decision.Write(put, reader.GetEvenIfHidden(collection, former.Id));
+    }
+
+    /// <summary>The handler has compared the two bounds if they have the same form. A time and a position are compared here.</summary>
+    private WriteResult.Unclear? RefuseBackwards(RestorePoint point)
+    {
+        var isBackwards = until?.Position is { } end ? end.Index < point.Before.Index : until?.Time <= point.Time;
+        return isBackwards ? new(until!.Parameter, ExplainBackwards(at, until)) : null;
+    }
+
+    public static string ExplainBackwards(PointInTime at, PointInTime until) =>
+        $"'{until.Parameter}' ends the period to undo, so it must be later than '{at.Parameter}'.";
+
+    /// <summary>
+    /// If a position has no restore point of its own, an earlier one would be restored, and more undone than the client means.
+    /// </summary>
+    private WriteResult.Unclear? RefuseOtherRestorePoint(RestorePoint point)
+    {
+        if (!IsExact || at.Position is not { } position || position.Index == point.Before.Index)
+        {
+            return null;
+        }
+
+        return new WriteResult.Unclear(
+            at.Parameter,
+            $"The state just before {position} is not stored. The last point in time before it is {at.Parameter}={point.Before}, "
+            + $"of {Rfc3339.Of(point.Time)}. Restoring that one also undoes the changes between the two.");
+    }
+
+    private static Change.Put PutOf(string collection, StoredDocument former, Position? present) =>
+        new(collection, former.Id, new Condition.Unchanged(present), former.Body, Expiry.At(former.ExpiresAt));
+}

@@ -1,0 +1,87 @@
+using RestReplicas.Json;
+using RestReplicas.Storage;
+using RestReplicas.Storage.Constraints;
+using RestReplicas.Storage.State;
+
+namespace RestReplicas.Documents.BulkChanges;
+
+/// <summary>
+/// Decides about the documents of one step, by the constraints of their collection, so that the state machine accepts it.
+/// </summary>
+internal sealed class StepConstraints(DocumentReader reader, BulkChange bulkChange, StepBounds bounds)
+{
+    private readonly CollectionConstraints _constraints = reader.Constraints[bulkChange.Query.Collection];
+
+    /// <summary>It is compiled at its first use, on the thread that decides.</summary>
+    private readonly Lazy<StoredSchema?> _schema = new(() => reader.CompileSchema(bulkChange.Query.Collection));
+
+    /// <summary>Returns what becomes of a document.</summary>
+    /// <exception cref="WorkBudgetException">The document takes more work than is left.</exception>
+    public StepItem Decide(StoredDocument document)
+    {
+        var decision = document.Version > bounds.SkipWrittenAfter
+            ? BulkOperation.Decision.Skip
+            : bulkChange.Operation.Decide(bulkChange.Query.Collection, document, bounds.Work);
+        if (decision.Change is null)
+        {
+            return new StepItem(document, Change: null) { IsSkipped = decision.IsSkipped };
+        }
+
+        var released = decision.Replaced is { } replaced ? _constraints.CountValues(replaced.Body) : 0;
+        var size = new StepSize(Documents: 1, decision.Replaced?.Body.Length ?? 0, Claimed: 0, released);
+        if (decision.Change is not Change.Put put)
+        {
+            return new StepItem(document, decision.Change) { Size = size };
+        }
+
+        var isInvalid = _schema.Value?.Fits(put.Body) == false;
+        if (isInvalid && !bulkChange.Operation.WritesInvalidDocuments)
+        {
+            return new StepItem(document, Change: null) { IsInvalid = true };
+        }
+
+        var claimant = _constraints.Enforced.IsEmpty
+            ? null
+            : Claimant.Of(put.Collection, put.Id, put.Body.Span, _constraints.Enforced.AsSpan());
+        return new StepItem(document, put with { Schema = _schema.Value?.Number ?? 0 })
+        {
+            IsInvalid = isInvalid,
+            Claimant = claimant,
+            Size = size with { Bytes = Math.Max(size.Bytes, put.Body.Length), Claimed = claimant?.Claims.Count ?? 0 },
+        };
+    }
+
+    /// <summary>Returns the documents of a step that would break a unique index, in the order of their ids.</summary>
+    public List<Conflict> FindConflicts(IReadOnlyList<Claimant> claimants)
+    {
+        if (claimants.Count == 0)
+        {
+            return [];
+        }
+
+        var ids = claimants.Select(claimant => claimant.Id).ToHashSet();
+        var assumed = bounds.Assumed.Values.Where(claimant => !ids.Contains(claimant.Id));
+        var overfull = claimants.Where(claimant => claimant.Overfull is not null).ToList();
+        var conflicts = reader.FindConflicts(assumed.Concat(claimants.Except(overfull)));
+        conflicts.AddRange(overfull.Select(claimant => new Conflict(claimant.Id, claimant.Overfull!, Holder: null)));
+        return [.. conflicts.Where(conflict => ids.Contains(conflict.Id)).OrderBy(conflict => conflict.Id, StringComparer.Ordinal)];
+    }
+}
+
+/// <summary>A document of a step.</summary>
+/// <param name="Document">The document as it was read.</param>
+/// <param name="Change">Null if the document stays as it is.</param>
+internal sealed record StepItem(StoredDocument Document, Change? Change)
+{
+    /// <inheritdoc cref="BulkOperation.Decision.IsSkipped"/>
+    public bool IsSkipped { get; init; }
+
+    /// <summary>Whether the new document does not fit the schema.</summary>
+    public bool IsInvalid { get; init; }
+
+    /// <summary>Null unless the document is written to a collection with unique indexes.</summary>
+    public Claimant? Claimant { get; init; }
+
+    /// <summary>Zero if the document stays as it is.</summary>
+    public StepSize Size { get; init; }
+}
