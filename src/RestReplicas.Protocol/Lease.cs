@@ -4,7 +4,7 @@ namespace RestReplicas.Protocol;
 internal sealed class Lease(LocalState local)
 {
     /// <summary>Null if this node does not hold the lease.</summary>
-    private LeaseAnswer.Granted? _own;
+    private LeaseResponse.Granted? _own;
 
     /// <summary>The last lease that another node was seen to hold; null if this node has held it since.</summary>
     private (string Token, TimeSpan FirstSeen)? _other;
@@ -98,11 +98,11 @@ internal sealed class Lease(LocalState local)
         RecordOther(token);
     }
 
-    public void OnAnswer(LeaseAnswer answer)
+    public void OnAnswer(LeaseResponse answer)
     {
         var startedAt = _callStartedAt ?? local.Clock;
         _callStartedAt = null;
-        _lastCallFailed = answer is LeaseAnswer.Unknown;
+        _lastCallFailed = answer is LeaseResponse.Unknown;
         if (_lastCallFailed)
         {
             _silentSince ??= startedAt;
@@ -113,15 +113,15 @@ internal sealed class Lease(LocalState local)
         _predecessorsToken = null;
         switch (answer)
         {
-            case LeaseAnswer.Granted granted when granted.Token != _releasedToken: // else it was released during its renewal
+            case LeaseResponse.Granted granted when granted.Token != _releasedToken: // else it was released during its renewal
                 _own = granted;
                 _other = null;
                 break;
-            case LeaseAnswer.HeldByOther held:
+            case LeaseResponse.HeldByOther held:
                 _own = null;
                 RecordOther(held.Token);
                 break;
-            case LeaseAnswer.Lost: _own = null; break;
+            case LeaseResponse.Lost: _own = null; break;
             default: break;
         }
     }

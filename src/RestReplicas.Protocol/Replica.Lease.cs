@@ -3,10 +3,10 @@ namespace RestReplicas.Protocol;
 /// <summary>The use of the lease in each role. It only decides who campaigns, never who leads (PROTOCOL.md, Two authorities).</summary>
 public sealed partial class Replica
 {
-    private void OnLeaseAnswer(LeaseAnswer answer)
+    private void OnLeaseResponse(LeaseResponse answer)
     {
         _lease.OnAnswer(answer);
-        if (answer is not LeaseAnswer.Unknown)
+        if (answer is not LeaseResponse.Unknown)
         {
             _candidacy.OnRedisAnswered();
         }
@@ -18,7 +18,7 @@ public sealed partial class Replica
         }
         else if (_campaign is { Stage: CampaignStage.Replace } replacing)
         {
-            if (answer is LeaseAnswer.Granted)
+            if (answer is LeaseResponse.Granted)
             {
                 VoteForSelf(replacing);
             }
@@ -31,7 +31,7 @@ public sealed partial class Replica
         {
             _lease.Release();
         }
-        else if (answer is LeaseAnswer.HeldByOther { Token: var token } && CanReplaceLease(token))
+        else if (answer is LeaseResponse.HeldByOther { Token: var token } && CanReplaceLease(token))
         {
             StartCampaign(token);
         }

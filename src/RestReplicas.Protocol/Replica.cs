@@ -115,7 +115,7 @@ public sealed partial class Replica
             case DiskSpace space: _local.Machine.IsBelowReserve = space.Low; break;
             case OutOfSpace space: OnOutOfSpace(space.IsOut); break;
             case Yield yields: OnYield(yields.Why); break;
-            case LeaseAnswer answer: OnLeaseAnswer(answer); break;
+            case LeaseResponse answer: OnLeaseResponse(answer); break;
             case LeaseFreed: RetryLeaseNow(); break;
             case ConnectionEnded ended: _contact?.OnConnectionEnded(ended.Peer); break;
             case ConnectionRefused refused: OnConnectionRefused(refused.Peer); break;

@@ -42,7 +42,9 @@ public sealed record Reply(long Correlation, Response Response) : Effect;
 /// <summary>Apply the entries up to this index, all committed and saved, and report progress with <see cref="Applied"/>.</summary>
 public sealed record Apply(long Through) : Effect;
 
-/// <summary>Delete the log entries up to this index, which are all applied on this node. May be executed late, and needs no report.</summary>
+/// <summary>
+/// Delete the log entries up to this index, which are all applied on this node. May be executed late, and needs no report.
+/// </summary>
 public sealed record Trim(long Through) : Effect;
 
 /// <summary>
@@ -95,7 +97,7 @@ public sealed record ReadConfirmed(long Id, long Index) : Effect;
 /// <summary>No leader could be confirmed. The read may be repeated.</summary>
 public sealed record ReadFailed(long Id) : Effect;
 
-/// <summary>A call to Redis. All but <see cref="Release"/> run one at a time, and end in a <see cref="LeaseAnswer"/>.</summary>
+/// <summary>A call to Redis. All but <see cref="Release"/> run one at a time, and end in a <see cref="LeaseResponse"/>.</summary>
 public abstract record LeaseCall : Effect
 {
     /// <summary>Acquire the lease if nobody holds it.</summary>

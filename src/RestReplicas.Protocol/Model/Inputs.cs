@@ -28,7 +28,9 @@ public sealed record Read(long Id) : Input;
 /// <param name="To">The new leader; null: the voter with the most entries.</param>
 public sealed record TransferLeadership(NodeName? To) : Input;
 
-/// <summary>Make a learner a voter, or the reverse. Gives <see cref="ConfigurationChanged"/> or <see cref="ConfigurationRefused"/>.</summary>
+/// <summary>
+/// Make a learner a voter, or the reverse. Gives <see cref="ConfigurationChanged"/> or <see cref="ConfigurationRefused"/>.
+/// </summary>
 public sealed record ChangeVoters(NodeName Name, bool Votes) : Input;
 
 /// <summary>Raise the cluster to the newest level that this node can read. Gives the same effects as <see cref="ChangeVoters"/>.</summary>
@@ -85,29 +87,31 @@ public sealed record DiskSpace(bool Low) : Input;
 public sealed record OutOfSpace(bool IsOut) : Input;
 
 /// <summary>The result of a <see cref="LeaseCall"/> (PROTOCOL.md, Two authorities).</summary>
-public abstract record LeaseAnswer : Input
+public abstract record LeaseResponse : Input
 {
     /// <summary>This node holds the lease.</summary>
     /// <param name="ValidUntil">
     /// The time when the lease expires, by this node's monotonic clock. The time to live counts from before the request was sent.
     /// </param>
-    public sealed record Granted(string Token, TimeSpan ValidUntil) : LeaseAnswer;
+    public sealed record Granted(string Token, TimeSpan ValidUntil) : LeaseResponse;
 
     /// <summary>The lease has another token, so another node holds it.</summary>
     /// <param name="Remaining">Its remaining time to live.</param>
-    public sealed record HeldByOther(string Token, TimeSpan Remaining) : LeaseAnswer;
+    public sealed record HeldByOther(string Token, TimeSpan Remaining) : LeaseResponse;
 
     /// <summary>The lease to renew or replace no longer has the expected token.</summary>
-    public sealed record Lost : LeaseAnswer;
+    public sealed record Lost : LeaseResponse;
 
     /// <summary>No majority of the Redis servers answered in time.</summary>
-    public sealed record Unknown : LeaseAnswer;
+    public sealed record Unknown : LeaseResponse;
 }
 
 /// <summary>Redis published that the lease was released.</summary>
 public sealed record LeaseFreed : Input;
 
-/// <summary>A connection on which that node sent appends was closed. The node's process may have ended, or the connection was unused.</summary>
+/// <summary>
+/// A connection on which that node sent appends was closed. The node's process may have ended, or the connection was unused.
+/// </summary>
 public sealed record ConnectionEnded(NodeName Peer) : Input;
 
 /// <summary>The connection of a <see cref="Probe"/> was refused: no process listens on that port any more.</summary>

@@ -26,7 +26,7 @@ internal static class BackupContents
                 throw new InvalidDataException("It is not a database of RestReplicas.");
             }
 
-            Schema.CheckFormat(connection, file);
+            DatabaseFormat.CheckFormat(connection, file);
             var stored = StoreLoader.ReadLog(connection);
             if (stored.Configuration is not { } configuration)
             {

@@ -7,8 +7,8 @@ namespace RestReplicas.Lease;
 public sealed class LeaseClient : IAsyncDisposable
 {
     /// <summary>The calls that wait. There are few: a replica has at most one call in progress, and a release before it.</summary>
-    private readonly Channel<(LeaseCall Call, Action<LeaseAnswer>? Answer)> _calls =
-        Channel.CreateUnbounded<(LeaseCall, Action<LeaseAnswer>?)>();
+    private readonly Channel<(LeaseCall Call, Action<LeaseResponse>? Answer)> _calls =
+        Channel.CreateUnbounded<(LeaseCall, Action<LeaseResponse>?)>();
 
     private readonly RedisLease _lease;
     private readonly TimeSpan _timeToLive;
@@ -28,7 +28,7 @@ public sealed class LeaseClient : IAsyncDisposable
     public required string Name { get; init; }
 
     /// <param name="answer">Must not block.</param>
-    public void Enqueue(LeaseCall call, Action<LeaseAnswer> answer) => _calls.Writer.TryWrite((call, answer));
+    public void Enqueue(LeaseCall call, Action<LeaseResponse> answer) => _calls.Writer.TryWrite((call, answer));
 
     public void Release(string token) => _calls.Writer.TryWrite((new LeaseCall.Release(token), null));
 
@@ -73,7 +73,7 @@ public sealed class LeaseClient : IAsyncDisposable
         return await next;
     }
 
-    private Task<LeaseAnswer> Execute(LeaseCall call) => call switch
+    private Task<LeaseResponse> Execute(LeaseCall call) => call switch
     {
         LeaseCall.Renew(var token) => _lease.Renew(token),
         LeaseCall.Replace(var token) => _lease.Replace(token),

@@ -3,7 +3,7 @@ using RedLockNet.SERedis;
 using RedLockNet.SERedis.Configuration;
 using RestReplicas.Credentials;
 using StackExchange.Redis;
-using static RestReplicas.Protocol.LeaseAnswer;
+using static RestReplicas.Protocol.LeaseResponse;
 
 namespace RestReplicas.Lease;
 
@@ -69,7 +69,7 @@ public sealed partial class RedisLease : IAsyncDisposable
     private TimeSpan EndOfValidity => _clock() + (_options.Ttl * 0.99) - TimeSpan.FromMilliseconds(2);
 
     /// <summary>Acquires the lease if it is free.</summary>
-    public async Task<LeaseAnswer> Acquire()
+    public async Task<LeaseResponse> Acquire()
     {
         var leases = await Ask(server => server.ReadLease());
         if (leases.Count(l => l.Token == "") >= Majority)
@@ -98,7 +98,7 @@ public sealed partial class RedisLease : IAsyncDisposable
     }
 
     /// <summary>Renews the lease. Servers on which the key is missing, for example after a restart, set it again.</summary>
-    public async Task<LeaseAnswer> Renew(string token)
+    public async Task<LeaseResponse> Renew(string token)
     {
         var validUntil = EndOfValidity;
         var leases = await Ask(server => server.Extend(token, _options.Ttl));
@@ -118,7 +118,7 @@ public sealed partial class RedisLease : IAsyncDisposable
     }
 
     /// <summary>Acquires the lease under a new token if the given token holds it, or if it is free.</summary>
-    public async Task<LeaseAnswer> Replace(string expected)
+    public async Task<LeaseResponse> Replace(string expected)
     {
         await GiveBack(expected);
         if (await Lock() is { } granted)

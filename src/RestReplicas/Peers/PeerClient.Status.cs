@@ -46,7 +46,7 @@ public sealed partial class PeerClient
             using var request = CreateRequest(HttpMethod.Get, new Uri(url, PeerRoutes.Status));
             request.Headers.Add(RestorePointQuestion.Header, question.ToString());
             using var response = await _singleAttempt.SendAsync(request, timeout.Token);
-            return response.IsSuccessStatusCode && response.Headers.Contains(RestorePointQuestion.AnswerHeader);
+            return response.IsSuccessStatusCode && response.Headers.Contains(RestorePointQuestion.ResponseHeader);
         }
         catch (Exception e) when (e is HttpRequestException or IOException or OperationCanceledException)
         {

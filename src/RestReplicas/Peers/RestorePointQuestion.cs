@@ -9,7 +9,7 @@ public sealed record RestorePointQuestion(string Collection, PointInTime At)
     public const string Header = "Replica-Find-Moment";
 
     /// <summary>The peer sets this header of its response if it has the restore point.</summary>
-    public const string AnswerHeader = "Replica-Has-Moment";
+    public const string ResponseHeader = "Replica-Has-Moment";
 
     /// <summary>Returns null if there is no valid question.</summary>
     public static RestorePointQuestion? Parse(string? text) =>

@@ -1,4 +1,4 @@
-using RestReplicas.Patterns;
+using RestReplicas.RegularExpressions;
 
 namespace RestReplicas.Queries;
 

@@ -13,7 +13,7 @@ public sealed partial class Node
     private LogTail _tail = null!;
     private AppendBatchSource _batches = null!;
     private DiskId _disk;
-    private int _leaseAnswersDue;
+    private int _leaseResponsesDue;
     private volatile bool _probing;
     private int _repairing;
 
@@ -201,19 +201,19 @@ public sealed partial class Node
             return;
         }
 
-        _leaseAnswersDue++;
+        _leaseResponsesDue++;
         var incarnation = _incarnation;
-        _lease!.Enqueue(call, answer => Post(() => HandleLeaseAnswer(incarnation, answer)));
+        _lease!.Enqueue(call, answer => Post(() => HandleLeaseResponse(incarnation, answer)));
     }
 
-    private void HandleLeaseAnswer(int incarnation, LeaseAnswer answer)
+    private void HandleLeaseResponse(int incarnation, LeaseResponse answer)
     {
-        _leaseAnswersDue--;
+        _leaseResponsesDue--;
         if (incarnation == _incarnation)
         {
             Step(answer);
         }
-        else if (answer is LeaseAnswer.Granted(var token, _))
+        else if (answer is LeaseResponse.Granted(var token, _))
         {
             // The replica that requested the lease has stopped.
             _lease!.Release(token);

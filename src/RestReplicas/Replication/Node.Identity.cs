@@ -115,7 +115,7 @@ public sealed partial class Node
     private void ApplyLineage()
     {
         var lineage = _related.LineageOf(View.Configuration?.Cluster);
-        if (!ReferenceEquals(lineage, _lineage) && _leaseAnswersDue == 0)
+        if (!ReferenceEquals(lineage, _lineage) && _leaseResponsesDue == 0)
         {
             SetLineage(lineage);
             SetLeaseName(_related.LeaseName(lineage));

@@ -70,7 +70,7 @@ public sealed partial class DataDirectory
         const string first = "gen-1";
         var pointer = CreateGeneration(path, first, created =>
         {
-            Schema.Create(Path.Combine(created, DatabaseName), clusterName, replacement);
+            DatabaseFormat.Create(Path.Combine(created, DatabaseName), clusterName, replacement);
             DurableFiles.SyncParentOf(path);
         });
         DurableFiles.Commit(pointer, Path.Combine(path, Current));

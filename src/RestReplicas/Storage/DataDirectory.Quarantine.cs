@@ -85,7 +85,7 @@ public sealed partial class DataDirectory
         {
             var generation = ReadCurrentOrThrow(path) ?? CreateNew(path, clusterName);
             var directory = new DataDirectory(path, clusterName, lockFile, generation, cacheBytes);
-            Schema.Check(directory.Database, clusterName);
+            DatabaseFormat.Check(directory.Database, clusterName);
             return directory;
         }
         catch (DamagedDiskException e)

@@ -153,7 +153,7 @@ public sealed class CampaignTests : ReplicaTestBase
             Driver.BothRefuse(VoteRefusal.LogBehind);
             var before = Driver.Now;
             Driver.TickUntil<LeaseCall.Acquire>();
-            Driver.Step(new LeaseAnswer.Unknown());
+            Driver.Step(new LeaseResponse.Unknown());
             waits.Add((int)(Driver.Now.Clock - before.Clock).TotalMilliseconds);
         }
 

@@ -27,7 +27,7 @@ public sealed class LeaseTakeoverTests : ReplicaTestBase
     {
         LoseLeader();
         Driver.Grant(2);
-        Driver.Step(unknown ? new LeaseAnswer.Unknown() : new LeaseAnswer.Lost());
+        Driver.Step(unknown ? new LeaseResponse.Unknown() : new LeaseResponse.Lost());
         Assert.Equal((Role.Follower, new Term(1)), (Driver.View.Role, Driver.View.Term));
         Assert.Empty(Driver.Effects.OfType<Send>());
     }
@@ -172,5 +172,5 @@ public sealed class LeaseTakeoverTests : ReplicaTestBase
         Driver.Step(Held(token));
     }
 
-    private static LeaseAnswer.HeldByOther Held(string token) => new(token, TimeSpan.FromSeconds(5));
+    private static LeaseResponse.HeldByOther Held(string token) => new(token, TimeSpan.FromSeconds(5));
 }

@@ -26,7 +26,7 @@ public sealed class LeaseTests : ReplicaTestBase
     public void A_voter_tries_to_acquire_the_lease_as_soon_as_the_holder_releases_it()
     {
         Driver.Tick();
-        Driver.Step(new LeaseAnswer.HeldByOther("t9", TimeSpan.FromSeconds(5)));
+        Driver.Step(new LeaseResponse.HeldByOther("t9", TimeSpan.FromSeconds(5)));
         Assert.Empty(Driver.Tick().OfType<LeaseCall>());
         Assert.Single(Driver.Step(new LeaseFreed()).OfType<LeaseCall.Acquire>());
     }
@@ -68,7 +68,7 @@ public sealed class LeaseTests : ReplicaTestBase
     {
         Driver.ElectAndServe();
         Driver.TickUntil<LeaseCall.Renew>();
-        Driver.Step(new LeaseAnswer.Lost());
+        Driver.Step(new LeaseResponse.Lost());
         Assert.True(Driver.View.Serving);
         Assert.Equal(LeaseState.Failsafe, Driver.View.Lease.State);
 
@@ -84,7 +84,7 @@ public sealed class LeaseTests : ReplicaTestBase
         Driver.TickUntil<LeaseCall.Renew>();
         for (var i = 0; i < 10; i++)
         {
-            Driver.Step(new LeaseAnswer.Unknown());
+            Driver.Step(new LeaseResponse.Unknown());
             Assert.True(Driver.View.Serving);
             Assert.Equal(LeaseState.Failsafe, Driver.View.Lease.State);
             Assert.Contains(Driver.TickAndAckFor(1000), e => e is LeaseCall.Renew);
@@ -99,7 +99,7 @@ public sealed class LeaseTests : ReplicaTestBase
         Driver.TickUntil<LeaseCall.Renew>();
         Driver.Step(Driver.GrantLease());
         Assert.Contains(Driver.TickAndAckFor(1000), e => e is LeaseCall.Renew);
-        Driver.Step(new LeaseAnswer.Lost());
+        Driver.Step(new LeaseResponse.Lost());
         Assert.Equal(Role.Follower, Driver.View.Role);
     }
 
@@ -109,7 +109,7 @@ public sealed class LeaseTests : ReplicaTestBase
         Driver = new(terms: [1], with: WithStepDownOnLoss);
         Driver.ElectAndServe();
         Driver.TickUntil<LeaseCall.Renew>();
-        Driver.Step(new LeaseAnswer.Unknown());
+        Driver.Step(new LeaseResponse.Unknown());
         Driver.TickAndAckFor(4500);
         Assert.Equal(Role.Leader, Driver.View.Role);
         Driver.TickAndAckFor(500);
@@ -141,7 +141,7 @@ public sealed class LeaseTests : ReplicaTestBase
             {
                 passed += 10;
                 Driver.AdvanceClock(10);
-                Driver.Step(new LeaseAnswer.Unknown());
+                Driver.Step(new LeaseResponse.Unknown());
                 if (!Driver.Effects.Any(Peers.IsVoteRequest))
                 {
                     Driver.Tick();
@@ -162,7 +162,7 @@ public sealed class LeaseTests : ReplicaTestBase
         for (var i = 0; i < 20; i++)
         {
             Driver.TickFor(400);
-            Driver.Step(i % 5 == 4 ? new LeaseAnswer.HeldByOther($"t{i}", TimeSpan.FromSeconds(5)) : new LeaseAnswer.Unknown());
+            Driver.Step(i % 5 == 4 ? new LeaseResponse.HeldByOther($"t{i}", TimeSpan.FromSeconds(5)) : new LeaseResponse.Unknown());
             Assert.Equal(Role.Follower, Driver.View.Role);
         }
     }
@@ -175,7 +175,7 @@ public sealed class LeaseTests : ReplicaTestBase
         for (var i = 0; i < 50; i++)
         {
             Assert.All(Driver.TickFor(400).ExceptAnnouncements(), e => Assert.IsType<LeaseCall.Acquire>(e));
-            Assert.All(Driver.Step(new LeaseAnswer.Unknown()), e => Assert.IsType<LeaseCall.Acquire>(e));
+            Assert.All(Driver.Step(new LeaseResponse.Unknown()), e => Assert.IsType<LeaseCall.Acquire>(e));
             Assert.Equal(Role.Follower, Driver.View.Role);
         }
     }
@@ -202,12 +202,12 @@ public sealed class LeaseTests : ReplicaTestBase
         Driver.Tick();
         for (var i = 0; i < 500 && Driver.View.Role == Role.Follower; i++)
         {
-            Driver.Step(new LeaseAnswer.Unknown());
+            Driver.Step(new LeaseResponse.Unknown());
             Driver.TickFor(200);
         }
 
         Assert.Equal(Role.Candidate, Driver.View.Role);
-        Driver.Step(new LeaseAnswer.HeldByOther("t9", TimeSpan.FromSeconds(5)));
+        Driver.Step(new LeaseResponse.HeldByOther("t9", TimeSpan.FromSeconds(5)));
         Assert.Equal(Role.Candidate, Driver.View.Role);
         Driver.AllGrant();
         Driver.Save();

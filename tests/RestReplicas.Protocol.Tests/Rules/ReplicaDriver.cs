@@ -172,7 +172,7 @@ internal sealed partial class ReplicaDriver
     }
 
     /// <summary>Redis says yes: to a renewal with the same token, else with the next one (t1, t2, …).</summary>
-    public LeaseAnswer.Granted GrantLease() => new(
+    public LeaseResponse.Granted GrantLease() => new(
         _lastCall is LeaseCall.Renew renew ? renew.Token : $"t{++_tokens}",
         Now.Clock + TimeSpan.FromSeconds(5));
 

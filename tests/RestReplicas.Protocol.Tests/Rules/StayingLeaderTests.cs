@@ -179,7 +179,7 @@ public sealed class StayingLeaderTests : ReplicaTestBase
             Driver = new(terms: [1], seed: seed);
             Driver.ElectAndServe();
             Driver.TickUntil<LeaseCall.Release>();
-            Driver.Step(new LeaseAnswer.Lost());
+            Driver.Step(new LeaseResponse.Lost());
             var wait = Driver.TickUntil<LeaseCall.Acquire>();
             Assert.InRange(wait, 500, 1010);
             waits.Add(wait);

@@ -192,7 +192,7 @@ public sealed class TransferTests : ReplicaTestBase
         Driver = new(terms: [1], with: WithStepDownOnLoss);
         Driver.StartCampaign();
         Driver.AllGrant();
-        Driver.Step(new LeaseAnswer.Lost());
+        Driver.Step(new LeaseResponse.Lost());
         Driver.Save();
         Driver.AllGrant();
         Driver.TickFor(10);

@@ -37,11 +37,11 @@ internal static class OutputFormatter
         _ => throw new InvalidOperationException($"no words for {response}"),
     };
 
-    public static string? Of(LeaseAnswer answer, string? holding) => answer switch
+    public static string? Of(LeaseResponse answer, string? holding) => answer switch
     {
-        LeaseAnswer.Granted granted => granted.Token == holding ? null : $"has the lease {granted.Token}",
-        LeaseAnswer.HeldByOther held => $"hears from Redis: {held.Token} has the lease",
-        LeaseAnswer.Lost => "hears from Redis: lost",
+        LeaseResponse.Granted granted => granted.Token == holding ? null : $"has the lease {granted.Token}",
+        LeaseResponse.HeldByOther held => $"hears from Redis: {held.Token} has the lease",
+        LeaseResponse.Lost => "hears from Redis: lost",
         _ => "hears nothing from Redis",
     };
 

@@ -10,7 +10,7 @@ internal sealed partial class ScenarioCluster
             return;
         }
 
-        if (input is LeaseAnswer answer && OutputFormatter.Of(answer, node.Replica!.View.Lease.Token) is { } said)
+        if (input is LeaseResponse answer && OutputFormatter.Of(answer, node.Replica!.View.Lease.Token) is { } said)
         {
             Print(node, said);
         }

@@ -179,7 +179,7 @@ internal sealed partial class SimNode
         {
             if (cluster.Redis.Execute(call, name.Value, started) is { } answer)
             {
-                Later(answer is LeaseAnswer.Unknown ? cluster.Random.Milliseconds(200, 400) : cluster.Random.Delay(1), () => Step(answer));
+                Later(answer is LeaseResponse.Unknown ? cluster.Random.Milliseconds(200, 400) : cluster.Random.Delay(1), () => Step(answer));
             }
         });
     }

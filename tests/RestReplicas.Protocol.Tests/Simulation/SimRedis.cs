@@ -21,20 +21,20 @@ internal sealed class SimRedis(Schedule schedule, SimRandom random, FaultMix fau
     public void Forget() => _lease = null;
 
     /// <summary>Executes a call at the server, and says what it answers.</summary>
-    public LeaseAnswer? Execute(LeaseCall call, string caller, TimeSpan callersClock)
+    public LeaseResponse? Execute(LeaseCall call, string caller, TimeSpan callersClock)
     {
         if (Silent)
         {
-            return call is LeaseCall.Release ? null : new LeaseAnswer.Unknown();
+            return call is LeaseCall.Release ? null : new LeaseResponse.Unknown();
         }
 
         var lies = !FaultsStopped && random.Chance(faults.RedisLies);
         switch (call)
         {
             case LeaseCall.Acquire when Holder is { } holder && !lies:
-                return new LeaseAnswer.HeldByOther(holder, _lease!.Value.Until - schedule.Now);
+                return new LeaseResponse.HeldByOther(holder, _lease!.Value.Until - schedule.Now);
             case LeaseCall.Acquire when lies && random.Chance(0.3):
-                return new LeaseAnswer.HeldByOther($"nobody:{random.Next(3)}", Ttl);
+                return new LeaseResponse.HeldByOther($"nobody:{random.Next(3)}", Ttl);
             case LeaseCall.Acquire:
                 return Grant($"{caller}:{++_tokens}", callersClock, keep: !lies || random.Chance(0.5));
             case LeaseCall.Renew renew when Holder is null || Holder == renew.Token || lies:
@@ -44,7 +44,7 @@ internal sealed class SimRedis(Schedule schedule, SimRandom random, FaultMix fau
                 Freed?.Invoke();
                 return granted;
             case LeaseCall.Renew or LeaseCall.Replace:
-                return new LeaseAnswer.Lost();
+                return new LeaseResponse.Lost();
             case LeaseCall.Release release:
                 if (Holder == release.Token)
                 {
@@ -58,7 +58,7 @@ internal sealed class SimRedis(Schedule schedule, SimRandom random, FaultMix fau
         }
     }
 
-    private LeaseAnswer.Granted Grant(string token, TimeSpan callersClock, bool keep)
+    private LeaseResponse.Granted Grant(string token, TimeSpan callersClock, bool keep)
     {
         if (keep)
         {

@@ -131,10 +131,10 @@ public sealed class ArchivedLogTests(CephServer ceph) : RestoreTest(ceph)
     {
         var (settings, fault) = (Settings(isBucket: true), "");
         var address = new Uri(settings.Single(setting => setting.Key == "Backups:S3Endpoint").Value);
-        using var proxy = new S3Answers(request =>
+        using var proxy = new S3Responses(request =>
         {
             Thread.Sleep(fault == "slow" ? 700 : 0);
-            var answer = fault == "refuses" ? S3Answers.Response(503, "<Error><Code>SlowDown</Code></Error>") : S3Answers.Forward(request, address);
+            var answer = fault == "refuses" ? S3Responses.Response(503, "<Error><Code>SlowDown</Code></Error>") : S3Responses.Forward(request, address);
             return fault == "breaks off" ? answer[..(answer.Length / 2)] : answer;
         });
         (string Key, string Value)[] through = [.. settings.Where(setting => setting.Key != "Backups:S3Endpoint"), ("Backups:S3Endpoint", proxy.Url)];

@@ -97,7 +97,7 @@ public sealed class BackupScheduleTests : BackupTest
     public async Task A_node_warns_about_an_unresponsive_backup_location_while_it_waits()
     {
         var secret = Write("secret", "secret");
-        using var silent = new S3Answers(_ => null) { Stops = true };
+        using var silent = new S3Responses(_ => null) { Stops = true };
         await using var node = await WebNode.StartAlone(
             Folder, ("Backups:To", "s3://backups"), ("Backups:S3Endpoint", silent.Url), ("Backups:S3AccessKey", "nodes"), ("Backups:S3SecretFile", secret), ("Backups:Every", "00:00:01"));
         await Warns(node, "s3://backups", "00:00:01");

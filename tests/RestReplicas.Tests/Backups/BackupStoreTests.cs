@@ -79,8 +79,8 @@ public sealed class BackupStoreTests(CephServer ceph) : BackupTest
     [InlineData("HTTP/1.1 403 Forbidden\r\nContent-Type: application/xml\r\nTransfer-Encoding: chunked\r\n\r\n7\r\n<Error>\r\n")]
     public async Task S3_requests_time_out_if_the_server_is_silent_or_stalls_mid_response(string answer)
     {
-        using var server = new S3Answers(request => request.Contains("?uploads HTTP", StringComparison.Ordinal)
-            ? S3Answers.Response(200, "<InitiateMultipartUploadResult><UploadId>u1</UploadId></InitiateMultipartUploadResult>")
+        using var server = new S3Responses(request => request.Contains("?uploads HTTP", StringComparison.Ordinal)
+            ? S3Responses.Response(200, "<InitiateMultipartUploadResult><UploadId>u1</UploadId></InitiateMultipartUploadResult>")
             : answer)
         { Stops = true };
         using var store = new S3Store("s3://backups", ceph.Options("") with { S3Endpoint = server.Url }) { AnswerTimeout = TimeSpan.FromSeconds(1), PartTimeout = TimeSpan.FromSeconds(1) };
@@ -160,14 +160,14 @@ public sealed class BackupStoreTests(CephServer ceph) : BackupTest
     public async Task An_upload_part_carries_MD5_and_SHA256_checksums_and_a_refused_upload_is_aborted()
     {
         var requests = new ConcurrentQueue<string>();
-        using var server = new S3Answers(request =>
+        using var server = new S3Responses(request =>
         {
             requests.Enqueue(request);
             return request[..request.IndexOf(" HTTP", StringComparison.Ordinal)] switch
             {
-                "POST /backups/shop-20260101T000000Z-1.1.db?uploads" => S3Answers.Response(200, "<InitiateMultipartUploadResult><UploadId>u1</UploadId></InitiateMultipartUploadResult>"),
-                "DELETE /backups/shop-20260101T000000Z-1.1.db?uploadId=u1" => S3Answers.Response(204, ""),
-                _ => S3Answers.Response(403, "<Error><Code>AccessDenied</Code></Error>"),
+                "POST /backups/shop-20260101T000000Z-1.1.db?uploads" => S3Responses.Response(200, "<InitiateMultipartUploadResult><UploadId>u1</UploadId></InitiateMultipartUploadResult>"),
+                "DELETE /backups/shop-20260101T000000Z-1.1.db?uploadId=u1" => S3Responses.Response(204, ""),
+                _ => S3Responses.Response(403, "<Error><Code>AccessDenied</Code></Error>"),
             };
         });
         using var store = new S3Store("s3://backups", ceph.Options("") with { S3Endpoint = server.Url, S3Region = "eu-north-9" });
@@ -188,7 +188,7 @@ public sealed class BackupStoreTests(CephServer ceph) : BackupTest
     [Fact]
     public async Task An_HTML_sign_in_page_with_status_200_fails_the_S3_request()
     {
-        using var server = new S3Answers(_ => S3Answers.Response(200, "<html><body>Sign in to the network</body></html>", "text/html"));
+        using var server = new S3Responses(_ => S3Responses.Response(200, "<html><body>Sign in to the network</body></html>", "text/html"));
         using var store = new S3Store("s3://backups", ceph.Options("") with { S3Endpoint = server.Url });
         var file = Write("content", "content");
 
@@ -197,7 +197,7 @@ public sealed class BackupStoreTests(CephServer ceph) : BackupTest
             Assert.Contains(S3Failure.Page, (await Assert.ThrowsAsync<IOException>(request)).Message, StringComparison.Ordinal);
         }
 
-        using var terse = new S3Answers(_ => S3Answers.Response(204, "", "text/html")); // as some do where there is nothing to say
+        using var terse = new S3Responses(_ => S3Responses.Response(204, "", "text/html")); // as some do where there is nothing to say
         using var other = new S3Store("s3://backups", ceph.Options("") with { S3Endpoint = terse.Url });
         await other.Remove(Name("shop", 1), Cancelled);
     }
@@ -213,7 +213,7 @@ public sealed class BackupStoreTests(CephServer ceph) : BackupTest
     {
         const string Key = "AKIAIOSFODNN7EXAMPLE";
         var signature = "";
-        using var server = new S3Answers(request =>
+        using var server = new S3Responses(request =>
         {
             var authorization = request.Split("\r\n").Single(line => line.StartsWith("Authorization", StringComparison.OrdinalIgnoreCase)).Split(": ")[1];
             signature = authorization[^64..];

@@ -41,12 +41,12 @@ public sealed class S3ServerQuirkTests : BackupTest
     {
         const string Content = "0123456789";
         var offsets = new List<int>();
-        using var server = new S3Answers(request =>
+        using var server = new S3Responses(request =>
         {
             var range = Regex.Match(request, "Range: bytes=([0-9]+)-");
             var offset = range.Success ? int.Parse(range.Groups[1].Value, CultureInfo.InvariantCulture) : 0;
             offsets.Add(offset);
-            var response = S3Answers.Response(range.Success ? 206 : 200, Content[offset..], "application/octet-stream");
+            var response = S3Responses.Response(range.Success ? 206 : 200, Content[offset..], "application/octet-stream");
             return response[..^(Content.Length - offset - 2)]; // two bytes at a time
         });
         using var store = StoreOf(server);
@@ -60,7 +60,7 @@ public sealed class S3ServerQuirkTests : BackupTest
     [Fact]
     public async Task A_download_that_breaks_off_fails_if_the_server_ignores_the_range()
     {
-        using var server = new S3Answers(_ => S3Answers.Response(200, "0123456789", "application/octet-stream")[..^5]);
+        using var server = new S3Responses(_ => S3Responses.Response(200, "0123456789", "application/octet-stream")[..^5]);
         using var store = StoreOf(server);
 
         using var reader = new StreamReader(await store.Open("file", Cancelled));
@@ -74,7 +74,7 @@ public sealed class S3ServerQuirkTests : BackupTest
     [InlineData("NoSuchBucket", false)]
     public async Task An_S3_DELETE_that_gets_404_succeeds_unless_the_bucket_is_missing(string code, bool isDone)
     {
-        using var server = new S3Answers(_ => Error(404, code));
+        using var server = new S3Responses(_ => Error(404, code));
         using var store = StoreOf(server);
 
         var failure = await Record.ExceptionAsync(() => store.Remove("file", Cancelled));
@@ -86,7 +86,7 @@ public sealed class S3ServerQuirkTests : BackupTest
     public async Task Listings_are_complete_sorted_and_free_of_duplicates_despite_S3_server_quirks(Quirk quirk)
     {
         string[] keys = [.. Backups.Select(name => $"{name}"), LogFolder, $"{LogFolder}a/", .. Logs, "log/shop-eu/a/1"];
-        using var server = new S3Answers(request => ListObjects(quirk, keys, QueryOf(request)));
+        using var server = new S3Responses(request => ListObjects(quirk, keys, QueryOf(request)));
         using var store = StoreOf(server);
 
         Assert.Equal(Backups, (await Ends(store.List("shop", Cancelled))).Select(backup => backup.Name).OrderBy(name => name.At));
@@ -101,7 +101,7 @@ public sealed class S3ServerQuirkTests : BackupTest
     public async Task A_repeated_continuation_token_is_followed_while_it_returns_new_files()
     {
         var pages = new Queue<string[]>([Logs[..1000], Logs[..1000], Logs[1000..2000], Logs[2000..]]);
-        using var server = new S3Answers(_ => ObjectPage(pages.Dequeue(), isTruncated: pages.Count > 0, "same"));
+        using var server = new S3Responses(_ => ObjectPage(pages.Dequeue(), isTruncated: pages.Count > 0, "same"));
         using var store = StoreOf(server);
 
         Assert.Equal(Logs, await ListFolder(store, after: LogFolder));
@@ -112,7 +112,7 @@ public sealed class S3ServerQuirkTests : BackupTest
     [InlineData("", "gives no token")]
     public async Task A_listing_that_cannot_be_completed_throws_instead_of_returning_a_partial_result(string token, string reason)
     {
-        using var server = new S3Answers(_ => ObjectPage(Logs[..10], isTruncated: true, token));
+        using var server = new S3Responses(_ => ObjectPage(Logs[..10], isTruncated: true, token));
         using var store = StoreOf(server);
 
         foreach (var list in (Func<Task>[])[() => ListFolder(store, after: LogFolder), () => Ends(store.List("shop", Cancelled))])
@@ -134,13 +134,13 @@ public sealed class S3ServerQuirkTests : BackupTest
     public async Task Unfinished_uploads_on_all_listing_pages_are_aborted_once_each()
     {
         var aborted = new ConcurrentQueue<string>();
-        using var server = new S3Answers(request =>
+        using var server = new S3Responses(request =>
         {
             var query = QueryOf(request);
             if (request.StartsWith("DELETE", StringComparison.Ordinal))
             {
                 aborted.Enqueue(query["uploadId"]!);
-                return S3Answers.Response(204, "");
+                return S3Responses.Response(204, "");
             }
 
             return query["upload-id-marker"] switch
@@ -167,7 +167,7 @@ public sealed class S3ServerQuirkTests : BackupTest
     public async Task A_missing_file_denied_access_and_other_S3_errors_throw_different_exception_types(
         int status, string code, Type expected)
     {
-        using var server = new S3Answers(_ => Error(status, code));
+        using var server = new S3Responses(_ => Error(status, code));
         using var store = StoreOf(server);
 
         var error = await Assert.ThrowsAsync(expected, () => store.Open(Logs[0], Cancelled));
@@ -182,8 +182,8 @@ public sealed class S3ServerQuirkTests : BackupTest
     [InlineData(507, "Unknown")]
     public async Task A_full_bucket_is_reported_as_full(int status, string code)
     {
-        using var server = new S3Answers(request => request.Contains("?uploads HTTP", StringComparison.Ordinal)
-            ? S3Answers.Response(200, "<InitiateMultipartUploadResult><UploadId>u1</UploadId></InitiateMultipartUploadResult>")
+        using var server = new S3Responses(request => request.Contains("?uploads HTTP", StringComparison.Ordinal)
+            ? S3Responses.Response(200, "<InitiateMultipartUploadResult><UploadId>u1</UploadId></InitiateMultipartUploadResult>")
             : Error(status, code));
         using var store = StoreOf(server);
 
@@ -191,7 +191,7 @@ public sealed class S3ServerQuirkTests : BackupTest
         await Assert.ThrowsAsync<LocationFullException>(() => store.Add(Backups[0], Write("content", "content"), Cancelled));
     }
 
-    private S3Store StoreOf(S3Answers server) =>
+    private S3Store StoreOf(S3Responses server) =>
         new("s3://backups", new() { S3Endpoint = server.Url, S3AccessKey = "nodes", S3SecretFile = Write("secret", "secret") });
 
     private static Task<T> Ends<T>(Task<T> list) => list.WaitAsync(Eventually.Limit, Cancelled);
@@ -242,18 +242,18 @@ public sealed class S3ServerQuirkTests : BackupTest
         return ObjectPage(all[offset..end], isTruncated: end < all.Length, next);
     }
 
-    private static string ObjectPage(string[] keys, bool isTruncated, string? token) => S3Answers.Response(
+    private static string ObjectPage(string[] keys, bool isTruncated, string? token) => S3Responses.Response(
         200,
         $"<ListBucketResult><IsTruncated>{(isTruncated ? "true" : "false")}</IsTruncated>"
         + (token is null ? "" : $"<NextContinuationToken>{token}</NextContinuationToken>")
         + $"{string.Concat(keys.Select(key => $"<Contents><Key>{key}</Key></Contents>"))}</ListBucketResult>");
 
-    private static string UploadPage(int[] backups, bool isTruncated, string next) => S3Answers.Response(
+    private static string UploadPage(int[] backups, bool isTruncated, string next) => S3Responses.Response(
         200,
         $"<ListMultipartUploadsResult><IsTruncated>{(isTruncated ? "true" : "false")}</IsTruncated>"
         + $"<NextKeyMarker>{Backups[1]}</NextKeyMarker><NextUploadIdMarker>{next}</NextUploadIdMarker>"
         + string.Concat(backups.Select(i => $"<Upload><Key>{Backups[i]}</Key><UploadId>u{i}</UploadId></Upload>"))
         + "</ListMultipartUploadsResult>");
 
-    private static string Error(int status, string code) => S3Answers.Response(status, $"<Error><Code>{code}</Code></Error>");
+    private static string Error(int status, string code) => S3Responses.Response(status, $"<Error><Code>{code}</Code></Error>");
 }

@@ -13,9 +13,9 @@ public sealed class LeaseContending
         await using var node = new Contender("a", redis);
         var first = await node.Granted();
         node.Execute(new LeaseCall.Renew(first.Token), new LeaseCall.Release(first.Token), new LeaseCall.Acquire(), new LeaseCall.Replace("other"));
-        Assert.Equal(first.Token, (await node.Next<LeaseAnswer.Granted>()).Token);
-        Assert.NotEqual(first.Token, (await node.Next<LeaseAnswer.Granted>()).Token);
-        await node.Next<LeaseAnswer.Lost>();
+        Assert.Equal(first.Token, (await node.Next<LeaseResponse.Granted>()).Token);
+        Assert.NotEqual(first.Token, (await node.Next<LeaseResponse.Granted>()).Token);
+        await node.Next<LeaseResponse.Lost>();
     }
 
     [Fact]
@@ -29,7 +29,7 @@ public sealed class LeaseContending
             async () => await redis.Execute($"EVAL \"return redis.call('pubsub', 'numsub', '{LeaseWorld.Key}-events')[2]\" 0") == "2");
         a.Execute(new LeaseCall.Release(lease.Token), new LeaseCall.Renew("nobody"));
         await b.Next<LeaseFreed>();
-        await a.Next<LeaseAnswer.Granted>();
+        await a.Next<LeaseResponse.Granted>();
     }
 
     [Fact]
@@ -43,7 +43,7 @@ public sealed class LeaseContending
         node.Execute([.. Enumerable.Repeat(new LeaseCall.Acquire(), Many)]);
         for (var i = 0; i < Many; i++)
         {
-            await node.Next<LeaseAnswer.Unknown>();
+            await node.Next<LeaseResponse.Unknown>();
         }
     }
 
@@ -55,7 +55,7 @@ public sealed class LeaseContending
         var lease = await node.Granted();
         node.Execute(new LeaseCall.Release(lease.Token), new LeaseCall.Acquire());
         await node.DisposeAsync();
-        await node.Next<LeaseAnswer.Granted>();
+        await node.Next<LeaseResponse.Granted>();
         Assert.Equal("", await redis.Execute($"GET {LeaseWorld.Key}"));
     }
 
@@ -101,11 +101,11 @@ public sealed class LeaseContending
             Assert.IsType<T>(await _inputs.Reader.ReadAsync(Cancelled).AsTask().WaitAsync(TimeSpan.FromSeconds(60), Cancelled), exactMatch: false);
 
         /// <summary>Unknown until it is connected.</summary>
-        public Task<LeaseAnswer.Granted> Granted() => Eventually.NotNull(
+        public Task<LeaseResponse.Granted> Granted() => Eventually.NotNull(
             async () =>
             {
                 Execute(new LeaseCall.Acquire());
-                return await Next<LeaseAnswer>() as LeaseAnswer.Granted;
+                return await Next<LeaseResponse>() as LeaseResponse.Granted;
             },
             () => "the lease is granted");
 

@@ -1,5 +1,5 @@
 using RestReplicas.Lease;
-using static RestReplicas.Protocol.LeaseAnswer;
+using static RestReplicas.Protocol.LeaseResponse;
 
 namespace RestReplicas.Tests.Lease;
 

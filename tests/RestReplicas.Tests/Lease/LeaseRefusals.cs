@@ -20,12 +20,12 @@ public sealed class LeaseRefusals
         var granted = await LeaseWorld.Acquire(node.Lease);
         await redis.Execute("CONFIG SET maxmemory 1");
         await node.WaitForWarning($"Redis {redis.Address} ", "OOM ", " its maxmemory", "without a lease");
-        Assert.IsType<LeaseAnswer.Granted>(await node.Lease.Renew(granted.Token));
+        Assert.IsType<LeaseResponse.Granted>(await node.Lease.Renew(granted.Token));
         await node.Lease.Release(granted.Token);
-        Assert.IsType<LeaseAnswer.Unknown>(await node.Lease.Acquire());
+        Assert.IsType<LeaseResponse.Unknown>(await node.Lease.Acquire());
         await redis.Execute("CONFIG SET maxmemory 0");
         await node.WaitForNoWarning();
-        Assert.IsType<LeaseAnswer.Granted>(await node.Lease.Acquire());
+        Assert.IsType<LeaseResponse.Granted>(await node.Lease.Acquire());
         Assert.Equal(2, node.Warnings.Count); // the trouble, and its end
     }
 

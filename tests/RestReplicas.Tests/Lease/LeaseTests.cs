@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using RestReplicas.Lease;
 using StackExchange.Redis;
-using static RestReplicas.Protocol.LeaseAnswer;
+using static RestReplicas.Protocol.LeaseResponse;
 
 namespace RestReplicas.Tests.Lease;
 

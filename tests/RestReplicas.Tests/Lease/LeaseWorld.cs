@@ -55,8 +55,8 @@ internal sealed class LeaseWorld : IAsyncDisposable
     }
 
     /// <summary>Acquires the lease, which a busy machine may do too late for the limit of a call.</summary>
-    public static Task<LeaseAnswer.Granted> Acquire(RedisLease node) =>
-        Eventually.NotNull(async () => await node.Acquire() as LeaseAnswer.Granted, () => "the lease is granted");
+    public static Task<LeaseResponse.Granted> Acquire(RedisLease node) =>
+        Eventually.NotNull(async () => await node.Acquire() as LeaseResponse.Granted, () => "the lease is granted");
 
     /// <param name="others">Addresses of further servers.</param>
     public RedisLease Unconnected(string name, params string[] others)
@@ -69,9 +69,9 @@ internal sealed class LeaseWorld : IAsyncDisposable
     }
 
     /// <summary>Granted, and on every server: a majority is enough for the answer, the others may still be on their way.</summary>
-    public async Task<LeaseAnswer.Granted> WaitUntilGrantedOnAllServers(LeaseAnswer answer)
+    public async Task<LeaseResponse.Granted> WaitUntilGrantedOnAllServers(LeaseResponse answer)
     {
-        var granted = Assert.IsType<LeaseAnswer.Granted>(answer);
+        var granted = Assert.IsType<LeaseResponse.Granted>(answer);
         await Eventually.Holds(async () => (await Values()).All(v => v == granted.Token));
         return granted;
     }

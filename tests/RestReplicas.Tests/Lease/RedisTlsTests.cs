@@ -28,7 +28,7 @@ public sealed class RedisTlsTests : FolderTest
             LeaseWorld.Key, new("a"), LeaseWorld.Clock, () => null, () => { }, (topic, sentence) => told = topic == "lease-certificate" ? sentence : told, new RecordingLogger());
 
         await Eventually.Holds(
-            async () => reason.Length == 0 ? await lease.Acquire() is LeaseAnswer.Granted : told.ContainsAll(reason),
+            async () => reason.Length == 0 ? await lease.Acquire() is LeaseResponse.Granted : told.ContainsAll(reason),
             () => told ?? "nothing was told");
         Assert.Equal(reason.Length == 0, told is null);
     }

@@ -107,7 +107,7 @@ internal sealed class StoreWorld : IDisposable
         get
         {
             using var connection = SqliteConnections.OpenReader(Data.Database);
-            return Schema.LevelOf(connection);
+            return DatabaseFormat.LevelOf(connection);
         }
     }
 
@@ -117,7 +117,7 @@ internal sealed class StoreWorld : IDisposable
         using var directory = DataDirectory.Open(path, "test");
         using var connection = SqliteConnections.OpenWriter(directory.Database, create: false);
         using var transaction = connection.BeginTransaction();
-        Schema.Raise(connection, level);
+        DatabaseFormat.Raise(connection, level);
         transaction.Commit();
     }
 

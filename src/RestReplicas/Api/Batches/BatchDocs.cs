@@ -37,7 +37,7 @@ public static class BatchDocs
                 """,
                 typeof(BatchToRun)),
         ],
-        Answers =
+        Responses =
         [
             new(
                 200,

@@ -64,7 +64,7 @@ public sealed class BatchHandler(
         return reads.Serve(context, requirements, () =>
         {
             var result = write.Batch.Check(reader);
-            return (result.Position, WriteAnswer.Of(write, result));
+            return (result.Position, WriteResponse.Of(write, result));
         });
     }
 

@@ -18,7 +18,7 @@ public sealed record BatchWriteRequest(Batch Batch, WriteConditions Conditions) 
     public override ValueTask<WriteResult> Propose(DocumentWriter writer, WriteAttempt attempt, MemoryReserver reserve) =>
         Batch.HasPatches ? writer.ComputeAndWrite(attempt, Batch, reserve) : writer.Write(attempt, Batch.Changes);
 
-    public override WriteAnswer Answer(WriteAnswer result)
+    public override WriteResponse Answer(WriteResponse result)
     {
         var results = Batch.Operations.Select((operation, number) => Result(operation, number, result)).ToList();
         var hasAllDocuments = results.TrueForAll(each => each.Document is not null || each.Version is null);
@@ -26,7 +26,7 @@ public sealed record BatchWriteRequest(Batch Batch, WriteConditions Conditions) 
         {
             Status = result.Done is null ? StatusCodes.Status202Accepted : StatusCodes.Status200OK,
             Entries = result.Done is null ? null : new EntryRange(result.At, result.At),
-            Body = WriteAnswer.Json(new BatchBody(result.At.ToString(), results)),
+            Body = WriteResponse.Json(new BatchBody(result.At.ToString(), results)),
             Preference = PreferHeader.Applied(Conditions.Return, isWhole: hasAllDocuments),
         };
     }
@@ -66,7 +66,7 @@ public sealed record BatchWriteRequest(Batch Batch, WriteConditions Conditions) 
         _ => "To create the document, leave 'ifMatch' out.",
     };
 
-    private BatchResultBody Result(BatchOperation operation, int number, WriteAnswer result)
+    private BatchResultBody Result(BatchOperation operation, int number, WriteResponse result)
     {
         var (collection, id) = operation.Name;
         var version = operation.Change is Change.Put ? result.At.ToString() : null;
@@ -77,7 +77,7 @@ public sealed record BatchWriteRequest(Batch Batch, WriteConditions Conditions) 
 
         var document = Conditions.WantsDocument ? Batch.WrittenDocument(number, result.At, result.Replayed) : null;
         return new(
-            WriteAnswer.StatusOf(done.Results[number]),
+            WriteResponse.StatusOf(done.Results[number]),
             collection,
             done.Ids[number], // a repeated post proposed a new id, but the document has the id of the first request
             version,

@@ -40,7 +40,7 @@ public static class BulkChangeDocs
             SharedDocs.Actor,
             QueryDocs.FiltersOfChange, // last, because generated clients pass parameters by position
         ],
-        Answers =
+        Responses =
         [
             new(
                 200,
@@ -62,7 +62,7 @@ public static class BulkChangeDocs
     {
         Parameters = [.. Parameters, SharedDocs.BodyCoding, AllowsAll, SharedDocs.Actor, QueryDocs.FiltersOfChange],
         Bodies = DocumentDocs.Patch.Bodies,
-        Answers =
+        Responses =
         [
             new(200, "The numbers of patched and of unfit documents. If 'next' is not null, repeat the request with 'next' as cursor.",
                 """{"patched":118,"unfit":0,"next":null}""", typeof(BulkChangeBody)),

@@ -171,10 +171,10 @@ internal sealed record CollectionEmptyRequest(Change.DeleteAll Empty, WriteCondi
 {
     public override CommandKind Kind => CommandKind.BulkChange;
 
-    public override WriteAnswer Answer(WriteAnswer result)
+    public override WriteResponse Answer(WriteResponse result)
     {
         var body = new BulkChangeBody { Deleted = long.Parse(result.Id!, CultureInfo.InvariantCulture) };
         var entries = new EntryRange(result.At, result.At);
-        return new(result.At, StatusCodes.Status200OK) { Body = WriteAnswer.Json(body), Entries = entries, Replayed = result.Replayed };
+        return new(result.At, StatusCodes.Status200OK) { Body = WriteResponse.Json(body), Entries = entries, Replayed = result.Replayed };
     }
 }

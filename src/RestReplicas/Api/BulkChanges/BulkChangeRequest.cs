@@ -21,7 +21,7 @@ public sealed record BulkChangeRequest(
     public override ValueTask<WriteResult> Propose(DocumentWriter writer, WriteAttempt attempt, MemoryReserver reserve) =>
         Selections.Write(attempt, Progress, reserve);
 
-    public override WriteAnswer Answer(WriteAnswer result)
+    public override WriteResponse Answer(WriteResponse result)
     {
         var next = Progress.Next is { } position ? Cursor.After(position, QueryKey.Span) : null;
         var tally = Progress.Tally;
@@ -43,7 +43,7 @@ public sealed record BulkChangeRequest(
             var other => throw new InvalidOperationException($"no answer for {other.GetType().Name}"),
         };
         var entries = Progress is { Began: { } first, Ended: { } last } ? new EntryRange(first, last) : null;
-        return new(result.At, StatusCodes.Status200OK) { Body = WriteAnswer.Json(body), Entries = entries, Replayed = result.Replayed };
+        return new(result.At, StatusCodes.Status200OK) { Body = WriteResponse.Json(body), Entries = entries, Replayed = result.Replayed };
     }
 }
 

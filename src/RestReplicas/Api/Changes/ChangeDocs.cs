@@ -76,7 +76,7 @@ public static class ChangeDocs
     public static readonly RouteDocs All = new("followChanges", "Follow the changes of all collections", Description)
     {
         Parameters = Parameters,
-        Answers =
+        Responses =
         [
             new(
                 200,

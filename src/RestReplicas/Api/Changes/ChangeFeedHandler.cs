@@ -154,7 +154,7 @@ public sealed class ChangeFeedHandler(
         return coordinator.Serve(context, requirements, () => ReadPage(request));
     }
 
-    private (Position Applied, IResult Answer) ReadPage(ChangeFeedRequest request)
+    private (Position Applied, IResult Response) ReadPage(ChangeFeedRequest request)
     {
         if (request.Since is not { } since)
         {
@@ -172,7 +172,8 @@ public sealed class ChangeFeedHandler(
         return (page.Applied, page.Problem switch
         {
             null => ChangePageHttpResult.Of(page, since, request),
-            { Type: Problems.HistoryGoneType } gone when !status.Leads => new FallbackAnswer(gone), // the leader's log may go back further
+            // The leader's log may go back further.
+            { Type: Problems.HistoryGoneType } gone when !status.Leads => new FallbackResponse(gone),
             var problem => problem,
         });
     }

@@ -22,7 +22,7 @@ public static class ClusterDocs
         "The status of every node",
         "Asks each node for its status. A node that does not respond within a second is listed as unreachable.")
     {
-        Answers =
+        Responses =
         [
             new(200, "The nodes, in the order of their names.", """
                 {"cluster":"5f0c…","name":"restreplicas","node":"n2","leader":"n1","leaderUrl":"http://127.0.0.1:8081","term":7,
@@ -47,7 +47,7 @@ public static class ClusterDocs
         + "Each event contains the whole status, and 'changed' lists the fields that changed. The first event is sent immediately. "
         + "Named events ('followers', 'process', 'access', 'transfer') are the other events that getClusterHistory returns.")
     {
-        Answers =
+        Responses =
         [
             new(200, "The events.")
             {
@@ -76,7 +76,7 @@ public static class ClusterDocs
             new("event", "query", "Only events of this name.", "status", [.. EventJournal.Names]),
             new("limit", "query", "The maximum number of events of each name.", "100") { Range = _ => (1, EventFile.MaxEvents) },
         ],
-        Answers =
+        Responses =
         [
             new(200, "The events.", """
                 {"node":"n2","items":[
@@ -131,7 +131,7 @@ public static class ClusterDocs
         "A consistent copy of the committed state as a SQLite file, without the node's identity. Writes continue meanwhile. "
         + "'recover --from FILE' creates a cluster from it. `Reads:Backups` limits concurrent downloads.")
     {
-        Answers =
+        Responses =
         [
             new(
                 200,
@@ -154,7 +154,7 @@ public static class ClusterDocs
         [
             new("limit", "query", "The maximum number of writes.", "100") { Range = limits => (1, limits.Documents.MaxPageSize) },
         ],
-        Answers =
+        Responses =
         [
             new(
                 200,
@@ -186,7 +186,7 @@ public static class ClusterDocs
     /// </summary>
     private static RouteDocs OfLeader(RouteDocs docs, ResponseDocs done, string path, string refusal, Problem unknown) => docs with
     {
-        Answers = [done, SharedDocs.RedirectTo(path)],
+        Responses = [done, SharedDocs.RedirectTo(path)],
         Problems = [Problems.Refused(refusal), Problems.NoLeader("No leader is known."), unknown],
     };
 }

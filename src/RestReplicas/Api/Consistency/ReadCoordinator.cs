@@ -26,7 +26,7 @@ public sealed class ReadCoordinator(
     LeaderRouter router)
 {
     /// <summary>Serves a read that has no other parameters than its requirements.</summary>
-    public Task<IResult> Serve(HttpContext context, Func<(Position Applied, IResult Answer)> read)
+    public Task<IResult> Serve(HttpContext context, Func<(Position Applied, IResult Response)> read)
     {
         var query = new QueryStringReader(context.Request);
         var requirements = ReadRequirements.Read(context.Request, query, options);
@@ -34,16 +34,16 @@ public sealed class ReadCoordinator(
     }
 
     public Task<IResult> Serve(
-        HttpContext context, ReadRequirements requirements, Func<(Position Applied, IResult Answer)> read, bool inSession = true) =>
+        HttpContext context, ReadRequirements requirements, Func<(Position Applied, IResult Response)> read, bool inSession = true) =>
         Serve(context, requirements, () => ValueTask.FromResult(read()), inSession);
 
     /// <summary>
     /// Reads on this node if it can meet the requirements, and sets the headers of the response. Otherwise asks the leader.
     /// </summary>
-    /// <param name="read">Reads the state. Returns a <see cref="FallbackAnswer"/> if a leader may know more.</param>
+    /// <param name="read">Reads the state. Returns a <see cref="FallbackResponse"/> if a leader may know more.</param>
     /// <param name="inSession">Whether the client's <see cref="SessionCookie"/> is one of the requirements.</param>
     public async Task<IResult> Serve(
-        HttpContext context, ReadRequirements requirements, Func<ValueTask<(Position Applied, IResult Answer)>> read, bool inSession = true)
+        HttpContext context, ReadRequirements requirements, Func<ValueTask<(Position Applied, IResult Response)>> read, bool inSession = true)
     {
         if (inSession && session.Read(context.Request) is { } seen)
         {
@@ -56,7 +56,7 @@ public sealed class ReadCoordinator(
         {
             var status = node.Status;
             var answer = await Read(context, requirements, read, inSession, deadline);
-            if (answer is not FallbackAnswer(var here))
+            if (answer is not FallbackResponse(var here))
             {
                 return answer;
             }
@@ -82,14 +82,14 @@ public sealed class ReadCoordinator(
     private async ValueTask<IResult> Read(
         HttpContext context,
         ReadRequirements requirements,
-        Func<ValueTask<(Position Applied, IResult Answer)>> read,
+        Func<ValueTask<(Position Applied, IResult Response)>> read,
         bool inSession,
         Deadline deadline)
     {
         var level = node.Status.KnownLevel;
         if (node.AwaitsData || (requirements.NeedsHistory && level is null))
         {
-            return new FallbackAnswer(Problems.NoData());
+            return new FallbackResponse(Problems.NoData());
         }
 
         if (requirements.NeedsHistory && level < ClusterLevel.History)
@@ -120,7 +120,7 @@ public sealed class ReadCoordinator(
         catch (HistoryGoneException e)
         {
             var gone = Problems.RestorePointGone(e.First);
-            return node.Status.Leads ? gone : new FallbackAnswer(gone); // the leader may know more
+            return node.Status.Leads ? gone : new FallbackResponse(gone); // the leader may know more
         }
         catch (CostlyDocumentException e)
         {
@@ -131,7 +131,7 @@ public sealed class ReadCoordinator(
             node.RepairEntry(e.Index);
         }
 
-        return new FallbackAnswer(Problems.DamagedState());
+        return new FallbackResponse(Problems.DamagedState());
     }
 
     /// <summary>Decides whether this node may serve the read from its current state. Waits briefly if that may soon be possible.</summary>
@@ -173,7 +173,7 @@ public sealed class ReadCoordinator(
 
         return node.Status is { Leads: true, Damage: null }
             ? await DecideAsLeader(requirements, deadline, cancelled)
-            : new(new FallbackAnswer(WhyNot(requirements)));
+            : new(new FallbackResponse(WhyNot(requirements)));
     }
 
     /// <summary>
@@ -227,7 +227,7 @@ public sealed class ReadCoordinator(
     }
 
     /// <summary>A stopping node gives up before the client's time is over, so the leader may still answer.</summary>
-    private Decision GiveUp(Problem refusal) => new(node.Status.Draining ? new FallbackAnswer(refusal) : refusal);
+    private Decision GiveUp(Problem refusal) => new(node.Status.Draining ? new FallbackResponse(refusal) : refusal);
 
     /// <summary>Step 4 of a read: confirms with the leader that the state of this node is current.</summary>
     private async ValueTask<ReadRequirements> Confirm(ReadRequirements requirements, Deadline deadline, CancellationToken cancelled) =>
@@ -291,7 +291,7 @@ public sealed class ReadCoordinator(
 }
 
 /// <summary>This node's answer, used only if no leader can be asked: a leader may know more.</summary>
-public sealed record FallbackAnswer(IResult Answer) : IResult
+public sealed record FallbackResponse(IResult Response) : IResult
 {
-    public Task ExecuteAsync(HttpContext httpContext) => Answer.ExecuteAsync(httpContext);
+    public Task ExecuteAsync(HttpContext httpContext) => Response.ExecuteAsync(httpContext);
 }

@@ -103,10 +103,10 @@ public sealed class WriteCoordinator(Node node, DocumentWriter writer, Admission
         }
 
         ReplicaHeaders.Of(context)?.Write(result);
-        var answer = WriteAnswer.Of(write, result);
+        var answer = WriteResponse.Of(write, result);
         return answer switch
         {
-            WriteAnswer { Entries: not null } ofMany => ofMany with { Level = node.Status.View.Level },
+            WriteResponse { Entries: not null } ofMany => ofMany with { Level = node.Status.View.Level },
             Problem problem => ApiKey.Disclose(context, problem),
             _ => answer,
         };

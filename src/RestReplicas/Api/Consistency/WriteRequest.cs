@@ -21,7 +21,7 @@ public abstract record WriteRequest(WriteConditions Conditions)
     public abstract ValueTask<WriteResult> Propose(DocumentWriter writer, WriteAttempt attempt, MemoryReserver reserve);
 
     /// <summary>Completes the response to a write that was committed, or accepted (202).</summary>
-    public abstract WriteAnswer Answer(WriteAnswer result);
+    public abstract WriteResponse Answer(WriteResponse result);
 
     /// <summary>Adds details about the refused change to the problem. <paramref name="change"/> is its index in the write.</summary>
     public virtual Problem Refuse(Problem problem, int change) => problem;

@@ -24,9 +24,9 @@ public static class SchemaDocs
         Summary = "The schema of a collection",
         Description = "Returns the JSON Schema as it was stored, with its version as ETag.",
         Parameters = [.. DocumentDocs.Get.Parameters.Where(parameter => parameter != Id && parameter != At)],
-        Answers =
+        Responses =
         [
-            .. DocumentDocs.Get.Answers.Select(answer =>
+            .. DocumentDocs.Get.Responses.Select(answer =>
                 answer.Status == StatusCodes.Status200OK ? answer with { Description = "The schema.", Example = Schema } : answer),
         ],
         Headers = [.. DocumentDocs.Get.Headers.Where(header => header.Name is not (ReplicaHeaders.At or ReplicaHeaders.Hint))],
@@ -41,7 +41,7 @@ public static class SchemaDocs
     {
         Parameters = [.. WithoutDocument(DocumentDocs.Put.Parameters)],
         Bodies = [new(RequestBodyReader.MediaType, "A JSON Schema.", Schema)],
-        Answers =
+        Responses =
         [
             Written(200, "The schema was replaced. 'hint' names likely mistakes, such as keywords without effect.", Version, ETag),
             Written(201, "The collection had no schema.", Version, Location with { Example = "/v1/books/_schema" }, ETag),
@@ -51,15 +51,15 @@ public static class SchemaDocs
             .. WriteProblems,
             .. BodyProblems,
             InvalidSchema,
-            WriteAnswer.NeedsLevel(ClusterLevel.Constraints),
+            WriteResponse.NeedsLevel(ClusterLevel.Constraints),
         ],
     };
 
     public static readonly RouteDocs Delete = new("deleteSchema", "Remove the schema of a collection", "It then takes any document.")
     {
         Parameters = [.. WithoutDocument(DocumentDocs.Delete.Parameters)],
-        Answers = [new(204, "Removed.")],
-        Problems = [.. WriteProblems, NoSchema, WriteAnswer.NeedsLevel(ClusterLevel.Constraints)],
+        Responses = [new(204, "Removed.")],
+        Problems = [.. WriteProblems, NoSchema, WriteResponse.NeedsLevel(ClusterLevel.Constraints)],
     };
 
     public static readonly RouteDocs Validate = new(
@@ -74,7 +74,7 @@ public static class SchemaDocs
         [
             new(RequestBodyReader.MediaType, "The query, in at most 1 MiB.", $$"""{"schema":{{Schema}}}""", typeof(ValidationQuery)),
         ],
-        Answers =
+        Responses =
         [
             new(
                 200,

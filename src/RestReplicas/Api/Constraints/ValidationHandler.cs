@@ -46,7 +46,7 @@ public sealed class ValidationHandler(
         QueryRequest? ReadList() =>
             QueryRequest.Read(query, collection, limits, at: null, Convert.ToHexString(SHA256.HashData(schema.Span)));
 
-        async ValueTask<(Position Applied, IResult Answer)> ReadOnPool()
+        async ValueTask<(Position Applied, IResult Response)> ReadOnPool()
         {
             var (read, full) = await work.List(context, deadline, () => Read(list!, schema, context));
             return full is null ? read : (default, full);
@@ -54,7 +54,7 @@ public sealed class ValidationHandler(
     }
 
     /// <summary>Compiles the schema in the page's turn, because the result is too large to keep while a request waits.</summary>
-    private (Position Applied, IResult Answer) Read(QueryRequest list, ReadOnlyMemory<byte> source, HttpContext context)
+    private (Position Applied, IResult Response) Read(QueryRequest list, ReadOnlyMemory<byte> source, HttpContext context)
     {
         var started = Stopwatch.GetTimestamp();
         if (CompiledSchema.Compile(source, out var error) is not { } schema)
@@ -73,7 +73,7 @@ public sealed class ValidationHandler(
         var next = page.Next is null ? null : Cursor.After(page.Next, list.QueryKey.Span);
         var ofQuery = tally.Checked == 0 ? QueryHints.Of(list, new([], page.Next, page.Cost), reader, context) : null;
         var body = new ValidationBody(tally.Checked, tally.Invalid, tally.Examples, next, ofQuery ?? schema.Hint);
-        return (applied, TypedResults.Bytes(WriteAnswer.Json(body), RequestBodyReader.MediaType));
+        return (applied, TypedResults.Bytes(WriteResponse.Json(body), RequestBodyReader.MediaType));
     }
 }
 

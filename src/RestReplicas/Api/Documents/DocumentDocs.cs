@@ -25,7 +25,7 @@ public static class DocumentDocs
         "listCollections", "The collections", "Lists the collections that have a document or an index, each with its number of documents.")
     {
         Parameters = [.. ReadParameters, At],
-        Answers = [new(200, "The collections.", """{"collections":[{"name":"books","count":2}]}""", typeof(CollectionsBody))],
+        Responses = [new(200, "The collections.", """{"collections":[{"name":"books","count":2}]}""", typeof(CollectionsBody))],
         Headers = [AtHeader with { On = [200] }],
         Problems = [.. ReadProblems, .. HistoryProblems, ResourceLimit.Example(Resource.Lists)],
     };
@@ -45,7 +45,7 @@ public static class DocumentDocs
             },
             .. ReadParameters,
         ],
-        Answers =
+        Responses =
         [
             new(
                 200,
@@ -65,7 +65,7 @@ public static class DocumentDocs
     {
         Parameters = [Collection, .. WriteParameters, Expires, BodyCoding, Actor],
         Bodies = [DocumentToSend],
-        Answers = [Written(201, "Stored.", WrittenExample, Location, ETag, Preference), Accepted(WrittenExample, Preference)],
+        Responses = [Written(201, "Stored.", WrittenExample, Location, ETag, Preference), Accepted(WrittenExample, Preference)],
         Problems = [.. UnconditionalProblems, .. BodyProblems, .. ConstraintProblems],
     };
 
@@ -80,7 +80,7 @@ public static class DocumentDocs
             new("If-None-Match", "header", "The ETag of your copy. The response is 304 if the document has not changed.", "\"7.48213\""),
             AcceptEncoding, At,
         ],
-        Answers =
+        Responses =
         [
             new(200, "The document.", Document, null, [ReadETag, LastModified, UpdatedByHeader, .. ExpiresHeaders, ContentEncodingHeader]),
             new(304, "The document has not changed.", null, null, [ReadETag, LastModified, UpdatedByHeader, .. ExpiresHeaders]),
@@ -116,7 +116,7 @@ public static class DocumentDocs
             Actor,
         ],
         Bodies = [DocumentToSend],
-        Answers =
+        Responses =
         [
             Written(200, "Replaced.", WrittenExample, ETag, Preference),
             Written(201, "Created.", WrittenExample, Location, ETag, Preference),
@@ -148,7 +148,7 @@ public static class DocumentDocs
                 typeof(IReadOnlyList<object>),
                 limits => limits.Documents.MaxPatchOperations),
         ],
-        Answers = [Written(200, "Changed.", WrittenExample, ETag, Preference)],
+        Responses = [Written(200, "Changed.", WrittenExample, ETag, Preference)],
         Headers =
         [
             new(
@@ -176,7 +176,7 @@ public static class DocumentDocs
     public static readonly RouteDocs Delete = new("deleteDocument", "Delete a document", "Returns 404 if the document does not exist.")
     {
         Parameters = [Collection, Id, .. WriteParameters[..^1], IfMatch, Actor],
-        Answers = [Accepted(WrittenExample), new(204, "Deleted.")],
+        Responses = [Accepted(WrittenExample), new(204, "Deleted.")],
         Problems = [.. WriteProblems, Missing],
     };
 }

@@ -38,13 +38,13 @@ public sealed class DocumentReadHandler(
         return coordinator.Serve(context, requirements.With(at), () => admission.HasManyUnreadResponses ? ReadInTurn() : new(Read()));
 
         // Waits for a turn first: whether there is room for a document is known only after it was read.
-        async ValueTask<(Position Applied, IResult Answer)> ReadInTurn()
+        async ValueTask<(Position Applied, IResult Response)> ReadInTurn()
         {
             await work.WaitForPiece(context, CancellationToken.None);
             return Read();
         }
 
-        (Position Applied, IResult Answer) Read()
+        (Position Applied, IResult Response) Read()
         {
             // Step 5: the document and its position come from one state.
             if (at is null)
@@ -79,7 +79,7 @@ public sealed class DocumentReadHandler(
         return coordinator.Serve(context, requirements, () => ReadPresent(deadline, context));
     }
 
-    private async ValueTask<(Position Applied, IResult Answer)> ReadPresent(Deadline deadline, HttpContext context)
+    private async ValueTask<(Position Applied, IResult Response)> ReadPresent(Deadline deadline, HttpContext context)
     {
         var (read, full) = reader.HasManyExpired()
             ? await work.List(context, deadline, reader.Collections)
@@ -92,7 +92,7 @@ public sealed class DocumentReadHandler(
         return (read.Applied, Answer(read.Collections.Select(each => new CollectionCount(each.Collection, each.Count)), context));
     }
 
-    private async ValueTask<(Position Applied, IResult Answer)> ReadHistory(PointInTime at, Deadline deadline, HttpContext context)
+    private async ValueTask<(Position Applied, IResult Response)> ReadHistory(PointInTime at, Deadline deadline, HttpContext context)
     {
         var bounds = new QueryLimits(Documents: 1, limits.MaxScan, limits.MaxScanBytes);
         var (read, full) = await work.List(context, deadline, () => reader.Collections(at, bounds, context.RequestAborted));

@@ -98,7 +98,7 @@ public record DocumentWriteRequest(Change Change, WriteConditions Conditions, st
     public override ValueTask<WriteResult> Propose(DocumentWriter writer, WriteAttempt attempt, MemoryReserver reserve) =>
         writer.Write(attempt, [Change]);
 
-    public override WriteAnswer Answer(WriteAnswer result) => result.ForDocument(
+    public override WriteResponse Answer(WriteResponse result) => result.ForDocument(
         Change is Change.PutIndex or ConstraintChange.PutUniqueIndex ? $"{Change.Collection}/_indexes" : Change.Collection,
         result.Id ?? Change.Id, // a repeated POST proposed a new id, but the document has the id of the first request
         Conditions,
@@ -116,7 +116,7 @@ public sealed record PatchWriteRequest(DocumentPatch Patch, WriteConditions Cond
     public override ValueTask<WriteResult> Propose(DocumentWriter writer, WriteAttempt attempt, MemoryReserver reserve) =>
         writer.Patch(attempt, Patch, reserve);
 
-    public override WriteAnswer Answer(WriteAnswer result)
+    public override WriteResponse Answer(WriteResponse result)
     {
         var document = Conditions.WantsDocument ? Patch.WrittenDocument(result.At, result.Replayed) : null;
         return result.ForDocument(Patch.Name.Collection, Patch.Name.Id, Conditions, document);

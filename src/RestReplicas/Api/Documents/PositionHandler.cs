@@ -39,7 +39,7 @@ public sealed class PositionHandler(
                 IResult answer = TypedResults.Ok(Body(at, state, withIds));
 
                 // Only a leader knows that a position was never assigned.
-                return (applied, state is PositionState.Unknown && !leads ? new FallbackAnswer(answer) : answer);
+                return (applied, state is PositionState.Unknown && !leads ? new FallbackResponse(answer) : answer);
             },
             inSession: false); // a pending write must be reported as pending, not waited for
     }
@@ -55,14 +55,14 @@ public sealed class PositionHandler(
     {
         PositionState.Committed(null) => new(at.ToString(), "committed", null),
         PositionState.Committed({ } outcome) =>
-            new(at.ToString(), "committed", Body(WriteAnswer.Of(at, StoredProgress.RemoveFrom(outcome)), withIds)),
+            new(at.ToString(), "committed", Body(WriteResponse.Of(at, StoredProgress.RemoveFrom(outcome)), withIds)),
         PositionState.Forgotten => new(at.ToString(), "committed", null, OutcomeKept: false),
         PositionState.Pending => new(at.ToString(), "pending", null),
         PositionState.Lost => new(at.ToString(), "lost", null),
         _ => new(at.ToString(), "unknown", null),
     };
 
-    private static OutcomeBody Body(WriteAnswer result, bool withIds) => new(
+    private static OutcomeBody Body(WriteResponse result, bool withIds) => new(
         result.Status,
         withIds ? result.Id : null,
         result.Problem is null && result.Status != StatusCodes.Status204NoContent ? result.At.ToString() : null,
@@ -70,7 +70,7 @@ public sealed class PositionHandler(
         result.Problem?.Current?.Version?.ToString(),
         result.Change,
         withIds && result.Done is { Results.Count: > 1 } batch
-            ? [.. batch.Results.Zip(batch.Ids, (result, id) => new OutcomeResult(WriteAnswer.StatusOf(result), id))]
+            ? [.. batch.Results.Zip(batch.Ids, (result, id) => new OutcomeResult(WriteResponse.StatusOf(result), id))]
             : null);
 }
 

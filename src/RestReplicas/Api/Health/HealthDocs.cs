@@ -17,13 +17,13 @@ public static class HealthDocs
     public static readonly RouteDocs Live = new(
         "checkLive", "The process responds", "Passes even without a leader, Redis or free disk space.")
     {
-        Answers = Ok,
+        Responses = Ok,
     };
 
     public static readonly RouteDocs Ready = new(
         "checkReady", "The node can serve reads", "Passes if it has caught up with a leader since its start, and is not stopping.")
     {
-        Answers = Ok,
+        Responses = Ok,
         Problems = Unfit,
     };
 
@@ -32,7 +32,7 @@ public static class HealthDocs
         "The node is the leader",
         "Passes on a serving leader that a majority confirmed within QuorumTimeout. Use it to route writes.")
     {
-        Answers = Ok,
+        Responses = Ok,
         Problems = Unfit,
     };
 
@@ -46,7 +46,7 @@ public static class HealthDocs
                 Range = _ => (0, (long)ReadRequirements.LargestStaleness.TotalMilliseconds),
             },
         ],
-        Answers = Ok,
+        Responses = Ok,
         Problems = Unfit,
     };
 }

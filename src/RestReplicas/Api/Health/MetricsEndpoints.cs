@@ -18,7 +18,7 @@ public static class MetricsEndpoints
         "Metrics for Prometheus",
         "This node's role, lag, staleness, followers, saves, requests and process. Requests and saves are counted from the first scrape.")
     {
-        Answers = [new(200, "Prometheus' text format 0.0.4.") { Text = ("text/plain", null) }],
+        Responses = [new(200, "Prometheus' text format 0.0.4.") { Text = ("text/plain", null) }],
     };
 
     public static void MapMetrics(this IEndpointRouteBuilder routes) => routes

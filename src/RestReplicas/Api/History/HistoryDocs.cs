@@ -26,7 +26,7 @@ public static class HistoryDocs
             },
             .. ReadParameters, AcceptEncoding,
         ],
-        Answers =
+        Responses =
         [
             new(
                 200,
@@ -49,7 +49,7 @@ public static class HistoryDocs
         + "Older backups and the archived log keep the versions until they are deleted.")
     {
         Parameters = [Collection, Id, .. WriteParameters[..^1]],
-        Answers = [Accepted("""{"id":"edda","version":"7.48213"}"""), new(204, "The versions were removed.")],
+        Responses = [Accepted("""{"id":"edda","version":"7.48213"}"""), new(204, "The versions were removed.")],
         Problems = [.. UnconditionalProblems, HistoryProblems[1]],
     };
 
@@ -78,7 +78,7 @@ public static class HistoryDocs
         ],
         Bodies = [Query(typeof(RestoreQuery), $$"""{"at":"{{BodyDocs.Now}}",{{BulkChangeDocs.WhereOfChange}}}""")],
         IsBodyOptional = true,
-        Answers =
+        Responses =
         [
             new(
                 200,

@@ -81,7 +81,7 @@ public sealed class HistoryHandler(
     /// <param name="answer">Null if the request was cancelled.</param>
     private static int? StatusIfMayHaveHappened(IResult? answer, HttpContext context) => answer switch
     {
-        WriteAnswer written => written.Status,
+        WriteResponse written => written.Status,
         Problem { Outcome: not Problems.Outcomes.None } problem => problem.Status,
         _ when context.Features.Get<Attempts>() is { MayHaveWritten: true } => StatusCodes.Status504GatewayTimeout,
         _ => null,
@@ -90,6 +90,6 @@ public sealed class HistoryHandler(
 
 internal sealed record ForgetRequest(Change.Forget Forget, WriteConditions Conditions) : DocumentWriteRequest(Forget, Conditions)
 {
-    public override WriteAnswer Answer(WriteAnswer result) =>
+    public override WriteResponse Answer(WriteResponse result) =>
         result.Done is null ? base.Answer(result) : new(result.At, StatusCodes.Status204NoContent) { Replayed = result.Replayed };
 }

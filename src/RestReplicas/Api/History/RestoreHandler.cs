@@ -135,7 +135,7 @@ public sealed class RestoreHandler(
             ReadConsistency.Leader, MaxStaleness: null, MinPosition: null, timeout, OnlyIfCached: false);
         return reads.Serve(context, requirements.With(list.Query.At), Read);
 
-        async ValueTask<(Position Applied, IResult Answer)> Read()
+        async ValueTask<(Position Applied, IResult Response)> Read()
         {
             var deadline = Deadline.After(timeout / 2);
             if (await bulkChange.Operation.Prepare(deadline) is { } notFinal)

@@ -30,14 +30,14 @@ public static class IndexDocs
         + "An index contains the values as sorting compares them: of a string, only the first 255 bytes.")
     {
         Parameters = [SharedDocs.Collection, .. SharedDocs.ReadParameters],
-        Answers = [new(200, "The indexes, with their progress on this node.", $$"""{"indexes":[{{Index}}]}""", typeof(IndexesBody))],
+        Responses = [new(200, "The indexes, with their progress on this node.", $$"""{"indexes":[{{Index}}]}""", typeof(IndexesBody))],
         Problems = SharedDocs.ReadProblems,
     };
 
     public static readonly RouteDocs Get = new("getIndex", "An index", "Returns the index's paths, and its progress on this node.")
     {
         Parameters = [SharedDocs.Collection, Name, .. SharedDocs.ReadParameters],
-        Answers = [new(200, "The index.", Index, typeof(IndexBody))],
+        Responses = [new(200, "The index.", Index, typeof(IndexBody))],
         Problems = [.. SharedDocs.ReadProblems, Missing],
     };
 
@@ -60,7 +60,7 @@ public static class IndexDocs
                 """{"path":"author.name"}""",
                 typeof(IndexPath)),
         ],
-        Answers =
+        Responses =
         [
             SharedDocs.Written(200, "An index with that name already existed.", Written, SharedDocs.ETag),
             SharedDocs.Written(
@@ -89,7 +89,7 @@ public static class IndexDocs
         "deleteIndex", "Remove an index", "Lists work without it, but read more documents. Returns 404 if the index does not exist.")
     {
         Parameters = [SharedDocs.Collection, Name, .. SharedDocs.WriteParameters[..^1]],
-        Answers = [SharedDocs.Accepted(Written), new(204, "Removed.")],
+        Responses = [SharedDocs.Accepted(Written), new(204, "Removed.")],
         Problems = [.. SharedDocs.UnconditionalProblems, Missing],
     };
 }

@@ -58,7 +58,7 @@ public sealed class IndexHandler(
             var plain = new Change.PutIndex(collection, name, request.Paths!.Text, request.Paths.Level);
             var hint = reader.Constraints[collection].Find(name) is null ? request.Hint : StaysUnique;
             var defined = await writes.Execute(context, new DocumentWriteRequest(plain, conditions, hint));
-            return hint is null && defined is WriteAnswer stored ? WithArrayHint(plain, request.Paths, stored, context) : defined;
+            return hint is null && defined is WriteResponse stored ? WithArrayHint(plain, request.Paths, stored, context) : defined;
         }
 
         var deadline = Deadline.After(conditions.Timeout * WaitingShare);
@@ -67,7 +67,7 @@ public sealed class IndexHandler(
         var put = new ConstraintChange.PutUniqueIndex(collection, name, definition.Text) { Level = definition.Level };
         var write = new DocumentWriteRequest(put, conditions, covering is null ? request.Hint : KeepsFilter);
         var answer = await writes.Execute(context, write);
-        return answer is WriteAnswer written ? await WaitForCheck(put, written, deadline, context) : answer;
+        return answer is WriteResponse written ? await WaitForCheck(put, written, deadline, context) : answer;
     }
 
     public async Task<IResult> Delete(string collection, string name, HttpContext context)
@@ -102,11 +102,11 @@ public sealed class IndexHandler(
             : null;
 
     /// <summary>The hint tells of stored documents, so a key that may only write gets none.</summary>
-    private WriteAnswer WithArrayHint(Change.PutIndex put, IndexPaths paths, WriteAnswer written, HttpContext context)
+    private WriteResponse WithArrayHint(Change.PutIndex put, IndexPaths paths, WriteResponse written, HttpContext context)
     {
         var mayRead = ApiKey.Of(context)?.Has(KeyScopes.Read) != false;
         return mayRead && IndexHints.OfArrays(paths, DocumentSample.Read(reader, put.Collection)) is { } hint
-            ? written with { Body = WriteAnswer.Json(new WrittenBody(put.Name, written.At.ToString(), hint)) }
+            ? written with { Body = WriteResponse.Json(new WrittenBody(put.Name, written.At.ToString(), hint)) }
             : written;
     }
 
@@ -140,7 +140,7 @@ public sealed class IndexHandler(
 
     /// <summary>Waits until the stored documents are checked, and reports the present state, also if the request is a repetition.</summary>
     private async Task<IResult> WaitForCheck(
-        ConstraintChange.PutUniqueIndex put, WriteAnswer written, Deadline deadline, HttpContext context)
+        ConstraintChange.PutUniqueIndex put, WriteResponse written, Deadline deadline, HttpContext context)
     {
         bool IsChecked() => Find()?.State != ConstraintState.Checking;
         await node.WaitForStatus(status => status.Draining || IsChecked(), deadline.Remaining, context.RequestAborted);
@@ -169,7 +169,7 @@ public sealed class IndexHandler(
 
         // The explanation names fields of stored documents.
         var hint = ApiKey.Of(context)?.Has(KeyScopes.Read) == false ? IndexHints.NoHolders : explained;
-        return written with { Body = WriteAnswer.Json(new WrittenBody(put.Name, written.At.ToString(), hint)) };
+        return written with { Body = WriteResponse.Json(new WrittenBody(put.Name, written.At.ToString(), hint)) };
 
         ConstraintRow? Find() => reader.Constraints[put.Collection].Find(put.Name)?.Row;
     }

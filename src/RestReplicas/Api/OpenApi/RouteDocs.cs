@@ -15,7 +15,7 @@ public sealed record RouteDocs(string Id, string Summary, string Description)
     public bool IsBodyOptional { get; init; }
 
     /// <summary>The successful responses with examples.</summary>
-    public IReadOnlyList<ResponseDocs> Answers { get; init; } = [];
+    public IReadOnlyList<ResponseDocs> Responses { get; init; } = [];
 
     /// <summary>One example of each problem that the route can return.</summary>
     public IReadOnlyList<Problem> Problems { get; init; } = [];

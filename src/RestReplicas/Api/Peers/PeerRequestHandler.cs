@@ -44,7 +44,7 @@ internal sealed class PeerRequestHandler(
             var question = RestorePointQuestion.Parse(context.Request.Headers[RestorePointQuestion.Header]);
             if (question is not null && status.Damage is null && reader.HasRestorePoint(question.Collection, question.At))
             {
-                context.Response.Headers[RestorePointQuestion.AnswerHeader] = "true";
+                context.Response.Headers[RestorePointQuestion.ResponseHeader] = "true";
             }
 
             await context.Response.WriteAsJsonAsync(status, context.RequestAborted);

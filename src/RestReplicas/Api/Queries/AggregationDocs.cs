@@ -44,7 +44,7 @@ public static class AggregationDocs
             QueryDocs.Filters,
             .. ReadParameters, At,
         ],
-        Answers =
+        Responses =
         [
             new(
                 200,

@@ -43,7 +43,7 @@ public sealed class AggregationHandler(
         return await coordinator.Serve(context, requirements.With(at), () => Read(request!, deadline, context));
     }
 
-    private async ValueTask<(Position Applied, IResult Answer)> Read(AggregationRequest request, Deadline deadline, HttpContext context)
+    private async ValueTask<(Position Applied, IResult Response)> Read(AggregationRequest request, Deadline deadline, HttpContext context)
     {
         var (read, full) = await work.List(context, deadline, () =>
         {

@@ -64,7 +64,7 @@ public static class QueryDocs
             new("Prefer", "header", "count=exact adds the total number of matching documents.", "count=exact"),
             .. ReadParameters, AcceptEncoding, At, // last, because generated clients pass parameters by position
         ],
-        Answers =
+        Responses =
         [
             new(
                 200,
@@ -103,7 +103,7 @@ public static class QueryDocs
         [
             Query(typeof(FindQuery), """{"where":{"$or":[{"pages":null},{"pages":{"$gte":100}}]},"sort":["title"],"limit":20}"""),
         ],
-        Answers = [.. List.Answers.Select(answer => answer with { Headers = [.. answer.Headers.Where(header => header.Name != "Link")] })],
+        Responses = [.. List.Responses.Select(answer => answer with { Headers = [.. answer.Headers.Where(header => header.Name != "Link")] })],
         Problems = [.. List.Problems, .. QueryProblems],
     };
 }

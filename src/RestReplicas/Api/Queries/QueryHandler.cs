@@ -52,7 +52,7 @@ public sealed class QueryHandler(
     /// Reads a small page on this thread while few are in progress. It stops as soon as the page proves to be large, or to read other
     /// documents than its own. Such pages, and all others, are read on the pool, so that heartbeats do not wait for a thread.
     /// </summary>
-    internal async ValueTask<(Position Applied, IResult Answer)> Read(QueryRequest list, Deadline deadline, HttpContext context)
+    internal async ValueTask<(Position Applied, IResult Response)> Read(QueryRequest list, Deadline deadline, HttpContext context)
     {
         if (MayBeSmall(list.Query) && admission.Hold(context, Resource.SmallLists) is null)
         {

@@ -60,7 +60,7 @@ public sealed class ResponseBuilder(RouteDocs docs, OperationFilterContext conte
                 headers.Add(SetCookie);
             }
 
-            if (docs.Answers.Any(answer => answer.Status == StatusCodes.Status307TemporaryRedirect))
+            if (docs.Responses.Any(answer => answer.Status == StatusCodes.Status307TemporaryRedirect))
             {
                 headers.Add(Via);
             }
@@ -88,7 +88,7 @@ public sealed class ResponseBuilder(RouteDocs docs, OperationFilterContext conte
     public OpenApiResponses Build()
     {
         var answers = new SortedDictionary<int, IOpenApiResponse>();
-        foreach (var answer in docs.Answers)
+        foreach (var answer in docs.Responses)
         {
             answers[answer.Status] = new OpenApiResponse
             {

@@ -45,7 +45,7 @@ public sealed class RouteOperationFilter(DocumentedLimits limits, AccessOptions 
 
         if (context.ApiDescription.RelativePath!.StartsWith("v1", StringComparison.Ordinal))
         {
-            docs = docs with { IsReplicated = true, Answers = [.. docs.Answers, SharedDocs.Redirect] };
+            docs = docs with { IsReplicated = true, Responses = [.. docs.Responses, SharedDocs.Redirect] };
         }
 
         var metadata = context.ApiDescription.ActionDescriptor.EndpointMetadata;

@@ -1,5 +1,5 @@
 using RestReplicas.Json;
-using RestReplicas.Patterns;
+using RestReplicas.RegularExpressions;
 using RestReplicas.Schemas.Keywords;
 
 namespace RestReplicas.Schemas.Compiling;

@@ -1,5 +1,5 @@
 using RestReplicas.Json;
-using RestReplicas.Patterns;
+using RestReplicas.RegularExpressions;
 
 namespace RestReplicas.Schemas.Keywords;
 

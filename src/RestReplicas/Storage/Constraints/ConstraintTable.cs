@@ -59,7 +59,7 @@ internal sealed class ConstraintTable(SqliteConnection connection, RunningDigest
     private ConstraintSet Read()
     {
         var constraints = ConstraintSet.None;
-        if (Schema.LevelOf(connection) < ClusterLevel.Constraints)
+        if (DatabaseFormat.LevelOf(connection) < ClusterLevel.Constraints)
         {
             return constraints;
         }

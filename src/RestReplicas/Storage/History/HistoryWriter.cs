@@ -36,7 +36,7 @@ internal sealed partial class HistoryWriter(
     /// <summary>Loads the values from the file, also after a rollback.</summary>
     public void Load()
     {
-        _level = Schema.LevelOf(connection);
+        _level = DatabaseFormat.LevelOf(connection);
         if (!IsActive)
         {
             return;

@@ -51,7 +51,7 @@ internal static class ClusterRecovery
     {
         using (var connection = SqliteConnections.OpenReader(source))
         {
-            Schema.CheckFormat(connection, source);
+            DatabaseFormat.CheckFormat(connection, source);
             SnapshotFile.Copy(connection, database, () => { });
         }
 
@@ -109,7 +109,7 @@ internal static class ClusterRecovery
 
     private static long CountExpired(SqliteConnection connection, long since)
     {
-        if (Schema.LevelOf(connection) < ClusterLevel.Expiry)
+        if (DatabaseFormat.LevelOf(connection) < ClusterLevel.Expiry)
         {
             return 0;
         }
@@ -161,7 +161,7 @@ internal static class ClusterRecovery
             Replacement = 0,
         });
         ReplaceClusterId(connection, cluster);
-        var level = Math.Max(Schema.LevelOf(connection), stored.Configuration?.Level ?? ClusterLevel.First);
+        var level = Math.Max(DatabaseFormat.LevelOf(connection), stored.Configuration?.Level ?? ClusterLevel.First);
         var configuration = new ClusterConfiguration(cluster, [new Voter(name, disk)], expected) { Level = level };
         var position = new Position(term, stored.Log.LastIndex + 1);
         var entry = Entry.Create(position, EntryKind.Configuration, stored.LastTimestamp, configuration.Encode());

@@ -29,7 +29,8 @@ internal static class CopySize
             FROM sqlite_schema s
             """).AsList();
         var rows = trees
-            .Where(tree => !tree.IsPartial && !Schema.History.Contains(tree.Table)) // the partial index has only the log's configurations
+            // The partial index has only the log's configurations.
+            .Where(tree => !tree.IsPartial && !DatabaseFormat.History.Contains(tree.Table))
             .Sum(tree => OfRows(connection, tree.Table, ColumnsOf(connection, tree.Name, tree.IsIndex), pageSize));
         return Math.Min(rows + (trees.Count * pageSize), DatabaseSize.Of(connection).Used); // even an empty table has a page
     }

@@ -18,12 +18,12 @@ internal static class HashRebuilder
     public static void Rebuild(SqliteConnection connection)
     {
         using var transaction = connection.BeginTransaction();
-        var level = Schema.LevelOf(connection);
+        var level = DatabaseFormat.LevelOf(connection);
         if (level >= ClusterLevel.History)
         {
             // The rebuilt rows have no links to former versions.
-            var tables = connection.Query<string>("SELECT name FROM sqlite_schema").Intersect(Schema.History);
-            connection.Execute(string.Concat(tables.Select(table => $"DELETE FROM {table};")) + Schema.BeginHistory);
+            var tables = connection.Query<string>("SELECT name FROM sqlite_schema").Intersect(DatabaseFormat.History);
+            connection.Execute(string.Concat(tables.Select(table => $"DELETE FROM {table};")) + DatabaseFormat.BeginHistory);
         }
 
         var digest = RebuildDocuments(connection, level);

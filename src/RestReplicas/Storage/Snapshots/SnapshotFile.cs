@@ -31,7 +31,7 @@ internal static class SnapshotFile
     public static void CopyWithoutHistory(SqliteConnection connection, string into, Action check)
     {
         CopyTables(connection, into, check, rowsOf: _ => "TRUE");
-        if (Schema.LevelOf(connection) < ClusterLevel.History)
+        if (DatabaseFormat.LevelOf(connection) < ClusterLevel.History)
         {
             return;
         }
@@ -49,7 +49,7 @@ internal static class SnapshotFile
     /// </summary>
     public static void CopyForBackup(SqliteConnection connection, string into, Action check)
     {
-        if (Schema.LevelOf(connection) < ClusterLevel.Erasure)
+        if (DatabaseFormat.LevelOf(connection) < ClusterLevel.Erasure)
         {
             CopyTables(connection, into, check, rowsOf: _ => "TRUE");
             Strip(into);
@@ -92,7 +92,7 @@ internal static class SnapshotFile
     /// <param name="rowsOf">Returns the condition for the rows of a table that are copied.</param>
     private static void CopyTables(SqliteConnection connection, string into, Action check, Func<string, string> rowsOf)
     {
-        if (Schema.LevelOf(connection) < ClusterLevel.History)
+        if (DatabaseFormat.LevelOf(connection) < ClusterLevel.History)
         {
             Copy(connection, into, check);
             return;
@@ -110,12 +110,12 @@ internal static class SnapshotFile
                 "SELECT name, type, sql FROM old.sqlite_schema WHERE sql IS NOT NULL ORDER BY type DESC").AsList();
             schema.ForEach(part => copy.Execute(part.Sql));
             var tables = schema.Where(part => part.Type == "table").Select(part => part.Name);
-            foreach (var name in tables.Where(table => !Schema.History.Contains(table)))
+            foreach (var name in tables.Where(table => !DatabaseFormat.History.Contains(table)))
             {
                 copy.Execute($"INSERT INTO main.{name} SELECT * FROM old.{name} WHERE {rowsOf(name)}");
             }
 
-            copy.Execute(Schema.BeginHistory);
+            copy.Execute(DatabaseFormat.BeginHistory);
             transaction.Commit();
         });
     }
@@ -186,7 +186,7 @@ internal static class SnapshotFile
         {
             Require(expected is null || new FileInfo(file).Length == expected.Bytes, "its length differs");
             using var connection = SqliteConnections.OpenReader(file);
-            Schema.CheckFormat(connection, file);
+            DatabaseFormat.CheckFormat(connection, file);
             Require(connection.QuerySingle<long>("SELECT count(*) FROM node") == 0, "it contains the term and vote of a disk");
             var content = ReadContent(connection);
             Require(expected is null || content.Applied == expected.At, "its position differs");

@@ -57,7 +57,7 @@ internal static partial class SnapshotInstaller
     public static string? CheckRebuilt(string database, string clusterName)
     {
         Finish(database, SnapshotFile.CheckPages);
-        Schema.Check(database, clusterName);
+        DatabaseFormat.Check(database, clusterName);
         try
         {
             using var connection = SqliteConnections.OpenReader(database);

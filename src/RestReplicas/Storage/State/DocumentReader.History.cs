@@ -29,7 +29,8 @@ public sealed partial class DocumentReader
 
     /// <summary>Whether this node can read a collection at a restore point.</summary>
     public bool HasRestorePoint(string collection, PointInTime at) => Read((reader, _) =>
-        Schema.LevelOf(reader.Connection) >= ClusterLevel.History && RestorePoint.TryFind(reader.Connection, at, collection) is not null);
+        DatabaseFormat.LevelOf(reader.Connection) >= ClusterLevel.History
+            && RestorePoint.TryFind(reader.Connection, at, collection) is not null);
 
     /// <inheritdoc cref="HistoryStatus.Read"/>
     public HistoryStatus ReadHistoryStatus(long since) =>

@@ -123,7 +123,7 @@ public sealed partial class DocumentReader(DataDirectory directory, StorageOptio
 
     private List<(string Collection, long Count)> ReadCollections(SqliteConnection connection)
     {
-        var ofConstraints = Schema.LevelOf(connection) >= ClusterLevel.Constraints ? "UNION SELECT collection FROM rules" : "";
+        var ofConstraints = DatabaseFormat.LevelOf(connection) >= ClusterLevel.Constraints ? "UNION SELECT collection FROM rules" : "";
         var stored = connection.Query<(string Name, long Rows, bool IsDefined)>(
             $"""
             WITH defined AS (SELECT DISTINCT collection FROM indexes {ofConstraints})

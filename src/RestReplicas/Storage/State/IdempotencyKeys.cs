@@ -219,7 +219,7 @@ internal sealed class IdempotencyKeys(
     /// <summary>The caller holds the lock, so that no other thread sees half of the keys.</summary>
     private void Load()
     {
-        if (!_isLoaded && Schema.LevelOf(connection) >= ClusterLevel.KeysInMemory)
+        if (!_isLoaded && DatabaseFormat.LevelOf(connection) >= ClusterLevel.KeysInMemory)
         {
             SavedKeys.Check(connection);
             _clients = new(connection, Tables[0], IdempotencyTable.Lifetime, most);

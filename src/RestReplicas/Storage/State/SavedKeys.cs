@@ -49,7 +49,7 @@ internal static class SavedKeys
     }
 
     private static IReadOnlyList<string> TablesOf(SqliteConnection connection) =>
-        Schema.LevelOf(connection) >= ClusterLevel.KeysInMemory ? IdempotencyKeys.Tables : [];
+        DatabaseFormat.LevelOf(connection) >= ClusterLevel.KeysInMemory ? IdempotencyKeys.Tables : [];
 
     private static void Fill(SqliteConnection connection, string table, Gap gap)
     {

@@ -150,8 +150,8 @@ internal sealed class StateMachine
 
     private void Raise(Entry entry)
     {
-        var before = Schema.LevelOf(_connection);
-        if (Schema.Raise(_connection, ClusterConfiguration.Decode(entry.Payload.Span, OfferedLevel.Value).Level))
+        var before = DatabaseFormat.LevelOf(_connection);
+        if (DatabaseFormat.Raise(_connection, ClusterConfiguration.Decode(entry.Payload.Span, OfferedLevel.Value).Level))
         {
             if (before < ClusterLevel.KeysInMemory)
             {

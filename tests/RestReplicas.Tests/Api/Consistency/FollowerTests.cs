@@ -317,6 +317,6 @@ public sealed class FollowerTests(WebClusterFixture fixture) : IClassFixture<Web
         public override ValueTask<WriteResult> Propose(DocumentWriter writer, WriteAttempt attempt, MemoryReserver reserve) =>
             ValueTask.FromResult<WriteResult>(new WriteResult.Lost(new(new(1), 1)));
 
-        public override WriteAnswer Answer(WriteAnswer result) => throw new InvalidOperationException("it was not done");
+        public override WriteResponse Answer(WriteResponse result) => throw new InvalidOperationException("it was not done");
     }
 }

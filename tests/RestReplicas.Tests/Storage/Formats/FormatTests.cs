@@ -175,12 +175,12 @@ public sealed class FormatTests : FolderTest
         using (var connection = Open())
         using (connection.BeginTransaction())
         {
-            Schema.Raise(connection, ClusterLevel.Newest);
+            DatabaseFormat.Raise(connection, ClusterLevel.Newest);
         }
 
         Assert.Equal(6, Format());
-        Write(connection => Schema.Raise(connection, ClusterLevel.Newest));
-        Write(connection => Schema.Raise(connection, ClusterLevel.Newest)); // for the next entry of that level
+        Write(connection => DatabaseFormat.Raise(connection, ClusterLevel.Newest));
+        Write(connection => DatabaseFormat.Raise(connection, ClusterLevel.Newest)); // for the next entry of that level
         Assert.Equal(5 + ClusterLevel.Newest, Format());
     }
 
@@ -191,7 +191,7 @@ public sealed class FormatTests : FolderTest
         DataDirectory.Open(Node, "test").Dispose();
         for (var level = ClusterLevel.First; level <= ClusterLevel.Newest; level++)
         {
-            Write(connection => Schema.Raise(connection, level));
+            Write(connection => DatabaseFormat.Raise(connection, level));
             Assert.Equal(5 + level, Format());
             DataDirectory.Open(Node, "test").Dispose();
         }
@@ -205,7 +205,7 @@ public sealed class FormatTests : FolderTest
     public void Loading_reports_a_damaged_disk_if_the_stored_term_or_vote_does_not_match_its_hash(string damage)
     {
         DataDirectory.Open(Node, "test").Dispose();
-        Write(connection => Schema.Raise(connection, ClusterLevel.Newest));
+        Write(connection => DatabaseFormat.Raise(connection, ClusterLevel.Newest));
         using var directory = DataDirectory.Open(Node, "test");
         using (var store = DatabaseWriter.Open(directory, new(), TimeProvider.System, NullLogger<DatabaseWriter>.Instance))
         {
@@ -310,8 +310,8 @@ public sealed class FormatTests : FolderTest
     /// <summary>Changes the file as applying that level does.</summary>
     private void RaiseFormat(int level) => Write(connection =>
     {
-        var hadKeyTables = Schema.LevelOf(connection) >= ClusterLevel.KeysInMemory;
-        Schema.Raise(connection, level);
+        var hadKeyTables = DatabaseFormat.LevelOf(connection) >= ClusterLevel.KeysInMemory;
+        DatabaseFormat.Raise(connection, level);
         if (!hadKeyTables)
         {
             SavedKeys.BeginAfter(connection, connection.QuerySingle<long>("SELECT idx FROM applied"));

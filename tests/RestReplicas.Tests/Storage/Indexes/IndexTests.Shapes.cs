@@ -115,7 +115,7 @@ public sealed partial class IndexTests
         await RunAndFill([Put("a", WithObject), Put("b", WithObject), Put("c", WithObject), Index("sku", "lines.sku")]);
         using var connection = SqliteConnections.OpenWriter(
             Directory.GetFiles(World.CopyAsIfCrashed(), "replica.db", SearchOption.AllDirectories).Single(), create: false);
-        Schema.Raise(connection, ClusterLevel.FlatIndexes);
+        DatabaseFormat.Raise(connection, ClusterLevel.FlatIndexes);
         var contents = new IndexContents(connection);
         contents.Continue(isOver: () => true);
         contents.Continue(isOver: () => true);

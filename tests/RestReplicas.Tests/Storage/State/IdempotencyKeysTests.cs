@@ -227,7 +227,7 @@ public sealed class IdempotencyKeysTests : FolderTest
             var isNew = !File.Exists(file);
             if (isNew)
             {
-                Schema.Create(file, "test", replacement: false);
+                DatabaseFormat.Create(file, "test", replacement: false);
             }
 
             _connection = SqliteConnections.OpenWriter(file, create: false);
@@ -238,7 +238,7 @@ public sealed class IdempotencyKeysTests : FolderTest
             _keys.Reload(_log.LastIndex);
             if (isNew)
             {
-                Schema.Raise(_connection, ClusterLevel.Newest);
+                DatabaseFormat.Raise(_connection, ClusterLevel.Newest);
                 _keys.Begin(0);
             }
         }
